@@ -200,14 +200,20 @@ function renderBatch(operations: readonly Placed[]): string {
     ),
     ...grouped(owned, ({ owner, group }) => `chown -- ${quote(`${owner}:${group}`)}`),
     ...grouped(owned, ({ mode }) => `chmod -- 0${mode}`),
-    `rc_flush ${[...records, ...files].map(({ staged }) => staged).join(" ")}`,
-    ...grouped([...records, ...files], ({ directory }) => `mv -f -t ${directory} --`),
+    `rc_flush_batch ${[...records, ...files].map(({ staged }) => staged).join(" ")}`,
+    ...grouped(records, moveInto),
+    ...(records.length === 0 ? [] : ["rc_flush_pending"]),
+    ...grouped(files, moveInto),
     "rc_label $rc_fresh",
     ...call(
       "rmdir --",
       into.map((directory) => `${directory}/"$rc_new"`),
     ),
   ].join(" &&\n");
+}
+
+function moveInto({ directory }: { readonly directory: string }): string {
+  return `mv -f -t ${directory} --`;
 }
 
 const RECORDS = '"$rc_state"/pending';

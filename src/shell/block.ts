@@ -17,6 +17,8 @@ export interface QueryBlock<Name, Fact> {
  * - `rc_timed CMD…`, which runs a program under the step's timeout, and records `step-timeout` on status 124.
  * - `rc_fail CODE [DETAIL]`, which records the failure and returns 1. DETAIL defaults to the end of the log.
  * - `rc_store FILE TEXT`, which atomically writes a line to a file in `$rc_state`, the state directory.
+ * - `rc_flush_disks [PATH…]`, which flushes the file systems of these paths, or all local ones. The body calls it between a
+ *   backup and the change; what it writes otherwise is flushed for it (see `OperationDefinition.flush`).
  *
  * `rc_timed` and `rc_fail` do not work in a subshell or a pipe. Names that start with `rc_` are reserved, except for
  * `rc_my_…`.

@@ -23,6 +23,8 @@ export type ChangeVerdict =
   | { readonly kind: "fenced"; readonly by: NodeFence | null }
   | { readonly kind: "busy" }
   | { readonly kind: "missing"; readonly programs: string }
+  /** The steps ran, but their result is not known to be on disk. */
+  | { readonly kind: "unflushed"; readonly cause: string }
   | { readonly kind: "full" }
   | { readonly kind: "unwritable" };
 
@@ -76,6 +78,8 @@ rc_results=$(rc_perform 2>/dev/null)
 exec 9>&-
 rc_section ${OUTCOME}
 printf '%s\\n' "$rc_results"
+case $rc_results in *'
+unflushed '*) rc_leave unflushed "\${rc_results##*unflushed }" ;; esac
 ${renderHealthWait(request)}
 rc_observe
 ${request.leaves ? `${LEAVE}\n` : ""}rc_leave ran`;
@@ -89,7 +93,8 @@ const UNLOCK = "flock -u 9; exec 9>&-";
 
 /** Shell that removes rollcall's state directory and rollback services from a node. Applied resources are kept. */
 const LEAVE = `rm -f /etc/systemd/system/rollcall-undo-*.service /etc/systemd/system/multi-user.target.wants/rollcall-undo-*.service
-rm -rf -- "$rc_state"`;
+rm -rf -- "$rc_state"
+rc_flush_disks || rc_leave unflushed "$rc_detail"`;
 
 function compareProgress({ fence }: ChangeRequest): string {
   if (fence.lastRun === undefined) return "";
@@ -113,6 +118,8 @@ export function parseVerdict(sections: ReadonlyMap<string, string>): ChangeVerdi
       return { kind: word, by: parseFence(rest) };
     case "missing":
       return { kind: word, programs: rest.replaceAll(" ", ", ") };
+    case "unflushed":
+      return { kind: word, cause: rest.replace(/[^ -~]/g, "?").slice(0, 300) };
     case "busy":
     case "full":
     case "unwritable":

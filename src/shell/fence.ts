@@ -23,7 +23,7 @@ rc_fence="$rc_fence_epoch $rc_fence_run"
 /**
  * Returns shell that acquires the fence and sets `rc_claim` to `claimed`, or to the reason for failure: `stale` (another
  * run acquired it since it was read), `fenced` (by an equal or newer epoch), `busy` or `unwritable`. It needs
- * `rc_store`.
+ * `rc_replace_record`.
  */
 export function acquireFenceScript(own: NodeFence, seen: NodeFence | null, authority?: NodeAuthority): string {
   return `rc_run=${fenceWord(own)} rc_epoch=${own.epoch}
@@ -34,7 +34,7 @@ flock -n 8 || timeout 20 flock 8 || { echo busy; exit; }
 rc_read_fence
 if [ "$rc_fence" != "$rc_seen" ]; then echo stale
 elif [ -n "$rc_fence" ] && [ "$rc_fence_run" != "$rc_run" ] && [ "$rc_epoch" -le "$rc_fence_epoch" ]; then echo fenced
-elif rc_store fence "$rc_epoch $rc_run"${authorityWords(authority)}; then echo claimed
+elif rc_replace_record fence "$rc_epoch $rc_run"${authorityWords(authority)}; then echo claimed
 fi
 )
 rc_claim=\${rc_claim:-unwritable}`;

@@ -95,7 +95,7 @@ export function ownedFunctions(change: OwnedChange | undefined, fleet?: string):
 ${owner}[ -n "\${rc_owned+read}" ] || [ ! -s "$rc_state/owned" ] || rc_owned=$(cat "$rc_state/owned")
 [ "$1" != "\${rc_owned-}" ] || return 0
 umask 077
-rc_store owned "$1" && rc_owned=$1
+rc_replace_record owned "$1" && rc_owned=$1
 umask 022
 }
 rc_own_before() {

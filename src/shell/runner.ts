@@ -10,6 +10,7 @@ import runDirectoryScript from "./run-directory.sh";
 import stepScript from "./runner-step.sh";
 import { quote } from "./text.ts";
 import { undoFunctions, withIrreversibleCommandNotes } from "./undo/prepare-undo.ts";
+import { inWriteOrder, WRITE_ORDER_FUNCTIONS, withFlush } from "./write-order.ts";
 
 /** The most progress lines in one run, few enough to fit in a socket buffer so that they never block the runner. */
 const PROGRESS_LINES = 250;
@@ -31,6 +32,14 @@ export function renderRunner(request: ChangeRequest): string {
   const every = stepsPerProgress(request);
   const single = (index: number): string => stepCall(request.steps[index] as Step, index, roles, index % every === 0);
   const { functions, calls } = renderSteps(request.steps, every, single);
+  const parts = {
+    backUp: "rc_save_overwritten && rc_prepare_undo && { rc_own_before || :; }",
+    change: calls,
+    record: `if [ -n "$rc_lost" ]; then rc_record "fenced $rc_fence"
+elif ! rc_settle_undo; then rc_own_after
+fi`,
+    refuse: noRollback(request.steps),
+  };
   return `${RECORD}
 ${words(request.confidential === true)}
 ${STEP}
@@ -41,24 +50,18 @@ ${undoFunctions(request)}
 ${overwriteFunctions(request.overwrites ?? overwritesOf(request.steps))}
 ${request.steps.map((step, index) => stepFunctions(step, index, request)).join("\n")}
 ${functions}
+${WRITE_ORDER_FUNCTIONS}
+rc_change() {
+${inWriteOrder(request, parts)}
+}
 rc_perform() {
 trap : HUP PIPE
 rc_leave_login_service
 rc_begin_run
 rc_prune ${MAX_RUNS} ${RUNS_KEPT}
 rc_sweep
-rc_detail=''
-if rc_save_overwritten && rc_prepare_undo; then
-rc_own_before
-${calls}
-[ -z "$rc_folders" ] || rc_flush $rc_folders
-if [ -n "$rc_lost" ]; then rc_record "fenced $rc_fence"
-elif ! rc_settle_undo; then rc_own_after
-fi
-else :
-${noRollback(request.steps)}
-fi
-rc_record ended
+rc_code='' rc_detail=''
+rc_change
 printf '' >"$rc_log"
 rc_sweep
 printf '' >"$rc_state/at-work"
@@ -116,7 +119,7 @@ function stepFunctions(step: Step, index: number, request: ChangeRequest): strin
     const isLater = operation.do === "reload-daemon" && operation.user === null && enabled !== null;
     return `rc_effect_${index}_${part}() {\n${isLater ? `rc_my_has_file ${quote(enabled)} || ` : ""}${body}\n}\n`;
   });
-  const effects = step.operations.map((_operation, part) => `rc_effect_${index}_${part}`);
+  const effects = step.operations.map((operation, part) => withFlush(`rc_effect_${index}_${part}`, operation));
   const calls = withIrreversibleCommandNotes(effects, step, request);
   // Each step runs in its own subshell, so this timeout does not affect the next step.
   const timeout = step.timeoutMs === undefined ? "" : `rc_timeout=${Math.ceil(step.timeoutMs / 1000)}; `;

@@ -134,9 +134,12 @@ export class FleetNode {
   async thaw(): Promise<void> {
     await this.#fleet.verb("thaw", this.name);
   }
-  /** Cuts the power. The disk is preserved. */
-  async kill(): Promise<void> {
-    await this.#fleet.verb("kill", this.name);
+  /**
+   * Cuts the power. A node with a `disk` loses what it has not flushed. With `afterCommit`, its file systems have just
+   * written their journals, so new files keep their names and lose their content.
+   */
+  async kill({ afterCommit = false } = {}): Promise<void> {
+    await this.#fleet.verb("kill", this.name, ...(afterCommit ? ["commit"] : []));
   }
   /** Powers the node on, and resolves when sshd is listening and systemd has finished starting. */
   async start(): Promise<void> {

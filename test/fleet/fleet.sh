@@ -2,12 +2,13 @@
 # shellcheck disable=SC1090,SC1091,SC2154,SC2317 # env files are written here and read here; verbs are called by name
 # Fleets of real Debian nodes on this machine; needs root and a cgroup2 mount. Fleets of different ids do not meet.
 #   up ID COUNT [--light]    a new fleet ID with nodes n1..nCOUNT, ready for ssh (--light: sshd as PID 1, no systemd);
-#                            whatever an earlier fleet of that id left is removed first
+#                            whatever an earlier fleet of that id left is removed first; with ROLLCALL_FLEET_DISK=ext4
+#                            or xfs, each node gets disks of its own (node/disk.sh)
 #   down ID                  stop it and remove all it made
 #   list                     fleets of this machine
 #   inventory ID             its nodes, as JSON
 #   start ID NODE            power on, and wait until it is ready
-#   kill ID NODE             power loss; the disk stays
+#   kill ID NODE [commit]    power loss; a node with its own disks loses what it has not flushed (node/disk.sh)
 #   wipe ID NODE             power loss and a new disk with new host keys; the node stays off
 #   cut|heal ID NODE         unplug, replug the network cable: packets vanish without an answer
 #   freeze|thaw ID NODE      stop, resume all its processes: connections open, nobody answers
@@ -137,7 +138,7 @@ make_node() { # make_node INDEX: a new disk, identity and host key
   address=198.19.$((4 * slot + low)).$((($1 - 1) % 250 + 1))
   mkdir -p "$upper/etc/ssh" "$node/work" "$node/root"
   cat >"$node/env" <<-ENV
-	index=$index name=$name address=$address veth=rcf${slot}n$index light=$light
+	index=$index name=$name address=$address veth=rcf${slot}n$index light=$light disk=$disk
 	mac=$(printf '02:00:00:00:%02x:%02x' $((index / 256)) $((index % 256)))
 	reach=127.$((128 + slot)).$low.$((($1 - 1) % 250 + 1))
 	ENV
@@ -146,12 +147,14 @@ make_node() { # make_node INDEX: a new disk, identity and host key
   tr -d - </proc/sys/kernel/random/uuid >"$upper/etc/machine-id"
   echo "$name" >"$upper/etc/hostname"
   printf '127.0.0.1 localhost\n%s %s\n' "$address" "$name" >"$upper/etc/hosts"
+  cp "$upper/etc/ssh/ssh_host_ed25519_key.pub" "$node/host_key"
+  [[ -z $disk ]] || "$here/node/disk.sh" create "$node" "$disk"
 }
 power_on() { # a node that is off; does not wait
   mkdir -p "$cgroup/$name/node"
   rm -f "$node"/{pid,off}
   # The locks must not live on in the node.
-  setsid -f "$here/node/node-boot.sh" supervise "$node" </dev/null >>"$node/console.log" 2>&1 7>&- 8>&-
+  setsid -f unshare --mount "$here/node/node-boot.sh" supervise "$node" </dev/null >>"$node/console.log" 2>&1 7>&- 8>&-
 }
 # Joins a node's namespaces, without the capabilities its init lacks too: the clock and the kernel are this machine's.
 inside() {
@@ -173,7 +176,7 @@ write_inventory() {
   local n key json='' hosts=''
   for n in $(names); do
     . "$state/nodes/$n/env"
-    key=$(cut -d' ' -f1,2 "$state/nodes/$n/upper/etc/ssh/ssh_host_ed25519_key.pub")
+    key=$(cut -d' ' -f1,2 "$state/nodes/$n/host_key")
     hosts+="$reach $key"$'\n'
     json+=$(printf ',\n{"name":"%s","address":"%s","port":22,"hostKey":"%s","directory":"%s"}' \
       "$name" "$reach" "$key" "$state/nodes/$n")
@@ -202,7 +205,7 @@ remove_fleet() {
   rm -rf "$state"
 }
 verb_up() {
-  local count=${1:?number of nodes missing} light=0 n slot bridge image
+  local count=${1:?number of nodes missing} light=0 disk=${ROLLCALL_FLEET_DISK:-} n slot bridge image
   ((count <= most)) || die "$most nodes are the most"
   [[ ${2:-} != --light ]] || light=1
   refuse_if_owned
@@ -235,11 +238,16 @@ verb_start() { open_node "$1"; populated "$cgroup/$name" || power_on; await; }
 verb_wait() { open_node "$1"; await; }
 verb_kill() {
   open_node "$1"
+  if [[ -n $disk ]] && populated "$cgroup/$name"; then
+    verb_freeze "$1" # or its programs would report the errors of the dead disk
+    "$here/node/disk.sh" cut "$node" "$(<"$node/supervisor")" "${@:2}"
+  fi
   end_cgroup "$cgroup/$name"
+  [[ ! -e $node/system.img ]] || "$here/node/disk.sh" release "$node"
   rm -f "$node/pid"
   ip link del "$veth" 2>/dev/null || true
 }
-verb_wipe() { verb_kill "$1"; rm -rf "$node"/{upper,work,volumes}; make_node "$index"; write_inventory; }
+verb_wipe() { verb_kill "$1"; rm -rf "$node"/{upper,work,system.img,data.img}; make_node "$index"; write_inventory; }
 verb_cut() { open_node "$1"; ip link set "$veth" down; }
 verb_heal() { open_node "$1"; ip link set "$veth" up; }
 frozen() { grep -q "^frozen $1" "$cgroup/$name/node/cgroup.events"; }

@@ -10,9 +10,11 @@ export interface FleetOptions {
   /** Runs sshd as PID 1 without systemd, so that many nodes start quickly. */
   readonly light?: boolean;
   /** Extra Debian packages, such as docker.io. They are installed in a separate image layer. */
-  readonly extraPackages?: readonly string[];
+  readonly extraPackages?: readonly string[] | undefined;
   /** The Debian release. The default is bookworm. */
   readonly suite?: string | undefined;
+  /** Gives each node a system disk and one at /data with this file system, so that `kill` loses what was not flushed. */
+  readonly disk?: "ext4" | "xfs";
 }
 
 export interface Fleet {
@@ -46,6 +48,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
   const id = `${options.id}-${CHECKOUT}`;
   const env: NodeJS.ProcessEnv = { ...process.env, ROLLCALL_FLEET_OWNER: String(process.pid) };
   if (options.suite !== undefined) env.ROLLCALL_FLEET_SUITE = options.suite;
+  if (options.disk !== undefined) env.ROLLCALL_FLEET_DISK = options.disk;
   if (options.extraPackages !== undefined) env.ROLLCALL_FLEET_EXTRA_PACKAGES = options.extraPackages.join(",");
 
   const verb = async (name: string, ...args: string[]): Promise<string> => {

@@ -162,12 +162,16 @@ done <"$rc_state/runs/$rc_last/outcome"
 [ -z "$rc_progress" ] || rc_progress="$rc_progress $rc_lines"
 }
 rc_timeout=20
-rc_store() {
+rc_replace_record() {
 rc_to=$rc_state/$1
 [ -d "${rc_to%/*}" ] || mkdir -p -- "${rc_to%/*}" || return 1
 printf '%s\n' "$2" >"$rc_to.new" && sync "$rc_to.new" && mv -f -- "$rc_to.new" "$rc_to" && return
 rm -f -- "$rc_to.new"
 return 1
+}
+rc_store() {
+rc_replace_record "$@" || return 1
+sync "${rc_to%/*}" || { [ ! -d "${rc_to%/*}" ] && sync "${rc_to%/*/*}"; }
 }
 rc_kill_after_seconds=10
 rc_clock() {
@@ -205,6 +209,79 @@ rc_tail() {
       if (size > most && NR == 1) sub(/^[^ ]*/, "...", lines[1])
       for (at = size > most && NR > 1 ? 2 : 1; at <= NR; at++) print lines[at]
     }'
+}
+
+rc_min_flush_seconds=60 rc_busy_kilobytes=65536
+# Prints and flushes each named file system, or else each local one that is writable, and stops at the first failure. Network
+# file systems are left out: they write when a file is closed, and may hang. macOS and the BSDs can only flush everything.
+# shellcheck disable=SC2016
+rc_disk_flusher='
+flush() {
+  printf "%s\n" "$1"
+  sync -f -- "$1" >/dev/null 2>&1 || { [ -n "$portable" ] && sync >/dev/null 2>&1; } || exit 1
+}
+portable=$1
+shift
+for path; do flush "$path"; done
+[ $# = 0 ] || exit 0
+flush /
+[ -r /proc/self/mounts ] || exit 0
+seen=" "
+while read -r device path type options rest; do
+  case $type:$device in fuse:* | fuse.*) continue ;; *:/dev/* | zfs:* | ubifs:* | bcachefs:*) ;; *) continue ;; esac
+  case ,$options, in *,ro,*) continue ;; esac
+  case $path in *\\*) path=$(printf "%b" "$(printf "%s\n" "$path" | sed "s/\\\\/&0/g")") ;; esac
+  case $seen in *" $device "*) continue ;; esac
+  [ -d "$path" ] && [ -r "$path" ] || continue
+  seen="$seen$device "
+  [ "$path" = / ] || flush "$path"
+done </proc/self/mounts
+exit 0'
+
+# The same for files and directories, of which missing ones are left out.
+# shellcheck disable=SC2016
+rc_file_flusher='
+printf "%s\n" "$2"
+portable=$1
+shift
+for path; do
+  shift
+  [ ! -e "$path" ] || set -- "$@" "$path"
+done
+sync -d -- "$@" >/dev/null 2>&1 || { [ -n "$portable" ] && sync >/dev/null 2>&1; }
+exit'
+
+# SCRIPT PATH...: runs one of the scripts above within the time limit. No signal ends a flush that waits for a disk, so the limit
+# applies to a shell around it, and the flush holds none of the node's locks or channels.
+rc_run_flusher() {
+  rc_flusher=$1 rc_flush_limit=$rc_timeout
+  shift
+  [ "$rc_flush_limit" -ge "$rc_min_flush_seconds" ] || rc_flush_limit=$rc_min_flush_seconds
+  rc_flushed=$(timeout "$rc_flush_limit" /bin/sh -c "$rc_flusher" sh "$rc_portable" "$@" 2>/dev/null 3>&- 4>&- 5>&- 7>&- 8>&- 9>&-)
+  case $? in
+    0) return 0 ;;
+    124 | 137 | 143) rc_flush_error="was still being written to disk after $rc_flush_limit seconds" ;;
+    *) rc_flush_error='could not be written to disk' ;;
+  esac
+  rc_fail flush-failed "$(printf '%s\n' "$rc_flushed" | tail -n 1) $rc_flush_error"
+}
+
+# [PATH...]: flushes the file systems of these paths, or all local ones.
+rc_flush_disks() { rc_run_flusher "$rc_disk_flusher" "$@"; }
+
+rc_flush_files() { rc_run_flusher "$rc_file_flusher" "$@"; }
+
+# Succeeds if so much waits to be written that files are better flushed one by one than with their file system.
+rc_is_disk_busy() {
+  rc_kilobytes=0
+  { while read -r rc_word rc_kilobytes rc_rest && [ "$rc_word" != Dirty: ]; do :; done </proc/meminfo; } 2>/dev/null
+  [ "${rc_kilobytes:-0}" -gt "$rc_busy_kilobytes" ]
+}
+
+# NAME: notes on disk that the current operation has begun. The note stays until the operation's writes are on disk too.
+rc_note_unfinished() {
+  rc_unfinished=$rc_state/unfinished/$1
+  rc_store "unfinished/$1" '' || rc_fail write-failed
 }
 
 rc_record() { printf '%s\n' "$1" >>"$rc_outcome"; printf '%s\n' "$1"; }
@@ -331,26 +408,77 @@ rc_timed /bin/sh -c "$rc_my_reader" 5<<'RC_3d65daa0b670f366'
 echo it's
 RC_3d65daa0b670f366
 }
-rc_step_0() { rc_effect_0_0; }
+rc_step_0() { rc_run_and_flush rc_effect_0_0; }
 rc_effect_1_0() {
 rc_timed /bin/sh -c "$rc_my_reader" 5<<'RC_b5bea41b6c623f7c'
 true
 RC_b5bea41b6c623f7c
 }
-rc_step_1() { rc_effect_1_0; }
+rc_step_1() { rc_run_and_flush rc_effect_1_0; }
 
-rc_perform() {
-trap : HUP PIPE
-rc_leave_login_service
-rc_begin_run
-rc_prune 12 4
-rc_sweep
-rc_detail=''
-if rc_save_overwritten && rc_prepare_undo; then
-rc_own_before
+rc_flush_due=$rc_state/unfinished/flush
+# PATH...: flushes this run's rollbacks before its first step, with their copies of these files.
+rc_flush_backups() {
+  if ! rc_is_disk_busy; then
+    rc_flush_disks "$rc_state"
+    return
+  fi
+  for rc_one; do
+    shift
+    for rc_copy in "$rc_state"/undo/*/[0-9]*-"$rc_run"/before; do
+      [ ! -f "$rc_copy$rc_one" ] || [ -L "$rc_copy$rc_one" ] || set -- "$@" "$rc_copy$rc_one" "$rc_copy${rc_one%/*}"
+    done
+  done
+  for rc_one in "$rc_state"/undo/*/[0-9]*-"$rc_run"; do set -- "$@" "$rc_one" "$rc_one/do" "$rc_one/notes"; done
+  rc_flush_files "$rc_state" "$rc_state"/last "$rc_home" "$rc_state"/undo "$rc_state"/undo/* "$@"
+}
+
+# FUNCTION: runs an operation, and flushes whatever it wrote before the next one can rely on it. Its own error comes first.
+rc_run_and_flush() {
+  rc_unfinished=''
+  sync "$rc_outcome"
+  "$1"
+  set -- "$?" "$rc_code" "$rc_detail"
+  if rc_flush_disks; then
+    [ -z "$rc_unfinished" ] || rm -f -- "$rc_unfinished"
+  elif [ "$1" = 0 ]; then
+    return 1
+  fi
+  rc_code=$2 rc_detail=$3
+  return "$1"
+}
+
+# ALL: flushes what the steps have left unflushed. That can be on any disk if ALL is true, a step failed or an earlier flush is due.
+rc_flush_changes() {
+  if "$1" || [ -n "$rc_failed" ] || [ -e "$rc_flush_due" ]; then
+    rc_flush_disks || return 1
+    [ ! -e "$rc_flush_due" ] || rm -f -- "$rc_flush_due"
+  elif [ -n "$rc_folders" ]; then
+    rc_flush_batch $rc_folders
+  fi
+}
+
+# Flushes the result, the list of owned resources and the removal of pending restarts.
+rc_flush_records() {
+  set -- "$rc_outcome" "$rc_state"
+  [ ! -d "$rc_state/pending" ] || set -- "$@" "$rc_state/pending"
+  sync "$@" || rc_fail flush-failed "$rc_state could not be written to disk"
+}
+
+# Withholds the result, and leaves the flush to the next run. That run may find nothing else to do.
+rc_report_unflushed() {
+  printf 'unflushed %s\n' "$rc_detail"
+  mkdir -p -- "${rc_flush_due%/*}" && printf '' >"$rc_flush_due"
+}
+
+rc_change() {
+if rc_save_overwritten && rc_prepare_undo && { rc_own_before || :; } && rc_flush_backups ; then
 rc_step 0 0 yes 0
 rc_step 1 1 yes 1 0
-[ -z "$rc_folders" ] || rc_flush $rc_folders
+if ! rc_flush_changes false; then
+rc_report_unflushed
+[ -n "$rc_failed" ] || return
+fi
 if [ -n "$rc_lost" ]; then rc_record "fenced $rc_fence"
 elif ! rc_settle_undo; then rc_own_after
 fi
@@ -363,6 +491,16 @@ rc_record 'end 1 failed 1 write-failed'
 rc_record "log ${rc_detail:-the rollback could not be written to the node}"
 fi
 rc_record ended
+rc_flush_records || rc_report_unflushed
+}
+rc_perform() {
+trap : HUP PIPE
+rc_leave_login_service
+rc_begin_run
+rc_prune 12 4
+rc_sweep
+rc_code='' rc_detail=''
+rc_change
 printf '' >"$rc_log"
 rc_sweep
 printf '' >"$rc_state/at-work"
@@ -398,6 +536,7 @@ rc_print_identity() {
   rc_read_fence
   [ -z "$rc_fence" ] || printf 'fence %s\n' "$rc_fence"
   [ -z "$rc_authority" ] || printf 'authority %s\n' "$rc_authority"
+  for rc_file in "$rc_state"/unfinished/*; do [ ! -e "$rc_file" ] || printf 'unfinished %s\n' "${rc_file##*/}"; done
   if [ -s "$rc_state/at-work" ] && command -v flock >/dev/null 2>&1; then
     flock -s -n 9 9<"$rc_state/lock" || [ $? -ne 1 ] || echo busy
   fi
@@ -474,7 +613,7 @@ flock -n 8 || timeout 20 flock 8 || { echo busy; exit; }
 rc_read_fence
 if [ "$rc_fence" != "$rc_seen" ]; then echo stale
 elif [ -n "$rc_fence" ] && [ "$rc_fence_run" != "$rc_run" ] && [ "$rc_epoch" -le "$rc_fence_epoch" ]; then echo fenced
-elif rc_store fence "$rc_epoch $rc_run"; then echo claimed
+elif rc_replace_record fence "$rc_epoch $rc_run"; then echo claimed
 fi
 )
 rc_claim=${rc_claim:-unwritable}
@@ -504,6 +643,8 @@ rc_results=$(rc_perform 2>/dev/null)
 exec 9>&-
 rc_section outcome
 printf '%s\n' "$rc_results"
+case $rc_results in *'
+unflushed '*) rc_leave unflushed "${rc_results##*unflushed }" ;; esac
 
 rc_observe
 rc_leave ran

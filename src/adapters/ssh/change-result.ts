@@ -35,6 +35,11 @@ export function changeResult(
       );
     case "missing":
       return failure("unsupported-node", `${verdict.programs} is missing on the node; rollcall needs it`);
+    case "unflushed":
+      return failure(
+        "unknown",
+        `the steps ran, but a power cut could still undo them: ${verdict.cause}; check that disk, or raise step_timeout if it is only busy, then run again`,
+      );
     case "full":
     case "unwritable":
       return stateDirectoryFailure(verdict.kind === "full", stderrSuffix);

@@ -58,6 +58,7 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
   "backup-missing": "The node has no backup of that upgrade to restore.",
   "boot-unsafe":
     "The node was not rebooted, because it would probably not come back. Fix what the message names, then retry.",
+  "checkout-damaged": "git cannot read the checkout's .git directory. Move the checkout away, and apply again.",
   "command-failed": "A command failed. The message has its last output.",
   "config-refused": "A validator rejected the file, so nothing was restarted. The message has its output.",
   "container-failed":
@@ -71,6 +72,8 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
     "A download or the pull of an image failed, and the service was not touched. The message has the cause.",
   "fetch-later":
     "An upgrade's download server was overloaded or unreachable. Nothing was touched; the next run tries again.",
+  "flush-failed":
+    "A disk did not store the change in time, or reported an error. Check the disk that the message names, or raise step_timeout if it is only busy.",
   immutable: "The file is protected with chattr. Remove the attribute (chattr -i), or the declaration.",
   "link-in-the-way":
     "A file or directory is declared, but the path is a link. rollcall neither follows nor replaces it: remove it by hand.",

@@ -1,5 +1,5 @@
 import { stableJson } from "../../kit/stable-json.ts";
-import type { NodeFacts, StepResult } from "../../model/node/node-facts.ts";
+import { FLUSH_DUE, type NodeFacts, type StepResult } from "../../model/node/node-facts.ts";
 import { type ChangeRequest, type Step, stepName, type UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
@@ -250,9 +250,10 @@ function ownedOf({ facts, reading, release, work }: ObservedNode, lastOf: Planne
 
 /**
  * Returns whether the node needs no request. A node that already matches is not written to, not even in rollcall's own
- * directory, unless its list of owned resources changes.
+ * directory, unless its list of owned resources changes or an earlier change is not yet on disk.
  */
 function needsNoRequest(current: ObservedNode, steps: readonly Step[], owned: OwnedChange): boolean {
+  if (current.facts.unfinished?.has(FLUSH_DUE)) return false;
   return (
     steps.length === 0 && current.release.settled.length === 0 && listsAllOwned(owned, current) && !isTakeover(current)
   );

@@ -41,7 +41,12 @@ export interface NodeFacts {
   readonly owned: OwnedFact;
   /** The name of a state file that a newer rollcall wrote, and how that was detected. Such a node is never changed. */
   readonly newerState?: string;
+  /** The names of the operations whose writes may not be on disk, and {@link FLUSH_DUE}. It is missing if there are none. */
+  readonly unfinished?: ReadonlySet<string>;
 }
+
+/** The entry of `NodeFacts.unfinished` that a run leaves if it could not flush the node's disks. */
+export const FLUSH_DUE = "flush";
 
 export type CheckFact =
   /** The check did not run because its payload files are not on the node. */
@@ -251,6 +256,7 @@ export const OPERATION_FAILURES = [
   "edited-since",
   "backup-missing",
   "boot-unsafe",
+  "checkout-damaged",
   "command-failed",
   "config-refused",
   "container-failed",
@@ -260,6 +266,7 @@ export const OPERATION_FAILURES = [
   "dpkg-busy",
   "fetch-failed",
   "fetch-later",
+  "flush-failed",
   "immutable",
   "link-in-the-way",
   "manager-unreachable",

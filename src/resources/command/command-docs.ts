@@ -22,7 +22,11 @@ export const COMMAND_DOCS: ResourceDocs = {
     { verb: "noop", does: "only reported: it has run", params: { reason: "why it is not idempotent" } },
   ],
   reasons: [
-    { codes: ["has-not-run"], severity: "drift", means: "the path in creates does not exist" },
+    {
+      codes: ["has-not-run"],
+      severity: "drift",
+      means: "the path in creates does not exist, or is an empty file that an interrupted command left",
+    },
     {
       codes: ["not-idempotent"],
       severity: "warn",

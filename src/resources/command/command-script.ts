@@ -5,6 +5,7 @@ import type { StepText } from "../../model/node/step.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
 import { defineOperation, RUNS_COMMAND } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
+import { discardUnfinishedResult, noteUnfinishedResult } from "../../shell/unfinished-result.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 import type { DeclaredResource, ResourceSpec } from "../contract.ts";
@@ -77,7 +78,10 @@ export const executeCommandOperation = defineOperation<Execution>("execute", {
       isTriggered || conditions.length === 0
         ? ""
         : `${conditions.join(" && ")} && { rc_code=${NOT_NEEDED}; return 0; }\n`;
-    return `${skip}[ -z "$rc_attempt" ] || { : >"$rc_attempt/${key}" && sync "$rc_attempt"; } || return 1\n${timed(run)}`;
+    const begin = `${skip}[ -z "$rc_attempt" ] || { : >"$rc_attempt/${key}" && sync "$rc_attempt"; } || return 1`;
+    const before =
+      creates === null ? [begin] : [discardUnfinishedResult(creates), begin, noteUnfinishedResult(creates)];
+    return [...before, timed(run)].join("\n");
   },
   functions: [STEP_FUNCTIONS],
   isNotNeeded,

@@ -8,6 +8,7 @@ import { NO_QUERIES, unitKey } from "../../model/node/node-query.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
+import { isUnfinishedResult } from "../../shell/unfinished-result.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys, environmentName, withDefaultId } from "../common-keys.ts";
 import type {
@@ -183,6 +184,7 @@ function triggerName({ role, spec }: DeclaredResource): UnitName {
  */
 function hasRun(resource: DeclaredResource<CommandSpec>, facts: NodeFacts): boolean | null {
   const { creates } = resource.spec;
+  if (creates !== undefined && isUnfinishedResult(creates, facts)) return false;
   const path = creates === undefined ? undefined : facts.paths.get(creates);
   const check = checkOf(resource);
   if (check === null) return path === undefined ? null : path.found !== null;

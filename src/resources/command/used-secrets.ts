@@ -29,6 +29,7 @@ const storeDigest: (input: UsedDigest) => NodeOperation = defineOperation<UsedDi
     const [digest = "none"] = probeAnswerLines({ probe: USED, key }, facts);
     return [{ phase: "record", operation: storeDigest({ key, digest: /^\w+$/.test(digest) ? digest : "none" }) }];
   },
+  flush: "itself",
 });
 
 export function usedSecretsQuery({ key }: CheckQuery): ProbeQuery {

@@ -134,6 +134,7 @@ const requireUser = defineOperation<{ readonly user: string }>("require-user", {
   shell: ({ user }) => `id -u -- ${quote(user)} || rc_fail no-such-owner ${quote(`there is no user ${user}`)}`,
   simulate: () => null,
   inverse: () => [],
+  flush: "itself",
 });
 
 export const cron: ResourceType<CronSpec> = {

@@ -35,6 +35,7 @@ const makeParent = defineOperation<OwnedPath & Parent>("make-parent", {
       ? null
       : makeDirectory(node, { do: "make-directory", ...parent }),
   inverse: ({ path, child }) => [{ phase: "path", operation: removeEmptyParent({ path, child }) }],
+  flush: "itself",
 });
 
 const removeEmptyParent = defineOperation<Parent>("remove-empty-parent", {

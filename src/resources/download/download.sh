@@ -207,7 +207,7 @@ rc_my_save_unpacked() {
     rc_my_unusual_attributes -false >"$rc_my_saved/groups"
   rc_my_existing "$rc_my_saved"/*/files "$rc_my_saved"/*/directories |
     rc_my_as_owner tar -c --no-recursion --null -T - -f - >"$rc_my_saved/partial" &&
-    sync "$rc_my_saved/partial" && mv -- "$rc_my_saved/partial" "$rc_my_saved/files.tar"
+    rc_flush_disks "$rc_my_saved" && mv -- "$rc_my_saved/partial" "$rc_my_saved/files.tar" && sync "$rc_my_saved"
 }
 
 # edit|unknown PATH: backs up the files listed on stdin whose content matches neither the old nor the new version.
@@ -244,9 +244,10 @@ rc_my_unpack() {
   rc_my_clear "$rc_my_record" && rc_my_make_room || return 1
   # The record comes first, so that an interrupted run shows as drift and leaves no unlisted file.
   mkdir -p -- "${rc_my_record%/*}" && rm -rf -- "$rc_my_record" && mv -- "$rc_my_work/record" "$rc_my_record" || return 1
+  rc_flush_disks "$rc_my_record" || return 1
   cat "$rc_my_work/directories" "$rc_my_work/files" | tr '\n' '\0' |
     tar -c -C "$rc_my_work/tree" --owner="+$(stat -c %u .)" --group="+$(stat -c %g .)" --numeric-owner --no-recursion --null -T - -f - |
-    rc_my_as_owner tar -x --no-overwrite-dir -f - && sync -f . || return 1
+    rc_my_as_owner tar -x --no-overwrite-dir -f - || return 1
   ! rc_labels_tree || cat "$rc_my_record/made" "$rc_my_work/files" | tr '\n' '\0' | xargs -0 -r restorecon
   rm -rf -- "$rc_my_work"
 }

@@ -173,6 +173,7 @@ case \${rc_my_sum%% *} in ${digests.join(" | ")}) return 0 ;; esac
 rc_fail content-mismatch ${quote(`${path} changed after it was read; apply again`)}`,
     simulate: () => null,
     inverse: () => [],
+    flush: "itself",
   },
 );
 

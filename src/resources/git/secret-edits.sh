@@ -30,7 +30,7 @@ rc_my_save_secret_edits() {
   (
     umask 077
     mkdir -p "$rc_my_copies" &&
-      printf '%s\n' "$rc_my_files" | tr '\n' '\0' | rc_my_as_owner tar -c --null -T - -f - >"$rc_my_copy"
+      printf '%s\n' "$rc_my_files" | tr '\n' '\0' | rc_my_as_owner tar -c --null -T - -f - >"$rc_my_copy" && sync "$rc_my_copy"
   ) || {
     rm -f "$rc_my_copy"
     rc_fail write-failed "the changed files with secrets in $rc_my_checkout could not be saved; can its owner read them?"

@@ -14,4 +14,5 @@ export const setLink = defineOperation<{ readonly path: string; readonly target:
   inverse: ({ path }) => [restoreFile(path)],
   writes: ({ path }) => [path],
   overwrites: ({ path }) => ({ path, sums: [], saves: "foreign" }),
+  flush: "itself",
 });

@@ -5,15 +5,31 @@ rc_my_remove_tree() {
   if findmnt -ln -o TARGET | sed 's|.*|:&/|' | grep -qF ":$(pwd -P)/${rc_my_name#./}/"; then
     rc_fail not-removable "a file system is mounted in $1"
   elif [ -n "$rc_attempt" ]; then
-    mkdir -p -- "$rc_attempt/trees${1%/*}" && mv -T -- "$rc_my_name" "$rc_attempt/trees$1"
+    mkdir -p -- "$rc_attempt/trees${1%/*}" && rc_my_save_tree "$rc_attempt/trees$1"
   else
     rm -rf -- "$rc_my_name"
   fi
 }
 
+rc_my_is_beside_backup() { [ "$(findmnt -no TARGET -T .)" = "$(findmnt -no TARGET -T "$rc_attempt")" ]; }
+
+# COPY: moves the tree there. Between file systems, mv would delete it before its copy is on disk.
+rc_my_save_tree() {
+  if rc_my_is_beside_backup; then
+    mv -T -- "$rc_my_name" "$1"
+  else
+    rm -rf -- "$rc_attempt/tree.new" && cp -aT -- "$rc_my_name" "$rc_attempt/tree.new" && rc_flush_disks "$rc_attempt" &&
+      mv -T -- "$rc_attempt/tree.new" "$1" && sync "${1%/*}" && rm -rf -- "$rc_my_name"
+  fi
+}
+
 rc_my_restore_tree() {
   [ -e "$rc_attempt/trees$1" ] || [ -L "$rc_attempt/trees$1" ] || return 0
-  mv -T -- "$rc_attempt/trees$1" "$rc_my_name"
+  if rc_my_is_beside_backup; then
+    mv -T -- "$rc_attempt/trees$1" "$rc_my_name"
+  else
+    cp -aT --remove-destination -- "$rc_attempt/trees$1" "$rc_my_name"
+  fi
 }
 
 # Takes "OWNER:GROUP MODE PATH" records, where - leaves a value alone. It acts on an open descriptor whose path it has
@@ -46,7 +62,8 @@ rc_my_set_attributes() {
   if [ -n "$rc_my_saved" ] && [ ! -e "$rc_my_saved" ]; then
     find "$@" '(' -false ${rc_my_user:+-o ! -user "$rc_my_user"} ${rc_my_group:+-o ! -group "$rc_my_group"} \
       ${rc_my_directory_mode:+-o -type d ! -perm "$rc_my_directory_mode"} \
-      ${rc_my_file_mode:+-o -type f ! -perm "$rc_my_file_mode"} ')' -printf "%U:%G %m $rc_my_base/%p\\0" >"$rc_my_saved" || return 1
+      ${rc_my_file_mode:+-o -type f ! -perm "$rc_my_file_mode"} ')' -printf "%U:%G %m $rc_my_base/%p\\0" >"$rc_my_saved" &&
+      sync "$rc_my_saved" || return 1
   fi
   rc_my_set_owners "$rc_my_user${rc_my_group:+:$rc_my_group}" "$@" \
     '(' -false ${rc_my_user:+-o ! -user "$rc_my_user"} ${rc_my_group:+-o ! -group "$rc_my_group"} ')' || return 1

@@ -90,6 +90,7 @@ fi`,
     const value = liveValue(path, facts);
     return value === undefined || value === WRITE_ONLY ? [] : [{ phase: "path", operation: setLive({ path, value }) }];
   },
+  flush: "itself",
 });
 
 function procPath({ name }: SysctlSpec): string {

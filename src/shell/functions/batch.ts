@@ -1,12 +1,6 @@
 import togetherFunctionsScript from "./together-functions.sh";
 
 /**
- * The amount of dirty data in KiB above which files are flushed individually, since flushing the file system would wait
- * for other writers.
- */
-const DIRTY_KILOBYTES = 65_536;
-
-/**
  * Shell functions that write many files and directories in one batch, using a few processes per directory instead of a
  * dozen per file. Batching applies only where root alone can rename entries. After any failure, the steps run one by
  * one, which reports the cause.
@@ -17,7 +11,6 @@ const DIRTY_KILOBYTES = 65_536;
  * - `rc_all_alone DIRECTORY…` to check that only root can write there, and to collect `rc_disks`.
  * - `rc_all_made DIRECTORY…` and `rc_all_staged DIRECTORY…` to create missing and staging directories.
  * - `rc_all_kept BUT DIRECTORY FILE…` to copy attributes, and `rc_all_same SUM FILE…` to verify checksums.
- * - `rc_flush FILE…` to flush the result to disk.
+ * - `rc_flush_batch FILE…` and `rc_flush_pending` to flush the files and the pending restarts to disk.
  */
-export const BATCH_FUNCTIONS = `rc_dirty_kilobytes=${DIRTY_KILOBYTES}
-${togetherFunctionsScript}`;
+export const BATCH_FUNCTIONS: string = togetherFunctionsScript;

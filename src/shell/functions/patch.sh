@@ -37,6 +37,7 @@ rc_pa_patch() {
     if "$rc_pa_restarts"; then rc_pa_restart_stale || return 1; fi
     rc_pa_check_services || return 1
   fi
+  rc_flush_disks || return 1
   rc_store "$rc_pa_name/done" "$(rc_pa_summary)" || rc_fail write-failed
 }
 

@@ -48,10 +48,14 @@ rc_all_staged() {
   mkdir -m 700 -- "$@" && rc_bare "$@"
 }
 
-rc_flush() {
-  rc_kilobytes=0
-  { while read -r rc_word rc_kilobytes rc_rest && [ "$rc_word" != Dirty: ]; do :; done </proc/meminfo; } 2>/dev/null
-  if [ "${rc_kilobytes:-0}" -gt "$rc_dirty_kilobytes" ]; then sync -- "$@"; else sync -f -- $rc_disks; fi
+rc_flush_batch() {
+  if rc_is_disk_busy; then rc_flush_files "$@"; else rc_flush_disks $rc_disks; fi
+}
+
+# A file system keeps its renames in order, but two file systems do not.
+rc_flush_pending() {
+  set -- $rc_disks
+  [ $# = 1 ] || rc_flush_files "$rc_state/pending"
 }
 
 rc_all_kept() {

@@ -33,11 +33,13 @@ export const ACCESS_CONFIG_OPERATIONS = {
       simulatedCommands.runCommand(node, { do: "run-command", run: `check ${program}`, creates: null }),
     inverse: () => [],
     runsProgram: true,
+    flush: "itself",
   },
   "load-config": {
     shell: loadConfig,
     functions: [LOAD_FUNCTIONS],
     simulate: () => null,
     inverse: (operation) => [{ phase: "service", operation: { ...operation, reverts: true } }],
+    flush: "itself",
   },
 } satisfies Partial<OperationDefinitions>;

@@ -11,6 +11,7 @@ import { RUNNING_UNIT_FUNCTIONS } from "../functions/running-units.ts";
 import { hereDocumentOnFd5, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { renderRunStep } from "../parcels/run-step.ts";
 import { quote } from "../text.ts";
+import { discardUnfinishedResult, noteUnfinishedResult } from "../unfinished-result.ts";
 import type { OperationDefinitions } from "./contract.ts";
 import { RUNS_COMMAND, undeclaredRollback } from "./contract.ts";
 
@@ -22,7 +23,10 @@ const runCommand: OperationBlock<"run-command"> = ({ run, creates }) => {
   const timed = `rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(run)}`;
   if (creates === null) return timed;
   const path = quote(creates);
-  return `if [ -e ${path} ] || [ -L ${path} ]; then rc_code=${NOT_NEEDED}; return 0; fi\n${timed}`;
+  return `${discardUnfinishedResult(creates)}
+if [ -e ${path} ] || [ -L ${path} ]; then rc_code=${NOT_NEEDED}; return 0; fi
+${noteUnfinishedResult(creates)}
+${timed}`;
 };
 
 export const COMMAND_OPERATIONS = {
@@ -60,5 +64,6 @@ export const COMMAND_OPERATIONS = {
       return null;
     },
     inverse: () => "reboots the node",
+    flush: "itself",
   },
 } satisfies Partial<OperationDefinitions>;

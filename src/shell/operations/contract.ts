@@ -61,6 +61,12 @@ export interface OperationDefinition<Input> {
   readonly writes?: (input: Input) => readonly string[];
   /** Returns the file whose content the operation replaces or removes, so that manual edits can be saved first. */
   readonly overwrites?: (input: Input) => Overwrite;
+  /**
+   * When the operation's writes reach the disk. By default, all local disks are flushed right after it. `itself` means
+   * that it leaves nothing unflushed but rollcall's records. `at-end` puts the flush after the run's last step, for an
+   * operation that a later run can see and repeat, or that runs while a service is down.
+   */
+  readonly flush?: "itself" | "at-end";
   /** If true, the operation starts a program to which the step's timeout applies. */
   readonly runsProgram?: true;
   /** If true, services are monitored for `health_wait` after the operation. */

@@ -39,12 +39,14 @@ export const FILE_OPERATIONS = {
       sums: [content.sha256],
       saves: onlyNew || onlyAdds ? "preserved" : "foreign",
     }),
+    flush: "itself",
   },
   "make-directory": {
     shell: renderMakeDirectory,
     functions: [FILE_FUNCTIONS],
     simulate: simulatedFiles.makeDirectory,
     inverse: ({ path }, facts) => [restoreDirectory(path, facts)],
+    flush: "itself",
   },
   "remove-file": {
     shell: removeFile,
@@ -55,11 +57,13 @@ export const FILE_OPERATIONS = {
     // Only edits of files that rollcall wrote are saved. Any other file may be declared absent to destroy it, such as a
     // leaked key.
     overwrites: ({ path }) => ({ path, sums: [], saves: "edited" }),
+    flush: "itself",
   },
   "remove-directory": {
     shell: removeDirectory,
     functions: [FILE_FUNCTIONS],
     simulate: (node, { path }) => simulatedFiles.removeDirectory(node, path),
     inverse: ({ path }, facts) => [restoreDirectory(path, facts)],
+    flush: "itself",
   },
 } satisfies Partial<OperationDefinitions>;

@@ -72,6 +72,10 @@ export function overwritesOf(steps: readonly Step[]): readonly Overwrite[] {
     .filter(({ path }) => !path.startsWith(`${STATE_DIRECTORY}/`));
 }
 
+export function flushOf(operation: NodeOperation): "itself" | "after" | "at-end" {
+  return operationOf(operation).flush ?? "after";
+}
+
 export function runsProgram(operation: NodeOperation): boolean {
   return operationOf(operation).runsProgram === true;
 }

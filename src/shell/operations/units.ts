@@ -59,10 +59,9 @@ function who(unit: UnitName): string {
  * it.
  */
 const notePending: OperationBlock<"note-pending"> = ({ unit, how, because }) =>
-  `rc_store ${quote(pendingFile(unit))} ${quote(formatPendingRestart(unit, { how, because }))} &&
-sync "$rc_state/pending" || rc_fail write-failed`;
+  `rc_store ${quote(pendingFile(unit))} ${quote(formatPendingRestart(unit, { how, because }))} || rc_fail write-failed`;
 
-/** Clears a pending restart. This is not flushed to disk, because a power cut would only cause one extra restart. */
+/** Clears a pending restart. If a power cut comes before the run's records are flushed, the restart is repeated. */
 const clearPending: OperationBlock<"clear-pending"> = ({ unit }) =>
   `rm -f "$rc_state"/${quote(pendingFile(unit))} || rc_fail write-failed`;
 
@@ -111,6 +110,7 @@ export const UNIT_OPERATIONS = {
     simulate: (node, { user }) => simulatedUnits.reloadDaemon(node, user),
     inverse: (operation) => [{ phase: "daemon", operation }],
     runsProgram: true,
+    flush: "itself",
   },
   "enable-unit": {
     shell: enableUnit,
@@ -118,6 +118,7 @@ export const UNIT_OPERATIONS = {
     simulate: (node, { unit, reenable }) => simulatedUnits.enableUnit(node, unit, reenable),
     inverse: enablementBefore,
     runsProgram: true,
+    flush: "at-end",
   },
   "disable-unit": {
     shell: disableUnit,
@@ -125,6 +126,7 @@ export const UNIT_OPERATIONS = {
     simulate: (node, { unit }) => simulatedUnits.disableUnit(node, unit),
     inverse: enablementBefore,
     runsProgram: true,
+    flush: "at-end",
   },
   "start-unit": {
     shell: startUnit,
@@ -133,6 +135,7 @@ export const UNIT_OPERATIONS = {
     inverse: activityBefore,
     runsProgram: true,
     mayStartServices: true,
+    flush: "at-end",
   },
   "stop-unit": {
     shell: stopUnit,
@@ -140,6 +143,7 @@ export const UNIT_OPERATIONS = {
     simulate: (node, { unit }) => simulatedUnits.stopUnit(node, unit),
     inverse: activityBefore,
     runsProgram: true,
+    flush: "at-end",
   },
   "restart-unit": {
     shell: restartUnit,
@@ -148,6 +152,7 @@ export const UNIT_OPERATIONS = {
     inverse: activityBefore,
     runsProgram: true,
     mayStartServices: true,
+    flush: "at-end",
   },
   "reload-unit": {
     shell: reloadUnit,
@@ -156,6 +161,7 @@ export const UNIT_OPERATIONS = {
     inverse: activityBefore,
     runsProgram: true,
     mayStartServices: true,
+    flush: "at-end",
   },
   "note-pending": {
     shell: notePending,
@@ -164,6 +170,7 @@ export const UNIT_OPERATIONS = {
       return null;
     },
     inverse: pendingBefore,
+    flush: "itself",
   },
   "clear-pending": {
     shell: clearPending,
@@ -172,6 +179,7 @@ export const UNIT_OPERATIONS = {
       return null;
     },
     inverse: pendingBefore,
+    flush: "itself",
   },
   "validate-unit": {
     shell: ({ run }) => runValidation(run),
@@ -179,5 +187,6 @@ export const UNIT_OPERATIONS = {
     simulate: (node, { run }) => simulatedCommands.simulateValidation(node, run),
     inverse: () => [],
     runsProgram: true,
+    flush: "itself",
   },
 } satisfies Partial<OperationDefinitions>;

@@ -86,12 +86,14 @@ export const UPGRADE_OPERATIONS = {
     simulate: simulatedBinaries.stopService,
     inverse: undeclaredRollback,
     runsProgram: true,
+    flush: "at-end",
   },
   "place-staged": {
     shell: renderPlaceStaged,
     functions: [UPGRADE_FUNCTIONS],
     simulate: simulatedBinaries.placeStaged,
     inverse: undeclaredRollback,
+    flush: "at-end",
   },
   "drop-staged": {
     shell: renderDropStaged,
@@ -148,18 +150,21 @@ export const UPGRADE_OPERATIONS = {
     simulate: simulatedContainers.stopContainer,
     inverse: undeclaredRollback,
     runsProgram: true,
+    flush: "at-end",
   },
   "swap-container": {
     shell: renderSwapContainer,
     functions: [...CONTAINERS],
     simulate: simulatedContainers.swapContainer,
     inverse: undeclaredRollback,
+    flush: "at-end",
   },
   "start-container": {
     shell: renderStartContainer,
     functions: [...CONTAINERS],
     simulate: simulatedContainers.startContainer,
     inverse: undeclaredRollback,
+    flush: "at-end",
   },
   "watch-container": {
     shell: renderWatchContainer,

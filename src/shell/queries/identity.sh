@@ -19,6 +19,7 @@ rc_print_identity() {
   rc_read_fence
   [ -z "$rc_fence" ] || printf 'fence %s\n' "$rc_fence"
   [ -z "$rc_authority" ] || printf 'authority %s\n' "$rc_authority"
+  for rc_file in "$rc_state"/unfinished/*; do [ ! -e "$rc_file" ] || printf 'unfinished %s\n' "${rc_file##*/}"; done
   if [ -s "$rc_state/at-work" ] && command -v flock >/dev/null 2>&1; then
     flock -s -n 9 9<"$rc_state/lock" || [ $? -ne 1 ] || echo busy
   fi

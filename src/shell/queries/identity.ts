@@ -13,7 +13,7 @@ import rpmReboot from "./rpm-reboot.sh";
 /** The facts that are read from every node, regardless of its resources. */
 export type IdentityFacts = Pick<
   NodeFacts,
-  "identity" | "pending" | "fence" | "authority" | "busy" | "lastRun" | "undone" | "owned" | "newerState"
+  "identity" | "pending" | "fence" | "authority" | "busy" | "lastRun" | "undone" | "owned" | "newerState" | "unfinished"
 >;
 
 /** The names of the output sections of the identity query. */
@@ -47,6 +47,7 @@ export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFa
   const pending = (sections.get(PENDING) ?? "").split("\n");
   const leftBehind = (sections.get(LEFT_BEHIND) ?? "").split("\n").slice(0, -1);
   const owned = parseOwned(leftBehind, authority?.fleet);
+  const unfinished = new Set(values("unfinished"));
   const newerState =
     newerNodeFormat(values("format")[0]) ??
     describeNewerPendingEntry(pending) ??
@@ -68,6 +69,7 @@ export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFa
     lastRun: runRecord(parseOutcome(sections.get(LEFT_BEHIND) ?? "")),
     owned,
     ...(newerState !== undefined && { newerState }),
+    ...(unfinished.size > 0 && { unfinished }),
   };
 }
 

@@ -44,7 +44,7 @@ main "$@"; }`;
  */
 export function armGuard(unit: string, { waitMs, until }: RollbackGuard): string {
   const name = guardName(unit);
-  return `cat >"$rc_stack/guard.new" <<'RC_GUARD' && mv -f -- "$rc_stack/guard.new" "$rc_stack/guard" || return 1
+  return `cat >"$rc_stack/guard.new" <<'RC_GUARD' && sync "$rc_stack/guard.new" && mv -f -- "$rc_stack/guard.new" "$rc_stack/guard" || return 1
 ${guardScript(name, Math.ceil(waitMs / 1000), until)}
 RC_GUARD
 rc_guard=${name}

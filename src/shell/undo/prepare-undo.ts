@@ -51,7 +51,6 @@ ${appendNotes(rollback.notes ?? [])} || return 1
 cat >"$rc_attempt/do" <<'RC_UNDO' || { rm -f -- "$rc_attempt/do"; return 1; }
 ${undoScript(rollback, request)}
 RC_UNDO
-sync "$rc_attempt/do"
 ${guard === null ? '[ ! -e "$rc_stack/state" ] || rm -f -- "$rc_stack/state"' : armGuard(unit, guard)}`;
 }
 
@@ -72,7 +71,7 @@ cat >"$rc_attempt/do.new" <<'RC_UNDO' || return 1
 ${undoScript(rollback, request)}
 RC_UNDO
 rc_begun=$rc_attempt/begun
-printf '' >"$rc_begun" && sync "$rc_attempt/do.new" && mv -f -- "$rc_attempt/do.new" "$rc_attempt/do" || return 1
+printf '' >"$rc_begun" && rc_flush_disks "$rc_attempt" && mv -f -- "$rc_attempt/do.new" "$rc_attempt/do" || return 1
 { read -r rc_boot </proc/sys/kernel/random/boot_id; } 2>/dev/null
 printf '%s\\n' "$rc_boot" ${EARLIER_PASS} >"$rc_begun" || return 1
 ${guard === null ? "" : armGuard(unit, guard)}`;
@@ -120,7 +119,7 @@ for rc_path in ${paths.map(quote).join(" ")}; do
 [ ! -e "$rc_path" ] && [ ! -L "$rc_path" ] || set -- "$@" "$rc_path"
 done
 [ $# = 0 ] || cp -al --parents -- "$@" "$rc_attempt/before" 2>/dev/null || {
-rm -rf -- "$rc_attempt/before" && mkdir -- "$rc_attempt/before" && cp -a --parents -- "$@" "$rc_attempt/before" && sync -f "$rc_attempt"
+rm -rf -- "$rc_attempt/before" && mkdir -- "$rc_attempt/before" && cp -a --parents -- "$@" "$rc_attempt/before" && rc_flush_disks "$rc_attempt"
 } || return 1`;
 }
 

@@ -5,8 +5,11 @@ rc_roll_back() {
     /bin/sh "$rc_top/do" >"$rc_top/why" 2>"$rc_top/log" 3>&- 7>&- 8>&- 9>&-
     case $? in
       0)
-        rc_drop_rollback "$rc_top"
-        continue
+        if rc_flush_disks; then
+          rc_drop_rollback "$rc_top"
+          continue
+        fi
+        rc_undone=undo-failed rc_why=${rc_why:-flush-failed: $rc_detail}
         ;;
       3) rc_undone=stays ;;
       *) rc_undone=undo-failed ;;

@@ -3,7 +3,7 @@
 rc_store "undo/${rc_stack##*/}/state" "armed $rc_run" || return 1
 if [ -d /run/systemd/system ]; then
   mkdir -p /etc/systemd/system/multi-user.target.wants
-  cat >/etc/systemd/system/"$rc_guard".service <<RC_UNIT || return 1
+  cat >/etc/systemd/system/"$rc_guard".new <<RC_UNIT || return 1
 [Unit]
 Description=Takes back what rollcall changed unless it is confirmed
 RequiresMountsFor=$rc_state
@@ -13,8 +13,9 @@ Type=exec
 Restart=on-failure
 ExecStart=/bin/sh $rc_stack/guard $rc_state $rc_stack
 RC_UNIT
+  sync /etc/systemd/system/"$rc_guard".new && mv -f /etc/systemd/system/"$rc_guard".new /etc/systemd/system/"$rc_guard".service || return 1
   ln -sf ../"$rc_guard".service /etc/systemd/system/multi-user.target.wants/"$rc_guard".service
-  sync -f /etc/systemd/system
+  rc_flush_files /etc/systemd/system /etc/systemd/system/multi-user.target.wants || return 1
   systemd-run -q --no-block --collect -p Restart=on-failure -p RestartSec=1 --unit="$rc_guard-$rc_run" \
     /bin/sh "$rc_stack/guard" "$rc_state" "$rc_stack" 3>&- 9>&- || systemctl -q is-active "$rc_guard-$rc_run" || return 1
 else

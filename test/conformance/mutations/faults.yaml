@@ -296,3 +296,35 @@
   file: src/plan/upgrades/find-steps.ts
   find: "else if (route !== undefined) routes = [...routes, [...route, upgrade]];"
   replace: ""
+
+# Power cuts. These need real nodes.
+- name: confirmation-is-not-flushed
+  test: test/fleet/power/write-order.test.ts
+  title: a revoked key stays revoked
+  file: src/shell/undo/guard-script.ts
+  find: ") rc_store "
+  replace: ") rc_replace_record "
+- name: backup-is-not-flushed
+  test: test/fleet/power/write-order.test.ts
+  title: restores the real content after a cut during its apply
+  file: src/shell/parcels/run-step.ts
+  find: "    ...copies,\n"
+  replace: "    'rc_flush_disks() { :; }',\n    ...copies,\n"
+- name: result-is-not-flushed
+  test: test/fleet/power/write-order.test.ts
+  title: what commands, packages and checkouts wrote
+  file: src/shell/write-order.sh
+  find: "  if rc_flush_disks; then"
+  replace: "  if :; then"
+- name: started-service-is-not-flushed
+  test: test/fleet/power/write-order.test.ts
+  title: while a disk fails to flush
+  file: src/shell/write-order.ts
+  find: flushOf(one) === "at-end"
+  replace: "false"
+- name: record-is-not-flushed
+  test: test/fleet/power/write-order.test.ts
+  title: what commands, packages and checkouts wrote
+  file: src/shell/write-order.ts
+  find: rc_flush_records || rc_report_unflushed
+  replace: ":"

@@ -56,6 +56,12 @@ function passesUnmutated(test: Test, name: string): boolean {
   return results.some(({ fullName, status }) => fullName === name && status === "passed");
 }
 
+/** Tests on real nodes run the built program. */
+function writeSource(path: string, text: string, { file }: Test): void {
+  writeFileSync(path, text);
+  if (file.startsWith("test/fleet/")) spawnSync(process.execPath, ["build.mjs"], { cwd: copy, stdio: "ignore" });
+}
+
 function check(tests: readonly Test[], { file, find, replace }: Mutation): MutationResult {
   const path = join(copy, file);
   const original = readFileSync(path, "utf8");
@@ -63,9 +69,9 @@ function check(tests: readonly Test[], { file, find, replace }: Mutation): Mutat
   if (parts.length !== 2) return { outcome: "not run", detail: `the text is not in ${file} exactly once` };
   let passed = 0;
   for (const test of tests) {
-    writeFileSync(path, parts.join(replace));
+    writeSource(path, parts.join(replace), test);
     const results = runTests(test);
-    writeFileSync(path, original);
+    writeSource(path, original, test);
     const failed = results.filter((one) => one.status === "failed" && !CRASH.test(one.failureMessages.join()));
     const caught = failed.find(({ fullName }) => passesUnmutated(test, fullName));
     if (caught !== undefined) return { outcome: "caught", detail: caught.fullName };

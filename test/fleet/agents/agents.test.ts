@@ -41,7 +41,7 @@ let node: FleetNode;
 let repository: FleetRepository;
 
 beforeAll(async () => {
-  fleet = await startFleet({ id: "agents", nodes: 1 });
+  fleet = await startFleet({ id: "agents", nodes: 1, disk: "xfs" });
   [node] = fleet.nodes as [FleetNode];
   repository = new FleetRepository(fleet, { T: SECRET });
   repository.writeFleet({}, () => ({ agents: AGENTS }));

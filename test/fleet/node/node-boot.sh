@@ -8,7 +8,7 @@ self=$(readlink -f "$0") directory=$2
 . "$directory/../../env"
 . "$directory/env"
 : "${lower:?}" "${apt:?}" "${cgroup:?}" "${bridge:?}" "${prefix_length:?}"          # the fleet's
-: "${name:?}" "${address:?}" "${mac:?}" "${veth:?}" "${light:?}"                    # the node's
+: "${name:?}" "${address:?}" "${mac:?}" "${veth:?}" "${light:?}" "${disk?}"         # the node's
 devices='null zero full random urandom tty fuse net/tun'
 
 # Outside the node's namespaces. The end of a PID namespace by reboot(2) reaches its parent as SIGHUP, hence 129; the
@@ -16,6 +16,8 @@ devices='null zero full random urandom tty fuse net/tun'
 supervise() {
   echo 0 >"$cgroup/$name/cgroup.procs"
   local status=129
+  echo $$ >"$directory/supervisor"
+  if [[ -n $disk || -x ${lower%%:*}/usr/sbin/dockerd ]]; then "${self%/*}/disk.sh" mount "$directory"; fi
   while ((status == 129)); do
     status=0
     rm -f "$directory/pid"
@@ -40,19 +42,22 @@ cable() { # cable OUTER_NAMESPACE: eth0 inside, $veth on the bridge outside
 read_only() { mount --bind "$1" "$1" && mount -o remount,bind,ro "$1"; }
 
 mount_tree() { # mount_tree ROOT: disk, kernel views and devices of the node, under ROOT
-  local root=$1 x
-  # Without `volatile`, each `sync -f` and each shutdown flushes this machine's whole disk. A killed node loses no write
-  # either way, because the page cache is this machine's, so the mark of the previous mount can be removed.
-  rm -rf "$directory/work/work/incompat/volatile"
-  mount -t overlay overlay \
-    -o "lowerdir=$lower,upperdir=$directory/upper,workdir=$directory/work,metacopy=off,redirect_dir=off,volatile" "$root"
+  local root=$1 x layers="upperdir=$directory/system/upper,workdir=$directory/system/work"
+  if [[ -z $disk ]]; then
+    # Without `volatile`, each `sync -f` and each shutdown flushes this machine's whole disk. A killed node loses no write
+    # either way, because the page cache is this machine's, so the mark of the previous mount can be removed.
+    rm -rf "$directory/work/work/incompat/volatile"
+    layers="upperdir=$directory/upper,workdir=$directory/work,volatile"
+  fi
+  mount -t overlay overlay -o "lowerdir=$lower,$layers,metacopy=off,redirect_dir=off" "$root"
+  [[ -z $disk ]] || mount --mkdir --bind "$directory/data" "$root/data"
   mount --bind "$apt" "$root/srv/apt"
   mount -o remount,bind,ro "$root/srv/apt"
   # A container engine stacks an overlay of its own, which an overlay cannot carry.
   if [[ -x $root/usr/sbin/dockerd ]]; then
     for x in var/lib/docker var/lib/containerd var/lib/containers; do
-      mkdir -p "$directory/volumes/$x" "$root/$x"
-      mount --bind "$directory/volumes/$x" "$root/$x"
+      mkdir -p "$directory/system/volumes/$x" "$root/$x"
+      mount --bind "$directory/system/volumes/$x" "$root/$x"
     done
   fi
 

@@ -98,6 +98,8 @@ async function must(node: FleetNode | undefined, script: string): Promise<string
 }
 
 interface Merged {
+  /** The parcel's id. The default is the version. */
+  readonly id?: string;
   readonly greeting?: string;
   /** The default upgrades all nodes at once and continues after failures. */
   readonly strategy?: Readonly<Record<string, string>>;
@@ -105,7 +107,7 @@ interface Merged {
 
 /** Merges an upgrade parcel for this image. If a greeting is given, the parcel also changes the config. */
 export function mergeImage(fleet: ParcelFleet, version: Release, address: string, more: Merged = {}): void {
-  const { greeting, strategy = { type: "all_at_once", force_continue: "true" } } = more;
+  const { id = version, greeting, strategy = { type: "all_at_once", force_continue: "true" } } = more;
   const template = "{{ vars.greeting }}\n";
   const hash = `sha256:${createHash("sha256").update(template).digest("hex")}`;
   const config =
@@ -116,8 +118,8 @@ export function mergeImage(fleet: ParcelFleet, version: Release, address: string
           payload: { config: hash },
         };
   fleet.change({
-    [`parcels/${version}/parcel.yaml`]: JSON.stringify({
-      id: version,
+    [`parcels/${id}/parcel.yaml`]: JSON.stringify({
+      id,
       kind: "upgrade",
       profile: "api",
       binary_name: "api",
@@ -126,13 +128,13 @@ export function mergeImage(fleet: ParcelFleet, version: Release, address: string
       strategy: { ...strategy, health_wait: "1500ms" },
       ...config,
     }),
-    [`parcels/${version}/registration.yaml`]: JSON.stringify({
+    [`parcels/${id}/registration.yaml`]: JSON.stringify({
       generation: String(fleet.generation + 1),
       by: "octocat",
       at: new Date().toISOString(),
       targets: fleet.nodes.map(({ name }) => name),
     }),
-    ...(greeting === undefined ? {} : { [`parcels/${version}/templates/config`]: template }),
+    ...(greeting === undefined ? {} : { [`parcels/${id}/templates/config`]: template }),
   });
 }
 

@@ -19,7 +19,7 @@ let fleet: ParcelFleet;
 let images: Readonly<Record<Release, string>>;
 
 beforeAll(async () => {
-  fleet = await ParcelFleet.start("containers", SHAPES.length, RICH_IMAGE);
+  fleet = await ParcelFleet.startOnDisks({ id: "containers", nodes: SHAPES.length, extraPackages: RICH_IMAGE });
   images = await bringContainers(fleet, SHAPES);
 });
 afterAll(() => fleet?.stop());

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { FleetRepository } from "../command-line.ts";
-import { type Fleet, startFleet } from "../fleet.ts";
+import { type Fleet, type FleetOptions, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 
 const FLEET_FILE = "roster/fleet.yaml";
@@ -39,6 +39,11 @@ export class ParcelFleet {
     return new ParcelFleet(
       await startFleet({ id, nodes, suite, light, ...(extraPackages === undefined ? {} : { extraPackages }) }),
     );
+  }
+
+  /** Starts nodes whose power cuts lose what was not flushed. */
+  static async startOnDisks(options: FleetOptions): Promise<ParcelFleet> {
+    return new ParcelFleet(await startFleet({ disk: "ext4", ...options }));
   }
 
   async stop(): Promise<void> {

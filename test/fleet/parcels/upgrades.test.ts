@@ -30,7 +30,7 @@ const ALL = { type: "all_at_once", force_continue: "true" };
 let fleet: ParcelFleet;
 
 beforeAll(async () => {
-  fleet = await ParcelFleet.start("upgrades", 4);
+  fleet = await ParcelFleet.startOnDisks({ id: "upgrades", nodes: 4 });
   await bringService(fleet, RELEASES);
 });
 afterAll(() => fleet?.stop());

@@ -47,10 +47,10 @@ export const TOOL_PACKAGES = ["git", "cron", "unzip", "zip"];
 /** What all cases need. Most tests use this list, so that they share one image. */
 export const CONTRACT_PACKAGES = [...TOOL_PACKAGES, "ansible-core", "python3-apt"];
 
-type Case = ContractCase & { readonly type: string };
+export type Case = ContractCase & { readonly type: string };
 
 /** Loads the cases of every type, and fails for a type without a case file. `CONTRACT_TYPE=link` selects one type. */
-function contractCases(manager: string): Case[] {
+export function contractCases(manager: string): Case[] {
   const types = RESOURCE_CATALOGUE.filter(({ type }) => (process.env.CONTRACT_TYPE ?? type) === type);
   return types.flatMap(({ type }) => {
     const text = readFileSync(`test/fixtures/cases/contract/${type}.yaml`, "utf8");
@@ -74,10 +74,7 @@ export function catalogueContract(
   const expected = (key: "created" | "changed"): string[] => cases.map((one) => `${one.type}: ${one[key]}`);
   const removed = (): unknown[] =>
     cases.map((one, at) => (one.removed === undefined ? initial[at] : `${one.type}: ${one.removed}`));
-  const look = async (): Promise<string[]> => {
-    const printed = await host().sh(cases.map((one) => `(${one.look}\n) 2>/dev/null; echo ====`).join("\n"));
-    return cases.map(({ type }, at) => `${type}: ${printed.split("====")[at]?.replace(/\s+/g, " ").trim()}`);
-  };
+  const look = (): Promise<string[]> => lookAt(host(), cases);
   const step = (name: string, test: () => Promise<void>): void => it(name, test, 300_000);
 
   step("a failed first apply leaves nothing behind for any resource type", async () => {
@@ -184,13 +181,19 @@ export function finalCasesContract(host: () => RoleFleet): void {
   );
 }
 
-function removal({ remove, create }: Case): Resources {
+export function removal({ remove, create }: Case): Resources {
   return (
     remove ?? create.toReversed().map(({ validate: _validate, ...resource }) => ({ ...resource, state: "absent" }))
   );
 }
 
-async function prepared(host: RoleFleet, one: Case): Promise<Case> {
+/** Asks the machine for the state of each case. */
+export async function lookAt(host: RoleFleet, cases: readonly Case[]): Promise<string[]> {
+  const printed = await host.sh(cases.map((one) => `(${one.look}\n) 2>/dev/null; echo ====`).join("\n"));
+  return cases.map(({ type }, at) => `${type}: ${printed.split("====")[at]?.replace(/\s+/g, " ").trim()}`);
+}
+
+export async function prepared(host: RoleFleet, one: Case): Promise<Case> {
   const lines = (await host.sh(`set -e; umask 022\n${one.setup ?? ""}`)).split("\n");
   for (const [name, text] of Object.entries(one.files ?? {}))
     host.fleet.repository.write({ [`host-roles/host/files/${name}`]: text });

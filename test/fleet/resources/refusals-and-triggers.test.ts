@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { ParcelFleet } from "../parcels/parcel-fleet.ts";
 import { FAILING, RoleFleet } from "../role-fleet.ts";
 import { CONTRACT_PACKAGES } from "./catalogue-contract.ts";
 
 let host: RoleFleet;
 
 beforeAll(async () => {
-  host = await RoleFleet.start("refusals", CONTRACT_PACKAGES);
+  host = new RoleFleet(await ParcelFleet.startOnDisks({ id: "refusals", nodes: 1, extraPackages: CONTRACT_PACKAGES }));
   await host.sh(`set -e; mkdir -p /srv/in/bin /srv/app /srv/outside; cd /srv/in; seq 9999 >bin/run; echo mine >/srv/app/mine
 tar -czf good bin; head -c 5000 good >truncated; echo '<html>' >page
 tar -cPf climbing ../in/page; tar -cPf absolute /srv/in/page; zip -q climbing.zip ../in/page
@@ -90,9 +91,10 @@ describe("a command with run_on", () => {
   });
 
   it("still runs after a power cut between the triggering change and the command", async () => {
+    await host.sh("touch /run/first-boot");
     host.merge([
       input("3"),
-      { type: "command", run: "touch /srv/reached; sleep 99", creates: "/srv/reached" },
+      { type: "command", run: "touch /srv/reached; [ ! -e /run/first-boot ] || sleep 99", creates: "/srv/reached" },
       reaction,
     ]);
     const running = host.fleet.repository.start("/dev/null", "reconcile");

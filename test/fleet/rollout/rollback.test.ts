@@ -7,7 +7,7 @@ let fleet: ParcelFleet;
 const SHORT = "defaults: { user: ops, connect_timeout: 2s, confirm_wait: 4s }\nrollout: { health_wait: 300ms }\n";
 
 beforeAll(async () => {
-  fleet = await ParcelFleet.start("way-back", 1);
+  fleet = await ParcelFleet.startOnDisks({ id: "way-back", nodes: 1 });
   fleet.repository.write({ "roster/fleet.yaml": `version: 2\ngeneration: 1\nsignatures: off\n${SHORT}` });
   merge([]);
 });

@@ -67,7 +67,7 @@ test("reading a node's basic facts starts only one process besides the session's
   expect(await processesOf(() => factsOf(transport, target))).toBe(2);
 });
 
-test("a change takes one SSH round trip, a fixed number of processes and four more per command", async () => {
+test("a change takes one SSH round trip, a fixed number of processes and eight more per command", async () => {
   const exec = vi.spyOn(ssh2.Client.prototype, "exec");
   const target = targetOf(node);
   const change = async (steps: number, asked: number): Promise<number> => {
@@ -88,8 +88,9 @@ test("a change takes one SSH round trip, a fixed number of processes and four mo
   expect(await change(1, 200)).toBe(one);
   const perStep = (await change(2, 1)) - one;
   expect(await change(21, 1)).toBe(one + 20 * perStep);
-  // They are the step's subshell, timeout, the shell that runs the command, and the reader of its descriptor.
-  expect(perStep).toBe(4);
+  // They are the step's subshell, timeout, the shell that runs the command, and the reader of its descriptor. One more
+  // flushes the record of its start, and timeout, a shell and sync flush what it wrote.
+  expect(perStep).toBe(8);
   expect(exec).toHaveBeenCalledTimes(8);
 });
 

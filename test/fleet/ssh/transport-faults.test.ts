@@ -24,7 +24,7 @@ let node: FleetNode;
 let transport: Transport;
 
 beforeAll(async () => {
-  fleet = await startFleet({ id: "transport-faults", nodes: 1 });
+  fleet = await startFleet({ id: "transport-faults", nodes: 1, disk: "xfs" });
   [node] = fleet.nodes as [FleetNode];
 });
 afterAll(async () => {
@@ -139,7 +139,7 @@ describe("a node that fails during a change", () => {
   test("reports after a power cut which step was interrupted", async () => {
     const target = targetOf(node);
     const held = await holdStep(node, "held");
-    const steps = [commandStep("echo first >>/root/out; sync"), held.step, commandStep("echo last >>/root/out")];
+    const steps = [commandStep("echo first >>/root/out"), held.step, commandStep("echo last >>/root/out")];
     const result = runOn(transport, target, "run-power", steps);
     await held.begun();
     await node.kill();

@@ -36,7 +36,7 @@ describe("the example fleet on embedded demo nodes", () => {
     const items = itemsOf(result, "web-01").filter((item) => !item.endsWith("upgrade:shop"));
     expect(steps.map(({ step }) => step)).toEqual(steps.map((_step, index) => index + 1));
     const ofUpgrade = steps.filter(({ phase }) => phase !== null);
-    expect(ofUpgrade.length).toBeGreaterThan(0);
+    expect(ofUpgrade.length, JSON.stringify(result.outcomes)).toBeGreaterThan(0);
     expect(steps.length - ofUpgrade.length, steps.map(({ what }) => what).join("\n")).toBe(items.length);
     expect(outcomes(await trial.apply("web-01"))).toEqual({ "web-01": "converged" });
   });

@@ -10,6 +10,8 @@ const MEANINGLESS: readonly RegExp[] = [
   /^ *exec <\/dev\/null$/gm,
   // Simulated files have no extended attributes.
   /^ *cp --attributes-only .*--no-preserve.*$/gm,
+  // Writes take effect at once, and a nested shell for each flush would only slow the demo down.
+  /^ *rc_flushed=\$\(timeout .*$/gm,
   // In a command substitution it would close the descriptors of the whole script.
   /^ *exec 3>&- 9>&-$/gm,
 ];

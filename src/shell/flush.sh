@@ -1,0 +1,71 @@
+# Prints and flushes each named file system, or else each local one that is writable, and stops at the first failure. Network
+# file systems are left out: they write when a file is closed, and may hang. macOS and the BSDs can only flush everything.
+# shellcheck disable=SC2016
+rc_disk_flusher='
+flush() {
+  printf "%s\n" "$1"
+  sync -f -- "$1" >/dev/null 2>&1 || { [ -n "$portable" ] && sync >/dev/null 2>&1; } || exit 1
+}
+portable=$1
+shift
+for path; do flush "$path"; done
+[ $# = 0 ] || exit 0
+flush /
+[ -r /proc/self/mounts ] || exit 0
+seen=" "
+while read -r device path type options rest; do
+  case $type:$device in fuse:* | fuse.*) continue ;; *:/dev/* | zfs:* | ubifs:* | bcachefs:*) ;; *) continue ;; esac
+  case ,$options, in *,ro,*) continue ;; esac
+  case $path in *\\*) path=$(printf "%b" "$(printf "%s\n" "$path" | sed "s/\\\\/&0/g")") ;; esac
+  case $seen in *" $device "*) continue ;; esac
+  [ -d "$path" ] && [ -r "$path" ] || continue
+  seen="$seen$device "
+  [ "$path" = / ] || flush "$path"
+done </proc/self/mounts
+exit 0'
+
+# The same for files and directories, of which missing ones are left out.
+# shellcheck disable=SC2016
+rc_file_flusher='
+printf "%s\n" "$2"
+portable=$1
+shift
+for path; do
+  shift
+  [ ! -e "$path" ] || set -- "$@" "$path"
+done
+sync -d -- "$@" >/dev/null 2>&1 || { [ -n "$portable" ] && sync >/dev/null 2>&1; }
+exit'
+
+# SCRIPT PATH...: runs one of the scripts above within the time limit. No signal ends a flush that waits for a disk, so the limit
+# applies to a shell around it, and the flush holds none of the node's locks or channels.
+rc_run_flusher() {
+  rc_flusher=$1 rc_flush_limit=$rc_timeout
+  shift
+  [ "$rc_flush_limit" -ge "$rc_min_flush_seconds" ] || rc_flush_limit=$rc_min_flush_seconds
+  rc_flushed=$(timeout "$rc_flush_limit" /bin/sh -c "$rc_flusher" sh "$rc_portable" "$@" 2>/dev/null 3>&- 4>&- 5>&- 7>&- 8>&- 9>&-)
+  case $? in
+    0) return 0 ;;
+    124 | 137 | 143) rc_flush_error="was still being written to disk after $rc_flush_limit seconds" ;;
+    *) rc_flush_error='could not be written to disk' ;;
+  esac
+  rc_fail flush-failed "$(printf '%s\n' "$rc_flushed" | tail -n 1) $rc_flush_error"
+}
+
+# [PATH...]: flushes the file systems of these paths, or all local ones.
+rc_flush_disks() { rc_run_flusher "$rc_disk_flusher" "$@"; }
+
+rc_flush_files() { rc_run_flusher "$rc_file_flusher" "$@"; }
+
+# Succeeds if so much waits to be written that files are better flushed one by one than with their file system.
+rc_is_disk_busy() {
+  rc_kilobytes=0
+  { while read -r rc_word rc_kilobytes rc_rest && [ "$rc_word" != Dirty: ]; do :; done </proc/meminfo; } 2>/dev/null
+  [ "${rc_kilobytes:-0}" -gt "$rc_busy_kilobytes" ]
+}
+
+# NAME: notes on disk that the current operation has begun. The note stays until the operation's writes are on disk too.
+rc_note_unfinished() {
+  rc_unfinished=$rc_state/unfinished/$1
+  rc_store "unfinished/$1" '' || rc_fail write-failed
+}

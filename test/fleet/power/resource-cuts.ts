@@ -1,0 +1,30 @@
+import { isDeep } from "../../tiers.ts";
+import { type Case, lookAt, prepared, removal } from "../resources/catalogue-contract.ts";
+import type { RoleFleet } from "../role-fleet.ts";
+import { type Change, installCounter, PowerCuts, SETTINGS } from "./power-cuts.ts";
+
+/** Prepares a node for cases of the contract test. Returns the cycle that creates, changes and removes them all in one role. */
+export async function prepareResourceCuts(host: RoleFleet, written: readonly Case[]) {
+  host.fleet.repository.write({ "roster/fleet.yaml": SETTINGS });
+  const cases: Case[] = [];
+  for (const one of written) cases.push(await prepared(host, one));
+  const look = () => lookAt(host, cases);
+  const initial = await look();
+  await installCounter(host.node);
+  const change = (name: string, resources: (one: Case) => readonly object[], state: readonly string[]): Change => ({
+    name,
+    merge: async () => {
+      host.merge(cases.flatMap(resources));
+      return { unit: "role:host", state };
+    },
+  });
+  const expected = (key: "created" | "changed") => cases.map((one) => `${one.type}: ${one[key]}`);
+  const removed = cases.map((one, at) => (one.removed === undefined ? initial[at] : `${one.type}: ${one.removed}`));
+  const cycle = [
+    change("create", (one) => one.create, expected("created")),
+    change("change", (one) => one.change, expected("changed")),
+    change("change back", (one) => one.create, expected("created")),
+    change("remove", removal, removed),
+  ];
+  return { cuts: new PowerCuts(host.fleet, look), cycle: isDeep ? cycle : cycle.slice(0, 2) };
+}
