@@ -8,7 +8,7 @@ roles:
   firewall:
     source: library
     ref: 0.4.0
-    sha256: 859f9a93ec918a6cb3e7cad3faf1018ce259c0f7b94a671120a82a3f3069520e
+    sha256: 2f5ff7a59fa698eb1403e882d18f4abee1c1bc3f8547231cbcde9044d9f0b0e3
   sshd:
     source: library
     ref: 0.4.0

@@ -65,6 +65,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "mutually-exclusive": "Two roles of the node exclude each other. Remove one.",
   "not-linux":
     "`bootstrap` writes user-data for cloud-init, which prepares Linux machines. Set up this one's SSH server by hand.",
+  "required-mount":
+    "A line of /etc/fstab lacks nofail, so a mistake in it stops the next boot. Add nofail, or declare a mount unit.",
   "node-exists": "There is a node of this name. Change it: rollcall node set NAME KEY=VALUE.",
   "node-in-use": "Other nodes are reached through this one. Give them another jump host first.",
   "node-name": "name: differs from the file's name. They must be the same.",

@@ -26,7 +26,7 @@ import type { ObservedNode } from "../node/observe-node.ts";
 import { showableOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { EarlierPasses } from "./passes.ts";
-import { describeBrokenDependent, describeFailedHealthCheck, errorSummary } from "./service-failures.ts";
+import { describeBrokenDependent, describeFailedHealthCheck, errorSummary, lastMessage } from "./service-failures.ts";
 import { describeUnverifiedResources } from "./unverified-resources.ts";
 
 /** The steps that a run applied to a node, with their results and the node's state before and after. */
@@ -217,7 +217,7 @@ function failedStep(done: AppliedStepResults, failed: StepResult): string {
 function describeOutput({ code, detail }: StepResult, redact: AppliedStepResults["redact"]): string {
   if (code === "unit-failed" || code === "config-refused") return errorSummary([detail], redact);
   const lines = redact(detail).trim().split("\n");
-  if (code !== "container-failed") return lines.at(-1) ?? "";
+  if (code !== "container-failed") return lastMessage(lines);
   // The first line says what happened to which container, and its log follows.
   const [what = "", ...log] = lines;
   return log.length === 0 ? what : `${what}; its log ends with: ${errorSummary(log, (text) => text)}`;

@@ -36,6 +36,14 @@ export function errorSummary(output: readonly string[], redact: Redact): string 
   return [...chosen, ...result].map((line) => (line.length > WIDTH ? `${line.slice(0, WIDTH)}…` : line)).join(" | ");
 }
 
+/** The advice with which `mount` follows its errors. */
+const MOUNT_ADVICE = /^\s+dmesg\(1\) may have|^mount: \(hint\)|^\s+the old version; use/;
+
+/** Returns the last line of a failed program's output that says something about the failure. */
+export function lastMessage(lines: readonly string[]): string {
+  return lines.findLast((line) => !MOUNT_ADVICE.test(line)) ?? lines.at(-1) ?? "";
+}
+
 /** Describes the first required health check that fails, or returns null if all pass. */
 export function describeFailedHealthCheck({ work, facts }: ObservedNode, redact: Redact): string | null {
   for (const role of work.everyRole) {

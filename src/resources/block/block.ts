@@ -13,6 +13,7 @@ import {
   fileLines,
   insertionSplice,
 } from "../edits/file-edit.ts";
+import { fstabProblems } from "../edits/fstab-problems.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
 
@@ -56,6 +57,7 @@ export const block: ResourceType<BlockSpec> = {
   schema,
   problems: ({ spec }) => [
     ...fileEditProblems(spec),
+    ...fstabProblems(spec, "content", spec.content),
     ...requiredWhenPresent(spec, "content"),
     ...markers(spec)
       .filter((marker) => spec.content?.split(/\r?\n/).includes(marker))

@@ -248,7 +248,7 @@ rc_my_unpack() {
   cat "$rc_my_work/directories" "$rc_my_work/files" | tr '\n' '\0' |
     tar -c -C "$rc_my_work/tree" --owner="+$(stat -c %u .)" --group="+$(stat -c %g .)" --numeric-owner --no-recursion --null -T - -f - |
     rc_my_as_owner tar -x --no-overwrite-dir -f - || return 1
-  ! rc_labels_tree || cat "$rc_my_record/made" "$rc_my_work/files" | tr '\n' '\0' | xargs -0 -r restorecon
+  ! rc_labels_tree || cat "$rc_my_record/made" "$rc_my_work/files" | tr '\n' '\0' | xargs -0 -r restorecon 2>&1 | cat
   rm -rf -- "$rc_my_work"
 }
 

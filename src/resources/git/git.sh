@@ -124,7 +124,7 @@ rc_my_label_checkout() {
   if [ -z "$rc_my_head" ]; then
     rc_label -R .
   else
-    rc_my_git diff-tree -r -t -z --name-only --diff-filter=A "$rc_my_head" HEAD | sed -z 's|^|./|' | xargs -0 -r restorecon || :
+    rc_my_git diff-tree -r -t -z --name-only --diff-filter=A "$rc_my_head" HEAD | sed -z 's|^|./|' | xargs -0 -r restorecon 2>&1 | cat
   fi
 }
 

@@ -15,6 +15,7 @@ import {
   insertionSplice,
   pickOccurrence,
 } from "../edits/file-edit.ts";
+import { fstabProblems } from "../edits/fstab-problems.ts";
 import { linePattern, matchesAnyLine, matchingLines } from "../edits/line-pattern.ts";
 import { haveSameValuesExcept, requiredWhenPresent } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
@@ -68,6 +69,7 @@ export const line: ResourceType<LineSpec> = {
   schema,
   problems: ({ spec }) => [
     ...fileEditProblems(spec),
+    ...fstabProblems(spec, "line", spec.line),
     ...(spec.state === "present" && spec.match === undefined && containsSecret(spec.line ?? "")
       ? [SECRET_NEEDS_MATCH]
       : []),

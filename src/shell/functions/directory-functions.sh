@@ -113,9 +113,9 @@ rc_my_unstage() {
 }
 
 # Gives new files the SELinux label that the policy has for their path, instead of that of their directory. restorecon
-# does nothing where SELinux is disabled.
+# does nothing where SELinux is disabled. The policy lets it write to a pipe, but not to the step's log.
 rc_label() {
-  [ $# -eq 0 ] || ! command -v restorecon >/dev/null 2>&1 || restorecon "$@" || :
+  [ $# -eq 0 ] || ! command -v restorecon >/dev/null 2>&1 || restorecon "$@" 2>&1 | cat
 }
 
 # Succeeds if new files below the working directory get labels from the policy. If someone gave that directory another

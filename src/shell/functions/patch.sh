@@ -151,7 +151,10 @@ rc_pa_apt_update() {
   rc_pa_due=$(rc_pa_apt_drop_blocked "$@")
   if [ -n "$rc_pa_due" ]; then
     rc_pa_said=$(rc_pa_apt -s --allow-downgrades dist-upgrade | awk '$1 == "Remv" { printf " %s", $2 }')
-    rc_fail would-remove-others "not updated, because apt would have to remove other packages: $(echo $rc_pa_due)${rc_pa_said:+ (removes$rc_pa_said)}; update them by hand, or exclude them in a new parcel that supersedes this one"
+    [ -n "$rc_pa_said" ] ||
+      rc_fail package-failed "not updated, because apt keeps them back: $(echo $rc_pa_due); a package that they need or recommend may be missing from its sources; update them by hand, or exclude them in a new parcel that supersedes this one" ||
+      return 1
+    rc_fail would-remove-others "not updated, because apt would have to remove other packages: $(echo $rc_pa_due) (removes$rc_pa_said); update them by hand, or exclude them in a new parcel that supersedes this one"
     return 1
   fi
   rc_pa_apt_autoremove "$@" || { [ -n "$rc_code" ] || rc_fail package-failed "autoremove failed: $(rc_pa_apt_error)"; return 1; }

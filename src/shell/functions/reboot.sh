@@ -19,14 +19,7 @@ rc_reboot() {
 
 # Prints what would keep the node from booting, or from accepting logins afterwards.
 rc_boot_obstacles() {
-  awk '$1 ~ /^((PART)?(UUID|LABEL)=|\/dev\/)/ && $1 !~ /\\/ && $2 ~ /^\/./ && $4 !~ /(^|,)(nofail|noauto|_netdev|x-systemd\.automount)(,|$)/ {
-    gsub(/"/, "", $1)
-    print $1, $2
-  }' /etc/fstab 2>/dev/null | while read -r rc_my_device rc_my_path; do
-    # findfs exits with 1 only if it has looked and found nothing.
-    case $rc_my_device in /*) [ -e "$rc_my_device" ] ;; *) findfs "$rc_my_device" >/dev/null 2>&1 ;; esac
-    [ $? != 1 ] || echo "/etc/fstab needs $rc_my_device for $rc_my_path, which does not exist; correct the line, or add nofail"
-  done
+  rc_list_broken_mounts
   rc_my_kernel=$(rc_newer_kernel)
   for rc_my_path in /boot/initrd.img-@ /boot/initramfs-@.img; do
     [ -z "$rc_my_kernel" ] || [ ! -s "${rc_my_path%@*}$(uname -r)${rc_my_path#*@}" ] || [ -s "${rc_my_path%@*}$rc_my_kernel${rc_my_path#*@}" ] ||

@@ -16,12 +16,12 @@ rc_describe_units() {
 }
 
 # Prints the services, timers, sockets, mounts and containers that are meant to stay. They include oneshot services that remain active, such
-# as wg-quick. Logins, engines, Pacemaker and automounts manage their own units.
+# as wg-quick. Logins, engines, Pacemaker and automounts manage their own units, and cloud-init may be switched off after a first boot.
 rc_list_running_units() {
   [ -d /run/systemd/system ] || return 0
   timeout 20 systemctl list-units --plain --no-legend --type=service,mount,timer,socket,path --state=running,exited,mounted,waiting,listening |
     cut -d ' ' -f 1 | rc_describe_units '
-    if (is_looping || unit["DropInPaths"] ~ /pacemaker/) next
+    if (is_looping || unit["DropInPaths"] ~ /pacemaker/ || unit["Id"] ~ /^cloud-init/) next
     if (unit["SubState"] == "exited" && (unit["Type"] != "oneshot" || unit["Id"] ~ /^(systemd-|cloud-)|wait-online/)) next
     if (!is_mount) {
       is_local = unit["FragmentPath"] ~ /^\/etc\//

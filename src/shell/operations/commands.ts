@@ -7,6 +7,7 @@ import kernelFunctions from "../functions/kernels.sh";
 import networkFunctions from "../functions/network-settings.sh";
 import { PACKAGE_FUNCTIONS } from "../functions/packages.ts";
 import rebootFunction from "../functions/reboot.sh";
+import mountFunctions from "../functions/required-mounts.sh";
 import { RUNNING_UNIT_FUNCTIONS } from "../functions/running-units.ts";
 import { hereDocumentOnFd5, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { renderRunStep } from "../parcels/run-step.ts";
@@ -55,6 +56,7 @@ export const COMMAND_OPERATIONS = {
       RUNNING_UNIT_FUNCTIONS,
       firewallFunctions,
       networkFunctions,
+      mountFunctions,
       rebootFunction,
     ],
     simulate: (node) => {

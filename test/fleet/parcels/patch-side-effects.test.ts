@@ -240,7 +240,10 @@ it("a node that would not come back is not rebooted", async () => {
   const { bootId } = fleet.canary;
   await ask("systemctl stop backup; echo '/dev/gone /data ext4 defaults' >>/etc/fstab");
   expect((await retry("microcode")).text).toContain("boot-unsafe: /etc/fstab needs /dev/gone for /data");
-  await ask("sed -i /gone/d /etc/fstab; echo 'Typo yes' >/etc/ssh/sshd_config.d/typo.conf");
+  await ask("echo 'tmpfs /srv/scratch tmpfs noatim' >/etc/fstab");
+  expect((await retry("microcode")).text).toContain("/etc/fstab needs /srv/scratch, which is not mounted (line 1)");
+  await ask(": >/etc/fstab");
+  await ask("echo 'Typo yes' >/etc/ssh/sshd_config.d/typo.conf");
   expect((await retry("microcode")).text).toMatch(/sshd would not start again: .*Typo/);
   await ask(`rm /etc/ssh/sshd_config.d/typo.conf; echo image >/boot/initrd.img-$(uname -r)
 release main next 1 '' 'mkdir boot; touch boot/vmlinuz-99.$(uname -r | cut -d . -f 2-)'; dpkg -i /srv/main/next_1.deb`);

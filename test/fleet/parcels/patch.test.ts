@@ -100,3 +100,10 @@ it("a patch parcel fails rather than remove a conflicting package", async () => 
   });
   expect(await versions()).toContain("app 2 crypto 3");
 });
+
+it("a patch names a package that apt keeps back, and claims no removal", async () => {
+  await ask(`release main advised 1; apt-get -q update; apt-get -qy install advised
+release main helper 1 'Depends: nowhere'; release main advised 2 'Recommends: helper'`);
+  const { text } = await patch("kept-back", { exclude: ["db-*", "app"] });
+  expect(text).toContain("not updated, because apt keeps them back: advised;");
+});
