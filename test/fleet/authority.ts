@@ -34,16 +34,21 @@ systemd-run -q -u test-dns named -f -c "$PWD/named.conf"`;
 /** Pebble would otherwise sleep, reject nonces and reuse validations at random. */
 const FAST = "-E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_WFE_NONCEREJECT=0 -E PEBBLE_AUTHZREUSE=0";
 
-function startPebble(environment: string, options: string): string {
+function startPebble(environment: string, options: string, seconds = 7_776_000): string {
   return `mkdir /opt/pebble; cd /opt/pebble
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=localhost \\
   -addext subjectAltName=DNS:localhost -keyout key.pem -out api.crt 2>/dev/null
 cat api.crt >>/etc/ssl/certs/ca-certificates.crt; cp api.crt /usr/local/share/ca-certificates/
 echo '{"pebble":{"listenAddress":"127.0.0.1:14000","managementListenAddress":"127.0.0.1:15000",
-"certificate":"api.crt","privateKey":"key.pem","httpPort":80,"certificateValidityPeriod":7776000}}' >pebble.json
+"certificate":"api.crt","privateKey":"key.pem","httpPort":80,"certificateValidityPeriod":${seconds}}}' >pebble.json
 systemd-run -q -u pebble -p WorkingDirectory=/opt/pebble -p StandardOutput=append:/run/pebble.log \\
   ${FAST} ${environment} pebble -config pebble.json ${options}
 curl -sf --retry 30 --retry-delay 1 --retry-connrefused -o root.pem https://localhost:15000/roots/0`;
+}
+
+/** Returns a script that starts an installed Pebble, which accepts every challenge. Its certificates last for these seconds. */
+export function trustingAuthority(seconds?: number): string {
+  return startPebble("-E PEBBLE_VA_ALWAYS_VALID=1", "", seconds);
 }
 
 /** Starts a second Pebble beside the first, whose certificates last for these seconds. Returns its ACME directory. */
@@ -73,7 +78,7 @@ export async function startAuthority(node: FleetNode, { validates }: { readonly 
         install("pebble certbot"),
         // A renewal run at a random time would show up in snapshots.
         "systemctl stop certbot.timer; rm /etc/apt/sources.list.d/debian.list",
-        startPebble("-E PEBBLE_VA_ALWAYS_VALID=1", ""),
+        trustingAuthority(),
       ];
   const { code, stdout, stderr } = await node.exec(`set -e\n${script.join("\n")}`, { timeoutMs: 300_000 });
   if (code !== 0) throw new Error(`the authority did not start: ${stderr}${stdout}`);

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
-import { CONTRACT_PACKAGES } from "../../fleet/resources/catalogue-contract.ts";
+import { CONTRACT_PACKAGES, TOOL_PACKAGES } from "../../fleet/resources/catalogue-contract.ts";
 import {
   type FixedAddresses,
   fixturePath,
@@ -13,7 +13,15 @@ import {
   type Release,
   type ReleaseVersion,
   SECRETS,
+  STORED_FORMATS,
 } from "../releases/fixture.ts";
+import { SERVED_PACKAGES, SERVED_SUITE, START_STACK, START_TIMERS } from "./served-node.ts";
+
+const IMAGES = {
+  "0.2.0": { extraPackages: TOOL_PACKAGES },
+  "0.3.0": { extraPackages: CONTRACT_PACKAGES },
+  "0.4.0": { extraPackages: [...CONTRACT_PACKAGES, ...SERVED_PACKAGES], suite: SERVED_SUITE },
+};
 
 /** Three real nodes at the fixture's addresses, and a repository with a new signing key. n1 is staging. */
 export class FixtureFleet {
@@ -42,9 +50,13 @@ export class FixtureFleet {
   }
 
   static async start(version: ReleaseVersion): Promise<FixtureFleet> {
-    const extraPackages = version === "0.2.0" ? ["git", "cron", "unzip", "zip"] : CONTRACT_PACKAGES;
-    const fleet = await startFleet({ id: `release-${RELEASE_COMMITS[version]}`, nodes: 3, extraPackages });
+    const fleet = await startFleet({ id: `release-${RELEASE_COMMITS[version]}`, nodes: 3, ...IMAGES[version] });
     return new FixtureFleet(version, fleet, await forwardTo(fleet, RELEASE_COMMITS[version]));
+  }
+
+  /** Whether the release could write this stored format, and so had the features that need it. */
+  hasFormat(format: number): boolean {
+    return STORED_FORMATS[this.version] >= format;
   }
 
   get keyFile(): string {
@@ -58,10 +70,15 @@ export class FixtureFleet {
   }
 
   /** Runs a script on every node, and throws if it fails. */
-  async everywhere(script: string): Promise<string[]> {
-    const results = await Promise.all(this.nodes.map((node) => node.exec(script)));
+  async everywhere(script: string, nodes = this.nodes): Promise<string[]> {
+    const results = await Promise.all(nodes.map((node) => node.exec(script)));
     for (const { code, stderr } of results) if (code !== 0) throw new Error(`${script}: ${stderr}`);
     return results.map(({ stdout }) => stdout.trim());
+  }
+
+  /** Runs a script on n3, and throws if it fails. */
+  async onServedNode(script: string): Promise<string> {
+    return (await this.everywhere(script, this.nodes.slice(2))).join("");
   }
 
   async json(...words: string[]) {
@@ -94,6 +111,7 @@ groupadd -g 4000 shop; useradd -u 4000 -g shop -c 'The shop' -M shop`);
     await this.everywhere(`set -e
 apt-get update -q; sysctl -p /etc/sysctl.d/zz-*; systemctl daemon-reload; systemctl start app api releases`);
     await this.nodes[0]?.exec("cd /etc/systemd/system && systemctl start rollcall-agent*.service");
+    if (this.hasFormat(4)) await this.onServedNode(`${START_STACK}\n${START_TIMERS}`);
     repository.git("fetch", "-q", "--update-head-ok", fixturePath(this.release, "repository.bundle"), "refs/*:refs/*");
     repository.git("reset", "-q", "--hard");
     await this.merge({

@@ -45,7 +45,18 @@ const SINCE_0_3: CommandGroups = [
   ["rehearse", "rehearse shell n1", "rehearse clean", "ci rehearse --output $T/rehearsal.json"],
 ];
 
+/** The fleet of this release is saved in a freeze. */
+const SINCE_0_4: CommandGroups = [
+  ["board --verbose", "log --most 5", "check n3", "apply n2", "unfreeze", "freeze --reason wait --until 2h"],
+  ["unfreeze --reason over"],
+  ["vendor list", "vendor update", "vendor add --role firewall", "vendor remove firewall"],
+  ["secret generate token", "secret generate mesh --type wireguard --per-node all"],
+  ["node sync --source cloud"],
+  ["node set n3 roles-=store", "plan --diff"],
+];
+
 export const JSON_COMMANDS: Readonly<Record<ReleaseVersion, CommandGroups>> = {
   "0.2.0": SINCE_0_2,
   "0.3.0": [...SINCE_0_3, ...SINCE_0_2],
+  "0.4.0": [...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
 };

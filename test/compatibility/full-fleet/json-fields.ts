@@ -16,6 +16,12 @@ const SCRATCH_FILES = {
   "event.json": JSON.stringify({ repository: { full_name: "acme/fleet", default_branch: "main" } }),
 };
 
+/** What commands read from standard input. */
+const INPUTS: Readonly<Record<string, string>> = {
+  "secret set other": "another-value",
+  "node sync --source cloud": JSON.stringify({ c1: { address: "127.0.0.12", class: "server" } }),
+};
+
 /** Runs every command with `--json`, and returns one line for its exit code and for each field with its type. */
 export async function printedJsonFields(fleet: FixtureFleet): Promise<string[]> {
   const { repository, scratch } = fleet;
@@ -65,9 +71,10 @@ async function fieldsPrintedBy(
     .replace("$N3", `${addressOf(release, 2)} --port ${PORT}`)
     .split(" ")
     .map((word) => word.replace(/^n2_/, "n2 "));
-  const { code, stdout } = command.startsWith("secret set")
-    ? { code: 0, stdout: repository.pipe("another-value", ...words, "--json") }
-    : await repository.rollcall(...words, "--json");
+  const { code, stdout } =
+    command in INPUTS
+      ? { code: 0, stdout: repository.pipe(INPUTS[command], ...words, "--json") }
+      : await repository.rollcall(...words, "--json");
   const document = JSON.parse(stdout);
   // The content of each schema is pinned by `../surface/`.
   const depth = command === "schemas" ? 1 : Number.POSITIVE_INFINITY;

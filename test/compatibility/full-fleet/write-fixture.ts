@@ -2,6 +2,7 @@
 // Usage: ROLLCALL_FLEET_MAIN=BUILD/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE VERSION
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { trustingAuthority } from "../../fleet/authority.ts";
 import { bringService, program } from "../../fleet/parcels/upgrade-fleet.ts";
 import { addressOf, fixturePath, PORT, type ReleaseVersion } from "../releases/fixture.ts";
 import {
@@ -17,13 +18,15 @@ import {
   UPGRADE,
 } from "./declared-fleet.ts";
 import { FixtureFleet } from "./fixture-fleet.ts";
+import { CERTIFICATE_SECONDS, LOAD_IMAGE, storeFiles } from "./served-node.ts";
 
 const SAVED = `etc/machine-id etc/api.conf etc/cron.d/rollcall-* etc/sysctl.d/zz-* etc/apt/sources.list.d/vendor.sources
-etc/rollcall* etc/systemd/system/*.service etc/systemd/system/multi-user.target.wants usr/local/bin/api srv var/lib/api var/lib/rollcall`;
+etc/rollcall* etc/systemd/system/*.service etc/systemd/system/multi-user.target.wants usr/local/bin/api srv var/lib/api var/lib/rollcall
+etc/letsencrypt etc/ssl/rollcall etc/ssh/sshd_config.d/00-rollcall.conf etc/systemd/system/*.timer
+etc/systemd/system/timers.target.wants/rollcall-* usr/local/lib/rollcall`;
 
 const fleet = await FixtureFleet.start(process.argv[2] as ReleaseVersion);
 const { repository, release } = fleet;
-const hasFormat3 = fleet.version !== "0.2.0";
 rmSync(fixturePath(release, ""), { recursive: true, force: true });
 mkdirSync(fixturePath(release, ""));
 
@@ -92,10 +95,23 @@ async function useFormat3(): Promise<void> {
   await rollcall("reconcile");
 }
 
+/** Leaves a stack, a certificate, a self-check, a vendored role, and a freeze that has ended. */
+async function useFormat4(): Promise<void> {
+  await fleet.onServedNode(`${LOAD_IMAGE}\n${trustingAuthority(CERTIFICATE_SECONDS)}`);
+  repository.write(storeFiles("hello"));
+  await fleet.succeeds("vendor", "add", "--role", "sshd");
+  await fleet.succeeds("node", "set", "n3", "roles+=store", "roles+=sshd");
+  repository.commit();
+  await rollOut("role:store", "role:sshd");
+  await fleet.onServedNode("systemctl start rollcall-self-check.service");
+  await fleet.succeeds("freeze", "--reason", "a sale", "--until", "2h");
+  await fleet.succeeds("unfreeze", "--reason", "sold out");
+}
+
 async function save(): Promise<void> {
   repository.git("bundle", "create", "-q", fixturePath(release, "repository.bundle"), "--all");
   for (const node of fleet.nodes) {
-    const paths = `$(ls -d ${SAVED.replace("\n", " ")} 2>/dev/null)`;
+    const paths = `$(ls -d ${SAVED.replaceAll("\n", " ")} 2>/dev/null)`;
     const { stdout } = await node.exec(
       `cd / && tar -cz --xattrs --exclude=srv/apt --exclude=srv/vendor ${paths} | base64`,
     );
@@ -115,7 +131,7 @@ try {
   await rollOut("role:base", "role:waiting", "role:paused", "role:edited", "role:drained");
 
   repository.write({ ...PARCELS, "parcels/api-2/parcel.yaml": UPGRADE });
-  if (hasFormat3) repository.write({ "parcels/patches/parcel.yaml": TESTED_PATCHES });
+  if (fleet.hasFormat(3)) repository.write({ "parcels/patches/parcel.yaml": TESTED_PATCHES });
   for (const id of ["notice", "patches", "api-2"]) await fleet.succeeds("register", id);
   repository.commit();
   await rollOut("parcel:notice", "parcel:patches", "parcel:api-2");
@@ -123,7 +139,8 @@ try {
   repository.pipe("the-second-password", "secret", "set", "password");
   repository.commit();
   await rollOut("role:base");
-  if (hasFormat3) await useFormat3();
+  if (fleet.hasFormat(3)) await useFormat3();
+  if (fleet.hasFormat(4)) await useFormat4();
 
   await fleet.merge({
     "host-roles/waiting.yaml": fileRole("waiting", 2),
@@ -133,6 +150,7 @@ try {
   await rollOut("role:drained");
   await fleet.succeeds("rollout", "pause", "role:paused", "--reason", "looks wrong");
   await fleet.nodes[1]?.exec("printf 'by hand' >/srv/edited");
+  if (fleet.hasFormat(4)) await fleet.succeeds("freeze", "--reason", "an incident", "--except", "role:bridged");
   await rollcall("audit");
   await rollcall("board");
   await save();

@@ -3,17 +3,18 @@ import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { FixtureFleet } from "../../compatibility/full-fleet/fixture-fleet.ts";
 import { printedJsonFields } from "../../compatibility/full-fleet/json-fields.ts";
+import { storeFiles } from "../../compatibility/full-fleet/served-node.ts";
 import {
   cellsOf,
   fixturePath,
   printedBy,
   RELEASE_COMMITS,
   type ReleaseVersion,
+  STORED_FORMATS,
 } from "../../compatibility/releases/fixture.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
 
 const VERSIONS = Object.keys(RELEASE_COMMITS) as ReleaseVersion[];
-const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = { "0.2.0": 2, "0.3.0": 3 };
 /**
  * Items that the releases listed wrongly for this fleet, each with the output that must still print their fields:
  * a dry run listed a parcel that `apply` does not run, and a plan listed an install that lacks a withheld file.
@@ -24,6 +25,12 @@ const CORRECTED: readonly (readonly [RegExp, string])[] = [
     "check --diff: ",
   ],
   [/^plan[^:]*: \.units\[\]\.repairs\[\](?=\.groups\[\]\.items\[\]\.(params\.|id |detail ))/, "plan: .units[]"],
+];
+/** Health checks write to a temporary file. A visit notes its time for the self-check, which writes its files again. */
+const EXPECTED_CHANGES = [
+  /^changed \/tmp: mtime/,
+  /^changed \/(srv\/metrics|var\/lib\/rollcall\/self-check)(\/\w+)?: mtime/,
+  /^changed \/(srv\/metrics\/rollcall.prom|var\/lib\/rollcall\/self-check\/(checked|contact|report)): /,
 ];
 let fleet: FixtureFleet;
 
@@ -51,6 +58,14 @@ describe.each(VERSIONS)("a fleet last managed by %s, using all its features", (v
     expect(fleet.forwarded.contacted).toEqual([]);
   });
 
+  if (STORED_FORMATS[version] >= 4)
+    test("is still frozen, until it is unfrozen", async () => {
+      const { stdout, stderr } = await fleet.repository.rollcall("apply", "n2", "--role", "edited");
+      expect(stdout + stderr).toContain("an incident");
+      expect((await fleet.everywhere("cat /srv/edited"))[1]).toBe("by hand");
+      await fleet.succeeds("unfreeze");
+    });
+
   test("is not changed by reconcile or audit", async () => {
     const before = await Promise.all(fleet.nodes.map((node) => snapshot(node)));
     const processes = await fleet.everywhere("systemctl show -p MainPID app api");
@@ -60,8 +75,7 @@ describe.each(VERSIONS)("a fleet last managed by %s, using all its features", (v
     }
     for (const [index, node] of fleet.nodes.entries()) {
       const changes = compareSnapshots(before[index], await snapshot(node));
-      // Health checks write their output to a temporary file.
-      expect(changes.filter((line) => !line.startsWith("changed /tmp: mtime"))).toEqual([]);
+      expect(changes.filter((line) => !EXPECTED_CHANGES.some((pattern) => pattern.test(line)))).toEqual([]);
     }
     expect(await fleet.everywhere("systemctl show -p MainPID app api")).toEqual(processes);
     expect(cellsOf(await fleet.json("board"))).toEqual(cellsOf(printed.board));
@@ -92,6 +106,29 @@ describe.each(VERSIONS)("a fleet last managed by %s, using all its features", (v
       await fleet.succeeds("rollout", "promote", "parcel:rounds");
       await fleet.repository.rollcall("reconcile");
       expect(await fleet.everywhere("wc -l </srv/rounds")).toEqual(["2", "2", "2"]);
+    });
+  }
+
+  if (STORED_FORMATS[version] >= 4) {
+    test("finds the stack, the certificate, the self-check and the vendored role as declared", async () => {
+      const { reports } = await fleet.json("check", "n3", "--role", "store", "--role", "sshd");
+      // The only item is about the drop-in with which this test postpones the timer.
+      expect(reports).toMatchObject([
+        { node: "n3", items: [{ action_to_apply: { params: { reasons: ["overridden"] } } }] },
+      ]);
+      expect((await fleet.json("board")).certificates).toEqual(printed.board.certificates);
+      expect(JSON.stringify(await fleet.json("vendor", "list"))).toContain("host-roles/sshd.yaml");
+    });
+
+    test("recreates only the changed service of the stack, and orders no certificate", async () => {
+      const untouched = "docker inspect -f '{{.Id}} {{.State.StartedAt}}' store-db-1; ls /etc/letsencrypt/archive/*";
+      const before = await fleet.onServedNode(untouched);
+      await fleet.merge(storeFiles("welcome"));
+      await fleet.repository.rollcall("reconcile");
+      await fleet.succeeds("rollout", "promote", "role:store");
+      await fleet.repository.rollcall("reconcile");
+      expect(await fleet.onServedNode("docker exec store-app-1 /usr/bin/printenv GREETING")).toBe("welcome");
+      expect(await fleet.onServedNode(untouched)).toBe(before);
     });
   }
 
@@ -126,9 +163,10 @@ describe.each(VERSIONS)("the --json output of %s", (version) => {
   useRestoredFleet(version);
 
   test("every command keeps the exit code, fields and types that the release printed", async () => {
-    // The recorded output has an error for n1's tmux server, which restarts in a loop. Between two attempts it briefly
-    // counts as drift instead, so it is held in the wait before its next start.
-    await fleet.nodes[0].exec(`mkdir /run/systemd/system/service.d
+    // Before 0.4.0, the recorded output has an error for n1's tmux server, which restarts in a loop. Between two
+    // attempts it briefly counts as drift instead, so it is held in the wait before its next start.
+    if (!fleet.hasFormat(4))
+      await fleet.nodes[0].exec(`mkdir /run/systemd/system/service.d
 printf '[Service]\\nRestartSec=1h\\n' >/run/systemd/system/service.d/wait.conf; systemctl daemon-reload
 timeout 60 sh -c 'until systemctl show -p SubState rollcall-agents | grep -q auto-restart; do sleep 0.1; done'`);
     const released = readFileSync(fixturePath(fleet.release, "json-fields.txt"), "utf8").trimEnd().split("\n");
