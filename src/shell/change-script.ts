@@ -63,8 +63,10 @@ esac
 exec 9>>"$rc_state/lock"
 rc_stale=''
 if ! flock -n 9; then
+${PRINT_ACTIVITY}
+rc_activity=$(rc_print_activity)
 timeout ${longestStepSeconds(request)} flock 9 || rc_leave busy
-rc_stale=yes
+[ "$(rc_print_activity)" = "$rc_activity" ] || rc_stale=yes
 fi
 ${compareProgress(request)}
 if [ -n "$rc_stale" ]; then
@@ -84,6 +86,16 @@ ${renderHealthWait(request)}
 rc_observe
 ${request.leaves ? `${LEAVE}\n` : ""}rc_leave ran`;
 }
+
+/**
+ * Defines `rc_print_activity`, whose output changes when a step or a rollback runs. A held lock alone proves neither,
+ * because guards, self-checks and queries take it briefly.
+ */
+const PRINT_ACTIVITY = `rc_print_activity() {
+rc_read_progress
+printf '%s\\n' "$rc_progress"
+cat "$rc_state"/undo/*/state 2>/dev/null
+}`;
 
 /**
  * Shell that releases the node's lock. Closing the descriptor is not enough, because BusyBox's `timeout` leaves a process

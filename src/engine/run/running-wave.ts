@@ -81,7 +81,9 @@ export class RunningWave {
     }
     const checks = await visits.checks.checkForUnit(this.unit, this.#announced.nodes, run);
     const nodeChecks = new Map(checks.map((check) => [check.node, check]));
-    const reachable = this.#targets().filter(({ node }) => !this.#failIfUnusable(nodeChecks.get(node)));
+    const reachable = this.#targets()
+      .filter(({ node }) => !this.#failIfUnusable(nodeChecks.get(node)))
+      .filter((target) => !this.#postponeIfUntouched(target));
     if (this.#plan.next.together && reachable.length < checks.length) return [];
     const names = reachable.map(({ node }) => node);
     await visits.uploadPayloads(this.unit, names, run);
@@ -122,6 +124,22 @@ export class RunningWave {
     if (check === undefined || check.outcome === null) return false;
     this.#results.record(check.node, { outcome: check.outcome, marker: null, newReport: null, drift: [] });
     return true;
+  }
+
+  /** Closes the visit that a killed run had only announced, if the unit is held now. Returns whether it did. */
+  #postponeIfUntouched(target: RolloutTarget): boolean {
+    const { visits, recorder } = this.#context;
+    if (!this.#plan.next.finishes?.onlyIfBegun.includes(target.node)) return false;
+    if (visits.hasBegun(this.unit, target, recorder.markerOn(target.node, this.unit.id))) return false;
+    this.#postpone(target.node);
+    return true;
+  }
+
+  #postpone(node: string): void {
+    const { visits, recorder, run } = this.#context;
+    const { newReport } = visits.checks.latest(node, run);
+    if (newReport !== null) recorder.report(node, newReport);
+    this.#results.append({ event: "node-postponed", node });
   }
 
   /** Marks the nodes as `begun` before their first step, so that an interrupted run leaves a trace. */
@@ -286,15 +304,13 @@ export class RunningWave {
 
   /** Ends the wave. `postponed` are the nodes that were marked as `begun` and then not visited. */
   close(postponed: readonly RolloutTarget[]): void {
-    const { visits, recorder, run, visited } = this.#context;
+    const { visited } = this.#context;
     const { stop } = this.#context.stopCheck;
     if (stop?.reason === "lock-lost") return;
     for (const { node } of postponed) {
       this.#results.unmarkBegun(node);
       if (this.#isOutdated) visited.delete(visitKey(this.unit.id, node));
-      const { newReport } = visits.checks.latest(node, run);
-      if (newReport !== null) recorder.report(node, newReport);
-      this.#results.append({ event: "node-postponed", node });
+      this.#postpone(node);
     }
     if (stop?.reason === "unrecorded") return;
     if (stop !== null) this.#results.append({ event: "run-ended", reason: stop.reason });

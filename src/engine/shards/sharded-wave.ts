@@ -50,6 +50,8 @@ export function shouldShardWave(
   if (asked !== null || (unit.mustFailFirst && proved.length === 0)) return false;
   // Jobs start at different times, so they cannot start nodes together.
   if ((next.waves[0]?.length ?? 0) <= size || next.together || next.concurrent) return false;
+  // Only the job that holds the lock can ask which nodes a held change has reached.
+  if (next.finishes !== undefined && next.finishes.onlyIfBegun.length > 0) return false;
   // Drains are run and recorded by the job that holds the lock.
   const availability = new Availability(state, recorder.observedState, run.clock.now());
   if (next.waves[0]?.some((node) => availability.drained(unit, node).length > 0)) return false;

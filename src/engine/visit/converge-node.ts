@@ -32,7 +32,7 @@ import { savedCopiesOfRun } from "./reported-copies.ts";
 import { withDownloadedPrograms } from "./shipped-programs.ts";
 import { waitAfterPass, waitAfterRollback } from "./waits.ts";
 
-/** How many times the steps are planned when another run keeps changing the node in between. */
+/** How many requests of one change, over all its passes, may find that another run has changed the node. */
 const STALE_ROUNDS = 3;
 /** How deeply released directories may be nested and still be removed in one apply. */
 const RELEASE_ROUNDS = 12;
@@ -114,13 +114,14 @@ async function convergeOnce(
   isDue: (entry: DriftEntry) => boolean,
   planRollbacks: RollbackPlanner,
   earlier: EarlierPasses | null = null,
+  rounds = STALE_ROUNDS,
 ): Promise<ConvergeResult> {
   const untouched = earlier === null ? NOTHING_DONE : { acted: true, rollbacks: earlier.rollbacks, undo: null };
   let current = before;
 
   const token = new FencingToken(run);
   const redact = (text: string): string => run.secrets.redact(text);
-  for (let round = 0; round < STALE_ROUNDS; round++) {
+  for (let round = 0; round < rounds; round++) {
     const pass = nextPass(current, isDue, earlier !== null && round > 0);
     const { steps: planned, lastOf, entries: due } = pass;
     const steps = await withDownloadedPrograms(planned, current.facts, run);
@@ -171,6 +172,7 @@ async function convergeOnce(
         (entry) => isDeferred(entry, pass.deferred, after.work),
         planRollbacks,
         passes,
+        rounds - round,
       );
       return { ...rest, ...combinedEffects({ ran, saved }, rest) };
     }

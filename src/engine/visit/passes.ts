@@ -36,7 +36,7 @@ export interface ApplyPass extends PlannedSteps {
   readonly expected: readonly Step[];
 }
 
-/** If another run changed the node between two passes, all drift is due again, in a single pass that cannot be overtaken. */
+/** If another run changed the node between two passes, all drift is due again. */
 export function nextPass(
   { work, facts, entries: found }: ObservedNode,
   isDue: (entry: DriftEntry) => boolean,
@@ -45,7 +45,7 @@ export function nextPass(
   const due = found.filter((entry) => isDue(entry) || (wasOvertaken && entry.finding.severity !== "warn"));
   const roles = affectedRoles(work);
   const whole = planSteps(due, roles, facts);
-  const deferred = wasOvertaken ? [] : resourcesAfterCheckpoint(due, work.roles);
+  const deferred = resourcesAfterCheckpoint(due, work.roles);
   if (deferred.length === 0) return { ...whole, entries: due, deferred, expected: whole.steps };
   const entries = due.filter((entry) => !isDeferred(entry, deferred, work));
   const { steps, lastOf } = planSteps(entries, roles, facts);

@@ -14,13 +14,19 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
-import { compareWithFacts, driftReport, isTakeover, type NodeObservation } from "../node/observe-node.ts";
+import {
+  compareWithFacts,
+  driftReport,
+  isTakeover,
+  type NodeObservation,
+  type ObservedNode,
+} from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { CheckedFleet } from "./check-cache.ts";
 import { CheckCache, rolesToCheck } from "./check-cache.ts";
 import { type CompanionResult, companionRequest, withCompanionResult, withRequiredChecks } from "./companion-visit.ts";
 import { type ConvergeResult, convergeNode } from "./converge-node.ts";
-import { decideRollback } from "./decide-rollback.ts";
+import { attemptsAtChange, decideRollback } from "./decide-rollback.ts";
 import { resumeInterruptedChange, withHealthBeforeInterruption } from "./interrupted-change.ts";
 import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
 import type { LateCheckScope } from "./late-failures.ts";
@@ -87,9 +93,16 @@ export class Visits {
   hasSteps(unit: Unit, target: RolloutTarget, earlier: Marker | undefined): boolean {
     const observed = this.checks.observedFor(unit, target.node, visitKind(unit, target, false));
     if (observed === null) return false;
-    const mayReboot = unit.reboot !== "never" && observed.facts.identity.rebootRequired;
-    if (mayReboot && isUnfinishedAttempt(earlier, target.digest)) return true;
+    if (mayReboot(unit, observed) && isUnfinishedAttempt(earlier, target.digest)) return true;
     return observed.entries.length > 0 || observed.release.settled.length > 0 || isTakeover(observed);
+  }
+
+  /** Returns whether an earlier run has stored this change's rollback on the node, or has left nothing to do but to judge it. */
+  hasBegun(unit: Unit, target: RolloutTarget, earlier: Marker | undefined): boolean {
+    const observed = this.checks.observedFor(unit, target.node, visitKind(unit, target, false));
+    if (observed === null) return false;
+    if (attemptsAtChange(observed, { unit, digest: target.digest, earlier }).length > 0) return true;
+    return !mayReboot(unit, observed) && observed.entries.every(({ resource }) => isHealthCheck(resource.spec));
   }
 
   /** Returns what a `begun` marker must hold, so that a later run can judge the visit. */
@@ -310,6 +323,10 @@ export class Visits {
     if (outcome.outcome === "converged" && (rollback ?? null) !== null)
       this.#rollbacks.set(node, new Set([...(this.#rollbacks.get(node) ?? []), id]));
   }
+}
+
+function mayReboot({ reboot }: Unit, { facts }: ObservedNode): boolean {
+  return reboot !== "never" && facts.identity.rebootRequired;
 }
 
 export function notVisited(node: string, check: NodeCheckResult | undefined): VisitResult {

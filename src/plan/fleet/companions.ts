@@ -103,7 +103,8 @@ export function findHeldRotations(plans: readonly UnitPlan[], fleet: Fleet): Hel
 function stoppedNodes(plan: UnitPlan): ReadonlySet<string> {
   const { next, cells, stages } = plan;
   const closed = stages.flatMap(({ state, nodes }) => (state === "open" ? [] : nodes));
-  const stopped = next.kind === "stopped" ? cells.flatMap(({ state, node }) => (state === "pending" ? node : [])) : [];
+  const isStopped = next.kind === "stopped" || (next.kind === "start" && next.finishes !== undefined);
+  const stopped = isStopped ? cells.flatMap(({ state, node }) => (state === "pending" ? node : [])) : [];
   const attempted = new Set(attemptedWaves(plan).flat());
   return new Set([...closed, ...stopped].filter((node) => !attempted.has(node)));
 }

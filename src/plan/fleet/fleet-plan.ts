@@ -9,6 +9,7 @@ import type { BoardCell } from "../status/cell.ts";
 import type { DrainCause } from "../status/drain-cause.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
 import type { HoldCode } from "../waves/hold-table.ts";
+import type { Hold } from "../waves/holds.ts";
 
 /**
  * What a run would do, computed purely from desired state, observed state and the time. It leaves no decisions to the
@@ -142,6 +143,8 @@ export type NextUnitAction =
       readonly together?: true;
       /** The two canaries that start at the same time, whatever the limits on concurrency. */
       readonly concurrent?: readonly string[];
+      /** Set if the unit is held, and the waves have only the nodes of a run that ended without their results. */
+      readonly finishes?: UnfinishedVisits;
       readonly reasons: WaveReasons;
       readonly targets: Rollout["targets"];
       readonly leftOut: readonly { readonly node: string; readonly reason: SkipReason; readonly detail: string }[];
@@ -171,6 +174,13 @@ export type NextUnitAction =
       readonly nodes: readonly string[];
       readonly stage?: UnitStage;
     };
+
+/** The visits that a run finishes although their unit is held. */
+export interface UnfinishedVisits {
+  readonly hold: Hold;
+  /** A killed run leaves its whole wave open. These nodes are visited only if they show that the change has begun. */
+  readonly onlyIfBegun: readonly string[];
+}
 
 export type StartAction = Extract<NextUnitAction, { kind: "start" }>;
 

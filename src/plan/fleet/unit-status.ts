@@ -108,6 +108,11 @@ export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "ce
   if (!unit.enforced) return { standing: "observed", detail: "", hint: "" };
   switch (next.kind) {
     case "start": {
+      if (next.finishes !== undefined && next.finishes.hold.opens === undefined) {
+        const { state, detail } = next.finishes.hold;
+        const unfinished = `the change is unfinished on ${abbreviateList(next.waves.flat())}`;
+        return { standing: stoppedAs(state), detail: `${detail}; ${unfinished}`, hint: "rollcall reconcile" };
+      }
       const round = unit.recurrence?.round?.number;
       const detail = round === undefined ? BECAUSE[next.because] : `round ${round} is not finished`;
       return { standing: "due", detail, hint: "rollcall reconcile" };

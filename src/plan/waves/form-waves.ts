@@ -70,8 +70,10 @@ export function formWavesByStage(request: WaveRequest, fleet: WaveFleet): NextUn
 
 export function joinStages([first, ...later]: readonly StartAction[]): StartAction | undefined {
   if (first === undefined) return undefined;
+  const onlyIfBegun = [first, ...later].flatMap(({ finishes }) => finishes?.onlyIfBegun ?? []);
   return {
     ...first,
+    ...(first.finishes && { finishes: { ...first.finishes, onlyIfBegun } }),
     waves: [first, ...later].flatMap(({ waves }) => waves),
     targets: [first, ...later].flatMap(({ targets }) => targets),
   };

@@ -35,12 +35,19 @@ export interface ChangeInput extends WaveRequest, Pick<UnitPlan, "cells" | "depl
  */
 export function planChange(given: ChangeInput, fleet: WaveFleet): NextUnitAction {
   const situation = { ...given, proved: listAcceptedCanaries(given) };
-  const { unit, rollout, visited } = situation;
+  const { unit, rollout } = situation;
   if (!unit.enforced) return { kind: "observe" };
   const due = situation.due.filter(({ candidate: { node } }) => rollout?.skipped.has(node) !== true);
   if (due.length === 0) return afterRollback(rollout) ?? settled(situation);
   if (unit.refusal !== null) return { kind: "stopped", state: "paused", ...unit.refusal };
-  if (given.hold !== null && !given.hold.postpones) return heldBy(given.hold, []);
+  if (given.hold === null || given.hold.postpones) return planDueTargets(situation, due, fleet);
+  // A damaged log does not say reliably which visits are unfinished.
+  const next = given.hold.kind === "damaged-log" ? null : planDueTargets(situation, due, fleet);
+  return next?.kind === "start" ? next : heldBy(given.hold, []);
+}
+
+function planDueTargets(situation: ChangeInput, due: readonly DueTarget[], fleet: WaveFleet): NextUnitAction {
+  const { unit, rollout, visited } = situation;
   const failures = failuresOf(due, rollout);
   const { byShare = false } = strategy(unit.strategy);
   const unreachable = due.filter(
@@ -105,7 +112,7 @@ function afterRollback(rollout: Rollout | null): NextUnitAction | null {
   return { kind: "stopped", state: "rolled_back", detail, hint: recoveryCommands(rollout.unit).join(", or ") };
 }
 
-/** Forms the waves, unless a hold postpones them. */
+/** Forms the waves. During a hold, they have only the visits that an earlier run left unfinished. */
 function start(
   situation: ChangeInput,
   due: readonly DueTarget[],
@@ -115,22 +122,29 @@ function start(
   const { hold } = situation;
   const approved = able.filter((one) => !needsApproval(one, situation));
   if (approved.length === 0) return unapproved(situation);
-  const now = new Set(approved.filter((one) => hold === null || isCompletedAtAnyHour(one, situation)));
-  if (hold !== null && now.size === 0)
-    return heldBy(
-      hold,
-      approved.map(({ candidate: { node } }) => node),
-    );
-  return formWaves({ ...situation, due: due.filter((one) => one.candidate.unavailable || now.has(one)) }, fleet);
+  const now = new Set(approved.filter((one) => hold === null || isUnfinished(one, situation)));
+  if (hold !== null && now.size === 0) return heldBy(hold, nodesOf(approved));
+  const next = formWaves({ ...situation, due: due.filter((one) => one.candidate.unavailable || now.has(one)) }, fleet);
+  if (hold === null || next.kind !== "start") return next;
+  const onlyIfBegun = nodesOf([...now].filter((one) => !isCompletedAtAnyHour(one, situation)));
+  return { ...next, finishes: { hold, onlyIfBegun } };
+}
+
+/** `retry` and `start` close a visit in the log, although nobody has judged it. */
+function isUnfinished({ isOpen, candidate }: DueTarget, { rollout }: ChangeInput): boolean {
+  return isOpen || rollout?.nodes.get(candidate.node)?.state === "in_progress";
+}
+
+function nodesOf(targets: readonly DueTarget[]): readonly string[] {
+  return targets.map(({ candidate }) => candidate.node);
 }
 
 /**
- * Returns whether a visit that an earlier run left unfinished goes on outside its hours. A killed run leaves its whole wave open, so a
- * parcel's window admits only the nodes on which a run saw the work begin.
+ * Returns whether an unfinished visit goes on whatever the node shows. `rollout.hours` lets the whole wave finish, and a
+ * parcel's window admits the nodes on which a run saw the work begin.
  */
-function isCompletedAtAnyHour({ isOpen, candidate }: DueTarget, { hold, rollout }: ChangeInput): boolean {
-  if (hold?.kind === "window") return isOpen && rollout?.nodes.get(candidate.node)?.state === "failed";
-  return isOpen && hold?.kind === "hours";
+function isCompletedAtAnyHour({ candidate }: DueTarget, { hold, rollout }: ChangeInput): boolean {
+  return hold?.kind === "window" ? rollout?.nodes.get(candidate.node)?.state === "failed" : hold?.kind === "hours";
 }
 
 /** After its canaries, an upgrade whose data the old version cannot read goes to no further node without an approval. */

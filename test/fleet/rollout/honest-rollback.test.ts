@@ -17,7 +17,7 @@ afterAll(() => fleet?.stop());
 
 let version = 0;
 /** Merges a role with a secret, whose service runs `before` each time it starts. */
-function merge(name: string, before = "true"): void {
+function merge(name: string, before = "true", health = "test -e /run/ok"): void {
   const unit = `# ${name}\n[Service]\nExecStartPre=/bin/sh -c '${before}'\nExecStart=/bin/sleep infinity\nRestart=always\n`;
   const resources = [
     { type: "env", path: "/etc/app.env", vars: { TOKEN: { secret_ref: "env:TOKEN" } } },
@@ -29,7 +29,7 @@ function merge(name: string, before = "true"): void {
     version: String(++version),
     description: "App.",
     resources,
-    health: ["test -e /run/ok"],
+    health: [health],
   };
   fleet.change({ "host-roles/host.yaml": JSON.stringify(role) });
 }
@@ -93,4 +93,41 @@ it("a freeze during a run lets the node in progress finish, and no rollback data
   expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
   const left = "find /var/lib/rollcall/undo -name do; cat /var/lib/rollcall/format";
   expect(await fleet.everywhere(`${INSTALLED}; ${left}`)).toEqual(["second\n", "second\n"]);
+});
+
+it("a freeze after a killed run does not keep the broken node from being rolled back", async () => {
+  await fleet.everywhere("rm -f /run/starting; touch /run/slow");
+  merge("failing", "touch /run/starting; while [ -e /run/slow ]; do sleep 0.1; done", "test -e /run/never");
+  const running = fleet.repository.start(`${fleet.repository.directory}/.git/pid`, "reconcile");
+  await expect.poll(() => fleet.everywhere("ls /run/starting"), { timeout: 50_000 }).toContain("/run/starting\n");
+  running.process.kill("SIGKILL");
+  await running.ended;
+  await fleet.everywhere("rm /run/slow");
+  expect(await fleet.run("freeze", "--reason", "incident")).toMatchObject({ code: 0 });
+  expect((await fleet.everywhere(INSTALLED)).sort()).toEqual(["failing\n", "second\n"]);
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 1, text: expect.stringContaining("was rolled back") });
+  expect(await fleet.everywhere(`${INSTALLED}; systemctl is-active app.service`)).toEqual(
+    Array(2).fill("second\nactive\n"),
+  );
+  expect(await fleet.run("unfreeze")).toMatchObject({ code: 0 });
+});
+
+it("the lockout guard's brief hold on the lock is not taken for another run", async () => {
+  // Each unlock of the guard comes late, as on a busy machine.
+  await fleet.everywhere(`cat >/usr/local/bin/flock <<'END'
+#!/bin/sh
+[ "$*" != "-u 8" ] || sleep 2
+exec /usr/bin/flock "$@"
+END
+chmod +x /usr/local/bin/flock`);
+  const pairs = [1, 2, 3, 4].flatMap((number) => [
+    { type: "command", id: `create-${number}`, run: `touch /opt/f${number}`, creates: `/opt/f${number}`, undo: "true" },
+    { type: "line", path: `/opt/f${number}`, line: "ready" },
+  ]);
+  const sudo = { type: "file", path: "/etc/sudoers.d/backup", content: "backup ALL=(root) /bin/true\n", mode: "0440" };
+  const role = { role: "host", version: String(++version), description: "App.", resources: [sudo, ...pairs] };
+  fleet.change({ "host-roles/host.yaml": JSON.stringify(role) });
+  const { code, text } = await fleet.run("reconcile");
+  expect(code, text).toBe(0);
+  expect(await fleet.everywhere("cat /opt/f? | uniq -c | xargs")).toEqual(Array(2).fill("4 ready\n"));
 });

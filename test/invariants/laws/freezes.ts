@@ -19,8 +19,8 @@ export async function unfreeze(world: World): Promise<boolean> {
   return exitCode === 0;
 }
 
-/** During a freeze, a node may only be put back in service. */
-export function changesDuringFreeze({ isFrozen }: World, node: string, { steps }): string[] {
+/** During a freeze, a node may only be put back in service, or finish a change that had reached it. */
+export function changesDuringFreeze({ isFrozen, inProgress }: World, node: string, { steps }): string[] {
   const isChange = steps.some(({ role }) => !role.startsWith("drain in"));
-  return isFrozen && isChange ? [`${node} was changed during a freeze`] : [];
+  return isFrozen && isChange && !inProgress.has(node) ? [`${node} was changed during a freeze`] : [];
 }

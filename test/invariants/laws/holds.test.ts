@@ -5,6 +5,7 @@ import { operationsOf } from "./operations.ts";
 import { runRestart } from "./restarts.ts";
 import { operationNamed, settled } from "./search.ts";
 import { fleetOf, unitOf } from "./world/declared.ts";
+import { drainKey } from "./world/programs.ts";
 import { NIGHTLY } from "./world/recurring-parcel.ts";
 
 // Each cell runs the real commands: it makes work due on the production node n1, puts one hold in the way, and asks the
@@ -91,4 +92,48 @@ it("a freeze that is set during a wave lets the node in progress finish, and sta
   expect(world.board.units[0]).toMatchObject({ applied: ["n1", "n2"], next: { hint: "rollcall unfreeze" } });
   await unfreeze(world);
   expect((await world.reconcile()).exitCode).toBe(0);
+});
+
+describe.each(["freeze", "pause", "cancel"])("a %s after a killed run", (hold) => {
+  const place = (world) => (hold === "freeze" ? freeze(world) : world.signal(hold, "a"));
+  const isDrained = (world, node) => world.nodes.get(node).values.has(drainKey(node));
+
+  /** Kills the run at some moment of each of its requests to the node, and yields the held fleet. */
+  async function* killedOn(node, fleet, edit) {
+    for (const nth of [0, 1, 2])
+      for (const at of ["begin", "end"]) {
+        const world = await settled(fleetOf(fleet));
+        const before = world.text(node, "a");
+        await play(world, edit);
+        if ((await world.reconcile({ node, nth, at, orphan: "dies" })) !== null) continue;
+        await place(world);
+        yield { world, before, texts: ["n1", "n2", "n3"].map((name) => world.text(name, "a")) };
+      }
+  }
+
+  it("does not keep a broken node from being rolled back and put back in service", async () => {
+    let broken = 0;
+    for await (const { world, before, texts } of killedOn("n1", "n1 n2 n3 | a | healthy drained", "sick a")) {
+      if (texts[0] !== before) broken += 1;
+      await world.reconcile();
+      expect(["n1", "n2", "n3"].map((node) => world.text(node, "a"))).toEqual([before, before, before]);
+      expect(isDrained(world, "n1")).toBe(false);
+      expect(world.breaches).toEqual([]);
+    }
+    expect(broken).toBeGreaterThan(0);
+  });
+
+  it("lets no other node of the wave start, and leaves later runs nothing to do", async () => {
+    let reached = 0;
+    for await (const { world, before, texts } of killedOn("n2", "n1 n2 n3 | a | healthy single", "edit a")) {
+      await world.reconcile();
+      expect(["n1", "n2", "n3"].map((node) => world.text(node, "a"))).toEqual(texts);
+      expect(texts[2]).toBe(before);
+      if (texts[1] !== before) reached += 1;
+      expect(world.board.units[0].applied).toEqual(texts[1] === before ? ["n1"] : ["n1", "n2"]);
+      await world.reconcile();
+      expect([...world.told.asked]).toEqual([]);
+    }
+    expect(reached).toBeGreaterThan(0);
+  });
 });

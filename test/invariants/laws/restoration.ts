@@ -77,21 +77,13 @@ function stateOf(world: World, node: string, role: string): string {
   return `${world.text(node, role)} ${machine && secretOn(machine, role)}`;
 }
 
-/** Returns whether the operator or a fault keeps runs from changing the role on this node. */
+/** Returns whether the roster or a fault keeps runs from changing the role on this node. A hold does not. */
 function isOutOfReach(world: World, node: string, role: string): boolean {
   const wish = world.declared.nodes[node];
   const machine = world.nodes.get(node);
   const isWanted = wish?.joined && wish.roles.includes(role) && !wish.declines.includes(role) && !wish.claims[role];
-  const { standing } = world.board.units.find(({ unit }) => unit === `role:${role}`) ?? {};
   const isBroken = machine.undoFails || machine.delayMs > 0 || machine.readOnly.size > 0;
-  return (
-    !isWanted ||
-    world.isFrozen ||
-    !isUp(world, node) ||
-    isBroken ||
-    !world.secret.isGiven ||
-    ["paused", "canceled"].includes(standing)
-  );
+  return !isWanted || !isUp(world, node) || isBroken || !world.secret.isGiven;
 }
 
 function isUp(world: World, node: string): boolean {

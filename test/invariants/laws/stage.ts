@@ -58,6 +58,7 @@ export const SEARCHES: readonly NamedSearch[] = [
     ),
   ),
   search("freezes", "n1 n2 | a | served restarted heal drained", "runs versions freezes restarts hands", 3, 20),
+  after("sick a", search("freezes after killed runs", "n1 n2 | a | healthy drained", "runs killed freezes", 3, 20)),
   search("down marks that lapse", "n1 lb | a | balanced", "runs versions balancers days", 3, 20),
   after(
     "edit a, reconcile",

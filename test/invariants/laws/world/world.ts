@@ -66,6 +66,8 @@ export class World {
   /** The texts and secret values that an operator has promoted. */
   approved: ReadonlySet<string> = new Set();
   isFrozen = false;
+  /** The nodes that got steps from a run which did not see their result. */
+  inProgress: ReadonlySet<string> = new Set();
   nowMs = Date.parse("2026-12-01T10:00:00Z");
   /** What the last command did. */
   told: Told | null = null;
@@ -98,6 +100,7 @@ export class World {
     Object.assign(copy, {
       rounds: this.rounds,
       isFrozen: this.isFrozen,
+      inProgress: this.inProgress,
       breaches: this.breaches,
       approved: this.approved,
       restoration: this.restoration.clone(),
@@ -382,7 +385,10 @@ export class World {
       this.#note("honesty", dishonestRollbacks(this, healthy));
       repairWrecks(this);
       this.rounds = roundsAfterCommand(this, finished);
-      this.#checkCommand(texts, isAnswerMissing || result === null);
+      const isCutShort = isAnswerMissing || result === null;
+      const untouched = [...this.inProgress].filter((node) => !told.changed.has(node));
+      this.inProgress = new Set([...untouched, ...(isCutShort ? told.changed : [])]);
+      this.#checkCommand(texts, isCutShort);
     }
   }
 }
