@@ -27,6 +27,10 @@ jobs:
           node-version: 24
           # Root runs what follows: nothing of it may come from, or go into, a cache that other runs read.
           package-manager-cache: false
+      - name: Unload the runner's AppArmor profiles, which would also confine programs on the nodes
+        run: sudo aa-teardown || true
+      - name: Install Debian's keys, which a test of apt needs
+        run: sudo apt-get update -qq && sudo apt-get install -y -qq debian-archive-keyring
       # Real nodes need root. sudo resets PATH, so it is passed on.
       - run: sudo env "PATH=$PATH" bash .ci/run deep $PART
         env:

@@ -101,7 +101,7 @@ it.each(["/srv/NUMBER", "/srv/same"])(
   },
 );
 
-/** The nightly run (see CONTRIBUTING.md) uses new inputs and gets more time. */
+/** A long run (see test/README.md) uses new inputs and gets more time. */
 const milliseconds = process.env.ROLLCALL_PROPERTY_RUNS === undefined ? 100 : 3000;
 const FOR_A_WHILE = { numRuns: 100_000, interruptAfterTimeLimit: milliseconds, markInterruptAsFailure: false };
 

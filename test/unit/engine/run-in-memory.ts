@@ -16,7 +16,7 @@ export interface Ran {
 
 let runs = 0;
 
-/** The number of runs per property. The nightly job sets a higher one. */
+/** The number of runs per property. A long run sets a higher one. */
 export const PROPERTY_RUNS = { numRuns: Number(process.env.ROLLCALL_PROPERTY_RUNS ?? 15) };
 
 /** Runs the engine once on simulated nodes, as a command would. */
