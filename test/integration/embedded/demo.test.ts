@@ -3,35 +3,37 @@ import type { Stage } from "../../support/embedded/demo/stage.ts";
 import { type Scene, story } from "../../support/embedded/demo/story.ts";
 import { asTyped, tell } from "../../support/embedded/demo/tell.ts";
 import { type EmbeddedFleet, startEmbeddedFleet } from "../../support/embedded/fleet.ts";
+import { isDeep } from "../../tiers.ts";
 import { playDemo } from "./play-demo.ts";
 
 describe("the npm start demo", () => {
-  it("runs the long tour with --full, and leaves no temporary files", async () => {
-    const { exitCode, stdout, stderr, leftovers } = await playDemo({ flags: ["--full"] });
-    expect(stderr).not.toContain("did not come out");
-    expect(exitCode).toBe(0);
-    expect(stdout.match(/^(\$ rollcall|root@).*$/gm)).toEqual(
-      story().flatMap(({ does }) => {
-        if (does.kind === "merge") return [];
-        return does.kind === "rollcall"
-          ? [`$ rollcall ${asTyped(does.args)}`]
-          : does.lines.map((line) => `root@${does.node}:~# ${line}`);
-      }),
-    );
-    expect(stdout.match(/^\d+ of \d+ units? applied.*$/gm)).toEqual([
-      "11 of 11 units applied.  exit 0",
-      "0 of 1 unit applied.  exit 1",
-    ]);
-    expect(stdout.match(/^audit of .*$/gm)).toEqual([
-      "audit of 5 nodes, generation 9: 4 as declared, 1 changed on the node",
-      "audit of 5 nodes, generation 9: 5 as declared",
-    ]);
-    expect(stderr).toMatch(/web-01 step 1 of \d+/);
-    expect(leftovers).toEqual([]);
-    // Piped output has no escape codes, and the demo's own lines fit on a screen.
-    expect(stdout + stderr).not.toContain("\u001b");
-    expect(story().flatMap(({ says }) => says.filter((line) => [...line].length > 100))).toEqual([]);
-  }, 600_000);
+  if (isDeep)
+    it("runs the long tour with --full, and leaves no temporary files", async () => {
+      const { exitCode, stdout, stderr, leftovers } = await playDemo({ flags: ["--full"] });
+      expect(stderr).not.toContain("did not come out");
+      expect(exitCode).toBe(0);
+      expect(stdout.match(/^(\$ rollcall|root@).*$/gm)).toEqual(
+        story().flatMap(({ does }) => {
+          if (does.kind === "merge") return [];
+          return does.kind === "rollcall"
+            ? [`$ rollcall ${asTyped(does.args)}`]
+            : does.lines.map((line) => `root@${does.node}:~# ${line}`);
+        }),
+      );
+      expect(stdout.match(/^\d+ of \d+ units? applied.*$/gm)).toEqual([
+        "11 of 11 units applied.  exit 0",
+        "0 of 1 unit applied.  exit 1",
+      ]);
+      expect(stdout.match(/^audit of .*$/gm)).toEqual([
+        "audit of 5 nodes, generation 9: 4 as declared, 1 changed on the node",
+        "audit of 5 nodes, generation 9: 5 as declared",
+      ]);
+      expect(stderr).toMatch(/web-01 step 1 of \d+/);
+      expect(leftovers).toEqual([]);
+      // Piped output has no escape codes, and the demo's own lines fit on a screen.
+      expect(stdout + stderr).not.toContain("\u001b");
+      expect(story().flatMap(({ says }) => says.filter((line) => [...line].length > 100))).toEqual([]);
+    }, 600_000);
 
   it("exits 1 with a clear message when git is not installed", async () => {
     const { exitCode, stdout, stderr, leftovers } = await playDemo({ environment: { PATH: "/nonexistent" } });

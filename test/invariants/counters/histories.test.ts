@@ -7,6 +7,7 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { type GitFleet, gitFleet, temporaryDirectory } from "../../support/desired/git-fleet.ts";
 import { node } from "../../support/desired/text-files.ts";
 import { gitIn } from "../../support/git-remote/git-in.ts";
+import { isDeep } from "../../tiers.ts";
 
 const ROLES = ["web", "db"] as const;
 const manifest = (role: string, description: string, version = "") =>
@@ -130,5 +131,5 @@ it("counters rise with every change and agree in all clones, whichever way chang
         .exitCode;
     expect([await write(current - 1, "x"), await write(current, "y"), await write(current, "z")]).toEqual([2, 0, 2]);
   });
-  await fc.assert(property, { numRuns: Number(process.env.ROLLCALL_PROPERTY_RUNS ?? 12) });
+  await fc.assert(property, { numRuns: Number(process.env.ROLLCALL_PROPERTY_RUNS ?? (isDeep ? 12 : 3)) });
 });
