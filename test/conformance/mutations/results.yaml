@@ -2,11 +2,17 @@
 faults/audit-ignores-deployed-version:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
   outcome: caught
+faults/backup-is-not-flushed:
+  detail: on ext4 a parcel's rollback restores the real content after a cut during its apply
+  outcome: caught
 faults/changed-archive-is-no-drift:
   detail: a directory that holds another archive is compared with the download
   outcome: caught
 faults/companion-stays-after-failure:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'two roles that share a secret'"
+  outcome: caught
+faults/confirmation-is-not-flushed:
+  detail: on ext4 a revoked key stays revoked after a cut directly after its confirmation
   outcome: caught
 faults/copy-is-not-logged:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'manual edits'"
@@ -62,11 +68,17 @@ faults/only-first-when-counts:
 faults/rebuilt-node-gets-nothing:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
   outcome: caught
+faults/record-is-not-flushed:
+  detail: on ext4 what commands, packages and checkouts wrote on either disk survives a cut directly after the result
+  outcome: caught
 faults/repair-applies-waiting-version:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
   outcome: caught
 faults/repair-is-not-planned:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
+  outcome: caught
+faults/result-is-not-flushed:
+  detail: on ext4 what commands, packages and checkouts wrote on either disk survives a cut directly after the result
   outcome: caught
 faults/rollback-by-the-node-is-not-judged:
   detail: "a rollback that the node ran after its controller was killed is judged too (wrecked: true)"
@@ -88,6 +100,9 @@ faults/rollback-skips-nodes-after-the-canary:
   outcome: caught
 faults/skipped-command-prevents-rollback:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'health checks in interrupted runs'"
+  outcome: caught
+faults/started-service-is-not-flushed:
+  detail: on ext4 a change is not applied while a disk fails to flush, and the next run flushes it
   outcome: caught
 faults/waiting-node-is-not-repaired:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"

@@ -19,12 +19,17 @@ export async function prepareResourceCuts(host: RoleFleet, written: readonly Cas
     },
   });
   const expected = (key: "created" | "changed") => cases.map((one) => `${one.type}: ${one[key]}`);
-  const removed = cases.map((one, at) => (one.removed === undefined ? initial[at] : `${one.type}: ${one.removed}`));
+  // The value of a removed sysctl stays until the next boot, so it would depend on the time of the cut.
+  const stays = (one: Case) => one.type === "sysctl";
+  const removed = cases.map((one, at) => {
+    const state = stays(one) ? one.created : one.removed;
+    return state === undefined ? initial[at] : `${one.type}: ${state}`;
+  });
   const cycle = [
     change("create", (one) => one.create, expected("created")),
     change("change", (one) => one.change, expected("changed")),
     change("change back", (one) => one.create, expected("created")),
-    change("remove", removal, removed),
+    change("remove", (one) => (stays(one) ? one.create : removal(one)), removed),
   ];
   return { cuts: new PowerCuts(host.fleet, look), cycle: isDeep ? cycle : cycle.slice(0, 2) };
 }

@@ -21,7 +21,7 @@ const GROUPS = [
 const MATRIX = GROUPS.flatMap((group, index) => FILE_SYSTEMS.map((disk) => ({ ...group, index, disk })));
 
 /** The cases do not enable their services: the servers of their set-up, and the one that runs while its file exists. */
-const START_AT_BOOT = `cd /etc/systemd/system
+const START_AT_BOOT = `cd /etc/systemd/system; mkdir -p /run/systemd/transient
 find /run/systemd/transient -name '*.service' ! -name 'rollcall-*' -exec cp -t . {} +
 mkdir demo.service.d; printf '[Unit]\\nConditionPathExists=/srv/unit.conf\\n' >demo.service.d/boot.conf
 for unit in demo.service $(ls /run/systemd/transient); do [ ! -e $unit ] || ln -s ../$unit multi-user.target.wants/; done
