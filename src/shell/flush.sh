@@ -46,7 +46,7 @@ rc_run_flusher() {
   rc_flushed=$(timeout "$rc_flush_limit" /bin/sh -c "$rc_flusher" sh "$rc_portable" "$@" 2>/dev/null 3>&- 4>&- 5>&- 7>&- 8>&- 9>&-)
   case $? in
     0) return 0 ;;
-    124 | 137 | 143) rc_flush_error="was still being written to disk after $rc_flush_limit seconds" ;;
+    124 | 143) rc_flush_error="was still being written to disk after $rc_flush_limit seconds" ;;
     *) rc_flush_error='could not be written to disk' ;;
   esac
   rc_fail flush-failed "$(printf '%s\n' "$rc_flushed" | tail -n 1) $rc_flush_error"

@@ -251,10 +251,14 @@ describe("file writes that fail on the node", () => {
     for (const [index, [tool, work]] of cases.entries()) {
       await sh("rm -rf /var/lib/rollcall/pending; echo old >/srv/killed/f");
       const lethal = `#!/bin/sh
-case "$*" in *rollcall.*-*-* | .rollcall.new | "-f -- /var"* | *%n*) ;; *) exec /usr/bin/${tool} "$@" ;; esac
+case "$*" in
+*rollcall.*-*-* | .rollcall.new | *%n*) ;;
+"-f -- /var"*) ls -d /srv/killed/.rollcall.* >/dev/null 2>&1 || exec /usr/bin/${tool} "$@" ;;
+*) exec /usr/bin/${tool} "$@" ;;
+esac
 [ ${index % 2} = 0 ] || /usr/bin/${tool} "$@"
 shell=$PPID shells=''
-while grep -q '^Name:.sh$' /proc/$shell/status; do shells="$shell $shells" shell=$(sed -n 's/^PPid:.//p' /proc/$shell/status); done
+while grep -qE '^Name:.(sh|timeout)$' /proc/$shell/status; do shells="$shell $shells" shell=$(sed -n 's/^PPid:.//p' /proc/$shell/status); done
 kill -KILL $shells`;
       await node.exec(`cat >/usr/local/sbin/${tool}; chmod 755 /usr/local/sbin/${tool}`, { stdin: lethal });
       await expect(work(`${tool}\n`), tool).rejects.toThrow("no end mark");
