@@ -1,3 +1,4 @@
+import { falseSpaceHint } from "../../kit/yaml-text.ts";
 import type { LexicalFinding } from "./tokens.ts";
 import type { ValueFinding } from "./values.ts";
 
@@ -80,9 +81,8 @@ export const VALUE_ADVICE: Readonly<Record<ValueFinding["code"], Advice>> = {
 
 /** Returns a hint for a YAML syntax error, based on the offending line. The usual cause is unquoted shell text. */
 export function syntaxHint(code: string, line: string): string {
-  const space = /[\u00a0\u2000-\u200b\u202f\u3000\ufeff]/.exec(line)?.[0].charCodeAt(0);
-  if (space !== undefined)
-    return `This line has a no-break space or a similar character (U+${space.toString(16).toUpperCase().padStart(4, "0")}). Replace it with an ordinary space.`;
+  const space = falseSpaceHint(line);
+  if (space !== undefined) return space;
   if (code === "TAB_AS_INDENT") return "Indent with spaces.";
   if (code === "BAD_DQ_ESCAPE") return "Inside double quotes write \\\\ for a backslash, or use single quotes.";
   const value = /^\s*(?:- +)*[\w.-]+: +(\S.*)$/.exec(line)?.[1];

@@ -1,5 +1,5 @@
 import { isAlias, isMap, isNode, isScalar, isSeq, type Node, type Pair, Scalar, type YAMLMap } from "yaml";
-import { MAX_DEPTH } from "./tokens.ts";
+import { MAX_DEPTH } from "../../kit/yaml-text.ts";
 
 /** The most that aliases may add to a file, in characters. Each value counts at least `VALUE_SIZE`. */
 const MAX_GROWTH = 4 * 1024 * 1024;

@@ -1,5 +1,6 @@
 import { Composer, type Document } from "yaml";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { MAX_DEPTH, MAX_YAML_SIZE } from "../../kit/yaml-text.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { LEXICAL_ADVICE, syntaxHint, VALUE_ADVICE } from "./advice.ts";
 import { expandAliases } from "./aliases.ts";
@@ -13,7 +14,7 @@ import {
   yamlPathAtOffset,
 } from "./place.ts";
 import { parseSimpleYaml } from "./plain-yaml.ts";
-import { type LexicalFinding, MAX_DEPTH, MAX_OCCURRENCES, tokenizeYaml, type YamlTokens } from "./tokens.ts";
+import { type LexicalFinding, MAX_OCCURRENCES, tokenizeYaml, type YamlTokens } from "./tokens.ts";
 import { type YamlValue, yamlTreeToValue } from "./values.ts";
 
 /** A parsed YAML file that can map key paths back to positions. */
@@ -31,9 +32,6 @@ export interface YamlParseResult {
   readonly source: YamlSource | null;
   readonly diagnostics: readonly Diagnostic[];
 }
-
-/** The size limit of a YAML file in bytes. It far exceeds real files and bounds the cost of malicious input. */
-const MAX_YAML_SIZE = 1024 * 1024;
 
 /** The most syntax errors reported for one file. Later errors are usually consequences of the first few. */
 const MAX_SYNTAX_ERRORS = 10;

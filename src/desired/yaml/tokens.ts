@@ -1,10 +1,5 @@
 import { CST, Lexer, Parser } from "yaml";
-
-/**
- * The maximum nesting depth of lists and maps, which protects recursive code from stack overflow. Real files have about
- * eight levels.
- */
-export const MAX_DEPTH = 64;
+import { MAX_DEPTH } from "../../kit/yaml-text.ts";
 
 /** Tokenizing stops after this many errors or findings of one kind, because each is costly and only the first few are shown. */
 const MAX_ERROR_TOKENS = 100;

@@ -25,6 +25,8 @@ export interface NodeQueries {
   readonly probes?: readonly ProbeQuery[];
   /** The names of Compose stacks. */
   readonly stacks?: readonly string[];
+  /** The declared Compose files of stacks, by name. The node's Compose reads them if they have changed. */
+  readonly stackFiles?: Readonly<Record<string, readonly string[]>>;
   /** The entries of `texts` that contain secrets, at most one for each path. */
   readonly secretTexts?: readonly SecretTextQuery[];
 }
@@ -119,7 +121,7 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
   return {
     ...(secretTexts.length === 0 ? {} : { secretTexts }),
     ...(probes.size === 0 ? {} : { probes: [...probes.values()] }),
-    ...(stacks.length === 0 ? {} : { stacks }),
+    ...(stacks.length === 0 ? {} : { stacks, stackFiles: Object.assign({}, ...parts.map((part) => part.stackFiles)) }),
     packages: [...new Set(parts.flatMap((part) => part.packages))],
     paths: [...paths.values()],
     units: [...units.values()],

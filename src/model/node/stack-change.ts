@@ -11,6 +11,21 @@ export interface StackValidation {
   /** The files that Compose reads, with a dummy for each secret. */
   readonly texts: readonly { readonly name: string; readonly text: string }[];
   readonly objects: readonly EngineObject[];
+  /** The services that are about to be created. */
+  readonly services: readonly ServiceGrants[];
+}
+
+/** What the plan showed of a service's image, privileges and mounts. Compose must not read more than that. */
+export interface ServiceGrants {
+  readonly name: string;
+  readonly grants: readonly string[];
+}
+
+/** The input of the operation that records Compose's hash of each service before the files change. */
+export interface StackHashes {
+  readonly stack: string;
+  /** The paths of the files that Compose reads. */
+  readonly sources: readonly string[];
 }
 
 /** A volume or network of a stack. An engine cannot change their settings once they exist. */
@@ -34,6 +49,7 @@ export interface ImagePull {
 /** The input of the operation that creates, starts and removes a stack's containers. */
 export interface StackChange {
   readonly stack: StackPlace;
+  readonly sources: StackHashes["sources"];
   readonly role: string;
   /** Whether the stack takes over containers that rollcall did not create. */
   readonly adopts: boolean;
@@ -48,8 +64,7 @@ export interface StackChange {
   readonly before: readonly ServiceBefore[];
 }
 
-export interface ServiceChange {
-  readonly name: string;
+export interface ServiceChange extends ServiceGrants {
   /** `adopt` lets Compose decide whether the containers have to be created again. */
   readonly action: "create" | "adopt" | "restart" | "start";
   readonly isJob: boolean;
@@ -62,6 +77,7 @@ export interface ServiceChange {
   /** Whether it gets the recorded image again, wherever its tag points by now. */
   readonly keepsImage: boolean;
   readonly digest: string;
+  readonly firstDigest: string;
   readonly secrets: string;
   readonly replicas: number;
   readonly writableMounts: readonly { readonly source: string; readonly target: string }[];

@@ -51,12 +51,19 @@ export interface StackRecord {
   /** The Compose files, relative to `directory`. */
   readonly files: readonly string[];
   readonly services: ReadonlyMap<string, DeployedService>;
+  /**
+   * The services that the node's Compose reads differently than when they were created. It is null if the node cannot
+   * tell, because it has no hashes from its present version of Compose.
+   */
+  readonly reread: readonly string[] | null;
 }
 
 /** What the containers of one service were created from. A job is recorded once it has succeeded. */
 export interface DeployedService {
-  /** The digest of its definition and its mounted files, without secret values. */
-  readonly digest: string;
+  /** The digest of its definition and its mounted files, without secret values. Version 0.4.0 left it out. */
+  readonly digest: string | null;
+  /** The digest that version 0.4.0 computes. */
+  readonly firstDigest: string;
   /** A salted hash of its secret values, which must stay out of reports. */
   readonly secrets: string;
   readonly image: string;
@@ -75,7 +82,11 @@ export function stackRecordPath(stack: string): string {
 }
 
 /** Returns the lines that open a record. One line for each service follows them. */
-export function stackRecordHeader({ role, directory, files }: Omit<StackRecord, "version" | "services">): string {
+export function stackRecordHeader({
+  role,
+  directory,
+  files,
+}: Omit<StackRecord, "version" | "services" | "reread">): string {
   return [`stack ${STACK_RECORD_VERSION} ${role}`, `path ${directory}`, ...files.map((file) => `file ${file}`)].join(
     "\n",
   );
@@ -88,9 +99,11 @@ export function parseStackRecord(lines: readonly string[]): StackRecord | null {
   const [, version, role] = /^(\d+) (\S+)/.exec(valuesOf("stack")[0] ?? "") ?? [];
   if (version === undefined || role === undefined) return null;
   const services = valuesOf("service").map((line) => {
-    const [name = "", digest = "", secrets = "", image = "", imageId = "", imageDigest = "-"] = line.split(" ");
-    return [name, { digest, secrets, image, imageId, imageDigest }] as const;
+    const [name = "", firstDigest = "", secrets = "", image = "", imageId = "", imageDigest = "-", , digest = null] =
+      line.split(" ");
+    return [name, { digest, firstDigest, secrets, image, imageId, imageDigest }] as const;
   });
   const [directory = ""] = valuesOf("path");
-  return { version: Number(version), role, directory, files: valuesOf("file"), services: new Map(services) };
+  const reread = lines.includes("compared") ? valuesOf("reread") : null;
+  return { version: Number(version), role, directory, files: valuesOf("file"), services: new Map(services), reread };
 }

@@ -23,10 +23,14 @@ export function resourcesAfterCheckpoint(
     .filter(({ mode, independent }) => mode === "enforce" && independent !== true)
     .flatMap((role) => role.resources.filter(({ spec }) => !isHealthCheck(spec)));
   const resources = withOrdersLast(declared, (resource) => resource);
+  const awaitingFiles = new Set(
+    entries.flatMap(({ resource, finding }) => (finding.params.awaits_files ? resource : [])),
+  );
   const checkpoints = [
     afterSideEffects(resources, acted),
     afterPathChange(resources, acted),
     afterAttributeChange(resources, acted),
+    resources.findIndex((one) => awaitingFiles.has(one)),
   ].filter((at) => at !== -1);
   // Independent units come last, and may require what is deferred.
   const independents = roles.flatMap((role) => (role.independent === true ? role.resources : []));

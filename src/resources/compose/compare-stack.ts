@@ -25,6 +25,8 @@ export interface StackParams {
   readonly untouched: readonly string[];
   /** Set if an earlier resource may install or configure the engine, so that nothing can be pulled before it. */
   readonly awaits_engine?: true;
+  /** Set if only the node's Compose can tell which services change, once the new files are in place. */
+  readonly awaits_files?: true;
   /** The secrets that the change needs and that this run does not have. */
   readonly secrets?: readonly string[];
 }
@@ -49,9 +51,8 @@ export function compareStack(
   if (stacks === undefined) return unsatisfiableFinding("not-observed");
   const stack = stackOnNode(spec.name, facts);
   if ((stack.record?.version ?? 0) > STACK_RECORD_VERSION) return unsatisfiableFinding("newer-record");
-  const awaitsEngine = mayChangeEngine(context);
   const isGone = spec.state === "absent" && stacks.engine === "missing";
-  if (stacks.engine !== "running" && !awaitsEngine && !isGone)
+  if (stacks.engine !== "running" && !mayChangeEngine(context) && !isGone)
     return unsatisfiableFinding(ENGINE_REASONS[stacks.engine]);
   if (spec.state === "absent") return isGone ? null : removalFinding(stack);
   const { everyResource = context.siblings } = context;
@@ -61,19 +62,35 @@ export function compareStack(
     );
   const moved = describeMovedData(resource, stacks, isKept);
   if (moved !== null) return unsatisfiableFinding("data-would-move", moved);
+  return changeFinding(resource, stack, facts, context);
+}
+
+function changeFinding(
+  resource: DeclaredResource<ComposeSpec>,
+  stack: StackOnNode,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const { spec } = resource;
   const restarts = dueRestarts(spec, facts, context);
-  const planned = planContainers(resource, stack, facts, new Set(restarts.keys()));
+  // What Compose reads in files that are about to be replaced says nothing about the containers.
+  const replacesSources = modelOf(spec).sources.some((path) => context.changing.has(`path:${path}`));
+  const reread = replacesSources ? [] : (stack.record?.reread ?? []);
+  const planned = planContainers(resource, stack, facts, new Set(restarts.keys()), reread);
+  const awaitsFiles = replacesSources && hasFirstDigestOnly(spec, stack, planned);
+  const isUnverified = awaitsFiles || (replacesSources && stack.record?.reread === null);
   const downgraded = findDowngradedDatabase(spec, stack, planned);
   if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
   // A stopped engine lists no containers, and starts them again by itself.
   const containers = planned.map((one) =>
-    stacks.engine !== "running" && one.reason === "container-missing"
+    facts.stacks?.engine !== "running" && one.reason === "container-missing"
       ? ({ ...one, action: "start", reason: "stopped" } as const)
       : one,
   );
-  if (containers.length === 0 && !facts.pending.has(stackServiceName(spec.name))) return troubleFinding(spec, stack);
+  const isPending = facts.pending.has(stackServiceName(spec.name));
+  if (containers.length === 0 && !isPending && !isUnverified) return troubleFinding(spec, stack);
   const runs = (name: string): boolean => stack.containers.some((one) => one.service === name && !isStopped(one));
-  const reasons = containers.length === 0 ? ["restart-due"] : containers.map(({ reason }) => reason);
+  const reasons = containers.length === 0 ? [isPending ? "restart-due" : "unverified"] : containers.flatMap(reasonsOf);
   const because = [...new Set([...restarts.values()].flat())];
   const absent = secretRefsOfStack(spec).filter((reference) => resource.secrets?.valueOf(reference) === null);
   return driftFinding(existsOnNode(stack) ? "start" : "install", [...new Set(reasons)], {
@@ -84,9 +101,26 @@ export function compareStack(
     ),
     restart: containers.some(({ service, action }) => action !== "start" && runs(service)) || undefined,
     because: because.length === 0 ? undefined : because,
-    awaits_engine: awaitsEngine || undefined,
+    awaits_engine: mayChangeEngine(context) || undefined,
+    awaits_files: awaitsFiles || undefined,
     secrets: absent.length === 0 ? undefined : absent,
   });
+}
+
+function reasonsOf({ service, reason }: PlannedContainer): readonly string[] {
+  if (reason !== "compose-differs") return [reason];
+  return [
+    reason,
+    `the node's Compose sees a change of ${service} that the plan did not show; add a label to it, so that it is recreated`,
+  ];
+}
+
+/** Returns whether a service that seems to stay was recorded by version 0.4.0, whose digest misses some edits. */
+function hasFirstDigestOnly(spec: ComposeSpec, { record }: StackOnNode, planned: readonly PlannedContainer[]): boolean {
+  return modelOf(spec).services.some(
+    ({ name }) =>
+      record?.services.get(name)?.digest === null && !planned.some((one) => one.service === name && isCreating(one)),
+  );
 }
 
 export function secretRefsOfServices(spec: ComposeSpec): readonly string[] {

@@ -42,6 +42,16 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "a service has another image, definition, variable, mounted file or secret",
     },
     {
+      codes: ["compose-differs"],
+      severity: "drift",
+      means: "the node's Compose sees a change of a service in which rollcall sees none",
+    },
+    {
+      codes: ["unverified"],
+      severity: "drift",
+      means: "a Compose file changes, and the node has to find out whether a service does",
+    },
+    {
       codes: ["same-tag"],
       severity: "drift",
       means: "another service pulls the same tag again, with `pull_policy: always`",

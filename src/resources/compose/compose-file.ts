@@ -1,34 +1,32 @@
-import {
-  type Document,
-  isAlias,
-  isCollection,
-  isMap,
-  isNode,
-  isScalar,
-  LineCounter,
-  parseAllDocuments,
-  visit,
-} from "yaml";
+import { type Document, isAlias, isCollection, isMap, isNode, LineCounter, parseAllDocuments } from "yaml";
+import { falseSpaceHint } from "../../kit/yaml-text.ts";
 import type { ResourceProblem } from "../contract.ts";
-import { type ComposeMap, type ComposeValue, composeMap, type KeyPath } from "./compose-value.ts";
+import { type ComposeMap, type ComposeValue, composeMap, type FileProblem, type KeyPath } from "./compose-value.ts";
+import { decodeDocument } from "./decode-document.ts";
 import { interpolate, type VariableLookup } from "./interpolate.ts";
-
-export type FileProblem = Pick<ResourceProblem, "code" | "message" | "hint"> & { readonly severity?: "warning" };
 
 /** One YAML document of a Compose file, with its variables replaced. */
 export interface ComposeDocument {
   readonly value: ComposeMap;
   /** The keys tagged `!reset` or `!override`, which drop what earlier files say. A reset key has no value. */
   readonly replaced: readonly KeyPath[];
-  /** Reports a problem at a key, or as near to it as the file gets. */
+  /** Places a problem at a key, or as near to it as the file gets. */
+  place(path: KeyPath, problem: FileProblem): ResourceProblem;
   report(path: KeyPath, problem: FileProblem): void;
 }
 
 /** Compose takes these from its own environment before it looks into `.env`. */
 const AMBIENT_VARIABLE = /^(PATH|HOME|DOCKER_HOST)$/;
 
-/** Limits how far aliases can multiply a file. */
-const MAX_ALIASES = 2000;
+/** Scalars, merge keys and duplicate keys are left to `decodeDocument`. */
+const PARSER_OPTIONS = {
+  schema: "failsafe",
+  resolveKnownTags: false,
+  merge: false,
+  uniqueKeys: false,
+  logLevel: "silent",
+  prettyErrors: false,
+} as const;
 
 /** Parses a Compose file. `file` is its path in the repository, and its problems are added to `problems`. */
 export function readComposeFile(
@@ -37,45 +35,27 @@ export function readComposeFile(
   problems: ResourceProblem[],
 ): readonly ComposeDocument[] {
   const lineCounter = new LineCounter();
-  const reportAt = (offset: number, path: KeyPath, { severity, ...problem }: FileProblem): void => {
+  const placeAt = (offset: number, path: KeyPath, { severity, ...problem }: FileProblem): ResourceProblem => {
     const { line, col: column } = lineCounter.linePos(offset);
-    problems.push({ ...problem, severity: severity ?? "error", key: path.join("."), place: { file, line, column } });
+    const written = text.slice(offset - column + 1, offset + 1000).split("\n", 1)[0] ?? "";
+    const mayBeTypo = severity === undefined && problem.code !== "compose-variable";
+    const hint = (mayBeTypo && falseSpaceHint(written)) || problem.hint;
+    return { ...problem, hint, severity: severity ?? "error", key: path.join("."), place: { file, line, column } };
   };
-  const options = { lineCounter, merge: true, logLevel: "silent", prettyErrors: false } as const;
-  return [...parseAllDocuments(text, options)].flatMap((document): ComposeDocument[] => {
-    const report: ComposeDocument["report"] = (path, problem) => reportAt(offsetOf(document, path), path, problem);
-    const invalid = (offset: number, message: string): [] => {
-      const hint = text.includes("{{") ? "Fix it, or list the file under templates." : "Fix the file's YAML.";
-      reportAt(offset, [], { code: "compose-invalid", message, hint });
-      return [];
-    };
+  return [...parseAllDocuments(text, { ...PARSER_OPTIONS, lineCounter })].flatMap((document): ComposeDocument[] => {
+    const place: ComposeDocument["place"] = (path, problem) => placeAt(offsetOf(document, path), path, problem);
+    const report: ComposeDocument["report"] = (path, problem) => void problems.push(place(path, problem));
     const [error] = document.errors;
-    if (error !== undefined) return invalid(error.pos[0], error.message);
-    const replaced = takeReplacedKeys(document);
-    try {
-      const value = withVariables(document.toJS({ maxAliasCount: MAX_ALIASES }), [], lookUp, report);
-      return [{ value: composeMap(value), replaced, report }];
-    } catch (thrown) {
-      // An alias is unknown, expands too far, or contains itself.
-      return invalid(0, thrown instanceof RangeError ? "an alias refers to itself" : String((thrown as Error).message));
+    if (error !== undefined) {
+      const hint = text.includes("{{") ? "Fix it, or list the file under templates." : "Fix the file's YAML.";
+      problems.push(placeAt(error.pos[0], [], { code: "compose-invalid", message: error.message, hint }));
+      return [];
     }
+    const { value, replaced, problems: found } = decodeDocument(document);
+    problems.push(...found.map(({ offset, problem }) => placeAt(offset, [], problem)));
+    if (found.some(({ problem }) => problem.severity === undefined)) return [];
+    return [{ value: composeMap(withVariables(value, [], lookUp, report)), replaced, place, report }];
   });
-}
-
-function takeReplacedKeys(document: Document): readonly KeyPath[] {
-  const replaced: KeyPath[] = [];
-  visit(document, {
-    Pair(_key, pair, ancestors) {
-      const tag = isNode(pair.value) ? pair.value.tag : undefined;
-      if (tag !== "!reset" && tag !== "!override") return undefined;
-      const keys = [...ancestors, pair].flatMap((one) =>
-        "key" in one && isScalar(one.key) ? String(one.key.value) : [],
-      );
-      replaced.push(keys);
-      return tag === "!reset" ? visit.REMOVE : undefined;
-    },
-  });
-  return replaced;
 }
 
 function offsetOf(document: Document, path: KeyPath): number {

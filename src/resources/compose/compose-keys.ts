@@ -1,6 +1,6 @@
-import type { ComposeDocument, FileProblem } from "./compose-file.ts";
+import type { ComposeDocument } from "./compose-file.ts";
 import { SERVICE_NAME } from "./compose-spec.ts";
-import { composeMap, isComposeMap } from "./compose-value.ts";
+import { composeMap, type FileProblem, isComposeMap } from "./compose-value.ts";
 
 // A key that is not listed is refused, because a plan could not say whether it gives a container access to the node.
 const TOP_LEVEL_KEYS = new Set("version name include services networks volumes configs secrets".split(" "));

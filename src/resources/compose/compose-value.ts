@@ -1,3 +1,5 @@
+import type { ResourceProblem } from "../contract.ts";
+
 /** A value of a Compose file. Scalars are text, as Compose converts them by key. */
 export type ComposeValue = string | null | readonly ComposeValue[] | ComposeMap;
 
@@ -7,6 +9,14 @@ export interface ComposeMap {
 
 /** The keys that lead to a value. A number is an index into a list. */
 export type KeyPath = readonly (string | number)[];
+
+/** A problem in a Compose file, which is an error unless it says otherwise. */
+export type FileProblem = Pick<ResourceProblem, "code" | "message" | "hint" | "isErrorIfNew"> & {
+  readonly severity?: "warning";
+};
+
+/** For what a release has accepted, and so may be merged already. */
+export const REFUSED_IF_NEW = { severity: "warning", isErrorIfNew: true } as const;
 
 export function isComposeMap(value: ComposeValue | undefined): value is ComposeMap {
   return typeof value === "object" && value !== null && !Array.isArray(value);

@@ -39,7 +39,11 @@ export const compose: ResourceType<ComposeSpec> = {
   readsEarlier: () => true,
   stands: ({ spec }, facts) => existsOnNode(stackOnNode(spec.name, facts)),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  queries: ({ name }) => ({ ...NO_QUERIES, stacks: [name] }),
+  queries: (spec) => ({
+    ...NO_QUERIES,
+    stacks: [spec.name],
+    ...(spec.derived && { stackFiles: { [spec.name]: spec.derived.files } }),
+  }),
   observe: ({ spec }, facts) => observeStack(spec, facts),
   compare: compareStack,
   actions: stackActions,

@@ -7,7 +7,9 @@ import {
   composeMap,
   isComposeMap,
   isTrue,
+  resolvePath,
 } from "./compose-value.ts";
+import type { Mount } from "./stack-model.ts";
 
 const NAMESPACES = ["network_mode", "pid", "ipc", "uts", "userns_mode", "cgroup"];
 const LISTED = ["cap_add", "devices", "device_cgroup_rules", "gpus", "runtime"];
@@ -19,10 +21,9 @@ export const TRUST_KEYS = [
   ...LISTED,
 ];
 
-/** Describes what a service may do to the node, apart from its mounts. `networks` are those of the project. */
-export function privilegesOf(service: ComposeMap, networks: ComposeMap): readonly string[] {
+/** Describes what a service may do to the node, apart from its mounts. */
+export function privilegesOf(service: ComposeMap, project: ComposeMap): readonly string[] {
   const hooks = [...composeList(service.post_start), ...composeList(service.pre_stop)].map(composeMap);
-  const reserved = composeMap(composeMap(composeMap(service.deploy).resources).reservations).devices;
   const listed = (key: string, values: readonly ComposeValue[]): string[] =>
     values.map((value) => `${key} ${typeof value === "string" ? value : stableJson(value)}`);
   const matching = (key: string, pattern: RegExp): string[] =>
@@ -35,12 +36,52 @@ export function privilegesOf(service: ComposeMap, networks: ComposeMap): readonl
     ...(isTrue(service.use_api_socket) ? ["use_api_socket"] : []),
     ...NAMESPACES.flatMap((key) => matching(key, /^(host$|container:|ns:)/)),
     ...LISTED.flatMap((key) => listed(key, composeList(service[key]))),
-    ...listed("devices", composeList(reserved)),
+    ...listed("devices", reservedDevices(service)),
     ...matching("security_opt", /^(?!no-new-privileges)/),
     ...matching("volumes_from", /^container:/),
-    ...networkNames(service).flatMap((name) => describeHostNetwork(name, composeMap(networks[name]))),
+    ...networkNames(service).flatMap((name) =>
+      describeHostNetwork(name, composeMap(composeMap(project.networks)[name])),
+    ),
+    ...Object.values(composeMap(service.volumes)).flatMap((mount) => describeOverlay(composeMap(mount), project)),
     ...composeList(service.ports).flatMap(describePublishedPort),
   ];
+}
+
+/**
+ * Returns the lines with which `check-grants.sh` compares what the node's Compose reads. Compose rewrites devices and
+ * ports, so those are reduced to their side on the node.
+ */
+export function grantsOf(service: ComposeMap, project: ComposeMap, mounts: readonly Mount[]): readonly string[] {
+  const devices = composeList(service.devices).map((one) => asText(isComposeMap(one) ? one.source : one).split(":")[0]);
+  const paths = mounts.filter(({ source }) => source.startsWith("/"));
+  return [
+    `image ${asText(service.image)}`,
+    ...privilegesOf({ ...service, devices: null, ports: null, gpus: null, deploy: null }, project),
+    ...devices.map((source) => `devices ${source}`),
+    ...(composeList(service.gpus).length + reservedDevices(service).length > 0 ? ["gpus"] : []),
+    ...composeList(service.ports).flatMap((port) =>
+      describePublishedPort(port).map(() => `publishes port ${publishedRange(port)}`),
+    ),
+    ...paths.flatMap(({ source, isWritable }) => {
+      const grant = `mounts ${resolvePath(source, "/")}`;
+      return [`${grant} read-only`, ...(isWritable ? [grant] : [])];
+    }),
+  ];
+}
+
+/** Returns a port or range of the node, or 0 if the engine chooses one. */
+function publishedRange(port: ComposeValue): string {
+  return (isComposeMap(port) ? asText(port.published) : asText(port).split(":").at(-2)) || "0";
+}
+
+function reservedDevices({ deploy }: ComposeMap): readonly ComposeValue[] {
+  return composeList(composeMap(composeMap(composeMap(deploy).resources).reservations).devices);
+}
+
+/** An overlay names the node's directories in its options, and not as its device. */
+function describeOverlay({ type, source }: ComposeMap, { volumes }: ComposeMap): readonly string[] {
+  const options = composeMap(composeMap(composeMap(volumes)[asText(source)]).driver_opts);
+  return type === "volume" && options.type === "overlay" ? [`mounts an overlay with ${asText(options.o)}`] : [];
 }
 
 export function networkNames({ networks, network_mode }: ComposeMap): readonly string[] {
@@ -51,7 +92,8 @@ export function networkNames({ networks, network_mode }: ComposeMap): readonly s
 
 function describeHostNetwork(key: string, network: ComposeMap): readonly string[] {
   const { driver, external, name = composeMap(external).name ?? key } = network;
-  if (driver === "host" || (isTrue(external) && name === "host")) return ["network_mode host"];
+  if (driver === "host" || (name === "host" && (isTrue(external) || network.name === "host")))
+    return ["network_mode host"];
   return driver === "macvlan" || driver === "ipvlan" ? [`joins the node's network by ${driver}`] : [];
 }
 

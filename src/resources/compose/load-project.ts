@@ -2,19 +2,22 @@ import { cached } from "../../kit/cached.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { ResourceProblem } from "../contract.ts";
-import { type ComposeDocument, type FileProblem, readComposeFile } from "./compose-file.ts";
+import { type ComposeDocument, readComposeFile } from "./compose-file.ts";
 import { checkComposeKeys } from "./compose-keys.ts";
 import {
   asText,
   type ComposeMap,
   composeList,
   composeMap,
+  type FileProblem,
   isComposeMap,
   type KeyPath,
   resolvePath,
 } from "./compose-value.ts";
 import type { VariableLookup } from "./interpolate.ts";
-import { mergeValues, normalizeService, withoutKey } from "./merge-services.ts";
+import { mergeMaps, withoutKey } from "./merge-services.ts";
+import { normalizeService, resolveComposePath, withAbsolutePaths, withListsAsMaps } from "./normalize-service.ts";
+import { composeTextProblems } from "./text-problems.ts";
 
 /** A file of a stack's source. `file` is its path in the repository. */
 export interface StackFile {
@@ -25,8 +28,19 @@ export interface StackFile {
 /** The files of a stack's source, by their paths on the node. */
 export type StackFiles = ReadonlyMap<string, StackFile>;
 
-/** Nesting deeper than this is a cycle of `include` or `extends`. */
-const MAX_NESTING = 10;
+/** Bounds the work on files that include the same files many times, and the length of a chain of `extends`. */
+const MAX_INCLUDES = 1000;
+const MAX_EXTENDS = 100;
+
+const SECTIONS = ["services", "networks", "volumes", "configs", "secrets"] as const;
+
+/** The services that one of them can extend without naming a file. */
+interface Scope {
+  readonly path: string;
+  readonly directory: string;
+  readonly services: ComposeMap;
+  readonly document: ComposeDocument;
+}
 
 /** The Compose files of a stack, merged into one project. It reads nothing outside the stack's source. */
 export class ProjectLoader {
@@ -34,6 +48,7 @@ export class ProjectLoader {
   readonly #files: StackFiles;
   readonly #lookUp: VariableLookup;
   readonly #documents = new Map<string, readonly ComposeDocument[]>();
+  #includesLeft = MAX_INCLUDES;
 
   constructor(files: StackFiles, lookUp: VariableLookup) {
     this.#files = files;
@@ -46,34 +61,27 @@ export class ProjectLoader {
   }
 
   /** Merges these files, whose relative paths start in the directory of the first. */
-  load(paths: readonly string[], depth = 0): ComposeMap {
-    const directory = directoryOf(paths[0] ?? "");
-    let project: ComposeMap = {};
-    for (const document of paths.flatMap((path) => this.#read(path))) {
-      const kept = document.replaced.reduce(withoutKey, project);
-      const included = this.#includes(document, directory, depth);
-      project = [...included, this.#normalize(document, directory)].reduce(
-        (all, one) => composeMap(mergeValues(all, one)),
-        kept,
-      );
-    }
-    return project;
+  load(paths: readonly string[]): ComposeMap {
+    const project = this.#merge(paths, []);
+    return { ...project, services: mapMembers(project.services, normalizeService) };
   }
 
-  /** Reports a problem in the last file that has the key, or else in the last one that has its parent. */
-  report(path: KeyPath, problem: FileProblem): void {
+  /** Places a problem in the last file that has the key, or else in the last one that has its parent. */
+  place(path: KeyPath, problem: FileProblem): ResourceProblem {
     const documents = [...this.#documents.values()].flat();
     const having = (keys: KeyPath): ComposeDocument | undefined =>
       documents.findLast(
         ({ value }) => keys.reduce<unknown>((inner, key) => composeMap(inner as ComposeMap)[key], value) !== undefined,
       );
-    (having(path) ?? having(path.slice(0, -1)) ?? documents[0])?.report(path, problem);
+    const document = having(path) ?? having(path.slice(0, -1)) ?? documents[0];
+    return document?.place(path, problem) ?? { severity: "error", ...problem, key: "source" };
   }
 
   #read(path: string): readonly ComposeDocument[] {
     return cached(this.#documents, path, () => {
       const found = this.#files.get(path);
       if (found === undefined) return [];
+      this.problems.push(...composeTextProblems(found));
       const text = new TextDecoder().decode(found.content.bytes());
       const documents = readComposeFile({ file: found.file, text }, this.#lookUp, this.problems);
       documents.forEach(checkComposeKeys);
@@ -81,76 +89,149 @@ export class ProjectLoader {
     });
   }
 
-  /** Returns the path of a file that a document refers to, or null after reporting why it cannot be read. */
-  #resolve(written: string, directory: string, depth: number, report: (problem: FileProblem) => void): string | null {
+  /** Takes Compose's steps in its order. `including` are the files whose `include` has led here. */
+  #merge(paths: readonly string[], including: readonly string[]): ComposeMap {
+    const directory = directoryOf(paths[0] ?? "");
+    let project: ComposeMap = {};
+    for (const path of paths)
+      for (const document of this.#read(path)) {
+        const own = this.#includes(document, directory, [...including, path]).reduce(
+          (all, included) => importResources(included, all, document),
+          sectionsOf(document, directory),
+        );
+        const scope = { path, directory, document, services: composeMap(own.services) };
+        const services = mapMembers(own.services, (_service, name) => this.#extend(name, scope, []));
+        project = mergeDocument(project, { ...own, services }, document);
+      }
+    return project;
+  }
+
+  /** Returns the path of a file that a document refers to, or null after reporting that the stack lacks it. */
+  #resolve(written: string, directory: string, report: (problem: FileProblem) => void): string | null {
     const path = resolvePath(written, directory);
-    if (depth >= MAX_NESTING)
-      report({
-        code: "compose-invalid",
-        message: "the files refer to each other in a cycle",
-        hint: "Remove one reference.",
-      });
-    else if (this.#files.has(path)) return path;
-    else report(outsideSource(written));
+    if (this.#files.has(path)) return path;
+    report(outsideSource(written));
     return null;
   }
 
-  #includes({ value, report }: ComposeDocument, directory: string, depth: number): readonly ComposeMap[] {
-    return composeList(value.include).map((entry, index) => {
+  #includes(
+    { value, report }: ComposeDocument,
+    directory: string,
+    including: readonly string[],
+  ): readonly ComposeMap[] {
+    return composeList(value.include).flatMap((entry, index): ComposeMap[] => {
+      if (this.#includesLeft < 0) return [];
       const here = (problem: FileProblem): void => report(["include", index], problem);
       const { path, ...settings } = isComposeMap(entry) ? entry : { path: entry };
-      const paths = composeList(path).flatMap((one) => this.#resolve(asText(one), directory, depth, here) ?? []);
+      const paths = composeList(path).flatMap((one) => this.#resolve(asText(one), directory, here) ?? []);
       if (Object.keys(settings).length > 0 || this.#files.has(`${directoryOf(paths[0] ?? "")}/.env`))
         here({
           code: "compose-unsupported",
           message: "an included file cannot have its own variables or project directory",
           hint: "Give only its path, and move its variables to the stack's env.",
         });
-      return withoutKey(this.load(paths, depth + 1), ["name"]);
+      const again = paths.find((one) => including.includes(one));
+      if (again === undefined && this.#includesLeft-- > 0) return [this.#merge(paths, including)];
+      // One such error is enough, and files that all include each other have very many cycles.
+      this.#includesLeft = -1;
+      const message =
+        again === undefined
+          ? `files are included more than ${MAX_INCLUDES} times`
+          : `the files include each other in a cycle: ${describeCycle(including, again, directoryOf(including[0] ?? ""))}`;
+      here({ code: "compose-invalid", message, hint: "Remove one reference." });
+      return [];
     });
   }
 
-  #normalize(document: ComposeDocument, directory: string): ComposeMap {
-    const { name, services, networks, volumes, configs, secrets } = document.value;
-    const withPaths = (objects: ComposeMap): ComposeMap =>
-      Object.fromEntries(
-        Object.entries(objects).map(([key, one]) => {
-          const { file } = composeMap(one);
-          return [key, file === undefined ? one : { ...composeMap(one), file: resolvePath(asText(file), directory) }];
-        }),
-      );
-    return {
-      ...(name !== undefined && { name }),
-      services: Object.fromEntries(
-        Object.keys(composeMap(services)).map((one) => [one, this.#service(document, one, directory, 0)]),
-      ),
-      networks: composeMap(networks),
-      volumes: composeMap(volumes),
-      configs: withPaths(composeMap(configs)),
-      secrets: withPaths(composeMap(secrets)),
-    };
-  }
-
-  #service(document: ComposeDocument, name: string, directory: string, depth: number): ComposeMap {
-    const { extends: extended, ...written } = composeMap(composeMap(document.value.services)[name]);
-    const own = normalizeService(written, directory);
-    if (extended === undefined || extended === null) return own;
-    const here = (problem: FileProblem): void => document.report(["services", name, "extends"], problem);
-    const { file, service } = isComposeMap(extended) ? extended : { file: undefined, service: extended };
-    const path = file === undefined ? null : this.#resolve(asText(file), directory, depth, here);
-    if (file !== undefined && path === null) return own;
-    const other = (path === null ? [document] : this.#read(path)).findLast(({ value }) =>
-      Object.hasOwn(composeMap(value.services), asText(service)),
-    );
-    if (other === undefined || depth >= MAX_NESTING) {
-      const message = other === undefined ? `there is no service ${asText(service)} to extend` : "it extends itself";
+  /** `extending` are the services whose `extends` has led here, each as `PATH NAME`. */
+  #extend(name: string, scope: Scope, extending: readonly string[]): ComposeMap {
+    const { extends: extended = null, ...own } = composeMap(scope.services[name]);
+    if (extended === null) return own;
+    const here = (problem: FileProblem): void => scope.document.report(["services", name, "extends"], problem);
+    const refuse = (message: string): ComposeMap => {
       here({ code: "compose-invalid", message, hint: "Name another service." });
       return own;
-    }
-    const base = this.#service(other, asText(service), path === null ? directory : directoryOf(path), depth + 1);
-    const replaced = document.replaced.filter((keys) => keys[0] === "services" && keys[1] === name && keys.length > 2);
-    return composeMap(mergeValues(replaced.map((keys) => keys.slice(2)).reduce(withoutKey, base), own));
+    };
+    const { file, service } = isComposeMap(extended) ? extended : { file: undefined, service: extended };
+    const path = file === undefined ? scope.path : this.#resolve(asText(file), scope.directory, here);
+    if (path === null) return own;
+    const other = file === undefined ? scope : this.#scopeOf(path);
+    if (other === null || !Object.hasOwn(other.services, asText(service)))
+      return refuse(`there is no service ${asText(service)} to extend`);
+    const chain = [...extending, `${scope.path} ${name}`];
+    if (chain.includes(`${path} ${asText(service)}`)) return refuse("it extends itself");
+    if (chain.length > MAX_EXTENDS) return refuse(`more than ${MAX_EXTENDS} services extend each other`);
+    const base = withoutReplaced(this.#extend(asText(service), other, chain), scope.document, ["services", name]);
+    return mergeMaps(base, own, ["services", name]);
   }
+
+  /** Compose ignores the `include` of a file whose services are extended. */
+  #scopeOf(path: string): Scope | null {
+    const directory = directoryOf(path);
+    const documents = this.#read(path);
+    const { services } = documents.reduce<ComposeMap>(
+      (all, one) => mergeDocument(all, sectionsOf(one, directory), one),
+      {},
+    );
+    const document = documents.at(-1);
+    return document === undefined ? null : { path, directory, document, services: composeMap(services) };
+  }
+}
+
+function mapMembers(map: ComposeMap[string], convert: (member: ComposeMap, name: string) => ComposeMap): ComposeMap {
+  return Object.fromEntries(
+    Object.entries(composeMap(map)).map(([name, one]) => [name, convert(composeMap(one), name)]),
+  );
+}
+
+/** Returns what a document adds to the project, with absolute paths. */
+function sectionsOf({ value }: ComposeDocument, directory: string): ComposeMap {
+  const withFile = (object: ComposeMap): ComposeMap =>
+    object.file ? { ...object, file: resolveComposePath(asText(object.file), directory) } : object;
+  const withDevice = (volume: ComposeMap): ComposeMap => {
+    const options = composeMap(volume.driver_opts);
+    if (volume.driver !== "local" || options.o !== "bind" || !options.device) return volume;
+    return { ...volume, driver_opts: { ...options, device: resolveComposePath(asText(options.device), directory) } };
+  };
+  return {
+    ...(value.name !== undefined && { name: value.name }),
+    services: mapMembers(value.services, (service) => withAbsolutePaths(service, directory)),
+    networks: composeMap(value.networks),
+    volumes: mapMembers(value.volumes, withDevice),
+    configs: mapMembers(value.configs, withFile),
+    secrets: mapMembers(value.secrets, withFile),
+  };
+}
+
+function mergeDocument(project: ComposeMap, sections: ComposeMap, document: ComposeDocument): ComposeMap {
+  const merged = mergeMaps(withoutReplaced(project, document, []), sections, []);
+  return { ...merged, services: mapMembers(merged.services, withListsAsMaps) };
+}
+
+/** Adds an included project to a document's own sections, which win over it and over later includes. */
+function importResources(included: ComposeMap, own: ComposeMap, document: ComposeDocument): ComposeMap {
+  const sections = SECTIONS.map((section) => {
+    const members = composeMap(own[section]);
+    const imported = mapMembers(included[section], (one, name) =>
+      Object.hasOwn(members, name) ? withoutReplaced(one, document, [section, name]) : one,
+    );
+    return [section, mergeMaps(imported, members, [section])];
+  });
+  return { ...own, ...Object.fromEntries(sections) };
+}
+
+/** Removes from the value at `path` the keys that a document resets or overrides. */
+function withoutReplaced(value: ComposeMap, { replaced }: ComposeDocument, path: KeyPath): ComposeMap {
+  return replaced
+    .filter((keys) => keys.length > path.length && path.every((key, index) => keys[index] === key))
+    .map((keys) => keys.slice(path.length))
+    .reduce(withoutKey, value);
+}
+
+function describeCycle(including: readonly string[], again: string, directory: string): string {
+  return [...including.slice(including.indexOf(again)), again]
+    .map((path) => path.slice(directory.length + 1))
+    .join(" → ");
 }
 
 export function outsideSource(path: string): FileProblem {

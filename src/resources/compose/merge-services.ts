@@ -1,3 +1,5 @@
+// The rules in this file follow `override/merge.go` of compose-go, the library with which Compose reads its files.
+
 import {
   asText,
   type ComposeMap,
@@ -5,98 +7,77 @@ import {
   composeList,
   composeMap,
   isComposeMap,
-  isTrue,
   type KeyPath,
-  resolvePath,
 } from "./compose-value.ts";
 
-/**
- * Converts the keys of a service that have several forms to one, so that two definitions can be merged. Paths become
- * absolute, and `volumes` becomes a map by target, since a later mount replaces an earlier one there.
- */
-export function normalizeService(service: ComposeMap, directory: string): ComposeMap {
-  const converters: Readonly<Record<string, (value: ComposeValue) => ComposeValue>> = {
-    environment: assignments,
-    labels: assignments,
-    annotations: assignments,
-    sysctls: assignments,
-    depends_on: namesAsMap,
-    networks: namesAsMap,
-    volumes: (value) => Object.fromEntries(composeList(value).map((one) => normalizeVolume(one, directory))),
-    env_file: (value) => composeList(value).map((one) => normalizeEnvFile(one, directory)),
-    label_file: (value) => composeList(value).map((one) => normalizeEnvFile(one, directory)),
-  };
-  const entries = Object.entries(service).filter(([key]) => !key.startsWith("x-"));
-  return Object.fromEntries(
-    entries.map(([key, value = null]) => [key, Object.hasOwn(converters, key) ? converters[key]?.(value) : value]),
-  );
-}
+type Merger = (earlier: ComposeValue, later: ComposeValue, path: KeyPath) => ComposeValue;
 
-function assignments(value: ComposeValue): ComposeMap {
-  if (isComposeMap(value)) return value;
-  return Object.fromEntries(
-    composeList(value).map((one) => {
-      const [, name = "", assigned = null] = /^([^=]*)(?:=(.*))?$/s.exec(asText(one)) ?? [];
-      return [name, assigned];
-    }),
-  );
-}
+const replace: Merger = (_earlier, later) => later;
+const append: Merger = (earlier, later) => [...asSequence(earlier), ...asSequence(later)];
 
-function namesAsMap(value: ComposeValue): ComposeMap {
-  return isComposeMap(value) ? value : Object.fromEntries(composeList(value).map((name) => [asText(name), null]));
-}
+/** The keys with rules of their own. A pattern is matched with the path, in which `*` stands for the name of a service or object. */
+const SPECIAL_MERGERS: readonly (readonly [RegExp, Merger])[] = [
+  [/^services \* (command|entrypoint|healthcheck test|ulimits \S+)$/, replace],
+  [
+    /^services \* (annotations|dns|dns_opt|dns_search|env_file|environment|extra_hosts|label_file|sysctls|tmpfs)$/,
+    append,
+  ],
+  [/^(services|networks|volumes) \* labels$|^services \* deploy labels$/, append],
+  [/^services \* networks$/, (earlier, later, path) => mergeMaps(networksAsMap(earlier), networksAsMap(later), path)],
+  [
+    /^services \* depends_on$/,
+    (earlier, later, path) => mergeMaps(dependenciesAsMap(earlier), dependenciesAsMap(later), path),
+  ],
+  [/^services \* logging$/, mergeLogging],
+];
 
-function normalizeEnvFile(value: ComposeValue, directory: string): ComposeMap {
-  const written = isComposeMap(value) ? value : { path: value };
-  return { ...written, path: resolvePath(asText(written.path), directory) };
-}
-
-function normalizeVolume(value: ComposeValue, directory: string): readonly [string, ComposeMap] {
-  const volume = isComposeMap(value) ? value : parseShortVolume(asText(value));
-  const target = resolvePath(asText(volume.target), "/");
-  const source = volume.type === "bind" ? resolvePath(asText(volume.source), directory) : asText(volume.source);
-  return [target, { ...volume, source, target, read_only: String(isTrue(volume.read_only)) }];
-}
-
-function parseShortVolume(text: string): ComposeMap {
-  const [source = "", target, ...flags] = text.split(":");
-  if (target === undefined) return { type: "volume", target: source };
-  const options = flags.join(":").split(",");
-  const others = options.filter((option) => !["", "ro", "rw"].includes(option));
-  return {
-    type: /^[./~]/.test(source) ? "bind" : "volume",
-    source,
-    target,
-    read_only: String(options.includes("ro")),
-    ...(others.length > 0 && { options: others }),
-  };
-}
-
-/** The keys whose later value replaces the earlier one, although they are lists. */
-const REPLACED_LIST = /^(command|entrypoint|test)$/;
-
-/** Merges a later definition into an earlier one as Compose does: maps by key, lists by appending, scalars by replacing. */
-export function mergeValues(
-  earlier: ComposeValue | undefined,
-  later: ComposeValue | undefined,
-  key = "",
-): ComposeValue {
-  if (earlier === undefined || earlier === null || later === undefined) return later ?? earlier ?? null;
-  if (isComposeMap(earlier) && isComposeMap(later)) {
-    if (key === "volumes" && Object.keys(later).every((target) => target.startsWith("/")))
-      return { ...earlier, ...later };
-    const keys = [...new Set([...Object.keys(earlier), ...Object.keys(later)])];
-    return Object.fromEntries(keys.map((one) => [one, mergeValues(own(earlier, one), own(later, one), one)]));
+/** Merges a later definition into an earlier one: maps by key, lists by appending, and scalars by replacing. */
+export function mergeMaps(earlier: ComposeMap, later: ComposeMap, path: KeyPath): ComposeMap {
+  const merged = new Map(Object.entries(earlier));
+  for (const [key, value = null] of Object.entries(later)) {
+    const known = merged.get(key);
+    merged.set(key, known === undefined ? value : mergeValues(known, value, [...path, key]));
   }
-  if (typeof earlier === "string" && !Array.isArray(later)) return later;
-  if (later === null || REPLACED_LIST.test(key)) return later ?? earlier;
-  return [...composeList(earlier), ...composeList(later)];
+  return Object.fromEntries(merged);
 }
 
-function own(map: ComposeMap, key: string): ComposeValue | undefined {
-  return Object.hasOwn(map, key) ? map[key] : undefined;
+function mergeValues(earlier: ComposeValue, later: ComposeValue, path: KeyPath): ComposeValue {
+  const general = path.map((key, index) => (index === 1 ? "*" : key)).join(" ");
+  const [, special] = SPECIAL_MERGERS.find(([pattern]) => pattern.test(general)) ?? [];
+  if (special !== undefined) return special(earlier, later, path);
+  if (later === null) return earlier;
+  if (isComposeMap(earlier) && isComposeMap(later)) return mergeMaps(earlier, later, path);
+  return Array.isArray(earlier) ? [...earlier, ...composeList(later)] : later;
 }
 
+/** The options of one driver mean nothing to another. */
+function mergeLogging(earlier: ComposeValue, later: ComposeValue, path: KeyPath): ComposeValue {
+  const [before, after] = [composeMap(earlier), composeMap(later)];
+  const isOtherDriver = before.driver !== undefined && after.driver !== undefined && before.driver !== after.driver;
+  return isOtherDriver ? later : mergeMaps(before, after, path);
+}
+
+/** Converts a map to a list of `NAME=VALUE`. */
+function asSequence(value: ComposeValue): readonly ComposeValue[] {
+  if (!isComposeMap(value)) return composeList(value);
+  return Object.entries(value).flatMap(([name, one]) =>
+    one === null ? name : composeList(one).map((each) => `${name}=${asText(each)}`),
+  );
+}
+
+export function networksAsMap(value: ComposeValue): ComposeMap {
+  return namesAsMap(value, null);
+}
+
+export function dependenciesAsMap(value: ComposeValue): ComposeMap {
+  return namesAsMap(value, { condition: "service_started", required: "true" });
+}
+
+export function namesAsMap(value: ComposeValue, settings: ComposeValue): ComposeMap {
+  return isComposeMap(value) ? value : Object.fromEntries(composeList(value).map((name) => [asText(name), settings]));
+}
+
+/** Removes a key of a map. Like Compose, it does not reach into a list, even one of `NAME=VALUE`. */
 export function withoutKey(value: ComposeMap, [first, ...rest]: KeyPath): ComposeMap {
   const { [String(first)]: member, ...others } = value;
   if (rest.length === 0) return others;

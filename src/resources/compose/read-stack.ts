@@ -5,14 +5,26 @@ import { secretReferences } from "../../templates/jinja/secret-marks.ts";
 import type { ResourceProblem } from "../contract.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import type { ComposeSpec } from "./compose-spec.ts";
-import { asText, type ComposeMap, composeList, composeMap, isTrue } from "./compose-value.ts";
-import { privilegesOf } from "./container-privileges.ts";
+import { asText, type ComposeMap, composeList, composeMap, isTrue, REFUSED_IF_NEW } from "./compose-value.ts";
+import { grantsOf, privilegesOf } from "./container-privileges.ts";
+import { firstReading } from "./first-reading.ts";
+import type { VariableLookup } from "./interpolate.ts";
 import { ProjectLoader, type StackFiles } from "./load-project.ts";
-import { engineName, inputsOf, mountsOf, type Project, usedObjects, variableFilesOf } from "./service-inputs.ts";
+import {
+  engineName,
+  firstInputsOf,
+  inputsOf,
+  mountsOf,
+  type Project,
+  type ServiceInputs,
+  usedObjects,
+  variableFilesOf,
+} from "./service-inputs.ts";
 import { serviceProblems } from "./service-problems.ts";
-import { EMPTY_STACK, type ServiceModel, type StackModel } from "./stack-model.ts";
+import { EMPTY_STACK, type ServiceDigest, type ServiceModel, type StackModel } from "./stack-model.ts";
+import { variableFileProblems } from "./text-problems.ts";
 
-/** The names that Compose looks for, in its order of preference. */
+/** The names that Compose looks for, in its order of preference. It prefers the override files in another order. */
 const MAIN_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 const OVERRIDE_FILES = MAIN_FILES.map((name) => name.replace(".", ".override."));
 
@@ -42,40 +54,107 @@ export function readStack(spec: ComposeSpec, files: StackFiles, variables: Reado
     return { model: { ...EMPTY_STACK, problems: [problem] }, paths: [] };
   }
   const { project, loader } = loadProject(spec, names, files, variables);
-  const { value } = project;
-  const active = activeServices(value, spec.profiles ?? []);
-  const services = active.map(([service, definition]) => modelOfService(service, definition, project, spec));
-  if (value.name !== undefined && value.name !== name)
-    loader.report(["name"], {
-      code: "compose-invalid",
-      message: `the project is named ${asText(value.name)} here, and ${name} in the role`,
-      hint: "Use the name that already runs on the nodes in both places, because its volumes are named after it.",
-    });
-  for (const model of services)
-    for (const [keys, problem] of serviceProblems(model, composeMap(composeMap(value.services)[model.name]), project))
-      loader.report(["services", model.name, ...keys], problem);
-  const isReadable = loader.problems.every(({ severity }) => severity !== "error");
-  const problems = [
-    ...distinctProblems(loader.problems),
-    ...(isReadable ? selectionProblems(spec, value, services) : []),
-  ];
-  const read = Object.values(composeMap(value.services)).flatMap((one) =>
+  const read = Object.values(composeMap(project.value.services)).flatMap((one) =>
     variableFilesOf(composeMap(one)).map(({ path }) => path),
   );
-  return {
-    model: { files: names, services, objects: objectsOf(active, project), problems },
-    paths: [...new Set([...loader.paths, ...read])].filter((path) => files.has(path)),
-  };
+  const paths = [...new Set([...loader.paths, ...read])].filter((path) => files.has(path));
+  if (project.value.name !== undefined && project.value.name !== name)
+    loader.problems.push(
+      loader.place(["name"], {
+        code: "compose-invalid",
+        message: `the project is named ${asText(project.value.name)} here, and ${name} in the role`,
+        hint: "Use the name that already runs on the nodes in both places, because its volumes are named after it.",
+      }),
+    );
+  const roots = names.map((file) => `${directory}/${file}`);
+  const first = loader.problems.some(isError)
+    ? project
+    : { ...project, value: firstReading(roots, files, lookUpIn(spec, variables)) };
+  const { services, objects, problems } = chooseReading(spec, project, first, loader);
+  const all = [
+    ...ambiguousOverrideProblems(spec.files === undefined ? OVERRIDE_FILES.filter(isShipped) : []),
+    ...[...new Set(read)].flatMap((path) => files.get(path) ?? []).flatMap(variableFileProblems),
+    ...problems,
+  ];
+  const sources = [...paths, `${directory}/.env`];
+  return { model: { files: names, sources, services, objects, problems: withCausesFirst(all) }, paths };
+}
+
+type Reading = Pick<StackModel, "services" | "objects" | "problems">;
+
+/**
+ * Returns the model of a project. If only Compose's rules make it invalid, or give it other containers than `first`
+ * has, a merged stack keeps its first reading and a new one is refused.
+ */
+function chooseReading(spec: ComposeSpec, project: Project, first: Project, loader: ProjectLoader): Reading {
+  const exact = modelOfProject(spec, project, first, loader);
+  const shapeOf = ({ value }: Project): readonly string[] =>
+    activeServices(value, spec.profiles ?? []).map(
+      ([name, one]) => `${name} ${replicasOf(one)} ${isAwaitedAsJob(name, value)}`,
+    );
+  const [now, before] = [shapeOf(project), shapeOf(first)];
+  const differing = [...now, ...before].find((one) => now.includes(one) !== before.includes(one))?.split(" ")[0];
+  if (differing === undefined && !exact.problems.some(isError)) return exact;
+  const former = modelOfProject(spec, first, first, loader);
+  if (former.problems.some(isError)) return exact;
+  const problems = exact.problems.some(isError)
+    ? exact.problems
+    : [
+        ...exact.problems,
+        loader.place(["services", differing ?? ""], {
+          code: "compose-unsupported",
+          message: `whether and how often ${differing} runs depends on a rare rule of merging`,
+          hint: `Write profiles, scale and depends_on of ${differing} in one place, without an empty value or a tag in an anchor.`,
+        }),
+      ];
+  return { ...former, problems: problems.map((one) => (isError(one) ? { ...one, ...REFUSED_IF_NEW } : one)) };
+}
+
+function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loader: ProjectLoader): Reading {
+  const { value } = project;
+  const active = activeServices(value, spec.profiles ?? []);
+  const services = active.map(([service, definition]) => modelOfService(service, definition, project, first, spec));
+  const found = services.flatMap((model) =>
+    serviceProblems(model, composeMap(composeMap(value.services)[model.name]), project).map(([keys, problem]) =>
+      loader.place(["services", model.name, ...keys], problem),
+    ),
+  );
+  const own = distinctProblems([...loader.problems, ...found]);
+  const problems = own.some(isError) ? own : [...own, ...selectionProblems(spec, value, services)];
+  return { services, objects: objectsOf(active, project, first), problems };
+}
+
+function isError({ severity }: ResourceProblem): boolean {
+  return severity === "error";
+}
+
+/** The errors of a file that cannot be read as text are only consequences of that. */
+function withCausesFirst(problems: readonly ResourceProblem[]): readonly ResourceProblem[] {
+  const causes = problems.filter(({ code }) => code === "invalid-utf8" || code === "carriage-return");
+  if (causes.length === 0 || !problems.some(isError)) return problems;
+  return causes.map(({ isErrorIfNew: _isErrorIfNew, ...cause }) => ({ ...cause, severity: "error" }));
+}
+
+function ambiguousOverrideProblems(names: readonly string[]): readonly ResourceProblem[] {
+  if (names.length < 2) return [];
+  const message = `source has ${names.join(" and ")}, and Compose would read only one of them`;
+  const hint = `Keep one of ${names.join(" and ")}, or name the Compose files under files.`;
+  return [{ ...resourceError("compose-invalid", "source", message, hint), ...REFUSED_IF_NEW }];
+}
+
+function lookUpIn({ name }: ComposeSpec, variables: ReadonlyMap<string, string>): VariableLookup {
+  return (key) => (key === "COMPOSE_PROJECT_NAME" ? name : variables.get(key));
 }
 
 /** Merges the named Compose files. The loader has their problems, and the paths of all files that it read. */
 export function loadProject(
-  { name, directory }: ComposeSpec,
+  spec: ComposeSpec,
   names: readonly string[],
   files: StackFiles,
   variables: ReadonlyMap<string, string>,
 ): { readonly project: Project; readonly loader: ProjectLoader } {
-  const loader = new ProjectLoader(files, (key) => (key === "COMPOSE_PROJECT_NAME" ? name : variables.get(key)));
+  const { name, directory } = spec;
+  const loader = new ProjectLoader(files, lookUpIn(spec, variables));
   const value = loader.load(names.map((file) => `${directory}/${file}`));
   return { project: { name, directory, value, files, variables }, loader };
 }
@@ -95,14 +174,26 @@ function replicasOf({ scale, deploy }: ComposeMap): number {
   return Number.isInteger(count) ? Math.min(count, 1000) : 1;
 }
 
-function modelOfService(name: string, service: ComposeMap, project: Project, spec: ComposeSpec): ServiceModel {
-  const image = asText(service.image);
-  const { settings, paths } = inputsOf(service, project);
+/** Returns the digest of a service's inputs, and the secrets in them and in the templates that it reads. */
+function digestOf({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): ServiceDigest {
   const inputs = stableJson(settings);
   const templates = paths.filter((path) => spec.templates?.includes(path.slice(spec.directory.length + 1)));
-  const texts = templates.map((path) =>
-    new TextDecoder().decode(project.files.get(path)?.content.bytes() ?? new Uint8Array()),
-  );
+  const texts = templates.map((path) => new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array()));
+  return {
+    digest: sha256Hex(inputs).slice(0, 16),
+    secrets: secretReferences([inputs, ...texts].join()).map((reference) => ({ secret_ref: reference })),
+  };
+}
+
+function modelOfService(
+  name: string,
+  service: ComposeMap,
+  project: Project,
+  first: Project,
+  spec: ComposeSpec,
+): ServiceModel {
+  const image = asText(service.image);
+  const mounts = mountsOf(service, project);
   const awaited = Object.entries(composeMap(service.depends_on)).map(
     ([other, how]) => [other, composeMap(how)] as const,
   );
@@ -121,14 +212,15 @@ function modelOfService(name: string, service: ComposeMap, project: Project, spe
     replicas: replicasOf(service),
     isJob: spec.jobs?.includes(name) === true || isAwaitedAsJob(name, project.value),
     holdsData: spec.holds_data?.includes(name) ?? DATABASE_IMAGE.test(image),
-    digest: sha256Hex(inputs).slice(0, 16),
-    secrets: secretReferences([inputs, ...texts].join()).map((reference) => ({ secret_ref: reference })),
+    ...digestOf(inputsOf(service, project), project, spec),
+    first: digestOf(firstInputsOf(composeMap(composeMap(first.value.services)[name]), first), first, spec),
     dependsOn: [...awaited.flatMap(([other, { required = "true" }]) => (isTrue(required) ? other : [])), ...sharesWith],
     sharesWith,
     joins,
     restartsWith: awaited.flatMap(([other, { restart }]) => (isTrue(restart) ? other : [])),
-    mounts: mountsOf(service, project),
-    privileges: privilegesOf(service, composeMap(project.value.networks)),
+    mounts,
+    privileges: privilegesOf(service, project.value),
+    grants: grantsOf(service, project.value, mounts),
   };
 }
 
@@ -139,17 +231,14 @@ function isAwaitedAsJob(name: string, project: ComposeMap): boolean {
   );
 }
 
-/** Returns the volumes and networks that Compose creates for these services. */
-function objectsOf(services: Services, project: Project): readonly EngineObject[] {
+/** Returns the volumes and networks that Compose creates for these services. Nodes have digests of the first reading. */
+function objectsOf(services: Services, project: Project, first: Project): readonly EngineObject[] {
   return (["volume", "network"] as const).flatMap((kind) => {
     const keys = new Set(services.flatMap(([, service]) => usedObjects(service)[`${kind}s`]));
     return [...keys].flatMap((key) => {
-      const {
-        name: _name,
-        labels: _labels,
-        external,
-        ...settings
-      } = composeMap(composeMap(project.value[`${kind}s`])[key]);
+      const definitionIn = ({ value }: Project): ComposeMap => composeMap(composeMap(value[`${kind}s`])[key]);
+      const { name: _name, labels: _labels, external: _external, ...settings } = definitionIn(first);
+      const { external } = definitionIn(project);
       const digest = sha256Hex(stableJson(settings)).slice(0, 16);
       return isTrue(external) ? [] : { kind, name: engineName(project, `${kind}s`, key), digest };
     });

@@ -5,7 +5,7 @@ import type { ContainerFact, DeployedService } from "../../model/node/stack-fact
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import type { DeclaredResource } from "../contract.ts";
 import { type ComposeSpec, modelOf } from "./compose-spec.ts";
-import type { ServiceModel } from "./stack-model.ts";
+import type { ServiceDigest, ServiceModel } from "./stack-model.ts";
 import { isContainerCrashLooping, isStopped, type StackOnNode } from "./stack-state.ts";
 
 export function isCreating({ action }: PlannedContainer): boolean {
@@ -21,7 +21,7 @@ const NO_SECRETS = "-";
  */
 export function secretsHash(
   { secrets, spec }: DeclaredResource<ComposeSpec>,
-  service: ServiceModel,
+  service: ServiceDigest,
   facts: NodeFacts,
 ): string {
   const references = service.secrets.map(({ secret_ref }) => secret_ref);
@@ -32,12 +32,16 @@ export function secretsHash(
   return `${isSimulated ? "r" : "v"}${hash}`;
 }
 
-/** Decides what each service needs, and which containers go. `restarts` names the services whose restart is due. */
+/**
+ * Decides what each service needs, and which containers go. `restarts` names the services whose restart is due, and
+ * `reread` those that the node's Compose now reads differently.
+ */
 export function planContainers(
   resource: DeclaredResource<ComposeSpec>,
   { record, containers }: StackOnNode,
   facts: NodeFacts,
   restarts: ReadonlySet<string>,
+  reread: readonly string[],
 ): readonly PlannedContainer[] {
   const { services } = modelOf(resource.spec);
   const planned = new Map<string, PlannedContainer>();
@@ -47,11 +51,12 @@ export function planContainers(
   for (const service of services) {
     const own = containers.filter((one) => one.service === service.name);
     const deployed = record?.services.get(service.name);
-    const secrets = secretsHash(resource, service, facts);
+    const secrets = secretsHash(resource, deployed?.digest === null ? service.first : service, facts);
     const isAdopted = record === null && own.length > 0 && !service.isJob;
     const change = isAdopted
       ? ADOPT
       : (declaredChange(service, deployed, secrets, own) ??
+        (reread.includes(service.name) ? REREAD : null) ??
         repair(service, deployed, own) ??
         rejoin(service, containers));
     const isRestarted = restarts.has(service.name) && (change === null || change.action === "start");
@@ -78,6 +83,7 @@ export function planContainers(
 type Change = Pick<PlannedContainer, "action" | "reason">;
 
 const ADOPT: Change = { action: "adopt", reason: "adopted" };
+const REREAD: Change = { action: "recreate", reason: "compose-differs" };
 
 /** The reasons that come from a change in git or in a secret. Only these pull a tag again, or run a job. */
 const DECLARED_REASONS = new Set(["new-service", "image", "definition", "secret-rotated", "same-tag", "adopted"]);
@@ -97,8 +103,9 @@ function declaredChange(
 ): Change | null {
   const action = own.length === 0 ? "create" : "recreate";
   if (deployed === undefined) return { action, reason: "new-service" };
-  if (deployed.image !== service.image) return { action, reason: "image" };
-  if (deployed.digest !== service.digest) return { action, reason: "definition" };
+  const isSame =
+    deployed.digest === null ? deployed.firstDigest === service.first.digest : deployed.digest === service.digest;
+  if (!isSame) return { action, reason: deployed.image === service.image ? "definition" : "image" };
   return secrets[0] === deployed.secrets[0] && secrets !== deployed.secrets
     ? { action, reason: "secret-rotated" }
     : null;

@@ -81,11 +81,30 @@ export function variableFilesOf(service: ComposeMap): readonly { key: string; pa
   );
 }
 
-/** Returns everything that decides how a service's containers are created, and the shipped files that they read. */
-export function inputsOf(
-  service: ComposeMap,
-  project: Project,
-): { readonly settings: object; readonly paths: readonly string[] } {
+export interface ServiceInputs {
+  /** Everything that decides how its containers are created. Nodes have digests of this, so its form must not change. */
+  readonly settings: object;
+  /** The shipped files that they read. */
+  readonly paths: readonly string[];
+}
+
+export function inputsOf(service: ComposeMap, project: Project): ServiceInputs {
+  const { settings, paths } = firstInputsOf(service, project);
+  const exported = variableFilesOf(service).flatMap(({ path }) =>
+    Array.from(
+      textOf(project.files, path).matchAll(/^[ \t]*export[ \t]+(\w+)\s*$/gm),
+      ([, name = ""]) => project.variables.get(name) ?? null,
+    ),
+  );
+  return { settings: { ...settings, targets: Object.keys(composeMap(service.volumes)), exported }, paths };
+}
+
+function textOf(files: StackFiles, path: string): string {
+  return new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array());
+}
+
+/** Returns the inputs that version 0.4.0 knew, which lack the order of mounts and `export NAME` in an `env_file`. */
+export function firstInputsOf(service: ComposeMap, project: Project): ServiceInputs {
   const { directory, files, variables } = project;
   const { profiles: _profiles, ...definition } = service;
   const objects = Object.entries(usedObjects(service)).flatMap(([kind, keys]) =>
@@ -99,7 +118,7 @@ export function inputsOf(
     ...Object.entries(composeMap(service.environment)).flatMap(([name, value]) => (value === null ? name : [])),
     ...objects.map(([, object]) => asText(object.environment)),
     ...variableFiles.flatMap((path) => {
-      const text = new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array());
+      const text = textOf(files, path);
       return Array.from(text.matchAll(/\$\{?(\w+)|^\s*(\w+)\s*$/gm), ([, used, bare]) => used ?? bare ?? "");
     }),
   ]);

@@ -1,7 +1,6 @@
 import { isWithin } from "../../kit/paths.ts";
 import { hasSecretTraces } from "../../templates/jinja/secret-marks.ts";
-import type { FileProblem } from "./compose-file.ts";
-import { asText, type ComposeMap, composeMap, type KeyPath } from "./compose-value.ts";
+import { asText, type ComposeMap, composeMap, type FileProblem, type KeyPath } from "./compose-value.ts";
 import { TRUST_KEYS } from "./container-privileges.ts";
 import { outsideSource } from "./load-project.ts";
 import { type Project, usedObjects, variableFilesOf } from "./service-inputs.ts";

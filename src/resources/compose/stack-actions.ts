@@ -4,7 +4,13 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { PlannedContainer } from "../../model/node/planned-container.ts";
 import type { ImagePull, ServiceChange, StackChange } from "../../model/node/stack-change.ts";
-import { changeStack, pullImages, removeStack, validateStack } from "../../shell/compose/stack-operations.ts";
+import {
+  changeStack,
+  noteHashes,
+  pullImages,
+  removeStack,
+  validateStack,
+} from "../../shell/compose/stack-operations.ts";
 import { encodeBase64Lines } from "../../shell/text.ts";
 import type { Action, DeclaredResource, ResourceFinding } from "../contract.ts";
 import type { StackParams } from "./compare-stack.ts";
@@ -29,7 +35,7 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
     return { name, operations, timeoutMs: spec.timeout ?? null, undo: null };
   };
   if (finding.verb === "remove") return [action("remove", [removeStack({ name: spec.name })])];
-  const { containers, awaits_engine, secrets } = finding.params as unknown as StackParams;
+  const { containers, awaits_engine, awaits_files, secrets } = finding.params as unknown as StackParams;
   // Without a secret nothing is changed, and the role waits for a run that has it.
   if (secrets !== undefined) return [action("start", [])];
   const planned = modelOf(spec).services.flatMap((service) => {
@@ -37,14 +43,28 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
     return change === undefined ? [] : { service, change };
   });
   const created = planned.filter(({ change }) => isCreating(change));
+  const { record } = stackOnNode(spec.name, facts);
+  const readsFiles = created.length > 0 || finding.reasons.includes("unverified") || awaits_files;
   const preparations = [
-    action("validate", [validation(resource)]),
-    action("pull", [pullImages({ stack: spec.name, images: imagesOf(resource, created) })]),
+    action("validate", [validation(resource, created)]),
+    ...(created.length === 0
+      ? []
+      : [action("pull", [pullImages({ stack: spec.name, images: imagesOf(resource, created) })])]),
   ].map((one): Action => (awaits_engine ? one : { ...one, isPreparation: true }));
+  // This needs the old files and no engine, so it is a preparation in any case.
+  const noting: Action[] =
+    record === null
+      ? []
+      : [
+          {
+            ...action("read", [noteHashes({ stack: spec.name, sources: modelOf(spec).sources })]),
+            isPreparation: true,
+          },
+        ];
   const unit = { name: stackServiceName(spec.name), user: null };
-  const mayBePending = finding.params.because !== undefined || facts.pending.has(unit.name);
+  const mayBePending = containers.length === 0 || finding.params.because !== undefined || facts.pending.has(unit.name);
   return [
-    ...(created.length === 0 ? [] : preparations),
+    ...(readsFiles ? [...noting, ...preparations] : []),
     action("start", [
       ...(containers.length === 0 ? [] : [changeStack(changeOf(resource, finding, planned, facts))]),
       ...(mayBePending ? [{ do: "clear-pending", unit } as const] : []),
@@ -52,9 +72,10 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
   ];
 }
 
-function validation({ spec, files = [] }: Stack): NodeOperation {
+function validation({ spec, files = [] }: Stack, created: readonly Planned[]): NodeOperation {
   const texts = files.map(({ name, content }) => ({ name, text: new TextDecoder().decode(content.bytes()) }));
-  return validateStack({ stack: placeOf(spec), texts, objects: modelOf(spec).objects });
+  const services = created.map(({ service: { name, grants } }) => ({ name, grants }));
+  return validateStack({ stack: placeOf(spec), texts, objects: modelOf(spec).objects, services });
 }
 
 function imagesOf(resource: Stack, created: readonly Planned[]): ImagePull["images"] {
@@ -92,6 +113,7 @@ function changeOf(
   const groups = [true, false].map((isFirst) => planned.filter(({ service }) => first.has(service.name) === isFirst));
   return {
     stack: placeOf(spec),
+    sources: modelOf(spec).sources,
     role,
     adopts,
     groups: groups
@@ -119,7 +141,7 @@ function servicesOfJobs(planned: readonly Planned[], services: readonly ServiceM
 }
 
 function serviceChange({ service, change }: Planned, resource: Stack, facts: NodeFacts): ServiceChange {
-  const { name, isJob, image, digest, replicas, mounts } = service;
+  const { name, isJob, image, digest, first, replicas, mounts, grants } = service;
   const { action } = change;
   // Compose would keep an adopted container, although a file that it mounts has been replaced.
   const isKept =
@@ -133,7 +155,9 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     neededFiles: mounts.filter(isUnshippedFile).map(({ source }) => source),
     image,
     keepsImage: change.to === undefined,
+    grants,
     digest,
+    firstDigest: first.digest,
     secrets: secretsHash(resource, service, facts),
     replicas,
     writableMounts: mounts.filter(({ isWritable, kind }) => isWritable && kind !== "anonymous"),

@@ -55,7 +55,7 @@ function imageOf(
   const paths = mounts.filter(({ kind }) => kind === "path" || kind === "shipped");
   const risks = [
     // A published port lets others reach the container, and gives the container nothing.
-    ...privilegesOf({ ...definition, ports: null }, composeMap(value.networks)).map((one) => `has ${one}`),
+    ...privilegesOf({ ...definition, ports: null }, value).map((one) => `has ${one}`),
     ...sharesWith.map((other) => `shares namespaces or volumes with ${other}`),
     ...paths.flatMap(({ source, isWritable }) => {
       if (!isWithin(source, directory)) return `mounts ${source}, which is outside its stack`;

@@ -5,13 +5,24 @@ import type { ResourceProblem } from "../contract.ts";
 export interface StackModel {
   /** The files that Compose is given, relative to the stack's directory. */
   readonly files: readonly string[];
+  /** The paths of all files that Compose reads. */
+  readonly sources: readonly string[];
   /** The services of the active profiles, in the order in which they are written. */
   readonly services: readonly ServiceModel[];
   readonly objects: readonly EngineObject[];
   readonly problems: readonly ResourceProblem[];
 }
 
-export interface ServiceModel {
+export interface ServiceDigest {
+  /**
+   * Covers its definition, its environment and the shipped files that it mounts, with references in place of secrets.
+   * Nodes store it, so a change of its form would recreate every container.
+   */
+  readonly digest: string;
+  readonly secrets: readonly { readonly secret_ref: string }[];
+}
+
+export interface ServiceModel extends ServiceDigest {
   readonly name: string;
   readonly image: string;
   readonly containerName: string | null;
@@ -20,12 +31,8 @@ export interface ServiceModel {
   readonly replicas: number;
   readonly isJob: boolean;
   readonly holdsData: boolean;
-  /**
-   * Covers its definition, its environment and the shipped files that it mounts, with references in place of secrets.
-   * Nodes store it, so a change of its form would recreate every container.
-   */
-  readonly digest: string;
-  readonly secrets: readonly { readonly secret_ref: string }[];
+  /** What version 0.4.0 computed. It is compared with the record of a container that this version has not created. */
+  readonly first: ServiceDigest;
   readonly dependsOn: readonly string[];
   /** The services whose namespaces or volumes it uses. It has to be created again whenever they are. */
   readonly sharesWith: readonly string[];
@@ -36,6 +43,8 @@ export interface ServiceModel {
   readonly mounts: readonly Mount[];
   /** What it may do to the node, apart from its mounts. */
   readonly privileges: readonly string[];
+  /** Its image, privileges and mounts in the form in which the node compares them with what its Compose reads. */
+  readonly grants: readonly string[];
 }
 
 export interface Mount {
@@ -47,4 +56,4 @@ export interface Mount {
   readonly isWritable: boolean;
 }
 
-export const EMPTY_STACK: StackModel = { files: [], services: [], objects: [], problems: [] };
+export const EMPTY_STACK: StackModel = { files: [], sources: [], services: [], objects: [], problems: [] };

@@ -10,19 +10,19 @@ rc_st_begin() {
     return 1
   fi
   rc_store "${rc_st_record##*/}" "$1
-$(grep '^service ' "$rc_st_record" 2>/dev/null)" || rc_fail write-failed
+$(grep -E '^(service|hash|hashed|source) ' "$rc_st_record" 2>/dev/null)" || rc_fail write-failed
 }
 
 rc_st_commit() {
   [ "$rc_st_record" = "${rc_st_record%.adopting}" ] || mv -f -- "$rc_st_record" "${rc_st_record%.adopting}" || rc_fail write-failed
 }
 
-# SERVICE DIGEST SECRETS IMAGE: records what the service's containers were just created from.
+# SERVICE FIRST_DIGEST SECRETS IMAGE DIGEST: records what the service's containers were just created from.
 rc_st_note() {
-  set -- "$@" $(rc_st_containers "$1" | awk '{ print $10, $12; exit }')
-  [ $# = 6 ] || rc_fail container-failed "$1 has no container" || return 1
-  rc_st_served=$(rc_ct image inspect -f '{{range .RepoDigests}}{{println .}}{{end}}' "$5" | sed -n 's/.*@//p' | sort -u | paste -sd, -)
-  rc_st_set_line "$1" "service $1 $2 $3 $4 $5 ${rc_st_served:--} $6"
+  set -- "$@" $(rc_st_containers "$1" | rc_st_containers_awk '{ print image, configuration; exit }')
+  [ $# = 7 ] || rc_fail container-failed "$1 has no container" || return 1
+  rc_st_served=$(rc_ct image inspect -f '{{range .RepoDigests}}{{println .}}{{end}}' "$6" | sed -n 's/.*@//p' | sort -u | paste -sd, -)
+  rc_st_set_line "$1" "service $1 $2 $3 $4 $6 ${rc_st_served:--} $7 $5"
 }
 
 # SERVICE PATH
@@ -40,7 +40,7 @@ rc_st_claim_name() {
 rc_st_await_first_start() {
   rc_st_deadline=$(($(date +%s) + rc_st_grace))
   while [ "$(date +%s)" -lt "$rc_st_deadline" ] &&
-    rc_st_containers "$@" | awk '$5 == "running" && $6 ~ /^(-|starting)$/ && $7 == 0 { busy = 1 } END { exit !busy }'; do
+    rc_st_containers "$@" | rc_st_containers_awk 'status == "running" && health ~ /^(-|starting)$/ && restarts == 0 { busy = 1 } END { exit !busy }'; do
     sleep 1
   done
 }

@@ -22,6 +22,17 @@ rc_st_inspect() {
   printf '%s\n' "$rc_st_lines"
 }
 
+# These rules of awk name the fields of a container's line, and of a service's line in a record.
+rc_st_container_fields='{ kind = $1; id = $2; stack = $3; service = $4; status = $5; health = $6; restarts = $7; exit_status = $8; started = $9; image = $10; configuration = $12 }'
+rc_st_service_fields='{ kind = $1; service = $2; image = $5; image_id = $6; served = $7; configuration = $8 }'
+
+# PROGRAM [VARIABLE=VALUE...]: runs awk on lines of `rc_st_inspect`.
+rc_st_containers_awk() {
+  rc_st_awk=$1
+  shift
+  awk "$rc_st_container_fields $rc_st_awk" "$@"
+}
+
 # Sets rc_st_engine. Asking a stopped Docker would start it through its socket.
 rc_st_find_engine() {
   rc_st_engine=running

@@ -5,11 +5,16 @@ rc_st_stage() {
   printf %s "$2" >"$rc_st_directory/$1" || rc_fail write-failed
 }
 
+# GRANTS
 rc_st_validate() {
-  rc_st_compose config -q
+  if rc_st_compose config -q; then
+    rc_st_check_grants staged "$1"
+  else
+    rc_fail config-refused "$(printf '%s\n' "$rc_st_said" | sed "s|$rc_st_directory/||g")"
+  fi
   set -- $?
   rm -rf -- "$rc_st_directory"
-  [ "$1" = 0 ] || rc_fail config-refused "$(printf '%s\n' "$rc_st_said" | sed "s|$rc_st_directory/||g")"
+  return "$1"
 }
 
 # KIND NAME DIGEST: depending on its version, Compose ignores new settings of a volume or network, or offers to delete it.

@@ -3,9 +3,9 @@
 # those from before the change again.
 rc_st_review() {
   rc_st_own=$(rc_st_containers "$1") || rc_fail no-compose "the container engine stopped answering" || return 1
-  rc_st_invocations=$(printf '%s\n' "$rc_st_own" | awk 'NF { gsub(/"/, "", $9); printf " %s@%s %s ", $2, $9, $5 }')
+  rc_st_invocations=$(printf '%s\n' "$rc_st_own" | rc_st_containers_awk 'NF { gsub(/"/, "", started); printf " %s@%s %s ", id, started, status }')
   if ! grep -q "^service $1 " "$rc_st_record"; then
-    [ -n "$2" ] || rc_st_remove_containers $(printf '%s\n' "$rc_st_own" | cut -d' ' -f2)
+    [ -n "$2" ] || rc_st_remove_containers $(printf '%s\n' "$rc_st_own" | rc_st_containers_awk '{ print id }')
     return
   fi
   [ "$3" = no ] || return 0
@@ -24,7 +24,7 @@ rc_st_review() {
 
 # MOVES_NAMES: whether the services are healthy again is judged afterwards, together with the role's health checks.
 rc_st_restore() {
-  [ "$1" = no ] || rc_st_set_aside $(rc_st_containers $rc_st_creates | cut -d' ' -f2) || rc_code='' rc_detail=''
+  [ "$1" = no ] || rc_st_set_aside $(rc_st_containers $rc_st_creates | rc_st_containers_awk '{ print id }') || rc_code='' rc_detail=''
   [ -z "$rc_st_stops" ] || rc_st_compose stop $rc_st_stops || rc_st_refused || return 1
   [ -z "$rc_st_creates" ] || rc_st_create --force-recreate $rc_st_creates || return 1
   [ -n "$rc_st_starts" ] || return 0

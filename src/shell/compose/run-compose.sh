@@ -5,12 +5,8 @@ rc_st_open() {
   shift 2
   for rc_st_file; do rc_st_files="$rc_st_files -f $rc_st_file"; done
   rc_st_await_engine || return 1
-  if rc_ct compose version >/dev/null 2>&1; then
-    rc_st_program='docker compose'
-    return 0
-  fi
-  rc_st_program=docker-compose
-  case $(docker-compose version --short 2>/dev/null) in
+  rc_st_find_compose
+  case $rc_st_version in
     '') rc_fail no-compose "Compose is not installed; declare its package above the stack, such as docker-compose on Debian 13 or docker-compose-v2 on Ubuntu" ;;
     1.* | v1.*) rc_fail no-compose "Compose 1 is not supported; install version 2 or later, such as docker-compose-plugin from Docker's own packages" ;;
   esac
@@ -27,11 +23,9 @@ rc_st_await_engine() {
   done
 }
 
-# Variables of the caller would take precedence over .env.
 rc_st_compose() {
   cd -- "$rc_st_directory" || return 1
-  rc_timed env -i "PATH=$PATH" HOME=/root ${DOCKER_HOST:+"DOCKER_HOST=$DOCKER_HOST"} \
-    $rc_st_program --ansi never -p "$rc_st_name" --project-directory "$rc_st_directory" $rc_st_files "$@" >"$rc_st_record.log" 2>&1
+  rc_st_run_compose rc_timed "$@" >"$rc_st_record.log" 2>&1
   set -- $?
   rc_st_said=$(grep -v '^$' "$rc_st_record.log" | tail -n 1)
   rm -f -- "$rc_st_record.log"
@@ -41,12 +35,12 @@ rc_st_compose() {
 # SERVICE...: prints the lines of `rc_st_inspect` for these services.
 rc_st_containers() {
   rc_st_found=$(rc_st_inspect "$rc_st_name") || return 1
-  printf '%s\n' "$rc_st_found" | awk -v names=" $* " '$1 == "container" && index(names, " " $4 " ")'
+  printf '%s\n' "$rc_st_found" | rc_st_containers_awk 'kind == "container" && index(names, " " service " ")' names=" $* "
 }
 
 # SERVICE: points the tag at the recorded image, because the tag may have moved since.
 rc_st_pin_image() {
-  set -- $(awk -v name="$1" '$1 == "service" && $2 == name { print $5, $6, $7 }' "$rc_st_record" 2>/dev/null)
+  set -- $(awk -v name="$1" "$rc_st_service_fields"' kind == "service" && service == name { print image, image_id, served }' "$rc_st_record" 2>/dev/null)
   [ $# = 3 ] || return 1
   case $1 in *@*) return 0 ;; esac
   rc_ct tag "$2" "$1" 2>/dev/null
@@ -67,7 +61,8 @@ rc_st_refused() {
 rc_st_start() {
   rc_st_compose up -d --no-deps --no-build --pull never --no-recreate "$@" && return 0
   rc_st_error=$rc_st_said
-  rc_st_failed=$(rc_st_containers "$@" | awk '$5 == "restarting" || $6 == "unhealthy" || ($5 == "exited" && $8 != 0) { print $2, $4, $5, $6, $8; exit }')
+  rc_st_failed=$(rc_st_containers "$@" | rc_st_containers_awk '
+    status == "restarting" || health == "unhealthy" || (status == "exited" && exit_status != 0) { print id, service, status, health, exit_status; exit }')
   [ -z "$rc_st_failed" ] || { rc_st_explain $rc_st_failed; return 1; }
   rc_st_said=$rc_st_error
   rc_st_refused
@@ -95,7 +90,7 @@ rc_st_settle() {
   while :; do
     rc_st_own=$(rc_st_containers "$@") || rc_fail no-compose "the container engine stopped answering" || return 1
     rc_st_age=$(($(date +%s) - rc_st_began))
-    rc_st_counts=$(printf '%s\n' "$rc_st_own" | awk '{ print $2, $7 }')
+    rc_st_counts=$(printf '%s\n' "$rc_st_own" | rc_st_containers_awk '{ print id, restarts }')
     rc_st_waiting=''
     while read -r rc_st_kind rc_st_id rc_st_stack rc_st_service rc_st_status rc_st_health rc_st_restarts rc_st_exit rc_st_rest; do
       [ -n "$rc_st_id" ] || continue
@@ -162,7 +157,7 @@ rc_st_remove_containers() {
 # SERVICE [LINE]: replaces or removes the service's line in the record.
 rc_st_set_line() {
   rc_store "${rc_st_record##*/}" "$(
-    awk -v name="$1" '!($1 == "service" && $2 == name)' "$rc_st_record"
+    awk -v name="$1" "$rc_st_service_fields"' !(kind == "service" && service == name)' "$rc_st_record"
     printf '%s' "${2-}"
   )" || rc_fail write-failed
 }

@@ -1,7 +1,9 @@
 import type {
   ImagePull,
   ServiceChange,
+  ServiceGrants,
   StackChange,
+  StackHashes,
   StackPlace,
   StackRestart,
   StackRollback,
@@ -12,6 +14,8 @@ import * as simulated from "../../simulation/stacks/stack-operations.ts";
 import { defineOperation, type OperationRollback, restoreFile } from "../operations/contract.ts";
 import { quote, quoteWords } from "../text.ts";
 import changeStackScript from "./change-stack.sh";
+import checkGrantsScript from "./check-grants.sh";
+import noteHashesScript from "./note-hashes.sh";
 import prepareStackScript from "./prepare-stack.sh";
 import removeStackScript from "./remove-stack.sh";
 import restoreStackScript from "./restore-stack.sh";
@@ -33,16 +37,33 @@ function yesOrNo(value: boolean): string {
   return value ? "yes" : "no";
 }
 
+/** Renders the argument of `rc_st_check_grants`. Values are escaped as in JSON, so that each is one line. */
+export function grantLines(services: readonly ServiceGrants[]): string {
+  return services
+    .flatMap(({ name, grants }) => grants.map((one) => `${name} ${JSON.stringify(one).slice(1, -1)}`))
+    .join("\n");
+}
+
+/** It never fails, because the files on the node may be broken, and the change may be what repairs them. */
+export const noteHashes = defineOperation<StackHashes>("note-stack-hashes", {
+  shell: ({ stack, sources }) =>
+    `rc_st_select ${quote(stack)} && rc_st_find_compose && rc_st_note_hashes '' ${quoteWords(...sources)} || rc_code='' rc_detail=''`,
+  functions: [...COMPOSE, noteHashesScript],
+  simulate: () => null,
+  inverse: () => [],
+  runsProgram: true,
+});
+
 export const validateStack = defineOperation<StackValidation>("validate-stack", {
-  shell: ({ stack, texts, objects }) =>
+  shell: ({ stack, texts, objects, services }) =>
     inTurn([
       open(stack),
       'rc_st_directory=$rc_st_record.staged && rm -rf -- "$rc_st_directory" && mkdir -- "$rc_st_directory"',
       ...texts.map(({ name, text }) => `rc_st_stage ${quoteWords(name, text)}`),
-      "rc_st_validate",
+      `rc_st_validate ${quote(grantLines(services))}`,
       ...objects.map(({ kind, name, digest }) => `rc_st_keep_settings ${quoteWords(kind, name, digest)}`),
     ]),
-  functions: [...COMPOSE, prepareStackScript],
+  functions: [...COMPOSE, checkGrantsScript, prepareStackScript],
   simulate: simulated.simulateStackValidation,
   inverse: () => [],
   runsProgram: true,
@@ -65,23 +86,25 @@ export const pullImages = defineOperation<ImagePull>("pull-images", {
 
 /** Removed containers stop first, because a new one may need their port, and go last, when nothing has failed. */
 export const changeStack = defineOperation<StackChange>("change-stack", {
-  shell: ({ stack, role, adopts, groups, removals }) => {
+  shell: ({ stack, sources, role, adopts, groups, removals }) => {
     const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
     const changed = new Set(groups.flat().map(({ name }) => name));
+    const created = groups.flat().filter(({ action }) => action === "create" || action === "adopt");
     return inTurn([
       open(stack),
+      ...(created.length === 0 ? [] : [`rc_st_check_grants real ${quote(grantLines(created))}`]),
       ...groups
         .flat()
         .flatMap(({ name, neededFiles }) => neededFiles.map((path) => `rc_st_need ${quoteWords(name, path)}`)),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
       ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
-      ...groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group)))),
+      ...groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group, sources)))),
       ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
       ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
       "rc_st_commit",
     ]);
   },
-  functions: [...COMPOSE, changeStackScript],
+  functions: [...COMPOSE, checkGrantsScript, noteHashesScript, changeStackScript],
   simulate: simulated.simulateStackChange,
   inverse: rollbackOfChange,
   runsProgram: true,
@@ -97,13 +120,17 @@ function sparing(services: readonly ServiceChange[], commands: string): string {
 }
 
 /** Compose is always given the services by name and `--no-deps`, because it would otherwise start finished jobs again. */
-function changeGroup(services: readonly ServiceChange[]): readonly string[] {
+function changeGroup(services: readonly ServiceChange[], sources: readonly string[]): readonly string[] {
   const having = (...actions: ServiceChange["action"][]): readonly ServiceChange[] =>
     services.filter(({ action }) => actions.includes(action));
   const call = (command: string, those: readonly ServiceChange[], rest = ""): readonly string[] =>
     those.length === 0 ? [] : [`{ ${command} ${quoteWords(...those.map(({ name }) => name))}${rest}; }`];
-  const note = ({ name, digest, secrets, image }: ServiceChange): string =>
-    `rc_st_note ${quoteWords(name, digest, secrets, image)}`;
+  const note = (those: readonly ServiceChange[]): readonly string[] => [
+    ...(those.length === 0
+      ? []
+      : [`rc_st_note_hashes ${quoteWords(those.map(({ name }) => name).join(" "), ...sources)}`]),
+    ...those.map((one) => `rc_st_note ${quoteWords(one.name, one.firstDigest, one.secrets, one.image, one.digest)}`),
+  ];
   const created = having("create", "adopt");
   const jobs = services.filter(({ isJob }) => isJob);
   return [
@@ -113,11 +140,11 @@ function changeGroup(services: readonly ServiceChange[]): readonly string[] {
     ),
     ...call("rc_st_create --force-recreate", having("create")),
     ...call("rc_st_create", having("adopt")),
-    ...created.filter(({ isJob }) => !isJob).map(note),
+    ...note(created.filter(({ isJob }) => !isJob)),
     ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
     ...call("rc_st_start", services),
     ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, services),
-    ...jobs.map(note),
+    ...note(jobs),
   ];
 }
 

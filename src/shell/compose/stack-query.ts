@@ -1,4 +1,5 @@
 import { addToGroup } from "../../kit/group-by.ts";
+import type { NodeQueries } from "../../model/node/node-query.ts";
 import {
   type ContainerFact,
   parseStackRecord,
@@ -8,17 +9,20 @@ import {
 import { DOCKER_FUNCTIONS } from "../functions/containers.ts";
 import { cleanLogLine } from "../services/service-logs.ts";
 import { latin1ToText, quoteWords } from "../text.ts";
+import askCompose from "./ask-compose.sh";
 import inspectStacks from "./inspect-stacks.sh";
 import readStacks from "./read-stacks.sh";
 import watchStacks from "./watch-stacks.sh";
 
 export const STACK_INSPECTION = `${DOCKER_FUNCTIONS}
 rc_st_grace=${START_GRACE_SECONDS}
-${inspectStacks}`;
+${inspectStacks}
+${askCompose}`;
 
-/** Renders the query for these stacks, which calls the engine twice however many containers there are. */
-export function renderStackQuery(stacks: readonly string[]): string {
-  return `${STACK_INSPECTION}\n${readStacks}\nrc_st_read ${quoteWords(...stacks)}`;
+/** Renders the query for these stacks, which calls the engine twice however many containers there are. Compose reads only files that have changed since the last deployment. */
+export function renderStackQuery(stacks: readonly string[], files: NodeQueries["stackFiles"] = {}): string {
+  const rereads = Object.entries(files).map(([name, own]) => `\nrc_st_print_reread ${quoteWords(name, ...own)}`);
+  return `${STACK_INSPECTION}\n${readStacks}\nrc_st_read ${quoteWords(...stacks)}${rereads.join("")}`;
 }
 
 /** Renders the part of a health wait that notes which containers run. */

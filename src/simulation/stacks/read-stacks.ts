@@ -11,7 +11,7 @@ import type { StackContainer } from "./memory-engine.ts";
 export function readStacks(node: MemoryNode): StackFacts {
   const names = node.files.list(STATE_DIRECTORY).flatMap((file) => /^stack-([^.]+)$/.exec(file)?.[1] ?? []);
   const records = names.flatMap((name) => {
-    const record = parseStackRecord(recordLines(node, name));
+    const record = parseStackRecord([...recordLines(node, name), "compared"]);
     return record === null ? [] : [[name, record] as const];
   });
   const { state, containers } = node.engine;

@@ -39,9 +39,12 @@ export function simulateStackChange(
   const lines = new Map(kept.map((line) => [line.split(" ")[1], line]));
   const store = (): void =>
     putFile(node, stackRecordPath(name), `${[stackRecordHeader({ ...stack, role }), ...lines.values()].join("\n")}\n`);
-  const note = ({ name: service, digest, secrets, image }: ServiceChange): void => {
+  const note = ({ name: service, digest, firstDigest, secrets, image }: ServiceChange): void => {
     const [{ imageId = "", configuration = "" } = {}] = containersOf(node, name, service);
-    lines.set(service, `service ${service} ${digest} ${secrets} ${image} ${imageId} ${imageId} ${configuration}`);
+    lines.set(
+      service,
+      `service ${service} ${firstDigest} ${secrets} ${image} ${imageId} ${imageId} ${configuration} ${digest}`,
+    );
     if (!adopts) store();
   };
   if (!adopts) store();

@@ -30,7 +30,9 @@ esac`;
     neededFiles: [],
     image: "postgres:17",
     keepsImage: false,
+    grants: [],
     digest: "-",
+    firstDigest: "-",
     secrets: "-",
     replicas: 1,
     writableMounts: [],
@@ -38,6 +40,7 @@ esac`;
   };
   const operation = changeStack({
     stack: { name: "shop", directory, files: ["compose.yaml"] },
+    sources: [],
     role: "shop",
     adopts: false,
     groups: [[db]],

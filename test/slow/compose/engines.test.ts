@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { type ComposeFleet, startComposeFleet } from "./support/compose-fleet.ts";
-import { fillDockerDisk, sh, useCompose5, useFillableDisk, usePodman } from "./support/docker-node.ts";
+import { fillDockerDisk, sh, useCompose, useFillableDisk, usePodman } from "./support/docker-node.ts";
 import { LOGIN, logIn, REGISTRY } from "./support/registry.ts";
 import { DB_PASSWORD, pageOf, Shop, touchedBy } from "./support/shop.ts";
 
@@ -12,7 +12,7 @@ beforeAll(async () => {
   fleet = await startComposeFleet("compose-engines", 2);
   const [docker, podman] = fleet.nodes;
   await Promise.all([
-    useCompose5(docker),
+    useCompose(docker, "5.5.1"),
     useFillableDisk(docker),
     usePodman(podman),
     fleet.registry.pushPostgres("17"),

@@ -74,10 +74,11 @@ systemctl -q enable --now podman.socket`,
   );
 }
 
-/** Installs conda-forge's Compose 5 as the plugin that `docker compose` finds before Debian's. Its version reads `dev`. */
-export async function useCompose5(node: FleetNode): Promise<void> {
-  const prefix = await installCondaPackages(["docker-compose=5.5.1"]);
-  if (prefix === null) throw new Error("could not install Compose 5 from conda-forge with micromamba or conda");
+/** Installs conda-forge's Compose as the plugin that `docker compose` finds before Debian's. Its version reads `dev`. */
+export async function useCompose(node: FleetNode, version: string): Promise<void> {
+  const prefix = await installCondaPackages([`docker-compose=${version}`]);
+  if (prefix === null)
+    throw new Error(`could not install Compose ${version} from conda-forge with micromamba or conda`);
   const plugins = `${node.root}/usr/local/lib/docker/cli-plugins`;
   mkdirSync(plugins, { recursive: true });
   copyFileSync(`${prefix}/bin/docker-compose`, `${plugins}/docker-compose`);

@@ -1,10 +1,11 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
 import { describe, expect, it } from "vitest";
+import { stackRecordPath } from "../../../../src/model/node/stack-facts.ts";
 import { differingImages } from "../../../../src/plan/status/image-versions.ts";
 import { renderOperation } from "../../../../src/shell/operations/index.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
-import { readStacks } from "../../../../src/simulation/stacks/read-stacks.ts";
+import { readStacks, recordLines } from "../../../../src/simulation/stacks/read-stacks.ts";
 import { World } from "../../engine/run/reconcile-world.ts";
 import { PASSWORD, type StackText, service, stackFleet } from "./stack-fleet.ts";
 
@@ -111,6 +112,22 @@ it("a service is created again if the one whose network it shares has started ag
   expect((await shop.change({ env: { OTHER: "2" } })).touched).toEqual([]);
 });
 
+it("a service that version 0.4.0 created stays until it is edited, although its digest has been corrected", async () => {
+  const shop = await installed();
+  const node = shop.world.node("n1");
+  const lines = recordLines(node, "shop").map((line) => line.split(" ").slice(0, 8).join(" "));
+  putFile(node, stackRecordPath("shop"), `${lines.join("\n")}\n`);
+  expect(await shop.change()).toMatchObject({ touched: [] });
+  expect(await shop.change({ env: { OTHER: "1" } })).toMatchObject({ outcome: "converged", touched: [] });
+  expect(await shop.change({ env: { TAG: "2" }, conf: "two" })).toMatchObject({
+    outcome: "converged",
+    touched: ["app", "proxy"],
+  });
+  shop.crashes("app:3");
+  expect(await shop.change({ env: { TAG: "3" } })).toMatchObject({ outcome: "rolled-back", touched: ["app"] });
+  expect(shop.imageOf("app")).toBe(simulatedImageId("app:2"));
+});
+
 describe.each([{}, { syntax: "jinja" }])("in a role with %j", (role) => {
   const directory = (path: string, more: object) => ({ type: "directory", path, ...more });
 
@@ -201,7 +218,10 @@ describe("a failed change", () => {
     node.journal = [];
     const { outcomes, touched } = await shop.change({ env: { TAG: "2" } });
     expect([outcomes[0].message, touched]).toEqual([expect.stringMatching(/app:2.*nothing was changed/), []]);
-    expect(node.journal.map(({ operation }) => operation.do === "own" && operation.name)).toEqual(["validate-stack"]);
+    expect(node.journal.map(({ operation }) => operation.do === "own" && operation.name)).toEqual([
+      "note-stack-hashes",
+      "validate-stack",
+    ]);
   });
 });
 

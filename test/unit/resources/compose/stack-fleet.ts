@@ -31,7 +31,7 @@ export function stackFiles({ files, stack, role, above = [], nodes = ["n1"] }: S
   };
   const texts = Object.entries(all).map(([path, one]) => [
     path,
-    typeof one === "string" ? one : stringify(one, { aliasDuplicateObjects: false }),
+    typeof one === "string" || one instanceof Uint8Array ? one : stringify(one, { aliasDuplicateObjects: false }),
   ]);
   return textFiles(Object.fromEntries(texts));
 }
