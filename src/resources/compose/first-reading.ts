@@ -16,9 +16,9 @@ import {
   resolvePath,
 } from "./compose-value.ts";
 import { interpolate, type VariableLookup } from "./interpolate.ts";
-import type { StackFiles } from "./load-project.ts";
 import { namesAsMap, withoutKey } from "./merge-services.ts";
 import { assignments, convertKeys } from "./normalize-service.ts";
+import type { StackFiles } from "./stack-files.ts";
 
 interface Parsed {
   readonly value: ComposeMap;

@@ -1,6 +1,5 @@
 import { cached } from "../../kit/cached.ts";
 import { directoryOf } from "../../kit/paths.ts";
-import type { FileContent } from "../../model/file-content.ts";
 import type { ResourceProblem } from "../contract.ts";
 import { type ComposeDocument, readComposeFile } from "./compose-file.ts";
 import { checkComposeKeys } from "./compose-keys.ts";
@@ -17,16 +16,8 @@ import {
 import type { VariableLookup } from "./interpolate.ts";
 import { mergeMaps, withoutKey } from "./merge-services.ts";
 import { normalizeService, resolveComposePath, withAbsolutePaths, withListsAsMaps } from "./normalize-service.ts";
+import type { StackFiles } from "./stack-files.ts";
 import { composeTextProblems } from "./text-problems.ts";
-
-/** A file of a stack's source. `file` is its path in the repository. */
-export interface StackFile {
-  readonly file: string;
-  readonly content: FileContent;
-}
-
-/** The files of a stack's source, by their paths on the node. */
-export type StackFiles = ReadonlyMap<string, StackFile>;
 
 /** Bounds the work on files that include the same files many times, and the length of a chain of `extends`. */
 const MAX_INCLUDES = 1000;

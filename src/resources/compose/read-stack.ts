@@ -9,7 +9,7 @@ import { asText, type ComposeMap, composeList, composeMap, isTrue, REFUSED_IF_NE
 import { grantsOf, privilegesOf } from "./container-privileges.ts";
 import { firstReading } from "./first-reading.ts";
 import type { VariableLookup } from "./interpolate.ts";
-import { ProjectLoader, type StackFiles } from "./load-project.ts";
+import { ProjectLoader } from "./load-project.ts";
 import {
   engineName,
   firstInputsOf,
@@ -21,6 +21,7 @@ import {
   variableFilesOf,
 } from "./service-inputs.ts";
 import { serviceProblems } from "./service-problems.ts";
+import type { StackFiles } from "./stack-files.ts";
 import { EMPTY_STACK, type ServiceDigest, type ServiceModel, type StackModel } from "./stack-model.ts";
 import { variableFileProblems } from "./text-problems.ts";
 

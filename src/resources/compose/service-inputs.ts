@@ -9,7 +9,7 @@ import {
   resolvePath,
 } from "./compose-value.ts";
 import { networkNames } from "./container-privileges.ts";
-import type { StackFiles } from "./load-project.ts";
+import type { StackFiles } from "./stack-files.ts";
 import type { Mount } from "./stack-model.ts";
 
 /** A merged project with what surrounds it. Secrets are marks. */

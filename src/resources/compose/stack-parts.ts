@@ -7,8 +7,8 @@ import { declaredPath } from "../paths/declared-path.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import { directoriesAbove } from "../paths/unsafe-path.ts";
 import type { ComposeSpec, StackVariables } from "./compose-spec.ts";
-import type { StackFile, StackFiles } from "./load-project.ts";
 import { readStack } from "./read-stack.ts";
+import type { StackFile, StackFiles } from "./stack-files.ts";
 
 /**
  * Expands a stack into its directories, its files, its `.env` and the stack itself. Role digests include the result, so

@@ -3,7 +3,7 @@ import { decodeUtf8 } from "../../kit/text.ts";
 import { codePointName, MAX_YAML_SIZE } from "../../kit/yaml-text.ts";
 import type { ResourceProblem } from "../contract.ts";
 import { type FileProblem, REFUSED_IF_NEW } from "./compose-value.ts";
-import type { StackFile } from "./load-project.ts";
+import type { StackFile } from "./stack-files.ts";
 
 /** Compose's YAML ends a line at each of these, and so would read keys that look like part of a comment. */
 const YAML_LINE_BREAK = /\r(?!\n)|[\u0085\u2028\u2029]/;

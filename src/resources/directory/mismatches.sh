@@ -31,9 +31,9 @@ rc_list_trees "$@" | awk -F '\t' -v probe="$rc_probe" -v most="$rc_most" '
   }
 
   function differs(key,    mode) {
-    if ($6 == "" && NF == 6) return 0
-    mode = $2 == "d" ? directory_modes[key] : file_modes[key]
-    return (mode != "" && mode + 0 != $5 + 0) || other_account("user", owners[key], $3) || other_account("group", groups[key], $4)
+    if (relative == "" && NF == 6) return 0
+    mode = type == "d" ? directory_modes[key] : file_modes[key]
+    return (mode != "" && mode + 0 != found_mode + 0) || other_account("user", owners[key], uid) || other_account("group", groups[key], gid)
   }
 
   BEGIN {
@@ -50,13 +50,14 @@ rc_list_trees "$@" | awk -F '\t' -v probe="$rc_probe" -v most="$rc_most" '
     ARGC = 1
   }
   /^(user|group):/ { split($0, fields, ":"); ids[fields[1], fields[2]] = fields[4]; next }
-  $2 == "failed" { for (place = 1; place <= key_count[$1]; place++) answer(keys_of[$1, place], "/"); next }
+  { tree = $1; type = $2; uid = $3; gid = $4; found_mode = $5; relative = $6 }
+  type == "failed" { for (place = 1; place <= key_count[tree]; place++) answer(keys_of[tree, place], "/"); next }
   {
-    for (place = 1; place <= key_count[$1]; place++) {
-      key = keys_of[$1, place]
+    for (place = 1; place <= key_count[tree]; place++) {
+      key = keys_of[tree, place]
       # A directory that differs stands for everything below it.
-      if (reported[key] >= most + 0 || (key in skipped && index($6, skipped[key]) == 1) || !differs(key)) continue
-      name = NF > 6 ? $6 "?" : $6
+      if (reported[key] >= most + 0 || (key in skipped && index(relative, skipped[key]) == 1) || !differs(key)) continue
+      name = NF > 6 ? relative "?" : relative
       reported[key]++
       skipped[key] = name "/"
       answer(key, name)

@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2086,SC2016
 # Sets rc_st_program, and rc_st_version, which is empty without Compose.
 rc_st_find_compose() {
   rc_st_program='docker compose'
@@ -48,7 +47,7 @@ rc_st_sum_files() {
 # Prints the services whose hash in rc_st_hashes is neither the recorded one nor that of their containers.
 rc_st_reread() {
   printf '%s\n' "$rc_st_hashes" | awk "$rc_st_service_fields"'
-    FILENAME == record && kind == "hash" { recorded[service] = $3 }
+    FILENAME == record && kind == "hash" { hash = $3; recorded[service] = hash }
     FILENAME == record && kind == "service" { sub(/\/.*/, "", configuration); created[service] = configuration }
     FILENAME != record { service = $1; hash = $2 "" }
     FILENAME != record && (service in recorded) && (service in created) && hash != recorded[service] && hash != created[service] { print service }

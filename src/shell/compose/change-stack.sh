@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2086,SC2046
+# shellcheck disable=SC2046 # The fields of records and of containers contain no spaces.
 # HEADER ADOPTS: starts the record before any container exists, so that an interrupted install is not taken for someone
 # else's project. An adoption keeps its record aside until `rc_st_commit`, so that it is repeated as a whole.
 rc_st_begin() {

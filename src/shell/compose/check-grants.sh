@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2016
 # staged|real GRANTS: fails if Compose gives a service an image, privilege or mount that the plan did not know. GRANTS
 # has lines of SERVICE GRANT. Staged files are in another directory, so their mounts are not compared.
 rc_st_check_grants() {

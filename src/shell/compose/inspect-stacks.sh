@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2016,SC2086,SC2154
 # Labels are URL-encoded, so that each field is one word. A container that only inherits Compose's labels from its
 # image has a version without a hash, and belongs to no project.
 rc_st_template='{{$l := .Config.Labels}}{{$hash := index $l "com.docker.compose.config-hash" -}}

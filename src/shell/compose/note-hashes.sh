@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2016
 # CREATED SOURCE...: records Compose's hash of each service, so that a check can tell when new files change one. A
 # service that they have changed already keeps its old hash, unless it is among those that were just created.
 rc_st_note_hashes() {

@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154,SC2034
 # STACK...: prints the records and containers of all stacks, and the logs of the named stacks' troubled containers.
 # Compose's hash of a configuration covers secrets, so it is compared here and never printed.
 rc_st_read() {

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2046
+# shellcheck disable=SC2046 # The fields of records and of containers contain no spaces.
 # STACK: removes its containers and networks, which needs neither its files nor Compose. Volumes stay.
 rc_st_take_down() {
   rc_st_name=$1 rc_st_record=$rc_state/stack-$1

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2086,SC2046
+# shellcheck disable=SC2046 # The fields of records and of containers contain no spaces.
 # SERVICE INVOCATION IS_JOB WAS_RUNNING: sorts a changed service by what its rollback needs. The record and the files are
 # those from before the change again.
 rc_st_review() {

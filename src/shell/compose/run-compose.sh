@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2086,SC2046
+# shellcheck disable=SC2046 # The fields of records and of containers contain no spaces.
 # STACK DIRECTORY FILE...: selects the stack for the other functions, and finds Compose.
 rc_st_open() {
   rc_st_name=$1 rc_st_directory=$2 rc_st_record=$rc_state/stack-$1 rc_st_files=''

@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2086
 # IMAGE POLICY PLATFORM LOGIN: a run pulls an image once, although it prepares a stack before the drain and after it.
 rc_st_pull() {
   rc_st_had=$(rc_ct image inspect -f '{{.ID}}' "$1" 2>/dev/null) || rc_st_had=''

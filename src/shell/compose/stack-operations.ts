@@ -51,6 +51,7 @@ export const noteHashes = defineOperation<StackHashes>("note-stack-hashes", {
   functions: [...COMPOSE, noteHashesScript],
   simulate: () => null,
   inverse: () => [],
+  flush: "itself",
   runsProgram: true,
 });
 

@@ -1,4 +1,3 @@
-# shellcheck shell=sh disable=SC2154,SC2034
 # STACK...: notes the running containers as `rc_running` notes services. After a boot the engine starts all containers
 # at once, so some crash until the others answer, and these get time to settle first.
 rc_st_running() {

@@ -48,7 +48,15 @@ rc_ct_read_host() {
 {{with .HostConfig.RestartPolicy}}{{or .Name "no"}}{{if .MaximumRetryCount}}:{{.MaximumRetryCount}}{{end}}{{end}}{{println -}}
 {{range $n, $e := .NetworkSettings.Networks}}{{if or (eq $m $n $e.NetworkID) (and (eq $m "default") (eq $n "bridge"))}}{{$n}}{{end}}{{end}}') || return 1
   {
-    for rc_ct_line in image open taken host binds mounts stop restart first; do IFS= read -r "rc_ct_$rc_ct_line"; done
+    IFS= read -r rc_ct_image
+    IFS= read -r rc_ct_open
+    IFS= read -r rc_ct_taken
+    IFS= read -r rc_ct_host
+    IFS= read -r rc_ct_binds
+    IFS= read -r rc_ct_mounts
+    IFS= read -r rc_ct_stop
+    IFS= read -r rc_ct_restart
+    IFS= read -r rc_ct_first
   } <<RC_ALL
 $rc_ct_said
 RC_ALL

@@ -39,25 +39,26 @@ rc_pa_dnf_tested_options() {
       dnf -q repoquery --upgrades --qf 'upgrade %{name} %{evr} %{arch}\n' &&
       dnf -q repoquery --available --qf 'available %{name} %{evr} %{arch}\n'
   } >"$rc_pa_home/offers" || return 1
-  rc_pa_awk '$1 == "installed" { installed[$2]; next }
-    NF == 4 && ($1 == "upgrade" || !($2 in installed)) && $2 in known && !is_tested($2, $3) {
-      print "--exclude=" $2 "-" $3 "." $4
+  rc_pa_awk '{ kind = $1; name = $2; version = $3; architecture = $4 }
+    kind == "installed" { installed[name]; next }
+    NF == 4 && (kind == "upgrade" || !(name in installed)) && name in known && !is_tested(name, version) {
+      print "--exclude=" name "-" version "." architecture
     }' "$rc_pa_home/offers"
 }
 
 # Writes the files "untested" and "skipped". The file "offers" has a line NAME VERSION for each update that is left.
 rc_pa_list_exceptions() {
-  rc_pa_awk '!is_tested($1, $4) { print base($1), $4 }' "$rc_pa_home/changes" >"$rc_pa_home/untested" &&
+  rc_pa_awk '{ name = $1; new_version = $4 } !is_tested(name, new_version) { print base(name), new_version }' "$rc_pa_home/changes" >"$rc_pa_home/untested" &&
     rc_pa_awk 'FILENAME ~ /after$/ {
         split($0, part, "=")
         has[base(part[1])] = part[2]
         if (base(part[1]) in fresh && is_tested(part[1], part[2])) matches[base(part[1])]
         next
       }
-      NF == 2 && !((base($1), plain($2)) in listed) {
-        name = base($1)
-        listed[name, plain($2)]
-        print name, $2, "(" (name in known && !is_tested(name, $2) ? "not tested" : "needs an untested package") "; has " has[name] ")"
+      { name = base($1); version = $2 }
+      NF == 2 && !((name, plain(version)) in listed) {
+        listed[name, plain(version)]
+        print name, version, "(" (name in known && !is_tested(name, version) ? "not tested" : "needs an untested package") "; has " has[name] ")"
       }
       END {
         for (name in fresh)

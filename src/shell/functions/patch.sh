@@ -161,7 +161,8 @@ rc_pa_apt_update() {
   rc_pa_said=$(rc_list_apt_updates) || rc_fail package-failed "apt could not list its packages" || return 1
   rc_pa_kept=$(printf '%s\n' "$rc_pa_said" | cut -d ' ' -f 2) rc_pa_old_kernels=$(rc_old_kernel_packages)
   rc_pa_insecure=$(printf '%s\n' "$rc_pa_said" | awk -v held=" $(apt-mark showhold | paste -sd ' ' -) " '
-    $4 == "security" { print $2, (index(held, " " $2 " ") ? "held" : $5) }' | rc_pa_explain_insecure "$@")
+    { name = $2; kind = $4; pinned = $5 }
+    kind == "security" { print name, (index(held, " " name " ") ? "held" : pinned) }' | rc_pa_explain_insecure "$@")
   rc_pa_is_limited || return 0
   rc_pa_apt_prefer "$rc_pa_excluded" "$rc_pa_lower" && rc_pa_apt_due || return 1
   for rc_pa_package in $rc_pa_due; do

@@ -36,9 +36,10 @@ rc_boot_obstacles() {
 rc_missing_modules() {
   command -v dkms >/dev/null || return 0
   timeout 60 dkms status 2>/dev/null | awk -F '[/,:] *' -v running="$(uname -r)" -v coming="$1" '
-    $5 !~ /^installed/ { next }
-    $3 == running { had[$1] = $2 }
-    $3 == coming { has[$1] }
+    { module = $1; version = $2; kernel = $3; status = $5 }
+    status !~ /^installed/ { next }
+    kernel == running { had[module] = version }
+    kernel == coming { has[module] }
     END { for (name in had) if (!(name in has)) print name, had[name] }' | while read -r rc_my_module rc_my_version; do
     if [ ! -e "/lib/modules/$1/build" ]; then
       echo "kernel $1 lacks the DKMS module $rc_my_module; install the headers of that kernel, then run dkms autoinstall -k $1"

@@ -15,9 +15,10 @@ rc_list_running_containers() {
     command -v "$rc_engine" >/dev/null && rc_engine_is_up "$rc_engine" || continue
     timeout 20 "$rc_engine" ps -q --filter status=running 2>/dev/null |
       xargs -r timeout 20 "$rc_engine" container inspect -f '{{.Name}} {{.HostConfig.AutoRemove}} {{json .Config.Labels}}' 2>/dev/null |
-      awk -v engine="$rc_engine" '$2 == "false" && $1 !~ /-infra$/ &&
+      awk -v engine="$rc_engine" '{ name = $1; removes_itself = $2 }
+        removes_itself == "false" && name !~ /-infra$/ &&
         !/"(io\.kubernetes\.pod\.name|com\.docker\.swarm\.task\.id|com\.hashicorp\.nomad\.alloc_id|com\.amazonaws\.ecs\.task-arn)"/ &&
-        !/"PODMAN_SYSTEMD_UNIT"|"com\.docker\.compose\.oneoff":"True"/ { sub(/^\//, "", $1); print engine "/" $1 }'
+        !/"PODMAN_SYSTEMD_UNIT"|"com\.docker\.compose\.oneoff":"True"/ { sub(/^\//, "", name); print engine "/" name }'
   done
 }
 

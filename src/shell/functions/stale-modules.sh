@@ -41,7 +41,7 @@ rc_list_process_paths() {
 # Prints the names of the packages that have been updated, by a patch or otherwise. A first installation replaces nothing.
 rc_list_updated_packages() {
   {
-    awk '$2 != "none" { print $1 }' "$rc_state"/patches/*/changes
+    awk '{ name = $1; old_version = $2 } old_version != "none" { print name }' "$rc_state"/patches/*/changes
     gzip -cdf /var/log/dpkg.log* | awk '$3 == "upgrade" { print $4 }'
     cat /var/log/dnf.rpm.log* | sed -n 's/.* Upgrade: \(.*\)-[^-]*-[^-]*$/\1/p'
   } | cut -d : -f 1 | sort -u
@@ -55,10 +55,11 @@ rc_list_updated_files() {
     return
   fi
   { rc_list_updated_packages; find /var/lib/dpkg/info -name '*.list' -newermt "@$1" -printf '%f %Ts %p\n'; } | awk '
-    NF == 1 { updated[$1]; next }
-    sub(/(:.*|\.list)$/, "", $1) && $1 in updated {
-      while ((getline file <$3) > 0) print $2, file
-      close($3)
+    { package = $1; time = $2; list = $3 }
+    NF == 1 { updated[package]; next }
+    sub(/(:.*|\.list)$/, "", package) && package in updated {
+      while ((getline file <list) > 0) print time, file
+      close(list)
     }'
 }
 
@@ -73,14 +74,15 @@ rc_match_modules() {
       count = split("py python pyc python pm perl pl perl rb ruby js node cjs node mjs node php php jar jvm war jvm", word, " ")
       for (at = 1; at < count; at += 2) interpreter[word[at]] = word[at + 1]
     }
-    $1 == "process" { started[$3] = $2; runs[$3] = $4; reaches[$3, "system"]; next }
-    $1 == "path" { if (application($3) != "") reaches[$2, application($3)]; next }
+    $1 == "process" { time = $2; pid = $3; language = $4; started[pid] = time; runs[pid] = language; reaches[pid, "system"]; next }
+    $1 == "path" { pid = $2; file = $3; if (application(file) != "") reaches[pid, application(file)]; next }
     {
+      time = $1; file = $2
       extension = $NF
       sub(/.*\./, "", extension)
-      is_shared = $2 ~ /^\/usr\/(local\/)?(share|lib|lib64|lib\/[^\/]*-linux-[^\/]*)\/(python[0-9]|perl|ruby|gems\/|nodejs\/|php\/)/
-      key = interpreter[extension] SUBSEP (is_shared ? "system" : application($2))
-      if ($1 + 0 > updated[key] + 0) { updated[key] = $1; module[key] = $0 }
+      is_shared = file ~ /^\/usr\/(local\/)?(share|lib|lib64|lib\/[^\/]*-linux-[^\/]*)\/(python[0-9]|perl|ruby|gems\/|nodejs\/|php\/)/
+      key = interpreter[extension] SUBSEP (is_shared ? "system" : application(file))
+      if (time + 0 > updated[key] + 0) { updated[key] = time; module[key] = $0 }
     }
     END {
       for (pair in reaches) {

@@ -85,17 +85,18 @@ rc_attribute_mappings() {
       sub(/\/init\.scope$/, "", top)
     }
     /Permission denied$/ { print "unchecked"; next }
-    $6 ~ /^\// && $2 ~ /[ps]$/ {
+    { permissions = $2; inode = $5; mapped = $6 }
+    mapped ~ /^\// && permissions ~ /[ps]$/ {
       file = substr($0, index($0, " /") + 1)
       sub(/ \(deleted\)$/, "", file)
       # Shared memory, and code that a runtime generates or unpacks, is deleted from the start.
       if (file ~ /^\/(dev\/|memfd:|SYSV|\[|(var\/)?run\/)|\/(te?mp\/|#[0-9]+$)/) next
       # Databases map and delete their own files, so data counts only where packages keep it.
-      if ($2 !~ /x/ && ($2 ~ /w/ || file !~ /^(\/usr)?\/lib/)) next
+      if (permissions !~ /x/ && (permissions ~ /w/ || file !~ /^(\/usr)?\/lib/)) next
       split($1, path, "/")
       pid = path[3]
       if (!(pid in units)) units[pid] = unit_of(pid)
-      if (units[pid] != "" && !seen[pid, $5]++) print units[pid], pid, $5, file
+      if (units[pid] != "" && !seen[pid, inode]++) print units[pid], pid, inode, file
     }' | while read -r rc_stale_unit rc_stale_pid rc_stale_inode rc_stale_file; do
     if [ "$rc_stale_unit" = unchecked ]; then
       echo unchecked

@@ -44,10 +44,11 @@ rc_updates_sources() {
     $1 == "list" { lists[$2]; changed[repository($2)] = later(changed[repository($2)], $3) }
     $1 == "refreshed" { refreshed = $2 }
     $1 == "source" {
-      place[$3, $4] = $3
-      for (prefix in lists) if (index($2, prefix) == 1) {
-        time[$3, $4] = later(time[$3, $4], changed[repository(prefix)])
-        if (is_expired[prefix]) has_expired[$3, $4] = 1
+      file = $2; entry = $3; release = $4
+      place[entry, release] = entry
+      for (prefix in lists) if (index(file, prefix) == 1) {
+        time[entry, release] = later(time[entry, release], changed[repository(prefix)])
+        if (is_expired[prefix]) has_expired[entry, release] = 1
       }
     }
     END {

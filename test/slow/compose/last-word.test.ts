@@ -13,8 +13,8 @@ let repository: FleetRepository;
 let settings = { app: "", mask: "1777", tag: "1.0", anchor: "" };
 let version = 0;
 
-async function run(code: number, command: string): Promise<string> {
-  const { code: actual, stdout, stderr } = await repository.rollcall(command);
+async function run(code: number, ...words: string[]): Promise<string> {
+  const { code: actual, stdout, stderr } = await repository.rollcall(...words);
   expect(actual, stdout + stderr).toBe(code);
   return (stdout + stderr).replace(/\s+/g, " ");
 }
@@ -113,7 +113,7 @@ it("a service that only the node's Compose sees changed fails the change, until 
 
 it("a manual edit of a Compose file is repaired without touching a container", async () => {
   await sh(node, "sed -i s/a=1/a=2/ /srv/shop/compose.yaml");
-  expect((await change(0, {})).touched).toEqual([]);
+  expect(await touchedBy(node, () => run(0, "apply", node.name))).toEqual([]);
   await run(0, "audit");
 });
 

@@ -1,0 +1,53 @@
+import { expect, it } from "vitest";
+import { realScripts } from "../../support/shell/real-scripts.ts";
+import { missingNames, unmatchedNames } from "../../support/shell/shell-names.ts";
+import { shellFiles, shellInTypeScript } from "../../support/shell/shell-sources.ts";
+
+/** What a script may lack, because a condition keeps it from being used there. */
+const GUARDED = [
+  // Only steps that bring the function with them fill rc_folders.
+  "rc_flush_batch in rc_flush_changes",
+  // These are used only if the runner has set rc_home or rc_began.
+  "$rc_home in rc_my_note_wait",
+  "$rc_began in main",
+  "$rc_now in main",
+  "rc_clock in main",
+  // The check of a container has docker.sh in a here-document, and never pulls.
+  "rc_fail in main",
+];
+
+const sources = [...shellFiles(), ...shellInTypeScript()];
+
+it("every variable of the node's shell is assigned and read, and every function is defined and called", () => {
+  expect(unmatchedNames(sources)).toEqual([]);
+});
+
+it.each([
+  [
+    "src/shell/compose/run-compose.sh",
+    '"$rc_st_directory"',
+    '"$rc_st_directroy"',
+    "$rc_st_directroy is never assigned",
+  ],
+  ["src/shell/compose/run-compose.sh", "rc_st_calm=0", "rc_st_clam=0", "$rc_st_clam is never read"],
+  ["src/shell/compose/run-compose.sh", "(rc_st_tries - 1)", "(rc_st_trys - 1)", "$rc_st_trys is never assigned"],
+  ["src/shell/change-script.ts", '-z "$rc_missing"', '-z "$rs_missing"', "$rs_missing is never assigned"],
+  ["src/shell/compose/stack-operations.ts", "rc_st_commit", "rc_st_comit", "rc_st_comit is never defined"],
+])("in %s, %s mistyped as %s is found", (file, right, wrong, message) => {
+  const mistyped = sources.map((one) =>
+    one.file === file ? { file, text: one.text.replace(right, () => wrong) } : one,
+  );
+  expect(unmatchedNames(mistyped)).toContain(`${file}: ${message}`);
+});
+
+it("each script that a node gets has the variables and functions that it can reach", async () => {
+  const scripts = await realScripts();
+  const missing = scripts.flatMap(({ name, text }) =>
+    missingNames(text)
+      .filter((one) => !GUARDED.includes(one))
+      .map((one) => `${name}: ${one}`),
+  );
+  expect([...new Set(missing)]).toEqual([]);
+  const { text } = scripts.find(({ name }) => name === "compose check");
+  expect(missingNames(text.replace("rc_st_inspect() {", "rc_st_other() {"))).toEqual(["rc_st_inspect in rc_st_read"]);
+}, 300_000);
