@@ -161,6 +161,7 @@ function answerWithoutSecrets(result: CommandResult, secrets: Secrets): CommandR
     exitCode: result.exitCode,
     document: redactSecretsDeep(result.document, secrets.redactAnswer),
     text: (paint) => secrets.redactAnswer(result.text(paint)),
+    advice: result.advice,
   };
 }
 

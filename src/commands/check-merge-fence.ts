@@ -4,6 +4,7 @@ import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
 import { refuseNewWarnings } from "../desired/refuse-new-warnings.ts";
 import { checkRoleVersions } from "../desired/roles/role-versions.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
+import { type Advice, formatAdvice } from "../model/next-step.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
 import {
   type DerivedEnds,
@@ -47,11 +48,15 @@ export async function checkMergeFence(
     merged.files.counters === undefined ? lineage.same : merged.commit === observedState.reconciled?.commit;
   if (refusal !== null || isSame) return { refusal, lineage };
   const [first] = await checkImmutableContent(repository, merged, observedState);
-  return { refusal: first === undefined ? null : refusalOf(first), lineage };
+  return { refusal: first === undefined ? null : refusalOf(first, observedState), lineage };
 }
 
-function refusalOf({ code, message, hint }: Diagnostic): Refusal {
-  return { code, message, hint };
+function refusalOf({ code, message, hint }: Diagnostic, { reconciled }: ObservedState): Refusal {
+  return { code, message, hint: code === "role-version" && reconciled !== null ? bumpSince(reconciled.commit) : hint };
+}
+
+function bumpSince(commit: string): Advice {
+  return [{ do: "bump", command: `rollcall generation bump --base ${commit.slice(0, 12)}` }];
 }
 
 /**
@@ -104,7 +109,7 @@ export async function checkImmutableContent(
 ): Promise<readonly Diagnostic[]> {
   const last = reconciled === null ? undefined : await repository.at(reconciled.commit);
   if (reconciled === null || last === undefined) return found;
-  const hint = `Run: rollcall generation bump --base ${reconciled.commit.slice(0, 12)}`;
+  const hint = formatAdvice(bumpSince(reconciled.commit));
   const fence = [
     ...checkRoleVersions(last, files, "merged").map((one) => ({ ...one, hint })),
     ...checkParcelsImmutable(last, files),

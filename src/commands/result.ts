@@ -1,7 +1,8 @@
 import { findClosestName } from "../desired/schema/nearest.ts";
+import { type Advice, formatAdvice, type Hint } from "../model/next-step.ts";
 import type { Paint } from "../render/text/colour.ts";
+import { adviceText } from "../render/text/next-steps.ts";
 import { escapeUnprintable } from "../render/text/printable.ts";
-import { pickJsonFields } from "./json/fields.ts";
 
 /** The result of a command: an exit code, a document for `--json`, and human-readable text. */
 export interface CommandResult {
@@ -10,23 +11,25 @@ export interface CommandResult {
   readonly text: (paint: Paint) => string;
   /** Extra text for stderr, used when stdout holds a file's content. */
   readonly aside?: (paint: Paint) => string;
+  /** The next steps of a refusal that names commands. The document has them only as text. */
+  readonly advice?: Advice | undefined;
 }
 
 /** The reason why a request cannot be fulfilled: a stable code, a one-line message and a next step. */
 export interface Refusal {
   readonly code: string;
   readonly message: string;
-  readonly hint: string;
+  readonly hint: Hint;
 }
 
 export const EXIT = { ok: 0, failed: 1, refused: 2, unreported: 3, notObserved: 4, usage: 64, internal: 70 } as const;
 
-export function refused(refusal: Refusal, exitCode: number): CommandResult {
+export function refused({ code, message, hint }: Refusal, exitCode: number): CommandResult {
   return {
     exitCode,
-    document: { ok: false, error: pickJsonFields(refusal, "code", "message", "hint") },
-    text: (paint) =>
-      `${paint.red("error")} ${refusal.code}: ${shown(refusal.message)}\n  ${paint.dim(nextWords(refusal.hint))}\n`,
+    document: { ok: false, error: { code, message, hint: formatAdvice(hint) } },
+    text: (paint) => `${paint.red("error")} ${code}: ${shown(message)}\n  ${paint.dim(nextWords(hint, paint))}\n`,
+    ...(typeof hint !== "string" && { advice: hint }),
   };
 }
 
@@ -37,8 +40,9 @@ export function didYouMeanHint(written: string, candidates: readonly string[], o
 }
 
 /** Formats a hint, prefixing it with "next:" if it is a rollcall command. */
-function nextWords(hint: string): string {
-  return hint.startsWith("rollcall ") ? `next: ${shown(hint)}` : shown(hint);
+function nextWords(hint: Hint, paint: Paint): string {
+  const text = shown(adviceText(hint, paint));
+  return formatAdvice(hint).startsWith("rollcall ") ? `next: ${text}` : text;
 }
 
 /** Escapes control characters except newlines, because a refusal can quote untrusted text from a remote. */

@@ -7,6 +7,8 @@ import { fileDiagnostic } from "../desired/problem-at.ts";
 import { checkRoleVersions } from "../desired/roles/role-versions.ts";
 import { signatureProblems } from "../engine/parcels/signature-problems.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
+import { startsWithCommand } from "../model/combine-advice.ts";
+import { type Advice, formatAdvice } from "../model/next-step.ts";
 import { parseUnit } from "../model/unit.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
@@ -49,11 +51,15 @@ async function signatures(
     { state, files, trusted: base, verifier },
     ({ id }) => isRenamed || changed.some((path) => path.startsWith(parcelDirectory(id))),
   );
-  return [...faults].map(([unit, { code, detail, hint }]) =>
-    fileDiagnostic(parcelManifestPath(parseUnit(unit)?.name ?? ""), { code, message: detail, hint: asSentence(hint) }),
+  return [...faults].map(([unit, { code, detail, advice }]) =>
+    fileDiagnostic(parcelManifestPath(parseUnit(unit)?.name ?? ""), {
+      code,
+      message: detail,
+      hint: asSentence(advice),
+    }),
   );
 }
 
-function asSentence(hint: string): string {
-  return hint.startsWith("rollcall ") ? `Run: ${hint}` : hint;
+function asSentence(advice: Advice): string {
+  return `${startsWithCommand(advice, "run") ? "Run: " : ""}${formatAdvice(advice)}`;
 }

@@ -1,3 +1,4 @@
+import type { Advice } from "../model/next-step.ts";
 import { FLEET_STATE_FILE, FREEZES_FILE, nodeStatePath } from "../model/observed/observed-layout.ts";
 import { quote } from "../shell/text.ts";
 import type { ObservedState } from "./observed-state.ts";
@@ -11,7 +12,7 @@ import { rolloutOfSegment } from "./read-segments.ts";
 /** Explains that a rollout is stopped until its damaged log is fixed, and where to look. */
 export interface LogDamage {
   readonly detail: string;
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
 /**
@@ -24,7 +25,7 @@ export function damagedLogs({ damaged }: ObservedState, branch: string): Readonl
     const [unit] = rolloutOfSegment(path)?.split("@") ?? [];
     if (unit === undefined || logs.has(unit)) continue;
     const detail = `its log is unreadable: ${path} ${message}; update rollcall if a newer one wrote it, or restore it on ${branch}`;
-    logs.set(unit, { detail, hint: `git log -p ${quote(branch)} -- ${quote(path)}` });
+    logs.set(unit, { detail, advice: [{ do: "run", command: `git log -p ${quote(branch)} -- ${quote(path)}` }] });
   }
   return logs;
 }

@@ -1,3 +1,4 @@
+import type { Hint } from "../model/next-step.ts";
 import type { ForeignCommit } from "../model/observed/foreign-commit.ts";
 import type { LockHolder } from "../model/observed/lock-record.ts";
 
@@ -84,7 +85,7 @@ export type LockResult =
   /**
    * The lock was not acquired. The code is usually `locked`, or `lock-clock` if its expiry is implausibly far ahead.
    */
-  | { readonly kind: "refused"; readonly code: string; readonly message: string; readonly hint: string };
+  | { readonly kind: "refused"; readonly code: string; readonly message: string; readonly hint: Hint };
 
 export interface HeldLock {
   readonly runId: string;

@@ -1,6 +1,7 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
 import type { Recurrence } from "../desired/parcels/parcel.ts";
 import type { TimeWindow } from "../kit/hours.ts";
+import type { Advice } from "../model/next-step.ts";
 import type { OnRelease } from "../model/node/owned-resource.ts";
 import type { RolloutTarget, StrategyName } from "../model/observed/rollout-event.ts";
 import type { UnitId, UnitKindName } from "../model/unit.ts";
@@ -135,7 +136,7 @@ export interface Unit {
   /** Why the unit must be applied manually, or null if runs apply it. */
   readonly byHand: string | null;
   /** Why no run may apply the unit and what to do about it, or null if runs may. */
-  readonly refusal: { readonly detail: string; readonly hint: string } | null;
+  readonly refusal: { readonly detail: string; readonly advice: Advice } | null;
   /** Whether the unit waits for `rollout start` after it is merged. */
   readonly startsByHand: boolean;
   /** The declared way to roll the unit back on a node, or null if it is reverted in git. */
@@ -234,5 +235,5 @@ export interface UnitTarget extends RolloutTarget {
   /** Set if the node has had this upgrade and is no longer compared with it. */
   readonly isPassed?: true;
   /** Why the node cannot receive the unit yet. */
-  readonly blocked?: { readonly detail: string; readonly hint: string };
+  readonly blocked?: { readonly detail: string; readonly advice: Advice };
 }

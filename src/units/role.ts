@@ -118,7 +118,9 @@ function targetOf(role: Role, node: Node): UnitTarget {
   return {
     ...target,
     cohort,
-    ...(blockedBy === null ? {} : { blocked: { detail: blockedBy, hint: "rollcall node facts --write" } }),
+    ...(blockedBy === null
+      ? {}
+      : { blocked: { detail: blockedBy, advice: [{ do: "run", command: "rollcall node facts --write" }] } }),
   };
 }
 

@@ -285,7 +285,7 @@ function unusableConfig(
     if (lacking !== undefined)
       return {
         detail: `${from}, whose template uses a variable that ${lacking.name} lacks; define it, or withdraw ${id}`,
-        hint: `rollcall parcel withdraw ${id} --reason "…"`,
+        advice: [{ do: "withdraw", unit: unitId("parcel", id) }],
       };
   }
   return null;

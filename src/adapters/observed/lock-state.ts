@@ -1,3 +1,5 @@
+import { withLead } from "../../model/combine-advice.ts";
+import type { Advice } from "../../model/next-step.ts";
 import type { LockRecord } from "../../model/observed/lock-record.ts";
 import type { LockRequest, LockResult } from "../../ports/observed-store.ts";
 import { describeLockHolder, type ObservedLock } from "./lock-commit.ts";
@@ -9,7 +11,7 @@ export type LockAvailability =
 /** The allowed clock skew in milliseconds before a distant lock expiry is reported as a wrong clock. */
 const CLOCK_TOLERANCE = 5 * 60_000;
 
-const TAKE_OVER = 'rollcall reconcile --take-over-lock --reason "…"';
+const TAKE_OVER: Advice = [{ do: "reconcile", override: "take-over-lock" }];
 
 /**
  * Decides whether the request may acquire the lock, and whether that is a takeover. `dead` means that the holder has
@@ -29,7 +31,7 @@ export function checkLockAvailability(
       kind: "refused",
       code: "lock-damaged",
       message: "the fleet lock holds a record that this rollcall cannot read",
-      hint: `update rollcall everywhere; or: ${TAKE_OVER}`,
+      hint: withLead("update rollcall everywhere; or: ", TAKE_OVER),
     };
   }
   const { record } = seen;
@@ -50,7 +52,7 @@ function locked(seen: ObservedLock, record: LockRecord): LockAvailability {
     kind: "refused",
     code: "locked",
     message: `${describeLockHolder(seen)} holds the fleet lock until ${record.expires_at}`,
-    hint: `wait for it; if that run no longer exists: ${TAKE_OVER}`,
+    hint: withLead("wait for it; if that run no longer exists: ", TAKE_OVER),
   };
 }
 
@@ -59,6 +61,6 @@ function wrongClock(record: LockRecord, now: Date): LockAvailability {
     kind: "refused",
     code: "lock-clock",
     message: `the clocks differ: the fleet lock of ${record.holder} expires at ${record.expires_at}, too far ahead of ${now.toISOString()} on this machine`,
-    hint: `correct the clock here or on that machine; or: ${TAKE_OVER}`,
+    hint: withLead("correct the clock here or on that machine; or: ", TAKE_OVER),
   };
 }

@@ -1,3 +1,4 @@
+import { RECONCILE } from "../../model/next-step.ts";
 import type { FreezeEvent } from "../../model/observed/freeze-event.ts";
 import { restartUnitId } from "../../model/restart-unit.ts";
 import { activeFreeze, describeFreeze, type Freeze } from "../../observed/freeze.ts";
@@ -5,6 +6,8 @@ import { appendFreezeEvent, readFreezeLog } from "../../observed/freeze-log.ts";
 import { filesWithWrites } from "../../observed/overlaid-files.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
+import type { Paint } from "../../render/text/colour.ts";
+import { adviceText, nextLines } from "../../render/text/next-steps.ts";
 import { escapeUnprintable } from "../../render/text/printable.ts";
 import type { RunFactory } from "../ports.ts";
 import { checkReason } from "../reason.ts";
@@ -141,7 +144,8 @@ function resultOf({ isRecorded, before, after, warnings }: FreezeChange): Comman
       : [`${after === null ? "ends" : "replaces"} the freeze by ${previous.by}: ${previous.reason}`]),
     ...(isRecorded && after !== null ? ["an active run finishes the nodes in progress, and starts no others"] : []),
   ];
-  const next = after !== null ? "to end it: rollcall unfreeze" : "next: rollcall reconcile";
+  const next = (paint: Paint): readonly string[] =>
+    after === null ? nextLines([RECONCILE], paint) : [`to end it: ${adviceText([{ do: "unfreeze" }], paint)}`];
   return {
     exitCode: EXIT.ok,
     document: { ok: true, recorded: isRecorded, freeze: after, previous, warnings },
@@ -150,7 +154,7 @@ function resultOf({ isRecorded, before, after, warnings }: FreezeChange): Comman
         escapeUnprintable(status),
         ...notes.map((note) => `  ${escapeUnprintable(note)}`),
         ...warnings.map(({ code, message }) => `${paint.yellow("warn")} ${code}: ${escapeUnprintable(message)}`),
-        ...(isRecorded ? [paint.cyan(next)] : []),
+        ...(isRecorded ? next(paint).map(paint.cyan) : []),
         "",
       ].join("\n"),
   };

@@ -1,10 +1,11 @@
 import type { AuditResult } from "../../engine/audit/audit.ts";
 import type { CheckResult } from "../../engine/run/check.ts";
+import { formatAdvice } from "../../model/next-step.ts";
 import type { ContentDiff } from "../../model/node/content-diff.ts";
 import type { DriftReport, UncheckedScope } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { ExcludedFinding, NodeFinding } from "../../plan/status/excluded-findings.ts";
-import { type JsonObject, pickJsonFields } from "./fields.ts";
+import { type JsonObject, pickJsonFields, withHint } from "./fields.ts";
 
 /** Builds the JSON output of `check`, which `apply --dry-run` extends. */
 export function checkJson(
@@ -29,9 +30,9 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     unchecked: result.unchecked.map((one) => pickJsonFields(one, "node", "unit", "resource", "why")),
     aside: result.aside.map(excludedFindingJson),
     silence: result.unreachable.map((node) =>
-      pickJsonFields(node, "node", "reason", "since", "hint", "behind", "detail"),
+      pickJsonFields(withHint(node), "node", "reason", "since", "hint", "behind", "detail"),
     ),
-    drained: result.drained.map((one) => pickJsonFields(one, "node", "unit", "since", "detail", "hint")),
+    drained: result.drained.map((one) => pickJsonFields(withHint(one), "node", "unit", "since", "detail", "hint")),
     differing_images: result.differingImages.map((one) => pickJsonFields(one, "node", "resource", "detail")),
     failed_jobs: result.failedJobs.map((one) => pickJsonFields(one, "node", "unit", "detail")),
     behind: result.behind.map((one) => pickJsonFields(one, "node", "unit", "detail")),
@@ -40,7 +41,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
       unit: unit.unit,
       standing: unit.standing,
       detail: unit.detail,
-      hint: unit.hint,
+      hint: formatAdvice(unit.advice),
     })),
     updates: result.updates.map((one) =>
       pickJsonFields(one, "node", "updates", "security", "security_names", "reboot", "lists_at"),
@@ -113,7 +114,7 @@ function diffJson(diff: ContentDiff): JsonObject {
 
 function recheckJson(verdict: AuditResult["verdicts"][number]): JsonObject {
   return {
-    ...pickJsonFields(verdict, "node", "reason", "by", "since", "recheck", "message", "hint"),
+    ...pickJsonFields(withHint(verdict), "node", "reason", "by", "since", "recheck", "message", "hint"),
     standing: verdict.standing,
     asked: verdict.asked && pickJsonFields(verdict.asked, "at", "passed", "message"),
   };

@@ -1,3 +1,4 @@
+import { type Advice, formatAdvice } from "../../model/next-step.ts";
 /** A part of the `--json` output. Its field names are a stable public interface, unlike internal property names. */
 export type JsonObject = { readonly [field: string]: unknown };
 
@@ -14,4 +15,14 @@ export function pickJsonFields<Value extends object, Name extends KeyOfAny<Value
 ): Picked<Value, Name> {
   const present = names.filter((name) => name in value);
   return Object.fromEntries(present.map((name) => [name, value[name as keyof Value]])) as Picked<Value, Name>;
+}
+
+/** Replaces the `advice` of a value with the text that documents call `hint`, in the same position. */
+export function withHint<Value extends { readonly advice: Advice }>(
+  value: Value,
+): Omit<Value, "advice"> & { readonly hint: string } {
+  const fields = Object.entries(value).map((field) =>
+    field[0] === "advice" ? ["hint", formatAdvice(value.advice)] : field,
+  );
+  return Object.fromEntries(fields);
 }

@@ -1,3 +1,4 @@
+import { formatAdvice } from "../../model/next-step.ts";
 import type { RestartView } from "../../render/restart/render-restart.ts";
 import { type JsonObject, pickJsonFields } from "./fields.ts";
 
@@ -16,6 +17,6 @@ export function restartJson(view: RestartView): JsonObject {
     left_out: view.leftOut.map((node) => pickJsonFields(node, "node", "reason")),
     detail: view.detail,
     stopped: view.stopped,
-    next: view.next,
+    next: view.next.map(formatAdvice),
   };
 }

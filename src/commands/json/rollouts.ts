@@ -1,3 +1,4 @@
+import { formatAdvice, formatStep } from "../../model/next-step.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
 import type { GroupStatus } from "../../plan/groups/group-status.ts";
@@ -5,11 +6,11 @@ import type { RolloutLine } from "../../render/run/rollout-list.ts";
 import { type JsonObject, pickJsonFields } from "./fields.ts";
 
 export function unitStatusJson(status: UnitStatus): JsonObject {
-  return { standing: status.standing, detail: status.detail, hint: status.hint };
+  return { standing: status.standing, detail: status.detail, hint: formatAdvice(status.advice) };
 }
 
 export function signalJson(signal: AllowedSignal): JsonObject {
-  return { command: signal.command, effect: signal.effect };
+  return { command: formatStep(signal.step), effect: signal.effect };
 }
 
 export function rolloutSummaryJson(line: RolloutLine): JsonObject {
@@ -23,7 +24,8 @@ export function rolloutSummaryJson(line: RolloutLine): JsonObject {
 
 export function groupJson(group: GroupStatus): JsonObject {
   return {
-    ...pickJsonFields(group, "id", "state", "failure_policy", "next"),
+    ...pickJsonFields(group, "id", "state", "failure_policy"),
+    next: formatAdvice(group.next),
     components: group.components.map((component) => ({
       ...pickJsonFields(component, "component", "version", "unit", "index", "targets", "applied"),
       status: component.status && unitStatusJson(component.status),

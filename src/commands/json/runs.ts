@@ -4,7 +4,7 @@ import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
 import type { ExcludedFinding } from "../../plan/status/excluded-findings.ts";
 import type { ShardedWaveSummary } from "../../render/run/reconcile.ts";
 import { damagedLogJson, excludedFindingJson, outcomeJson, reportJson } from "./checks.ts";
-import { type JsonObject, pickJsonFields } from "./fields.ts";
+import { type JsonObject, pickJsonFields, withHint } from "./fields.ts";
 import { unitStatusJson } from "./rollouts.ts";
 
 export function reconcileJson(result: ReconcileResult): JsonObject {
@@ -29,7 +29,7 @@ export function applyJson(result: RecordedApply & { readonly aside: readonly Exc
   return {
     reports: result.reports.map(reportJson),
     outcomes: result.outcomes.map(outcomeJson),
-    held: result.held.map((unit) => pickJsonFields(unit, "node", "unit", "why", "hint")),
+    held: result.held.map((unit) => pickJsonFields(withHint(unit), "node", "unit", "why", "hint")),
     units: result.units.map(unitJson),
     retried: result.retried.map((unit) => pickJsonFields(unit, "unit", "nodes")),
     down: result.down,

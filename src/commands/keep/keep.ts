@@ -2,6 +2,8 @@ import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { type ObservedNode, observeNode } from "../../engine/node/observe-node.ts";
 import { readEditedFile } from "../../engine/node/read-manual-change.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { withLead } from "../../model/combine-advice.ts";
+import type { Advice } from "../../model/next-step.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { parseUnit } from "../../model/unit.ts";
@@ -71,7 +73,10 @@ export async function findKeptEdit(ports: KeepPorts, target: KeepTarget): Promis
   const observation = await observeNode(work, fleet.run);
   if (observation.kind === "left") {
     const { node, outcome, message } = observation.outcome;
-    return refused({ code: outcome, message: `${node}: ${message}`, hint: `rollcall check ${node}` }, EXIT.notObserved);
+    return refused(
+      { code: outcome, message: `${node}: ${message}`, hint: [{ do: "check", nodes: [node] }] },
+      EXIT.notObserved,
+    );
   }
   const { observed } = observation;
   const entries = observed.entries.filter(({ item, release }) => item.severity !== "warn" && release === undefined);
@@ -194,9 +199,11 @@ function unsupported({ item, finding, resource }: DriftEntry): KeepRefusal {
 }
 
 function refuseKeep(item: DriftItem, { code, why }: KeepRefusal): CommandResult {
-  const hint =
+  const hint: Advice =
     code === "keep-waiting"
-      ? `finish or revert that change first: rollcall rollout status ${unitOfItem(item)}`
-      : `change ${unitOfItem(item)} yourself in a pull request, or undo the edit: rollcall apply ${item.host}`;
+      ? withLead("finish or revert that change first: ", [{ do: "show-status", unit: unitOfItem(item) }])
+      : withLead(`change ${unitOfItem(item)} yourself in a pull request, or undo the edit: `, [
+          { do: "apply", nodes: [item.host] },
+        ]);
   return refused({ code, message: `${itemName(item)} on ${item.host} cannot be kept: ${why}`, hint }, EXIT.refused);
 }

@@ -112,7 +112,7 @@ async function run(apply: LockedApply, { fleet, source }: Current, held: Held): 
 /** Returns a refusal if the selected unit is a parcel that failed signature verification. */
 function refusedParcel(unit: string | null, { parcels }: DesiredState): Refusal | null {
   const { refusal = null } = parcels.get(parseUnit(unit ?? "")?.name ?? "") ?? {};
-  return refusal === null ? null : { code: "signature", message: `${unit}: ${refusal.detail}`, hint: refusal.hint };
+  return refusal === null ? null : { code: "signature", message: `${unit}: ${refusal.detail}`, hint: refusal.advice };
 }
 
 export function selectedWork(
@@ -151,7 +151,7 @@ function tooEarly({ held, first }: RefusedApply): Refusal {
   return {
     code: "wave",
     message: one === undefined ? "" : `${one.unit} on ${one.node}: ${one.why}${more}`,
-    hint: `rollcall apply ${first.join(" ")}`.trim(),
+    hint: [{ do: "apply", nodes: first }],
   };
 }
 

@@ -1,6 +1,8 @@
 import { isActive } from "../../engine/node/node-work.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
+import { withTrail } from "../../model/combine-advice.ts";
+import { REASON_FLAG } from "../../model/next-step.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
@@ -94,7 +96,7 @@ const UNREACHABLE = "remote-unreachable";
 const withUnrecordedHint = ({ code, message, hint }: Refusal): Refusal => ({
   code,
   message,
-  hint: `${hint}; or go on without it: --allow-unrecorded --reason "…"`,
+  hint: withTrail(hint, `; or go on without it: --allow-unrecorded ${REASON_FLAG}`),
 });
 
 function filesToApply({ state, files }: SelectedFleet, status: RepositoryStatus, isMerged: boolean): AppliedFiles {

@@ -86,7 +86,8 @@ export async function runOverNodes(
 /** Refuses to check a recurring parcel, since its steps mean something only within a round. */
 export function refuseRecurringUnit({ state }: SelectedFleet, { unit }: Selection): CommandResult | null {
   const parsed = parseUnit(unit ?? "");
-  if (parsed?.kind !== "parcel" || state.parcels.get(parsed.name)?.recurrence === undefined) return null;
+  if (unit === null || parsed?.kind !== "parcel" || state.parcels.get(parsed.name)?.recurrence === undefined)
+    return null;
   const message = `${unit} runs in rounds, and only a round verifies it`;
-  return refused({ code: "usage", message, hint: `rollcall rollout status ${unit}` }, EXIT.usage);
+  return refused({ code: "usage", message, hint: [{ do: "show-status", unit }] }, EXIT.usage);
 }

@@ -132,7 +132,7 @@ function byRole(state: DesiredState, name: string, asked: string): ResolvedSelec
     return {
       code: "unused-role",
       message: `${name} has no targets`,
-      hint: "rollcall board lists the units that have some",
+      hint: [{ do: "show-board", after: " lists the units that have some" }],
     };
   const hint = `add it to a node: rollcall node set NAME roles+=${name} --generation ${state.fleet.generation}`;
   return { code: "unused-role", message: `no node has the role ${name}`, hint };

@@ -4,6 +4,7 @@ import { renderBoard } from "../../render/board/board.ts";
 import { boardMarkdown } from "../../render/board/board-markdown.ts";
 import { renderBoardPage } from "../../render/page/page.ts";
 import { pageView } from "../../render/page/page-view.ts";
+import { boardJson } from "../json/board.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { unknownUnitRefusal } from "../rollout/rollout-view.ts";
 import { type BoardPorts, readBoard } from "./read-board.ts";
@@ -42,7 +43,7 @@ export async function runBoard(ports: BoardPorts, options: BoardOptions): Promis
   if (typeof place === "function") await place(html);
   return {
     exitCode,
-    document: board,
+    document: boardJson(board),
     text: (paint) => {
       if (place === "text") return html;
       return options.markdown ? boardMarkdown(board) : renderBoard(board, exitCode, paint);

@@ -1,5 +1,6 @@
 import { simulateReconcile } from "../../engine/predict/simulate.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
+import { formatAdvice } from "../../model/next-step.ts";
 import { FLEET_STATE_FILE } from "../../model/observed/observed-layout.ts";
 import { isExceptedFromFreeze } from "../../observed/freeze.ts";
 import { FAULT_HINT, parseFaults } from "../../plan/document/simulated-faults.ts";
@@ -9,6 +10,7 @@ import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
 import { renderSimulation } from "../../render/board/simulation.ts";
 import { type PlanView, renderPlan } from "../../render/plan/plan.ts";
 import { checkGenerationFence } from "../check-merge-fence.ts";
+import { boardJson } from "../json/board.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { reconcileJson } from "../json/runs.ts";
 import { commitCommand, howToReachMainHint } from "../next-step-to-main.ts";
@@ -83,7 +85,7 @@ export async function runSimulation(
         rollouts: run.rollouts.map((rollout) => pickJsonFields(rollout, "id", "events")),
         result: run.result && reconcileJson(run.result),
       })),
-      board,
+      board: boardJson(board),
     },
     text: (paint) => renderSimulation({ simulated: text, runs, board, boardExit: boardExitCode(board) }, paint),
   };
@@ -109,10 +111,14 @@ async function fencedPlan(
   if (refusal.code !== "shallow-clone")
     return blocked(planned, refusal, isOfRecord ? FLEET_STATE_FILE : "roster/fleet.yaml");
   // A shallow clone cannot decide this, so it is only a warning. The clone that reconciles may have the full history.
-  const finding: PlanFinding = { ...refusal, file: null, line: null };
+  const finding: PlanFinding = findingOf(refusal, null);
   return { document: { ...document, warnings: [...document.warnings, finding] }, made };
 }
 
 function blocked({ document, made }: PlanWithInputs, refusal: MergeRefusal, file: string): PlanWithInputs {
-  return { document: { ...document, blocks: [...document.blocks, { ...refusal, file, line: null }] }, made };
+  return { document: { ...document, blocks: [...document.blocks, findingOf(refusal, file)] }, made };
+}
+
+function findingOf({ code, message, hint }: MergeRefusal, file: string | null): PlanFinding {
+  return { code, message, hint: formatAdvice(hint), file, line: null };
 }

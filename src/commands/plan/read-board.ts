@@ -89,8 +89,8 @@ function notKept(then: Date, begins: string): CommandResult {
 function asPastBoard(board: Board, then: Date): Board {
   const units = board.units.map((unit) => ({
     ...unit,
-    next: { ...unit.next, hint: "" },
-    pending: unit.pending.map((one) => ({ ...one, hint: "" })),
+    next: { ...unit.next, advice: [] },
+    pending: unit.pending.map((one) => ({ ...one, advice: [] })),
   }));
   return { ...board, units, observed: { ...board.observed, read_at: null }, at: then.toISOString() };
 }

@@ -1,9 +1,10 @@
 import type { RestartRequest } from "../../engine/restart/run-restart.ts";
 import type { RunStopReason } from "../../engine/run/stop-check.ts";
+import { afterRepairOf, firstAdvice, withLead } from "../../model/combine-advice.ts";
+import { type Advice, adviceOf } from "../../model/next-step.ts";
 import { restartCommand } from "../../plan/restart/restart-command.ts";
 import { isNodeDone, type RestartSummary } from "../../plan/restart/restart-summary.ts";
-import { correctDrainStep, readDrainFailure } from "../../plan/waves/drain-failure.ts";
-import { isRebootPostponed } from "../../plan/waves/reboot-refusal.ts";
+import { correctDrainStep } from "../../plan/status/drain-cause.ts";
 import { renderRestart } from "../../render/restart/render-restart.ts";
 import { restartJson } from "../json/restarts.ts";
 import { type CommandResult, EXIT } from "../result.ts";
@@ -30,20 +31,20 @@ function exitCodeOf({ nodes, detail, isDryRun }: RestartSummary, stop: RunStopRe
 
 /** The same request continues with the nodes that are left, so it is always the last step. */
 function nextCommands(
-  { nodes, hint, driftedNode, awaitedNode }: RestartSummary,
+  { nodes, advice, driftedNode, awaitedNode }: RestartSummary,
   request: RestartRequest,
   stop: RunStopReason | null,
-): readonly string[] {
-  const again = restartCommand(request);
-  const first = stop?.reason === "unrecorded" ? stop.hint : hint || (driftedNode && `rollcall apply ${driftedNode}`);
-  if (first) return [request.comment === null ? first : first.replace(/^rollcall (rollout )?/, "/rollcall "), again];
+): readonly Advice[] {
+  const again: Advice = [{ do: "run", command: restartCommand(request) }];
+  const apply: Advice = driftedNode === null ? [] : [{ do: "apply", nodes: [driftedNode] }];
+  const first = stop?.reason === "unrecorded" ? adviceOf(stop.hint) : firstAdvice(advice, apply);
+  if (first.length > 0) return [first, again];
   const broken = nodes.find(({ state }) => state === "failed") ?? nodes.find(({ state }) => state === "unreachable");
-  const drain = readDrainFailure(broken?.message ?? "");
-  if (drain !== null) return [`${correctDrainStep(drain)}, then ${again}`];
-  if (broken !== undefined && isRebootPostponed(broken.message))
-    return [`wait until ${broken.node} has finished, then ${again}`];
+  if (broken?.cause?.kind === "drain") return [withLead(`${correctDrainStep(broken.cause)}, then `, again)];
+  if (broken?.cause?.kind === "reboot-postponed")
+    return [withLead(`wait until ${broken.node} has finished, then `, again)];
   const node = broken?.node ?? awaitedNode;
-  return [node === null ? again : `repair ${node}, then ${again}`];
+  return [node === null ? again : afterRepairOf(node, again)];
 }
 
 function describeStop(stop: RunStopReason): string {

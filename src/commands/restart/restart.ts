@@ -8,6 +8,7 @@ import {
   runRestart,
 } from "../../engine/restart/run-restart.ts";
 import { summarizeRestart } from "../../engine/restart/summarize-restart.ts";
+import { isNamePattern } from "../../kit/name-pattern.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
@@ -124,6 +125,6 @@ function resolveSubject(
     return { code: "unknown-unit", message: `${unit} is not a role of this fleet`, hint };
   }
   const selectors = resolveSelectors(state, { ...WHOLE_FLEET, nodes });
-  if ("code" in selectors) return { ...selectors, hint: selectors.hint.replace(/^for a pattern.*/, "name each node") };
+  if ("code" in selectors) return nodes.some(isNamePattern) ? { ...selectors, hint: "name each node" } : selectors;
   return { role, named: [...new Set(selectors.flatMap((selector) => [...selector.nodes]))].sort() };
 }

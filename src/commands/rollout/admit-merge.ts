@@ -2,6 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
+import { withLead } from "../../model/combine-advice.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
 import type { Lineage, RepositoryStatus } from "../../ports/repository.ts";
@@ -80,5 +81,5 @@ function withLocalAdvice(refusal: Refusal, repositoryStatus: RepositoryStatus, i
   if (NOT_FIXED_BY_EDITS.has(refusal.code)) return refusal;
   const commands = isIncremented ? howToReachMainHint(repositoryStatus) : null;
   if (commands !== null) return { ...refusal, hint: `it is incremented here, and not on main yet: ${commands}` };
-  return repositoryStatus.behind ? { ...refusal, hint: `git pull first. ${refusal.hint}` } : refusal;
+  return repositoryStatus.behind ? { ...refusal, hint: withLead("git pull first. ", refusal.hint) } : refusal;
 }

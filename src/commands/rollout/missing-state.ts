@@ -3,6 +3,7 @@ import { nodeTarget } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { withLead } from "../../model/combine-advice.ts";
 import { mergeQueries } from "../../model/node/node-query.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Refusal } from "../result.ts";
@@ -31,6 +32,9 @@ export async function refuseMissingState(
   return {
     code: "state-missing",
     message: `this fleet already manages ${abbreviateList(managed, 4)}, but the branch ${branch} has no trace of that run; nothing was changed`,
-    hint: `in the clone that ran it: git push --force origin ${branch} ${branch}-live ${branch}-lock. If that state is lost, start the workflow with accept_escalation, or run: rollcall reconcile --state-lost --reason "…"`,
+    hint: withLead(
+      `in the clone that ran it: git push --force origin ${branch} ${branch}-live ${branch}-lock. If that state is lost, start the workflow with accept_escalation, or run: `,
+      [{ do: "reconcile", override: "state-lost" }],
+    ),
   };
 }

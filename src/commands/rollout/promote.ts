@@ -1,9 +1,10 @@
+import { RECONCILE } from "../../model/next-step.ts";
 import type { NewRolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
-import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { isReadyForApproval } from "../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../plan/waves/plan-stages.ts";
+import { nextLines } from "../../render/text/next-steps.ts";
 import { escapeUnprintable } from "../../render/text/printable.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT, refused } from "../result.ts";
@@ -35,7 +36,7 @@ export async function promoteStage(
   const stage = firstClosedStage(plan?.stages ?? []);
   if (plan === undefined || stage === undefined)
     return refused(
-      { code: "no-gate", message: `no stage of ${named} is waiting`, hint: "rollcall board" },
+      { code: "no-gate", message: `no stage of ${named} is waiting`, hint: [{ do: "show-board" }] },
       EXIT.refused,
     );
   const { id, digest, targets } = plan.unit;
@@ -47,7 +48,7 @@ export async function promoteStage(
       {
         code: "stage-not-ready",
         message: `${id}: ${stage.name} ${why}`,
-        hint: `wait, or override it: rollcall rollout promote ${id} --reason "…"`,
+        hint: [{ do: "promote", unit: id, needsReason: true, before: "wait, or override it: " }],
       },
       EXIT.refused,
     );
@@ -68,16 +69,13 @@ export async function promoteStage(
     return refused({ code: record.code, message: record.message, hint: record.hint }, EXIT.failed);
   const when = stage.state === "soaking" ? "; the first run after the soak applies it" : "";
   const message = `${id} is promoted to ${stage.name}${isEarly ? " as an override" : when}`;
-  const next = describeHold(plan) ?? (isEarly || when === "" ? "next: rollcall reconcile\n" : "");
+  // A promotion is recorded under a hold too, but it reaches no node until that is lifted.
+  const held = plan.next.kind === "stopped" && plan.next.hold !== undefined ? plan.next : null;
+  const advice = held?.advice ?? (isEarly || when === "" ? [RECONCILE] : []);
+  const lines = [message, ...(held === null ? [] : [escapeUnprintable(held.detail)])];
   return {
     exitCode: EXIT.ok,
     document: { recorded: true, id: rolloutId(id, digest), signal: "promote", message },
-    text: () => `${message}\n${next}`,
+    text: (paint) => [...lines, ...nextLines(advice, paint), ""].join("\n"),
   };
-}
-
-/** A promotion is recorded under a hold too, but it reaches no node until that is lifted. */
-function describeHold({ next }: UnitPlan): string | null {
-  const isHeld = next.kind === "stopped" && next.hold !== undefined;
-  return isHeld ? `${escapeUnprintable(next.detail)}\nnext: ${next.hint}\n` : null;
 }

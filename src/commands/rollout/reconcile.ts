@@ -1,3 +1,4 @@
+import { RECONCILE } from "../../model/next-step.ts";
 import { refuseCopiedFleet } from "../copied-fleet.ts";
 import { notifyFreezes } from "../freeze/notify-freezes.ts";
 import { loadMergedState } from "../merged-state.ts";
@@ -38,7 +39,10 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
     if ("exitCode" in merged) return merged;
     if (merged.state.fleet.observedBranch !== observedBranch) {
       const message = `observed_branch changed to ${merged.state.fleet.observedBranch} while this run started`;
-      return refused({ code: "main-moved", message, hint: "run rollcall reconcile again" }, EXIT.refused);
+      return refused(
+        { code: "main-moved", message, hint: [{ ...RECONCILE, before: "run ", after: " again" }] },
+        EXIT.refused,
+      );
     }
     const context = { ...run, lock, parallel: merged.state.fleet.rollout.parallel };
     return runMerge(ports, options, { merged, store, run: context, lock, tookOver, repositoryStatus });

@@ -1,7 +1,9 @@
+import { RECONCILE } from "../../model/next-step.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
+import { nextLines } from "../../render/text/next-steps.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
 interface RoundRequest {
@@ -26,7 +28,7 @@ export async function requestRound(
   const obstacle = nextRound?.obstacle ?? null;
   if (obstacle !== null) {
     const message = `${unit.id}: ${name} cannot begin: ${obstacle.detail}`;
-    return refused({ code: "round-blocked", message, hint: obstacle.hint }, EXIT.refused);
+    return refused({ code: "round-blocked", message, hint: obstacle.advice }, EXIT.refused);
   }
   const isRecorded = nextRound?.starts !== true;
   if (isRecorded) {
@@ -44,6 +46,6 @@ export async function requestRound(
   return {
     exitCode: EXIT.ok,
     document: { recorded: isRecorded, id: rolloutId(unit.id, unit.digest), signal: "start", message },
-    text: (paint) => `${unit.id}: ${message}\n${paint.cyan("next: rollcall reconcile")}\n`,
+    text: (paint) => [`${unit.id}: ${message}`, ...nextLines([RECONCILE], paint).map(paint.cyan), ""].join("\n"),
   };
 }

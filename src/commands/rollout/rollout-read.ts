@@ -1,7 +1,9 @@
+import { withLead } from "../../model/combine-advice.ts";
 import type { RolloutDocument } from "../../model/document/rollout-document.ts";
+import { RECONCILE } from "../../model/next-step.ts";
 import { type AllowedSignal, allowedSignals } from "../../plan/fleet/allowed-signals.ts";
 import { isSettledStatus, type UnitStatus } from "../../plan/fleet/unit-status.ts";
-import { unblockCommand } from "../../plan/rollout/fold-rollout-signal.ts";
+import { unblockAdvice } from "../../plan/rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout } from "../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.ts";
 import { rolloutDocument } from "../../plan/rollout/rollout-document.ts";
@@ -149,10 +151,7 @@ function deprecatedFields(
   signals: readonly AllowedSignal[],
 ): { readonly waits_for: string | null; readonly next: readonly AllowedSignal[] } {
   if (status === null || isSettledStatus(status)) return { waits_for: null, next: signals };
-  const advised = status.hint
-    .split(", or ")
-    .filter(Boolean)
-    .map((command) => ({ command, effect: "the recommended next step" }));
+  const advised = status.advice.map((step) => ({ step, effect: "the recommended next step" }));
   return { waits_for: status.detail || "the next run", next: [...advised, ...signals] };
 }
 
@@ -172,10 +171,10 @@ function statusOf(rollout: Rollout, current: boolean | null, view: RolloutView):
   if (FINAL_ROLLOUT_STATES.has(state)) return null;
   if (current === null || hold !== null) {
     const isStopped = state === "paused" || state === "failed" || state === "canceled";
-    return { standing: isStopped ? state : "due", detail: reason?.detail ?? "", hint: unblockCommand(rollout) };
+    return { standing: isStopped ? state : "due", detail: reason?.detail ?? "", advice: unblockAdvice(rollout) };
   }
   const detail = "main has another version: the next run ends this rollout";
-  return { standing: "due", detail, hint: "rollcall reconcile" };
+  return { standing: "due", detail, advice: [RECONCILE] };
 }
 
 /** Runs `rollout nodes`, which lists a rollout's nodes in wave order, along with those that were left out. */
@@ -211,6 +210,6 @@ async function ofOne(
 }
 
 export function noRolloutRefusal(unit: string) {
-  const hint = "the next run starts it: rollcall reconcile";
+  const hint = withLead("the next run starts it: ", [RECONCILE]);
   return { code: "no-rollout", message: `${unit} has no rollout yet`, hint };
 }

@@ -1,8 +1,9 @@
+import { type Advice, formatAdvice, type Hint } from "../../model/next-step.ts";
 import type { NewRolloutEvent, Signal } from "../../model/observed/rollout-event.ts";
 import { parseUnit, rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import { checkSignal } from "../../plan/rollout/fold-rollout.ts";
-import { namesToRetry, needsReason, withdrawCommand } from "../../plan/rollout/fold-rollout-signal.ts";
+import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout } from "../../plan/rollout/holder.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
@@ -111,19 +112,19 @@ function refuseIrreversible(
 const ONE_WAY: Refusal = {
   code: "not-an-upgrade",
   message: "only upgrades keep a backup on every node",
-  hint: "create a parcel that undoes the change: rollcall parcel new ID",
+  hint: [{ do: "create-parcel", before: "create a parcel that undoes the change: " }],
 };
 
 const notNewest = (unit: string): Refusal => ({
   code: "not-asked",
   message: `${unit} is not the newest upgrade of its profile, and only that one can be rolled back`,
-  hint: `to keep it from further nodes: ${withdrawCommand(unit)}`,
+  hint: [{ do: "withdraw", unit, before: "to keep it from further nodes: " }],
 });
 
 const notAsked = (unit: string): Refusal => ({
   code: "not-asked",
   message: `main no longer declares ${unit}: the parcel was withdrawn or superseded; nodes keep the changes that were already applied`,
-  hint: "create and register a parcel for the state that you need: rollcall parcel new ID",
+  hint: [{ do: "create-parcel", before: "create and register a parcel for the state that you need: " }],
 });
 
 /**
@@ -166,7 +167,7 @@ function verdictOn(
   }
   if (rollout === null && declared?.recurrence !== undefined && signal.say !== "start") {
     const message = `${unit} has not run a round yet, so there is nothing to ${signal.say}`;
-    return { kind: "refused", refusal: { code: "no-rollout", message, hint: withdrawCommand(unit) } };
+    return { kind: "refused", refusal: { code: "no-rollout", message, hint: [{ do: "withdraw", unit }] } };
   }
   if (signal.say === "start") return verdictOnStart(rollout, wanted, unit);
   const answer = checkSignal(rollout, {
@@ -177,7 +178,7 @@ function verdictOn(
   });
   if (answer.allowed && rollout !== null) return { kind: "say", rollout };
   if (answer.allowed) return { kind: "refused", refusal: noRolloutRefusal(unit) };
-  const { code, message, hint } = answer;
+  const { code, message, advice: hint } = answer;
   return { kind: "refused", refusal: { code, message: `${rollout?.id ?? unit}: ${message}`, hint } };
 }
 
@@ -187,14 +188,14 @@ function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], 
   const { id, state, hold, rolledBack, failures, openVisits, skipped } = rollout;
   if (hold === null && wanted?.has(unit) === false && parseUnit(unit)?.kind === "parcel") {
     const message = `${unit} is withdrawn, superseded or not on main`;
-    return { kind: "refused", refusal: { code: "not-current", message, hint: "rollcall board" } };
+    return { kind: "refused", refusal: { code: "not-current", message, hint: [{ do: "show-board" }] } };
   }
   if (hold === null && isCurrentRollout(rollout, wanted) === false) {
     const message = `main has another version of ${unit} than ${id}`;
-    return { kind: "refused", refusal: { code: "not-current", message, hint: `rollcall revert ${unit}` } };
+    return { kind: "refused", refusal: { code: "not-current", message, hint: [{ do: "revert", unit }] } };
   }
   if (hold?.signal === "pause") {
-    const hint = `rollcall rollout resume ${unit}`;
+    const hint: Advice = [{ do: "resume", unit }];
     return { kind: "refused", refusal: { code: "wrong-state", message: `${id}: it is paused`, hint } };
   }
   const isHeld = hold !== null || rolledBack !== null;
@@ -267,7 +268,7 @@ function answerOf(
       state_before: before.state,
       state: after.state,
       current,
-      message: effect,
+      message: formatAdvice(effect),
     },
     text: (paint) => renderRecordedSignal({ word: signal, before, after, effect }, paint),
   };
@@ -279,12 +280,13 @@ function effectOf(
   { failures }: Rollout,
   current: boolean | null,
   isPatch: boolean,
-): string {
+): Hint {
   if (current === false && !HOLDS.has(say))
     return "main has another version: the next run ends this rollout, unless a run is working on it";
   const [failed] = nodes.length > 0 ? nodes : failures.keys();
   if (say !== "retry" || failed === undefined || isPatch) return EFFECTS[say];
-  return `${EFFECTS.retry}; it may start with another node. To retry only ${failed}, rollcall apply ${failed}`;
+  const before = `${EFFECTS.retry}; it may start with another node. To retry only ${failed}, `;
+  return [{ do: "apply", nodes: [failed], before }];
 }
 
 const ON_ITS_WAY = "an active run applies it before its next wave, otherwise the next run does";

@@ -111,7 +111,7 @@ function commandResultOf(
   { tookOver, repositoryStatus }: LockedRun,
 ): CommandResult {
   // While other jobs hold the lock, a suggested command would only be refused.
-  const units = left === null ? result.units : result.units.map((unit) => ({ ...unit, hint: "" }));
+  const units = left === null ? result.units : result.units.map((unit) => ({ ...unit, advice: [] }));
   return {
     exitCode: left === null ? reconcileExitCode(result) : EXIT.ok,
     document: { ...reconcileJson({ ...result, units }), left_to_jobs: shardedWaveJson(left), took_over: tookOver },

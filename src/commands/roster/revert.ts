@@ -7,6 +7,7 @@ import { planCommitRevert, type RevertConflict } from "../../desired/edit/revert
 import { generationOf } from "../../desired/generation-fence.ts";
 import { fileKind, registrationFile } from "../../desired/layout.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
+import { withLead } from "../../model/combine-advice.ts";
 import { parseUnit, rolloutId, unitId } from "../../model/unit.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { lastCompletedBefore } from "../../plan/rollout/last-completed.ts";
@@ -309,7 +310,9 @@ function nothingChanged(commit: string): Refusal {
   return {
     code: NOTHING_TO_REVERT,
     message: `commit ${commit.slice(0, 12)} changed nothing under roster/, host-roles/ or parcels/`,
-    hint: "a merge is compared with its first parent; a role needs no commit: rollcall revert role:NAME",
+    hint: withLead("a merge is compared with its first parent; a role needs no commit: ", [
+      { do: "revert", unit: "role:NAME" },
+    ]),
   };
 }
 
@@ -331,5 +334,5 @@ const NO_HISTORY: Refusal = {
 /** Refuses to revert a parcel. It has already run, so it can only be withdrawn from the remaining nodes. */
 function notAState(parcel: string): Refusal {
   const message = "a parcel happens once, so there is no earlier state to return to";
-  return { code: "not-a-state", message, hint: `rollcall parcel withdraw ${parcel} --reason "…"` };
+  return { code: "not-a-state", message, hint: [{ do: "withdraw", unit: unitId("parcel", parcel) }] };
 }

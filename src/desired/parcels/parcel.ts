@@ -1,6 +1,7 @@
 import type { TimeWindow } from "../../kit/hours.ts";
 import type { Schedule } from "../../kit/schedule.ts";
 import type { FileContent } from "../../model/file-content.ts";
+import type { Advice } from "../../model/next-step.ts";
 import type { Artifact } from "../../model/upgrade-operation.ts";
 import type { BuiltinCheck } from "../../resources/procedure/verify.ts";
 import type { CommandKeys, GroupKeys, StrategyKeys, UpgradeKeys } from "../schema/parcel.ts";
@@ -37,7 +38,7 @@ export interface Parcel {
   /** The parcel's registration, or null for a draft, which no run applies. */
   readonly registration: Registration | null;
   /** The reason why runs must not apply the parcel, or null if there is none. */
-  readonly refusal: { readonly detail: string; readonly hint: string } | null;
+  readonly refusal: { readonly detail: string; readonly advice: Advice } | null;
 }
 
 /** What a recurring parcel does in the current fleet. */
@@ -46,7 +47,7 @@ export interface Recurrence {
   /** The names of the nodes that the selectors match now, which the next round takes. */
   readonly targets: readonly string[];
   /** The registration check that these targets fail, or null if they pass all. */
-  readonly obstacle: { readonly detail: string; readonly hint: string } | null;
+  readonly obstacle: { readonly detail: string; readonly advice: Advice } | null;
   /** The newest round. It is null before the first run, and wherever observed state was not read. */
   readonly round: Round | null;
 }

@@ -1,4 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { adviceOf } from "../../model/next-step.ts";
 import type { GateFinding } from "../../registration/contract.ts";
 import { RECURRING_GATES } from "../../registration/index.ts";
 import type { FleetDraft } from "../draft.ts";
@@ -11,7 +12,7 @@ export function withRecurrence(parcel: Parcel, draft: FleetDraft): Parcel {
   if (parcel.repeat === undefined || parcel.registration === null) return parcel;
   const { targets, findings } = evaluate(parcel, draft);
   const [first] = findings;
-  const obstacle = first === undefined ? null : { detail: first.message, hint: replacementHint(parcel) };
+  const obstacle = first === undefined ? null : { detail: first.message, advice: adviceOf(replacementHint(parcel)) };
   return { ...parcel, recurrence: { schedule: parcel.repeat, targets, obstacle, round: null } };
 }
 

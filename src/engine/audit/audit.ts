@@ -1,6 +1,8 @@
 import { addressesOf } from "../../desired/node-address.ts";
 import { ExpectedError, RefusedError } from "../../kit/expected-error.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
+import type { Advice } from "../../model/next-step.ts";
+import { formatAdvice } from "../../model/next-step.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { LockHolder } from "../../model/observed/lock-record.ts";
@@ -64,7 +66,7 @@ export interface AuditResult extends AuditFindings {
   /** The status of each unit after the audit, in rollout order, as the board will show it. */
   readonly units: readonly (UnitStatus & { readonly unit: string })[];
   /** The commands that restore the deployed versions of waiting nodes. */
-  readonly repairHints: readonly string[];
+  readonly repairSteps: Advice;
   /** The certificates of the nodes that answered. */
   readonly certificates: readonly CertificateStatus[];
   /** The pending updates and reboots of the nodes that answered. They are not drift. */
@@ -90,7 +92,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const state = withUpgradePaths(await withEarlierRoles(asked.state, observedState, asked.commits), observedState);
   const scope = { ...asked, state };
   const newer = newerStateRefusal(observedState, scope.state.fleet.observedBranch);
-  if (newer !== null) throw new RefusedError(newer);
+  if (newer !== null) throw new RefusedError({ ...newer, hint: formatAdvice(newer.hint) });
   const busy = new Map(findBusyNodes(observedState, holder, run.clock.now()).map((one) => [one.node, one]));
   // Skip nodes that a run is changing, since they could falsely appear drifted or unreachable.
   const works = worksOnPaths(all, state, scope.secrets, run.clock.now())
@@ -155,7 +157,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   return {
     ...compared,
     outcomes: compared.outcomes.map((one) => (drifted.has(one.node) ? { ...one, outcome: "drift" } : one)),
-    repairHints: units.flatMap((plan) => repairAdvice(plan)?.hint || []),
+    repairSteps: units.flatMap((plan) => repairAdvice(plan)?.advice ?? []),
     ...findings,
     atWork: all.flatMap(({ node }) => busy.get(node.name) ?? []),
     verdicts,

@@ -1,4 +1,5 @@
 import { inParallel } from "../../kit/in-parallel.ts";
+import type { Advice, NextStep } from "../../model/next-step.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -20,7 +21,7 @@ export interface RecheckedDownNode {
   readonly asked: NonNullable<Heartbeat["recheck"]> | null;
   readonly message: string;
   /** The command that the operator should run next. Empty while the node still counts as down. */
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
 interface Context {
@@ -49,7 +50,16 @@ async function recheckOne({ node }: NodeWork, context: Context): Promise<Recheck
   const { standing } = downStatus(down, after, run.clock.now());
   if (standing === "none") throw new Error(`${name} has a verdict`);
   const { reason, by, since, recheck } = down;
-  return { node: name, reason, by, since, recheck, standing, ...recheckResult, hint: hintOf(name, standing) };
+  return {
+    node: name,
+    reason,
+    by,
+    since,
+    recheck,
+    standing,
+    ...recheckResult,
+    advice: adviceAfterRecheck(name, standing),
+  };
 }
 
 async function runRecheck(
@@ -86,8 +96,8 @@ function withRecheck(before: Heartbeat | undefined, recheck: NonNullable<Heartbe
   };
 }
 
-function hintOf(node: string, standing: RecheckedDownNode["standing"]): string {
-  if (standing === "down") return "";
-  const up = `rollcall node up ${node}`;
-  return standing === "recovered" ? up : `${up}, or rollcall node down ${node} --reason "…"`;
+function adviceAfterRecheck(node: string, standing: RecheckedDownNode["standing"]): Advice {
+  if (standing === "down") return [];
+  const up: NextStep = { do: "mark-up", node };
+  return standing === "recovered" ? [up] : [up, { do: "mark-down", node }];
 }

@@ -1,3 +1,4 @@
+import { formatStep } from "../../model/next-step.ts";
 import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
@@ -11,7 +12,7 @@ import {
   type OwnedClassification,
   releasedResourceQueries,
 } from "../../plan/drift/released.ts";
-import { adoptCommand, authorityStatus, fleetName } from "../../plan/status/authority.ts";
+import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
 import { dependentRestarts } from "./dependent-restarts.ts";
 import { redactItemSecrets } from "./masked.ts";
@@ -96,7 +97,7 @@ export function validateObservation(work: NodeWork, observation: Observation): O
   const status = authorityStatus(node, fleet, authority);
   if (authority === null || status === "own") return observation;
   if (status === "foreign") {
-    const message = `managed by ${fleetName(authority)} since ${authority.since}; to take it over: ${adoptCommand(node.name)}`;
+    const message = `managed by ${fleetName(authority)} since ${authority.since}; to take it over: ${formatStep({ do: "adopt", node: node.name })}`;
     return refused("foreign-fleet", message);
   }
   return { kind: "observed", facts: { ...observation.facts, owned: { resources: [], rejected: 0 } } };

@@ -4,6 +4,7 @@ import { ALLOWED_SIGNERS, signatureFile } from "../../desired/layout.ts";
 import type { Parcel } from "../../desired/parcels/parcel.ts";
 import { needsSignature, parcelTextToSign } from "../../desired/parcels/statement.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
+import { type Advice, adviceOf } from "../../model/next-step.ts";
 import { type UnitId, unitId } from "../../model/unit.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
@@ -13,7 +14,7 @@ export interface SignatureFault {
   /** A one-line description of the problem, without a final period. */
   readonly detail: string;
   /** The next step for the user. */
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
 export interface SignedState {
@@ -51,15 +52,19 @@ export async function signatureProblems(
     if (signature === undefined) return unsigned(parcel);
     const verdict = await verifier.verify(parcelTextToSign(parcel, state.fleet), signature.bytes(), signers);
     if (verdict.kind === "good") return null;
-    return { code: "signature" as const, detail: verdict.detail, hint: verdict.hint ?? registerCommand(parcel) };
+    return {
+      code: "signature" as const,
+      detail: verdict.detail,
+      advice: verdict.hint === null ? registerAdvice(parcel) : adviceOf(verdict.hint),
+    };
   });
   return new Map(parcels.flatMap(({ id }, index) => (faults[index] ? [[unitId("parcel", id), faults[index]]] : [])));
 }
 
 function unsigned(parcel: Parcel): SignatureFault {
-  return { code: "signature", detail: "the parcel is not signed", hint: registerCommand(parcel) };
+  return { code: "signature", detail: "the parcel is not signed", advice: registerAdvice(parcel) };
 }
 
-function registerCommand({ id }: Parcel): string {
-  return `rollcall register ${id}`;
+function registerAdvice({ id }: Parcel): Advice {
+  return [{ do: "run", command: `rollcall register ${id}` }];
 }

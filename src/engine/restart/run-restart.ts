@@ -58,7 +58,7 @@ export async function prepareRestart(
   const restart = { unit, guards: selection.guards, runId, retries: rerun === undefined };
   const hold = new Holds(fleet.state, fleet.observedState, fleet.now).find(restartWork(restart));
   if (hold !== null)
-    return { code: hold.kind === "freeze" ? "frozen" : "paused", message: hold.detail, hint: hold.hint };
+    return { code: hold.kind === "freeze" ? "frozen" : "paused", message: hold.detail, hint: hold.advice };
   return { request, selection, restart, continued };
 }
 

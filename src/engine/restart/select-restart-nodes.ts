@@ -1,4 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { firstAdvice } from "../../model/combine-advice.ts";
+import type { Hint } from "../../model/next-step.ts";
 import { parseUnit, unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { describeUnreadable } from "../../plan/deployed/deployed-version.ts";
@@ -40,7 +42,7 @@ export interface RestartSelection {
 export interface RestartRefusal {
   readonly code: string;
   readonly message: string;
-  readonly hint: string;
+  readonly hint: Hint;
 }
 
 /** Selects the nodes to restart or reboot. A node that cannot take part is left out, or refused if it was named. */
@@ -91,8 +93,8 @@ export async function selectRestartNodes(
 function refuseLeftOut(first: RestartSelection["leftOut"][number] | undefined): RestartRefusal {
   const code = "not-restartable";
   return first === undefined
-    ? { code, message: "no node has this role", hint: "rollcall board" }
-    : { code, message: `${first.node}: ${first.reason}`, hint: `rollcall node show ${first.node}` };
+    ? { code, message: "no node has this role", hint: [{ do: "show-board" }] }
+    : { code, message: `${first.node}: ${first.reason}`, hint: [{ do: "show-node", node: first.node }] };
 }
 
 /** Returns the roles of a node whose verified version is known. */
@@ -143,6 +145,6 @@ function findUnfinishedChange(
   return {
     code: "unfinished-change",
     message: `${node} has part of a change of ${plan.unit.id}, which must be finished or reverted first`,
-    hint: unitStatus(plan).hint || `rollcall rollout status ${plan.unit.id}`,
+    hint: firstAdvice(unitStatus(plan).advice, [{ do: "show-status", unit: plan.unit.id }]),
   };
 }

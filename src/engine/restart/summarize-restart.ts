@@ -1,4 +1,5 @@
 import { OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
+import { decodeFailureCause } from "../../model/observed/failure-cause.ts";
 import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
@@ -56,12 +57,13 @@ function resultOn(
   node: string,
   { unit, proved, rollout }: UnitPlan,
   outcomes: Outcomes,
-): Pick<RestartNodeSummary, "state" | "outcome" | "message"> {
+): Pick<RestartNodeSummary, "state" | "outcome" | "message" | "cause"> {
   const last = outcomes.findLast((one) => one.unit === unit.id && one.node === node);
   const result = (state: RestartNodeSummary["state"], outcome: OutcomeCode | null = null, message = "") => ({
     state,
     outcome,
     message,
+    cause: outcome && decodeFailureCause(outcome, message),
   });
   if (last !== undefined && !OUTCOMES[last.outcome].good)
     return result(stopsRestart(last.outcome) ? "failed" : "unreachable", last.outcome, last.message);
@@ -70,9 +72,9 @@ function resultOn(
   return earlier === undefined ? result("not-started") : result("failed", earlier.outcome, earlier.message);
 }
 
-function obstacleOf(next: UnitPlan["next"]): Pick<RestartSummary, "detail" | "hint"> {
-  if (next.kind === "stopped") return { detail: next.detail, hint: next.hint };
-  return { detail: next.kind === "waiting" ? `waits for ${next.on.join(", ")}` : "", hint: "" };
+function obstacleOf(next: UnitPlan["next"]): Pick<RestartSummary, "detail" | "advice"> {
+  if (next.kind === "stopped") return { detail: next.detail, advice: next.advice };
+  return { detail: next.kind === "waiting" ? `waits for ${next.on.join(", ")}` : "", advice: [] };
 }
 
 /** A service that has failed counts as drift too, but starting it again would not cure it. */

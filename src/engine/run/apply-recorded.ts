@@ -78,7 +78,10 @@ export async function applyRecorded(
   const asked = new Set(request.nodes);
   const planWith = (wanted: PlanOptions): FleetPlan =>
     planFleet(state, recorder.observedState, run.clock.now(), { ...wanted, missingSecrets: missing });
-  const all: PlanOptions = { heal: true, isExplicit: true, atOnce: commit === null };
+  const namedDown = new Set(
+    request.state.nodes.flatMap(({ name, down }) => (down !== null && request.named.has(name) ? name : [])),
+  );
+  const all: PlanOptions = { heal: true, isExplicit: true, atOnce: commit === null, namedDown };
   const everywhere = units === null ? all : { ...all, units };
   const options = asked.size === state.nodes.length ? everywhere : { ...everywhere, nodes: asked };
   const failed = commit === null ? [] : failedUnits(planWith(all), { nodes: asked, units });

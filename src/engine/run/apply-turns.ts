@@ -1,3 +1,4 @@
+import type { Advice } from "../../model/next-step.ts";
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { BoardCell } from "../../plan/status/cell.ts";
 
@@ -7,8 +8,8 @@ export interface DeferredUnit {
   readonly unit: string;
   /** A one-line reason, such as the nodes that must go first or why the rollout is stopped. */
   readonly why: string;
-  /** The next step for the operator, or an empty string. */
-  readonly hint: string;
+  /** The next step for the operator, if there is one. */
+  readonly advice: Advice;
 }
 
 /** The result of an apply that did nothing because none of the selected nodes may change yet (exit code 2). */
@@ -27,7 +28,7 @@ export function refusedApply(nodes: readonly string[], plan: FleetPlan, whole: F
   if (nodes.length === 0 || plan.units.some(({ asked }) => (asked?.attempt.length ?? 0) > 0)) return null;
   const early = plan.units.flatMap(({ asked, unit }) =>
     (asked?.refused ?? []).flatMap(({ node, wave, why }) =>
-      wave === null ? [] : [{ node, unit: unit.id, why, hint: "" }],
+      wave === null ? [] : [{ node, unit: unit.id, why, advice: [] }],
     ),
   );
   const names = new Set(early.map(({ node }) => node));
@@ -55,12 +56,12 @@ const NOT_HELD: ReadonlySet<string> = new Set(["down", "disabled", "unsupported-
 function whyHeld(
   { next, asked }: UnitPlan,
   cell: Extract<BoardCell, { state: "pending" }>,
-): Pick<DeferredUnit, "why" | "hint"> {
+): Pick<DeferredUnit, "why" | "advice"> {
   const refused = asked?.refused.find(({ node }) => node === cell.node);
-  if (refused !== undefined) return { why: refused.why, hint: "" };
-  if (next.kind === "stopped" && next.hold === "freeze") return { why: next.detail, hint: next.hint };
-  if (next.kind === "stopped") return { why: `the rollout is ${next.state}: ${next.detail}`, hint: next.hint };
-  if (next.kind === "out-of-hours") return { why: `its window opens ${next.opens}`, hint: next.hint };
-  if (next.kind === "waiting") return { why: `it waits for ${next.on.join(", ")}`, hint: "" };
-  return { why: cell.detail === "" ? cell.reason : `${cell.reason}: ${cell.detail}`, hint: cell.hint };
+  if (refused !== undefined) return { why: refused.why, advice: [] };
+  if (next.kind === "stopped" && next.hold === "freeze") return { why: next.detail, advice: next.advice };
+  if (next.kind === "stopped") return { why: `the rollout is ${next.state}: ${next.detail}`, advice: next.advice };
+  if (next.kind === "out-of-hours") return { why: `its window opens ${next.opens}`, advice: next.advice };
+  if (next.kind === "waiting") return { why: `it waits for ${next.on.join(", ")}`, advice: [] };
+  return { why: cell.detail === "" ? cell.reason : `${cell.reason}: ${cell.detail}`, advice: cell.advice };
 }

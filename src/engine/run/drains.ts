@@ -1,6 +1,6 @@
 import type { Node, Role } from "../../desired/desired-state.ts";
+import { describeDrainFailure } from "../../model/observed/failure-cause.ts";
 import type { Availability } from "../../plan/waves/availability.ts";
-import { describeDrainFailure } from "../../plan/waves/drain-failure.ts";
 import { drainEntries } from "../../plan/waves/drain-record.ts";
 import { quote } from "../../shell/text.ts";
 import type { Unit } from "../../units/contract.ts";

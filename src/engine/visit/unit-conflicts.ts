@@ -1,7 +1,7 @@
+import { describeUnitConflict } from "../../model/observed/failure-cause.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { type ResourceNotes, resourceNoteKey, wasLost } from "../../plan/drift/lost-resources.ts";
-import { describeUnitConflict } from "../../plan/rollout/conflicts.ts";
 import { declaredService } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";

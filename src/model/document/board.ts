@@ -1,4 +1,5 @@
 import * as z from "zod";
+import type { Advice, Hint } from "../next-step.ts";
 import { STRATEGY_NAMES } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, storedMessage } from "../recorded-scalar.ts";
 import { moment, name, unitIdSchema } from "../scalar.ts";
@@ -152,6 +153,22 @@ export const boardSchema = z.strictObject({
   damaged: z.array(z.strictObject({ path: storedMessage, message: storedMessage })),
 });
 
-export type Board = z.output<typeof boardSchema>;
-export type BoardUnit = Board["units"][number];
-export type PendingNode = BoardUnit["pending"][number];
+export type BoardDocument = z.output<typeof boardSchema>;
+type UnitDocument = BoardDocument["units"][number];
+type WithAdvice<Entry> = Omit<Entry, "hint"> & { readonly advice: Advice };
+
+export type PendingNode = WithAdvice<UnitDocument["pending"][number]>;
+
+export interface BoardUnit extends Omit<UnitDocument, "pending" | "next"> {
+  readonly pending: readonly PendingNode[];
+  readonly next: WithAdvice<UnitDocument["next"]>;
+}
+
+/** The board as renderers read it. It has advice as values, where the document has text. */
+export interface Board extends Omit<BoardDocument, "desired" | "units" | "silent"> {
+  readonly desired: Omit<BoardDocument["desired"], "refused"> & {
+    readonly refused?: { readonly code: string; readonly message: string; readonly hint: Hint };
+  };
+  readonly units: readonly BoardUnit[];
+  readonly silent: readonly WithAdvice<BoardDocument["silent"][number]>[];
+}

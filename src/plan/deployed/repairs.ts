@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { type Advice, RECONCILE } from "../../model/next-step.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { needsExplicitApply } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -92,8 +93,8 @@ export function withVersionConditions(
 
 export interface RepairAdvice {
   readonly detail: string;
-  /** The command that repairs the nodes, or an empty string if none would. */
-  readonly hint: string;
+  /** The command that repairs the nodes, if there is one. */
+  readonly advice: Advice;
   readonly hasFailed: boolean;
 }
 
@@ -112,10 +113,12 @@ export function repairAdvice({
   if (first === undefined) return null;
   const more = others.length === 0 ? "" : `; also ${abbreviateList(others.map(({ node }) => node))}`;
   const manual = repairsOnRequest.find((one) => differing.includes(one));
-  const apply = manual && `rollcall apply ${unit.repeats ? "" : `--unit ${manual.unit} `}${manual.node}`;
+  const apply: Advice = manual
+    ? [{ do: "apply", ...(!unit.repeats && { unit: manual.unit }), nodes: [manual.node] }]
+    : [];
   return {
     detail: `${first.node} ${describeCondition(first)}${more}`,
-    hint: repairs.length > 0 ? "rollcall reconcile" : (apply ?? ""),
+    advice: repairs.length > 0 ? [RECONCILE] : apply,
     hasFailed: differing.some(({ condition }) => condition === "failed"),
   };
 }

@@ -7,6 +7,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
+import { formatAdvice, formatStep } from "../../model/next-step.ts";
 import { ownerOf } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -196,7 +197,7 @@ function recheckNotes(groups: readonly PlannedGroup[]): readonly string[] {
 
 /** Describes how to roll a unit back: a parcel's own rollback step, or reverting a role to its previous version. */
 function rollbackOf({ repeats, rollback }: Unit, reverted: string): Pick<PlannedUnit["rollback"], "how" | "tier"> {
-  if (repeats) return { how: rollback ?? `rollcall revert ${reverted}`, tier: "declared" };
+  if (repeats) return { how: rollback ?? formatStep({ do: "revert", unit: reverted }), tier: "declared" };
   return rollback === null ? { how: "it names no rollback", tier: "none" } : { how: rollback.trim(), tier: "declared" };
 }
 
@@ -297,7 +298,7 @@ function nextOf(next: NextUnitAction, { rollout }: UnitPlan): PlannedUnit["next"
     case "start":
       return { ...defaults, because: next.because, round: next.round };
     case "stopped":
-      return { ...defaults, detail: next.detail, hint: next.hint };
+      return { ...defaults, detail: next.detail, hint: formatAdvice(next.advice) };
     case "out-of-hours":
       return { ...defaults, detail: `goes on ${next.opens}` };
     case "no-node":

@@ -1,7 +1,9 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { isLater } from "../../kit/compare-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
+import { isLeftToNextRun } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
+import { RECONCILE } from "../../model/next-step.ts";
 import { activeFreeze } from "../../observed/freeze.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
@@ -67,7 +69,7 @@ function unitOf(plan: UnitPlan, certificates: readonly CertificateStatus[]): Boa
   const claimed = only(cells, "claimed");
   const pending = only(cells, "pending");
   const grade = (wanted: string): number => applied.filter((cell) => cell.grade === wanted).length;
-  const { standing, detail, hint } = unitStatus(plan);
+  const { standing, detail, advice } = unitStatus(plan);
   const why = plan.deployed.length === 0 ? detail : rolloutStatus(plan).detail;
   const waves = new Map(
     next.kind === "start" ? next.waves.flatMap((names, at) => names.map((name) => [name, at])) : [],
@@ -93,7 +95,7 @@ function unitOf(plan: UnitPlan, certificates: readonly CertificateStatus[]): Boa
     oldest_read: applied.map(({ lastRead }) => lastRead).reduce(earlier, null),
     claims: claimed.map(({ node, note, by, at }) => ({ node, note, by, at })),
     rollout: rollout === null ? null : rolloutOf(rollout),
-    next: { kind: next.kind, detail, hint, waiting_on: next.kind === "waiting" ? [...next.on] : [] },
+    next: { kind: next.kind, detail, advice, waiting_on: next.kind === "waiting" ? [...next.on] : [] },
     warnings: warningsOf(next, rollout),
     ...(packageLists.length > 0 && {
       packages: packageLists.map(({ title, entries }) => ({ title, entries: [...entries] })),
@@ -128,17 +130,17 @@ type PendingCell = Extract<BoardCell, { state: "pending" }>;
 /** Shows a new node in a closed stage as due rather than unreachable, since no run has tried to contact it. */
 function behindGate(cell: PendingCell, next: UnitPlan["next"]): PendingCell {
   const isUntried = next.kind === "waiting" && next.stage !== undefined && cell.reason === "never-reported";
-  return isUntried ? { ...cell, reason: "due", hint: "rollcall reconcile" } : cell;
+  return isUntried ? { ...cell, reason: "due", advice: [RECONCILE] } : cell;
 }
 
-/** Builds a pending node's board entry, omitting reasons and hints that are already shown for the whole unit. */
+/** Builds a pending node's board entry, omitting reasons and advice that are already shown for the whole unit. */
 function pendingOf(
-  { node, reason, since, detail, hint }: PendingCell,
+  { node, reason, since, detail, advice }: PendingCell,
   { next, rollout }: Pick<UnitPlan, "next" | "rollout">,
   why: string,
   wave: number | undefined,
 ): BoardUnit["pending"][number] {
-  if (next.kind === "waiting" && hint === "rollcall reconcile") return { node, reason, since, detail: why, hint: "" };
+  if (next.kind === "waiting" && isLeftToNextRun(advice)) return { node, reason, since, detail: why, advice: [] };
   if (next.kind === "start" && wave !== undefined) {
     // Other nodes have failed, but this node does not depend on their success.
     const isDue = reason === "paused" || reason === "due";
@@ -148,13 +150,13 @@ function pendingOf(
       ...(isLater ? [`waits for wave ${wave + 1} of ${next.waves.length}`] : []),
     ];
     const shownReason = isDue ? (isLater ? "waiting" : "due") : reason;
-    return { node, reason: shownReason, since, detail: words.join("; "), hint: "rollcall reconcile" };
+    return { node, reason: shownReason, since, detail: words.join("; "), advice: [RECONCILE] };
   }
-  if (next.kind !== "stopped" || rollout === null) return { node, reason, since, detail, hint };
+  if (next.kind !== "stopped" || rollout === null) return { node, reason, since, detail, advice };
   const own = detail.replace(describeStoppedRollout(rollout), "").replace(/^; |; $/, "");
   // Without an operator's hold, a paused node is only waiting for other nodes to be verified.
   const isLater = reason === "paused" && rollout.hold === null;
-  return { node, reason: isLater ? "waiting" : reason, since, detail: own, hint: "" };
+  return { node, reason: isLater ? "waiting" : reason, since, detail: own, advice: [] };
 }
 
 function only<State extends BoardCell["state"]>(

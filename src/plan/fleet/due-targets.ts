@@ -9,10 +9,10 @@ import type { OpenVisits } from "../status/open-visits.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
 import { isHealthUnconfirmed } from "../status/proof-status.ts";
 import { isHealable, isUnforeseenStep } from "../upgrades/upgrade-steps.ts";
-import { visitKey } from "../waves/purpose.ts";
+import { purposeOf, visitKey } from "../waves/purpose.ts";
 import { hasOtherRules } from "../waves/role-versions.ts";
 import type { PlanContext, TargetStates } from "./plan-context.ts";
-import { isVisited, lastComparedItems } from "./plan-context.ts";
+import { isHeldDown, isVisited, lastComparedItems } from "./plan-context.ts";
 
 /**
  * Why a target is due: it never had the unit (`joined`), had another version (`changed`), had this version but drifted
@@ -110,7 +110,8 @@ function targetFacts(unit: Unit, { node: name, digest }: UnitTarget, proof: Proo
   const facts = context.facts.get(name);
   if (facts === undefined) throw new Error(`${name} is a target of ${unit.id} and no node`);
   const unseen = unit.reversible && lastComparedItems(unit, name, digest, context)?.some(isHealthUnconfirmed) === true;
-  const unavailable = facts.down || (facts.missedLastContact && isVisited(unit, name, context));
+  const purpose = purposeOf(unit, context.current.get(unit.id) ?? null);
+  const unavailable = isHeldDown(name, purpose, context) || (facts.missedLastContact && isVisited(unit, name, context));
   return { proof, unavailable, missedLastContact: facts.missedLastContact, observedAt: facts.observedAt, unseen };
 }
 

@@ -1,3 +1,4 @@
+import type { Advice } from "../../model/next-step.ts";
 import type { SkipReason, StrategyName, WaveReasons } from "../../model/observed/rollout-event.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import type { GateOverride, Unit } from "../../units/contract.ts";
@@ -8,8 +9,8 @@ import type { PackageList } from "../stages/package-list.ts";
 import type { BoardCell } from "../status/cell.ts";
 import type { DrainCause } from "../status/drain-cause.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
+import type { Hold } from "../waves/hold.ts";
 import type { HoldCode } from "../waves/hold-table.ts";
-import type { Hold } from "../waves/holds.ts";
 
 /**
  * What a run would do, computed purely from desired state, observed state and the time. It leaves no decisions to the
@@ -30,6 +31,8 @@ export interface PlanOptions {
   readonly heal: boolean;
   /** Set if an operator requested this run with `apply`. */
   readonly isExplicit?: true;
+  /** The nodes that are marked as down, and that an operator has named. The state has them without that mark. */
+  readonly namedDown?: ReadonlySet<string>;
   /** Limits the run to these nodes, which must still wait for their wave. Defaults to all nodes. */
   readonly nodes?: ReadonlySet<string>;
   /** Limits the run to these units. Defaults to all units. */
@@ -117,7 +120,7 @@ export interface NextRound {
   /** Whether the current round has nothing left to do on the nodes that can be reached. */
   readonly isAfterFinishedRound: boolean;
   /** Why no round may begin, whatever the current one does, or null if there is no such reason. */
-  readonly obstacle: { readonly detail: string; readonly hint: string; readonly kind?: HoldCode } | null;
+  readonly obstacle: { readonly detail: string; readonly advice: Advice; readonly kind?: HoldCode } | null;
   /** Whether the next run begins it. */
   readonly starts: boolean;
 }
@@ -154,14 +157,19 @@ export type NextUnitAction =
        */
       readonly because: "first" | "changed" | "joined" | "heal" | "leaving";
     }
-  /** A scheduled run will start these nodes once `rollout.hours` or the unit's window allows it. `hint` starts them now. */
-  | { readonly kind: "out-of-hours"; readonly opens: string; readonly hint: string; readonly nodes: readonly string[] }
+  /** A scheduled run will start these nodes once `rollout.hours` or the unit's window allows it. `advice` starts them now. */
+  | {
+      readonly kind: "out-of-hours";
+      readonly opens: string;
+      readonly advice: Advice;
+      readonly nodes: readonly string[];
+    }
   /** The rollout waits for an operator or for a fix. */
   | {
       readonly kind: "stopped";
       readonly state: RolloutState;
       readonly detail: string;
-      readonly hint: string;
+      readonly advice: Advice;
       /** Set if the cause is a hold, and not the result of a visit. */
       readonly hold?: HoldCode;
     }

@@ -1,4 +1,6 @@
 import { generationBumpCommand, readGenerationFromFile, STALE_GENERATION } from "../../desired/generation-fence.ts";
+import { withLead } from "../../model/combine-advice.ts";
+import type { Hint, NextStep } from "../../model/next-step.ts";
 import type { ReconciledRevision } from "../../model/observed/node-record.ts";
 import { FLEET_STATE_FILE } from "../../model/observed/observed-layout.ts";
 import { UPDATE_HINT } from "../../model/observed/stored-format.ts";
@@ -15,7 +17,7 @@ export interface MergeRefusal {
   readonly code: typeof STALE_GENERATION | "not-descending" | "shallow-clone" | "record-damaged" | "record-newer";
   readonly message: string;
   /** A one-line instruction that fixes the problem. */
-  readonly hint: string;
+  readonly hint: Hint;
 }
 
 /** Returns a refusal if a newer rollcall wrote any part of observed state. */
@@ -67,7 +69,7 @@ export function staleMergeRefusal(
     return {
       code: "not-descending",
       message: `${short(head.commit)} does not descend from ${short(recorded.commit)}, the last reconciled commit`,
-      hint: `check what main should be; if its history was rewritten on purpose: ${REWRITTEN}`,
+      hint: withLead("check what main should be; if its history was rewritten on purpose: ", [REWRITTEN]),
     };
   if (derived !== null) return derivedStaleness(derived, head.generation);
   if (recorded !== null && lineage.same) return null;
@@ -80,14 +82,14 @@ function derivedStaleness({ lastGeneration, isChanged }: DerivedEnds, generation
   return {
     code: STALE_GENERATION,
     message: `generation ${generation} is not above ${lastGeneration}, the last reconciled generation`,
-    hint: `Run: ${generationBumpCommand(generation, lastGeneration)}`,
+    hint: [{ do: "bump", command: generationBumpCommand(generation, lastGeneration) }],
   };
 }
 
 /**
  * The override command. It names no commit, because anyone who can write observed state could plant an unreviewed one.
  */
-const REWRITTEN = 'rollcall reconcile --main-rewritten --reason "…"';
+const REWRITTEN: NextStep = { do: "reconcile", override: "main-rewritten" };
 
 function staleness({ newest, recordedFleetFile }: Lineage, head: { readonly generation: number }): MergeRefusal | null {
   const last = readGenerationFromFile(recordedFleetFile)?.generation ?? 0;
@@ -98,7 +100,7 @@ function staleness({ newest, recordedFleetFile }: Lineage, head: { readonly gene
   const stale = (message: string): MergeRefusal => ({
     code: STALE_GENERATION,
     message,
-    hint: `Run: ${generationBumpCommand(head.generation, above)}`,
+    hint: [{ do: "bump", command: generationBumpCommand(head.generation, above) }],
   });
   if (newest !== null && after < before)
     return stale(`${short(newest.commit)} lowered the generation: ${before} before, ${after} after`);

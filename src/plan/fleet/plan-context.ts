@@ -20,7 +20,7 @@ import type { DrainedNode } from "../waves/availability.ts";
 import { Availability } from "../waves/availability.ts";
 import { Holds } from "../waves/holds.ts";
 import type { Trigger } from "../waves/purpose.ts";
-import { visitKey } from "../waves/purpose.ts";
+import { type Purpose, visitKey } from "../waves/purpose.ts";
 import type { HeldRotations } from "./companions.ts";
 import type { PlanOptions } from "./fleet-plan.ts";
 import { currentRollouts, nodesBrokenBy } from "./outdated-rollouts.ts";
@@ -109,6 +109,12 @@ export function markerOf(
 
 export function isNamedByOperator({ id }: Unit, { options }: Pick<PlanContext, "options">): boolean {
   return options.isExplicit === true && options.units?.has(id) === true;
+}
+
+/** Returns whether a down mark keeps work of this purpose from the node. */
+export function isHeldDown(node: string, purpose: Purpose, { facts, holds, options, trigger }: PlanContext): boolean {
+  const isNamed = options.namedDown?.has(node) === true;
+  return (isNamed || facts.get(node)?.down !== false) && holds.obeys("down", { purpose, trigger, isNamed });
 }
 
 export function isVisited({ id }: Unit, node: string, { options, facts }: PlanContext): boolean {

@@ -1,3 +1,4 @@
+import { startsWithCommand } from "../../model/combine-advice.ts";
 import type { Unit } from "../../units/contract.ts";
 import { type DeployedVersion, deployedVersions } from "../deployed/deployed-version.ts";
 import { dueRepairs, withVersionConditions } from "../deployed/repairs.ts";
@@ -14,7 +15,7 @@ import { afterUpgradeOfRollcall, isHealable } from "../upgrades/upgrade-steps.ts
 import type { DrainedNode } from "../waves/availability.ts";
 import { unverifiedNodes } from "../waves/claimed-canary.ts";
 import { findFirstInstalls, withFirstInstallNote } from "../waves/first-install.ts";
-import type { Hold } from "../waves/holds.ts";
+import type { Hold } from "../waves/hold.ts";
 import type { ChangeInput } from "../waves/plan-change.ts";
 import { planStages } from "../waves/plan-stages.ts";
 import { purposeOf } from "../waves/purpose.ts";
@@ -23,7 +24,7 @@ import { dueTargets, excludedTarget } from "./due-targets.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 import { supersededRollouts } from "./outdated-rollouts.ts";
 import type { PlanContext, TargetStates } from "./plan-context.ts";
-import { isNamedByOperator, isVisited } from "./plan-context.ts";
+import { isHeldDown, isNamedByOperator, isVisited } from "./plan-context.ts";
 import { suggestRemedies } from "./remedies.ts";
 import { planSelectedNodes } from "./selected-nodes.ts";
 import { provedOn, releasedOn, targetProofs, upgradedNodes } from "./target-proofs.ts";
@@ -128,7 +129,7 @@ function readStatus(
     return declared !== undefined && declared !== running && rollout?.nodes.has(node) !== true;
   };
   const drained = (context.drained.get(unit.id) ?? []).map((one) =>
-    drainCause(one, observedState, { isCorrected: isCorrected(one), unblock: hold?.hint }),
+    drainCause(one, observedState, { isCorrected: isCorrected(one), unblock: hold?.advice }),
   );
   const status = {
     ...context,
@@ -146,10 +147,10 @@ function readStatus(
 }
 
 /** Replaces the advice to start a run, which would do nothing on the node. */
-function behindHold(cell: BoardCell, { hint }: Hold): BoardCell {
+function behindHold(cell: BoardCell, { advice }: Hold): BoardCell {
   const isHeld =
-    cell.state === "pending" && !isUnrepairable(cell.reason) && /^rollcall (reconcile|apply)/.test(cell.hint);
-  return isHeld ? { ...cell, hint } : cell;
+    cell.state === "pending" && !isUnrepairable(cell.reason) && startsWithCommand(cell.advice, "reconcile", "apply");
+  return isHeld ? { ...cell, advice } : cell;
 }
 
 function repairsOf(
@@ -177,8 +178,9 @@ function repairsOf(
   };
 }
 
-function mayRepair(unit: Unit, node: string, { facts, blocked, options, current }: UnitPlanContext): boolean {
-  const { down = true, unreachable = false } = facts.get(node) ?? {};
-  if (down || (unreachable && options.assumesStillUnreachable === true)) return false;
+function mayRepair(unit: Unit, node: string, context: UnitPlanContext): boolean {
+  const { facts, blocked, options, current } = context;
+  if (isHeldDown(node, "repair", context)) return false;
+  if (facts.get(node)?.unreachable === true && options.assumesStillUnreachable === true) return false;
   return blocked.before(node, unit.requires).length === 0 && current.get(unit.id)?.skipped.has(node) !== true;
 }

@@ -1,11 +1,11 @@
+import type { Advice, NextStep } from "../../model/next-step.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { hasLostResources } from "../drift/lost-resources.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
-import { acceptAlreadyTrueCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
+import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
 import { lastCompletedBefore, wasCompleted } from "../rollout/last-completed.ts";
 import type { Rollout } from "../rollout/rollout.ts";
-import { readDrainFailure } from "../waves/drain-failure.ts";
 import type { DueTarget } from "./due-targets.ts";
 import { markerOf } from "./plan-context.ts";
 
@@ -26,15 +26,15 @@ export function suggestRemedies(
   failed: readonly DueTarget[],
   rollout: Rollout | null,
   { observedState, units, isSomewhere }: Surroundings,
-): readonly string[] {
+): Advice {
   const { id, digest, repeats, rollback, yieldsToRoles } = unit;
-  if (rollout?.reason?.code === "inconclusive") return [acceptAlreadyTrueCommand(id)];
-  const retry = `rollcall rollout retry ${id}`;
-  if (rollout?.rolledBack) return [retry, `rollcall rollout force ${id} --reason "…"`];
+  if (rollout?.reason?.code === "inconclusive") return [acceptAlreadyTrueStep(id)];
+  const retry: NextStep = { do: "retry", unit: id };
+  if (rollout?.rolledBack) return [retry, { do: "force", unit: id, needsReason: true }];
   // A retry checks the health again while the service keeps running.
   if (rollout?.reason?.code === "health-unknown") return [retry];
   const isUntried = ({ candidate: { node } }: DueTarget): boolean =>
-    readDrainFailure(rollout?.failures.get(node)?.message ?? "") !== null;
+    rollout?.failures.get(node)?.cause.kind === "drain";
   // Reverting a change cannot help if its drain failed before anything was changed.
   if (failed.length > 0 && failed.every(isUntried)) return [retry];
   if (!repeats) {
@@ -43,7 +43,10 @@ export function suggestRemedies(
     if (forNodes !== null) return forNodes;
     if (undone.length === 0) return parcelRemedies(unit, isSomewhere, retry);
     // A retry would cause the same conflict on the next node, so one of the parcels must be withdrawn.
-    return [id, ...undone.filter((unit) => units.get(unit)?.repeats === false)].map(withdrawCommand);
+    return [id, ...undone.filter((unit) => units.get(unit)?.repeats === false)].map((unit) => ({
+      do: "withdraw",
+      unit,
+    }));
   }
   const before = lastCompletedBefore(observedState.rollouts, id, digest);
   const hasWorked = wasCompleted(observedState.rollouts, id, digest);
@@ -51,7 +54,7 @@ export function suggestRemedies(
   // Reverting cannot help a unit that has no file of its own, is unchanged since it last worked, or is new and required
   // by others.
   if (rollback !== null || before?.isSame === true || (before === null && (hasWorked || isRequired()))) return [retry];
-  const revert = `rollcall revert ${id}`;
+  const revert: NextStep = { do: "revert", unit: id };
   if (failed.every(({ isOwn }) => isOwn)) return [retry, revert];
   // If the version has worked before, only new nodes failed, and a revert would take a working version from the others.
   return hasWorked ? [retry] : [revert, retry];
@@ -63,25 +66,28 @@ function patchRemedies(
   failed: readonly DueTarget[],
   hasConflict: boolean,
   observedState: ObservedState,
-): readonly string[] | null {
+): Advice | null {
   const nodes = failed.map(({ candidate }) => candidate.node);
   if (hasConflict || nodes.some((node) => hasLostResources(markerOf(id, node, { observedState }))))
-    return [`rollcall apply ${nodes.join(" ")}`];
+    return [{ do: "apply", nodes }];
   if (!failed.some(({ isOpen }) => isOpen)) return null;
-  return [`rollcall rollout retry ${id}`, `rollcall rollout skip ${id} ${nodes.join(" ")} --reason "…"`];
+  return [
+    { do: "retry", unit: id },
+    { do: "skip", unit: id, nodes, needsReason: true },
+  ];
 }
 
 function parcelRemedies(
   { id, reversible, isStep, recurrence, yieldsToRoles }: Unit,
   isSomewhere: boolean,
-  retry: string,
-): readonly string[] {
+  retry: NextStep,
+): Advice {
   // Withdrawing a recurring parcel would end its schedule, although only one round has failed.
-  if (recurrence !== undefined) return [retry, `rollcall rollout cancel ${id} --reason "…"`];
+  if (recurrence !== undefined) return [retry, { do: "cancel", unit: id, needsReason: true }];
   // A patch has no content that could be wrong, and withdrawing it would leave the other nodes without their updates.
-  if (yieldsToRoles) return [retry, withdrawCommand(id)];
+  if (yieldsToRoles) return [retry, { do: "withdraw", unit: id }];
   // Withdrawing a step that works on other nodes would strand those that still need it.
   if (isStep && isSomewhere) return [retry];
   // Withdrawing an upgrade would leave it installed, so suggest a rollback instead.
-  return [reversible && isSomewhere ? `rollcall rollout rollback ${id}` : withdrawCommand(id), retry];
+  return [{ do: reversible && isSomewhere ? "rollback" : "withdraw", unit: id }, retry];
 }

@@ -1,3 +1,5 @@
+import { afterRepairOf, joinAdvice, withLead } from "../../model/combine-advice.ts";
+import { type Advice, RECONCILE, type RolloutCommand } from "../../model/next-step.ts";
 import type { BoardCell } from "../status/cell.ts";
 import type { HoldCode } from "../waves/hold-table.ts";
 import type { UnitPlan, UnitStage } from "./fleet-plan.ts";
@@ -6,7 +8,7 @@ import { unitStatus } from "./unit-status.ts";
 /** Everything that a person can do about a unit that is not finished. */
 export interface UnitAdvice {
   /** Commands and instructions that help, best first. It is empty only for a unit that needs nothing. */
-  readonly steps: readonly string[];
+  readonly steps: Advice;
   /**
    * Identifies the situation if later runs cannot end it by themselves, and is null otherwise. It stays the same while
    * the situation lasts, so that people are notified once.
@@ -25,20 +27,19 @@ export function unitAdvice(plan: UnitPlan): UnitAdvice {
 
 function rolloutAdvice(plan: UnitPlan): UnitAdvice {
   const { unit, next, rollout } = plan;
-  const { standing, hint } = unitStatus(plan);
-  const steps = hint === "" ? [] : hint.split(", or ");
+  const { standing, advice: steps } = unitStatus(plan);
   if (next.kind === "waiting") {
     const advice = next.stage === undefined ? waitingAdvice(plan, next.on) : stageAdvice(unit.id, next.stage);
     // The repair of a waiting node does not move the rollout, so it comes last unless it has failed.
     const all = standing === "failed" ? [...steps, ...advice.steps] : [...advice.steps, ...steps];
     const out = plan.drained.map(({ node }) => `drained ${node}`);
     const needsPerson = out.length === 0 ? advice.needsPerson : [advice.needsPerson ?? "", ...out].join(" ");
-    return { steps: [...new Set(all)], needsPerson };
+    return { steps: joinAdvice(all), needsPerson };
   }
   const obstacle = standing === "paused" ? (plan.nextRound?.obstacle ?? null) : null;
   if (obstacle !== null)
     return { steps, needsPerson: isAnnouncedHold(obstacle.kind) ? null : `round ${obstacle.detail}` };
-  if (standing === "silent") return { steps: [...new Set([...steps, ...markDown(plan.cells)])], needsPerson: null };
+  if (standing === "silent") return { steps: joinAdvice(steps, markDown(plan.cells)), needsPerson: null };
   const isStopped =
     (next.kind === "stopped" && !isAnnouncedHold(next.hold) && !rollout?.rolledBack) || standing === "failed";
   const failures = [...(rollout?.failures.values() ?? [])].map(({ node, at }) => `${node} ${at}`);
@@ -51,35 +52,35 @@ function isAnnouncedHold(code: HoldCode | undefined): boolean {
 }
 
 function stageAdvice(unit: string, { name, state, version, awaitsApproval, newSecrets }: UnitStage): UnitAdvice {
-  const promote = `rollcall rollout promote ${unit}`;
+  const promote: RolloutCommand = { do: "promote", unit };
   if (state === "blocked") return { steps: [], needsPerson: `blocked ${name}` };
   return awaitsApproval
     ? {
         steps: [promote],
         needsPerson: ["approval", name, version, ...(newSecrets ?? []).map(({ at }) => at)].join(" "),
       }
-    : { steps: [`${promote} --reason "…"`], needsPerson: null };
+    : { steps: [{ ...promote, needsReason: true }], needsPerson: null };
 }
 
 function waitingAdvice({ unit, cells }: UnitPlan, on: readonly string[]): UnitAdvice {
   const secrets = on.filter((one) => unit.secrets.includes(one));
   if (secrets.length > 0)
     return {
-      steps: ["give the secret to the workflow's environment, then rollcall reconcile"],
+      steps: withLead("give the secret to the workflow's environment, then ", [RECONCILE]),
       needsPerson: `secrets ${secrets.join(" ")}`,
     };
   // Each entry starts with the unit or the node that is waited for.
   const [first = ""] = on[0]?.split(/,? /) ?? [];
-  if (first.includes(":")) return { steps: [`rollcall rollout status ${first}`], needsPerson: null };
+  if (first.includes(":")) return { steps: [{ do: "show-status", unit: first }], needsPerson: null };
   return {
-    steps: [`repair ${first}, then rollcall reconcile`, ...markDown(cells)],
+    steps: [...afterRepairOf(first, [RECONCILE]), ...markDown(cells)],
     needsPerson: `waiting ${on.join(" ")}`,
   };
 }
 
-function markDown(cells: readonly BoardCell[]): readonly string[] {
+function markDown(cells: readonly BoardCell[]): Advice {
   const lost = cells.find(
     (cell) => cell.state === "pending" && (cell.reason === "unreachable" || cell.reason === "cut-off"),
   );
-  return lost === undefined ? [] : [`rollcall node down ${lost.node} --reason "…"`];
+  return lost === undefined ? [] : [{ do: "mark-down", node: lost.node }];
 }

@@ -1,6 +1,5 @@
 import type { Unit } from "../../units/contract.ts";
 import { awaitedSteps } from "../upgrades/upgrade-steps.ts";
-import { readDrainFailure } from "../waves/drain-failure.ts";
 import { visitKey } from "../waves/purpose.ts";
 import { type BlockedUnits, type BlockersByNode, unitsRequiring } from "./blocked-units.ts";
 import type { DueTarget } from "./due-targets.ts";
@@ -74,7 +73,7 @@ export function noteMissingNodes(
   const isExpected = context.options.visited === undefined && context.options.units?.has(unit.id) !== false;
   if (unit.isStep && isExpected) for (const node of coming) context.comingSteps.add(visitKey(unit.id, node));
   const awaitedHosts = [
-    ...[...(rollout?.failures.values() ?? [])].flatMap(({ message }) => readDrainFailure(message)?.host ?? []),
+    ...[...(rollout?.failures.values() ?? [])].flatMap(({ cause }) => (cause.kind === "drain" ? cause.host : [])),
     ...(context.drained.get(unit.id) ?? []).flatMap(({ hasFailed, hosts }) => (hasFailed ? hosts : [])),
   ];
   context.order.add(unit.id, leftBehind(unit, due, coming, context), awaitedHosts);

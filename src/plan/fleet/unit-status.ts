@@ -1,6 +1,8 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { adviceForNodes, adviceKey, afterRepairOf, firstAdvice, joinAdvice } from "../../model/combine-advice.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
+import { type Advice, RECONCILE, type RolloutCommand } from "../../model/next-step.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -16,8 +18,7 @@ export interface UnitStatus {
   readonly standing: UnitStatusCode;
   /** One line with the reason and the affected nodes, or an empty string. */
   readonly detail: string;
-  /** The next command, or alternatives joined by ", or ". Empty if no command is needed or would help. */
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
 type Pending = Extract<BoardCell, { state: "pending" }>;
@@ -47,7 +48,7 @@ export function unitStatus(
   return {
     standing: repair.hasFailed && plan.next.kind !== "stopped" ? "failed" : status.standing,
     detail: [status.detail, repair.detail].filter(Boolean).join("; "),
-    hint: hintWithRepair(plan.next, status.hint, repair),
+    advice: adviceWithRepair(plan.next, status.advice, repair),
   };
 }
 
@@ -62,9 +63,7 @@ function withDrainedNodes(status: UnitStatus, { next, drained }: Pick<UnitPlan, 
     standing: next.kind === "stopped" ? status.standing : "failed",
     detail: [detail, status.detail].filter(Boolean).join("; "),
     // The waiting change may be the correction.
-    hint: [...new Set([status.hint, next.kind === "stopped" && next.hold === undefined ? "" : first.hint])]
-      .filter(Boolean)
-      .join(", or "),
+    advice: joinAdvice(status.advice, next.kind === "stopped" && next.hold === undefined ? [] : first.advice),
   };
 }
 
@@ -74,25 +73,25 @@ function withScheduleStatus(status: UnitStatus, plan: Pick<UnitPlan, "unit" | "h
   if (nextRound === undefined) return status;
   const { isDue, starts, obstacle, isAfterFinishedRound } = nextRound;
   const schedule = describeSchedule(plan);
-  if (starts) return { standing: "scheduled", detail: schedule, hint: "rollcall reconcile" };
+  if (starts) return { standing: "scheduled", detail: schedule, advice: [RECONCILE] };
   if (isDue && obstacle !== null && isAfterFinishedRound)
-    return { standing: "paused", detail: schedule, hint: obstacle.hint };
-  if (held !== null && status.hint === "") {
+    return { standing: "paused", detail: schedule, advice: obstacle.advice };
+  if (held !== null && status.advice.length === 0) {
     const isPause = held.hold.signal === "pause";
-    const hint = `rollcall rollout ${isPause ? "resume" : "start"} ${unit.id}`;
+    const advice: Advice = [{ do: isPause ? "resume" : "start", unit: unit.id }];
     // An operator may hold a parcel between rounds. That stops nothing until a round is due.
-    if (isDue) return { standing: isPause ? "paused" : "canceled", detail: `${held.hold.detail}; ${schedule}`, hint };
-    return { standing: "scheduled", detail: `${held.hold.detail}; ${schedule}`, hint };
+    if (isDue) return { standing: isPause ? "paused" : "canceled", detail: `${held.hold.detail}; ${schedule}`, advice };
+    return { standing: "scheduled", detail: `${held.hold.detail}; ${schedule}`, advice };
   }
   const hasRound = (unit.recurrence?.round?.number ?? 0) > 0 && unit.targets.length > 0;
-  if (!hasRound) return { standing: "scheduled", detail: schedule, hint: "" };
+  if (!hasRound) return { standing: "scheduled", detail: schedule, advice: [] };
   return isDue ? { ...status, detail: [status.detail, schedule].filter(Boolean).join("; ") } : status;
 }
 
 /** What stops a rollout or closes a stage matters to more nodes than one repair does, unless that repair has failed. */
-function hintWithRepair(next: NextUnitAction, own: string, { hint, hasFailed }: RepairAdvice): string {
+function adviceWithRepair(next: NextUnitAction, own: Advice, { advice, hasFailed }: RepairAdvice): Advice {
   if (next.kind === "stopped") return own;
-  return next.kind === "waiting" && !hasFailed ? [...new Set([own, hint])].filter(Boolean).join(", or ") : hint || own;
+  return next.kind === "waiting" && !hasFailed ? joinAdvice(own, advice) : firstAdvice(advice, own);
 }
 
 /** Moves the failed units to the front, because their way out matters more than an approval or a repair. */
@@ -105,48 +104,48 @@ export function failuresFirst<Status extends Pick<UnitStatus, "standing">>(
 
 /** Returns the status of the newest version alone. */
 export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "cells" | "next">): UnitStatus {
-  if (!unit.enforced) return { standing: "observed", detail: "", hint: "" };
+  if (!unit.enforced) return { standing: "observed", detail: "", advice: [] };
   switch (next.kind) {
     case "start": {
       if (next.finishes !== undefined && next.finishes.hold.opens === undefined) {
         const { state, detail } = next.finishes.hold;
         const unfinished = `the change is unfinished on ${abbreviateList(next.waves.flat())}`;
-        return { standing: stoppedAs(state), detail: `${detail}; ${unfinished}`, hint: "rollcall reconcile" };
+        return { standing: stoppedAs(state), detail: `${detail}; ${unfinished}`, advice: [RECONCILE] };
       }
       const round = unit.recurrence?.round?.number;
       const detail = round === undefined ? BECAUSE[next.because] : `round ${round} is not finished`;
-      return { standing: "due", detail, hint: "rollcall reconcile" };
+      return { standing: "due", detail, advice: [RECONCILE] };
     }
     case "stopped":
-      return { standing: stoppedAs(next.state), detail: next.detail, hint: next.hint };
+      return { standing: stoppedAs(next.state), detail: next.detail, advice: next.advice };
     case "out-of-hours":
       return {
         standing: next.kind,
         detail: `goes on ${next.opens}, or now${unit.reboot === "never" ? "" : ", which may reboot nodes"}`,
-        hint: next.hint,
+        advice: next.advice,
       };
     case "waiting":
       if (next.stage !== undefined) return stageStatus(unit.id, next.stage);
-      return { standing: "waiting", detail: `${waitsFor(next.on, unit)}${besideNote(unit, next)}`, hint: "" };
+      return { standing: "waiting", detail: `${waitsFor(next.on, unit)}${besideNote(unit, next)}`, advice: [] };
     default:
       return settled(unit.id, cells);
   }
 }
 
 function stageStatus(unit: string, { name, state, detail, blockers = [] }: UnitStage): UnitStatus {
-  const promote = `rollcall rollout promote ${unit}`;
+  const promote: RolloutCommand = { do: "promote", unit };
   if (state !== "blocked")
-    return { standing: "staged", detail: `${name} ${detail}`, hint: state === "approval" ? promote : "" };
+    return { standing: "staged", detail: `${name} ${detail}`, advice: state === "approval" ? [promote] : [] };
   // Marking a node down does not open the stage, so it is no step here.
-  const steps = [...blockers.slice(0, 1).flatMap(unblock), `${promote} --reason "…"`];
-  return { standing: "waiting", detail: `${name} ${detail}`, hint: steps.join(", or ") };
+  const advice: Advice = [...blockers.slice(0, 1).flatMap(unblock), { ...promote, needsReason: true }];
+  return { standing: "waiting", detail: `${name} ${detail}`, advice };
 }
 
 /** A stage that waits for a node opens once a run finds that node in order. */
-function unblock({ node, problem }: NonNullable<UnitStage["blockers"]>[number]): readonly string[] {
-  if (problem === "down") return [`rollcall node up ${node}`];
-  if (problem === "changed on the node") return [`rollcall apply ${node}`];
-  return problem === "only claimed" ? [] : [`repair ${node}, then rollcall reconcile`];
+function unblock({ node, problem }: NonNullable<UnitStage["blockers"]>[number]): Advice {
+  if (problem === "down") return [{ do: "mark-up", node }];
+  if (problem === "changed on the node") return [{ do: "apply", nodes: [node] }];
+  return problem === "only claimed" ? [] : afterRepairOf(node, [RECONCILE]);
 }
 
 /** Returns whether runs have nothing more to do for a unit in its current status. */
@@ -211,12 +210,13 @@ function settled(unit: string, cells: readonly BoardCell[]): UnitStatus {
   if (first !== undefined) {
     const more = others.map(({ standing, own }) => `${own.length} ${standing}`);
     const detail = [detailOf(first), ...more].join("; ");
-    return { standing: first.standing, detail, hint: hintOf(unit, first.own) };
+    return { standing: first.standing, detail, advice: sharedAdvice(unit, first.own) };
   }
   const claimed = cells.filter(({ state }) => state === "claimed").map(({ node }) => node);
-  if (claimed.length > 0) return { standing: "claimed", detail: `${abbreviateList(claimed)}: not verified`, hint: "" };
-  if (cells.some(({ state }) => state === "applied")) return { standing: "applied", detail: "", hint: "" };
-  return { standing: "no-targets", detail: cells.length === 0 ? "" : "every node declines it", hint: "" };
+  if (claimed.length > 0)
+    return { standing: "claimed", detail: `${abbreviateList(claimed)}: not verified`, advice: [] };
+  if (cells.some(({ state }) => state === "applied")) return { standing: "applied", detail: "", advice: [] };
+  return { standing: "no-targets", detail: cells.length === 0 ? "" : "every node declines it", advice: [] };
 }
 
 /** The statuses that pending nodes can give a unit, most significant first. */
@@ -257,25 +257,11 @@ function detailOf({ standing, own }: { readonly standing: UnitStatusCode; readon
   return standing === "silent" ? `${names} ${only}` : `${names}: ${only}`;
 }
 
-/** Combines the hints of several nodes into one command if they differ only in the node name. */
-function hintOf(unit: string, cells: readonly Pending[]): string {
-  const [{ node, hint } = { node: "", hint: "" }] = cells;
-  if (cells.length === 1 || !hint.endsWith(` ${node}`)) return hint;
-  const head = hint.slice(0, -node.length - 1);
-  const alike = cells.filter((cell) => cell.hint === `${head} ${cell.node}`);
-  return buildNodeListCommand(
-    head,
-    alike.map((cell) => cell.node),
-    unit,
-  );
+/** Returns the advice of the first node, with one command for all nodes that need the same. */
+function sharedAdvice(unit: string, cells: readonly Pending[]): Advice {
+  const [first] = cells;
+  if (first === undefined) return [];
+  const key = adviceKey(first.advice, first.node);
+  const alike = cells.filter(({ advice, node }) => adviceKey(advice, node) === key).map(({ node }) => node);
+  return adviceForNodes(first.advice, alike, unit);
 }
-
-/** Builds a runnable command for several nodes. `head` is the command without the node names. */
-export function buildNodeListCommand(head: string, nodes: readonly string[], unit: string): string {
-  // `node show` accepts only one node.
-  if (head.split(" ")[1] === "node") return `${head} ${nodes[0]}`;
-  if (nodes.length <= MAX_NAMED) return [head, ...nodes].join(" ");
-  return head.endsWith(` ${unit}`) ? head : `${head} --unit ${unit}`;
-}
-
-const MAX_NAMED = 8;

@@ -1,7 +1,8 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
+import type { Advice } from "../../model/next-step.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
-import { unreachableHint } from "../status/authority.ts";
+import { unreachableAdvice } from "../status/authority.ts";
 import { downStatus } from "../status/down-verdict.ts";
 import { type Unreachability, unreachabilityOf, unreachableCause } from "../status/reachability.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
@@ -17,7 +18,7 @@ export interface UnreachableNode extends Unreachability {
   /** When the node last answered (RFC 3339), or null if it never has. */
   readonly since: string | null;
   /** The next step for the operator. Empty if a unit is pending on the node, since that unit's hint covers it. */
-  readonly hint: string;
+  readonly advice: Advice;
   /** The nodes that are unreachable because they use this node as a jump host. They get no entries of their own. */
   readonly behind: readonly string[];
 }
@@ -50,7 +51,7 @@ export function unreachableNodes(
         reason: since === null ? "never-reported" : isStale ? "stale" : "unreachable",
         since,
         detail: heartbeat.failing_since === null ? "" : unreachability.detail,
-        hint: pending.has(node.name) ? "" : unreachableHint(node, heartbeat, { now, staleMs }),
+        advice: pending.has(node.name) ? [] : unreachableAdvice(node, heartbeat, { now, staleMs }),
         behind: [],
       },
     ];

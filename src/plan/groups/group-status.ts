@@ -1,3 +1,4 @@
+import type { Advice } from "../../model/next-step.ts";
 import type { UpgradeGroupPosition } from "../../units/contract.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import { isSettledStatus, type UnitStatus, unitStatus } from "../fleet/unit-status.ts";
@@ -19,7 +20,7 @@ export interface GroupStatus {
     readonly status: UnitStatus | null;
   }[];
   /** The next command for the operator. Empty if none is needed or the next run continues the group. */
-  readonly next: string;
+  readonly next: Advice;
 }
 
 export function groupStatuses(plans: readonly UnitPlan[]): ReadonlyMap<string, GroupStatus> {
@@ -41,20 +42,18 @@ function statusOf({ id, policy, components }: UpgradeGroupPosition, plans: reado
   const failed = open.find(({ status }) => status?.standing === "failed");
   const cells = plans.find(({ unit }) => unit.id === failed?.unit)?.cells ?? [];
   const nodes = cells.flatMap((cell) => (cell.state === "pending" && IN_THE_WAY.has(cell.reason) ? [cell.node] : []));
-  const hints: Partial<Record<GroupStatus["state"], string>> = {
-    rolled_back: `rollcall rollout start ${id}`,
-    paused: `rollcall rollout resume ${id}`,
-    canceled: `rollcall rollout start ${id}`,
-  };
-  const next =
-    failed === undefined
-      ? (hints[state] ?? "")
-      : [
-          `rollcall rollout retry ${failed.unit}`,
-          ...(nodes.length === 0 ? [] : [`rollcall rollout skip ${failed.unit} ${nodes.join(" ")} --reason "…"`]),
-          `rollcall rollout rollback ${id} --reason "…"`,
-        ].join(", or ");
+  const next = failed === undefined ? continueAdvice(id, state) : failureAdvice(id, failed.unit, nodes);
   return { id, state, failure_policy: policy, components: all, next };
+}
+
+function continueAdvice(group: string, state: GroupStatus["state"]): Advice {
+  if (state === "paused") return [{ do: "resume", unit: group }];
+  return state === "rolled_back" || state === "canceled" ? [{ do: "start", unit: group }] : [];
+}
+
+function failureAdvice(group: string, unit: string, nodes: readonly string[]): Advice {
+  const skip: Advice = nodes.length === 0 ? [] : [{ do: "skip", unit, nodes, needsReason: true }];
+  return [{ do: "retry", unit }, ...skip, { do: "rollback", unit: group, needsReason: true }];
 }
 
 /** Returns whether an operator has skipped the nodes that a component still lacks. */

@@ -110,7 +110,7 @@ function findFailure(
     ...(retries ? [] : (rollout?.failures.values() ?? [])),
   ];
   const [first] = failures;
-  return first === undefined ? null : { kind: "stopped", state: "failed", detail: describeFailure(first), hint: "" };
+  return first === undefined ? null : { kind: "stopped", state: "failed", detail: describeFailure(first), advice: [] };
 }
 
 /** Returns the nodes that failed, or whose result is unknown. */
@@ -130,7 +130,7 @@ function findDrainedNode(
       isOut && markers.some(({ unit }) => unit === id) && restarted.some((one) => one.node === node),
   );
   if (drained === undefined) return null;
-  return { kind: "stopped", state: "failed", detail: `${drained.node} is still out of service`, hint: "" };
+  return { kind: "stopped", state: "failed", detail: `${drained.node} is still out of service`, advice: [] };
 }
 
 function dueTargetsOf(

@@ -1,4 +1,6 @@
+import type { Advice } from "../../model/next-step.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
+import type { FailureCause } from "../../model/observed/failure-cause.ts";
 
 /** The plan or the result of a restart or reboot. */
 export interface RestartSummary {
@@ -14,8 +16,8 @@ export interface RestartSummary {
   readonly leftOut: readonly { readonly node: string; readonly reason: string }[];
   /** What keeps the remaining nodes waiting, or an empty string. */
   readonly detail: string;
-  /** The command that removes that obstacle, or an empty string. */
-  readonly hint: string;
+  /** The command that removes that obstacle, if there is one. */
+  readonly advice: Advice;
   /** The node whose recovery `max_unavailable` waits for, or null. */
   readonly awaitedNode: string | null;
   /** A failed node that differs from its roles, which may be the cause. */
@@ -27,6 +29,7 @@ export interface RestartNodeSummary {
   readonly state: "done" | "done-earlier" | "failed" | "unreachable" | "not-started";
   readonly outcome: OutcomeCode | null;
   readonly message: string;
+  readonly cause: FailureCause | null;
   /** The services that a restart covers on the node. */
   readonly services: readonly string[];
   /** The roles for which the node is taken out of service meanwhile. */

@@ -1,14 +1,8 @@
 import type { Rollout, RolloutFailure } from "./rollout.ts";
 
-/** Formats the failure message of a one-time change that undid a resource of another unit. */
-export function describeUnitConflict(unit: string, resource: string): string {
-  return `conflicts-with ${unit}: ${resource}`;
-}
-
 /** Returns the units that a failed change conflicted with. */
-function undoneBy({ outcome, message }: RolloutFailure): readonly string[] {
-  if (outcome !== "conflict") return [];
-  return [...message.matchAll(/conflicts-with (\w+:[^:\s]+): /g)].map(([, unit = ""]) => unit);
+function undoneBy({ cause }: RolloutFailure): readonly string[] {
+  return cause.kind === "conflict" ? cause.units : [];
 }
 
 /** Drops the conflict failures that concern only units which are no longer wanted. */

@@ -1,7 +1,8 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { firstAdvice } from "../../model/combine-advice.ts";
+import { type Advice, type NextStep, RECONCILE } from "../../model/next-step.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { isRestartUnit } from "../../model/restart-unit.ts";
-import { parseUnit } from "../../model/unit.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
 import type { RequestedSignal, Rollout, SignalCheckResult } from "./rollout.ts";
 import type { RolloutDraft } from "./rollout-draft.ts";
@@ -10,7 +11,7 @@ type Refused = Extract<SignalCheckResult, { allowed: false }>;
 
 /** Returns whether a rollout accepts a signal now. The CLI and the log replay both use this check. */
 export function checkSignal(rollout: Rollout | null, wanted: RequestedSignal): SignalCheckResult {
-  if (rollout === null) return refuse("no-rollout", "there is no rollout yet", "rollcall reconcile");
+  if (rollout === null) return refuse("no-rollout", "there is no rollout yet", [RECONCILE]);
   return GUARDS[wanted.signal](rollout, wanted) ?? { allowed: true };
 }
 
@@ -41,7 +42,9 @@ const GUARDS: Readonly<
   skip: (rollout, { nodes }) => {
     // Roles and agents are fixed in git, so they have no gate for `force` or `skip` to bypass.
     if (isContinuousUnit(rollout.unit))
-      return refuse("parcels-only", "only parcels skip nodes", `rollcall node decline NODE ${rollout.unit}`);
+      return refuse("parcels-only", "only parcels skip nodes", [
+        { do: "run", command: `rollcall node decline NODE ${rollout.unit}` },
+      ]);
     if (nodes.length === 0) return refuse("node-missing", "skip needs node names", nodesHint(rollout));
     const wrong = nodes.find((node) => !rollout.nodes.has(node) && !rollout.failures.has(node));
     if (wrong !== undefined) return refuse("unknown-node", `${wrong} is not in any wave`, nodesHint(rollout));
@@ -57,7 +60,7 @@ const GUARDS: Readonly<
   },
   rollback: (rollout) => {
     if (isContinuousUnit(rollout.unit))
-      return refuse("revert-instead", "it is rolled back through git", `rollcall revert ${rollout.unit}`);
+      return refuse("revert-instead", "it is rolled back through git", [{ do: "revert", unit: rollout.unit }]);
     return rollout.rolledBack === null ? null : wrongState(rollout, "rollback");
   },
   "approve-canary": (rollout, wanted) => {
@@ -145,32 +148,27 @@ function wrongState(rollout: Rollout, signal: string): Refused {
   return refuse("wrong-state", `it is ${rollout.state}, so ${signal} changes nothing`, nextSignal(rollout));
 }
 
-function nodesHint({ unit }: Rollout): string {
-  return `rollcall rollout nodes ${unit}`;
+function nodesHint({ unit }: Rollout): Advice {
+  return [{ do: "list-nodes", unit }];
 }
 
-/** Returns the command that unblocks a rollout, or an empty string if it needs none. */
-export function unblockCommand({ unit, hold, state, reason }: Rollout): string {
+/** Returns the command that unblocks a rollout, if it needs one. */
+export function unblockAdvice({ unit, hold, state, reason }: Rollout): Advice {
   // No signal continues a restart.
-  if (isRestartUnit(unit)) return "";
-  if (hold !== null) return `rollcall rollout ${hold.signal === "pause" ? "resume" : "start"} ${unit}`;
-  if (reason?.code === "inconclusive") return acceptAlreadyTrueCommand(unit);
-  return state === "failed" || reason?.code === "health-unknown" ? `rollcall rollout retry ${unit}` : "";
+  if (isRestartUnit(unit)) return [];
+  if (hold !== null) return [{ do: hold.signal === "pause" ? "resume" : "start", unit }];
+  if (reason?.code === "inconclusive") return [acceptAlreadyTrueStep(unit)];
+  return state === "failed" || reason?.code === "health-unknown" ? [{ do: "retry", unit }] : [];
 }
 
-export function acceptAlreadyTrueCommand(unit: string): string {
-  return `rollcall rollout resume ${unit} --accept-already-true --reason "…"`;
+export function acceptAlreadyTrueStep(unit: string): NextStep {
+  return { do: "resume", unit, acceptsAlreadyTrue: true, needsReason: true };
 }
 
-function nextSignal(rollout: Rollout): string {
-  return unblockCommand(rollout) || `rollcall rollout status ${rollout.unit}`;
+function nextSignal(rollout: Rollout): Advice {
+  return firstAdvice(unblockAdvice(rollout), [{ do: "show-status", unit: rollout.unit }]);
 }
 
-function refuse(code: string, message: string, hint: string): Refused {
-  return { allowed: false, code, message, hint };
-}
-
-/** Returns the command that withdraws a parcel. */
-export function withdrawCommand(unit: string): string {
-  return `rollcall parcel withdraw ${parseUnit(unit)?.name} --reason "…"`;
+function refuse(code: string, message: string, advice: Advice): Refused {
+  return { allowed: false, code, message, advice };
 }

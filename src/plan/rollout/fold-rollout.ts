@@ -1,4 +1,5 @@
 import { isFinalOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
+import { decodeFailureCause } from "../../model/observed/failure-cause.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
@@ -180,7 +181,8 @@ function moveNode(draft: RolloutDraft, event: NodeEvent): void {
   if (event.event === "node-succeeded") markSucceeded(draft, event.node, address);
   if (event.event === "node-failed" && isFinalOutcome(event.outcome)) {
     const { outcome, message, at } = event;
-    draft.failures.set(event.node, { node: event.node, address, digest, outcome, message, at });
+    const cause = decodeFailureCause(outcome, message);
+    draft.failures.set(event.node, { node: event.node, address, digest, outcome, message, cause, at });
   }
   if (node !== undefined) draft.nodes.set(event.node, nodeAfterEvent(node, event));
 }

@@ -1,8 +1,9 @@
 import type { CloudEvent } from "../../model/document/cloud-event.ts";
+import { formatAdvice } from "../../model/next-step.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { applyEventToDraft, rolloutState } from "./fold-rollout.ts";
-import { unblockCommand } from "./fold-rollout-signal.ts";
+import { unblockAdvice } from "./fold-rollout-signal.ts";
 import type { Rollout, RolloutState } from "./rollout.ts";
 import type { RolloutDraft } from "./rollout-draft.ts";
 
@@ -72,7 +73,7 @@ function notificationsForEvent(
   const { isFirst, before, state } = change;
   const ofRollout = (type: CloudEvent["type"]) => {
     const current = rolloutState(draft, draft.supersededBy);
-    const next = unblockCommand({ ...draft, ...current });
+    const next = formatAdvice(unblockAdvice({ ...draft, ...current }));
     const why = current.reason === null ? {} : { reason: current.reason.detail };
     return notification(type, draft.id, { state, ...why, ...(next === "" ? {} : { next }), ...rolloutProgress(draft) });
   };

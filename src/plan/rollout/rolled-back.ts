@@ -1,8 +1,8 @@
 import { sha256Hex } from "../../kit/digest.ts";
+import type { Advice } from "../../model/next-step.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { DEFAULT_BATCH_POLICY } from "../../strategies/batches.ts";
 import type { Unit } from "../../units/contract.ts";
-import { withdrawCommand } from "./fold-rollout-signal.ts";
 import type { Rollout } from "./rollout.ts";
 
 /**
@@ -29,6 +29,9 @@ export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: 
 }
 
 /** Returns the two ways to resolve a rolled-back unit that main still declares: withdraw it, or start it again. */
-export function recoveryCommands(unit: string): readonly string[] {
-  return [withdrawCommand(unit), `rollcall rollout start ${unit}`];
+export function recoveryAdvice(unit: string): Advice {
+  return [
+    { do: "withdraw", unit },
+    { do: "start", unit },
+  ];
 }

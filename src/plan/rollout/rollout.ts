@@ -1,5 +1,7 @@
 import type { NODE_STATES, REASON_CODES, ROLLOUT_STATES } from "../../model/document/rollout-document.ts";
+import type { Advice } from "../../model/next-step.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
+import type { FailureCause } from "../../model/observed/failure-cause.ts";
 import type { VerificationGrade } from "../../model/observed/marker.ts";
 import type {
   RolloutTarget,
@@ -97,6 +99,7 @@ export interface RolloutFailure {
   readonly digest: string;
   readonly outcome: OutcomeCode;
   readonly message: string;
+  readonly cause: FailureCause;
   readonly at: string;
 }
 
@@ -120,7 +123,7 @@ export const FINAL_ROLLOUT_STATES: ReadonlySet<RolloutState> = new Set(["complet
 /** Whether a rollout accepts a signal now and, if not, why. */
 export type SignalCheckResult =
   | { readonly allowed: true }
-  | { readonly allowed: false; readonly code: string; readonly message: string; readonly hint: string };
+  | { readonly allowed: false; readonly code: string; readonly message: string; readonly advice: Advice };
 
 export interface RequestedSignal {
   readonly signal: Signal;

@@ -1,4 +1,5 @@
 import type { Fleet, Node } from "../../desired/desired-state.ts";
+import type { Advice } from "../../model/next-step.ts";
 import type { NodeAuthority } from "../../model/node/node-facts.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
 
@@ -36,34 +37,30 @@ export function fleetName({ fleet, home }: NodeAuthority): string {
   return home === null ? `fleet ${fleet}` : `fleet ${fleet} (${home})`;
 }
 
-export function adoptCommand(node: string): string {
-  return `rollcall node adopt ${node} --reason "…"`;
-}
-
 /**
  * Returns the command to diagnose an unreachable node. It uses `audit` because, unlike `check`, that records a
  * recovery.
  */
-export function auditCommand(node: string): string {
-  return `rollcall audit ${node}`;
+export function auditAdvice(node: string): Advice {
+  return [{ do: "audit", nodes: [node] }];
 }
 
 /**
  * Returns the next step for an unreachable node. After `staleMs` without an answer, it suggests marking the node as
  * down.
  */
-export function unreachableHint(
+export function unreachableAdvice(
   { name, adopt }: Pick<Node, "name" | "adopt">,
   heartbeat: Heartbeat | undefined,
   { now, staleMs }: { readonly now: Date; readonly staleMs: number },
-): string {
+): Advice {
   const isForeign = heartbeat?.outcome === "foreign-fleet";
   // An `adopt` entry that no run has seen yet is applied by the next run.
   const isAdopted = adopt !== null && Date.parse(adopt.at) > Date.parse(heartbeat?.attempted_at ?? "");
-  if (isForeign && !isAdopted) return adoptCommand(name);
+  if (isForeign && !isAdopted) return [{ do: "adopt", node: name }];
   const { failing_since: since = null, observed_at: last = null } = heartbeat ?? {};
   // The node answered its last attempt and has not been contacted since.
-  if (since === null && last !== null) return "rollcall audit";
+  if (since === null && last !== null) return [{ do: "audit" }];
   const isGone = since !== null && last !== null && now.getTime() - Date.parse(last) > staleMs;
-  return isGone ? `rollcall node down ${name} --reason "…"` : auditCommand(name);
+  return isGone ? [{ do: "mark-down", node: name }] : auditAdvice(name);
 }

@@ -1,3 +1,4 @@
+import type { Advice } from "../../model/next-step.ts";
 import type { VerificationGrade } from "../../model/observed/marker.ts";
 import { SKIP_REASONS, type SkipReason } from "../../model/observed/rollout-event.ts";
 
@@ -23,7 +24,7 @@ export type BoardCell = { readonly node: string; readonly unit: string } & (
       /** A human-readable line about what happened, or an empty string. */
       readonly detail: string;
       /** The next command or action for the operator. */
-      readonly hint: string;
+      readonly advice: Advice;
     }
 );
 

@@ -1,3 +1,6 @@
+import { afterRepairOf, withLead } from "../../model/combine-advice.ts";
+import { type Advice, RECONCILE } from "../../model/next-step.ts";
+import type { DrainFailure } from "../../model/observed/failure-cause.ts";
 import { isRestartUnit } from "../../model/restart-unit.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -5,9 +8,8 @@ import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { asReportedFields } from "../../simulation/from-report.ts";
 import type { DrainedNode } from "../waves/availability.ts";
-import { correctDrainStep } from "../waves/drain-failure.ts";
 import { hasFailedReboot } from "../waves/drain-record.ts";
-import { auditCommand } from "./authority.ts";
+import { auditAdvice } from "./authority.ts";
 /** Says why a node is out of service, and what puts it back. */
 export interface DrainCause {
   readonly node: string;
@@ -15,15 +17,15 @@ export interface DrainCause {
   readonly runId: string;
   readonly since: string;
   readonly detail: string;
-  /** The next step, or an empty string if the node waits for a correction, or for a load balancer that is marked down. */
-  readonly hint: string;
+  /** The next step, or none if the node waits for a correction, or for a load balancer that is marked down. */
+  readonly advice: Advice;
 }
 
 interface RoleSituation {
   /** Whether main has another `drain.in`, which no run has tried on the node yet. */
   readonly isCorrected: boolean;
   /** The command that lifts a hold on the role's changes and repairs, if there is one. */
-  readonly unblock: string | undefined;
+  readonly unblock: Advice | undefined;
 }
 
 export function drainCause(
@@ -45,18 +47,22 @@ export function drainCause(
   if (hasFailed && isOut && silent === undefined) {
     const failed = `${start}; drain.in of ${unitOfOwner(role)} failed`;
     if (isCorrected)
-      return { ...cause, detail: `${failed}, and its correction on main waits like any change`, hint: "" };
-    const hint = `${correctDrainStep({ direction: "in", role: servedRole })}, then rollcall reconcile`;
-    return { ...cause, detail: `${failed}, and every run tries it again`, hint };
+      return { ...cause, detail: `${failed}, and its correction on main waits like any change`, advice: [] };
+    const advice = withLead(`${correctDrainStep({ direction: "in", role: servedRole })}, then `, [RECONCILE]);
+    return { ...cause, detail: `${failed}, and every run tries it again`, advice };
   }
   const idle = idleHosts.length === 0 ? "" : ` and ${idleHosts.join(", ")} is no longer marked down`;
   const hasLost =
     hasFailedReboot(observedState, node) && reports.get(node)?.items.some((one) => one.role === servedRole);
   const own = states.get(node)?.markers.find((one) => one.unit === unitOfOwner(servedRole));
   const isReplaced = own !== undefined && own.machine_id !== states.get(node)?.machine_id;
-  const command = hasLost ? `rollcall apply ${node}` : "rollcall reconcile";
+  const command: Advice = [hasLost ? { do: "apply", nodes: [node] } : RECONCILE];
   const resume = hasLost || isReplaced ? (unblock ?? command) : command;
-  const run = needsRepair ? `repair ${node}, then ${resume}` : resume;
-  const hint = silent !== undefined ? auditCommand(silent) : isOut || idle === "" ? run : "";
-  return { ...cause, detail: `${start}; a run puts it back once it is healthy${idle}`, hint };
+  const run = needsRepair ? afterRepairOf(node, resume) : resume;
+  const advice = silent !== undefined ? auditAdvice(silent) : isOut || idle === "" ? run : [];
+  return { ...cause, detail: `${start}; a run puts it back once it is healthy${idle}`, advice };
+}
+
+export function correctDrainStep({ direction, role }: Pick<DrainFailure, "direction" | "role">): string {
+  return `correct drain.${direction} of ${unitOfOwner(role)} or the load balancer`;
 }

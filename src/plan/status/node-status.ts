@@ -1,5 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
+import type { Advice } from "../../model/next-step.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { downStatus } from "./down-verdict.ts";
@@ -35,7 +36,7 @@ export interface UnitOnNodeStatus {
   /** Further explanation, or an empty string. */
   readonly detail: string;
   /** The next step for the operator, or an empty string if there is none. */
-  readonly hint: string;
+  readonly advice: Advice;
   /** The version last applied to this node, or null if the unit was never applied. */
   readonly last_applied: {
     readonly at: string;
@@ -81,19 +82,19 @@ function contactOf(node: Node, { heartbeats }: ObservedState, { fleet }: Desired
   return { contact: unreachability?.reason ?? ("ok" as const), detail: unreachability?.detail ?? "", last_answer };
 }
 
-interface Cell extends Pick<UnitOnNodeStatus, "state" | "reason" | "detail" | "hint"> {
+interface Cell extends Pick<UnitOnNodeStatus, "state" | "reason" | "detail" | "advice"> {
   readonly node: string;
 }
 
 function cellsOf({ enforced, applied, claims, pending, not_for_me }: BoardUnit): readonly Cell[] {
   const cells: readonly Cell[] = [
-    ...applied.map((node) => ({ node, state: "applied" as const, reason: null, detail: "", hint: "" })),
+    ...applied.map((node) => ({ node, state: "applied" as const, reason: null, detail: "", advice: [] })),
     ...claims.map(({ node, note, by }) => {
-      return { node, state: "claimed" as const, reason: null, detail: `${note} (${by})`, hint: "" };
+      return { node, state: "claimed" as const, reason: null, detail: `${note} (${by})`, advice: [] };
     }),
-    ...pending.map(({ node, reason, detail, hint }) => ({ node, state: "pending" as const, reason, detail, hint })),
+    ...pending.map(({ node, reason, detail, advice }) => ({ node, state: "pending" as const, reason, detail, advice })),
     ...not_for_me.map(({ node, reason, by }) => {
-      return { node, state: "not-for-me" as const, reason: null, detail: `${reason} (${by})`, hint: "" };
+      return { node, state: "not-for-me" as const, reason: null, detail: `${reason} (${by})`, advice: [] };
     }),
   ];
   if (enforced) return cells;

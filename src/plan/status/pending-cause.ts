@@ -1,11 +1,13 @@
+import { startsWithCommand } from "../../model/combine-advice.ts";
+import { type Advice, formatAdvice, formatStep } from "../../model/next-step.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { describeSecretChange, needsExplicitApply } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
 import { hasLostResources } from "../drift/lost-resources.ts";
 import { describeRollback } from "../rollout/fold-rollout.ts";
-import { acceptAlreadyTrueCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
-import { recoveryCommands } from "../rollout/rolled-back.ts";
-import { auditCommand, unreachableHint } from "./authority.ts";
+import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
+import { recoveryAdvice } from "../rollout/rolled-back.ts";
+import { auditAdvice, unreachableAdvice } from "./authority.ts";
 import type { PendingReason } from "./cell.ts";
 import { missingSecretsText } from "./missing-secrets.ts";
 import type { PendingCause, PendingTargetContext } from "./pending-target-context.ts";
@@ -46,16 +48,16 @@ function unreadableStateNote({ illegible }: PendingTargetContext): string {
 
 function excluded({ node, unit, generation }: PendingTargetContext): PendingCause | null {
   if (node.inactive !== undefined) {
-    const hint = `rollcall node set ${node.name} enabled= --generation ${generation}`;
-    return { reason: "disabled", since: null, detail: "the roster says enabled: false", hint };
+    const advice: Advice = [{ do: "enable", node: node.name, generation }];
+    return { reason: "disabled", since: null, detail: "the roster says enabled: false", advice };
   }
   if (node.os === "linux" || (node.os === "macos" && unit.portable === true)) return null;
-  const hint = `rollcall node decline ${node.name} ${unit.id} --generation ${generation} --reason "…"`;
+  const advice: Advice = [{ do: "decline", node: node.name, unit: unit.id, generation }];
   return {
     reason: "unsupported-os",
     since: null,
     detail: node.os === "macos" ? "only command parcels run on macos" : `nothing can be done on ${node.os} yet`,
-    hint,
+    advice,
   };
 }
 
@@ -72,7 +74,12 @@ function unqualified({ unit, target, node, compared }: PendingTargetContext): Pe
   const { params } = item.action_to_apply;
   const runs = typeof params?.version === "string" ? ` (it runs ${params.version})` : "";
   const detail = `${WHY_NOT.get(reasonOf(params))}${runs}`;
-  return { reason: "not-qualified", since: earliestDiscovery([item]), detail, hint: `rollcall node show ${node.name}` };
+  return {
+    reason: "not-qualified",
+    since: earliestDiscovery([item]),
+    detail,
+    advice: [{ do: "show-node", node: node.name }],
+  };
 }
 
 /**
@@ -83,7 +90,7 @@ function broken({ unit, target, node, brokenBy }: PendingTargetContext): Pending
   const other = brokenBy.get(node.name);
   if (!unit.reversible || target.action === "release" || other === undefined || other === unit.id) return null;
   const detail = `${other} failed there and could not be rolled back`;
-  return { reason: "not-qualified", since: null, detail, hint: `rollcall rollout retry ${other} ${node.name}` };
+  return { reason: "not-qualified", since: null, detail, advice: [{ do: "retry", unit: other, nodes: [node.name] }] };
 }
 
 function reasonOf(params: Readonly<Record<string, unknown>> | undefined): string {
@@ -99,15 +106,15 @@ const WHY_NOT: ReadonlyMap<string, string> = new Map([
 
 function rolledBack({ unit, target, rollout }: PendingTargetContext): PendingCause | null {
   if (target.action === "release" || rollout === null || rollout.rolledBack === null) return null;
-  const hint = recoveryCommands(unit.id).join(", or ");
-  return { reason: "rolled-back", since: rollout.rolledBack.at, detail: describeRollback(rollout.rolledBack), hint };
+  const advice = recoveryAdvice(unit.id);
+  return { reason: "rolled-back", since: rollout.rolledBack.at, detail: describeRollback(rollout.rolledBack), advice };
 }
 
 /** Explains a unit that must be applied manually. */
 function byHand({ node, unit, target, generation }: PendingTargetContext): PendingCause | null {
   if (unit.byHand === null || target.action === "release") return null;
-  const hint = `rollcall node claim ${node.name} ${unit.id} --generation ${generation} --note "…"`;
-  return { reason: "by-hand", since: null, detail: `must be done by hand: ${unit.byHand}`, hint };
+  const advice: Advice = [{ do: "claim", node: node.name, unit: unit.id, generation }];
+  return { reason: "by-hand", since: null, detail: `must be done by hand: ${unit.byHand}`, advice };
 }
 
 /** Explains a failed visit that has not been retried. */
@@ -117,24 +124,24 @@ function failed({ unit, target, node, rollout, damage, proof }: PendingTargetCon
   const { outcome, message, at } = failure;
   const detail = message === "" ? outcome : `${outcome}: ${message}`;
   if (outcome === "inconclusive")
-    return { reason: "inconclusive", since: at, detail: message, hint: acceptAlreadyTrueCommand(unit.id) };
+    return { reason: "inconclusive", since: at, detail: message, advice: [acceptAlreadyTrueStep(unit.id)] };
   if (outcome === "conflict" || (proof.kind === "unfinished" && hasLostResources(proof.marker)))
-    return { reason: "failed", since: at, detail, hint: conflictRemedy(unit, [node.name]) };
+    return { reason: "failed", since: at, detail, advice: conflictRemedy(unit, [node.name]) };
   const reason = outcome === "health-unknown" ? outcome : "failed";
-  return { reason, since: at, detail, hint: `rollcall rollout retry ${unit.id} ${failure.node}` };
+  return { reason, since: at, detail, advice: [{ do: "retry", unit: unit.id, nodes: [failure.node] }] };
 }
 
 /** Returns the command that helps after a one-time change has undone a resource of another unit on these nodes. */
-function conflictRemedy({ id, yieldsToRoles }: Pick<Unit, "id" | "yieldsToRoles">, nodes: readonly string[]): string {
-  return yieldsToRoles ? `rollcall apply ${nodes.join(" ")}` : withdrawCommand(id);
+function conflictRemedy({ id, yieldsToRoles }: Pick<Unit, "id" | "yieldsToRoles">, nodes: readonly string[]): Advice {
+  return [yieldsToRoles ? { do: "apply", nodes } : { do: "withdraw", unit: id }];
 }
 
 function markedDown({ node, down, generation }: PendingTargetContext): PendingCause | null {
   if (down.standing !== "down" || node.down === null) return null;
   const { since, reason, by } = node.down;
-  const back = `when it is back: rollcall node up ${node.name} --generation ${generation}`;
+  const back = `when it is back: ${formatStep({ do: "mark-up", node: node.name, generation })}`;
   // No command helps yet. A passing recheck or `node up` ends the down status.
-  return { reason: "down", since, detail: `${reason} (${by}), until ${day(down.until)}; ${back}`, hint: "" };
+  return { reason: "down", since, detail: `${reason} (${by}), until ${day(down.until)}; ${back}`, advice: [] };
 }
 
 function unreachable({
@@ -153,22 +160,22 @@ function unreachable({
   const named = open.get(node.name);
   // No run contacts the node before the next round, so it may long be back.
   if (named === undefined && reason === "unreachable" && proof.kind === "missed-round") {
-    const apply = `missed the round; once it is back: rollcall apply --unit ${unit.id} ${node.name}`;
-    return { reason, since, detail: joined(detail, apply), hint: auditCommand(unreachableVia) };
+    const apply = `missed the round; once it is back: ${formatAdvice(applyByName(unit, node))}`;
+    return { reason, since, detail: joined(detail, apply), advice: auditAdvice(unreachableVia) };
   }
   if (named === undefined || reason !== "unreachable") {
-    const hint =
-      unreachableVia === node.name ? unreachableHint(node, heartbeat, { now, staleMs }) : auditCommand(unreachableVia);
-    return { reason, since, detail, hint };
+    const advice =
+      unreachableVia === node.name ? unreachableAdvice(node, heartbeat, { now, staleMs }) : auditAdvice(unreachableVia);
+    return { reason, since, detail, advice };
   }
-  const hint = `rollcall rollout retry ${unit.id} ${named}`;
-  return { reason: "cut-off", since, detail: `no answer since the change started: ${detail}`, hint };
+  const advice: Advice = [{ do: "retry", unit: unit.id, nodes: [named] }];
+  return { reason: "cut-off", since, detail: `no answer since the change started: ${detail}`, advice };
 }
 
 function secretless({ missing }: PendingTargetContext): PendingCause | null {
   if (missing.length === 0) return null;
   const detail = missingSecretsText(missing);
-  return { reason: "waits-for-secret", since: null, detail, hint: "" };
+  return { reason: "waits-for-secret", since: null, detail, advice: [] };
 }
 
 /** Explains why a previously applied unit is no longer verified, and adds what its rollout will do about that. */
@@ -180,11 +187,11 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
     reason,
     since,
     detail: joined(what, next.detail),
-    hint: next.hint,
+    advice: next.advice,
   });
   switch (proof.kind) {
     case "lost":
-      return lost(pendingTarget, proof.items, next.hint, of);
+      return lost(pendingTarget, proof.items, next.advice, of);
     case "other-machine":
       return otherMachine(pendingTarget, proof.known, of);
     case "merged-earlier": {
@@ -193,13 +200,13 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
         reason: "not-repeated",
         since: null,
         detail,
-        hint: `rollcall apply --unit ${unit.id} ${pendingTarget.node.name}`,
+        advice: applyByName(unit, pendingTarget.node),
       };
     }
     case "missed-round": {
-      const apply = `rollcall apply --unit ${unit.id} ${pendingTarget.node.name}`;
+      const apply = formatAdvice(applyByName(unit, pendingTarget.node));
       const detail = `missed round ${unit.recurrence?.round?.number}, and waits for the next; to run it now: ${apply}`;
-      return { reason: "missed-round", since: rollout?.lastAt ?? null, detail, hint: "" };
+      return { reason: "missed-round", since: rollout?.lastAt ?? null, detail, advice: [] };
     }
     case "elsewhere": {
       if (proof.isUnread) return of("unread", null, `its address changed; ${proof.why}`);
@@ -208,12 +215,12 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
         reason: "not-repeated",
         since: null,
         detail,
-        hint: `rollcall apply --unit ${unit.id} ${pendingTarget.node.name}`,
+        advice: applyByName(unit, pendingTarget.node),
       };
     }
     case "overtaken": {
       const detail = `${proof.by.unit} was applied there after it`;
-      return { reason: "not-qualified", since: proof.by.at, detail, hint: withdrawCommand(unit.id) };
+      return { reason: "not-qualified", since: proof.by.at, detail, advice: [{ do: "withdraw", unit: unit.id }] };
     }
     case "unfinished":
       return of("unfinished", proof.marker.at, UNFINISHED[proof.marker.result === "begun" ? "begun" : "differs"]);
@@ -237,27 +244,29 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
 function lost(
   { unit, node, heal, rollout, held, contested }: PendingTargetContext,
   items: readonly RecordedItem[],
-  next: string,
+  next: Advice,
   of: (reason: PendingReason, since: string | null, what: string) => PendingCause,
 ): PendingCause {
   const [since, what] = [earliestDiscovery(items), summarizeDriftItems(items)];
   if (contested && !unit.repeats) {
     const cause = of("proof-lost", since, joined("a later change undid it", what));
-    return { ...cause, hint: withdrawCommand(unit.id) };
+    return { ...cause, advice: [{ do: "withdraw", unit: unit.id }] };
   }
   const isSkipped = rollout?.skipped.has(node.name) === true;
-  const apply = unit.repeats ? "apply" : `apply --unit ${unit.id}`;
-  const verb = items.every(isUnfixableByApply) ? "check" : apply;
+  const isFixable = !items.every(isUnfixableByApply);
+  const apply: Advice = unit.repeats ? [{ do: "apply", nodes: [node.name] }] : applyByName(unit, node);
+  const own: Advice = isFixable ? apply : [{ do: "check", nodes: [node.name] }];
   // Do not suggest an apply while the unit is paused or canceled, because it would do nothing.
-  const isHeld = held !== null && verb === apply;
-  const hint =
-    (heal && unit.repeats && !needsExplicitApply(items)) || isSkipped || isHeld
-      ? next
-      : `rollcall ${verb} ${node.name}`;
+  const isHeld = held !== null && isFixable;
+  const advice = (heal && unit.repeats && !needsExplicitApply(items)) || isSkipped || isHeld ? next : own;
   // The operator's shell may lack the secrets that scheduled runs have, so name them.
-  const isAsked = hint.startsWith("rollcall apply ") && unit.secrets.length > 0;
+  const isAsked = startsWithCommand(advice, "apply") && unit.secrets.length > 0;
   const needs = isAsked ? `the apply needs ${unit.secrets.join(", ")}` : "";
-  return { ...of("proof-lost", since, joined(what, needs)), hint };
+  return { ...of("proof-lost", since, joined(what, needs)), advice };
+}
+
+function applyByName({ id }: Pick<Unit, "id">, { name }: PendingTargetContext["node"]): Advice {
+  return [{ do: "apply", unit: id, nodes: [name] }];
 }
 
 const UNFINISHED = {
@@ -272,8 +281,8 @@ function otherMachine(
 ): PendingCause {
   const isWrong = node.machineId !== null && known !== null && known !== node.machineId;
   if (!isWrong) return of("other-machine", null, "a different machine than the one it was applied on");
-  const hint = `rollcall node set ${node.name} --machine-id ${known} --generation ${generation}`;
-  return { ...of("other-machine", null, "its machine_id differs from the roster"), hint };
+  const advice: Advice = [{ do: "set-machine-id", node: node.name, machineId: known, generation }];
+  return { ...of("other-machine", null, "its machine_id differs from the roster"), advice };
 }
 
 /** Notes a claim for an earlier version. A node that claims the current version is not pending at all. */

@@ -1,7 +1,8 @@
 import { plural } from "../../kit/text.ts";
-import { unblockCommand } from "../rollout/fold-rollout-signal.ts";
+import { type Advice, RECONCILE } from "../../model/next-step.ts";
+import { unblockAdvice } from "../rollout/fold-rollout-signal.ts";
 import type { Rollout } from "../rollout/rollout.ts";
-import { auditCommand } from "./authority.ts";
+import { auditAdvice } from "./authority.ts";
 import type { PendingCause, PendingTargetContext } from "./pending-target-context.ts";
 import { earliestDiscovery, summarizeDriftItems } from "./summarize-drift-items.ts";
 
@@ -13,18 +14,18 @@ export function rolloutCause(behind: PendingTargetContext): PendingCause {
   if (damage !== null) return { reason: "paused", since: rollout?.lastAt ?? null, ...damage };
   if (held !== null) {
     const reason = held.hold.signal === "cancel" ? "canceled" : "paused";
-    return { reason, since: held.lastAt, detail: describeStoppedRollout(held), hint: unblockCommand(held) };
+    return { reason, since: held.lastAt, detail: describeStoppedRollout(held), advice: unblockAdvice(held) };
   }
-  const begin: PendingCause = { reason: idle, since: null, detail: "", hint: "rollcall reconcile" };
+  const begin: PendingCause = { reason: idle, since: null, detail: "", advice: [RECONCILE] };
   if (rollout === null) return begin;
   if (rollout.skipped.has(node.name))
-    return { ...begin, detail: "skipped by an operator", hint: `rollcall rollout retry ${unit.id} ${node.name}` };
+    return { ...begin, detail: "skipped by an operator", advice: [{ do: "retry", unit: unit.id, nodes: [node.name] }] };
   if (rollout.state !== "failed") return begin;
   return {
     reason: "paused",
     since: rollout.lastAt,
     detail: describeStoppedRollout(rollout),
-    hint: unblockCommand(rollout),
+    advice: unblockAdvice(rollout),
   };
 }
 
@@ -35,10 +36,10 @@ export function describeStoppedRollout({ state, reason }: Pick<Rollout, "state" 
 
 /** Describes an observe-only unit by what the node's last check found. */
 function onlyObserved({ node, compared }: PendingTargetContext): Omit<PendingCause, "reason"> {
-  const hint = `rollcall check ${node.name}`;
+  const advice: Advice = [{ do: "check", nodes: [node.name] }];
   if (compared === null)
-    return { since: null, detail: "not observed since the declaration changed", hint: auditCommand(node.name) };
-  if (compared.length === 0) return { since: null, detail: "as declared", hint };
+    return { since: null, detail: "not observed since the declaration changed", advice: auditAdvice(node.name) };
+  if (compared.length === 0) return { since: null, detail: "as declared", advice };
   const detail = `${plural(compared.length, "difference")}: ${summarizeDriftItems(compared)}`;
-  return { since: earliestDiscovery(compared), detail, hint };
+  return { since: earliestDiscovery(compared), detail, advice };
 }

@@ -49,9 +49,9 @@ function orDrained(cell: BoardCell, { drained }: StatusContext): BoardCell {
   const { node, unit } = cell;
   const cause = drained.find((one) => one.node === node);
   if (cause === undefined) return cell;
-  const { since, detail, hint } = cause;
+  const { since, detail, advice } = cause;
   if (cell.state === "pending") return { ...cell, detail: `${cell.detail}; drained: ${detail}` };
-  return { node, unit, state: "pending", reason: "drained", since, detail, hint };
+  return { node, unit, state: "pending", reason: "drained", since, detail, advice };
 }
 
 const NO_PROOF = { kind: "none" } as const;
@@ -139,6 +139,6 @@ function pendingCell(
     generation,
   };
   // Avoid object spread here, because this runs for every node of every unit and spreading would dominate the cost.
-  const { reason, since, detail, hint } = withUnrepairableCause(pendingCause(known), proof, node.name);
-  return { node: node.name, unit: unit.id, state: "pending", reason, since, detail, hint };
+  const { reason, since, detail, advice } = withUnrepairableCause(pendingCause(known), proof, node.name);
+  return { node: node.name, unit: unit.id, state: "pending", reason, since, detail, advice };
 }

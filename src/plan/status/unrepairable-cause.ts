@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { RECONCILE } from "../../model/next-step.ts";
 import { staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { isStaleSecret, rotatedSecrets } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -14,7 +15,7 @@ export function withUnrepairableCause(cause: PendingCause, proof: ProofStatus, n
       ...cause,
       reason: "stale-secret",
       detail: staleSecretAdvice(rotatedSecrets(stale)),
-      hint: "rollcall reconcile",
+      advice: [RECONCILE],
     };
   const resources = proof.items.map(({ resource }) => resource);
   if (!resources.every(isHealthCheck)) return cause;
@@ -22,6 +23,6 @@ export function withUnrepairableCause(cause: PendingCause, proof: ProofStatus, n
     ...cause,
     reason: "unhealthy",
     detail: `${abbreviateList(resources.map(({ id }) => id))} failed`,
-    hint: `rollcall audit ${node}`,
+    advice: [{ do: "audit", nodes: [node] }],
   };
 }

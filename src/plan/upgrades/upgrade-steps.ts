@@ -52,7 +52,7 @@ export function isUnforeseenStep({ id, isStep }: Unit, node: string, { options }
 export function afterUpgradeOfRollcall(unit: Unit, next: NextUnitAction, context: PlanContext): NextUnitAction {
   if (unit.isStep !== true || next.kind !== "start" || mayFollowPaths(context)) return next;
   const detail = "some nodes need it before the newest upgrade; it waits for the next commit, or for an apply";
-  return { kind: "stopped", state: "paused", detail, hint: `rollcall apply --unit ${unit.id}` };
+  return { kind: "stopped", state: "paused", detail, advice: [{ do: "apply", unit: unit.id }] };
 }
 
 /** Returns whether `drift.heal` covers this drift from an upgrade. Anything but an edited config needs an `apply`. */

@@ -1,10 +1,10 @@
 import { abbreviateList } from "../../kit/text.ts";
+import type { Advice, NextStep } from "../../model/next-step.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
-import { withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
 
 export interface UnverifiedNode extends NodeTraits {
@@ -68,6 +68,7 @@ export function claimedCanary(input: CanaryInput): NextUnitAction | null {
     ? `of ${unverified.find(({ node }) => claimed.includes(node))?.why}`
     : "the parcel cannot be verified";
   const detail = `the canary ${abbreviateList(claimed)} is only claimed, because ${why}; check it by hand before the next wave`;
-  const commands = [`rollcall rollout approve-canary ${unit.id}`, ...(unit.provable ? [] : [withdrawCommand(unit.id)])];
-  return { kind: "stopped", state: "paused", detail, hint: commands.join(", or ") };
+  const approve: NextStep = { do: "approve-canary", unit: unit.id };
+  const advice: Advice = unit.provable ? [approve] : [approve, { do: "withdraw", unit: unit.id }];
+  return { kind: "stopped", state: "paused", detail, advice };
 }

@@ -86,7 +86,7 @@ export function startTogether(
     .find((id) => id !== unit.id);
   if (interrupted !== undefined) {
     const detail = `first_install: together would interrupt ${interrupted} on all nodes at once, although it has drain or max_unavailable; move what restarts its services to another role`;
-    return { kind: "stopped", state: "paused", detail, hint: "" };
+    return { kind: "stopped", state: "paused", detail, advice: [] };
   }
   const later = next.waves.map((wave) => wave.filter((node) => !members.includes(node)));
   return {

@@ -34,13 +34,14 @@ type Scope = keyof typeof SCOPES;
 interface HoldRule {
   readonly meaning: string;
   readonly wayOut: string;
-  readonly holds: Readonly<Record<Purpose, Scope>>;
+  /** A purpose has no entry if the hold cannot arise for it, such as a stage gate for a restart. */
+  readonly holds: Readonly<Partial<Record<Purpose, Scope>>>;
 }
 
-/** Builds a row in which `others` applies to every purpose without an entry. Nothing holds a key rotation. */
+/** Builds a row in which `others` applies to every purpose without an entry. */
 function row(others: Scope, entries: Partial<Record<Purpose, Scope>> = {}): HoldRule["holds"] {
   const [change, repair, round, rollback, restart, reboot] = [others, others, others, others, others, others];
-  return { change, repair, round, rollback, restart, reboot, "key-rotation": "no", ...entries };
+  return { change, repair, round, rollback, restart, reboot, ...entries };
 }
 
 /** Decides what keeps each purpose from starting. Nothing else may, and the manual is generated from it. */
@@ -69,17 +70,17 @@ export const HOLDS = {
   hours: {
     meaning: "The time is outside `rollout.hours`.",
     wayOut: "Wait, or run `rollcall reconcile`.",
-    holds: row("scheduled", { restart: "no", reboot: "no" }),
+    holds: { change: "scheduled", repair: "scheduled", round: "scheduled", rollback: "scheduled" },
   },
   window: {
     meaning: "The time is outside the `window` of a parcel.",
     wayOut: "Wait, or run `rollcall apply --unit UNIT`.",
-    holds: row("unselected", { rollback: "no", restart: "no", reboot: "no" }),
+    holds: { change: "unselected", round: "unselected" },
   },
   "stage-gate": {
     meaning: "An earlier stage is unfinished or soaking, or this one needs approval.",
     wayOut: "`rollcall rollout promote UNIT`",
-    holds: row("no", { change: "yes", round: "yes" }),
+    holds: { change: "yes", round: "yes", rollback: "no" },
   },
   down: {
     meaning: "The node has a down mark that has not lapsed.",
@@ -89,7 +90,7 @@ export const HOLDS = {
   "missing-secret": {
     meaning: "The run lacks a secret that the unit needs.",
     wayOut: "Give the secret to the run.",
-    holds: row("yes", { repair: "installs", rollback: "no", restart: "no", reboot: "no" }),
+    holds: { change: "yes", repair: "installs", rollback: "no" },
   },
   "out-of-service": {
     meaning: "Another node of a role that would be drained has not been put back.",
@@ -101,5 +102,6 @@ export type HoldCode = keyof typeof HOLDS;
 
 /** Returns whether work must wait for a hold. */
 export function obeys(code: HoldCode, work: Circumstances): boolean {
-  return SCOPES[HOLDS[code].holds[work.purpose]].applies(work);
+  const { holds }: HoldRule = HOLDS[code];
+  return SCOPES[holds[work.purpose] ?? "no"].applies(work);
 }

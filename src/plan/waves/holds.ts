@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { nextWindowOpening, type TimeWindow } from "../../kit/hours.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { type Advice, RECONCILE } from "../../model/next-step.ts";
 import type { UnreviewedHold } from "../../model/observed/node-record.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { damagedLogs, type LogDamage } from "../../observed/damage.ts";
@@ -9,9 +10,10 @@ import { activeFreeze, describeFreeze, isExceptedFromFreeze } from "../../observ
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { NextUnitAction } from "../fleet/fleet-plan.ts";
-import { unblockCommand } from "../rollout/fold-rollout-signal.ts";
+import { unblockAdvice } from "../rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout, type HeldRollout, rolloutsByUnit } from "../rollout/holder.ts";
-import type { Rollout, RolloutState } from "../rollout/rollout.ts";
+import type { Rollout } from "../rollout/rollout.ts";
+import type { Hold } from "./hold.ts";
 import { type Circumstances, type HoldCode, obeys } from "./hold-table.ts";
 
 /** Something that a run wants to do with a unit. */
@@ -21,20 +23,6 @@ export interface Work extends Circumstances {
   readonly rolloutId?: string;
   /** Other units that a restart interrupts, whose pauses and damaged logs hold it too. */
   readonly guards?: readonly Unit[];
-}
-
-/** The reason why no node of a unit may start. */
-export interface Hold {
-  readonly kind: HoldCode;
-  readonly detail: string;
-  /** The command that lifts the hold. */
-  readonly hint: string;
-  /** The state in which the hold shows the rollout. */
-  readonly state: RolloutState;
-  /** Set if the hold only postpones a start, so that a failure or a closed stage is reported in preference to it. */
-  readonly postpones?: true;
-  /** When `rollout.hours` or the unit's window next allows a start. */
-  readonly opens?: string;
 }
 
 /** Finds the holds of the table that concern whole units. Those of single nodes are tested where nodes are selected. */
@@ -67,8 +55,8 @@ export class Holds {
       this.#pause(work),
       this.#unreviewed(work),
       this.#freeze(work),
-      this.#time("hours", rolloutHoursOf(work.unit), work, "rollcall reconcile"),
-      this.#time("window", work.unit.window ?? null, work, `rollcall apply --unit ${work.unit.id}`),
+      this.#time("hours", rolloutHoursOf(work.unit), work, [RECONCILE]),
+      this.#time("window", work.unit.window ?? null, work, [{ do: "apply", unit: work.unit.id }]),
     ];
     return found.find((hold) => hold !== null && !ignored.includes(hold.kind)) ?? null;
   }
@@ -90,7 +78,7 @@ export class Holds {
     for (const unit of work.guards ?? [work.unit]) {
       const held = this.pausedRollout(unit.id);
       if (held === null || !this.obeys("pause", { ...work, isPausedVersion: held.id === work.rolloutId })) continue;
-      const hold = { kind: "pause", state: held.state, detail: held.hold.detail, hint: unblockCommand(held) } as const;
+      const hold = { kind: "pause", state: held.state, detail: held.hold.detail, advice: unblockAdvice(held) } as const;
       if (unit === work.unit) return hold;
       // A parcel that is canceled or has not started is not in progress on any node.
       if (unit.repeats || (held.hold.signal === "pause" && held.wave > 0))
@@ -101,14 +89,15 @@ export class Holds {
 
   #unreviewed(work: Work): Hold | null {
     const held = this.#unreviewedHold;
-    if (!held?.units.includes(work.unit.id) || !this.obeys("unreviewed-plan", work)) return null;
+    const isHeld = [work.unit, ...(work.guards ?? [])].some(({ id }) => held?.units.includes(id));
+    if (held === undefined || !isHeld || !this.obeys("unreviewed-plan", work)) return null;
     const places = held.pull_requests.map((number) => `#${number}`);
     const origin = places.length === 0 ? "" : ` from ${abbreviateList(places)}`;
     return {
       kind: "unreviewed-plan",
       state: "paused",
       detail: `held, because no reviewed plan showed the change of ${abbreviateList(held.causes)}${origin}`,
-      hint: `/rollcall accept on ${places[0] ?? "the issue Merge not applied"}`,
+      advice: [{ do: "accept", after: ` on ${places[0] ?? "the issue Merge not applied"}` }],
     };
   }
 
@@ -119,16 +108,16 @@ export class Holds {
       kind: "freeze",
       state: "paused",
       detail: describeFreeze(freeze),
-      hint: "rollcall unfreeze",
+      advice: [{ do: "unfreeze" }],
       postpones: true,
     };
   }
 
-  #time(kind: HoldCode, window: TimeWindow | null, work: Work, hint: string): Hold | null {
+  #time(kind: HoldCode, window: TimeWindow | null, work: Work, advice: Advice): Hold | null {
     const opens = window !== null && this.obeys(kind, work) ? nextWindowOpening(window, this.#now) : null;
     if (opens === null) return null;
     const detail = `goes on ${opens}, or now`;
-    return { kind, state: "pending", detail, hint, postpones: true, opens };
+    return { kind, state: "pending", detail, advice, postpones: true, opens };
   }
 }
 
@@ -144,7 +133,7 @@ export function hasWindowClosed(unit: Unit, since: Date, now: Date): boolean {
 }
 
 /** Describes a unit whose due nodes wait for a hold. */
-export function heldBy({ kind, state, detail, hint, opens }: Hold, nodes: readonly string[]): NextUnitAction {
-  if (opens !== undefined) return { kind: "out-of-hours", opens, hint, nodes };
-  return { kind: "stopped", state, detail, hint, hold: kind };
+export function heldBy({ kind, state, detail, advice, opens }: Hold, nodes: readonly string[]): NextUnitAction {
+  if (opens !== undefined) return { kind: "out-of-hours", opens, advice, nodes };
+  return { kind: "stopped", state, detail, advice, hold: kind };
 }

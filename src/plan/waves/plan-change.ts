@@ -1,17 +1,18 @@
 import { abbreviateList } from "../../kit/text.ts";
+import type { Advice, NextStep } from "../../model/next-step.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
 import { describeFailure, describeRollback } from "../rollout/fold-rollout.ts";
-import { recoveryCommands } from "../rollout/rolled-back.ts";
+import { recoveryAdvice } from "../rollout/rolled-back.ts";
 import type { Rollout, RolloutFailure } from "../rollout/rollout.ts";
 import { claimedCanary, listAcceptedCanaries, type UnverifiedNode } from "./claimed-canary.ts";
 import { unprovenCohorts } from "./cohorts.ts";
 import type { WaveFleet, WaveRequest } from "./form-waves.ts";
 import { failureHold, formWaves } from "./form-waves.ts";
-import type { Hold } from "./holds.ts";
+import type { Hold } from "./hold.ts";
 import { heldBy } from "./holds.ts";
 
 /** The inputs for deciding what happens next with one unit. `due` has the targets that no other unit or secret blocks. */
@@ -26,7 +27,7 @@ export interface ChangeInput extends WaveRequest, Pick<UnitPlan, "cells" | "depl
   /** Whether a parcel that a stage already has may be repeated there without passing the stages again. */
   readonly restoresParcels?: boolean;
   /** Returns the commands that help after these nodes failed, best first. */
-  readonly remedies: (failed: readonly DueTarget[]) => readonly string[];
+  readonly remedies: (failed: readonly DueTarget[]) => Advice;
 }
 
 /**
@@ -93,8 +94,8 @@ function waitingForUnreachable(
   if (due.length === unreachable.length) return settled(situation);
   const names = unreachable.map(({ candidate }) => candidate.node);
   const detail = `${abbreviateList(names)} did not answer and was not changed; that exceeds failure_threshold, so the other nodes wait`;
-  const hint = `rollcall rollout skip ${situation.unit.id} ${names.join(" ")} --reason "…"`;
-  return { kind: "stopped", state: "paused", detail, hint };
+  const advice: Advice = [{ do: "skip", unit: situation.unit.id, nodes: names, needsReason: true }];
+  return { kind: "stopped", state: "paused", detail, advice };
 }
 
 /**
@@ -109,7 +110,7 @@ export function stopsWholeRollout(outcome: OutcomeCode, { policy }: Pick<Unit, "
 function afterRollback(rollout: Rollout | null): NextUnitAction | null {
   if (rollout === null || rollout.rolledBack === null) return null;
   const detail = `${describeRollback(rollout.rolledBack)}; main still declares it`;
-  return { kind: "stopped", state: "rolled_back", detail, hint: recoveryCommands(rollout.unit).join(", or ") };
+  return { kind: "stopped", state: "rolled_back", detail, advice: recoveryAdvice(rollout.unit) };
 }
 
 /** Forms the waves. During a hold, they have only the visits that an earlier run left unfinished. */
@@ -156,11 +157,9 @@ function needsApproval({ candidate }: DueTarget, { unit, rollout, upgraded = [] 
 
 function unapproved({ unit, upgraded = [] }: ChangeInput): NextUnitAction {
   const detail = `the canary ${upgraded.join(", ")} has it; the others wait for an approval`;
-  const commands = [
-    `rollcall rollout approve-canary ${unit.id}`,
-    ...(unit.isStep ? [] : [`rollcall rollout rollback ${unit.id}`]),
-  ];
-  return { kind: "stopped", state: "paused", detail, hint: commands.join(", or ") };
+  const approve: NextStep = { do: "approve-canary", unit: unit.id };
+  const advice: Advice = unit.isStep ? [approve] : [approve, { do: "rollback", unit: unit.id }];
+  return { kind: "stopped", state: "paused", detail, advice };
 }
 
 /** Returns the failures since the last `retry` that concern exactly the version now due. */
@@ -196,6 +195,6 @@ function settled({ unit, cells }: ChangeInput): NextUnitAction {
   return { kind: "no-node", detail: `no node can take it now: ${words.join(", ")}` };
 }
 
-function stopped({ state }: Rollout, detail: string, commands: readonly string[]): NextUnitAction {
-  return { kind: "stopped", state, detail, hint: commands.join(", or ") };
+function stopped({ state }: Rollout, detail: string, advice: Advice): NextUnitAction {
+  return { kind: "stopped", state, detail, advice };
 }

@@ -9,7 +9,6 @@ export const PURPOSES = {
   rollback: "Reverses an upgrade after `rollout rollback`",
   restart: "Restarts the services of a role",
   reboot: "Reboots nodes",
-  "key-rotation": "Replaces the SSH key of the controller",
 } as const;
 export type Purpose = keyof typeof PURPOSES;
 

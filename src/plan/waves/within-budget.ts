@@ -4,7 +4,6 @@ import { abbreviateList } from "../../kit/text.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { NextUnitAction, StartAction } from "../fleet/fleet-plan.ts";
-import { withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import type { Availability } from "./availability.ts";
 import { turnSize } from "./wave-concurrency.ts";
 
@@ -138,7 +137,12 @@ class Budget {
     ];
     if (reason === undefined) return null;
     const detail = `concurrent: true starts ${one} and ${other} at the same time, but ${reason}; change one of the two settings`;
-    return { kind: "stopped", state: "paused", detail, hint: this.#unit.repeats ? "" : withdrawCommand(this.#unit.id) };
+    return {
+      kind: "stopped",
+      state: "paused",
+      detail,
+      advice: this.#unit.repeats ? [] : [{ do: "withdraw", unit: this.#unit.id }],
+    };
   }
 
   #admits(role: Role, node: string, taken: readonly string[]): boolean {

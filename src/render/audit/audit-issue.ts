@@ -191,8 +191,8 @@ function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext,
       "Marked down, but outdated",
       stale,
       detail,
-      ({ node, standing, reason, by, message, hint }) =>
-        `${markdownCode(node)} **${text(standing)}** "${text(reason)}" (${text(by)}): ${text(message)}, next: ${markdownAdvice(hint)}`,
+      ({ node, standing, reason, by, message, advice }) =>
+        `${markdownCode(node)} **${text(standing)}** "${text(reason)}" (${text(by)}): ${text(message)}, next: ${markdownAdvice(advice)}`,
     ),
     ...section(
       "No longer ignored: expired",

@@ -2,6 +2,7 @@ import type { IgnoredDrift } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList, plural } from "../../kit/text.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
+import { type Advice, formatAdvice } from "../../model/next-step.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { itemName } from "../../model/node/resource-name.ts";
@@ -23,6 +24,7 @@ import { excludedFindingLines, findingCells } from "../run/set-aside.ts";
 import { type CertificateLine, certificateLines } from "../text/certificate-expiry.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
+import { adviceText, nextLines } from "../text/next-steps.ts";
 import { groupPendingUpdates, type NodePendingUpdates } from "../text/pending-updates.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 
@@ -34,12 +36,12 @@ export interface AuditView extends AuditFindings {
   readonly reports: readonly Pick<DriftReport, "host" | "items">[];
   readonly unreachable: readonly UnreachableNode[];
   readonly verdicts: readonly VerdictView[];
-  readonly units: readonly { readonly unit: string; readonly standing: UnitStatusCode; readonly hint: string }[];
+  readonly units: readonly { readonly unit: string; readonly standing: UnitStatusCode; readonly advice: Advice }[];
   readonly drained: readonly { readonly node: string; readonly unit: string; readonly detail: string }[];
   readonly failedJobs: readonly FailedJob[];
   readonly behind?: readonly NodeBehind[];
   readonly differingImages?: readonly NodeWarning[];
-  readonly repairHints: readonly string[];
+  readonly repairSteps: Advice;
   readonly certificates: readonly CertificateStatus[];
   readonly updates: readonly NodePendingUpdates[];
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
@@ -61,7 +63,7 @@ interface VerdictView {
   readonly since: string;
   readonly standing: string;
   readonly message: string;
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
 /** Renders an audit for the terminal, with the most important sections first and a summary line at the end. */
@@ -129,9 +131,9 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       ({ nodes, what, lists }) => [abbreviateNodes(nodes), escapeUnprintable(`${what}; ${lists}`)],
       paint,
     ),
-    section(paint.red("not responding"), view.unreachable, unreachableRow, paint),
+    section(paint.red("not responding"), view.unreachable, (one) => unreachableRow(one, paint), paint),
     section(paint.dim("being changed by a run, not checked"), view.atWork, ({ node, unit }) => [node, unit], paint),
-    section(paint.yellow("marked down"), view.verdicts, verdictRow, paint),
+    section(paint.yellow("marked down"), view.verdicts, (one) => verdictRow(one, paint), paint),
     section(paint.yellow("no longer ignored"), view.expiredIgnores, ignoreRow, paint),
     section(
       paint.red("unreadable in the observed state"),
@@ -198,17 +200,22 @@ function uncheckedRow({ node, unit, resource, why }: AuditView["unchecked"][numb
   return [node, unit, escapeUnprintable(resource === null ? why : `${resource}: ${why}`)];
 }
 
-function unreachableRow(unreachable: UnreachableNode): string[] {
+function unreachableRow(unreachable: UnreachableNode, paint: Paint): string[] {
   return [
     unreachable.node,
     escapeUnprintable(describeUnreachable(unreachable, false)),
-    unreachable.hint === "" ? "" : `next: ${unreachable.hint}`,
+    nextLines(unreachable.advice, paint).join(""),
   ];
 }
 
-function verdictRow({ node, standing, reason, by, since, message, hint }: VerdictView): string[] {
+function verdictRow({ node, standing, reason, by, since, message, advice }: VerdictView, paint: Paint): string[] {
   const quoted = `"${escapeUnprintable(reason)}" (${escapeUnprintable(by)}, ${since})`;
-  return [node, standing, quoted, [escapeUnprintable(message), hint].filter((part) => part !== "").join(", next: ")];
+  return [
+    node,
+    standing,
+    quoted,
+    [escapeUnprintable(message), adviceText(advice, paint)].filter((part) => part !== "").join(", next: "),
+  ];
 }
 
 function ignoreRow({ host, resource, reason, until }: IgnoredDrift): string[] {
@@ -250,7 +257,7 @@ function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
     ...(nothing === null ? [] : [paint.red(nothing)]),
     ...(leftOut === 0 ? [] : [paint.dim(`not selected: ${plural(leftOut, "node")}`)]),
     total,
-    ...nextCommands(view).map((command) => paint.bold(`next: ${escapeUnprintable(command)}`)),
+    ...nextCommands(view).flatMap((advice) => nextLines(advice, paint).map(paint.bold)),
   ];
 }
 
@@ -260,12 +267,13 @@ export function nextCommands({
   unreachable,
   verdicts,
   toMain,
-  repairHints,
-}: Pick<AuditView, "units" | "repairHints" | "unreachable" | "verdicts" | "toMain">): string[] {
+  repairSteps,
+}: Pick<AuditView, "units" | "repairSteps" | "unreachable" | "verdicts" | "toMain">): readonly Advice[] {
   // Unmerged changes come first, because every other command acts on main.
-  if (toMain !== null) return [toMain];
-  const commands = [...units, ...unreachable, ...verdicts].flatMap(({ hint }) => (hint === "" ? [] : [hint]));
-  return [...new Set([...repairHints, ...commands])].slice(0, MAX_COMMANDS);
+  if (toMain !== null) return [[{ do: "run", command: toMain }]];
+  const commands = [...units, ...unreachable, ...verdicts].map(({ advice }) => advice);
+  const all = [...repairSteps.map((step) => [step]), ...commands].filter((advice) => advice.length > 0);
+  return [...new Map(all.map((advice) => [formatAdvice(advice), advice])).values()].slice(0, MAX_COMMANDS);
 }
 
 const MAX_COMMANDS = 5;

@@ -1,4 +1,5 @@
 import type { Board } from "../../model/document/board.ts";
+import { type Advice, formatAdvice } from "../../model/next-step.ts";
 import { freezeAlert } from "../github/freeze-alert.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import {
@@ -65,7 +66,7 @@ function section({ name, rows, loud, next }: BoardBlock): readonly string[] {
       if (lines.length === 1 && only !== undefined) return [`- **${label}** ${count}: ${lineText(only)}`];
       return [`- **${label}** ${count}`, ...lines.map((line) => `  - ${nodesOf(line)}${lineText(line)}`)];
     }),
-    ...(next === "" ? [] : [`- **next** ${markdownCode(next)}`]),
+    ...(next.length === 0 ? [] : [`- **next** ${markdownCode(formatAdvice(next))}`]),
   ];
 }
 
@@ -73,17 +74,19 @@ function nodesOf({ nodes }: BoardLine): string {
   return nodes === 1 ? "" : `${nodes} nodes: `;
 }
 
-function lineText({ names, what, hint }: BoardLine): string {
-  const way = hint === "" ? "" : `, next: ${markdownCode(hint)}`;
-  return `${markdownCode(names)} ${markdownText(what)}${way}`;
+function lineText({ names, what, advice }: BoardLine): string {
+  return `${markdownCode(names)} ${markdownText(what)}${nextWords(advice)}`;
+}
+
+function nextWords(advice: Advice): string {
+  return advice.length === 0 ? "" : `, next: ${markdownCode(formatAdvice(advice))}`;
 }
 
 function unreachableLines(board: Board): readonly string[] {
   const unreachable = unlistedUnreachableNodes(board);
   if (unreachable.length === 0) return [];
   const lines = unreachable.map(
-    (one) =>
-      `- ${markdownCode(one.node)} ${markdownText(describeUnreachable(one, true))}${one.hint === "" ? "" : `, next: ${markdownCode(one.hint)}`}`,
+    (one) => `- ${markdownCode(one.node)} ${markdownText(describeUnreachable(one, true))}${nextWords(one.advice)}`,
   );
   return ["", "## Nodes without a current answer (still counted as applied)", "", ...lines];
 }

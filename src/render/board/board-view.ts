@@ -1,9 +1,10 @@
 import { shortTimestamp } from "../../kit/format-timestamp.ts";
 import { plural } from "../../kit/text.ts";
+import { adviceForNodes, isSameAdvice } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
+import type { Advice } from "../../model/next-step.ts";
 import { VERIFICATION_GRADES } from "../../model/observed/marker.ts";
 import { countsOnBoard } from "../../plan/fleet/board.ts";
-import { buildNodeListCommand } from "../../plan/fleet/unit-status.ts";
 import { describePackageList } from "../../plan/stages/package-list.ts";
 import type { PendingReason } from "../../plan/status/cell.ts";
 import { certificateLines } from "../text/certificate-expiry.ts";
@@ -26,8 +27,7 @@ export interface BoardLine {
   /** The number of nodes that the line covers. */
   readonly nodes: number;
   readonly what: string;
-  /** The suggested next command, or an empty string. */
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
 export interface BoardBlock {
@@ -44,7 +44,7 @@ export interface BoardBlock {
     readonly text: string;
   }[];
   /** The suggested next command for the whole unit. It is empty if there is none or a row already shows it. */
-  readonly next: string;
+  readonly next: Advice;
 }
 
 /** The maximum number of lines for one state. The rest are only counted. */
@@ -72,7 +72,9 @@ export function boardBlock(unit: BoardUnit, stableOnly: boolean): BoardBlock {
     standing: statusOf(unit),
     rows,
     loud: loudOf(unit),
-    next: rows.some(({ lines }) => lines.some(({ hint }) => hint === unit.next.hint)) ? "" : unit.next.hint,
+    next: rows.some(({ lines }) => lines.some(({ advice }) => isSameAdvice(advice, unit.next.advice)))
+      ? []
+      : unit.next.advice,
   };
 }
 
@@ -97,9 +99,9 @@ export function unlistedUnreachableNodes({ units, silent }: Board): Board["silen
   const rows = units.flatMap(({ pending }) => pending.filter(({ reason }) => IS_SILENT.has(reason)));
   const named = new Set(rows.map(({ node }) => node));
   const applied = new Set(units.flatMap((unit) => unit.applied));
-  return silent.filter(({ node, hint, behind }) => {
+  return silent.filter(({ node, advice, behind }) => {
     const own = [node, ...behind];
-    return !own.every((one) => named.has(one)) && (hint !== "" || own.some((one) => applied.has(one)));
+    return !own.every((one) => named.has(one)) && (advice.length > 0 || own.some((one) => applied.has(one)));
   });
 }
 
@@ -139,15 +141,15 @@ function appliedLines({ applied, grades, oldest_read }: BoardUnit, stableOnly: b
   );
   const read = stableOnly || oldest_read === null ? [] : [`last verified ${shortTimestamp(oldest_read)}`];
   const what = [...(graded.length === 0 ? [] : [graded.join(", ")]), ...read].join("; ");
-  return [{ names: formatNodeNames(applied), nodes: applied.length, what, hint: "" }];
+  return [{ names: formatNodeNames(applied), nodes: applied.length, what, advice: [] }];
 }
 
 function claimWords({ node, note, by, at }: BoardUnit["claims"][number]): NodeMessage {
-  return { node, kind: "claimed", since: null, what: `"${note}" (${by}, ${at.slice(0, 10)})`, hint: "" };
+  return { node, kind: "claimed", since: null, what: `"${note}" (${by}, ${at.slice(0, 10)})`, advice: [] };
 }
 
 function declineWords({ node, reason, by }: BoardUnit["not_for_me"][number]): NodeMessage {
-  return { node, kind: "declined", since: null, what: `"${reason}" (${by})`, hint: "" };
+  return { node, kind: "declined", since: null, what: `"${reason}" (${by})`, advice: [] };
 }
 
 /** Pending reasons whose detail comes from the last connection attempt, and so changes between runs. */
@@ -159,12 +161,12 @@ const UNIT_WIDE_REASONS = new Set(["paused", "canceled"]);
 const OBSERVED = "";
 
 function pendingWords({ next, enforced }: BoardUnit, stableOnly: boolean): (pending: PendingNode) => NodeMessage {
-  return ({ node, reason, since, detail, hint }) => {
-    if (!enforced && reason === "due") return { node, kind: OBSERVED, since, what: detail, hint };
+  return ({ node, reason, since, detail, advice }) => {
+    if (!enforced && reason === "due") return { node, kind: OBSERVED, since, what: detail, advice };
     if (next.kind === "stopped" && UNIT_WIDE_REASONS.has(reason))
-      return { node, kind: reason, since, what: "", hint: "" };
+      return { node, kind: reason, since, what: "", advice: [] };
     const detailText = stableOnly && VOLATILE_REASONS.has(reason) ? "" : detail;
-    return { node, kind: reason, since, what: stripReasonPrefix(reason, detailText), hint };
+    return { node, kind: reason, since, what: stripReasonPrefix(reason, detailText), advice };
   };
 }
 
@@ -177,20 +179,14 @@ function folded(unit: string, words: readonly NodeMessage[]): readonly BoardLine
 
 function lineOf(group: NodeGroupMessage, unit: string): BoardLine {
   const { nodes, kind, what } = group;
-  const hint = fillNodePlaceholder(group.hint, nodes, unit);
+  const advice = adviceForNodes(group.advice, nodes, unit);
   const who = { names: formatNodeNames(nodes), nodes: nodes.length };
-  if (kind === OBSERVED || kind === "claimed" || kind === "declined") return { ...who, what, hint };
+  if (kind === OBSERVED || kind === "claimed" || kind === "declined") return { ...who, what, advice };
   return {
     ...who,
     what: [`${pendingReasonLabel(kind)}${sinceOf(group)}`, what].filter((part) => part !== "").join(": "),
-    hint,
+    advice,
   };
-}
-
-/** Fills in a hint's `NODE` placeholder to make one runnable command for a group of nodes. */
-export function fillNodePlaceholder(hint: string, nodes: readonly string[], unit: string): string {
-  if (!/ NODE$/.test(hint)) return hint.replace(" NODE ", ` ${nodes[0]} `);
-  return buildNodeListCommand(hint.slice(0, -" NODE".length), nodes, unit);
 }
 
 function sinceOf({ since, andLater, what }: NodeGroupMessage): string {
@@ -203,7 +199,7 @@ function restLine(groups: readonly NodeGroupMessage[]): BoardLine {
   for (const { kind, nodes } of groups) kinds.set(kind, (kinds.get(kind) ?? 0) + nodes.length);
   const all = [...kinds.values()].reduce((sum, count) => sum + count, 0);
   const what = [...kinds].map(([kind, count]) => `${count} ${pendingReasonLabel(kind) || "only observed"}`).join(", ");
-  return { names: "and more", nodes: all, what, hint: "rollcall board --json" };
+  return { names: "and more", nodes: all, what, advice: [{ do: "run", command: "rollcall board --json" }] };
 }
 
 const TELLING: ReadonlySet<BoardUnit["next"]["kind"]> = new Set(["start", "stopped", "waiting", "out-of-hours"]);

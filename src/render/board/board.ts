@@ -1,8 +1,11 @@
 import { shortTimestamp } from "../../kit/format-timestamp.ts";
 import type { Board } from "../../model/document/board.ts";
+import { formatAdvice } from "../../model/next-step.ts";
 import { describeFreeze } from "../../observed/freeze.ts";
 import type { Paint } from "../text/colour.ts";
+import { PLAIN } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
+import { nextLines } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { clipToWidth } from "../text/wrap.ts";
 import {
@@ -40,7 +43,7 @@ function unreachableLines(board: Board, paint: Paint): readonly string[] {
   const rows = shown.map((one) => [
     one.node,
     escapeUnprintable(describeUnreachable(one, false)),
-    one.hint === "" ? "" : paint.cyan(`next: ${one.hint}`),
+    nextLines(one.advice, paint).map(paint.cyan).join(""),
   ]);
   const more = unreachable.length - shown.length;
   return [
@@ -81,7 +84,9 @@ export function boardSourceWarnings({ source, branch, unmerged, refused }: Board
   return [
     ...(refused === undefined
       ? []
-      : [`no run applies ${name}: ${escapeUnprintable(refused.message)}. ${escapeUnprintable(refused.hint)}`]),
+      : [
+          `no run applies ${name}: ${escapeUnprintable(refused.message)}. ${escapeUnprintable(formatAdvice(refused.hint))}`,
+        ]),
     ...(unmerged ? [`local changes that are not on ${name} are not shown`] : []),
   ];
 }
@@ -122,7 +127,7 @@ function rowLines(block: BoardBlock, paint: Paint): readonly string[] {
     const colour = label === "OVERRIDE" ? paint.red : label === "expiry" ? paint.dim : paint.yellow;
     return `  ${colour(label.padEnd(LABEL))}  ${escapeUnprintable(text)}`;
   });
-  const next = block.next === "" ? [] : [`  ${paint.cyan(`next: ${escapeUnprintable(block.next)}`)}`];
+  const next = nextLines(block.next, paint).map((line) => `  ${paint.cyan(line)}`);
   return [...lines.map((line, index) => paintLine(line, colours[index] ?? same, paint)), ...loud, ...next];
 }
 
@@ -131,10 +136,10 @@ const LABEL = "not for me".length;
 const FEW = 4;
 
 function cells({ label, count, lines }: BoardRow): readonly (readonly string[])[] {
-  const [first, ...more] = lines.map(({ names, nodes, what, hint }) => [
+  const [first, ...more] = lines.map(({ names, nodes, what, advice }) => [
     escapeUnprintable(nodes > FEW && label !== "applied" ? `${nodes} nodes: ${names}` : names),
     escapeUnprintable(what),
-    hint === "" ? "" : `next: ${escapeUnprintable(hint)}`,
+    nextLines(advice, PLAIN).join(""),
   ]);
   const begin = [label.padEnd(LABEL), String(count).padStart(5)];
   return [[...begin, ...(first ?? [])], ...more.map((cell) => ["", "", ...cell])];

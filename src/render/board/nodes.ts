@@ -3,6 +3,7 @@ import { plural } from "../../kit/text.ts";
 import type { NodeStatus, UnitOnNodeStatus } from "../../plan/status/node-status.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
+import { nextLines } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { describePending, stripReasonPrefix } from "./board-view.ts";
 
@@ -78,14 +79,14 @@ export function renderNode(node: NodeStatus, paint: Paint): string {
 }
 
 function unitRow(
-  { unit, state, reason, detail, hint, last_applied }: UnitOnNodeStatus,
+  { unit, state, reason, detail, advice, last_applied }: UnitOnNodeStatus,
   paint: Paint,
 ): readonly string[] {
   const last = last_applied === null ? "" : lastWords(last_applied);
   const words = [
     reason === null ? detail : describePending({ reason, detail }),
     state === "applied" ? last : last === "" ? "" : `before: ${last}`,
-    hint === "" ? "" : `next: ${hint}`,
+    ...nextLines(advice, paint),
   ];
   const colour =
     state === "applied" ? paint.green : state === "pending" || state === "claimed" ? paint.yellow : paint.dim;

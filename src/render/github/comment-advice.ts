@@ -1,55 +1,112 @@
+import {
+  adviceOf,
+  type Hint,
+  leadOf,
+  type NextStep,
+  type NodeEditCommand,
+  REASON_FLAG,
+  type ReconcileOverride,
+  rolloutWords,
+} from "../../model/next-step.ts";
+import { type Paint, PLAIN } from "../text/colour.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
+import { truncateText } from "../text/truncate-text.ts";
 
-/** A rollcall command starts a word, unlike the one in `/rollcall` or in a path. */
-const command = (words: string): RegExp => new RegExp(String.raw`(?<![\w./-])rollcall ${words}`, "g");
+/** Words, or a comment that the reader can copy. */
+type Part = string | { readonly comment: string };
 
-const NAME = String.raw`([\w.:@-]*\w)`;
-const GENERATION = String.raw`(?: --generation \d+)?`;
-const inNodeFile = (edit: string): string => `in a pull request, edit roster/nodes/$1.yaml and ${edit}`;
+/** An instruction can quote text of any length from git. */
+const MAX_WORDS_LENGTH = 1000;
 
-const withInput = (input: string): string => `start reconcile.yml under Actions with a reason in ${input}`;
-const BUMP = "open a pull request with any edit in roster/, and comment /rollcall bump on it";
+/** The paint of a command's output in a reply. Its advice is what a reader without a clone can do. */
+export const COMMENT_PAINT: Paint = { ...PLAIN, step: (step) => partsOf(step).map(plainText).join("") };
 
-/** How to do on GitHub what each advised command does in a clone. The first match wins. */
-const REWRITES: readonly (readonly [RegExp, string])[] = [
-  [command("rollout (?:nodes|get) "), "/rollcall status "],
-  [command("rollout "), "/rollcall "],
-  [command(String.raw`(freeze|unfreeze)\b`), "/rollcall $1"],
-  [command("board(?! -)"), "/rollcall status"],
-  [command(String.raw`reconcile\b(?! --)`), "/rollcall reconcile"],
-  [command("revert COMMIT"), "/rollcall revert on the merged pull request"],
-  [command("parcel withdraw "), "/rollcall revert parcel:"],
-  [command("parcel new ID"), "add parcels/ID/parcel.yaml in a pull request"],
-  [command(`node (down|up) ${NAME}${GENERATION}`), "/rollcall $1 $2"],
-  [command("node show "), "/rollcall check "],
-  [command(`node set ${NAME} enabled=${GENERATION}`), inNodeFile("remove enabled: false")],
-  [command(`node set ${NAME} --machine-id ${NAME}${GENERATION}`), inNodeFile("set machine_id: $2")],
-  [command(`node decline ${NAME} ${NAME}${GENERATION}(?: --reason "…")?`), inNodeFile("add $2 to declines")],
-  [command(`node claim ${NAME} ${NAME}${GENERATION}(?: --note "…")?`), inNodeFile("add $2 to claims")],
-  [command(`node adopt ${NAME} --remove`), inNodeFile("remove adopt")],
-  [command(`node adopt ${NAME} --reason "…"`), inNodeFile("add adopt")],
-  [/Run: rollcall generation bump(?: --[a-z]+ \w+)*/g, BUMP],
-  [/open a pull request with rollcall generation bump/g, BUMP],
-  [command('reconcile --take-over-lock --reason "…"'), withInput("take_over_lock")],
-  [command('reconcile --main-rewritten --reason "…"'), withInput("main_rewritten")],
-  [command('reconcile --state-lost --reason "…"'), withInput("accept_escalation")],
-  [command("(apply|check|audit) --unit "), "/rollcall $1 "],
-  [command('(apply|check|revert|keep) (?=[\\w"])'), "/rollcall $1 "],
-  [command(String.raw`audit\b(?! --| finds| reads)`), "/rollcall audit"],
-];
-
-/** Rewrites the commands that a text advises into comments, so that its reader needs no clone. */
-export function withCommentCommands(text: string): string {
-  return REWRITES.reduce((sofar, [pattern, replacement]) => sofar.replace(pattern, replacement), text);
+/** Formats advice as Markdown, with each comment as code. */
+export function markdownAdvice(hint: Hint): string {
+  return adviceOf(hint)
+    .map((step) => partsOf(step).map(markdown).join(""))
+    .join(", or ");
 }
 
-/** Matches a comment up to the punctuation or the words with which its sentence continues. */
-const COMMENT = /(\/rollcall [a-z-]+(?: (?!on |again\b)(?:"[^"]*"|[\w.:@/-]*\w))*)/;
+function plainText(part: Part): string {
+  return typeof part === "string" ? part : part.comment;
+}
 
-/** Formats advice as Markdown, with each comment as code that can be copied. */
-export function markdownAdvice(text: string): string {
-  return withCommentCommands(text)
-    .split(COMMENT)
-    .map((part, index) => (index % 2 === 1 ? markdownCode(part) : markdownText(part)))
-    .join("");
+function markdown(part: Part): string {
+  return typeof part === "string" ? markdownText(truncateText(part, MAX_WORDS_LENGTH)) : markdownCode(part.comment);
+}
+
+function partsOf(step: NextStep): readonly Part[] {
+  return [leadOf(step), ...onGitHub(step), step.after ?? ""];
+}
+
+/** The input of the reconcile workflow for each override. */
+const INPUTS: Readonly<Record<ReconcileOverride, string>> = {
+  "take-over-lock": "take_over_lock",
+  "main-rewritten": "main_rewritten",
+  "state-lost": "accept_escalation",
+};
+
+function onGitHub(step: NextStep): readonly Part[] {
+  switch (step.do) {
+    case "follow":
+      return [step.text];
+    case "run":
+      return [step.command];
+    case "bump":
+      return ["open a pull request with any edit in roster/, and comment ", comment("bump"), " on it"];
+    case "reconcile":
+      return step.override === undefined
+        ? [comment("reconcile")]
+        : [`start reconcile.yml under Actions with a reason in ${INPUTS[step.override]}`];
+    case "accept":
+    case "unfreeze":
+      return [comment(step.do)];
+    case "show-board":
+      return [comment("status")];
+    case "revert-commit":
+      return [comment("revert"), " on the merged pull request"];
+    case "create-parcel":
+      return ["add parcels/ID/parcel.yaml in a pull request"];
+    case "revert":
+      return [comment("revert", step.unit)];
+    case "withdraw":
+      return [comment("revert", step.unit, REASON_FLAG)];
+    case "show-status":
+    case "list-nodes":
+      return [comment("status", step.unit)];
+    case "show-node":
+      return [comment("check", step.node)];
+    case "apply":
+    case "check":
+    case "audit":
+      return [comment(step.do, step.unit ?? "", ...(step.nodes ?? []))];
+    default:
+      return ["node" in step ? nodeEdit(step) : comment(...rolloutWords(step))];
+  }
+}
+
+function nodeEdit(edit: NodeEditCommand): Part {
+  const inFile = (words: string): string => `in a pull request, edit roster/nodes/${edit.node}.yaml and ${words}`;
+  switch (edit.do) {
+    case "mark-down":
+      return comment("down", edit.node, REASON_FLAG);
+    case "mark-up":
+      return comment("up", edit.node);
+    case "enable":
+      return inFile("remove enabled: false");
+    case "adopt":
+      return inFile("add adopt");
+    case "decline":
+      return inFile(`add ${edit.unit} to declines`);
+    case "claim":
+      return inFile(`add ${edit.unit} to claims`);
+    case "set-machine-id":
+      return inFile(`set machine_id: ${edit.machineId}`);
+  }
+}
+
+/** An empty word is left out, such as the unit of a command that applies to the pull request on which it stands. */
+function comment(...words: readonly string[]): Part {
+  return { comment: ["/rollcall", ...words.filter((word) => word !== "")].join(" ") };
 }

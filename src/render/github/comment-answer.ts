@@ -1,5 +1,4 @@
 import { codeBlock, markdownCode } from "../text/markdown-text.ts";
-import { withCommentCommands } from "./comment-advice.ts";
 
 /** The maximum length of command output in a reply. It is well below GitHub's limit of 65,536, for readability. */
 const MAX_CHARACTERS = 20_000;
@@ -25,7 +24,7 @@ export interface CommentAnswer {
  * markers.
  */
 export function renderCommentAnswer({ to, headline, output, after }: CommentAnswer): string {
-  const printed = output === null || output.trim() === "" ? [] : [printedLines(withCommentCommands(output))];
+  const printed = output === null || output.trim() === "" ? [] : [printedLines(output)];
   return `${[`${replyMarker(to)}\n${headline}`, ...printed, ...after].join("\n\n")}\n`;
 }
 

@@ -1,6 +1,7 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
+import type { Hint } from "../../model/next-step.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
@@ -26,7 +27,7 @@ export interface RolloutIssueView extends MergeRow {
   readonly title: string;
   /** How the rollout started, or null if it has not. */
   readonly start: Pick<Rollout, "generation" | "commit" | "createdBy" | "createdAt"> | null;
-  /** The signals that an operator can send, in addition to the command in `hint`. */
+  /** The signals that an operator can send, in addition to those in `advice`. */
   readonly signals: readonly AllowedSignal[];
   /** The node names in each wave. */
   readonly wavesOf: readonly (readonly string[])[];
@@ -61,7 +62,7 @@ export function rolloutIssue(view: RolloutIssueView, notified: Notified = NOT_NO
     `${markdownCode(id)}: ${facts.join(" · ")}`,
     ...(detail === "" ? [] : ["", markdownText(truncateText(detail, 600))]),
     ...(view.packageLists?.length ? ["", ...packageListsMarkdown(view.packageLists)] : []),
-    ...(view.steps.length === 0 ? [] : ["", `**next:** ${view.steps.map(markdownAdvice).join(", or ")}`]),
+    ...(view.steps.length === 0 ? [] : ["", `**next:** ${markdownAdvice(view.steps)}`]),
     ...(view.signals.length === 0 ? [] : ["", ...view.signals.map(signalLine)]),
     ...(view.steps.length + view.signals.length === 0 ? [] : ["", "Post a command as a comment here."]),
     "",
@@ -91,8 +92,8 @@ function startFacts({ generation, commit, createdBy, createdAt }: NonNullable<Ro
   ];
 }
 
-function signalLine({ command, effect }: AllowedSignal): string {
-  return `- ${markdownAdvice(command)}: ${markdownText(effect)}`;
+function signalLine({ step, effect }: AllowedSignal): string {
+  return `- ${markdownAdvice([step])}: ${markdownText(effect)}`;
 }
 
 function waveLine(nodes: readonly string[], index: number, wave: number | null): string {
@@ -105,7 +106,7 @@ export interface Incident {
   /** The kind of incident, such as `fenced`, `foreign-fleet` or `unrecorded`. */
   readonly code: string;
   readonly message: string;
-  readonly todo: string;
+  readonly todo: Hint;
 }
 
 export function incidentMark({ node, code }: Pick<Incident, "node" | "code">): string {
@@ -138,7 +139,7 @@ export function incidentIssue(incident: Incident, run: string | null): IssueText
 export interface RefusalView {
   readonly code: string;
   readonly message: string;
-  readonly hint: string;
+  readonly hint: Hint;
   readonly escalations: readonly Escalation[];
   readonly notes: readonly string[];
   readonly run: string | null;
@@ -205,7 +206,7 @@ function refusalLines({ code, message, hint, escalations, notes, run, held }: Re
       ? []
       : ["", ...notes.slice(0, 20).map((note) => `- ${markdownText(truncateText(note, 300))}`)]),
     "",
-    `next: ${markdownAdvice(truncateText(hint, 1000))}`,
+    `next: ${markdownAdvice(hint)}`,
     ...(run === null ? [] : ["", `[The run](${run})`]),
   ];
 }

@@ -1,12 +1,13 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
+import type { Hint } from "../../model/next-step.ts";
 import type { Freeze } from "../../observed/freeze.ts";
 import { failuresFirst, isSettledStatus } from "../../plan/fleet/unit-status.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { PLAN_COMMENT_MARKER } from "../plan/plan-mark.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
-import { markdownAdvice, withCommentCommands } from "./comment-advice.ts";
+import { markdownAdvice } from "./comment-advice.ts";
 import { freezeAlert } from "./freeze-alert.ts";
 import { failureLine, type MergeRow } from "./merge-summary.ts";
 import { type Notified, notifiedLines, readNotified } from "./notified.ts";
@@ -41,7 +42,7 @@ export interface MergeStatusView {
   /** True if main was invalid after the merge, so that no run applied it on its own. */
   readonly wasInvalid?: boolean;
   /** Why the run refused to apply the merge, or null if it did not. */
-  readonly refusal: { readonly code: string; readonly message: string; readonly hint: string } | null;
+  readonly refusal: { readonly code: string; readonly message: string; readonly hint: Hint } | null;
   /** The URL of the workflow run that writes the status, or null if there is none. */
   readonly run: string | null;
 }
@@ -247,19 +248,16 @@ function nextLines({ rows, replaced, promotion, blockedBy }: MergeStatusView): r
   if (blockedBy != null && !rows.every(isSettledStatus)) return [describeBlockedRuns(blockedBy)];
   const lines = failuresFirst(rows).flatMap(({ steps, standing }) => {
     const commands = steps.flatMap((step) => {
-      const comment = withCommentCommands(step).replace(
-        replaced.length > 0 ? /^(\/rollcall promote) \S+/ : /^(\/rollcall promote|\/rollcall revert(?! parcel:)) \S+/,
-        "$1",
-      );
-      const [, options] = /^\/rollcall promote(.*)$/.exec(comment) ?? [];
-      return options === undefined || promotion === undefined
-        ? markdownAdvice(comment)
-        : promotionCommands(promotion, options);
+      if (step.do === "promote" && promotion !== undefined)
+        return promotionCommands(promotion, step.needsReason === true);
+      const needsNoUnit = step.do === "promote" || (step.do === "revert" && replaced.length === 0);
+      return markdownAdvice([needsNoUnit ? { ...step, unit: "" } : step]);
     });
     const advice = commands.join(", or ");
     if (standing === "due") return ["The run continues by itself. If none is active, comment `/rollcall reconcile`."];
     if (standing === "staged" && advice === "") return promotion === undefined ? [] : [describeUnready(promotion)];
-    const isOptional = standing === "out-of-hours" || (standing === "staged" && advice.includes("--reason"));
+    const isEarly = steps.some((step) => "needsReason" in step);
+    const isOptional = standing === "out-of-hours" || (standing === "staged" && isEarly);
     if (isOptional) return [`The first scheduled run after that time continues. To continue now, comment ${advice}.`];
     if (standing === "staged") return [`**next:** someone with write access comments ${advice}`];
     return advice === "" ? [] : [`**next:** ${advice}`];
@@ -271,6 +269,6 @@ function refusalLines({ code, message, hint }: NonNullable<MergeStatusView["refu
   return [
     `${markdownCode(code)}: ${markdownText(truncateText(message, 1000))}. No node was changed.`,
     "",
-    `**next:** ${markdownAdvice(truncateText(hint, 1000))}`,
+    `**next:** ${markdownAdvice(hint)}`,
   ];
 }

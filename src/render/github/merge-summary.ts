@@ -1,5 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
+import type { Advice, Hint } from "../../model/next-step.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { PlanDifference } from "../../plan/document/plan-diff.ts";
 import type { PackageList } from "../../plan/stages/package-list.ts";
@@ -20,11 +21,11 @@ export interface MergeRow {
   readonly targets: number;
   readonly failed: readonly { readonly node: string; readonly outcome: string; readonly message: string }[];
   readonly detail: string;
-  readonly hint: string;
+  readonly advice: Advice;
   /** For a recurring parcel, when its next round is due. `detail` includes it. */
   readonly schedule?: string;
-  /** Everything that a person can do, which includes `hint`. */
-  readonly steps: readonly string[];
+  /** Everything that a person can do, which includes `advice`. */
+  readonly steps: Advice;
   readonly escapes: readonly GateOverride[];
   readonly packageLists?: readonly PackageList[] | undefined;
 }
@@ -36,7 +37,7 @@ export interface MergeView {
   /** A one-line description of the run's status or outcome. */
   readonly standing: string;
   /** The suggested next steps, if any. */
-  readonly todo: readonly string[];
+  readonly todo: readonly Hint[];
   readonly rows: readonly MergeRow[];
   readonly pullRequests: readonly { readonly number: number; readonly url: string }[];
   readonly escalations: readonly Escalation[];

@@ -1,3 +1,4 @@
+import { REASON_FLAG } from "../../model/next-step.ts";
 import { unitNames } from "../plan/overview/effects.ts";
 import {
   type CarriedChange,
@@ -43,9 +44,14 @@ export function carriedParagraph(carried: readonly CarriedChange[], isPromoted =
  * Returns the forms of `/rollcall promote` that work now, as Markdown. `options` is what follows the command, and with it
  * units that are not ready can be promoted too.
  */
-export function promotionCommands({ asked, choices }: PromotionView, options: string): readonly string[] {
+export function promotionCommands(
+  { asked, choices }: PromotionView,
+  needsReason: boolean,
+  named: readonly string[] = [],
+): readonly string[] {
+  const options = [...named, ...(needsReason ? [REASON_FLAG] : [])].map((word) => ` ${word}`).join("");
   const works = ({ units, unready }: PromotionChoice): boolean =>
-    units.length > 0 && (options.includes("--reason") || unready.length === 0);
+    units.length > 0 && (needsReason || unready.length === 0);
   if (choices === null) return works(asked) ? [markdown(code(`/rollcall promote${options}`))] : [];
   return Object.entries(choices).flatMap(([flag, choice]) => {
     const command = code(`/rollcall promote --${flag}${options}`);

@@ -4,7 +4,7 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { FINAL_ROLLOUT_STATES } from "../../plan/rollout/rollout.ts";
-import { unreachableHint } from "../../plan/status/authority.ts";
+import { unreachableAdvice } from "../../plan/status/authority.ts";
 import { type ExclusionReason, findExclusion, type NodeFinding } from "../../plan/status/excluded-findings.ts";
 import { driftIgnoreMatcher } from "../../plan/status/ignored-drift.ts";
 import { type NodeStatus, nodeStatuses } from "../../plan/status/node-status.ts";
@@ -62,8 +62,8 @@ export function pageView(
   updates: PageView["updates"] = [],
 ): PageView {
   const patience = { now, staleMs: state.fleet.rollout.heartbeatStaleMs };
-  const hints = new Map(
-    state.nodes.map((node) => [node.name, unreachableHint(node, observedState.heartbeats.get(node.name), patience)]),
+  const advised = new Map(
+    state.nodes.map((node) => [node.name, unreachableAdvice(node, observedState.heartbeats.get(node.name), patience)]),
   );
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const rules = { state, ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now) };
@@ -75,7 +75,7 @@ export function pageView(
     at: now.toISOString(),
     board,
     updates,
-    silent: board.silent.map((one) => ({ ...one, hint: hints.get(one.node) ?? one.hint })),
+    silent: board.silent.map((one) => ({ ...one, advice: advised.get(one.node) ?? one.advice })),
     nodes: nodeStatuses(state, observedState, board, now),
     rollouts: [...observedState.rollouts.values()]
       .flatMap(rolloutView)

@@ -89,10 +89,10 @@ function header({ at, board, nodes: all }: PageView): Html {
 }
 
 function todo(causes: readonly TodoItem[]): Html {
-  const items = causes.map(({ subject, what, units: waiting, since, why, hint }) => {
+  const items = causes.map(({ subject, what, units: waiting, since, why, advice }) => {
     const links = waiting.map((unit) => html` <a href="#${unit}">${unit}</a>`);
     const start = since === null ? EMPTY_HTML : html` since ${renderTime(since)}`;
-    return html`<li class=f><h3>${subject} <span class=you>${what}</span> <small>${links}${start}</small></h3>${why.map((line) => html`<p>${line}</p>`)}${renderCommands(hint)}
+    return html`<li class=f><h3>${subject} <span class=you>${what}</span> <small>${links}${start}</small></h3>${why.map((line) => html`<p>${line}</p>`)}${renderCommands(advice)}
 `;
   });
   return html`<section id=todo><h2>What to do</h2>${items.length === 0 ? html`<p class=dim>Nothing.</p>` : html`<ol>${items}</ol>`}</section>

@@ -1,5 +1,6 @@
 import { plural } from "../../kit/text.ts";
 import type { Board } from "../../model/document/board.ts";
+import { RECONCILE } from "../../model/next-step.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageRollout, PageView, WaveView } from "./page-view.ts";
@@ -15,7 +16,7 @@ export function inProgressSection({ board, rollouts }: PageView, causes: readonl
     .slice(0, MAX_UNITS)
     .join(
       ", ",
-    )}${next.length > MAX_UNITS ? ` and ${next.length - MAX_UNITS} more units` : ""}</p>${renderCommands("rollcall reconcile")}</article>`;
+    )}${next.length > MAX_UNITS ? ` and ${next.length - MAX_UNITS} more units` : ""}</p>${renderCommands([RECONCILE])}</article>`;
   return html`<section id=now><h2>In progress</h2>
 ${open.slice(0, MAX_OPEN).map((rollout) => rolloutArticle(rollout, causes))}${next.length === 0 ? EMPTY_HTML : waiting}${
   open.length + next.length === 0 ? html`<p class=dim>No rollout is open.</p>` : EMPTY_HTML

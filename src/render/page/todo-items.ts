@@ -1,13 +1,9 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
+import { adviceForNodes, isLeftToNextRun, isSameAdvice, MAX_NAMED_NODES } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
-import {
-  boardBlock,
-  describeNodesBehind,
-  fillNodePlaceholder,
-  pendingReasonLabel,
-  stripReasonPrefix,
-} from "../board/board-view.ts";
+import { type Advice, formatAdvice } from "../../model/next-step.ts";
+import { boardBlock, describeNodesBehind, pendingReasonLabel, stripReasonPrefix } from "../board/board-view.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { groupNodeMessages, type NodeGroupMessage } from "../text/node-groups.ts";
 import { formatNodeNames } from "../text/node-names.ts";
@@ -25,14 +21,12 @@ export interface TodoItem {
   /** When the problem began (RFC 3339), or null if that is unknown. */
   readonly since: string | null;
   readonly why: readonly string[];
-  /** The suggested command, or an empty string if there is none. */
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
 /** The symbol for a pending node: waiting for its turn, needing an operator, or unreachable. */
 export type PendingSymbol = "waits" | "you" | "silent";
 
-const BY_THE_NEXT_RUN = "rollcall reconcile";
 const SILENT = new Set(["unreachable", "stale", "never-reported", "down"]);
 /** The pending reasons that do not indicate a problem with the node. */
 const WAITS = new Set([
@@ -40,15 +34,15 @@ const WAITS = new Set([
   ...["unfinished", "unread", "secret-changed", "other-digest"],
 ]);
 
-export function pendingSymbolOf({ reason, hint }: Pick<PendingNode, "reason" | "hint">): PendingSymbol {
-  if (hint === BY_THE_NEXT_RUN || WAITS.has(reason)) return "waits";
+export function pendingSymbolOf({ reason, advice }: Pick<PendingNode, "reason" | "advice">): PendingSymbol {
+  if (isLeftToNextRun(advice) || WAITS.has(reason)) return "waits";
   return SILENT.has(reason) ? "silent" : "you";
 }
 
 /** Builds the to-do list, with units before unreachable nodes. Items that need the same command are merged. */
 export function todoItemsOf({ board, silent }: Pick<PageView, "board" | "silent">): readonly TodoItem[] {
   const units = board.units.filter(({ enforced }) => enforced).flatMap(causesOfUnit);
-  const byCommand = groupBy(units, (cause) => (cause.hint === "" ? cause : cause.hint));
+  const byCommand = groupBy(units, (cause) => formatAdvice(cause.advice) || cause);
   return [...[...byCommand.values()].map(merged), ...silence(silent), ...damage(board)];
 }
 
@@ -61,21 +55,21 @@ export function stripRepeatedErrors(text: string, causes: readonly TodoItem[]): 
 
 /** Returns the units that the next run will advance. */
 export function unitsDueNextRun({ units }: Board): readonly BoardUnit[] {
-  return units.filter(({ enforced, next }) => enforced && next.hint === BY_THE_NEXT_RUN);
+  return units.filter(({ enforced, next }) => enforced && isLeftToNextRun(next.advice));
 }
 
 function causesOfUnit(unit: BoardUnit): readonly TodoItem[] {
   const stuck = unit.pending.filter((one) => pendingSymbolOf(one) === "you");
-  const words = stuck.map(({ node, reason, since, detail, hint }) => ({
+  const words = stuck.map(({ node, reason, since, detail, advice }) => ({
     node,
     kind: reason,
     since,
-    hint: nameless(hint, node),
+    advice,
     what: stripReasonPrefix(reason, detail),
   }));
-  const groups = groupNodeMessages(words);
-  const causes = groups.flatMap(({ nodes, kind, since, what, hint }): readonly TodoItem[] =>
-    hint === ""
+  const groups = groupNodeMessages(words, true);
+  const causes = groups.flatMap(({ nodes, kind, since, what, advice }): readonly TodoItem[] =>
+    advice.length === 0
       ? []
       : [
           {
@@ -83,13 +77,16 @@ function causesOfUnit(unit: BoardUnit): readonly TodoItem[] {
             what: pendingReasonLabel(kind),
             units: [unit.unit],
             since,
-            hint: fillNodePlaceholder(hint, nodes, unit.unit),
+            advice: adviceForNodes(advice, nodes, unit.unit),
           },
         ],
   );
-  const held = groups.filter(({ hint }) => hint === "");
-  const isTold = unit.next.hint === "" ? held.length === 0 : causes.some(({ hint }) => hint === unit.next.hint);
-  const isOther = unit.standing === "silent" || unit.next.hint === BY_THE_NEXT_RUN;
+  const held = groups.filter(({ advice }) => advice.length === 0);
+  const isTold =
+    unit.next.advice.length === 0
+      ? held.length === 0
+      : causes.some(({ advice }) => isSameAdvice(advice, unit.next.advice));
+  const isOther = unit.standing === "silent" || isLeftToNextRun(unit.next.advice);
   return isTold || isOther ? causes : [wholeUnit(unit, held), ...causes];
 }
 
@@ -109,7 +106,7 @@ function wholeUnit(unit: BoardUnit, held: readonly NodeGroupMessage[]): TodoItem
     why: [...new Set(reasons), others === 0 ? "" : `${plural(others, isFailed ? "more node" : "node")} pending`].filter(
       (one) => one !== "",
     ),
-    hint: next.hint,
+    advice: next.advice,
   };
 }
 
@@ -128,17 +125,17 @@ function merged(causes: readonly TodoItem[]): TodoItem {
 
 /** Builds the to-do items for unreachable nodes, listing each node once however many units it blocks. */
 function silence(unreachable: PageView["silent"]): readonly TodoItem[] {
-  const words = unreachable.map(({ node, reason, since, detail, hint, behind }) => {
+  const words = unreachable.map(({ node, reason, since, detail, advice, behind }) => {
     const through = behind.length === 0 ? [] : [`cuts off ${describeNodesBehind(behind)}`];
-    return { node, kind: reason, since, what: [detail, ...through].join("; "), hint: nameless(hint, node) };
+    return { node, kind: reason, since, what: [detail, ...through].join("; "), advice };
   });
-  return groupNodeMessages(words).map(({ nodes, since, what, hint }) => ({
+  return groupNodeMessages(words, true).map(({ nodes, since, what, advice }) => ({
     ...about(nodes, what),
     what: what === "" ? "not checked lately" : nodes.length === 1 ? "does not answer" : "do not answer",
     units: [],
     since,
     // For a large group the command names only one node, which is enough to diagnose them all.
-    hint: fillNodePlaceholder(hint, nodes.length <= MAX_NAMED ? nodes : nodes.slice(0, 1), ""),
+    advice: adviceForNodes(advice, nodes.length <= MAX_NAMED_NODES ? nodes : nodes.slice(0, 1), ""),
   }));
 }
 
@@ -151,19 +148,9 @@ function about(nodes: readonly string[], detail: string): Pick<TodoItem, "subjec
 
 const FEW = 3;
 
-/** Replaces the node's name in a hint with `NODE`, so that hints for different nodes can be grouped. */
-function nameless(hint: string, node: string): string {
-  return hint
-    .split(" ")
-    .map((word) => (word === node ? "NODE" : word))
-    .join(" ");
-}
-
-const MAX_NAMED = 8;
-
 function damage({ damaged }: Board): readonly TodoItem[] {
   if (damaged.length === 0) return [];
   const why = damaged.slice(0, MAX_REASONS).map(({ path, message }) => `${path}: ${message}`);
   const what = `${plural(damaged.length, "file")} cannot be read and ${damaged.length === 1 ? "is" : "are"} ignored`;
-  return [{ subject: "the observed state", what, units: [], since: null, why, hint: "" }];
+  return [{ subject: "the observed state", what, units: [], since: null, why, advice: [] }];
 }

@@ -1,3 +1,4 @@
+import { formatAdvice } from "../../model/next-step.ts";
 import { type BoardBlock, boardBlock } from "../board/board-view.ts";
 import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
@@ -15,14 +16,14 @@ function article({ unit, name, targets, standing, rows, loud, next }: BoardBlock
   const filled = rows.filter(({ count }) => count > 0);
   // Each command is shown only once, next to the first line that suggests it.
   const first = new Map(
-    [...filled].reverse().flatMap(({ lines }) => [...lines].reverse().map((line) => [line.hint, line])),
+    [...filled].reverse().flatMap(({ lines }) => [...lines].reverse().map((line) => [formatAdvice(line.advice), line])),
   );
   return html`<article class="f unit" id="${unit.unit}"><h3>${name} <small>${unit.title}</small></h3><p>${standing} <small>${targets}</small></p>
 ${loud.map(({ label, text }) => html`<p class=you><b>${label}</b> ${text}</p>`)}<dl>${filled.map(
     ({ label, count, lines }) =>
       html`<dt>${label} ${formatCount(count)}${lines.map(
         (line) =>
-          html`<dd><b>${line.names}</b> ${textWithTimes(stripRepeatedErrors(line.what, causes))}${first.get(line.hint) === line ? renderCommands(line.hint) : EMPTY_HTML}`,
+          html`<dd><b>${line.names}</b> ${textWithTimes(stripRepeatedErrors(line.what, causes))}${first.get(formatAdvice(line.advice)) === line ? renderCommands(line.advice) : EMPTY_HTML}`,
       )}`,
   )}</dl>${renderCommands(next)}</article>
 `;

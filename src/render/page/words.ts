@@ -1,4 +1,5 @@
-import { EMPTY_HTML, type Html, html } from "./html.ts";
+import { type Advice, formatStep, leadOf } from "../../model/next-step.ts";
+import { type Html, html } from "./html.ts";
 
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
@@ -18,13 +19,12 @@ export function textWithTimes(text: string): Html {
   return html`${text.split(MOMENT).map((part, index) => (index % 2 === 1 ? renderTime(part) : html`${part}`))}`;
 }
 
-/** Renders a hint as copyable commands, with one paragraph for each alternative separated by ", or ". */
-export function renderCommands(hint: string): Html {
-  if (hint === "") return EMPTY_HTML;
-  const ways = hint.split(", or ");
-  return html`${ways.map((way, index) => {
-    const isCommand = way.startsWith("rollcall ") || way.startsWith("git ");
-    return html`<p>${index === 0 ? "" : "or "}${isCommand ? html`<code class=cmd>${way}</code>` : way}</p>`;
+/** Renders advice with one paragraph for each alternative. A step that is only a command can be copied. */
+export function renderCommands(advice: Advice): Html {
+  return html`${advice.map((step, index) => {
+    const isCommand = step.do !== "follow" && leadOf(step) === "" && step.after === undefined;
+    const text = formatStep(step);
+    return html`<p>${index === 0 ? "" : "or "}${isCommand ? html`<code class=cmd>${text}</code>` : text}</p>`;
   })}`;
 }
 

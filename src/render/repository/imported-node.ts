@@ -1,7 +1,7 @@
 import { roleManifestPath } from "../../desired/layout.ts";
 import type { OmittedItemReason, OmittedMachineItem, ProposedResource } from "../../importers/machine/proposed-role.ts";
 import { groupBy } from "../../kit/group-by.ts";
-import { adoptCommand } from "../../plan/status/authority.ts";
+import { formatStep } from "../../model/next-step.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
@@ -71,7 +71,9 @@ function taken({ role, resources }: ImportedNodeAnswer): readonly string[] {
 
 function stepsFor({ name, role, isForeign }: ImportedNodeAnswer): readonly string[] {
   return [
-    ...(isForeign ? [`${adoptCommand(name)}   # another fleet manages it: the next run takes it over`] : []),
+    ...(isForeign
+      ? [`${formatStep({ do: "adopt", node: name })}   # another fleet manages it: the next run takes it over`]
+      : []),
     `rollcall check ${name} --diff`,
     `rollcall node import ADDRESS --role ${role}   # another machine of this kind: what differs from this one`,
     `rollcall plan   # mode: enforce in ${roleManifestPath(role)} when it says what you mean`,

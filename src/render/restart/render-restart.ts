@@ -1,9 +1,10 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
+import type { Advice } from "../../model/next-step.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { isNodeDone, type RestartNodeSummary, type RestartSummary } from "../../plan/restart/restart-summary.ts";
 import type { Paint } from "../text/colour.ts";
-import { nextSteps } from "../text/next-steps.ts";
+import { adviceText, nextSteps } from "../text/next-steps.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 
@@ -11,7 +12,7 @@ export interface RestartView extends RestartSummary {
   /** Why the run ended early, or null if it did not. */
   readonly stopped: string | null;
   /** The commands to run next, in order. */
-  readonly next: readonly string[];
+  readonly next: readonly Advice[];
 }
 
 /** Renders the plan or the result of `restart` and `reboot`. Nodes with the same result share a line. */
@@ -38,7 +39,10 @@ export function renderRestart(view: RestartView, paint: Paint): string {
     ...(stopped === null ? [] : [paint.red(escapeUnprintable(stopped))]),
     "",
     isDryRun ? "dry run: no node was contacted" : done,
-    ...nextSteps(view.next, paint),
+    ...nextSteps(
+      view.next.map((advice) => adviceText(advice, paint)),
+      paint,
+    ),
   ];
   return `${lines.join("\n")}\n`;
 }

@@ -33,7 +33,7 @@ export function renderRecordedApply(view: RecordedApplyView, fleet: FleetView, p
   const after = [
     ...open.flatMap((unit) => [
       unitCells(unit, paint).join("  "),
-      ...statusLines(isUnmerged ? { ...unit, hint: "" } : unit, [], paint),
+      ...statusLines(isUnmerged ? { ...unit, advice: [] } : unit, [], paint),
     ]),
     ...(isUnmerged ? ["next: merge this change if it should stay, because runs restore what main declares"] : []),
     ...(stopped === null ? [] : [stopLine(stopped, paint)]),

@@ -2,6 +2,7 @@ import type { GroupStatus } from "../../plan/groups/group-status.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
+import { nextLines } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 
 export function renderGroup({ id, state, components, next }: GroupStatus, paint: Paint): string {
@@ -16,7 +17,7 @@ export function renderGroup({ id, state, components, next }: GroupStatus, paint:
   return [
     `${paint.bold(id)}  ${state.replace("_", " ")}`,
     ...alignColumns(rows).map((row) => `  ${row}`),
-    ...(next === "" ? [] : ["", paint.bold(`next: ${escapeUnprintable(next)}`)]),
+    ...nextLines(next, paint).flatMap((line) => ["", paint.bold(line)]),
     "",
   ].join("\n");
 }

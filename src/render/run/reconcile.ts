@@ -1,6 +1,8 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
+import { firstAdvice, isSameAdvice } from "../../model/combine-advice.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
+import { type Advice, adviceOf, RECONCILE } from "../../model/next-step.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { failuresFirst } from "../../plan/fleet/unit-status.ts";
 import type { RolloutSummary } from "../../plan/rollout/summarize-rollout.ts";
@@ -9,6 +11,7 @@ import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { describeOutcome } from "../text/describe-outcome.ts";
+import { adviceText, nextLines } from "../text/next-steps.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { waveProgressLines, wrapAndIndent } from "./progress.ts";
@@ -18,7 +21,7 @@ export interface UnitView {
   readonly unit: string;
   readonly standing: UnitStatusCode;
   readonly detail: string;
-  readonly hint: string;
+  readonly advice: Advice;
   readonly applied: number;
   readonly targets: number;
   readonly escapes: readonly { readonly gate: string; readonly reason: string; readonly by: string }[];
@@ -90,7 +93,7 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
     summary(view),
     ...stoppedLines(view, paint),
     ...(view.left === null ? [] : [paint.bold(describeShardedWave(view.left))]),
-    ...(next === null ? [] : [paint.bold(`next: ${escapeUnprintable(next)}`)]),
+    ...nextLines(next, paint).map(paint.bold),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -140,7 +143,7 @@ function quietLines(units: readonly UnitView[], paint: Paint): readonly string[]
 function unitLines(
   unit: UnitView,
   course: RolloutSummary | undefined,
-  { outcomes, next }: Pick<ReconcileView, "outcomes"> & { readonly next: string | null },
+  { outcomes, next }: Pick<ReconcileView, "outcomes"> & { readonly next: Advice },
   paint: Paint,
 ): readonly string[] {
   const own = outcomes.filter((one) => one.unit === unit.unit);
@@ -161,7 +164,7 @@ function unitLines(
     ),
     // The last line of the output has the first next step.
     ...statusLines(
-      { ...unit, detail: isPrinted ? "" : unit.detail, hint: unit.hint === next ? "" : unit.hint },
+      { ...unit, detail: isPrinted ? "" : unit.detail, advice: isSameAdvice(unit.advice, next) ? [] : unit.advice },
       printed,
       paint,
     ),
@@ -180,7 +183,7 @@ function failureLines(failures: readonly NodeOutcome[], paint: Paint): readonly 
 const MAX_FAILED = 10;
 
 /** Renders a unit's status detail and next command, omitting messages that are already in `said`. */
-export function statusLines({ detail, hint }: UnitView, printed: readonly string[], paint: Paint): readonly string[] {
+export function statusLines({ detail, advice }: UnitView, printed: readonly string[], paint: Paint): readonly string[] {
   // Printed messages are split the same way as the detail, because they may contain semicolons too.
   const told = new Set(printed.flatMap((words) => words.split("; ")));
   const why = detail
@@ -189,7 +192,7 @@ export function statusLines({ detail, hint }: UnitView, printed: readonly string
     .join("; ");
   return [
     ...(why === "" ? [] : wrapAndIndent(why, "  ", paint.yellow)),
-    ...(hint === "" ? [] : wrapAndIndent(`next: ${hint}`, "  ")),
+    ...(advice.length === 0 ? [] : wrapAndIndent(`next: ${adviceText(advice, paint)}`, "  ")),
   ];
 }
 
@@ -284,8 +287,9 @@ export function stopLine(stopped: StopView, paint: Paint): string {
 }
 
 /** Returns the one step to take next. It is printed last, so that it stays on the screen. */
-function nextStep({ units, stopped, toMain, left }: ReconcileView): string | null {
-  if (left !== null) return null;
-  if (stopped !== null) return stopped.reason === "unrecorded" ? stopped.hint : "rollcall reconcile";
-  return toMain ?? failuresFirst(units).find(({ hint }) => hint !== "")?.hint ?? null;
+function nextStep({ units, stopped, toMain, left }: ReconcileView): Advice {
+  if (left !== null) return [];
+  if (stopped !== null) return stopped.reason === "unrecorded" ? adviceOf(stopped.hint) : [RECONCILE];
+  if (toMain !== null) return [{ do: "run", command: toMain }];
+  return firstAdvice(...failuresFirst(units).map(({ advice }) => advice));
 }

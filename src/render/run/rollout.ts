@@ -1,5 +1,6 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { plural } from "../../kit/text.ts";
+import type { Hint } from "../../model/next-step.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
 import type { Rollout, RolloutNode } from "../../plan/rollout/rollout.ts";
@@ -8,6 +9,7 @@ import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { GRADE_LABELS } from "../text/grade-words.ts";
+import { adviceText, nextLines } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 
 /** The additional information that `rollout status` shows with a rollout. */
@@ -47,7 +49,7 @@ export function renderRolloutStatus(rollout: Rollout, aspects: RolloutStatusDeta
       .slice(-3)
       .map(({ event, why: because }) => paint.dim(`  ignored ${event}: ${escapeUnprintable(because)}`)),
     ...damaged.map((one) => `  ${paint.red("damaged")} ${escapeUnprintable(one)}`),
-    ...(status === null ? [] : nextLines(status, paint)),
+    ...(status === null ? [] : adviceLines(status, paint)),
     ...signalLines(signals, paint),
   ];
   return `${lines.join("\n")}\n`;
@@ -55,7 +57,7 @@ export function renderRolloutStatus(rollout: Rollout, aspects: RolloutStatusDeta
 
 /** Renders the status of a unit whose current version has no rollout yet. */
 export function renderUnitStatus(unit: string, status: UnitStatus, paint: Paint): string {
-  return [...headLines(unit, status, paint), ...nextLines(status, paint), ""].join("\n");
+  return [...headLines(unit, status, paint), ...adviceLines(status, paint), ""].join("\n");
 }
 
 function headLines(name: string, { standing, detail }: UnitStatus, paint: Paint): readonly string[] {
@@ -63,12 +65,12 @@ function headLines(name: string, { standing, detail }: UnitStatus, paint: Paint)
   return [`${paint.bold(name)}  ${word}`, ...(detail === "" ? [] : [`  ${escapeUnprintable(detail)}`])];
 }
 
-function nextLines({ hint }: UnitStatus, paint: Paint): readonly string[] {
-  return hint === "" ? [] : ["", paint.bold(`next: ${escapeUnprintable(hint)}`)];
+function adviceLines({ advice }: UnitStatus, paint: Paint): readonly string[] {
+  return nextLines(advice, paint).flatMap((line) => ["", paint.bold(line)]);
 }
 
 function signalLines(signals: readonly AllowedSignal[], paint: Paint): readonly string[] {
-  const rows = alignColumns(signals.map(({ command, effect }) => [command, paint.dim(effect)]));
+  const rows = alignColumns(signals.map(({ step, effect }) => [adviceText([step], paint), paint.dim(effect)]));
   return rows.map((row, index) => `${index === 0 ? "also: " : "      "}${row}`);
 }
 
@@ -152,7 +154,7 @@ export interface RecordedSignalView {
   };
   readonly before: Rollout;
   readonly after: Rollout;
-  readonly effect: string;
+  readonly effect: Hint;
 }
 
 export function renderRecordedSignal({ word, before, after, effect }: RecordedSignalView, paint: Paint): string {
@@ -161,7 +163,7 @@ export function renderRecordedSignal({ word, before, after, effect }: RecordedSi
   const why = word.reason === null ? "" : `: "${escapeUnprintable(word.reason)}"`;
   return [
     `${paint.bold(`${word.say} ${after.id}`)}${nodes} by ${escapeUnprintable(word.by)}${why}`,
-    `  ${moved}; ${effect}`,
+    `  ${moved}; ${adviceText(effect, paint)}`,
     "",
   ].join("\n");
 }

@@ -1,7 +1,24 @@
+import { isLeftToNextRun } from "../../model/combine-advice.ts";
+import { adviceOf, formatStep, type Hint } from "../../model/next-step.ts";
 import type { Paint } from "./colour.ts";
+import { escapeUnprintable } from "./printable.ts";
 
-/** Renders the commands to run next. A single command goes on the same line as "next:". */
+/** Renders the commands to run next, one per line if there are several. */
 export function nextSteps(steps: readonly string[], paint: Paint): readonly string[] {
   if (steps.length < 2) return steps.map((step) => `next: ${paint.cyan(step)}`);
   return ["next:", ...steps.map((step) => `  ${paint.cyan(step)}`)];
+}
+
+/** Renders advice for the reader of this output, without escaping it. */
+export function adviceText(hint: Hint, { step = formatStep }: Paint): string {
+  return adviceOf(hint)
+    .map((one) => step(one))
+    .join(", or ");
+}
+
+/** Returns the line that begins with `next:`, or none if there is nothing to advise. */
+export function nextLines(hint: Hint, paint: Paint): readonly string[] {
+  const advice = adviceOf(hint);
+  if (advice.length === 0 || (paint.startsRun === true && isLeftToNextRun(advice))) return [];
+  return [`next: ${escapeUnprintable(adviceText(advice, paint))}`];
 }

@@ -1,4 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
+import { adviceKey } from "../../model/combine-advice.ts";
+import type { Advice } from "../../model/next-step.ts";
 
 /** A status message about one node. */
 export interface NodeMessage {
@@ -7,7 +9,7 @@ export interface NodeMessage {
   readonly kind: string;
   readonly since: string | null;
   readonly what: string;
-  readonly hint: string;
+  readonly advice: Advice;
 }
 
 export interface NodeGroupMessage {
@@ -19,7 +21,8 @@ export interface NodeGroupMessage {
   /** True if some nodes in the group have a later `since`. */
   readonly andLater: boolean;
   readonly what: string;
-  readonly hint: string;
+  /** The advice for the first node. */
+  readonly advice: Advice;
 }
 
 /**
@@ -27,21 +30,30 @@ export interface NodeGroupMessage {
  */
 const APART = 3;
 
-/** Groups nodes whose messages differ only in the node's name, which is replaced with `NODE`. */
-export function groupNodeMessages(words: readonly NodeMessage[]): readonly NodeGroupMessage[] {
-  const all = words.map((one, place) => ({ one, place, what: nameless(one.what, one), hint: nameless(one.hint, one) }));
-  const alike = groupBy(all, ({ one, what, hint }) => JSON.stringify([one.kind, what, hint]));
+/**
+ * Groups nodes whose messages differ only in the node's name, which is replaced with `NODE`. With `joinsCommands`, advice
+ * that names the node does not keep a small group apart.
+ */
+export function groupNodeMessages(words: readonly NodeMessage[], joinsCommands = false): readonly NodeGroupMessage[] {
+  const all = words.map((one, place) => ({
+    one,
+    place,
+    what: nameless(one.what, one),
+    key: adviceKey(one.advice, one.node),
+  }));
+  const alike = groupBy(all, ({ one, what, key }) => JSON.stringify([one.kind, what, key]));
   const groups = [...alike.values()].flatMap((group) => {
     const [first] = group as [(typeof group)[number], ...typeof group];
-    const { what, hint } = first;
-    const isNamed = what !== first.one.what || hint !== first.one.hint;
+    const { what, key } = first;
+    const isNamed = what !== first.one.what || (!joinsCommands && key !== JSON.stringify(first.one.advice));
     if (group.length === 1 || (isNamed && group.length <= APART))
       return group.map(({ one, place }) => ({ place, words: { ...one, nodes: [one.node], andLater: false } }));
     const moments = new Set(group.map(({ one }) => one.since));
     const since = [...moments].reduce((one, next) => (one === null || (next !== null && next < one) ? next : one));
     const nodes = group.map(({ one }) => one.node).sort();
+    const { advice } = (group.find(({ one }) => one.node === nodes[0]) ?? first).one;
     return [
-      { place: first.place, words: { nodes, kind: first.one.kind, since, andLater: moments.size > 1, what, hint } },
+      { place: first.place, words: { nodes, kind: first.one.kind, since, andLater: moments.size > 1, what, advice } },
     ];
   });
   return groups.sort((a, b) => a.place - b.place).map((group) => group.words);

@@ -1,4 +1,4 @@
-import type { Board } from "../../../src/model/document/board.ts";
+import type { BoardDocument } from "../../../src/model/document/board.ts";
 import { lastCompletedBefore } from "../../../src/plan/rollout/last-completed.ts";
 import { unfreeze } from "./freezes.ts";
 import { SECRET, unitOf } from "./world/declared.ts";
@@ -14,7 +14,7 @@ const OMITTED = /^rollcall (check|audit|parcel withdraw|rollout (promote .* --re
  * Returns the commands that the board suggests, in order. Read-only commands are omitted because they make no progress,
  * and so are the override of a stage and giving up a parcel or its round, because the laws assume that gate and that work.
  */
-export function adviceOf({ units }: Board): string[] {
+export function adviceOf({ units }: BoardDocument): string[] {
   const hints = units.flatMap(({ next, pending }) => [next.hint, ...pending.map(({ hint }) => hint)]);
   const commands = hints.flatMap((hint) => hint.split(", or ")).filter((hint) => hint.startsWith("rollcall "));
   return [...new Set(commands)].filter((command) => !OMITTED.test(command));
@@ -44,7 +44,7 @@ function aboutReturned(world: World): string[] {
 }
 
 /** Returns the status that an operator reads on the board, without timestamps. */
-function statusOf({ units, silent }: Board): string {
+function statusOf({ units, silent }: BoardDocument): string {
   return JSON.stringify([
     silent.map(({ node, reason }) => [node, reason]),
     ...units.map(({ unit, digest, next, applied, pending }) => [

@@ -1,5 +1,6 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { withCommit } from "../../../src/adapters/memory/observed/memory-refs.ts";
+import { HOLDS as TABLE } from "../../../src/plan/waves/hold-table.ts";
 import { freeze, unfreeze } from "./freezes.ts";
 import { operationsOf } from "./operations.ts";
 import { runRestart } from "./restarts.ts";
@@ -51,6 +52,8 @@ const HOLDS = {
   "missing-secret": (world) => play(world, "lose or give the secret"),
 };
 
+const PLACED = { ...HOLDS, "unreviewed-plan": holdUnreviewed };
+
 /** The holds that keep each purpose from touching the node. */
 const HELD_BY = {
   change: ["pause", "damaged-log", "freeze", "hours", "stage-gate", "down", "missing-secret"],
@@ -64,12 +67,13 @@ const HELD_BY = {
   reboot: ["pause", "damaged-log", "freeze", "freeze that excepts the unit"],
 };
 
-async function isHeld({ unit, due, needsPromotion, act }, hold) {
+async function isHeld({ unit, due, needsPromotion, act }, hold, beforeRun = () => {}) {
   const world = await settled(fleetOf(FLEET));
   await play(world, ...due);
   if (needsPromotion && hold !== "stage-gate") expect((await world.signal("promote", unit)).exitCode).toBe(0);
-  await HOLDS[hold](world, unit);
+  await PLACED[hold](world, unit);
   const { boots } = world.nodes.get("n1");
+  beforeRun();
   await act(world);
   const isSent = world.told.changes.some(({ node, steps }) => node === "n1" && steps.length > 0);
   return !isSent && world.nodes.get("n1").boots === boots;
@@ -80,6 +84,32 @@ describe("the holds that stop each purpose", () => {
     const held = [];
     for (const hold of Object.keys(HOLDS)) if (await isHeld(PURPOSES[purpose], hold)) held.push(hold);
     expect(held).toEqual(HELD_BY[purpose]);
+  });
+});
+
+/** Holds the unit as a merge run on GitHub does. Only an operator's command leaves that hold in place elsewhere. */
+function holdUnreviewed(world, unit) {
+  const stored = JSON.parse(world.refs.observed.files.get("fleet.json"));
+  const units = [unitOf(world.declared, unit)];
+  const unreviewed = { since: stored.commit, causes: units, units, pull_requests: [7] };
+  const text = JSON.stringify({ ...stored, unreviewed, v: 4 });
+  world.refs.observed = withCommit(world.refs.observed, new Map([["fleet.json", text]]), "hold");
+}
+
+describe("the table of holds", () => {
+  const cells = Object.entries(TABLE).flatMap(([hold, { holds }]) =>
+    Object.keys(holds).flatMap((purpose) => (hold in PLACED && purpose in PURPOSES ? { hold, purpose } : [])),
+  );
+
+  it.each(cells)("decides whether $hold holds a $purpose", async ({ hold, purpose }) => {
+    const { holds } = TABLE[hold];
+    const written = holds[purpose];
+    onTestFinished(() => void Object.assign(holds, { [purpose]: written }));
+    const work = (hold === "unreviewed-plan" && PURPOSES[`${purpose}, by apply`]) || PURPOSES[purpose];
+    for (const scope of ["yes", "no"]) {
+      holds[purpose] = written;
+      expect(await isHeld(work, hold, () => Object.assign(holds, { [purpose]: scope })), scope).toBe(scope === "yes");
+    }
   });
 });
 

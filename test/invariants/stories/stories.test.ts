@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { snapshotBranch } from "../../../src/adapters/memory/observed/memory-refs.ts";
-import type { Board } from "../../../src/model/document/board.ts";
+import type { BoardDocument } from "../../../src/model/document/board.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { boardOf } from "../../../src/plan/fleet/board.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
@@ -63,7 +63,7 @@ function appliedThen({ state, refs, nowMs }: World) {
   return appliedIn(boardOf(state, observedState, new Date(nowMs), desired));
 }
 
-function appliedIn({ units }: Board) {
+function appliedIn({ units }: BoardDocument) {
   return units.map(({ unit, applied }) => [unit, applied]);
 }
 

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { fileViolations } from "./files.ts";
 import { importViolations, PURE_DIRECTORIES, type SourceFile } from "./imports.ts";
+import { messageMatches } from "./message-matches.ts";
 import { typeNameViolations } from "./type-names.ts";
 
 const code = /\.(ts|mts|mjs|sh)$/;
@@ -43,6 +44,28 @@ describe("the lint rule against testing resource type names", () => {
     'const ONCE: ReadonlySet<ResourceTypeName> = new Set(["patch"]);',
   ])("flags the code %s", (text) => {
     expect(typeNameViolations([{ path: "src/plan/a.ts", text }])).toHaveLength(1);
+  });
+});
+
+describe("the lint rule against sentences as data", () => {
+  it("finds no violation", () => expect(messageMatches(repository)).toEqual([]));
+
+  it.each([
+    'message.startsWith("drain")',
+    'failure?.detail?.includes("paused")',
+    "/^rollcall/.test(cell.hint)",
+    'PATTERN.exec(one.message ?? "")',
+    'hint.split(", or ")',
+    'formatAdvice(advice).endsWith("x")',
+    'outcome.message === "busy"',
+    "const next = `rollcall rollout retry $" + "{unit}`;",
+  ])("flags the code %s", (text) => {
+    expect(messageMatches([{ path: "src/plan/a.ts", text }])).toHaveLength(1);
+  });
+
+  it("flags a further match in a file that has a known one", () => {
+    const text = 'hint.startsWith("a");\nhint.startsWith("b");';
+    expect(messageMatches([{ path: "src/commands/result.ts", text }])).toHaveLength(1);
   });
 });
 

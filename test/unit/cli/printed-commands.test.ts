@@ -1,24 +1,6 @@
-import { type Command, CommanderError } from "commander";
 import { expect, it } from "vitest";
 import { commandLine } from "../../../src/cli/program.ts";
-import { printedCommands, wordsOf } from "./printed-commands.ts";
-
-/** Returns the parser's error message, or null if the command line is valid. */
-async function complaintOf(words: readonly string[]): Promise<string | null> {
-  const program = commandLine("0", () => async () => {});
-  const quiet = (command: Command): void => {
-    command.exitOverride().configureOutput({ writeOut: () => {}, writeErr: () => {} });
-    command.commands.forEach(quiet);
-  };
-  quiet(program);
-  try {
-    await program.parseAsync(words, { from: "user" });
-    return null;
-  } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? null : error.message;
-    throw error;
-  }
-}
+import { complaintOf, printedCommands, wordsOf } from "./printed-commands.ts";
 
 it("every rollcall command shown in messages and docs is accepted by the argument parser", async () => {
   const program = commandLine("0", () => async () => {});

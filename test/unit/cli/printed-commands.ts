@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Command } from "commander";
+import { type Command, CommanderError } from "commander";
 import ts from "typescript";
+import { commandLine } from "../../../src/cli/program.ts";
 
 /** A rollcall command shown to users, and where it appears. */
 export interface PrintedCommand {
@@ -86,4 +87,21 @@ export function wordsOf({ text }: PrintedCommand, program: Command): readonly st
     if (word !== written) break;
   }
   return words;
+}
+
+/** Returns the parser's error message, or null if the command line is valid. */
+export async function complaintOf(words: readonly string[]): Promise<string | null> {
+  const program = commandLine("0", () => async () => {});
+  const quiet = (command: Command): void => {
+    command.exitOverride().configureOutput({ writeOut: () => {}, writeErr: () => {} });
+    command.commands.forEach(quiet);
+  };
+  quiet(program);
+  try {
+    await program.parseAsync(words, { from: "user" });
+    return null;
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? null : error.message;
+    throw error;
+  }
 }

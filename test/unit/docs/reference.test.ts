@@ -53,12 +53,12 @@ it("docs/reference/holds.md shows the table of holds; `npm run docs` regenerates
   const page = [
     GENERATED,
     "# What holds a run",
-    "Whatever touches a node has a purpose. This table says which holds keep each purpose from starting on another node. A node in progress always finishes. Automatic rollbacks, putting drained nodes back, and audits are never held.",
+    "Whatever touches a node has a purpose. This table says which holds keep each purpose from starting on another node. A dash means that the hold cannot arise. A node in progress always finishes. Automatic rollbacks, putting drained nodes back, key rotation and audits are never held.",
     markdownTable(
       ["Hold", ...Object.keys(PURPOSES)],
       holds.map(([code, rule]) => [
         inlineCode(code),
-        ...Object.keys(PURPOSES).map((one) => SCOPES[rule.holds[one]].text),
+        ...Object.keys(PURPOSES).map((one) => SCOPES[rule.holds[one]]?.text ?? "–"),
       ]),
     ),
     "## Holds",

@@ -7,6 +7,7 @@ import { planFleet } from "../../../src/plan/fleet/planner.ts";
 import type { BoardCell } from "../../../src/plan/status/cell.ts";
 import { NOW, SimulatedFleet } from "../../support/plan/fleet/simulated-run.ts";
 import { item, marker, report, stateOf } from "../../support/plan/recorded.ts";
+import { withHints } from "../../support/with-hints.ts";
 import { edge, fleet, node, three } from "../plan/fleet/edge-fleet.ts";
 
 const SAID = "line 3: it is not JSON";
@@ -25,7 +26,7 @@ describe("a damaged rollout log", () => {
     one.run({ budget: 1 });
     expect(one.next("role:edge").kind).toBe("start");
     const path = damagedLog(one);
-    expect(one.next("role:edge")).toEqual({
+    expect(withHints(one.next("role:edge"))).toEqual({
       kind: "stopped",
       hold: "damaged-log",
       state: "running",
@@ -35,7 +36,7 @@ describe("a damaged rollout log", () => {
     const plan = one.planOf("role:edge");
     expect(plan.supersedes).toEqual([]);
     const pending = plan.cells.filter(({ state }) => state === "pending") as Extract<BoardCell, { state: "pending" }>[];
-    expect(pending.map(({ reason, hint }) => [reason, hint])).toEqual([
+    expect(withHints(pending).map(({ reason, hint }) => [reason, hint])).toEqual([
       ["paused", `git log -p observed -- ${path}`],
       ["paused", `git log -p observed -- ${path}`],
     ]);
@@ -45,16 +46,16 @@ describe("a damaged rollout log", () => {
     const one = fleet(three);
     one.run({ fails: (_, name) => name === "web-01" });
     const path = damagedLog(one);
-    expect(one.next("role:edge")).toMatchObject({ kind: "stopped", hint: `git log -p observed -- ${path}` });
+    expect(withHints(one.next("role:edge"))).toMatchObject({ kind: "stopped", hint: `git log -p observed -- ${path}` });
   });
 
   it("blocks later versions of the unit, because the unreadable event may be a pause", () => {
     const one = fleet(three);
     one.run();
     damagedLog(one);
-    expect(one.next("role:edge")).toEqual({ kind: "nothing" });
+    expect(withHints(one.next("role:edge"))).toEqual({ kind: "nothing" });
     one.state = stateOf(three, { edge: { resources: [{ type: "file", path: "/etc/edge", content: "two\n" }] } });
-    expect(one.next("role:edge")).toMatchObject({ kind: "stopped" });
+    expect(withHints(one.next("role:edge"))).toMatchObject({ kind: "stopped" });
   });
 
   it("stops the rollout instead of restarting it, even when no event is readable", () => {

@@ -232,7 +232,7 @@ it("an unsigned upgrade is not applied, and an unsigned group blocks its compone
   );
   const group = state?.parcels.get("autumn");
   if (state === null || group === undefined) throw new Error("no group");
-  const refusal = { detail: "the parcel is not signed", hint: "rollcall register autumn" };
+  const refusal = { detail: "the parcel is not signed", advice: [] };
   const parcels = new Map([...state.parcels, ["autumn", { ...group, refusal }]]);
   const detail = "its group autumn: the parcel is not signed";
   expect(unitsOf({ ...state, parcels }, EMPTY_OBSERVED_STATE)).toMatchObject([

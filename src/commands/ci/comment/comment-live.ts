@@ -1,9 +1,9 @@
 import { plural } from "../../../kit/text.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
+import { COMMENT_PAINT } from "../../../render/github/comment-advice.ts";
 import { renderCommentAnswer } from "../../../render/github/comment-answer.ts";
 import { planComment } from "../../../render/plan/plan-comment.ts";
-import { PLAIN } from "../../../render/text/colour.ts";
 import { markdownCode, markdownText } from "../../../render/text/markdown-text.ts";
 import { loadMergedState } from "../../merged-state.ts";
 import { type PlanPorts, planDocumentOf } from "../../plan/plan-document-of.ts";
@@ -38,7 +38,7 @@ export async function runCiLiveComment(ports: CiLivePorts): Promise<CommandResul
   const outcome = await livePlan(ports, event);
   await event.forge.react(event.comment, "exitCode" in outcome ? "-1" : "+1");
   if ("exitCode" in outcome) {
-    const output = outcome.text(PLAIN);
+    const output = outcome.text(COMMENT_PAINT);
     return postCommentReply(event, { to: event.comment, headline: "No live plan:", output, after: [] }, outcome);
   }
   await ports.run.document("plan-live.json", outcome.document);

@@ -1,5 +1,5 @@
+import { COMMENT_PAINT } from "../../../render/github/comment-advice.ts";
 import type { CommentAnswer } from "../../../render/github/comment-answer.ts";
-import { PLAIN } from "../../../render/text/colour.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../result.ts";
 
 /** What a comment command did: the text of its reply, and the result of the job. */
@@ -9,14 +9,9 @@ export interface CommentOutcome extends Omit<CommentAnswer, "to"> {
   readonly isRoutine?: boolean;
 }
 
-/** Replies with a headline and the result's own text. */
-export function printedOutcome(headline: string, result: CommandResult): CommentOutcome {
-  return { headline, output: result.text(PLAIN), after: [], result };
-}
-
-/** Removes the advice to reconcile from a reply that itself says that a run was started, or how to start one. */
-export function withoutReconcileAdvice(outcome: CommentOutcome): CommentOutcome {
-  return { ...outcome, output: outcome.output?.replace(/^next: rollcall reconcile\n/gm, "") ?? null };
+/** Replies with a headline and the result's own text. With `startsRun`, the reply says itself how the next run begins. */
+export function printedOutcome(headline: string, result: CommandResult, startsRun = false): CommentOutcome {
+  return { headline, output: result.text({ ...COMMENT_PAINT, startsRun }), after: [], result };
 }
 
 /** Replies that the command was refused before it changed anything. */

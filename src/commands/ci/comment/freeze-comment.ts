@@ -4,7 +4,7 @@ import { EXIT } from "../../result.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
-import { type CommentOutcome, printedOutcome, withoutReconcileAdvice } from "./comment-outcome.ts";
+import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
 import { pinMain } from "./comment-scope.ts";
 import type { CommandOfKind } from "./comment-syntax.ts";
 import { dispatchWorkflow, RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
@@ -30,5 +30,5 @@ export async function recordFreeze(
   // A run applies what may now change. It also has the webhook's secret, which this job lacks.
   const startsRun = command.kind === "unfreeze" || command.except.length > 0 || Boolean(state?.fleet.notify);
   const after = startsRun ? [await dispatchWorkflow(ports, event.forge, RECONCILE_WORKFLOW)] : [];
-  return { ...withoutReconcileAdvice(printedOutcome(`${title} is recorded.`, result)), after };
+  return { ...printedOutcome(`${title} is recorded.`, result, true), after };
 }

@@ -4,7 +4,7 @@ import { changedPaths } from "../../../desired/generation-fence.ts";
 import { fileKind, parcelDirectory, registrationFile } from "../../../desired/layout.ts";
 import type { DesiredEditor, FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import { PLAIN } from "../../../render/text/colour.ts";
+import { COMMENT_PAINT } from "../../../render/github/comment-advice.ts";
 import { runRegister } from "../../parcels/register.ts";
 import { registrationOptions } from "../../parcels/register-flags.ts";
 import { type CommandResult, EXIT } from "../../result.ts";
@@ -67,7 +67,7 @@ export async function registerParcels(
   }
   const message = `chore: register ${ids.join(", ")}\n\nRequested by ${event.author} in #${event.number}.\n`;
   await editorFor(message).exclusively(() => ({ writes: staged.writes(), result: null }));
-  const text = results.map((result) => result.text(PLAIN)).join("");
+  const text = results.map((result) => result.text(COMMENT_PAINT)).join("");
   const document = { ok: true, parcels: results.map((result) => result.document) };
   return {
     ...printedOutcome("The registration is committed to this branch:", textCommandResult(EXIT.ok, document, text)),

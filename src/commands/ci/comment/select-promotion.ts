@@ -45,8 +45,7 @@ export async function selectPromotion(
     const chosen = choices[extent].units.filter((unit) => !named.some((one) => idOf(one) === unit));
     return { units: [...named, ...chosen], carried: [] };
   }
-  const options = [...named, ...(reason === null ? [] : ['--reason "…"'])].map((word) => ` ${word}`).join("");
-  const commands = promotionCommands(promotion, options);
+  const commands = promotionCommands(promotion, reason !== null, named);
   const refusal = refusedOutcome({
     code: "shared-units",
     message: "these units also contain changes of other pull requests",

@@ -10,13 +10,7 @@ import { type RolloutPorts, type RolloutView, readRollouts } from "../../rollout
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import { usageHint } from "./comment-command.ts";
 import { type CiCommentPorts, type CommentEvent, textCommandResult } from "./comment-event.ts";
-import {
-  type CommentOutcome,
-  joinResults,
-  printedOutcome,
-  refusedOutcome,
-  withoutReconcileAdvice,
-} from "./comment-outcome.ts";
+import { type CommentOutcome, joinResults, printedOutcome, refusedOutcome } from "./comment-outcome.ts";
 import {
   type CommentScope,
   describeReplacements,
@@ -103,12 +97,13 @@ export async function recordSignals(
   const outcome = printedOutcome(
     `${warning(true)}${recordedHeadline([say, ...accepted], results)}`,
     joinResults(results),
+    startsRun,
   );
   const isHeld =
     say === "promote" && plans?.some(({ unit, next }) => accepted.includes(unit.id) && next.kind === "stopped");
   const isStarted = started === null || typeof started === "string";
   return {
-    ...(startsRun ? withoutReconcileAdvice(outcome) : outcome),
+    ...outcome,
     after: [...notes, ...(started === null ? [] : [describeStart(ports, started)])],
     isRoutine: carried.length + notes.length === 0 && !isHeld && isStarted && results.every(isRecorded),
   };

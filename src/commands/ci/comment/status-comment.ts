@@ -38,7 +38,7 @@ export async function answerStatus(
   const after = plans.flatMap((plan) => {
     const { steps } = unitAdvice(plan);
     const isShown = units.includes(plan.unit.id) && steps.length > 0;
-    return isShown ? `**next** for ${markdownCode(plan.unit.id)}: ${steps.map(markdownAdvice).join(", or ")}` : [];
+    return isShown ? `**next** for ${markdownCode(plan.unit.id)}: ${markdownAdvice(steps)}` : [];
   });
   return {
     ...printedOutcome(`\`status\` of ${units.map(markdownCode).join(", ")}:`, joinResults(results)),

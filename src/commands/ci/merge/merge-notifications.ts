@@ -1,5 +1,7 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
-import { OUTCOMES } from "../../../model/node/node-outcome.ts";
+import { withLead } from "../../../model/combine-advice.ts";
+import { type Hint, RECONCILE } from "../../../model/next-step.ts";
+import { OUTCOMES, type OutcomeCode } from "../../../model/node/node-outcome.ts";
 import { rolloutId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
@@ -223,20 +225,27 @@ const DEPLOYMENT_STATES: Readonly<Record<RolloutState, DeploymentState>> = {
   superseded: "inactive",
 };
 
-const TODO = {
-  fenced: "another run is changing this node: check which runs are active, then rollcall reconcile",
-  "foreign-fleet": "decide which fleet manages the node, then remove it from the roster of the other in a pull request",
-  "failed-rollback":
-    "the node is still unhealthy, or still has part of the failed change: fix it there, then rollcall revert UNIT, or rollcall rollout retry UNIT",
-  "health-unknown": "its health check gives no answer: check the service there, then rollcall rollout retry UNIT",
-  "identity-mismatch":
+/** What to do about each outcome that is an incident. */
+const TODO: Partial<Record<OutcomeCode, (unit: string) => Hint>> = {
+  fenced: () => withLead("another run is changing this node: check which runs are active, then ", [RECONCILE]),
+  "foreign-fleet": () =>
+    "decide which fleet manages the node, then remove it from the roster of the other in a pull request",
+  "failed-rollback": (unit) =>
+    withLead("the node is still unhealthy, or still has part of the failed change: fix it there, then ", [
+      { do: "revert", unit },
+      { do: "retry", unit },
+    ]),
+  "health-unknown": (unit) =>
+    withLead("its health check gives no answer: check the service there, then ", [{ do: "retry", unit }]),
+  "identity-mismatch": () =>
     "check the address; a reinstalled machine needs a pull request with its new machine_id in the roster",
-  "duplicate-machine": "two nodes are one machine: fix the address of one of them in a pull request, or remove it",
-} as const;
+  "duplicate-machine": () =>
+    "two nodes are one machine: fix the address of one of them in a pull request, or remove it",
+};
 
 function incidentsOf({ outcomes, unrecorded }: Pick<ReconcileResult, "outcomes" | "unrecorded">): readonly Incident[] {
   const seen = outcomes.flatMap(({ node, unit, outcome, message }): Incident[] => {
-    const todo = outcome in TODO ? TODO[outcome as keyof typeof TODO].replaceAll("UNIT", unit) : undefined;
+    const todo = TODO[outcome]?.(unit);
     return todo === undefined ? [] : [{ node, code: outcome, message, todo }];
   });
   const lost = unrecorded.map((node) => ({

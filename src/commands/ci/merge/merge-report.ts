@@ -1,6 +1,8 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
 import { abbreviateList } from "../../../kit/text.ts";
+import { joinAdvice } from "../../../model/combine-advice.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
+import type { Advice } from "../../../model/next-step.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { readObservedState } from "../../../observed/read-observed-state.ts";
 import { fingerprintPlan } from "../../../plan/document/plan-fingerprint.ts";
@@ -83,9 +85,9 @@ export class MergeReport implements MergeHooks {
   }
 
   /** Everything that a person can do about the units that are not finished. */
-  get steps(): readonly string[] {
+  get steps(): Advice {
     const units = this.#plans().map((plan) => ({ standing: unitStatus(plan).standing, steps: unitAdvice(plan).steps }));
-    return [...new Set(failuresFirst(units).flatMap(({ steps }) => steps))];
+    return joinAdvice(...failuresFirst(units).map(({ steps }) => steps));
   }
 
   get merge(): CheckedMerge | null {
@@ -311,6 +313,9 @@ function refusalOf(check: EscalationCheck, objection: string | null): Refusal {
   return {
     code: ESCALATION,
     message: `this run would make changes that nobody reviewed: ${first?.text ?? kind}${more}${origin}${objection === null ? "" : `; ${objection}`}`,
-    hint: "review the combined plan and comment /rollcall accept, or start this workflow again with a reason in accept_escalation. Or revert it: rollcall revert COMMIT",
+    hint: [
+      { do: "accept", before: "review the combined plan and comment " },
+      { do: "revert-commit", before: "start this workflow again with a reason in accept_escalation. Or revert it: " },
+    ],
   };
 }

@@ -10,7 +10,7 @@ import type { MergeRow } from "../../../render/github/merge-summary.ts";
 
 /** Builds a unit's row in the summary of a merge run. */
 export function mergeSummaryRow(plan: UnitPlan): MergeRow {
-  const { unit, standing, applied, targets, detail: status, hint, escapes } = summarizeUnitAfterRun(plan);
+  const { unit, standing, applied, targets, detail: status, advice, escapes } = summarizeUnitAfterRun(plan);
   const waves = plan.rollout === null ? { wave: null, waves: 0, failed: [] } : wavesOf(plan.rollout);
   // The row names changed secrets, because they can start a rollout that no commit explains.
   const causes = new Set(
@@ -23,7 +23,7 @@ export function mergeSummaryRow(plan: UnitPlan): MergeRow {
     applied,
     targets,
     detail,
-    hint,
+    advice,
     schedule: describeSchedule(plan),
     steps: unitAdvice(plan).steps,
     escapes,

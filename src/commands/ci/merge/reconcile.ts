@@ -1,6 +1,7 @@
 import { redactSecretsDeep } from "../../../engine/node/masked.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
+import { adviceOf, RECONCILE } from "../../../model/next-step.ts";
 import { isSettledStatus } from "../../../plan/fleet/unit-status.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
@@ -104,9 +105,10 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
 /** Adds the refusal of the held units to the result of the others. */
 function withHold(result: CommandResult, refusal: Refusal | null): CommandResult {
   if (refusal === null) return result;
-  const { exitCode, document, text } = refused(refusal, EXIT.refused);
+  const { exitCode, document, text, advice } = refused(refusal, EXIT.refused);
   return {
     exitCode,
+    advice,
     document: { ...(result.document as object), ...(document as object) },
     text: (paint) => `${result.text(paint)}${text(paint)}`,
   };
@@ -146,16 +148,15 @@ async function saveArtifacts(
   if (check.fresh !== null) await run.document("plan.json", redactSecretsDeep(check.fresh, redact));
 }
 
-function refusalIn({ exitCode, document }: CommandResult): Refusal | null {
+function refusalIn({ exitCode, document, advice }: CommandResult): Refusal | null {
   if (exitCode === EXIT.ok || exitCode === EXIT.failed || exitCode === EXIT.notObserved) return null;
   const { error } = document as { readonly error?: Refusal };
-  return (
-    error ?? {
-      code: "invalid",
-      message: "the main branch is not valid",
-      hint: "the log of this run lists the errors; fix them in a pull request, or rollcall revert COMMIT",
-    }
-  );
+  if (error !== undefined) return { ...error, hint: advice ?? error.hint };
+  return {
+    code: "invalid",
+    message: "the main branch is not valid",
+    hint: [...adviceOf("the log of this run lists the errors; fix them in a pull request"), { do: "revert-commit" }],
+  };
 }
 
 function summarizeOutcome(
@@ -166,9 +167,9 @@ function summarizeOutcome(
 ) {
   if (refusal !== null) return { standing: `refused, ${refusal.code}: ${refusal.message}`, todo: [refusal.hint] };
   const { units = [], silent = [], stopped = null } = report.result ?? {};
-  const todo = report.steps;
+  const todo = report.steps.map((step) => [step]);
   if (stopped !== null) {
-    const again = url === null ? "rollcall reconcile" : "run this workflow again";
+    const again = url === null ? [RECONCILE] : "run this workflow again";
     return {
       standing: `the run ended early: ${stopped.reason}`,
       todo: [stopped.reason === "unrecorded" ? stopped.hint : again],

@@ -114,7 +114,7 @@ export class MergeStatuses {
       );
       const rows = own.map((plan) => statusRow(plan, fleet.state));
       const promotion = await this.#promotionOf(fleet, scopes, merge, own);
-      const mayApprove = promotion === undefined || promotionCommands(promotion, "").length > 0;
+      const mayApprove = promotion === undefined || promotionCommands(promotion, false).length > 0;
       const needs = own.flatMap((plan, index) => {
         const { needsPerson } = unitAdvice(plan);
         // A round has an issue of its own.

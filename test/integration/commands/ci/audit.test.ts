@@ -166,7 +166,7 @@ describe("the GitHub issue of ci audit", () => {
       unreachable: [],
       verdicts: [],
       units: [],
-      repairHints: [],
+      repairSteps: [],
       certificates: [],
       failedJobs: [],
       unchecked: [],

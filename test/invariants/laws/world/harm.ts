@@ -1,4 +1,4 @@
-import type { Board } from "../../../../src/model/document/board.ts";
+import type { BoardDocument } from "../../../../src/model/document/board.ts";
 import { effectOf } from "./declared.ts";
 import { nameOf } from "./kind.ts";
 import type { World } from "./world.ts";
@@ -54,7 +54,7 @@ export class Harm {
   }
 
   /** A manual `apply` counts as a decision to retry what failed on those nodes. */
-  retried(nodes: readonly string[], { units }: Board): void {
+  retried(nodes: readonly string[], { units }: BoardDocument): void {
     for (const { unit, pending } of units)
       if (pending.some(({ node, reason }) => reason === "failed" && nodes.includes(node))) this.decided(nameOf(unit));
   }

@@ -12,7 +12,7 @@ import type { ReconcileOptions } from "../../../../src/commands/rollout/reconcil
 import { type OperatorSignal, runRolloutSignal } from "../../../../src/commands/rollout/rollout-signal.ts";
 import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import type { Board } from "../../../../src/model/document/board.ts";
+import type { BoardDocument } from "../../../../src/model/document/board.ts";
 import { nodeStatePath } from "../../../../src/model/observed/observed-layout.ts";
 import type { ProgressEvent } from "../../../../src/model/progress-event.ts";
 import type { ObservedState } from "../../../../src/observed/observed-state.ts";
@@ -241,7 +241,7 @@ export class World {
   }
 
   /** The current board. */
-  get board(): Board {
+  get board(): BoardDocument {
     return boardIn(this);
   }
 

@@ -103,7 +103,7 @@ export function largeView(): PageView {
             reason: "unreachable",
             since,
             detail: "unreachable: no route to host",
-            hint: `rollcall check ${node}`,
+            advice: [{ do: "check", nodes: [node] }],
           },
         ];
       if (fails(index))
@@ -113,18 +113,18 @@ export function largeView(): PageView {
             reason: "failed",
             since,
             detail: "not-converged: libqt6 is missing",
-            hint: `rollcall rollout retry ${unit} ${node}`,
+            advice: [{ do: "retry", unit, nodes: [node] }],
           },
         ];
       return at === 7 && index > 2600
-        ? [{ node, reason: "due", since: null, detail: "", hint: "rollcall reconcile" }]
+        ? [{ node, reason: "due", since: null, detail: "", advice: [{ do: "reconcile" }] }]
         : [];
     });
     const behind = new Set(pending.map(({ node }) => node));
     const applied = targets.map(({ node }) => node).filter((node) => !behind.has(node));
     const standing = pending.length === 0 ? ("applied" as const) : ("failed" as const);
     const grades = { transition: applied.length, "already-true": 0 };
-    const next = { kind: "nothing" as const, detail: "", hint: "" };
+    const next = { kind: "nothing" as const, detail: "", advice: [] };
     return {
       ...like,
       unit: unit as typeof like.unit,
@@ -149,7 +149,7 @@ export function largeView(): PageView {
       ...one,
       reason: null,
       detail: "",
-      hint: "",
+      advice: [],
       last_applied: null,
     }));
     return {
@@ -165,7 +165,7 @@ export function largeView(): PageView {
     reason: "unreachable" as const,
     since: "2026-11-30T04:10:00Z",
     detail: "unreachable: no route to host",
-    hint: `rollcall check ${node}`,
+    advice: [{ do: "check", nodes: [node] }],
     behind: [],
   }));
   return { ...base, nodes, silent: away, board: { ...base.board, units, silent: away } };

@@ -1,33 +1,57 @@
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parseCommentCommand } from "../../../../src/commands/ci/comment/comment-command.ts";
+import { formatStep } from "../../../../src/model/next-step.ts";
 import { markdownAdvice } from "../../../../src/render/github/comment-advice.ts";
-import { printedCommands } from "../../cli/printed-commands.ts";
+import { complaintOf } from "../../cli/printed-commands.ts";
 
-/** These files write the advice for every state in which a rollout, an audit or a run waits or has failed. */
-const ADVISERS =
-  /^src\/(plan\/(status|fleet|rollout|groups|stages|deployed)\/|engine\/audit\/|commands\/(ci\/merge\/merge-notifications|keep\/|rollout\/(promote|rollout-signal|missing-state))|adapters\/observed\/lock-state)/;
+const [unit, node, nodes, generation] = ["parcel:fix", "web-01", ["web-01", "web-02"], 7];
+const each = (actions, fields = {}) => actions.split(" ").map((action) => ({ do: action, ...fields }));
 
-/** These are prose, placeholders for a whole command, prefixes that code compares, or advice after an edit of the working tree. */
-const NOT_ADVICE = /^(rollout \uE000|wrote|everywhere|cannot|if a newer|plan$|apply $)/;
+const STEPS = [
+  ...each("retry resume start pause cancel approve-canary rollback promote", { unit }),
+  ...each("force promote cancel rollback", { unit, needsReason: true }),
+  ...each("revert withdraw show-status list-nodes apply check audit", { unit }),
+  ...each("apply check audit", { nodes }),
+  ...each("retry apply", { unit, nodes }),
+  ...each("skip", { unit, nodes, needsReason: true }),
+  ...each("resume", { unit, acceptsAlreadyTrue: true, needsReason: true }),
+  ...each("mark-down mark-up adopt show-node", { node }),
+  ...each("mark-up enable decline claim set-machine-id", { node, unit, generation, machineId: "a".repeat(64) }),
+  ...each("reconcile audit unfreeze show-board revert-commit create-parcel"),
+  ...["take-over-lock", "main-rewritten", "state-lost"].map((override) => ({ do: "reconcile", override })),
+];
 
-it("every command that rollcall advises becomes a valid comment, or an instruction for GitHub's pages", () => {
-  const advised = printedCommands().filter(({ where, text }) => ADVISERS.test(where) && !NOT_ADVICE.test(text));
-  const wrong = advised.flatMap(({ where, text }) => {
-    const shown = markdownAdvice(`rollcall ${text.replaceAll("\uE000", "1")}`);
-    const comments = [...shown.matchAll(/`(\/rollcall [^`]*)`/g)].map(([, comment = ""]) =>
-      parseCommentCommand(comment),
-    );
-    const isValid = comments.every((command) => command?.kind !== "unclear") && !/(?<!\/)rollcall [a-z]/.test(shown);
-    return isValid ? [] : [`${where}: ${shown}`];
-  });
-  expect(advised.length).toBeGreaterThan(50);
-  expect(wrong).toEqual([]);
+const OTHER_STEPS = [{ do: "accept" }, { do: "bump", command: "rollcall generation bump" }];
+
+it("every kind of step that is rendered for comments has an example here", () => {
+  const source = readFileSync("src/render/github/comment-advice.ts", "utf8");
+  const kinds = [...source.matchAll(/case "([\w-]+)":/g)].map(([, kind]) => kind);
+  const covered = [...STEPS, ...OTHER_STEPS].map((step) => step.do);
+  expect(kinds.filter((kind) => !covered.includes(kind))).toEqual(["follow", "run"]);
+});
+
+it("every step is a valid command in a terminal", async () => {
+  for (const text of STEPS.map(formatStep)) expect(await complaintOf(text.split(" ").slice(1)), text).toBeNull();
+});
+
+it("every step becomes a valid comment, or an instruction for GitHub's pages", () => {
+  for (const step of [...STEPS, ...OTHER_STEPS]) {
+    const shown = markdownAdvice([step]);
+    expect(shown).not.toMatch(/(?<!\/)rollcall [a-z]/);
+    for (const [, comment] of shown.matchAll(/`(\/rollcall [^`]*)`/g))
+      expect(parseCommentCommand(comment).kind, shown).not.toBe("unclear");
+  }
 });
 
 it.each([
-  ["rollcall apply --unit role:web web-01", "`/rollcall apply role:web web-01`"],
-  ['rollcall parcel withdraw fix --reason "…"', '`/rollcall revert parcel:fix --reason "…"`'],
-  ["when it is back: rollcall node up web-01 --generation 7", "when it is back: `/rollcall up web-01`"],
-  ["fix it, or rollcall revert COMMIT. Or wait", "fix it, or `/rollcall revert` on the merged pull request. Or wait"],
-  ["<b>@team</b> rollcall reconcile", "\\<b\\>@\u200bteam\\</b\\> `/rollcall reconcile`"],
+  [[{ do: "apply", unit: "role:web", nodes: [node] }], "`/rollcall apply role:web web-01`"],
+  [[{ do: "withdraw", unit }], '`/rollcall revert parcel:fix --reason "…"`'],
+  [[{ do: "mark-up", node, generation, before: "when it is back: " }], "when it is back: `/rollcall up web-01`"],
+  [
+    [{ do: "reconcile", repair: node }, { do: "revert-commit" }],
+    "repair web-01, then `/rollcall reconcile`, or `/rollcall revert` on the merged pull request",
+  ],
+  [[{ do: "reconcile", before: "<b>@team</b> " }], "\\<b\\>@\u200bteam\\</b\\> `/rollcall reconcile`"],
+  ["cron: rollcall audit exited 127", "cron: rollcall audit exited 127"],
 ])("the advice %j is shown as %j", (advice, shown) => expect(markdownAdvice(advice)).toBe(shown));

@@ -60,3 +60,29 @@ it("does not ask an unrelated pull request to decide on an earlier override", as
   expect(document.plan.units.find(({ unit }) => unit === "role:api").escapes).toHaveLength(1);
   expect(document.plan.decisions.map(({ code }) => code)).not.toContain("escape");
 });
+
+it("quotes a reason unchanged although it contains a command, and still advises in comments", async () => {
+  const team = await shop();
+  const number = await team.land(role("api", { limit: "2" }));
+  const reason = "wait for the rollcall rollout of the database, then rollcall reconcile";
+  const frozen = await team.comment(number, `/rollcall freeze --reason "${reason}"`);
+  expect(frozen.reply).toContain(reason);
+  expect(frozen.reply).toContain("to end it: /rollcall unfreeze");
+  await team.comment(number, "/rollcall unfreeze");
+  await team.comment(number, `/rollcall pause role:api --reason "${reason}"`);
+  const { reply } = await team.comment(number, "/rollcall status");
+  expect(reply).toContain(reason);
+  expect(reply).toContain("next: /rollcall resume role:api");
+});
+
+it("quotes a node's message unchanged although it contains a command", async () => {
+  const team = await shop();
+  const number = await team.land(role("mail", { limit: "2" }));
+  team.write("web-02", "/etc/api", EDITED);
+  const detail = "cron: rollcall audit exited 127";
+  const { reply } = await team.command(number, "/rollcall apply web-02", {
+    faults: [{ ...failsOn("web-02"), detail }],
+  });
+  expect(reply).toContain(detail);
+  expect(reply).not.toContain("/rollcall audit exited");
+});

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { selectNodes } from "../../../../src/commands/nodes/select-nodes.ts";
 import { type Selection, WHOLE_FLEET } from "../../../../src/commands/nodes/selectors.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { formatAdvice } from "../../../../src/model/next-step.ts";
 import { FLEET, role, textFiles } from "../../../support/desired/text-files.ts";
 import { givenSecrets } from "../../../support/engine/given-secrets.ts";
 
@@ -28,7 +29,7 @@ const { state } = loadDesired(
 function select(selection: Partial<Selection>) {
   if (state === null) throw new Error("no state");
   const selected = selectNodes(state, { ...WHOLE_FLEET, ...selection }, givenSecrets(), new Date(0));
-  if ("code" in selected) return `${selected.code}: ${selected.message} | ${selected.hint}`;
+  if ("code" in selected) return `${selected.code}: ${selected.message} | ${formatAdvice(selected.hint)}`;
   return {
     nodes: selected.works.map((work) => work.node.name).join(" "),
     roles: [...new Set(selected.works.flatMap((work) => work.roles.map(({ name }) => name)))].sort().join(" "),

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { currentPlan, unitStatus } from "../../../../src/plan/fleet/unit-status.ts";
+import { withHints } from "../../../support/with-hints.ts";
 import { desiredFleet, file, killed, World } from "./reconcile-world.ts";
 
 const NAMES = ["lb1", "lb2", "w1", "w2", "w3"];
@@ -81,7 +82,7 @@ it("a run limited to other nodes suggests the apply command that repairs the rem
   world.losesProof("w1", "role:web", "/etc/app");
   const options = { heal: true, isExplicit: true, nodes: new Set(["lb1"]) };
   const { result } = await world.reconcile(fleet("one"), { options });
-  expect(result.units.at(-1)).toMatchObject({ standing: "drift", hint: "rollcall apply w1" });
+  expect(withHints(result.units.at(-1))).toMatchObject({ standing: "drift", hint: "rollcall apply w1" });
 });
 
 const W3_OFF = { faults: [{ node: "w3", fault: "unreachable" }] };

@@ -7,6 +7,7 @@ import { currentPlan, unitStatus } from "../../../../src/plan/fleet/unit-status.
 import { renderSimulation } from "../../../../src/render/board/simulation.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { NEXT, reviewed, SETTLED } from "../../../invariants/promises/planned.ts";
+import { withHints } from "../../../support/with-hints.ts";
 import { desiredFleet, file, World } from "./reconcile-world.ts";
 
 const MINUTE = 60_000;
@@ -54,7 +55,7 @@ async function settled() {
     ).exitCode;
   };
   expect(await run(fleet("one"))).toBe("s p1 p2");
-  return { world, run, approve, status: (state) => unitStatus(plans(state)[0]) };
+  return { world, run, approve, status: (state) => withHints(unitStatus(plans(state)[0])) };
 }
 
 it.each([
@@ -143,7 +144,7 @@ it("the board and plan --simulate report that nodes in a later stage wait for ap
     unmerged: false,
   });
   expect
-    .soft(board.units[0].pending[0])
+    .soft(withHints(board.units[0].pending[0]))
     .toMatchObject({ reason: "due", detail: "production waits for approval", hint: "" });
   expect(renderSimulation({ simulated: "p1 fails", runs: [], board, boardExit: 1 }, PLAIN)).toContain(
     "faults in later stages were not tried",

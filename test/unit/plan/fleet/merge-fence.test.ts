@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { formatAdvice } from "../../../../src/model/next-step.ts";
 import { textContent } from "../../../../src/model/text-content.ts";
 import { staleMergeRefusal } from "../../../../src/plan/fleet/merge-fence.ts";
 import type { Lineage } from "../../../../src/ports/repository.ts";
@@ -71,7 +72,7 @@ describe("the generation check before a merge is applied", () => {
   ])("refuses %s", (_what, line, recorded, bump) => {
     const refusal = fence(line, recorded);
     expect(refusal?.code).toBe("stale-generation");
-    expect(refusal?.hint).toBe(`Run: rollcall generation bump ${bump}`);
+    expect(formatAdvice(refusal.hint)).toBe(`Run: rollcall generation bump ${bump}`);
   });
 
   it("names the commit that lowered the generation", () => {
@@ -80,7 +81,8 @@ describe("the generation check before a merge is applied", () => {
 
   it("refuses rewritten history even with the same content, without suggesting the lost commit", () => {
     const refusal = fence([is("a", 42), is("a", 42)], 0, { descends: false });
-    expect(refusal).toMatchObject({ code: "not-descending", hint: expect.not.stringContaining(id(0)) });
+    expect(refusal.code).toBe("not-descending");
+    expect(formatAdvice(refusal.hint)).not.toContain(id(0));
   });
 
   it("reports a shallow clone before any other problem", () => {

@@ -81,7 +81,7 @@ it("for drift that apply cannot fix, the status gives the reason and suggests ch
   one.observedState = { ...one.observedState, reports: new Map([["web-01", seen]]), heartbeats };
   expect(one.planOf("role:edge").cells.find(({ node: name }) => name === "web-01")).toMatchObject({
     detail: expect.stringContaining("(crash-loop)"),
-    hint: "rollcall check web-01",
+    advice: [{ do: "check", nodes: ["web-01"] }],
   });
 });
 

@@ -60,7 +60,7 @@ it("the hint for a node behind an unreachable jump host points to that jump host
     ],
   ]);
   const { units } = currentPlan(state, { ...NO_RECORD, heartbeats }, NOW);
-  expect(units[0]?.cells).toMatchObject([{ node: "deep", hint: "rollcall audit gate" }, {}, {}, {}, {}]);
+  expect(units[0]?.cells).toMatchObject([{ node: "deep", advice: [{ do: "audit", nodes: ["gate"] }] }, {}, {}, {}, {}]);
 });
 
 it("an unreachable node behind a working jump host is reported separately", () => {

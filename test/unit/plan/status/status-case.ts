@@ -111,7 +111,7 @@ export function unitOf({ provable, repeats = true, enforced, release, by_hand, r
     provable,
     repeats,
     byHand: by_hand ?? null,
-    refusal: refusal ?? null,
+    refusal: refusal ? { detail: refusal.detail, advice: [{ do: "run", command: refusal.hint }] } : null,
     targets: [
       { node: "web-01", action: release ? "release" : "converge", digest: digestOf("1"), class: "server", os: "linux" },
     ],

@@ -7,6 +7,7 @@ import { MARKER_RESULTS, markerId } from "../../../../src/model/observed/marker.
 import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
 import { type BoardCell, PENDING_REASONS } from "../../../../src/plan/status/cell.ts";
 import { boardCellsOf } from "../../../../src/plan/status/status.ts";
+import { withHints } from "../../../support/with-hints.ts";
 import { contextOf, type StatusCase, statusCase, unitOf } from "./status-case.ts";
 
 const directory = new URL("../../../fixtures/cases/status/", import.meta.url);
@@ -18,7 +19,7 @@ const suites = readdirSync(directory).map((name) => ({
 function cellOf(given: StatusCase): BoardCell {
   const [cell, ...others] = boardCellsOf(unitOf(given), contextOf(given));
   if (cell === undefined || others.length > 0) throw new Error("one target has one cell");
-  return cell;
+  return withHints(cell);
 }
 
 describe.each(suites)("a unit's status on a node ($name)", ({ cases }) => {

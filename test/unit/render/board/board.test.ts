@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { Ajv } from "ajv";
 import addFormats from "ajv-formats";
 import { describe, expect, it } from "vitest";
+import { boardJson } from "../../../../src/commands/json/board.ts";
 import { boardSchema } from "../../../../src/model/document/board.ts";
 import { markerId } from "../../../../src/model/observed/marker.ts";
 import { boardExitCode, boardOf } from "../../../../src/plan/fleet/board.ts";
@@ -171,7 +172,7 @@ describe("the board", () => {
     "matches its golden text and Markdown, and its JSON schema, in the scenario %s",
     async (name, scene) => {
       const { board, text, page } = drawn(scene());
-      expect(boardSchema.parse(board)).toEqual(board);
+      expect(boardSchema.parse(boardJson(board))).toEqual(boardJson(board));
       await expect(text).toMatchFileSnapshot(`../../../golden/board/${name}.txt`);
       await expect(page).toMatchFileSnapshot(`../../../golden/board/${name}.md`);
       expect(valid(board)).toEqual([]);
@@ -308,5 +309,5 @@ function valid(board: unknown): unknown {
   const ajv = new Ajv({ allErrors: true, strict: false });
   (addFormats as unknown as (target: Ajv) => void)(ajv);
   const validate = ajv.compile(schema);
-  return validate(board) ? [] : validate.errors;
+  return validate(boardJson(board)) ? [] : validate.errors;
 }

@@ -16,7 +16,7 @@ function failure(message: string, units = 1) {
     unit: `role:r${index}`,
     standing: "failed",
     detail: message,
-    steps: [`rollcall revert role:r${index}`],
+    steps: [{ do: "revert", unit: `role:r${index}` }],
     escapes: [],
     failed: Array.from({ length: 50 }, (_, node) => ({ node: `n${node}`, outcome: "rolled-back", message })),
     stages: [{ name: "nodes", applied: 0, targets: 50 }],

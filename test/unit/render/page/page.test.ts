@@ -6,6 +6,7 @@ import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { SimulatedFleet } from "../../../support/plan/fleet/simulated-run.ts";
 import { stateOf } from "../../../support/plan/recorded.ts";
 import { largeView, troubledFleet, viewOf } from "../../../support/render/page/page-fleet.ts";
+import { withHints } from "../../../support/with-hints.ts";
 
 /** Returns the text that a reader sees without styles and scripts. */
 function textOf(markup: string): string {
@@ -19,7 +20,7 @@ function textOf(markup: string): string {
 describe("the board's HTML page", () => {
   it("starts with one entry per problem, each with the command that the text board suggests", () => {
     const view = viewOf(troubledFleet());
-    const causes = todoItemsOf(view);
+    const causes = withHints(todoItemsOf(view));
     expect(causes.map(({ subject, what, units, hint }) => [subject, what, units, hint])).toEqual([
       ["web-02", "changed on the node", ["role:host"], "rollcall apply web-02"],
       ["role:edge", "failed on web-01", [], "rollcall revert role:edge, or rollcall rollout retry role:edge"],
@@ -52,7 +53,7 @@ describe("the board's HTML page", () => {
     const fleet = troubledFleet();
     fleet.signal("role:edge", { signal: "retry" });
     fleet.signal("role:edge", { signal: "pause", reason: "wait for the vendor" });
-    expect(todoItemsOf(viewOf(fleet))).toContainEqual({
+    expect(withHints(todoItemsOf(viewOf(fleet)))).toContainEqual({
       subject: "role:edge",
       what: "paused",
       units: [],
@@ -63,7 +64,7 @@ describe("the board's HTML page", () => {
   });
 
   it("groups hundreds of unreachable nodes into one entry, however many units wait for them", () => {
-    const causes = todoItemsOf(largeView());
+    const causes = withHints(todoItemsOf(largeView()));
     expect(causes.filter(({ what }) => what === "do not answer")).toMatchObject([
       { subject: "396 nodes", hint: "rollcall check api-waw-0481" },
     ]);

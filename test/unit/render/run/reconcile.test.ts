@@ -8,7 +8,7 @@ const unit = (name: string, more: Partial<UnitView> = {}): UnitView => ({
   unit: name,
   standing: "applied",
   detail: "",
-  hint: "",
+  advice: [],
   applied: 4,
   targets: 4,
   escapes: [],
@@ -146,7 +146,7 @@ generation 42 at cccccccccccc: nothing to do (rollcall audit finds what was chan
     const stopped = unit("role:edge", {
       standing: "failed",
       detail,
-      hint: "rollcall rollout retry role:edge",
+      advice: [{ do: "retry", unit: "role:edge" }],
       applied: 1,
     });
     const courses = [course("db-01 desk-01!not-converged db-02?,web-01?")];
@@ -188,7 +188,7 @@ next: rollcall rollout retry role:edge
     const many = Array.from({ length: 1000 }, (_, index) => `n-${String(index * 7).padStart(4, "0")}`);
     const waves = `desk-01 ${many.map((name) => (name.endsWith("1") ? `${name}!failed` : name)).join(",")}`;
     const detail = `wave 3: ${"a reason with\u001b[2J words ".repeat(40)}`;
-    const stopped = unit("role:edge", { standing: "failed", detail, hint: "rollcall board" });
+    const stopped = unit("role:edge", { standing: "failed", detail, advice: [{ do: "show-board" }] });
     const told = text({ units: [stopped], courses: [course(waves)] });
     expect(told.split("\n").filter((line) => line.length > 120)).toEqual([]);
     expect(told).toMatch(/and \d+ more, n-0021/);
@@ -210,8 +210,8 @@ next: rollcall rollout retry role:edge
 
 it("the last line suggests the way out of a failure, although an earlier unit waits for approval", () => {
   const units = [
-    unit("role:app", { standing: "staged", hint: "rollcall rollout promote role:app" }),
-    unit("role:web", { standing: "failed", hint: "rollcall revert role:web" }),
+    unit("role:app", { standing: "staged", advice: [{ do: "promote", unit: "role:app" }] }),
+    unit("role:web", { standing: "failed", advice: [{ do: "revert", unit: "role:web" }] }),
   ];
   expect(text({ units }).trimEnd().split("\n").at(-1)).toBe("next: rollcall revert role:web");
 });

@@ -1,0 +1,165 @@
+import { parseUnit } from "./unit.ts";
+
+/** The commands below `rollcall rollout` that act on a rollout. */
+export type RolloutAction =
+  | "retry"
+  | "resume"
+  | "start"
+  | "pause"
+  | "cancel"
+  | "skip"
+  | "force"
+  | "approve-canary"
+  | "rollback"
+  | "promote";
+
+/** The flags with which `reconcile` passes a refusal. Each needs a reason. */
+export type ReconcileOverride = "take-over-lock" | "main-rewritten" | "state-lost";
+
+export interface RolloutCommand {
+  readonly do: RolloutAction;
+  readonly unit: string;
+  readonly nodes?: readonly string[];
+  readonly acceptsAlreadyTrue?: true;
+  readonly needsReason?: true;
+}
+
+export interface VisitCommand {
+  readonly do: "apply" | "check" | "audit";
+  readonly unit?: string;
+  readonly nodes?: readonly string[];
+}
+
+/** A command that edits a node's file. It fails if `generation` is no longer the current one. */
+export type NodeEditCommand = { readonly node: string; readonly generation?: number } & (
+  | { readonly do: "mark-down" | "mark-up" | "enable" | "adopt" }
+  | { readonly do: "decline" | "claim"; readonly unit: string }
+  | { readonly do: "set-machine-id"; readonly machineId: string }
+);
+
+type Action =
+  | RolloutCommand
+  | VisitCommand
+  | NodeEditCommand
+  | { readonly do: "reconcile"; readonly override?: ReconcileOverride }
+  | { readonly do: "unfreeze" | "show-board" | "revert-commit" | "create-parcel" | "accept" }
+  | { readonly do: "revert" | "withdraw" | "show-status" | "list-nodes"; readonly unit: string }
+  | { readonly do: "show-node"; readonly node: string }
+  | { readonly do: "bump"; readonly command: string }
+  /** A command that is the same for every reader, such as one of git's. */
+  | { readonly do: "run"; readonly command: string }
+  /** An instruction in words. */
+  | { readonly do: "follow"; readonly text: string };
+
+/** Something that a person can do next, with the words that come before and after its command. */
+export type NextStep = Action & {
+  /** The node that must be repaired by hand first. */
+  readonly repair?: string;
+  readonly before?: string;
+  readonly after?: string;
+};
+
+/** Alternative next steps, best first. It is empty if no step is needed or would help. */
+export type Advice = readonly NextStep[];
+
+/** The next step of a refusal or an error. Most have only an instruction in words. */
+export type Hint = Advice | string;
+
+export const RECONCILE: NextStep = { do: "reconcile" };
+
+export const REASON_FLAG = '--reason "…"';
+
+export function adviceOf(hint: Hint): Advice {
+  if (typeof hint !== "string") return hint;
+  return hint === "" ? [] : [{ do: "follow", text: hint }];
+}
+
+/** Formats advice for a terminal. The `hint` fields of JSON documents have the same text. */
+export function formatAdvice(hint: Hint): string {
+  return adviceOf(hint).map(formatStep).join(", or ");
+}
+
+export function formatStep(step: NextStep): string {
+  return `${leadOf(step)}${formatAction(step)}${step.after ?? ""}`;
+}
+
+/** Returns the words that come before a step's command. */
+export function leadOf({ before = "", repair }: NextStep): string {
+  return repair === undefined ? before : `${before}repair ${repair}, then `;
+}
+
+function formatAction(action: Action): string {
+  switch (action.do) {
+    case "follow":
+      return action.text;
+    case "run":
+      return action.command;
+    case "bump":
+      return `Run: ${action.command}`;
+    case "accept":
+      return "/rollcall accept";
+    case "reconcile":
+      return action.override === undefined
+        ? command("reconcile")
+        : command(`reconcile --${action.override}`, REASON_FLAG);
+    case "unfreeze":
+      return command("unfreeze");
+    case "show-board":
+      return command("board");
+    case "revert-commit":
+      return command("revert COMMIT");
+    case "create-parcel":
+      return command("parcel new ID");
+    case "revert":
+      return command("revert", action.unit);
+    case "withdraw":
+      return command("parcel withdraw", parseUnit(action.unit)?.name ?? action.unit, REASON_FLAG);
+    case "show-status":
+      return command("rollout status", action.unit);
+    case "list-nodes":
+      return command("rollout nodes", action.unit);
+    case "show-node":
+      return command("node show", action.node);
+    case "apply":
+    case "check":
+    case "audit":
+      return command(action.do, ...(action.unit === undefined ? [] : ["--unit", action.unit]), ...(action.nodes ?? []));
+    default:
+      return "node" in action ? formatNodeEdit(action) : command("rollout", ...rolloutWords(action));
+  }
+}
+
+/** Returns the action and its arguments, which are the same on the command line and in a comment. */
+export function rolloutWords(action: RolloutCommand): readonly string[] {
+  return [
+    action.do,
+    action.unit,
+    ...(action.nodes ?? []),
+    ...(action.acceptsAlreadyTrue ? ["--accept-already-true"] : []),
+    ...(action.needsReason ? [REASON_FLAG] : []),
+  ];
+}
+
+function formatNodeEdit(edit: NodeEditCommand): string {
+  const generation = edit.generation === undefined ? [] : [`--generation ${edit.generation}`];
+  switch (edit.do) {
+    case "mark-down":
+      return command("node down", edit.node, ...generation, REASON_FLAG);
+    case "mark-up":
+      return command("node up", edit.node, ...generation);
+    case "enable":
+      return command("node set", edit.node, "enabled=", ...generation);
+    case "adopt":
+      return command("node adopt", edit.node, ...generation, REASON_FLAG);
+    case "decline":
+      return command("node decline", edit.node, edit.unit, ...generation, REASON_FLAG);
+    case "claim":
+      return command("node claim", edit.node, edit.unit, ...generation, '--note "…"');
+    case "set-machine-id":
+      return command("node set", edit.node, "--machine-id", edit.machineId, ...generation);
+  }
+}
+
+function command(...words: readonly string[]): string {
+  return ["rollcall", ...words].join(" ");
+}

@@ -1,0 +1,56 @@
+const TEXT = String.raw`(?:\b(?:message|detail|hint)|\bformat(?:Advice|Step)\([^()]*\))`;
+
+const MATCHES = [
+  new RegExp(
+    String.raw`${TEXT}\??\.(?:includes|startsWith|endsWith|match|matchAll|split|replace|replaceAll|indexOf|search)\(`,
+  ),
+  new RegExp(String.raw`\.(?:test|exec)\([\w.?]*${TEXT}`),
+  new RegExp(String.raw`(?<!typeof )${TEXT} [!=]== ["'\`][^"'\`]`),
+];
+
+/** A command that has a variant of `NextStep`, written as text in a layer that decides what to advise. */
+const WRITTEN_ADVICE = /^[^"]*["`]rollcall (rollout|reconcile|apply|check|revert|unfreeze|parcel withdraw)\b/;
+const ADVISING_LAYERS = /^src\/(plan|engine|units|observed)\//;
+
+/** These read the messages of other programs and libraries, which have no codes. */
+const FOREIGN = [
+  "src/adapters/",
+  "src/importers/",
+  "src/templates/",
+  "src/kit/schedule.ts",
+  "src/cli/output.ts",
+  "src/cli/program.ts",
+  "src/engine/rehearsal/other-causes.ts",
+];
+
+/** The number of lines that may match in each file. Do not add to this list. */
+const KNOWN = {
+  // It decodes the stored format.
+  "src/model/observed/failure-cause.ts": 3,
+  // The others only lay out text, or avoid printing it twice.
+  "src/commands/result.ts": 1,
+  "src/desired/edit/generated-secrets.ts": 1,
+  "src/engine/run/apply-recorded.ts": 1,
+  "src/migration/unconverted-files.ts": 1,
+  "src/plan/fleet/board.ts": 1,
+  "src/plan/fleet/unit-status.ts": 1,
+  "src/render/board/board-view.ts": 1,
+  "src/render/github/merge-status.ts": 1,
+  "src/render/restart/render-restart.ts": 1,
+  "src/render/run/rollout.ts": 1,
+  "src/shell/outcome-file.ts": 1,
+};
+
+const COMMENT = /^\s*(\/\/|\/?\*)/;
+
+/** Finds code that decides by the wording of a message or of advice. */
+export function messageMatches(files) {
+  return files
+    .filter(({ path }) => /^src\/.*\.ts$/.test(path) && !FOREIGN.some((start) => path.startsWith(start)))
+    .flatMap(({ path, text }) => {
+      const patterns = ADVISING_LAYERS.test(path) ? [...MATCHES, WRITTEN_ADVICE] : MATCHES;
+      const lines = text.split("\n").filter((line) => !COMMENT.test(line) && patterns.some((one) => one.test(line)));
+      const found = lines.map((line) => line.trim()).join(" | ");
+      return lines.length > (KNOWN[path] ?? 0) ? `${path}: ${found} (use a code, a FailureCause or a NextStep)` : [];
+    });
+}

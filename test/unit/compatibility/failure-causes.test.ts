@@ -1,0 +1,37 @@
+import { expect, it } from "vitest";
+import {
+  decodeFailureCause,
+  describeDrainFailure,
+  describeRebootRefusal,
+  describeUnitConflict,
+} from "../../../src/model/observed/failure-cause.ts";
+
+const DRAIN = { direction: "out", role: "web", host: "lb-01" };
+
+// Releases have stored these messages. If a test here fails, fix the code and never a message.
+it.each([
+  ["failed", "drain.out of role:web failed on lb-01: exit status 1", { kind: "drain", ...DRAIN }],
+  [
+    "conflict",
+    "conflicts-with role:web: file:/etc/a; conflicts-with parcel:tz: procedure:tz",
+    { kind: "conflict", units: ["role:web", "parcel:tz"] },
+  ],
+  ["failed", "the reboot failed: dpkg-busy: apt is running", { kind: "reboot-postponed" }],
+  ["failed", "the reboot failed: reboot-inhibited", { kind: "reboot-postponed" }],
+  ["failed", "the reboot failed: command-failed", { kind: "other" }],
+  ["failed", "command:x failed: drain.out of role:web failed on lb-01: conflicts-with role:web: a", { kind: "other" }],
+])("the stored failure %s: %s has its cause", (outcome, message, cause) => {
+  expect(decodeFailureCause(outcome, message)).toEqual(cause);
+});
+
+it("new failures are stored in the words that releases decode", () => {
+  expect([
+    describeDrainFailure(DRAIN, "exit status 1"),
+    describeUnitConflict("role:web", "file:/etc/a"),
+    describeRebootRefusal("dpkg-busy", "apt is running"),
+  ]).toEqual([
+    "drain.out of role:web failed on lb-01: exit status 1",
+    "conflicts-with role:web: file:/etc/a",
+    "the reboot failed: dpkg-busy: apt is running",
+  ]);
+});
