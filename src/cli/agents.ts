@@ -1,12 +1,11 @@
 import type { Command } from "commander";
-import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { AgentCommand } from "../commands/agents/agent-status.ts";
 import type { AgentEditKind } from "../desired/agents/agent-edits.ts";
-import type { FleetContext } from "./fleet.ts";
 import { addNodeSelectingCommand, type SelectionFlags, selectionFromFlags } from "./nodes.ts";
 import { GENERATION_OPTION, parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 import { checkRepositorySettings } from "./repository.ts";
+import { withSessionPorts } from "./sessions.ts";
 
 const STATUS_COMMANDS = {
   status: "show the agents of nodes: running or not, and what differs, read-only",
@@ -39,9 +38,9 @@ function addTerminalCommands(program: Command, run: ActionWrapper): void {
     .argument("<node/name>")
     .option("--watch", "attach read-only", false)
     .action(
-      run(async (fleet, which: string, { watch }: { watch: boolean }) => {
+      run(async (fleet, which: string, { watch }: { watch: boolean }, command: Command) => {
         const { runAgentAttach } = await import("../commands/agents/agent-terminal.ts");
-        return runAgentAttach(await terminalOf(fleet), which, watch);
+        return withSessionPorts(fleet, command, (ports) => runAgentAttach(ports, which, watch));
       }),
     );
   agent
@@ -50,20 +49,11 @@ function addTerminalCommands(program: Command, run: ActionWrapper): void {
     .argument("<node/name>")
     .option("--lines <n>", "number of lines", parseWholeNumber, 100)
     .action(
-      run(async (fleet, which: string, { lines }: { lines: number }) => {
+      run(async (fleet, which: string, { lines }: { lines: number }, command: Command) => {
         const { runAgentLogs } = await import("../commands/agents/agent-terminal.ts");
-        return runAgentLogs(await terminalOf(fleet), which, lines);
+        return withSessionPorts(fleet, command, (ports) => runAgentLogs(ports, which, lines));
       }),
     );
-}
-
-async function terminalOf({ directory, repository }: FleetContext) {
-  const { sshTerminal } = await import("../adapters/ssh/terminal.ts");
-  const terminal = sshTerminal({
-    knownHostsFile: `${directory}/roster/known_hosts`,
-    environment: originalEnvironment(),
-  });
-  return { repository, terminal, isInteractive: process.stdin.isTTY && process.stdout.isTTY };
 }
 
 const WORDS = "key=value, launch.command=…, env.NAME=value, secret.NAME=env:NAME; key= removes it";

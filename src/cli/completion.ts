@@ -38,7 +38,7 @@ function listCommands(command: Command, path: readonly string[]): readonly Compl
     path,
     next: command.commands.map((sub) => ({ name: sub.name(), description: sub.description() })),
     options: command.options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? []))),
-    takesNodes: command.registeredArguments.some((argument) => /^(nodes|name)$/.test(argument.name())),
+    takesNodes: command.registeredArguments.some((argument) => /^(nodes?|name)$/.test(argument.name())),
   };
   return [own, ...command.commands.flatMap((sub) => listCommands(sub, [...path, sub.name()]))];
 }

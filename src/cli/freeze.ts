@@ -38,7 +38,7 @@ export function addFreezeCommands(program: Command, run: ActionWrapper): void {
   program
     .command("unfreeze")
     .description("end a freeze; the next run applies what is due")
-    .option("--reason <text>", "reason, shown by rollcall log")
+    .option("--reason <text>", "reason, shown by rollcall history")
     .option(...BY_OPTION)
     .action(
       run(async (fleet, { reason, by }: FreezeFlags) => {

@@ -174,13 +174,13 @@ interface ApplyFlags extends CheckFlags {
   readonly wait?: number;
 }
 
-export function addNodeSelectingCommand(program: Command, verb: string, description: string): Command {
-  return withSelection(program.command(verb).description(description));
+export function addNodeSelectingCommand(program: Command, verb: string, description: string, names?: string): Command {
+  return withSelection(program.command(verb).description(description), names);
 }
 
-function withSelection(command: Command): Command {
+function withSelection(command: Command, names = "node names or aliases (default: all)"): Command {
   return command
-    .argument("[nodes...]", "node names or aliases (default: all)")
+    .argument("[nodes...]", names)
     .option("--node <pattern>", "nodes whose name matches, such as 'web-*' (repeatable)", collectOption)
     .option("--class <class>", "only nodes of this class (repeatable)", collectOption)
     .option("--label <key=value>", "only nodes with this label", collectOption)

@@ -51,7 +51,7 @@ function jsonOf({ document }: CommandResult): string {
   return terminalSafeJson(document).replaceAll("##[", "#\\u0023[");
 }
 
-function terminalPaint(stream: NodeJS.WriteStream): Paint {
+export function terminalPaint(stream: NodeJS.WriteStream): Paint {
   const { FORCE_COLOR, NO_COLOR, TERM } = process.env;
   const wanted = FORCE_COLOR === undefined ? stream.isTTY && TERM !== "dumb" : FORCE_COLOR !== "0";
   if (NO_COLOR || !wanted) return PLAIN;

@@ -22,6 +22,7 @@ import { addRolloutCommands } from "./rollout.ts";
 import { addBootstrap } from "./roster/bootstrap.ts";
 import { addRosterCommands } from "./roster.ts";
 import { addSecretCommands } from "./secret.ts";
+import { addSessionCommands } from "./sessions.ts";
 import { suggestCommand } from "./suggest-command.ts";
 import { addVendorCommands } from "./vendor.ts";
 
@@ -37,7 +38,7 @@ interface GlobalOptions {
 export async function runProgram(argv: readonly string[], version: string): Promise<void> {
   resetCommandState();
   isolateEnvironment();
-  const json = argv.includes("--json");
+  const json = argv.slice(0, argv.includes("--") ? argv.indexOf("--") : undefined).includes("--json");
   const run: ActionWrapper =
     (verb) =>
     async (...given) => {
@@ -103,6 +104,7 @@ export function commandLine(version: string, run: ActionWrapper): Command {
   addInit(program, run);
   addValidate(program, run);
   addNodeCommands(program, run);
+  addSessionCommands(program, run);
   addPlanCommands(program, run);
   addRehearse(program, run);
   addRolloutCommands(program, run);

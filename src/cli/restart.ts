@@ -26,7 +26,7 @@ function withRestartOptions(command: Command): Command {
   return command
     .option("--dry-run", "show the waves, without contacting a node", false)
     .option("--from-start", "also repeat the nodes that an unfinished request has done", false)
-    .option("--reason <text>", "reason, shown by rollcall log");
+    .option("--reason <text>", "reason, shown by rollcall history");
 }
 
 async function restart(

@@ -29,7 +29,8 @@ export function addRolloutCommands(program: Command, run: ActionWrapper): void {
 
 function addLog(program: Command, run: ActionWrapper): void {
   program
-    .command("log")
+    .command("history")
+    .alias("log")
     .description("show what happened, newest first: changes, results and operators' commands")
     .argument("[node-or-unit]", "only this node, or this unit, such as role:edge")
     .option("--most <n>", "how many entries", parseWholeNumber, 50)

@@ -7,15 +7,16 @@ import { diagnosticJson } from "./json/diagnostics.ts";
 import { type CommandResult, EXIT } from "./result.ts";
 
 /** Loads the desired state. If it is invalid, returns a failed command result with all diagnostics. */
-export function loadState(files: DesiredFiles): DesiredState | CommandResult {
-  const loaded = loadStateWithWarnings(files);
+export function loadState(files: DesiredFiles, load = loadDesired): DesiredState | CommandResult {
+  const loaded = loadStateWithWarnings(files, load);
   return "exitCode" in loaded ? loaded : loaded.state;
 }
 
 export function loadStateWithWarnings(
   files: DesiredFiles,
+  load = loadDesired,
 ): { readonly state: DesiredState; readonly warnings: readonly Diagnostic[] } | CommandResult {
-  const { state, diagnostics } = loadDesired(files);
+  const { state, diagnostics } = load(files);
   if (state !== null && !hasErrors(diagnostics)) return { state, warnings: diagnostics };
   return {
     exitCode: EXIT.failed,

@@ -21,6 +21,8 @@ export interface Service {
   restart(): { readonly validation: readonly NodeOperation[]; readonly operations: readonly NodeOperation[] };
   /** Set for a systemd unit. */
   readonly unit?: SystemdSettings;
+  /** Set for a Compose stack, to the name of its project. */
+  readonly stack?: string;
 }
 
 export interface SystemdSettings {

@@ -1,6 +1,6 @@
-import { type ChildProcess, execFileSync, fork, spawn } from "node:child_process";
+import { type ChildProcess, type ChildProcessWithoutNullStreams, execFileSync, fork, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -120,6 +120,18 @@ export class FleetRepository {
       input,
       encoding: "utf8",
     });
+  }
+
+  /** Starts a bash script in which `rollcall` is a command, for pipes and terminals. */
+  shell(script: string): ChildProcessWithoutNullStreams {
+    const bin = join(this.directory, ".git", "bin");
+    if (!existsSync(bin)) {
+      mkdirSync(bin);
+      const line = `exec '${process.execPath}' '${MAIN}' -C '${this.directory}' "$@"`;
+      writeFileSync(join(bin, "rollcall"), `#!/bin/sh\n${line}\n`, { mode: 0o755 });
+    }
+    const env = { ...this.#env(), PATH: `${bin}:${process.env.PATH}`, TERM: "xterm", SHELL: "/bin/bash" };
+    return spawn("bash", ["-c", script], { env, cwd: join(this.directory, ".git") });
   }
 
   #env(): NodeJS.ProcessEnv {

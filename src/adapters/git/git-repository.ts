@@ -142,6 +142,19 @@ export async function readFileFromMain(directory: string, path: string): Promise
   return main === null ? undefined : fileAt(directory, main.commit, path);
 }
 
+/** Reads a file from a branch as it was last fetched, or from the local branch in a repository without a remote. */
+export async function readLastFetchedFile(
+  directory: string,
+  branch: string,
+  path: string,
+): Promise<FileContent | undefined> {
+  if (gitDirectoryOf(directory) === null) return undefined;
+  const commit =
+    (await resolveCommit(directory, `refs/remotes/${REMOTE}/${branch}`)) ??
+    (await resolveCommit(directory, `refs/heads/${branch}`));
+  return commit === undefined ? undefined : fileAt(directory, commit, path, "top");
+}
+
 /** Returns the target of a symbolic ref. It tries the ref's file first to avoid starting a git process. */
 async function targetOf(root: string, ref: string): Promise<string> {
   const kept = await readFile(join(gitDirectoryOf(root) ?? root, ref), "utf8").catch(() => "");

@@ -1,4 +1,5 @@
 import type { Readable } from "node:stream";
+import type { OutputSink } from "../../ports/terminal.ts";
 import type { ScriptReply } from "../../shell/reply.ts";
 
 /** An authenticated SSH connection, through ssh2 or OpenSSH. It emits `close` once, whichever side ends it. */
@@ -17,8 +18,8 @@ export interface SshConnection {
 
 /** Callbacks that receive a remote command's stdout and stderr. */
 export interface SessionOutput {
-  readonly out: (piece: Buffer) => void;
-  readonly err: (piece: Buffer) => void;
+  readonly out: OutputSink<Buffer>;
+  readonly err: OutputSink<Buffer>;
 }
 
 export interface SshSession {
@@ -39,7 +40,12 @@ export interface UnopenedSession {
   readonly detail: string;
 }
 
-export function onStreamData(stream: Readable, hear: (piece: Buffer) => void): void {
+export function onStreamData(stream: Readable, hear: OutputSink<Buffer>): void {
   stream.on("error", () => {});
-  stream.on("data", hear);
+  stream.on("data", (piece: Buffer) => {
+    const taking = hear(piece);
+    if (!(taking instanceof Promise)) return;
+    stream.pause();
+    void taking.then(() => stream.resume());
+  });
 }

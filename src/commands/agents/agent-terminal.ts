@@ -1,4 +1,5 @@
 import { nodeTarget } from "../../engine/node/node-work.ts";
+import { OutputTail } from "../../kit/output-tail.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import {
   AS_TERMINALS_USER,
@@ -6,22 +7,17 @@ import {
   TERMINALS_SERVICE,
   TERMINALS_SOCKET,
 } from "../../model/node/terminals.ts";
-import type { Terminal } from "../../ports/terminal.ts";
 import type { NodeFailure } from "../../ports/transport.ts";
 import { escapeUnprintable } from "../../render/text/printable.ts";
 import { loadState } from "../load-state.ts";
-import type { Ports } from "../ports.ts";
 import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../result.ts";
+import type { SessionPorts } from "../sessions/session-nodes.ts";
 
-interface TerminalPorts extends Pick<Ports, "repository"> {
-  readonly terminal: Terminal;
-  /** True if both stdin and stdout are terminals. */
-  readonly isInteractive: boolean;
-}
+const MAX_LOG_BYTES = 1_000_000;
 
 /** Runs `agent attach`, which connects to an agent's terminal until the user detaches. */
-export async function runAgentAttach(ports: TerminalPorts, which: string, watch: boolean): Promise<CommandResult> {
-  if (!ports.isInteractive) {
+export async function runAgentAttach(ports: SessionPorts, which: string, watch: boolean): Promise<CommandResult> {
+  if (!ports.io.isInteractive) {
     const hint = `run it in a terminal; what it printed: rollcall agent logs ${which}`;
     return refused({ code: "no-terminal", message: "this command needs an interactive terminal", hint }, EXIT.usage);
   }
@@ -34,7 +30,7 @@ export async function runAgentAttach(ports: TerminalPorts, which: string, watch:
     found.target,
     `LC_ALL=C.UTF-8 exec ${AS_TERMINALS_USER} "${server}" -u -N -S ${TERMINALS_SOCKET} ${attach}`,
   );
-  const ended = await ports.terminal.attach(found.target, line);
+  const ended = await ports.terminal.attach(found.target, line, ports.io.signal);
   if (typeof ended !== "number") return unreachable(ended);
   if (ended === 0) return { exitCode: EXIT.ok, document: { ok: true }, text: () => "" };
   const message = `${which} shows no terminal: it does not run, or the connection was lost`;
@@ -42,16 +38,22 @@ export async function runAgentAttach(ports: TerminalPorts, which: string, watch:
 }
 
 /** Runs `agent logs`, which shows the systemd journal of a terminal agent. */
-export async function runAgentLogs(ports: TerminalPorts, which: string, lines: number): Promise<CommandResult> {
+export async function runAgentLogs(ports: SessionPorts, which: string, lines: number): Promise<CommandResult> {
   const found = await findAgent(ports, which);
   if ("exitCode" in found) return found;
   const journal = `exec journalctl --no-pager -q -o short-iso -n ${lines} -u ${agentServiceName(found.agent)}`;
-  const read = await ports.terminal.read(found.target, asRoot(found.target, journal));
-  if ("kind" in read) return unreachable(read);
-  const logLines = read.text.split("\n").filter((line) => line !== "");
+  const output = new OutputTail(MAX_LOG_BYTES);
+  const keep = (piece: Uint8Array): void => output.add(piece);
+  const streams = { out: keep, err: keep, signal: ports.io.signal };
+  const exitCode = await ports.terminal.run(found.target, asRoot(found.target, journal), streams);
+  if (typeof exitCode !== "number") return unreachable(exitCode);
+  const logLines = output
+    .text()
+    .split("\n")
+    .filter((line) => line !== "");
   return {
-    exitCode: read.exitCode === 0 ? EXIT.ok : EXIT.failed,
-    document: { ok: read.exitCode === 0, lines: logLines },
+    exitCode: exitCode === 0 ? EXIT.ok : EXIT.failed,
+    document: { ok: exitCode === 0, lines: logLines },
     text: () =>
       logLines.length === 0 ? "nothing logged\n" : logLines.map((line) => `${escapeUnprintable(line)}\n`).join(""),
   };
@@ -63,7 +65,7 @@ function asRoot({ become }: NodeTarget, line: string): string {
 }
 
 async function findAgent(
-  { repository }: TerminalPorts,
+  { repository }: SessionPorts,
   which: string,
 ): Promise<{ readonly target: NodeTarget; readonly agent: string } | CommandResult> {
   const state = loadState(await repository.workingTree());

@@ -50,7 +50,7 @@ export function explain(code: string): CommandResult {
   const hint = didYouMeanHint(
     code,
     [...CODE_EXPLANATIONS.keys()],
-    "codes appear in errors, on the board and in rollcall log",
+    "codes appear in errors, on the board and in rollcall history",
   );
   return refused({ code: "unknown-code", message: `there is no explanation of ${code}`, hint }, EXIT.usage);
 }

@@ -42,6 +42,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unknown-fault": "plan --simulate takes faults such as: web-02 fails, desk-01 unreachable.",
   "unknown-revert": "It is neither a commit in this clone nor a unit.",
   "unknown-rollout": "A rollout is named UNIT@DIGEST, with the first digits of the digest.",
+  "unknown-service": "rollcall logs reads the services and stacks that a role declares, and this is none of them.",
   "unknown-shell": "There are completions for bash, zsh and fish.",
   "stale-generation":
     "The files changed, and the generation was not incremented above the last one. Run rollcall generation bump, commit and merge.",
@@ -125,7 +126,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "The first release wrote this fleet's state or files. Convert them with rollcall migrate, and merge its changes.",
   "record-newer": "A newer rollcall wrote the observed state. Update this one.",
   "record-not-kept":
-    "rollcall observed compact has ended the history that --at reads, or this clone was cut. rollcall log still tells what happened.",
+    "rollcall observed compact has ended the history that --at reads, or this clone was cut. rollcall history still tells what happened.",
   "remote-missing": "The remote repository was not found. Check its address and your access.",
   "remote-unauthorized":
     "The remote rejected the credentials. In a workflow the job needs permissions: contents: write, or a deploy key with write access in ROLLCALL_PUSH_KEY.",
@@ -142,6 +143,8 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   unmerged: "This is not on main. Merge it, or say why it cannot wait: --allow-unmerged --reason …",
   unrecorded: "A node was changed, and the observed state could not be written. The next run reads the node again.",
   unregistered: "The parcel is a draft. rollcall register ID checks, freezes and signs it.",
+  "unusable-path":
+    "OpenSSH's configuration cannot hold a path with a control character or with a $ before a brace. Move the file.",
   usage: "The command line was not understood. rollcall COMMAND --help shows it.",
   wave: "It is not this node's turn: an earlier wave has not succeeded. Apply the node that the hint names.",
   "wrong-state": "The rollout cannot take this command now. rollcall rollout status UNIT lists those that it can.",

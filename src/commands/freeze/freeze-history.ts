@@ -3,7 +3,7 @@ import { describeFreezeTerms } from "../../observed/freeze.ts";
 import type { Notification } from "../../plan/rollout/notifications.ts";
 import type { LogLine } from "../../render/run/log.ts";
 
-/** What `log` and notifications name where other events have a rollout. */
+/** What `history` and notifications name where other events have a rollout. */
 const SUBJECT = "fleet";
 
 export function freezeLogLine(event: FreezeEvent): LogLine {

@@ -13,25 +13,35 @@ export interface SelectedNodes {
   readonly leftOut: UncheckedScope;
 }
 
-/**
- * Returns the selected nodes in roster order. Selectors of the same kind are combined with OR, and different kinds with
- * AND. A selector that matches nothing is refused.
- */
+/** Returns the work on each selected node. */
 export function selectNodes(
   state: DesiredState,
   selection: Selection,
   secrets: SecretValues,
   now: Date,
 ): SelectedNodes | Refusal {
-  const criteria = resolveSelectors(state, selection);
-  if ("code" in criteria) return criteria;
-  const chosen = state.nodes.filter((node) => isChosen(node, criteria));
-  if (chosen.length === 0 && criteria.length > 0) return nothingSelected(criteria);
-  const roles = criteria.flatMap(({ role }) => role ?? []);
+  const found = chooseNodes(state, selection);
+  if ("code" in found) return found;
+  const { nodes: chosen, roles } = found;
   const only = roles.length === 0 ? null : new Set(roles);
   const isAsked = (one: Assignment) => isWithinRecheckPeriod(one, null, now);
   const works = chosen.map((node) => nodeWork(state, node, only, secrets, isAsked));
   return { works, leftOut: { nodes: namesWithout(state.nodes, chosen), roles: rolesWithout(state, chosen, only) } };
+}
+
+/**
+ * Returns the selected nodes in roster order, and the selected roles. Selectors of the same kind are combined with OR,
+ * and different kinds with AND. A selector that matches nothing is refused.
+ */
+export function chooseNodes(
+  state: DesiredState,
+  selection: Selection,
+): { readonly nodes: readonly Node[]; readonly roles: readonly string[] } | Refusal {
+  const criteria = resolveSelectors(state, selection);
+  if ("code" in criteria) return criteria;
+  const nodes = state.nodes.filter((node) => isChosen(node, criteria));
+  if (nodes.length === 0 && criteria.length > 0) return nothingSelected(criteria);
+  return { nodes, roles: criteria.flatMap(({ role }) => role ?? []) };
 }
 
 function isChosen(node: Node, criteria: readonly ResolvedSelector[]): boolean {

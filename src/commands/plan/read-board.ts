@@ -81,7 +81,7 @@ async function refusalOf(
 function notKept(then: Date, begins: string): CommandResult {
   const message = `the observed state of ${then.toISOString()} is not kept: its history here begins at ${begins}`;
   const hint =
-    "what happened before is in rollcall log; a clone that was cut gets its history with git fetch --unshallow";
+    "what happened before is in rollcall history; a clone that was cut gets its history with git fetch --unshallow";
   return refused({ code: "record-not-kept", message, hint }, EXIT.refused);
 }
 

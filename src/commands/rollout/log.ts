@@ -16,7 +16,7 @@ export interface LogOptions {
   readonly most: number;
 }
 
-/** Runs `log`, which lists rollout events and freezes, newest first. */
+/** Runs `history`, which lists rollout events and freezes, newest first. */
 export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
@@ -47,7 +47,7 @@ export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Pr
   };
 }
 
-/** Runs `log --events`, which prints the history as the CloudEvents that the webhook receives. */
+/** Runs `history --events`, which prints the history as the CloudEvents that the webhook receives. */
 export async function runEvents(ports: BoardPorts, about: string | null): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;

@@ -77,7 +77,7 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
     live,
     plans,
     reconciled: observedState.reconciled,
-    // Restarts take no signals, and only `log` shows them.
+    // Restarts take no signals, and only `history` shows them.
     rollouts: foldAll(observedState.rollouts).filter(({ unit }) => !isRestartUnit(unit)),
     wanted: plans === null ? null : new Map(plans.map(({ unit }) => [unit.id, unit.digest])),
     reversible: plans === null ? null : new Set(plans.flatMap(({ unit }) => (unit.reversible ? unit.id : []))),

@@ -65,7 +65,11 @@ export async function prepareRestart(
 function refuseRepetition({ unit, end }: RestartLog): RestartRefusal {
   const [code, how] =
     end === "completed" ? [ALREADY_COMPLETED, "is completed"] : ["request-expired", "has ended unfinished"];
-  return { code, message: `the request of this comment ${how}, so nothing was repeated`, hint: `rollcall log ${unit}` };
+  return {
+    code,
+    message: `the request of this comment ${how}, so nothing was repeated`,
+    hint: `rollcall history ${unit}`,
+  };
 }
 
 /** The code with which a job that runs again learns that its request needs nothing more. */

@@ -7,7 +7,7 @@ import { escapeUnprintable } from "../text/printable.ts";
 /** An entry of a rollout or of the freeze log. */
 export type LogLine = Omit<LogEntry, "event"> & { readonly event: string };
 
-/** Renders `log` with one line per entry, newest first. */
+/** Renders `history` with one line per entry, newest first. */
 export function renderLog(entries: readonly LogLine[], more: number, paint: Paint): string {
   if (entries.length === 0) return "nothing is recorded yet\nnext: rollcall reconcile\n";
   const rows = alignColumns(
@@ -15,6 +15,6 @@ export function renderLog(entries: readonly LogLine[], more: number, paint: Pain
       [formatTimestamp(at), rollout, node ?? "", actor, what].map(escapeUnprintable),
     ),
   );
-  const hidden = more === 0 ? [] : [paint.dim(`${more} older: rollcall log --most ${entries.length + more}`)];
+  const hidden = more === 0 ? [] : [paint.dim(`${more} older: rollcall history --most ${entries.length + more}`)];
   return [...rows, ...hidden, ""].join("\n");
 }

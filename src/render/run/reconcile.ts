@@ -3,7 +3,7 @@ import { plural } from "../../kit/text.ts";
 import { firstAdvice, isSameAdvice } from "../../model/combine-advice.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { type Advice, adviceOf, RECONCILE } from "../../model/next-step.ts";
-import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
+import { type NodeOutcome, OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import { failuresFirst } from "../../plan/fleet/unit-status.ts";
 import type { RolloutSummary } from "../../plan/rollout/summarize-rollout.ts";
 import { describePackageList, type PackageList } from "../../plan/stages/package-list.ts";
@@ -65,6 +65,8 @@ export interface ReconcileView {
   readonly tookOver: string | null;
   /** The command that gets local changes onto main, or null if there are none. */
   readonly toMain: string | null;
+  /** The units that have a service or a stack. */
+  readonly withLogs?: ReadonlySet<string>;
 }
 
 /** Renders the result of `reconcile`: overrides first, then each rollout, then the next step. */
@@ -77,9 +79,7 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
   const told = view.units.filter((unit) => !quiet.includes(unit));
   const next = nextStep(view);
   const headings = alignColumns(told.map((unit) => unitCells(unit, paint)));
-  const stories = told.map((unit) =>
-    unitLines(unit, courses.get(unit.unit), { outcomes: view.outcomes, next }, paint).join("\n"),
-  );
+  const stories = told.map((unit) => unitLines(unit, courses.get(unit.unit), { ...view, next }, paint).join("\n"));
   const lines = [
     ...warningHeaderLines(view, paint),
     // Consecutive units with identical details print those details only once.
@@ -143,7 +143,7 @@ function quietLines(units: readonly UnitView[], paint: Paint): readonly string[]
 function unitLines(
   unit: UnitView,
   course: RolloutSummary | undefined,
-  { outcomes, next }: Pick<ReconcileView, "outcomes"> & { readonly next: Advice },
+  { outcomes, withLogs, next }: Pick<ReconcileView, "outcomes" | "withLogs"> & { readonly next: Advice },
   paint: Paint,
 ): readonly string[] {
   const own = outcomes.filter((one) => one.unit === unit.unit);
@@ -157,6 +157,7 @@ function unitLines(
     ...(course === undefined ? [] : waveProgressLines(course, paint)),
     ...shown.flatMap(([, nodes]) => failureLines(nodes, paint)),
     ...(more > 0 ? [paint.red(`    and ${more} more`)] : []),
+    ...(withLogs?.has(unit.unit) ? logsLines(unit.unit, failed, paint) : []),
     ...remarkLines(own, paint),
     // Whoever approves the next stage must see what the earlier ones installed.
     ...(unit.standing === "staged" ? (unit.packageLists ?? []) : []).flatMap((list) =>
@@ -177,6 +178,20 @@ function failureLines(failures: readonly NodeOutcome[], paint: Paint): readonly 
   if (first === undefined) return [];
   const names = formatNodeNames(failures.map(({ node }) => node).sort());
   return [`  ${paint.red(escapeUnprintable(describeOutcome(names, first.outcome, first.message)))}`];
+}
+
+/** After these outcomes, a service's log may say why. */
+const LOGGED_FAILURES: ReadonlySet<OutcomeCode> = new Set([
+  "failed",
+  "not-converged",
+  "rolled-back",
+  "failed-rollback",
+  "health-unknown",
+]);
+
+function logsLines(unit: string, failures: readonly NodeOutcome[], paint: Paint): readonly string[] {
+  const first = failures.find(({ outcome }) => LOGGED_FAILURES.has(outcome));
+  return first === undefined ? [] : [`  ${paint.dim(`its logs: rollcall logs ${unit} ${first.node}`)}`];
 }
 
 /** The maximum number of distinct failures to print. The rest are in the JSON output and in `rollout nodes`. */

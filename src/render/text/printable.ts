@@ -46,3 +46,9 @@ function escapeInJson(character: string): string {
   const units = Array.from({ length: character.length }, (_, index) => character.charCodeAt(index));
   return units.map((unit) => `\\u${unit.toString(16).padStart(4, "0")}`).join("");
 }
+
+/** Splits a program's output into lines that are safe to print. Tabs are kept, because they align its columns. */
+export function escapeOutputLines(output: string): readonly string[] {
+  const lines = output === "" ? [] : output.replace(/\r?\n$/, "").split(/\r?\n/);
+  return lines.map((line) => line.split("\t").map(escapeUnprintable).join("\t"));
+}

@@ -75,7 +75,7 @@ export const USER_DOCS: ResourceDocs = {
     {
       codes: ["own-account"],
       severity: "error",
-      means: "rollcall logs in as this account; change the node's user before removing it",
+      means: "this is the account that rollcall uses; change the node's user before removing it",
     },
     {
       codes: ["link-in-the-way"],

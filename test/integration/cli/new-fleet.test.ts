@@ -50,7 +50,7 @@ it("init --authority writes the SSH certificate authority resources shown in doc
 });
 
 it("a command name from another tool gets a hint with the rollcall equivalent", () => {
-  expect(rollcall("fleet", "history")).toMatchObject({ status: 64, text: expect.stringContaining("rollcall log") });
+  expect(rollcall("fleet", "events")).toMatchObject({ status: 64, text: expect.stringContaining("rollcall history") });
   const { text } = rollcall("fleet", "node", "delete", "n1");
   expect(text).toBe("error usage: unknown command 'delete'\n  next: rollcall node remove NAME\n");
 });

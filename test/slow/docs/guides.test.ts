@@ -65,12 +65,12 @@ const EXAMPLES: readonly Example[] = [
     after: `on "$WEB1" sudo nft list ruleset`,
     prints: /tcp dport 8080 accept.*192\.0\.2\.7 tcp dport 5432.*udp dport 514/s,
   },
-  { page: "guides/restarts", after: "rollcall log reboot:nodes", prints: /new kernel/ },
+  { page: "guides/restarts", after: "rollcall history reboot:nodes", prints: /new kernel/ },
   { page: "guides/ssh", prints: /1 as declared/ },
   { page: "guides/rollouts", prints: /paused → completed/ },
   { page: "guides/incidents", prints: /site is down/ },
   { page: "guides/history", prints: /"rollcall\.rollout\.completed"/ },
-  { page: "guides/freeze", after: "rollcall log", prints: /database incident/ },
+  { page: "guides/freeze", after: "rollcall history", prints: /database incident/ },
   {
     page: "guides/without-github",
     before:

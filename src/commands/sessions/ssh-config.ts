@@ -1,0 +1,26 @@
+import { loadRoster } from "../../desired/load-roster.ts";
+import { nodeTarget } from "../../engine/node/node-work.ts";
+import { isQuotablePath, renderSshConfig, type SshFiles } from "../../render/sessions/ssh-config.ts";
+import { loadState } from "../load-state.ts";
+import type { Ports } from "../ports.ts";
+import { type CommandResult, EXIT, refused } from "../result.ts";
+import { onStandardError } from "./session-nodes.ts";
+
+/** Runs `ssh-config`. Retired nodes are left out, because their addresses may belong to someone else by now. */
+export async function runSshConfig({ repository }: Pick<Ports, "repository">, files: SshFiles): Promise<CommandResult> {
+  const state = loadState(await repository.workingTree(), loadRoster);
+  if ("exitCode" in state) return onStandardError(state);
+  const path = [files.knownHosts, files.key, files.certificate].find((one) => one !== null && !isQuotablePath(one));
+  if (path !== undefined) {
+    const message = `OpenSSH would misread the path ${path}`;
+    const hint = "move it to a path without control characters, and without a $ before a brace";
+    return onStandardError(refused({ code: "unusable-path", message, hint }, EXIT.refused));
+  }
+  const jumps = new Set(state.nodes.map(({ jump }) => jump));
+  const nodes = state.nodes.filter(({ name, inactive }) => inactive !== "retired" || jumps.has(name));
+  const config = renderSshConfig(
+    nodes.map((node) => nodeTarget(state, node)),
+    files,
+  );
+  return { exitCode: EXIT.ok, document: { ok: true, config }, text: () => config };
+}

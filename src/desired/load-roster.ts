@@ -1,0 +1,17 @@
+import { hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
+import { readDraft } from "./draft.ts";
+import { fileKind } from "./layout.ts";
+import { assembleDesiredState, type LoadedDesired } from "./load-desired.ts";
+import { checkJumpHosts } from "./rules/jumps.ts";
+
+const ROSTER_KINDS: ReadonlySet<string> = new Set(["fleet", "node", "group"]);
+
+/** Loads only what it takes to select and reach nodes, so that an invalid role keeps nobody out. The state has no units. */
+export function loadRoster(files: DesiredFiles): LoadedDesired {
+  const paths = files.paths.filter((path) => ROSTER_KINDS.has(fileKind(path).kind));
+  const draft = readDraft({ origin: files.origin, paths, read: (path) => files.read(path) });
+  const diagnostics = sortDiagnostics([...draft.diagnostics, ...checkJumpHosts(draft)]);
+  const generation = draft.fleet?.value.generation ?? null;
+  return { state: hasErrors(diagnostics) ? null : assembleDesiredState(draft), generation, diagnostics };
+}

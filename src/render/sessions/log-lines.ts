@@ -1,0 +1,16 @@
+import type { LogEntry } from "../../shell/logs.ts";
+import type { Paint } from "../text/colour.ts";
+import { escapeOutputLines, escapeUnprintable } from "../text/printable.ts";
+
+/** Renders log entries. Each line of a message gets the time in UTC, the node and the source, so that none can forge them. */
+export function renderLogLines(entries: readonly (LogEntry & { readonly node: string })[], paint: Paint): string {
+  return entries
+    .flatMap(({ time, node, source, text }) => {
+      const start = `${paint.dim(`${time.slice(0, 23)}Z`)} ${paint.cyan(node)} ${escapeUnprintable(source)}`;
+      // Many programs color their logs, and the escaped codes would bury the text.
+      // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character begins a color code
+      const lines = escapeOutputLines(text.replace(/\u001b\[[\d;]*m/g, ""));
+      return (lines.length === 0 ? [""] : lines).map((line) => `${start} | ${line}\n`);
+    })
+    .join("");
+}

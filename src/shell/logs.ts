@@ -1,0 +1,73 @@
+import type { UnitName } from "../model/node/node-query.ts";
+import STACK_LOGS from "./compose/stack-logs.sh";
+
+/** A systemd service, or some services of a stack. An empty list means all of them. */
+export type LogSource = { readonly unit: UnitName } | { readonly stack: string; readonly services: readonly string[] };
+
+export interface LogRange {
+  /** How many of the last lines to read, or null for all. */
+  readonly lines: number | null;
+  /** How far to go back by the node's own clock, or null for no limit. */
+  readonly sinceMs: number | null;
+  readonly follows: boolean;
+}
+
+export interface LogEntry {
+  /** RFC 3339 in UTC, always with six digits after the second, so that entries can be sorted as text. */
+  readonly time: string;
+  /** The service or container, such as `nginx.service` or `shop/app-1`. */
+  readonly source: string;
+  readonly text: string;
+}
+
+export function logSourceName(source: LogSource): string {
+  return "unit" in source ? source.unit.name : source.stack;
+}
+
+/** Returns the command that prints a source's log. It needs root. */
+export function logCommand(source: LogSource, { lines, sinceMs, follows }: LogRange): readonly string[] {
+  const since = sinceMs === null ? "" : `${Math.ceil(sinceMs / 1000)}s`;
+  const count = String(lines ?? "all");
+  if ("stack" in source) {
+    const range = [count, since, follows ? "yes" : ""];
+    return ["/bin/sh", "-c", STACK_LOGS, "rollcall", source.stack, ...range, ...source.services];
+  }
+  const { name, user } = source.unit;
+  return [
+    ...["journalctl", "--quiet", "--all", "--output=json", "--output-fields=MESSAGE", `--lines=${count}`],
+    ...(since === "" ? [] : [`--since=-${since}`]),
+    ...(follows ? ["--follow"] : []),
+    ...(user === null ? [`--unit=${name}`] : [`_SYSTEMD_USER_UNIT=${name}`, "+", `USER_UNIT=${name}`]),
+  ];
+}
+
+/** Parses one line of that command's output. Returns null for anything else, such as an error. */
+export function parseLogLine(source: LogSource, line: string): LogEntry | null {
+  return "stack" in source ? parseComposeLine(source.stack, line) : parseJournalLine(source.unit.name, line);
+}
+
+const COMPOSE_LINE = /^(\S{1,200}) +\| (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)(?: |$)/;
+
+function parseComposeLine(stack: string, line: string): LogEntry | null {
+  const [start = "", container, seconds, fraction = "", zone] = COMPOSE_LINE.exec(line) ?? [];
+  const time = formatTime(Date.parse(`${seconds}${zone}`), fraction.padEnd(6, "0").slice(0, 6));
+  return time === null ? null : { time, source: `${stack}/${container}`, text: line.slice(start.length) };
+}
+
+function parseJournalLine(source: string, line: string): LogEntry | null {
+  try {
+    const { __REALTIME_TIMESTAMP: microseconds, MESSAGE: message } = JSON.parse(line);
+    if (!/^\d{7,18}$/.test(microseconds)) return null;
+    const time = formatTime(Number(microseconds.slice(0, -6)) * 1000, microseconds.slice(-6));
+    // The journal prints a message with control characters or invalid UTF-8 as a list of bytes.
+    const text = Array.isArray(message) ? new TextDecoder().decode(Uint8Array.from(message)) : String(message ?? "");
+    return time === null ? null : { time, source, text };
+  } catch {
+    return null;
+  }
+}
+
+function formatTime(wholeSecondsMs: number, microseconds: string): string | null {
+  const date = new Date(wholeSecondsMs);
+  return Number.isNaN(date.getTime()) ? null : `${date.toISOString().slice(0, -4)}${microseconds}Z`;
+}

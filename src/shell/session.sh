@@ -1,0 +1,46 @@
+# shellcheck shell=sh
+# SERVER STACK SERVICE TERMINAL COMMAND...: runs an operator's command, in a container of the service if STACK is given.
+# SERVER is the sshd process of the connection. Without a terminal, sshd leaves a command running when its client is gone.
+rc_server=$1 rc_stack_name=$2 rc_service=$3 rc_terminal=$4
+shift 4
+
+# Docker leaves a command in its container when its client ends, so this variable identifies the command's processes.
+rc_mark=ROLLCALL_SESSION=$rc_server.$$
+
+rc_stop_in_container() {
+  [ -n "$rc_stack_name" ] || return 0
+  grep -lzxsF "$rc_mark" /proc/[0-9]*/environ | while IFS=/ read -r _ _ rc_pid _; do kill "-$1" "$rc_pid"; done
+}
+
+rc_stop_after_disconnect() {
+  trap '' HUP INT QUIT TERM
+  while kill -0 "$rc_server"; do sleep 1; done
+  rc_stop_in_container TERM
+  kill -TERM 0
+  sleep 5
+  rc_stop_in_container KILL
+  kill -KILL 0
+}
+
+if [ -n "$rc_stack_name" ]; then
+  rc_label=com.docker.compose
+  rc_running=$(docker ps --filter "label=$rc_label.oneoff=False" \
+    --format "{{.Label \"$rc_label.project\"}}/{{.Label \"$rc_label.service\"}} {{.ID}}" </dev/null) || exit 125
+  rc_container=$(printf '%s\n' "$rc_running" | awk -v name="$rc_stack_name/$rc_service" '$1 == name { id = $2 } END { print id }')
+  if [ -z "$rc_container" ]; then
+    rc_names=$(printf '%s\n' "$rc_running" | cut -d ' ' -f 1 | sort -u | paste -s -d ' ' -)
+    echo "no container of $rc_stack_name/$rc_service is running; running here: ${rc_names:-none}" >&2
+    exit 125
+  fi
+  set -- docker exec -i ${rc_terminal:+-t -e TERM} -e "$rc_mark" "$rc_container" "$@"
+fi
+
+rc_stop_after_disconnect </dev/null >/dev/null 2>&1 &
+rc_watcher=$!
+# Ctrl-C is for the command, which may want to go on. `exec` keeps a builtin such as echo from reading the arguments.
+trap : INT QUIT
+(exec "$@")
+rc_status=$?
+[ "$rc_status" -le 128 ] || rc_stop_in_container TERM 2>/dev/null
+kill -KILL "$rc_watcher"
+exit "$rc_status"
