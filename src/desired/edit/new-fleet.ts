@@ -46,7 +46,7 @@ resources:
 `;
 
 /**
- * The resources that make sshd trust a certificate authority. docs/guides/certificates.md shows the same for existing fleets.
+ * The resources that make sshd trust a certificate authority. docs/guides/ssh-certificates.md shows the same for existing fleets.
  */
 const trustedAuthority = (publicKey: string) => `  - type: file
     path: /etc/ssh/fleet_authority.pub

@@ -103,7 +103,7 @@ const fleetKeys = z.strictObject({
       "must be an address such as https://ca.example.org/1.0/ssh/sign",
     )
     .optional()
-    .describe("The service that signs each GitHub run's [SSH certificate](../guides/certificates.md)."),
+    .describe("The service that signs each GitHub run's [SSH certificate](../guides/ssh-certificates.md)."),
   shard_size: positiveInteger
     .optional()
     .describe(

@@ -3,8 +3,8 @@ import type { Rollout } from "../rollout/rollout.ts";
 
 /** The reasons for which a run touches a node, each with the description that the manual shows. */
 export const PURPOSES = {
-  change: "Applies the version on main, or repairs drift from it",
-  repair: "Restores the deployed version of a node while a newer one waits",
+  change: "Applies the version on main, also to repair drift on a node that already has it",
+  repair: "Repairs drift with the deployed version, on a node where a newer one waits",
   round: "Runs a round of a recurring parcel",
   rollback: "Reverses an upgrade after `rollout rollback`",
   restart: "Restarts the services of a role",

@@ -11,7 +11,7 @@ import { EMPTY_HTML, type Html, html, rawHtml } from "./html.ts";
 import { mapSection } from "./map.ts";
 import { nodesSection } from "./nodes.ts";
 import type { PageView } from "./page-view.ts";
-import { inProgressSection, latestRolloutsSection } from "./rollouts.ts";
+import { unfinishedRolloutsSection, latestRolloutsSection } from "./rollouts.ts";
 import { PAGE_SCRIPT } from "./script.ts";
 import { PAGE_STYLE } from "./style.ts";
 import { type TodoItem, todoItemsOf, unitsDueNextRun } from "./todo-items.ts";
@@ -35,7 +35,7 @@ export function renderBoardPage(view: PageView): string {
 <title>${verdict.text} · rollcall board</title><style>${rawHtml(PAGE_STYLE)}</style>
 ${header(view)}
 <main><section id=verdict><h1 class=${verdict.kind}>${verdict.text}</h1><p>${boardSummary(board)}</p>${[...(board.freeze ? [describeFreeze(board.freeze)] : []), ...boardSourceWarnings(board.desired)].map((line) => html`<p class=you>${line}</p>`)}</section>
-<div class=two>${todo(causes)}${inProgressSection(view, causes)}</div>
+<div class=two>${todo(causes)}${unfinishedRolloutsSection(view, causes)}</div>
 ${mapSection(view)}${differencesSection(view)}${updatesSection(view)}${certificatesSection(view)}${latestRolloutsSection(view)}${unitsSection(view, causes)}${nodesSection(view, causes)}</main>
 <script>${rawHtml(PAGE_SCRIPT)}</script>
 `.markup;

@@ -7,8 +7,8 @@ import type { PageRollout, PageView, WaveView } from "./page-view.ts";
 import { stripRepeatedErrors, type TodoItem, unitsDueNextRun } from "./todo-items.ts";
 import { formatCount, renderCommands, renderTime } from "./words.ts";
 
-/** Renders the "In progress" section: unfinished rollouts and the units due in the next run. */
-export function inProgressSection({ board, rollouts }: PageView, causes: readonly TodoItem[]): Html {
+/** Renders the rollouts that are running or have stopped, and the units due in the next run. */
+export function unfinishedRolloutsSection({ board, rollouts }: PageView, causes: readonly TodoItem[]): Html {
   const open = rollouts.filter((one) => isOpen(one, board));
   const next = unitsDueNextRun(board);
   const waiting = html`<article><h3>Next run</h3><p>${next
@@ -17,7 +17,7 @@ export function inProgressSection({ board, rollouts }: PageView, causes: readonl
     .join(
       ", ",
     )}${next.length > MAX_UNITS ? ` and ${next.length - MAX_UNITS} more units` : ""}</p>${renderCommands([RECONCILE])}</article>`;
-  return html`<section id=now><h2>In progress</h2>
+  return html`<section id=now><h2>Unfinished rollouts</h2>
 ${open.slice(0, MAX_OPEN).map((rollout) => rolloutArticle(rollout, causes))}${next.length === 0 ? EMPTY_HTML : waiting}${
   open.length + next.length === 0 ? html`<p class=dim>No rollout is open.</p>` : EMPTY_HTML
 }</section>
@@ -47,7 +47,11 @@ function waveRow(wave: WaveView, index: number, span: Pick<PageRollout, "begun" 
   const { nodes, applied, failed, begun } = wave;
   const state = begun === null ? "not begun" : `${formatCount(applied)} of ${formatCount(nodes.length)} applied`;
   const bad = failed === 0 ? EMPTY_HTML : html`, <b class=you>${formatCount(failed)} failed</b>`;
-  return html`<tr><th scope=row>wave ${index + 1}<td>${formatNodeNames(nodes, 3)}<td>${state}${bad}<td>${bar(wave, span)}<td class=dim>${begun === null ? EMPTY_HTML : renderTime(begun)}
+  // A browser would break a line at the dash in a name.
+  const names = formatNodeNames(nodes, 3)
+    .split(" ")
+    .map((word) => html`<span>${word}</span> `);
+  return html`<tr><th scope=row>wave ${index + 1}<td>${names}<td>${state}${bad}<td>${bar(wave, span)}<td class=dim>${begun === null ? EMPTY_HTML : renderTime(begun)}
 `;
 }
 

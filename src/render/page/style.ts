@@ -33,7 +33,7 @@ tbody tr{border-top:1px solid var(--line)}tbody th{font-weight:600}.n{text-align
 svg{display:block;border-radius:2px}.map svg{margin-top:3px;background:var(--fill)}
 path{fill:currentColor;stroke:currentColor;stroke-width:2;vector-effect:non-scaling-stroke}path.absent,path.none,path.seen{fill:var(--ground);stroke:none}path.waits,path.silent{opacity:.6}
 .map td div{font-size:13px}rect{fill:currentColor}rect.applied{color:var(--fill)}
-.waves{width:auto;margin:6px 0}.waves td,.waves th{padding:2px 12px 2px 0;font-size:13px}.waves tr{border:0}.waves th{white-space:nowrap;font-weight:400;color:var(--dim)}.waves svg{margin-top:5px}
+.waves{width:auto;margin:6px 0}.waves td,.waves th{padding:2px 12px 2px 0;font-size:13px}.waves tr{border:0}.waves th{white-space:nowrap;font-weight:400;color:var(--dim)}.waves svg{margin-top:5px}.waves span,.waves b{display:inline-block}
 #units{columns:2 480px;column-gap:44px}#units h2{column-span:all}time,.list th,.list td:last-child{white-space:nowrap}.unit{break-inside:avoid}.unit:target{background:var(--soft)}
 dl{display:grid;grid-template-columns:auto 1fr;gap:2px 12px;margin-top:4px}dt{color:var(--dim);white-space:nowrap;grid-column:1}dd{grid-column:2}dd b{font-weight:600}
 .alike{content-visibility:auto;contain-intrinsic-size:auto 240px}.names{font:12px/1.55 ui-monospace,monospace;color:var(--dim)}

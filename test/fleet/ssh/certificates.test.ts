@@ -23,9 +23,9 @@ function clone(environment: Readonly<Record<string, string>>): FleetRepository {
   return other;
 }
 
-/** Builds the base role from the resources in docs/guides/certificates.md, as users would copy them. */
+/** Builds the base role from the resources in docs/guides/ssh-certificates.md, as users would copy them. */
 function baseRole(version: number, revoked: readonly string[] = []): string {
-  const page = readFileSync("docs/guides/certificates.md", "utf8");
+  const page = readFileSync("docs/guides/ssh-certificates.md", "utf8");
   const [, resources = ""] = /```yaml\n( {2}- type: file[\s\S]*?)```/.exec(page) ?? [];
   const text = resources
     .replace(/ssh-ed25519 AAAA….*/, authority.publicKey)

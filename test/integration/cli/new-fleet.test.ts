@@ -37,12 +37,12 @@ it("init creates a valid fleet repository that commands find from any subdirecto
   expect(rollcall(inside, "validate")).toMatchObject({ status: 0 });
 });
 
-it("init --authority writes the SSH certificate authority resources shown in docs/guides/certificates.md", () => {
+it("init --authority writes the SSH certificate authority resources shown in docs/guides/ssh-certificates.md", () => {
   const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIDJVuyQ5VxJbz0HAjoXZmDlmuPpVrqODmYpkOS8Q2Vog ours";
   writeFileSync(join(directory, "authority.pub"), `${key}\n`);
   expect(rollcall(".", "init", "signed", "--authority", "nothing.pub")).toMatchObject({ status: 64 });
   expect(rollcall(".", "init", "signed", "--authority", join(directory, "authority.pub"))).toMatchObject({ status: 0 });
-  const page = readFileSync("docs/guides/certificates.md", "utf8");
+  const page = readFileSync("docs/guides/ssh-certificates.md", "utf8");
   const [, resources = ""] = /```yaml\n( {2}- type: file[\s\S]*?)```/.exec(page) ?? [];
   const role = readFileSync(join(directory, "signed/host-roles/host.yaml"), "utf8");
   expect(role.endsWith(resources.replace(/ssh-ed25519 AAAA….*/, key))).toBe(true);

@@ -3,7 +3,7 @@ import { parseWirePublicKey } from "../../../kit/ssh/public-key.ts";
 
 /**
  * An SSH certificate authority that signs a run's key in exchange for the job's identity token (see
- * docs/guides/certificates.md).
+ * docs/guides/ssh-certificates.md).
  */
 export interface Signer {
   /** The signing endpoint: `https://CA/1.0/ssh/sign` for step-ca, or `https://VAULT/v1/MOUNT/sign/ROLE` for Vault. */
