@@ -92,6 +92,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/ansible/playbook",
     "slow/compose/engines",
     "slow/compose/pairs",
+    "slow/compose/sessions",
     "slow/compose/plain-containers",
     "slow/docs/guides",
     "slow/github/install",

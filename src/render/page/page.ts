@@ -11,7 +11,7 @@ import { EMPTY_HTML, type Html, html, rawHtml } from "./html.ts";
 import { mapSection } from "./map.ts";
 import { nodesSection } from "./nodes.ts";
 import type { PageView } from "./page-view.ts";
-import { unfinishedRolloutsSection, latestRolloutsSection } from "./rollouts.ts";
+import { latestRolloutsSection, unfinishedRolloutsSection } from "./rollouts.ts";
 import { PAGE_SCRIPT } from "./script.ts";
 import { PAGE_STYLE } from "./style.ts";
 import { type TodoItem, todoItemsOf, unitsDueNextRun } from "./todo-items.ts";
