@@ -94,6 +94,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/compose/pairs",
     "slow/compose/sessions",
     "slow/compose/plain-containers",
+    "slow/compose/power-cuts",
     "slow/docs/guides",
     "slow/github/install",
     "slow/jinja-differential",

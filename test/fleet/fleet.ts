@@ -14,7 +14,7 @@ export interface FleetOptions {
   /** The Debian release. The default is bookworm. */
   readonly suite?: string | undefined;
   /** Gives each node a system disk and one at /data with this file system, so that `kill` loses what was not flushed. */
-  readonly disk?: "ext4" | "xfs";
+  readonly disk?: "ext4" | "xfs" | undefined;
 }
 
 export interface Fleet {

@@ -25,10 +25,11 @@ export async function prepareResourceCuts(host: RoleFleet, written: readonly Cas
     const state = stays(one) ? one.created : one.removed;
     return state === undefined ? initial[at] : `${one.type}: ${state}`;
   });
+  // A case says what its removal leaves after `create`, or after `change` if it has no rollback.
   const cycle = [
     change("create", (one) => one.create, expected("created")),
     change("change", (one) => one.change, expected("changed")),
-    change("change back", (one) => one.create, expected("created")),
+    ...(cases.some(({ isFinal }) => isFinal) ? [] : [change("change back", (one) => one.create, expected("created"))]),
     change("remove", (one) => (stays(one) ? one.create : removal(one)), removed),
   ];
   return { cuts: new PowerCuts(host.fleet, look), cycle: isDeep ? cycle : cycle.slice(0, 2) };

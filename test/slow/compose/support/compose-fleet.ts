@@ -1,4 +1,4 @@
-import { type Fleet, startFleet } from "../../../fleet/fleet.ts";
+import { type Fleet, type FleetOptions, startFleet } from "../../../fleet/fleet.ts";
 import type { FleetNode } from "../../../fleet/fleet-node.ts";
 import { sh } from "./docker-node.ts";
 import { buildLayers, REGISTRY, Registry, serveRegistry } from "./registry.ts";
@@ -17,12 +17,14 @@ export async function startComposeFleet(
   id: string,
   count: number,
   packages: readonly string[] = [],
+  disk: FleetOptions["disk"] = undefined,
 ): Promise<ComposeFleet> {
   const layers = await buildLayers();
   const fleet = await startFleet({
     id,
     nodes: count + 1,
     suite: "trixie",
+    disk,
     extraPackages: [...DOCKER, ...PODMAN, ...packages],
   });
   const [nodes, registryNode] = [fleet.nodes.slice(0, count), fleet.nodes[count]];
