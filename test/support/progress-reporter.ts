@@ -32,6 +32,6 @@ export class ProgressReporter implements Reporter {
     const seconds = Math.round(file.diagnostic().duration / 1000);
     if (process.env.ROLLCALL_TEST_TIER !== "quick")
       process.stdout.write(`${count}: ${relative(".", file.moduleId)} (${seconds} s)\n`);
-    else if (stepOf(this.#done) > stepOf(this.#done - 1)) process.stdout.write(`${count}\n`);
+    else if (stepOf(this.#done) > stepOf(this.#done - 1)) process.stdout.write(`${count} of ${file.project.name}\n`);
   }
 }
