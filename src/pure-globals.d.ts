@@ -5,7 +5,7 @@ interface TextEncoder {
 }
 declare var TextEncoder: { new (): TextEncoder };
 interface TextDecoder {
-  decode(bytes: Uint8Array): string;
+  decode(bytes: Uint8Array, options?: { stream?: boolean }): string;
 }
 declare var TextDecoder: { new (label?: string, options?: { fatal?: boolean; ignoreBOM?: boolean }): TextDecoder };
 declare function btoa(binary: string): string;

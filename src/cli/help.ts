@@ -26,10 +26,8 @@ const EVERYDAY_COMMANDS: Readonly<Record<string, Readonly<Record<string, string>
     apply: "repair drift on a node",
     ssh: "open a shell on a node or in a container",
     exec: "run a command on many nodes",
-    restart: "restart a role's services in waves",
-    reboot: "reboot nodes in waves",
-    freeze: "stop all changes",
-    unfreeze: "allow changes again",
+    restart: "restart a role's services in waves; see also reboot",
+    freeze: "stop all changes, until unfreeze",
   },
 };
 
@@ -62,8 +60,9 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
   ["Terminal agents:", ["agent", "status", "verify"]],
 ];
 
-/** Hides the uninformative "(default: false)" from the help for boolean flags. */
+/** Hides the former name of `history`, and the uninformative "(default: false)" of boolean flags. */
 export const FULL_HELP: HelpConfiguration = {
+  subcommandTerm: (command: Command) => new Help().subcommandTerm(command).replace(/^history\|log/, "history"),
   optionDescription: (option: Option) =>
     option.defaultValue === false ? option.description : new Help().optionDescription(option),
 };
@@ -109,7 +108,6 @@ function formatEverydayHelp(): string {
 
 ${rows.join("\n")}
 
-rollcall help plan     shows how one command is used
-rollcall help --all    lists every command
+rollcall help plan explains one command, and rollcall help --all lists them all.
 `;
 }

@@ -21,8 +21,11 @@ export interface Service {
   restart(): { readonly validation: readonly NodeOperation[]; readonly operations: readonly NodeOperation[] };
   /** Set for a systemd unit. */
   readonly unit?: SystemdSettings;
-  /** Set for a Compose stack, to the name of its project. */
-  readonly stack?: string;
+  /** Set for a Compose stack. */
+  readonly stack?: {
+    readonly name: string;
+    readonly services: readonly { readonly name: string; readonly replicas: number }[];
+  };
 }
 
 export interface SystemdSettings {

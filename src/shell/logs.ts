@@ -1,8 +1,10 @@
 import type { UnitName } from "../model/node/node-query.ts";
-import STACK_LOGS from "./compose/stack-logs.sh";
+import CONTAINER_LOG from "./compose/container-log.sh";
 
-/** A systemd service, or some services of a stack. An empty list means all of them. */
-export type LogSource = { readonly unit: UnitName } | { readonly stack: string; readonly services: readonly string[] };
+/** A systemd service, or one container of a stack. Replicas are numbered from 1. */
+export type LogSource =
+  | { readonly unit: UnitName }
+  | { readonly stack: string; readonly service: string; readonly replica: number };
 
 export interface LogRange {
   /** How many of the last lines to read, or null for all. */
@@ -21,7 +23,7 @@ export interface LogEntry {
 }
 
 export function logSourceName(source: LogSource): string {
-  return "unit" in source ? source.unit.name : source.stack;
+  return "unit" in source ? source.unit.name : `${source.stack}/${source.service}-${source.replica}`;
 }
 
 /** Returns the command that prints a source's log. It needs root. */
@@ -29,8 +31,8 @@ export function logCommand(source: LogSource, { lines, sinceMs, follows }: LogRa
   const since = sinceMs === null ? "" : `${Math.ceil(sinceMs / 1000)}s`;
   const count = String(lines ?? "all");
   if ("stack" in source) {
-    const range = [count, since, follows ? "yes" : ""];
-    return ["/bin/sh", "-c", STACK_LOGS, "rollcall", source.stack, ...range, ...source.services];
+    const container = [source.stack, source.service, String(source.replica)];
+    return ["/bin/sh", "-c", CONTAINER_LOG, "rollcall", ...container, count, since, follows ? "yes" : ""];
   }
   const { name, user } = source.unit;
   return [
@@ -43,15 +45,16 @@ export function logCommand(source: LogSource, { lines, sinceMs, follows }: LogRa
 
 /** Parses one line of that command's output. Returns null for anything else, such as an error. */
 export function parseLogLine(source: LogSource, line: string): LogEntry | null {
-  return "stack" in source ? parseComposeLine(source.stack, line) : parseJournalLine(source.unit.name, line);
+  return ("stack" in source ? parseContainerLine : parseJournalLine)(logSourceName(source), line);
 }
 
-const COMPOSE_LINE = /^(\S{1,200}) +\| (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)(?: |$)/;
+const TIMESTAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)(?: |$)/;
 
-function parseComposeLine(stack: string, line: string): LogEntry | null {
-  const [start = "", container, seconds, fraction = "", zone] = COMPOSE_LINE.exec(line) ?? [];
+function parseContainerLine(source: string, line: string): LogEntry | null {
+  const [start = "", seconds, fraction = "", zone] = TIMESTAMP.exec(line) ?? [];
   const time = formatTime(Date.parse(`${seconds}${zone}`), fraction.padEnd(6, "0").slice(0, 6));
-  return time === null ? null : { time, source: `${stack}/${container}`, text: line.slice(start.length) };
+  // Docker stores a long line in parts, and repeats the time before each. That could hide a secret from masking.
+  return time === null ? null : { time, source, text: line.replaceAll(start, "") };
 }
 
 function parseJournalLine(source: string, line: string): LogEntry | null {

@@ -2,12 +2,13 @@ import { RECONCILE } from "../../model/next-step.ts";
 import type { NewRolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
+import type { NextUnitAction, UnitStage } from "../../plan/fleet/fleet-plan.ts";
 import { isReadyForApproval } from "../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../plan/waves/plan-stages.ts";
 import { nextLines } from "../../render/text/next-steps.ts";
 import { escapeUnprintable } from "../../render/text/printable.ts";
 import type { CommandResult } from "../result.ts";
-import { EXIT, refused } from "../result.ts";
+import { EXIT, type Refusal, refused } from "../result.ts";
 import { type RolloutView, unknownUnitRefusal } from "./rollout-view.ts";
 
 interface PromotionRequest {
@@ -42,17 +43,7 @@ export async function promoteStage(
   const { id, digest, targets } = plan.unit;
   // An approval during the soak waits for its end, unless a reason asks to cut the soak short.
   const isEarly = !isReadyForApproval(plan) || (stage.state === "soaking" && reason !== null);
-  if (isEarly && reason === null) {
-    const why = stage.state === "approval" ? "follows a stage that is not applied yet" : stage.detail;
-    return refused(
-      {
-        code: "stage-not-ready",
-        message: `${id}: ${stage.name} ${why}`,
-        hint: [{ do: "promote", unit: id, needsReason: true, before: "wait, or override it: " }],
-      },
-      EXIT.refused,
-    );
-  }
+  if (isEarly && reason === null) return refused(notReadyRefusal(id, stage), EXIT.refused);
   const shared = { at: now.toISOString(), run_id: runId, actor: by };
   const leaving = targets.flatMap(({ node, action }) =>
     action === "release" && stage.nodes.includes(node) ? node : [],
@@ -70,7 +61,7 @@ export async function promoteStage(
   const when = stage.state === "soaking" ? "; the first run after the soak applies it" : "";
   const message = `${id} is promoted to ${stage.name}${isEarly ? " as an override" : when}`;
   // A promotion is recorded under a hold too, but it reaches no node until that is lifted.
-  const held = plan.next.kind === "stopped" && plan.next.hold !== undefined ? plan.next : null;
+  const held = heldAction(plan.next);
   const advice = held?.advice ?? (isEarly || when === "" ? [RECONCILE] : []);
   const lines = [message, ...(held === null ? [] : [escapeUnprintable(held.detail)])];
   return {
@@ -78,4 +69,17 @@ export async function promoteStage(
     document: { recorded: true, id: rolloutId(id, digest), signal: "promote", message },
     text: (paint) => [...lines, ...nextLines(advice, paint), ""].join("\n"),
   };
+}
+
+function notReadyRefusal(unit: string, stage: UnitStage): Refusal {
+  const why = stage.state === "approval" ? "follows a stage that is not applied yet" : stage.detail;
+  return {
+    code: "stage-not-ready",
+    message: `${unit}: ${stage.name} ${why}`,
+    hint: [{ do: "promote", unit, needsReason: true, before: "wait, or override it: " }],
+  };
+}
+
+function heldAction(next: NextUnitAction): Extract<NextUnitAction, { kind: "stopped" }> | null {
+  return next.kind === "stopped" && next.hold !== undefined ? next : null;
 }

@@ -76,7 +76,7 @@ export async function runExec(ports: ExecPorts, request: ExecRequest): Promise<C
 function usageMistake({ command, selection, isAll }: ExecRequest): Refusal | null {
   const usage = (message: string, hint: string): Refusal => ({ code: "usage", message, hint });
   if (command.length === 0)
-    return usage("a command is missing", "write it after --, as in rollcall exec --all -- uptime");
+    return usage("no command is given", "write it after --, as in rollcall exec --all -- uptime");
   const { unit, ...lists } = selection;
   const isSelected = unit !== null || Object.values(lists).some((list) => list.length > 0);
   if (isSelected !== isAll) return null;

@@ -1,6 +1,6 @@
 import type { DesiredState, Node, Role } from "../../desired/desired-state.ts";
 import { unitOfOwner } from "../../model/unit.ts";
-import { declaredContainers, declaredService } from "../../resources/declared-services.ts";
+import { declaredService } from "../../resources/declared-services.ts";
 import type { LogSource } from "../../shell/logs.ts";
 import { roleOnNode } from "../../units/role.ts";
 
@@ -22,25 +22,18 @@ export function unitsWithLogs({ roles }: DesiredState): ReadonlySet<string> {
   return new Set(logged.map(({ name }) => unitOfOwner(name)));
 }
 
-/** Returns the logs to read on a node: of the named services, or of all if `wanted` is empty. Each stack is read once. */
+/** Returns the logs to read on a node: of the named services, or of all if `wanted` is empty. */
 export function logSources(
   role: Role,
   node: Node,
   state: DesiredState,
   wanted: readonly string[],
 ): readonly LogSource[] {
-  const sources = new Map<string, LogSource>();
-  for (const { names, source } of loggedServices(roleOnNode(role, node, state))) {
-    if (wanted.length > 0 && !names.some((name) => wanted.includes(name))) continue;
-    if ("unit" in source) {
-      sources.set(JSON.stringify(source.unit), source);
-      continue;
-    }
-    const known = sources.get(source.stack);
-    const services = [...(known !== undefined && "stack" in known ? known.services : []), ...source.services];
-    sources.set(source.stack, { stack: source.stack, services: wanted.length === 0 ? [] : services });
-  }
-  return [...sources.values()];
+  const selected = loggedServices(roleOnNode(role, node, state)).filter(
+    ({ names }) => wanted.length === 0 || names.some((name) => wanted.includes(name)),
+  );
+  // A timer and its service have the same log.
+  return [...new Map(selected.map(({ source }) => [JSON.stringify(source), source])).values()];
 }
 
 function loggedServices({ resources }: Role): readonly LoggedService[] {
@@ -49,10 +42,12 @@ function loggedServices({ resources }: Role): readonly LoggedService[] {
     if (service === null) return [];
     const { stack, name: unit } = service;
     if (stack !== undefined)
-      return declaredContainers(spec).map(({ name }) => ({
-        names: [`${stack}/${name}`, name],
-        source: { stack, services: [name] },
-      }));
+      return stack.services.flatMap(({ name, replicas }) =>
+        Array.from({ length: replicas }, (_, index) => ({
+          names: [`${stack.name}/${name}`, name],
+          source: { stack: stack.name, service: name, replica: index + 1 },
+        })),
+      );
     // A timer has no output of its own, so the service that it starts stands for it.
     const [, stem] = /^(.+)\.(?:service|timer)$/.exec(unit.name) ?? [];
     const name = `${stem}.service`;

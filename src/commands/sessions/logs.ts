@@ -13,7 +13,7 @@ import { loadState } from "../load-state.ts";
 import { WHOLE_FLEET } from "../nodes/selectors.ts";
 import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../result.ts";
 import { loggedServiceNames, logSources } from "./log-sources.ts";
-import { type LogProblem, readLog } from "./read-log.ts";
+import { type LogProblem, readNodeLogs } from "./read-log.ts";
 import { type SessionPorts, selectSessionNodes } from "./session-nodes.ts";
 import { type NodeLogEntry, TimeOrderedLines } from "./time-ordered-lines.ts";
 
@@ -67,14 +67,18 @@ export async function runLogs(ports: LogsPorts, request: LogsRequest): Promise<C
     return undefined;
   });
   const problems: LogProblem[] = [];
-  const reads = nodes.flatMap((node) =>
-    logSources(role, node, state, request.services).map(async (source) => {
-      const problem = await readLog(ports, { state, node, source, range: request }, lines);
-      const isKnown = problems.some(({ node: name, message }) => name === node.name && message === problem?.message);
-      if (problem === null || isKnown) return;
-      problems.push(problem);
-      await note(`${problem.node}: ${problem.outcome}: ${problem.message}`);
-    }),
+  const report = async (problem: LogProblem): Promise<void> => {
+    if (problems.some(({ node, message }) => node === problem.node && message === problem.message)) return;
+    problems.push(problem);
+    await note(`${problem.node}: ${problem.outcome}: ${problem.message}`);
+  };
+  const reads = nodes.map((node) =>
+    readNodeLogs(
+      ports,
+      { state, node, range: request, lines },
+      logSources(role, node, state, request.services),
+      report,
+    ),
   );
   await Promise.all(reads);
   await lines.flush();

@@ -11,6 +11,8 @@ import type { NodeLogEntry, TimeOrderedLines } from "./time-ordered-lines.ts";
 /** A longer line is left out whole, because a secret could not be masked in a part of it. */
 const MAX_LINE_LENGTH = 1024 * 1024;
 const MAX_ERROR_LENGTH = 500;
+/** How many logins to one node begin at once. By default, sshd starts to drop connections at ten. */
+const MAX_LOGINS = 5;
 
 export interface LogProblem {
   readonly node: string;
@@ -18,18 +20,46 @@ export interface LogProblem {
   readonly message: string;
 }
 
+type ReadPorts = SessionPorts & { readonly secrets: Secrets };
+
 interface LogRead {
   readonly state: DesiredState;
   readonly node: Node;
-  readonly source: LogSource;
   readonly range: LogRange;
+  readonly lines: TimeOrderedLines;
 }
 
-/** Reads one log of one node into `lines`, with secrets masked. Returns what went wrong, or null. */
-export async function readLog(
-  { terminal, io, secrets }: SessionPorts & { readonly secrets: Secrets },
-  { state, node, source, range }: LogRead,
-  lines: TimeOrderedLines,
+/** Reads the logs of one node into `lines`, each over a connection of its own. */
+export async function readNodeLogs(
+  ports: ReadPorts,
+  read: LogRead,
+  sources: readonly LogSource[],
+  report: (problem: LogProblem) => Promise<void>,
+): Promise<void> {
+  let hasAnswered = false;
+  const reads: Promise<void>[] = [];
+  const logIn = (source: LogSource): Promise<void> =>
+    new Promise((done) => {
+      const onStart = (): void => {
+        if (!hasAnswered) read.lines.noteNodeAnswered();
+        hasAnswered = true;
+        done();
+      };
+      const reading = readLog(ports, read, source, onStart).then((problem) => (problem ? report(problem) : undefined));
+      reads.push(reading.finally(done));
+    });
+  for (let start = 0; start < sources.length && (start === 0 || hasAnswered); start += MAX_LOGINS)
+    await Promise.all(sources.slice(start, start + MAX_LOGINS).map(logIn));
+  await Promise.all(reads);
+  if (hasAnswered) read.lines.noteNodeEnded();
+}
+
+/** Reads one log, with secrets masked. Returns what went wrong, or null. */
+async function readLog(
+  { terminal, io, secrets }: ReadPorts,
+  { state, node, range, lines }: LogRead,
+  source: LogSource,
+  onStart: () => void,
 ): Promise<LogProblem | null> {
   const name = logSourceName(source);
   let lastOtherLine = "";
@@ -44,24 +74,19 @@ export async function readLog(
     lastTime = entry.time;
     return [{ ...entry, node: node.name, text: secrets.redact(entry.text) }];
   };
-  // Compose prints what a container wrote to its standard error on its own.
+  // Docker prints what a container wrote to its standard error on its own.
   const [stdout, stderr] = [new LineSplitter(MAX_LINE_LENGTH), new LineSplitter(MAX_LINE_LENGTH)];
   const target = nodeTarget(state, node);
   const command = logCommand(source, range);
   const line = sessionLine(target, { command, asRoot: true, container: null, hasTerminal: false, operator: null });
-  let isOpen = false;
   const ended = await terminal.run(target, line, {
     out: (piece) => lines.add(stdout.add(piece).flatMap(toEntries)),
     err: (piece) => lines.add(stderr.add(piece).flatMap(toEntries)),
     signal: io.signal,
-    onStart() {
-      isOpen = true;
-      lines.noteSourceOpened();
-    },
+    onStart,
   });
   // The last line of a broken stream may end in the middle of a secret.
   if (typeof ended === "number") await lines.add([...stdout.end(), ...stderr.end()].flatMap(toEntries));
-  if (isOpen) lines.noteSourceClosed();
   if (ended === 0 || io.signal.aborted) return null;
   if (typeof ended !== "number") return { node: node.name, outcome: ended.outcome, message: ended.message };
   const cause = secrets.redact(lastOtherLine).slice(0, MAX_ERROR_LENGTH) || `exit status ${ended}`;

@@ -19,7 +19,7 @@ export class TimeOrderedLines {
   readonly #print: (entries: readonly NodeLogEntry[]) => void | Promise<void>;
   #waiting: NodeLogEntry[] = [];
   #size = 0;
-  #openSources = 0;
+  #activeNodes = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** Pending while the reader is behind. */
   #printing: void | Promise<void> = undefined;
@@ -29,13 +29,13 @@ export class TimeOrderedLines {
     this.#print = print;
   }
 
-  noteSourceOpened(): void {
-    this.#openSources += 1;
+  noteNodeAnswered(): void {
+    this.#activeNodes += 1;
     this.#schedule();
   }
 
-  noteSourceClosed(): void {
-    this.#openSources -= 1;
+  noteNodeEnded(): void {
+    this.#activeNodes -= 1;
     this.#schedule();
   }
 
@@ -61,7 +61,7 @@ export class TimeOrderedLines {
   #schedule(): void {
     if (this.#waiting.length === 0 || (this.#follows && this.#timer !== undefined)) return;
     clearTimeout(this.#timer);
-    const quietMs = this.#openSources > 0 ? AWAIT_OUTPUT_MS : AWAIT_CONNECTION_MS;
+    const quietMs = this.#activeNodes > 0 ? AWAIT_OUTPUT_MS : AWAIT_CONNECTION_MS;
     this.#timer = setTimeout(() => void this.flush(), this.#follows ? FOLLOW_MS : quietMs);
   }
 }

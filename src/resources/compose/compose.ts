@@ -106,6 +106,6 @@ function stackService(spec: ComposeSpec): Service {
     runsCode: true,
     state: (facts) => stackState(spec, facts),
     restart: () => ({ validation: [], operations: [restartStack({ stack: placeOf(spec), services })] }),
-    stack: spec.name,
+    stack: { name: spec.name, services: modelOf(spec).services },
   };
 }

@@ -165,6 +165,22 @@ test("logs merges the nodes in order of time, and masks a secret or says that it
   expect(blind).toMatchObject({ code: 0, stderr: expect.stringContaining("not masked: env:T") });
 });
 
+test("logs reads more services than sshd lets log in at once", async () => {
+  const names = Array.from({ length: 16 }, (_, index) => `many${index}.service`);
+  await first.exec(`for name in ${names.join(" ")}; do systemd-run -q --unit=$name true; done; journalctl --sync`);
+  const repository = fleetOf();
+  const resources = names.map((name) => ({ type: "systemd_unit", name, state: "started" }));
+  repository.write({
+    "host-roles/talk.yaml": JSON.stringify({ role: "talk", description: "Many.", version: 1, resources }),
+  });
+  const { code, stdout, stderr } = await runScript(repository, `rollcall logs talk ${first.name}`);
+  expect({ code, stderr, missing: names.filter((name) => !stdout.includes(` ${name} | `)) }).toEqual({
+    code: 0,
+    stderr: "",
+    missing: [],
+  });
+});
+
 test("exec groups equal output, fails if one node fails, and leaves a note in the journal", async () => {
   const repository = fleetOf();
   const same = await runScript(repository, "rollcall exec --role talk -- printf 'a\\033[2Jb\\n'");
@@ -226,7 +242,7 @@ test("ssh and exec work while a role is invalid", async () => {
 
 test.each([
   ["exec -- touch /tmp/unasked", /no node is selected/],
-  ["exec --all", /a command is missing/],
+  ["exec --all", /no command is given/],
   ["exec nowhere -- true", /nowhere[\s\S]*n1/],
   ["ssh nowhere", /nowhere[\s\S]*n1/],
   ["exec --role other -- true", /other[\s\S]*talk/],

@@ -31,18 +31,20 @@ afterAll(async () => {
 
 it("logs reads every container or one, and masks a secret", async () => {
   await sh(node(), `docker exec shop-app-1 sh -c 'echo "password $DB_PASSWORD" >/proc/1/fd/2'`);
+  // Docker cuts this line in the middle of the secret.
+  await sh(node(), `docker exec shop-app-1 sh -c 'printf "%16380s%s\\n" "" "$DB_PASSWORD" >/proc/1/fd/1'`);
   const all = await run("rollcall logs role:shop");
   expect(all).toMatchObject({ code: 0, stderr: "" });
   for (const line of [
     "shop/app-1 | starting version 1.0",
-    "shop/worker | starting",
+    "shop/worker-1 | starting",
     "shop/db-1 |",
     "app-1 | password ",
   ])
     expect(all.stdout).toContain(line);
-  expect(all.stdout).not.toContain(DB_PASSWORD);
+  expect(all.stdout).not.toContain(DB_PASSWORD.slice(-8));
   const one = await run("rollcall logs shop --service worker --since 1h");
-  expect(one.stdout).toMatch(/^\S+ n1 shop\/worker \| starting version 1.0\n$/);
+  expect(one.stdout).toMatch(/^\S+ n1 shop\/worker-1 \| starting version 1.0\n$/);
 });
 
 it("logs follows a container that is replaced, and a closed pipe leaves no follower", async () => {
@@ -86,7 +88,7 @@ describe.each([
     const psql = "rollcall ssh n1 --in shop/db -- psql -U postgres -Atqc";
     const rows = "select g, decode(md5(g::text), 'hex') as b from generate_series(1, 100000) g";
     const ran = await run(`set -e
-      ${psql} "drop table if exists sent, received; create table sent as ${rows}; create table received (like sent)"
+      ${psql} "set client_min_messages = warning; drop table if exists sent, received; create table sent as ${rows}; create table received (like sent)"
       ${psql} 'copy sent to stdout (format binary)' >dump
       ${psql} 'copy received from stdin (format binary)' <dump
       sha256sum <dump`);
