@@ -627,8 +627,14 @@ esac
 exec 9>>"$rc_state/lock"
 rc_stale=''
 if ! flock -n 9; then
+rc_print_activity() {
+rc_read_progress
+printf '%s\n' "$rc_progress"
+cat "$rc_state"/undo/*/state 2>/dev/null
+}
+rc_activity=$(rc_print_activity)
 timeout 80 flock 9 || rc_leave busy
-rc_stale=yes
+[ "$(rc_print_activity)" = "$rc_activity" ] || rc_stale=yes
 fi
 rc_read_progress
 [ "$rc_progress" = '' ] || rc_stale=yes

@@ -26,7 +26,7 @@ fleet: { id: ${formatYamlString(id)}${home === null ? "" : `, home: ${formatYaml
 # rollcall counts changes in git history, so the generation below is only where the count starts.
 counters: derived
 generation: 1
-# How rollcall logs in. The account needs sudo without a password; become: none for root.
+# How to log in to nodes. The account needs sudo without a password; become: none for root.
 defaults: { user: deploy, become: sudo }
 `;
 

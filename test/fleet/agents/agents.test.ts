@@ -110,8 +110,8 @@ describe("terminal agents on a real node", () => {
       line = words;
       return 0;
     };
-    const ports = { repository: gitRepository(repository.directory), isInteractive: true };
-    await runAgentAttach({ ...ports, terminal: { attach, read: () => expect.fail() } }, `${node.name}/witness`, false);
+    const ports = { repository: gitRepository(repository.directory), io: { isInteractive: true } };
+    await runAgentAttach({ ...ports, terminal: { attach, run: () => expect.fail() } }, `${node.name}/witness`, false);
     await node.exec("cat >/run/attach; chmod 644 /run/attach", { stdin: line });
     const { stdout } = await node.exec(`mkfifo /run/keys
 runuser -u ops -- env TERM=xterm script -qec "sh /run/attach" /dev/null </run/keys &

@@ -114,7 +114,7 @@ describe.each(VERSIONS)("a fleet last managed by %s, using all its features", (v
       const { reports } = await fleet.json("check", "n3", "--role", "store", "--role", "sshd");
       // The only item is about the drop-in with which this test postpones the timer.
       expect(reports).toMatchObject([
-        { node: "n3", items: [{ action_to_apply: { params: { reasons: ["overridden"] } } }] },
+        { host: "n3", items: [{ action_to_apply: { params: { reasons: ["overridden"] } } }] },
       ]);
       expect((await fleet.json("board")).certificates).toEqual(printed.board.certificates);
       expect(JSON.stringify(await fleet.json("vendor", "list"))).toContain("host-roles/sshd.yaml");

@@ -10,6 +10,7 @@ import { hiddenDrains } from "./restoration.ts";
 import { roundLies } from "./rounds.ts";
 import { keyOf } from "./state-key.ts";
 import { hiddenByWaiting } from "./waiting.ts";
+import { boardsIn } from "./world/boards.ts";
 import type { Declared } from "./world/declared.ts";
 import { BEFORE_CLOCKS_GO_BACK } from "./world/recurring-parcel.ts";
 import { Runs } from "./world/runs.ts";
@@ -145,7 +146,9 @@ export class Judge {
 }
 
 /** The pages of the observed branch must render in every state. */
-function expectPages({ board, observedState, state }: World): void {
+function expectPages(world: World): void {
+  const { observedState, state } = world;
+  const { board } = boardsIn(world);
   const texts = [boardMarkdown(board), metricsText(board, observedState.rollouts, metricProfileLookup(state))];
   if (texts.some((text) => text === "")) throw new Error("a page of the record is empty");
 }

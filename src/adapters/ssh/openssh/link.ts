@@ -100,7 +100,7 @@ function openSession(
       if (line === null) return void (log.length > LOG_KEPT && child.kill());
       const rest = log.slice(from + line.index + line[0].length);
       opened();
-      if (rest !== "") output.err(Buffer.from(rest, "latin1"));
+      if (rest !== "") void output.err(Buffer.from(rest, "latin1"));
     });
   });
 }

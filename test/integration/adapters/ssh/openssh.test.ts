@@ -91,14 +91,17 @@ it("the openssh transport reports openssh-missing when ssh is not installed", as
   }
 });
 
-it.each(NODE_TRANSPORTS)(
-  "sshTerminal.read returns a command's full output and exit code over %s",
-  async (transport) => {
-    const { port } = await bench.serve();
-    await (await bench.transport()).close();
-    const environment = { ROLLCALL_SSH_KEY_FILE: bench.file("user") };
-    const terminal = sshTerminal({ knownHostsFile: bench.file("known_hosts"), environment });
-    const read = await terminal.read(bench.target(port, { transport }), "echo grün >&2; exit 3");
-    expect(read).toEqual({ exitCode: 3, text: "grün\n" });
-  },
-);
+it.each(NODE_TRANSPORTS)("sshTerminal.run returns a command's full output and exit code over %s", async (transport) => {
+  const { port } = await bench.serve();
+  await (await bench.transport()).close();
+  const environment = { ROLLCALL_SSH_KEY_FILE: bench.file("user") };
+  const terminal = sshTerminal({ knownHostsFile: bench.file("known_hosts"), environment });
+  const pieces = [];
+  const keep = (piece) => void pieces.push(piece);
+  const exitCode = await terminal.run(bench.target(port, { transport }), "echo grün >&2; exit 3", {
+    out: keep,
+    err: keep,
+  });
+  await terminal.close();
+  expect({ exitCode, text: Buffer.concat(pieces).toString() }).toEqual({ exitCode: 3, text: "grün\n" });
+});

@@ -1,25 +1,32 @@
 import type { MemoryBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { boardJson } from "../../../../src/commands/json/board.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import type { BoardDocument } from "../../../../src/model/document/board.ts";
+import type { Board, BoardDocument } from "../../../../src/model/document/board.ts";
 import { boardOf } from "../../../../src/plan/fleet/board.ts";
 import { haveSameRules } from "../../../../src/plan/waves/role-versions.ts";
 import { filesOf } from "./declared.ts";
 import type { World } from "./world.ts";
 
+/** The board as renderers get it, and as `--json` prints it. */
+interface Boards {
+  readonly board: Board;
+  readonly document: BoardDocument;
+}
+
 /** Caches the last board for each observed branch, because a simulated fleet and its clones request it repeatedly. */
-const BOARDS = new WeakMap<MemoryBranch, { readonly of: readonly unknown[]; readonly board: BoardDocument }>();
+const BOARDS = new WeakMap<MemoryBranch, { readonly of: readonly unknown[]; readonly boards: Boards }>();
 
 /** Returns the current board. */
-export function boardIn(world: World): BoardDocument {
+export function boardsIn(world: World): Boards {
   const { declared, nowMs, refs } = world;
   const of = [declared, nowMs, refs.live];
   const known = BOARDS.get(refs.observed);
-  if (known?.of.every((one, index) => one === of[index])) return known.board;
+  if (known?.of.every((one, index) => one === of[index])) return known.boards;
   const desired = { source: "main" as const, branch: "main", commit: null, unmerged: false };
-  const board = boardJson(boardOf(withEarlierRoles(world), world.observedState, new Date(nowMs), desired));
-  BOARDS.set(refs.observed, { of, board });
-  return board;
+  const board = boardOf(withEarlierRoles(world), world.observedState, new Date(nowMs), desired);
+  const boards = { board, document: boardJson(board) };
+  BOARDS.set(refs.observed, { of, boards });
+  return boards;
 }
 
 /** The commands read these roles from git, which takes a promise. Here every version in the history is simply added. */

@@ -28,7 +28,7 @@ import { forgetRetiredBackends, Restoration } from "../restoration.ts";
 import { finishedRounds, NO_ROUNDS, roundsAfterCommand, roundsAfterSignal, startsOutsideWindow } from "../rounds.ts";
 import { leaks } from "../secrecy.ts";
 import type { Told } from "../told.ts";
-import { boardIn } from "./boards.ts";
+import { boardsIn } from "./boards.ts";
 import { Controller, type Death, deathAtStore, deathOnNode, refusals, textOf, WatchedStore } from "./controller.ts";
 import { type Declared, effectOf, filesOf, pathOf, saidIn, secretOf, unitOf } from "./declared.ts";
 import { Harm } from "./harm.ts";
@@ -242,7 +242,7 @@ export class World {
 
   /** The current board. */
   get board(): BoardDocument {
-    return boardIn(this);
+    return boardsIn(this).document;
   }
 
   get #clock() {
