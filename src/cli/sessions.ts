@@ -94,6 +94,9 @@ function addSsh(program: Command, run: ActionWrapper): void {
       run(async (fleet, node: string, words: string[], flags: SessionFlags, command: Command) => {
         const { runSsh } = await import("../commands/sessions/ssh.ts");
         const { actor: operator } = await fleet.caller();
+        // Before `--`, rollcall would take the command's options for its own.
+        if (words.length !== wordsAfterDashes(program).length)
+          command.error("write the command after --, as in rollcall ssh NODE -- df -h");
         const request = { node, command: words, asRoot: flags.sudo, container: flags.in ?? null, operator };
         return withSessionPorts(fleet, command, (ports) => runSsh(ports, request));
       }),

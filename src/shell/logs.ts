@@ -37,7 +37,9 @@ export function logCommand(source: LogSource, { lines, sinceMs, follows }: LogRa
   const { name, user } = source.unit;
   return [
     ...["journalctl", "--quiet", "--all", "--output=json", "--output-fields=MESSAGE", `--lines=${count}`],
-    ...(since === "" ? [] : [`--since=-${since}`]),
+    // With a time and a count, journalctl takes the oldest lines unless it reads backward, which it cannot while following.
+    ...(since === "" || (follows && lines !== null) ? [] : [`--since=-${since}`]),
+    ...(since !== "" && lines !== null && !follows ? ["--reverse"] : []),
     ...(follows ? ["--follow"] : []),
     ...(user === null ? [`--unit=${name}`] : [`_SYSTEMD_USER_UNIT=${name}`, "+", `USER_UNIT=${name}`]),
   ];

@@ -12,14 +12,23 @@ rc_stop_in_container() {
   grep -lzxsF "$rc_mark" /proc/[0-9]*/environ | while IFS=/ read -r _ _ rc_pid _; do kill "-$1" "$rc_pid"; done
 }
 
+# Dropbear's process belongs to root, so other accounts may not signal it.
+rc_is_connected() { kill -0 "$rc_server" || [ -d "/proc/$rc_server" ]; }
+
+rc_signal_command() {
+  rc_stop_in_container "$1"
+  # A program such as `timeout` leaves the process group, but stays in the session.
+  pkill "-$1" -s 0 || kill "-$1" 0
+}
+
 rc_stop_after_disconnect() {
   trap '' HUP INT QUIT TERM
-  while kill -0 "$rc_server"; do sleep 1; done
-  rc_stop_in_container TERM
-  kill -TERM 0
+  # A server that cannot be seen at all cannot be watched.
+  rc_is_connected || return 0
+  while rc_is_connected; do sleep 1; done
+  rc_signal_command TERM
   sleep 5
-  rc_stop_in_container KILL
-  kill -KILL 0
+  rc_signal_command KILL
 }
 
 if [ -n "$rc_stack_name" ]; then
@@ -42,5 +51,5 @@ trap : INT QUIT
 (exec "$@")
 rc_status=$?
 [ "$rc_status" -le 128 ] || rc_stop_in_container TERM 2>/dev/null
-kill -KILL "$rc_watcher"
+kill -KILL "$rc_watcher" 2>/dev/null
 exit "$rc_status"

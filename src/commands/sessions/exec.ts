@@ -13,12 +13,15 @@ import { execJson } from "../json/sessions.ts";
 import { loadState } from "../load-state.ts";
 import type { Selection } from "../nodes/selectors.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
+import { withoutLoginOutput } from "./login-output.ts";
 import { type SessionPorts, selectSessionNodes } from "./session-nodes.ts";
 
 /** How much of each stream of a node is kept. */
 const MAX_OUTPUT_BYTES = 256 * 1024;
 /** How long a result waits for equal ones before it is printed. */
 const GROUPING_MS = 1000;
+/** A longer timer would fire at once. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface ExecPorts extends SessionPorts {
   /** Returns the freeze that this clone knows of, without asking the remote. */
@@ -95,12 +98,11 @@ async function runOnNode(
   const [stdout, stderr] = [new OutputTail(MAX_OUTPUT_BYTES), new OutputTail(MAX_OUTPUT_BYTES)];
   const stop = new AbortController();
   const abort = (): void => stop.abort();
-  const timer = request.timeoutMs === null ? undefined : setTimeout(abort, request.timeoutMs);
+  const timer = request.timeoutMs === null ? undefined : setTimeout(abort, Math.min(request.timeoutMs, MAX_TIMER_MS));
   if (io.signal.aborted) abort();
   io.signal.addEventListener("abort", abort);
   const ended = await terminal.run(target, sessionLine(target, { ...request, hasTerminal: false }), {
-    out: (piece) => stdout.add(piece),
-    err: (piece) => stderr.add(piece),
+    ...withoutLoginOutput({ out: (piece) => stdout.add(piece), err: (piece) => stderr.add(piece) }),
     signal: stop.signal,
   });
   clearTimeout(timer);
@@ -119,7 +121,11 @@ async function runOnNode(
 
 function unfinishedResult(node: string, failure: NodeFailure, stop: "interrupted" | "timed-out" | false): ExecResult {
   if (stop === false) return withoutOutput(node, failure.outcome, failure.message);
-  return withoutOutput(node, stop, failure.outcome === "unknown" ? "the command is stopped" : failure.message);
+  return withoutOutput(
+    node,
+    stop,
+    failure.outcome === "unknown" ? "the connection was closed, which tells the command to stop" : failure.message,
+  );
 }
 
 function withoutOutput(node: string, outcome: ExecResult["outcome"], message: string): ExecResult {

@@ -5,12 +5,17 @@ import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import { type LogRange, type LogSource, logCommand, logSourceName, parseLogLine } from "../../shell/logs.ts";
 import { sessionLine } from "../../shell/session.ts";
+import { withoutLoginOutput } from "./login-output.ts";
 import type { SessionPorts } from "./session-nodes.ts";
 import type { NodeLogEntry, TimeOrderedLines } from "./time-ordered-lines.ts";
 
 /** A longer line is left out whole, because a secret could not be masked in a part of it. */
 const MAX_LINE_LENGTH = 1024 * 1024;
 const MAX_ERROR_LENGTH = 500;
+/** Escaped color codes would bury the text. They are removed before masking, because they can split a secret. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character begins a color code
+const COLOR_CODE = /\u001b\[[\d;]*m/g;
+const LOST = "the connection was lost, so no more of its lines are shown; run the command again";
 /** How many logins to one node begin at once. By default, sshd starts to drop connections at ten. */
 const MAX_LOGINS = 5;
 
@@ -72,23 +77,28 @@ async function readLog(
       return [];
     }
     lastTime = entry.time;
-    return [{ ...entry, node: node.name, text: secrets.redact(entry.text) }];
+    return [{ ...entry, node: node.name, text: secrets.redact(entry.text.replace(COLOR_CODE, "")) }];
   };
   // Docker prints what a container wrote to its standard error on its own.
   const [stdout, stderr] = [new LineSplitter(MAX_LINE_LENGTH), new LineSplitter(MAX_LINE_LENGTH)];
   const target = nodeTarget(state, node);
   const command = logCommand(source, range);
-  const line = sessionLine(target, { command, asRoot: true, container: null, hasTerminal: false, operator: null });
+  // Without root, journalctl shows nothing of a system service and still succeeds.
+  const asRoot = target.become === "sudo" || ("unit" in source && source.unit.user === null);
+  const line = sessionLine(target, { command, asRoot, container: null, hasTerminal: false, operator: null });
   const ended = await terminal.run(target, line, {
-    out: (piece) => lines.add(stdout.add(piece).flatMap(toEntries)),
-    err: (piece) => lines.add(stderr.add(piece).flatMap(toEntries)),
+    ...withoutLoginOutput({
+      out: (piece) => lines.add(stdout.add(piece).flatMap(toEntries)),
+      err: (piece) => lines.add(stderr.add(piece).flatMap(toEntries)),
+    }),
     signal: io.signal,
     onStart,
   });
   // The last line of a broken stream may end in the middle of a secret.
   if (typeof ended === "number") await lines.add([...stdout.end(), ...stderr.end()].flatMap(toEntries));
   if (ended === 0 || io.signal.aborted) return null;
-  if (typeof ended !== "number") return { node: node.name, outcome: ended.outcome, message: ended.message };
+  if (typeof ended !== "number")
+    return { node: node.name, outcome: ended.outcome, message: ended.outcome === "unknown" ? LOST : ended.message };
   const cause = secrets.redact(lastOtherLine).slice(0, MAX_ERROR_LENGTH) || `exit status ${ended}`;
   return { node: node.name, outcome: "failed", message: `the log of ${name} cannot be read: ${cause}` };
 }

@@ -4,6 +4,7 @@ import { type SessionRequest, sessionLine } from "../../shell/session.ts";
 import { loadState } from "../load-state.ts";
 import { WHOLE_FLEET } from "../nodes/selectors.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
+import { withoutLoginOutput } from "./login-output.ts";
 import { onStandardError, type SessionPorts, selectSessionNodes } from "./session-nodes.ts";
 
 /** The exit code of OpenSSH's client when it has none from the command. */
@@ -40,7 +41,7 @@ async function openSession(
   const { out, err, signal } = io;
   const ended = io.isInteractive
     ? await terminal.attach(target, line, signal)
-    : await terminal.run(target, line, { out, err, signal, input: io.input() });
+    : await terminal.run(target, line, { ...withoutLoginOutput({ out, err }), signal, input: io.input() });
   if (typeof ended === "number" || signal.aborted)
     return { exitCode: typeof ended === "number" ? ended : NO_CONNECTION, document: null, text: () => "" };
   const refusal = { code: ended.outcome, message: `${node.name}: ${ended.message}` };

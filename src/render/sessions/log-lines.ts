@@ -7,9 +7,7 @@ export function renderLogLines(entries: readonly (LogEntry & { readonly node: st
   return entries
     .flatMap(({ time, node, source, text }) => {
       const start = `${paint.dim(`${time.slice(0, 23)}Z`)} ${paint.cyan(node)} ${escapeUnprintable(source)}`;
-      // Many programs color their logs, and the escaped codes would bury the text.
-      // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character begins a color code
-      const lines = escapeOutputLines(text.replace(/\u001b\[[\d;]*m/g, ""));
+      const lines = escapeOutputLines(text);
       return (lines.length === 0 ? [""] : lines).map((line) => `${start} | ${line}\n`);
     })
     .join("");

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { sessionLine } from "../../../src/shell/session.ts";
 import { sampled } from "../../tiers.ts";
 import { FleetRepository, fleetFile } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
@@ -154,13 +155,15 @@ test.each([true, false])(
 
 test("logs merges the nodes in order of time, and masks a secret or says that it cannot", async () => {
   await say(second, "order 1");
-  await say(first, `order 2 ${SECRET}`);
+  await say(first, `order 2 ${SECRET} ${SECRET.replace("horse", "\u001b[1mhorse\u001b[0m")}`);
   await say(second, "order 3");
   const { code, stdout, stderr } = await runScript(fleetOf(), "rollcall logs role:talk --since 1h --service talk");
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
   const lines = [...stdout.matchAll(/^\d{4}-\S+Z (\S+ \S+ \| order \d)/gm)].map(([, line]) => line);
   expect(lines).toEqual([second, first, second].map(({ name }, index) => `${name} talk.service | order ${index + 1}`));
   expect(stdout).not.toContain(SECRET);
+  const newest = await runScript(fleetOf(), `rollcall logs talk ${second.name} --since 1h --lines 3`);
+  expect([/order 1/.test(newest.stdout), /order 3/.test(newest.stdout)]).toEqual([false, true]);
   const blind = await runScript(fleetOf({ secrets: {} }), "rollcall logs talk --lines 1");
   expect(blind).toMatchObject({ code: 0, stderr: expect.stringContaining("not masked: env:T") });
 });
@@ -230,6 +233,35 @@ test("a dead node delays no other node's output", async () => {
   }
 });
 
+test("what a login shell prints stays out of a command's output", async () => {
+  const ran = await runScript(fleetOf({ user: "noisy" }), `rollcall ssh ${second.name} -- printf '\\0dump'`);
+  expect(ran).toMatchObject({ code: 0, stdout: "\0dump", stderr: expect.stringContaining("hello from .bashrc") });
+});
+
+test("an account that cannot become root is told so", async () => {
+  const repository = fleetOf();
+  const file = `roster/nodes/${first.name}.yaml`;
+  repository.write({ [file]: `${repository.read(file)}become: none\n` });
+  for (const command of [`ssh ${first.name} --sudo -- id`, `logs talk ${first.name}`]) {
+    const { code, stdout, stderr } = await runScript(repository, `rollcall ${command}`);
+    expect([code === 0, stdout, stderr]).toEqual([false, "", expect.stringContaining("needs root")]);
+  }
+});
+
+test("a command survives if the SSH server's process belongs to root, as Dropbear's does", async () => {
+  const request = { command: ["sh", "-c", "sleep 1; echo ok"], asRoot: false, container: null, hasTerminal: false };
+  const line = sessionLine({ become: "sudo" }, { ...request, operator: null });
+  const ran = await first.exec('setsid -w runuser -u ops -- sh -c "$(cat)"', { stdin: line });
+  expect(ran).toMatchObject({ code: 0, stdout: "\0ok\n" });
+});
+
+test("a timeout also stops a program that has left the process group", async () => {
+  const { ended } = startScript(fleetOf(), `rollcall exec ${first.name} --timeout 8s -- timeout 303 sleep 303`);
+  await expect.poll(() => processesOf(first, "timeout 303"), PATIENT).toMatch(/^\d+ timeout/m);
+  await ended;
+  await expectToEnd(first, "sleep 303");
+});
+
 test("ssh and exec work while a role is invalid", async () => {
   const repository = fleetOf();
   repository.write({ "host-roles/talk.yaml": "role: [" });
@@ -242,6 +274,8 @@ test("ssh and exec work while a role is invalid", async () => {
 
 test.each([
   ["exec -- touch /tmp/unasked", /no node is selected/],
+  ["ssh n1 grep -C 3 root /etc/passwd", /after --/],
+  ["ssh n1 echo checkout -- file", /after --/],
   ["exec --all", /no command is given/],
   ["exec nowhere -- true", /nowhere[\s\S]*n1/],
   ["ssh nowhere", /nowhere[\s\S]*n1/],
