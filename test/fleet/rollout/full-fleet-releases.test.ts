@@ -117,7 +117,7 @@ describe.each(VERSIONS)("a fleet last managed by %s, using all its features", (v
         { host: "n3", items: [{ action_to_apply: { params: { reasons: ["overridden"] } } }] },
       ]);
       expect((await fleet.json("board")).certificates).toEqual(printed.board.certificates);
-      expect(JSON.stringify(await fleet.json("vendor", "list"))).toContain("host-roles/sshd.yaml");
+      expect((await fleet.json("vendor", "list")).vendored).toMatchObject([{ name: "sshd", status: "unchanged" }]);
     });
 
     test("recreates only the changed service of the stack, and orders no certificate", async () => {
