@@ -15,7 +15,10 @@ function ansibleRun(fleet, repository) {
   repository.write({ ".git/hosts": hosts.join("") });
   const env = { ...process.env, HOME: repository.directory, ANSIBLE_SSH_ARGS: sshOptions(fleet).join(" ") };
   const inventory = ["-i", `${repository.directory}/.git/hosts`];
-  return runProcess("ansible", [...inventory, "-u", "ops", "-f", "50", "-m", "raw", "-a", "uptime", "all"], { env });
+  return runProcess("ansible", [...inventory, "-u", "ops", "-f", "50", "-m", "raw", "-a", "uptime", "all"], {
+    env,
+    timeoutMs: 120_000,
+  });
 }
 
 test("time of exec, parallel ssh and ansible -m raw", { timeout: 1_200_000 }, async () => {
@@ -28,7 +31,9 @@ test("time of exec, parallel ssh and ansible -m raw", { timeout: 1_200_000 }, as
     "rollcall exec": () => [repository.start("/dev/null", "exec", "--all", "--", "uptime").ended],
     "Parallel ssh": () =>
       fleet.nodes.map(({ address, port }) =>
-        runProcess("ssh", [...sshOptions(fleet), "-p", String(port), `ops@${address}`, "uptime"]),
+        runProcess("ssh", [...sshOptions(fleet), "-p", String(port), `ops@${address}`, "uptime"], {
+          timeoutMs: 60_000,
+        }),
       ),
     ...(hasAnsible && { "ansible -m raw": () => [ansibleRun(fleet, repository)] }),
   };
