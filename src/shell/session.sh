@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# SERVER STACK SERVICE TERMINAL COMMAND...: runs an operator's command, in a container of the service if STACK is given.
+# SERVER LEADER STACK SERVICE TERMINAL COMMAND...: runs an operator's command, in a container of the service if STACK is given.
 # SERVER is the sshd process of the connection. Without a terminal, sshd leaves a command running when its client is gone.
-rc_server=$1 rc_stack_name=$2 rc_service=$3 rc_terminal=$4
-shift 4
+# LEADER is the process that the server started.
+rc_server=$1 rc_leader=$2 rc_stack_name=$3 rc_service=$4 rc_terminal=$5
+shift 5
 
 # Docker leaves a command in its container when its client ends, so this variable identifies the command's processes.
 rc_mark=ROLLCALL_SESSION=$rc_server.$$
@@ -18,7 +19,8 @@ rc_is_connected() { kill -0 "$rc_server" || [ -d "/proc/$rc_server" ]; }
 rc_signal_command() {
   rc_stop_in_container "$1"
   # A program such as `timeout` leaves the process group, but stays in the session.
-  pkill "-$1" -s 0 || kill "-$1" 0
+  # A session or group that LEADER does not lead may be the server's own, so then only the command gets the signal.
+  pkill "-$1" -s "$rc_leader" || kill "-$1" "-$rc_leader" || pkill "-$1" -P "$$"
 }
 
 rc_stop_after_disconnect() {

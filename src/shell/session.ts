@@ -39,7 +39,7 @@ export function sessionLine({ become }: Pick<NodeTarget, "become">, request: Ses
     return forAnyShell(`${start}exec ${sudo === "" ? '"$SHELL" -l' : `${sudo} -i`}`);
   const { stack = "", service = "" } = container ?? {};
   const words = [stack, service, hasTerminal ? "yes" : "", ...(command.length === 0 ? CONTAINER_SHELL : command)];
-  const session = `${quoteWords("/bin/sh", "-c", SESSION, "rollcall")} "$PPID" ${quoteWords(...words)}`;
+  const session = `${quoteWords("/bin/sh", "-c", SESSION, "rollcall")} "$PPID" "$$" ${quoteWords(...words)}`;
   return forAnyShell(`${start}exec ${sudo} ${session}`);
 }
 

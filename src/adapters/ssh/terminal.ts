@@ -88,7 +88,7 @@ async function sendInput(session: SshSession, input: SessionStreams["input"]): P
     for await (const piece of input ?? []) await new Promise<void>((taken) => session.write(Buffer.from(piece), taken));
     session.endInput();
   } catch {
-    // An end of input would let the command take a part for the whole.
+    // The input cannot be read, so the session ends without a result.
     session.close();
   }
 }

@@ -255,6 +255,18 @@ test("a command survives if the SSH server's process belongs to root, as Dropbea
   expect(ran).toMatchObject({ code: 0, stdout: "\0ok\n" });
 });
 
+test("a lost connection stops only the command if the SSH server shares its session", async () => {
+  const request = { command: ["sleep", "765"], asRoot: true, container: null, hasTerminal: false, operator: null };
+  await first.exec("cat >/tmp/line", { stdin: sessionLine({ become: "none" }, request) });
+  // `sleep 654` stands for the server, and the inner shell for its process of one connection.
+  const server = "sleep 654 & sh -c 'sh /tmp/line & until test -e /tmp/hang-up; do sleep 0.1; done'";
+  await first.exec("cat >/tmp/server; setsid -f sh /tmp/server </dev/null >/dev/null 2>&1", { stdin: server });
+  await expect.poll(() => processesOf(first, "sleep 1$"), PATIENT).not.toBe("");
+  await first.exec("touch /tmp/hang-up");
+  await expectToEnd(first, "sleep 765");
+  expect(await processesOf(first, "sleep 654")).not.toBe("");
+});
+
 test("a timeout also stops a program that has left the process group", async () => {
   const { ended } = startScript(fleetOf(), `rollcall exec ${first.name} --timeout 8s -- timeout 303 sleep 303`);
   await expect.poll(() => processesOf(first, "timeout 303"), PATIENT).toMatch(/^\d+ timeout/m);
