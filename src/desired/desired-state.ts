@@ -213,6 +213,8 @@ export interface RoleRendering {
    * A message about the missing fact that keeps the role from being applied to the node, or null if none is missing.
    */
   readonly blockedBy: string | null;
+  /** The values of the variables that `vars_schema` marks with `access: true`. Secrets are placeholders. */
+  readonly access?: TemplateValueMap;
 }
 
 export interface Role {

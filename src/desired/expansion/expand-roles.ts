@@ -13,6 +13,7 @@ import { nodesByRole } from "../rules/rule.ts";
 import { validateAgainstSchema } from "../schema/check.ts";
 import { roleSchema } from "../schema/role.ts";
 import { selectorMatchesNode } from "../selectors.ts";
+import { VariableChecker } from "../vars-schema/variable-checker.ts";
 import { EarlierExpansions, type ExpansionCache } from "./earlier-expansions.ts";
 import { catchExpansionError, ExpansionError, NodeDiagnostics } from "./expansion-error.ts";
 import { ResourceTemplate } from "./resource-template.ts";
@@ -95,7 +96,15 @@ function expandRole(
   const distinct = new Map<string, RoleVariant>();
   const byNode = new Map<string, RoleVariant>();
   const healthLists = new Map<unknown, RoleFile["health"]>();
+  const checker = role.value.vars_schema === undefined ? undefined : new VariableChecker(role);
   for (const node of nodesByRole(draft).get(role.stem) ?? []) {
+    // The check has its own scope, because only what the templates read decides a node's cohort and facts.
+    const checked = checker?.check(scopes.of(node, role));
+    if (checked !== undefined && checked.diagnostics.length > 0) {
+      problems.add(checked.diagnostics, node.stem);
+      continue;
+    }
+    const access = checked && scopes.renderer.shared(checked.access);
     const scope = scopes.of(node, role);
     const { resources, diagnostics } = expandResources(templates, scope, (only) =>
       only.some((selector) => selectorMatchesNode(selector, node.value, draft.names.roles)),
@@ -120,13 +129,14 @@ function expandRole(
       value.health,
       cohort,
       blockedBy,
+      access,
       JSON.stringify(scope.usedFacts),
     ]);
     byNode.set(
       node.stem,
       cached(distinct, key, () => ({
         role: { ...role, value },
-        rendering: { cohort, facts: scope.usedFacts, blockedBy },
+        rendering: { cohort, facts: scope.usedFacts, blockedBy, ...(access && { access }) },
       })),
     );
   }

@@ -15,6 +15,7 @@ import type { DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
+import type { YamlPath } from "../yaml/place.ts";
 import { AMBIGUOUS_VALUE, TextTracer, type WrittenValue } from "./ambiguous-values.ts";
 import {
   catchExpansionError,
@@ -31,6 +32,8 @@ export type VariableLayer = DraftEntry<{ readonly vars: TemplateValueMap }>;
 type Reads = readonly (readonly string[])[];
 
 const NODE_KEYS = ["name", "address", "class", "os", "labels", "groups", "roles", "facts", "vars"] as const;
+/** In a template, these names do not mean a variable, even if one is called so. */
+const GLOBAL_NAMES = ["node", "vars", "facts", "true", "false", "none", "True", "False", "None"];
 const LONGEST_CHAIN = 100;
 
 /** The variables of one node for one role. Each value is rendered lazily, on first use. */
@@ -103,6 +106,23 @@ export class VariableScope {
       this.#chain.pop();
       return value;
     });
+  }
+
+  /** Returns where a part of a rendered variable is written. A value that only names another variable leads to that one. */
+  originOf(name: string, path: YamlPath): SourceOrigin {
+    const layer = this.layersWith(name).at(-1);
+    if (layer === undefined) throw new Error(`no layer sets the variable ${name}`);
+    let written = layer.value.vars[name];
+    let depth = 0;
+    for (const step of path) {
+      if (typeof written !== "object" || written === null) break;
+      written = Reflect.get(written, step);
+      depth++;
+    }
+    const other = typeof written === "string" ? /^\{\{\s*(\w+)\s*\}\}$/.exec(written)?.[1] : undefined;
+    return other !== undefined && !GLOBAL_NAMES.includes(other) && this.#values.has(other)
+      ? this.originOf(other, path.slice(depth))
+      : { source: layer.source, path: ["vars", name, ...path.slice(0, depth)] };
   }
 
   /** Renders every string in a YAML value, and replaces each `secret_ref` with a placeholder for the secret. */

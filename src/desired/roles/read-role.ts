@@ -11,6 +11,7 @@ import { didYouMean } from "../schema/nearest.ts";
 import { expansionKeysSchema, type RoleKeys, roleSchema } from "../schema/role.ts";
 import { inferScalarTypes, withTypedVariables } from "../schema/variables.ts";
 import { readResourceContent } from "../shipped-content.ts";
+import { readVarsSchema } from "../vars-schema/read-vars-schema.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
 import { ansibleTypeHint, withAnsibleHint } from "./ansible-hints.ts";
@@ -56,6 +57,14 @@ export function readManifest(source: YamlSource): ValidationResult<RoleManifest>
   if (source.value.syntax === "jinja") return readJinjaManifest(source);
   const top = validateAgainstSchema(roleSchema, source.value, source);
   const diagnostics: Diagnostic[] = [...top.diagnostics];
+  if (source.value.vars_schema !== undefined)
+    diagnostics.push(
+      problemAt(source, ["vars_schema"], "key", {
+        code: "invalid-vars-schema",
+        message: "vars_schema needs syntax: jinja",
+        hint: "Add syntax: jinja to the role.",
+      }),
+    );
   const written = source.value.resources;
   const list: readonly YamlValue[] = Array.isArray(written) ? written : [];
   const resources = list.flatMap((value, index) => {
@@ -75,7 +84,8 @@ function readJinjaManifest(source: YamlSource): ValidationResult<RoleManifest> {
   const read = top.value.resources.map((value, index) =>
     validateAgainstSchema(expansionKeysSchema, value as YamlValue, source, ["resources", index]),
   );
-  const diagnostics = read.flatMap((one) => one.diagnostics);
+  const varsSchema = top.value.vars_schema === undefined ? undefined : readVarsSchema(source);
+  const diagnostics = [...read, varsSchema].flatMap((one) => one?.diagnostics ?? []);
   if (diagnostics.length > 0) return { value: null, diagnostics };
   const resources = read.map(({ value }, index) =>
     mapValues(value as TemplateValueMap, (field, key) =>
@@ -84,7 +94,8 @@ function readJinjaManifest(source: YamlSource): ValidationResult<RoleManifest> {
         : field,
     ),
   );
-  return { value: { ...top.value, resources: [], complete: false, unexpanded: { resources, health } }, diagnostics };
+  const manifest = varsSchema?.value ? { ...top.value, vars_schema: varsSchema.value } : top.value;
+  return { value: { ...manifest, resources: [], complete: false, unexpanded: { resources, health } }, diagnostics };
 }
 
 /** Validates one rendered resource of a Jinja role and loads the files that it refers to. */

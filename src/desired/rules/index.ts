@@ -8,6 +8,7 @@ import { checkDraftParcels } from "../parcels/drafts.ts";
 import { checkOnlyTestedParcels } from "../parcels/only-tested.ts";
 import { checkRecurringParcels } from "../parcels/recurrence.ts";
 import { checkRegisteredUpgrades } from "../parcels/upgrade-fit.ts";
+import { checkMisspelledVariables } from "../vars-schema/misspelled-variables.ts";
 import { checkAliases } from "./aliases.ts";
 import { checkBootStarts } from "./boot-starts.ts";
 import { checkCanaries } from "./canaries.ts";
@@ -59,6 +60,7 @@ const RULES: readonly ValidationRule[] = [
   checkRolloutOrder,
   checkOnlySelectors,
   checkTemplateVariables,
+  checkMisspelledVariables,
   checkStageMembers,
   checkDrainSelectors,
   checkDrainVariables,

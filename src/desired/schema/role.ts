@@ -5,7 +5,7 @@ import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import { builtinCheckSchema, shellScriptSchema } from "../../resources/procedure/verify.ts";
 import { roleRolloutSchema } from "./rollout.ts";
 import { drainSchema } from "./stages.ts";
-import { variablesSchema } from "./variables.ts";
+import { variablesSchema, varsSchemaOutline } from "./variables.ts";
 
 const ROLE_KEYS = {
   role: name.describe(
@@ -44,6 +44,9 @@ const ROLE_KEYS = {
       "jinja: resource fields, `health` and content with `template: true` are [Jinja2](templates.md), and resources take `when` and `for_each`.",
     ),
   vars: variablesSchema.describe("Defaults of its [variables](../guides/variables.md)."),
+  vars_schema: varsSchemaOutline
+    .optional()
+    .describe("A [JSON Schema for each variable](templates.md#schemas-of-variables). It needs `syntax: jinja`."),
   rollout: roleRolloutSchema,
   drain: drainSchema,
   health: z

@@ -3,6 +3,7 @@ import type { FactName, Facts } from "../../model/node/declared-facts.ts";
 import { positiveInteger, text } from "../../model/scalar.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues } from "../../templates/jinja/value.ts";
+import type { VarsSchema } from "../vars-schema/value-schema.ts";
 import type { YamlPath } from "../yaml/place.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { ValidationResult } from "./check.ts";
@@ -14,6 +15,11 @@ export const variablesSchema = z
   .record(variableName, z.unknown())
   .transform((written) => written as TemplateValueMap)
   .prefault({});
+
+/** The outline of a role's `vars_schema`. `readVarsSchema` checks its keywords. */
+export const varsSchemaOutline = z
+  .record(variableName, z.record(z.string(), z.unknown()))
+  .transform((written) => written as VarsSchema);
 
 export const declaredFactsSchema = z
   .strictObject({

@@ -51,6 +51,7 @@ const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "minijinja-js": ["templates"],
   "node:vm": ["templates"],
   "node:process": ["templates"],
+  "@cfworker/json-schema": ["desired"],
   croner: ["kit"],
   diff: ["plan"],
   unbash: ["shell-analysis"],
