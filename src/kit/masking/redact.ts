@@ -1,6 +1,6 @@
 import { multiSearch, type Span } from "./multi-search.ts";
 import { normalizeSecretForms, secretForms } from "./secret-forms.ts";
-import { type DecodedText, percentDecoded, stripFormattingCharacters, toDecodedText } from "./secret-readings.ts";
+import { applyDecoding, type Decoding, ESCAPES, toDecodedText, utf8Bytes } from "./secret-readings.ts";
 
 /** Masks secrets in a text in linear time. Words in `names` are left intact even if they contain a secret. */
 export type Redactor = (text: string, names?: ReadonlySet<string>) => string;
@@ -20,14 +20,20 @@ export function redactor(secrets: Iterable<string>): Redactor {
   const forms = known.flatMap(secretForms);
   if (forms.length === 0) return (text) => text;
   const search = multiSearch(forms);
-  const compact = NOISES.map((noise) => ({ noise, search: multiSearch(normalizeSecretForms(forms, noise)) }));
+  const compact = NOISES.map((noise) => ({
+    decoding: { pattern: noise, replacement: () => "" },
+    search: multiSearch(normalizeSecretForms(forms, noise)),
+  }));
   const mask = maskFor(known);
   return (text, names = NO_NAMES) => {
-    const plain = toDecodedText(text);
+    const bytes = utf8Bytes(text);
     const spans = [
-      found(plain, search),
-      found(percentDecoded(plain), search),
-      ...compact.map((one) => found(stripFormattingCharacters(plain, one.noise), one.search)),
+      locate(search(bytes), text, null),
+      ...ESCAPES.map((decoding) => {
+        const decoded = bytes.replace(decoding.pattern, decoding.replacement);
+        return decoded === bytes ? [] : locate(search(decoded), text, decoding);
+      }),
+      ...compact.map((one) => locate(one.search(bytes.replace(one.decoding.pattern, "")), text, one.decoding)),
     ];
     const hidden = spans.flat().filter((span) => names.size === 0 || !isInName(text, span, names));
     return masked(text, hidden, mask);
@@ -55,8 +61,12 @@ function maskFor(secrets: readonly string[]): string {
   return character.repeat(3);
 }
 
-function found(reading: DecodedText, search: (bytes: string) => readonly Span[]): Span[] {
-  return search(reading.bytes).map(({ start, end }) => ({
+/** Maps matches in the decoded bytes back to the text. That is slow, and most texts have none. */
+function locate(matches: readonly Span[], text: string, decoding: Decoding | null): Span[] {
+  if (matches.length === 0) return [];
+  const plain = toDecodedText(text);
+  const reading = decoding === null ? plain : applyDecoding(plain, decoding);
+  return matches.map(({ start, end }) => ({
     start: reading.start[start] ?? 0,
     end: reading.end[end - 1] ?? 0,
   }));

@@ -9,6 +9,7 @@ export interface DecodedText {
 }
 
 export function utf8Bytes(text: string): string {
+  if (!/[\u0080-\uffff]/.test(text)) return text;
   let bytes = "";
   for (const byte of new TextEncoder().encode(text)) bytes += String.fromCharCode(byte);
   return bytes;
@@ -25,17 +26,45 @@ export function toDecodedText(text: string): DecodedText {
   return draft;
 }
 
-/** Decodes every percent escape, such as `%2F` to `/`. */
-export function percentDecoded(text: DecodedText): DecodedText {
-  return replaced(text, /%[0-9A-Fa-f]{2}/g, (match) => String.fromCharCode(Number.parseInt(match.slice(1), 16)));
+/** A way to read a byte string, in which each match of `pattern` stands for other bytes. */
+export interface Decoding {
+  readonly pattern: RegExp;
+  readonly replacement: (match: string) => string;
 }
 
-/** Removes the characters that quoting, wrapping and indenting may have inserted. */
-export function stripFormattingCharacters(text: DecodedText, noise: RegExp): DecodedText {
-  return replaced(text, noise, () => "");
+const NAMED: Readonly<Record<string, string>> = {
+  "&amp;": "&",
+  "&lt;": "<",
+  "&gt;": ">",
+  "&quot;": '"',
+  "&apos;": "'",
+  "\\n": "\n",
+  "\\r": "\r",
+  "\\t": "\t",
+  "\\'": "'",
+  "\\\\": "\\",
+};
+
+/** The escapes of URLs, of HTML and XML, and of Python's bytes and nginx's logs. */
+export const ESCAPES: readonly Decoding[] = [
+  { pattern: /%[0-9A-Fa-f]{2}/g, replacement: decodeHexByte },
+  {
+    pattern: /&(?:amp|lt|gt|quot|apos|#\d{1,7}|#x[0-9A-Fa-f]{1,6});/g,
+    replacement: (match) => NAMED[match] ?? decodeCharacterReference(match),
+  },
+  { pattern: /\\(?:x[0-9A-Fa-f]{2}|[nrt'\\])/g, replacement: (match) => NAMED[match] ?? decodeHexByte(match) },
+];
+
+function decodeHexByte(match: string): string {
+  return String.fromCharCode(Number.parseInt(match.slice(-2), 16));
 }
 
-function replaced(text: DecodedText, pattern: RegExp, replacement: (match: string) => string): DecodedText {
+function decodeCharacterReference(match: string): string {
+  const code = Number(`0${match.slice(2, -1)}`);
+  return code > 0x10ffff ? match : utf8Bytes(String.fromCodePoint(code));
+}
+
+export function applyDecoding(text: DecodedText, { pattern, replacement }: Decoding): DecodedText {
   const draft = new Draft();
   let done = 0;
   const copyUpTo = (limit: number): void => {

@@ -52,6 +52,16 @@ const FORMS: Readonly<Record<string, (secret: string) => string>> = {
         return byte >= 32 && byte < 127 ? String.fromCharCode(byte) : `\\${byte.toString(8).padStart(3, "0")}`;
       })
       .join(""),
+  "in HTML": (secret) =>
+    secret.replace(/[&<>"']/g, (one) => `&${{ "&": "amp", "<": "lt", ">": "gt", '"': "quot", "'": "#x27" }[one]};`),
+  "in HTML with numbers": (secret) => secret.replace(/\W/gu, (one) => `&#${one.codePointAt(0)};`),
+  "as Python prints bytes": (secret) =>
+    Buffer.from(secret)
+      .toString("latin1")
+      .replace(/['\\]|[^ -~]/g, (byte) => {
+        const named = { "\t": "t", "\n": "n", "\r": "r", "'": "'", "\\": "\\" }[byte];
+        return `\\${named ?? `x${Buffer.from(byte, "latin1").toString("hex")}`}`;
+      }),
   "with other line ends": (secret) => secret.replaceAll("\n", "\r\n"),
   indented: (secret) => secret.replace(/^/gm, "    "),
 };
