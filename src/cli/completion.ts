@@ -30,7 +30,8 @@ interface CompletionCommand {
   readonly path: readonly string[];
   readonly next: readonly { readonly name: string; readonly description: string }[];
   readonly options: readonly string[];
-  readonly takesNodes: boolean;
+  /** The commands that list what its arguments can be. */
+  readonly lists: readonly string[];
 }
 
 function listCommands(command: Command, path: readonly string[]): readonly CompletionCommand[] {
@@ -38,16 +39,35 @@ function listCommands(command: Command, path: readonly string[]): readonly Compl
     path,
     next: command.commands.map((sub) => ({ name: sub.name(), description: sub.description() })),
     options: command.options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? []))),
-    takesNodes: command.registeredArguments.some((argument) => /^(nodes?|name)$/.test(argument.name())),
+    lists: command.registeredArguments.flatMap((argument) => LISTS[argument.name()] ?? []),
   };
   return [own, ...command.commands.flatMap((sub) => listCommands(sub, [...path, sub.name()]))];
 }
 
-const NODES = "$(cd roster/nodes 2>/dev/null && ls | sed -n 's/\\.ya*ml$//p')";
+/** Only plain names are listed, because bash expands the words that it offers. */
+function listNames(directory: string, prefix = ""): string {
+  return `command ls ${directory} 2>/dev/null | sed -n 's/^\\([A-Za-z0-9._-]*\\)\\.ya*ml$/${prefix}\\1/p'`;
+}
+
+const NODES = listNames("roster/nodes");
+const ROLES = listNames("host-roles");
+const UNITS = listNames("host-roles", "role:");
+
+/** The lists for each name of an argument or option. */
+const LISTS: Readonly<Record<string, readonly string[]>> = {
+  name: [NODES],
+  node: [NODES],
+  nodes: [NODES],
+  role: [UNITS],
+  unit: [UNITS],
+  "node-or-unit": [NODES, UNITS],
+  "--role": [ROLES],
+  "--unit": [UNITS],
+};
 
 function bash(commands: readonly CompletionCommand[]): string {
-  const cases = commands.map(({ path, next, options, takesNodes }) => {
-    const words = [...next.map(({ name }) => name), ...options, ...(takesNodes ? [NODES] : [])].join(" ");
+  const cases = commands.map(({ path, next, options, lists }) => {
+    const words = [...next.map(({ name }) => name), ...options, ...lists.map((list) => `$(${list})`)].join(" ");
     // For a command without subcommands, the pattern also matches any arguments that follow.
     const pattern = `"${path.join(" ")}"${path.length > 0 && next.length === 0 ? "*" : ""}`;
     return `    ${pattern}) words="${words}" ;;`;
@@ -60,7 +80,13 @@ function bash(commands: readonly CompletionCommand[]): string {
   case $verb in
 ${cases.toReversed().join("\n")}
   esac
-  COMPREPLY=($(compgen -W "$words" -- "\${COMP_WORDS[COMP_CWORD]}"))
+  word=\${COMP_WORDS[COMP_CWORD]}
+  # Bash splits role:web into three words.
+  case " \${COMP_WORDS[*]:0:COMP_CWORD} $word" in
+    *" --role $word" | *" role : $word" | *" role :") words=$(${ROLES}) ;;
+    *" --unit $word") words=$(${UNITS}) ;;
+  esac
+  COMPREPLY=($(compgen -W "$words" -- "\${word#:}"))
 }
 complete -o default -F _rollcall rollcall
 `;
@@ -68,16 +94,18 @@ complete -o default -F _rollcall rollcall
 
 function fish(commands: readonly CompletionCommand[]): string {
   const quoted = (text: string): string => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
-  const lines = commands.flatMap(({ path, next, options }) => {
+  const lines = commands.flatMap(({ path, next, options, lists }) => {
     const seen = path.map((word) => `__fish_seen_subcommand_from ${word}`);
     const names = next.map(({ name }) => name).join(" ");
     const first = path.length === 0 ? ["__fish_use_subcommand"] : [...seen, `not __fish_seen_subcommand_from ${names}`];
     const when = quoted(first.join("; and "));
     return [
       ...next.map(({ name, description }) => `complete -c rollcall -f -n ${when} -a ${name} -d ${quoted(description)}`),
+      ...lists.map((list) => `complete -c rollcall -n ${quoted(seen.join("; and "))} -a ${quoted(`(${list})`)}`),
       ...options.map((long) => {
         const where = path.length === 0 ? "" : ` -n ${quoted(seen.join("; and "))}`;
-        return `complete -c rollcall${where} -l ${long.slice(2)}`;
+        const values = (LISTS[long] ?? []).map((list) => ` -x -a ${quoted(`(${list})`)}`).join("");
+        return `complete -c rollcall${where} -l ${long.slice(2)}${values}`;
       }),
     ];
   });

@@ -55,7 +55,7 @@ it("a command name from another tool gets a hint with the rollcall equivalent", 
   expect(text).toBe("error usage: unknown command 'delete'\n  next: rollcall node remove NAME\n");
 });
 
-it("bash completion offers commands, options and node names", () => {
+it("bash completion offers commands, options, nodes and roles", () => {
   const script = rollcall("fleet", "completion", "bash").text;
   const complete = (...words: string[]) => {
     const ask = `COMP_WORDS=(rollcall ${words.join(" ")} ""); COMP_CWORD=${words.length + 1}; _rollcall; echo "\${COMPREPLY[@]}"`;
@@ -66,6 +66,14 @@ it("bash completion offers commands, options and node names", () => {
   expect(complete("node")).toEqual(expect.arrayContaining(["add", "show"]));
   expect(complete("node", "show")).toContain("n1");
   expect(complete("plan")).toContain("--diff");
+  expect(complete("logs")).toEqual(expect.arrayContaining(["role:host", "n1"]));
+  expect(complete("logs", "role", ":")).toContain("host");
+  expect(complete("exec", "--role")).toContain("host");
+  const hostile = join(directory, "fleet/host-roles/$(echo expanded).yaml");
+  writeFileSync(hostile, "");
+  const offered = complete("exec", "--role");
+  rmSync(hostile);
+  expect(offered).not.toContain("expanded");
 });
 
 it("an idle reconcile, board or plan runs a fixed few git commands, and neither locks nor pushes", () => {
