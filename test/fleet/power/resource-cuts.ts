@@ -29,7 +29,9 @@ export async function prepareResourceCuts(host: RoleFleet, written: readonly Cas
   const cycle = [
     change("create", (one) => one.create, expected("created")),
     change("change", (one) => one.change, expected("changed")),
-    ...(cases.some(({ isFinal }) => isFinal) ? [] : [change("change back", (one) => one.create, expected("created"))]),
+    ...(cases.some(({ isFinal }) => isFinal)
+      ? []
+      : [change("change back", (one) => one.changeBack ?? one.create, expected("created"))]),
     change("remove", (one) => (stays(one) ? one.create : removal(one)), removed),
   ];
   return { cuts: new PowerCuts(host.fleet, look), cycle: isDeep ? cycle : cycle.slice(0, 2) };

@@ -26,6 +26,8 @@ interface ContractCase {
   readonly create: Resources;
   readonly created: string;
   readonly change: Resources;
+  /** What leads from `change` back to `created`, if the rollback of `create` would not restore `changed`. */
+  readonly changeBack?: Resources;
   readonly changed: string;
   /** Shell that makes the node differ from `change`. */
   readonly tamper: string;
