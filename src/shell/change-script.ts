@@ -25,6 +25,8 @@ export type ChangeVerdict =
   | { readonly kind: "missing"; readonly programs: string }
   /** The steps ran, but their result is not known to be on disk. */
   | { readonly kind: "unflushed"; readonly cause: string }
+  /** No step ran, because a power cut during an installation has left these files empty. */
+  | { readonly kind: "emptied"; readonly cause: string }
   | { readonly kind: "full" }
   | { readonly kind: "unwritable" };
 
@@ -81,7 +83,8 @@ exec 9>&-
 rc_section ${OUTCOME}
 printf '%s\\n' "$rc_results"
 case $rc_results in *'
-unflushed '*) rc_leave unflushed "\${rc_results##*unflushed }" ;; esac
+unflushed '*) rc_leave unflushed "\${rc_results##*unflushed }" ;; *'
+emptied '*) rc_leave emptied "\${rc_results#*emptied }" ;; esac
 ${renderHealthWait(request)}
 rc_observe
 ${request.leaves ? `${LEAVE}\n` : ""}rc_leave ran`;
@@ -131,6 +134,7 @@ export function parseVerdict(sections: ReadonlyMap<string, string>): ChangeVerdi
     case "missing":
       return { kind: word, programs: rest.replaceAll(" ", ", ") };
     case "unflushed":
+    case "emptied":
       return { kind: word, cause: rest.replace(/[^ -~]/g, "?").slice(0, 300) };
     case "busy":
     case "full":

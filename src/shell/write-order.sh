@@ -14,9 +14,9 @@ rc_flush_backups() {
   rc_flush_files "$rc_state" "$rc_state"/last "$rc_home" "$rc_state"/undo "$rc_state"/undo/* "$@"
 }
 
-# FUNCTION: runs an operation, and flushes whatever it wrote before the next one can rely on it. Its own error comes first.
+# FUNCTION [NOTE]: runs an operation, and flushes whatever it wrote before the next one can rely on it. Its own error comes first.
 rc_run_and_flush() {
-  rc_unfinished=''
+  rc_unfinished=${2-}
   sync "$rc_outcome"
   "$1"
   set -- "$?" "$rc_code" "$rc_detail"
@@ -49,5 +49,5 @@ rc_flush_records() {
 # Withholds the result, and leaves the flush to the next run. That run may find nothing else to do.
 rc_report_unflushed() {
   printf 'unflushed %s\n' "$rc_detail"
-  mkdir -p -- "${rc_flush_due%/*}" && printf '' >"$rc_flush_due"
+  mkdir -p -- "${rc_flush_due%/*}" && printf '' >>"$rc_flush_due"
 }

@@ -1,12 +1,14 @@
 import { FLUSH_DUE } from "../model/node/node-facts.ts";
 import type { ChangeRequest, NodeOperation } from "../model/node/node-operation.ts";
+import interruptedPackages from "./interrupted-packages.sh";
 import { flushOf } from "./operations/index.ts";
 import { quoteWords } from "./text.ts";
 import script from "./write-order.sh";
 
 /** The functions that {@link inWriteOrder} and {@link withFlush} call. */
 export const WRITE_ORDER_FUNCTIONS = `rc_flush_due=$rc_state/unfinished/${FLUSH_DUE}
-${script}`;
+${script}
+${interruptedPackages}`;
 
 /** The parts of a run, as shell. */
 interface RunParts {
@@ -29,7 +31,9 @@ export function inWriteOrder({ steps, rollbacks = [], rollBack }: ChangeRequest,
   // A run without steps judges what an interrupted run has written.
   const isJudging = steps.length === 0 && rollBack === undefined;
   const flushesAll = isJudging || steps.some(({ operations }) => operations.some((one) => flushOf(one) === "at-end"));
-  return `if ${parts.backUp} && rc_flush_backups ${quoteWords(...kept)}; then
+  const reportEmptied = `{ rc_record ended; printf 'emptied %s\\n' "$rc_emptied"; return; }`;
+  return `rc_repair_after_cut || ${rollBack === undefined ? reportEmptied : ":"}
+if ${parts.backUp} && rc_flush_backups ${quoteWords(...kept)}; then
 ${parts.change}
 if ! rc_flush_changes ${flushesAll}; then
 rc_report_unflushed
@@ -45,5 +49,6 @@ rc_flush_records || rc_report_unflushed`;
 
 /** Returns the call of an operation's function, with the flush that must follow it. */
 export function withFlush(call: string, operation: NodeOperation): string {
+  if (flushOf(operation) === "after-package-scripts") return `rc_run_package_scripts ${call}`;
   return flushOf(operation) === "after" ? `rc_run_and_flush ${call}` : call;
 }

@@ -40,6 +40,11 @@ export function changeResult(
         "unknown",
         `the steps ran, but a power cut could still undo them: ${verdict.cause}; check that disk, or raise step_timeout if it is only busy, then run again`,
       );
+    case "emptied":
+      return failure(
+        "failed",
+        `package-failed: the node went down during an installation, which left these files empty: ${verdict.cause}; restore them, unless they are meant to be empty, then retry`,
+      );
     case "full":
     case "unwritable":
       return stateDirectoryFailure(verdict.kind === "full", stderrSuffix);

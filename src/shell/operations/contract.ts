@@ -64,9 +64,10 @@ export interface OperationDefinition<Input> {
   /**
    * When the operation's writes reach the disk. By default, all local disks are flushed right after it. `itself` means
    * that it leaves nothing unflushed but rollcall's records. `at-end` puts the flush after the run's last step, for an
-   * operation that a later run can see and repeat, or that runs while a service is down.
+   * operation that a later run can see and repeat, or that runs while a service is down. With `after-package-scripts`, the
+   * run after a power cut also repairs the files that those scripts were generating.
    */
-  readonly flush?: "itself" | "at-end";
+  readonly flush?: "itself" | "at-end" | "after-package-scripts";
   /** If true, the operation starts a program to which the step's timeout applies. */
   readonly runsProgram?: true;
   /** If true, services are monitored for `health_wait` after the operation. */

@@ -72,7 +72,7 @@ export function overwritesOf(steps: readonly Step[]): readonly Overwrite[] {
     .filter(({ path }) => !path.startsWith(`${STATE_DIRECTORY}/`));
 }
 
-export function flushOf(operation: NodeOperation): "itself" | "after" | "at-end" {
+export function flushOf(operation: NodeOperation): "itself" | "after" | "at-end" | "after-package-scripts" {
   return operationOf(operation).flush ?? "after";
 }
 

@@ -49,6 +49,7 @@ export const PACKAGE_OPERATIONS = {
     inverse: (operation, facts) => packagesBefore([operation], facts),
     runsProgram: true,
     mayStartServices: true,
+    flush: "after-package-scripts",
   },
   "remove-package": {
     shell: changePackage,
@@ -57,6 +58,7 @@ export const PACKAGE_OPERATIONS = {
     inverse: (operation, facts) => packagesBefore([operation], facts),
     runsProgram: true,
     mayStartServices: true,
+    flush: "after-package-scripts",
   },
   "change-packages": {
     shell: changePackages,
@@ -65,6 +67,7 @@ export const PACKAGE_OPERATIONS = {
     inverse: ({ changes }, facts) => packagesBefore(changes, facts),
     runsProgram: true,
     mayStartServices: true,
+    flush: "after-package-scripts",
   },
   "patch-packages": {
     shell: patchPackages,
@@ -80,5 +83,6 @@ export const PACKAGE_OPERATIONS = {
     },
     inverse: () => "installs updates",
     mayStartServices: true,
+    flush: "after-package-scripts",
   },
 } satisfies Partial<OperationDefinitions>;

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { isDeep, sampled } from "../../tiers.ts";
+import { installedVersions, withRepository } from "../parcels/apt-repository.ts";
 import { ParcelFleet } from "../parcels/parcel-fleet.ts";
 import { CONTRACT_PACKAGES } from "../resources/catalogue-contract.ts";
 import { FAILING, RoleFleet } from "../role-fleet.ts";
@@ -10,6 +11,11 @@ const key = (name: string) =>
 
 /** Shell that waits for the power cut, unless the node has booted since the test armed it. */
 const HOLD = "[ ! -e /run/armed ] || { touch /run/held; sleep 999; }";
+
+/** Mounts a FUSE file system whose server never reads a request. */
+const HUNG_MOUNT = `mkdir /mnt/hung; exec 7<>/dev/fuse
+mount -i -t fuse.sshfs -o fd=7,rootmode=40000,user_id=0,group_id=0,allow_other server:/ /mnt/hung
+setsid -f sleep 9999 </dev/null >/dev/null 2>&1`;
 
 const ORIGIN = `git init -q /srv/origin; cd /srv/origin
 for n in 1 2; do echo $n >version; echo $n >file-$n; git add .; git -c user.name=t -c user.email=t@example.org commit -qm $n; git rev-parse HEAD; done`;
@@ -129,6 +135,73 @@ describe.each(sampled(FILE_SYSTEMS, (disk) => disk === "ext4"))("on %s", (disk) 
   it("a change is not applied while a disk fails to flush, and the next run flushes it", async () => {
     await expectNoResultWhile("exit 1", "/data could not be written to disk");
   });
+
+  /** Publishes a package whose script generates /etc/NAME.key unless `isSkipped` holds, and then runs `rest`. */
+  async function releaseGenerator(name: string, { isSkipped = `[ -e /etc/${name}.key ]`, rest = "", control = "" }) {
+    const stdin = `#!/bin/sh\n${isSkipped} || echo generated >/etc/${name}.key\n${rest}\n`;
+    await host.node.exec("cat >/tmp/postinst", { stdin });
+    await withRepository(
+      host.node,
+      `release main ${name} 1 '${control}' 'cat /tmp/postinst >DEBIAN/postinst'; use_suites main`,
+    );
+    await prepare(host.node);
+  }
+
+  it("keys that packages generated just before a cut are generated again, and other empty files stay", async () => {
+    await host.sh("touch /etc/older-flag");
+    await releaseGenerator("finished", { rest: "touch /etc/finished.flag" });
+    await releaseGenerator("halfway", { rest: HOLD, control: "Depends: finished" });
+    host.merge([{ type: "package", name: "halfway" }]);
+    await cutAtHold();
+    expect(await host.sh("stat -c %s /etc/finished.key /etc/halfway.key | xargs")).toBe("0 0");
+    const { code, text } = await host.rollcall("reconcile");
+    expect(code, text).toBe(0);
+    await powerCycle(host.node);
+    expect(await host.sh("cd /etc; cat finished.key halfway.key finished.flag older-flag")).toBe(
+      "generated\ngenerated",
+    );
+  });
+
+  if (isDeep)
+    it("an emptied file that its package does not generate again is named, although dpkg had finished", async () => {
+      await host.sh(`echo 'DPkg::Post-Invoke { "${HOLD}"; };' >/etc/apt/apt.conf.d/hold`);
+      await releaseGenerator("once", { isSkipped: '[ -n "$2" ]' });
+      host.merge([{ type: "package", name: "once" }]);
+      await cutAtHold();
+      expect(await installedVersions(host.node, "once")).toBe("once=1");
+      const { code, text } = await host.rollcall("reconcile");
+      expect([code, text]).toEqual([1, expect.stringContaining("left these files empty: /etc/once.key; restore")]);
+      expect(await host.sh("stat -c %s /etc/once.key; echo restored >/etc/once.key")).toBe("0");
+      await host.rollcall("rollout", "retry", "role:host");
+      expect(await host.rollcall("reconcile")).toMatchObject({ code: 0 });
+    });
+
+  if (isDeep)
+    it("package lists that a cut has left empty do not block the next installation", async () => {
+      await host.sh(`echo 'APT::Update::Post-Invoke { "${HOLD}"; };' >/etc/apt/apt.conf.d/hold`);
+      await releaseGenerator("listed", {});
+      host.merge([{ type: "package", name: "listed" }]);
+      await cutAtHold();
+      const { code, text } = await host.rollcall("reconcile");
+      expect([code, await installedVersions(host.node, "listed")], text).toEqual([0, "listed=1"]);
+    });
+
+  if (isDeep && disk === "ext4")
+    it("a network mount that never answers blocks no change, patch or audit", async () => {
+      await releaseGenerator("beside", {});
+      await host.sh(HUNG_MOUNT);
+      expect((await host.node.exec("timeout -s KILL 2 df /mnt/hung; echo $?")).stdout).toBe("137\n");
+      await host.applies([
+        { type: "package", name: "beside" },
+        { type: "user", name: "bea", authorized_keys: [key("bea")] },
+        { type: "command", run: "echo written >/data/beside", creates: "/data/beside" },
+      ]);
+      await withRepository(host.node, "release main beside 2");
+      host.fleet.merge("updates", { kind: "patch", updates: "all" });
+      for (const command of ["reconcile", "audit"]) expect(await host.rollcall(command)).toMatchObject({ code: 0 });
+      await powerCycle(host.node);
+      expect(await host.sh("cat /data/beside /etc/beside.conf")).toBe("written\n2");
+    });
 
   if (isDeep && disk === "ext4")
     it("a flush that never ends and ignores signals does not block the visit", async () => {
