@@ -12,6 +12,7 @@ import { type ActionWrapper, terminalPaint } from "./output.ts";
 
 interface SessionFlags {
   readonly sudo: boolean;
+  readonly input: boolean;
   readonly in?: StackService;
 }
 
@@ -30,6 +31,7 @@ interface LogsFlags {
 
 const DEFAULT_LOG_LINES = 100;
 const SUDO_OPTION = ["--sudo", "run it as root", false] as const;
+const NO_INPUT_OPTION = ["-n, --no-input", "do not read standard input, as in a loop that reads it"] as const;
 const IN_OPTION = ["--in <stack/service>", "run it in a container of this service", parseStackService] as const;
 
 /** Adds the commands that look at nodes outside any run. */
@@ -45,7 +47,11 @@ export function addSessionCommands(program: Command, run: ActionWrapper): void {
         const { runSshConfig } = await import("../commands/sessions/ssh-config.ts");
         const { NO_KEY_FILE } = await import("../adapters/ssh/keys/private-keys.ts");
         const { ROLLCALL_SSH_KEY_FILE: key, ROLLCALL_SSH_CERT_FILE: certificate } = originalEnvironment();
+        const config = originalEnvironment().ROLLCALL_SSH_CONFIG;
+        const { refuseCommitted } = await import("../adapters/ssh/openssh/connect.ts");
+        if (config) await refuseCommitted(config);
         return runSshConfig(fleet, {
+          config: config ? resolve(config) : null,
           knownHosts: knownHostsFileOf(fleet),
           key: key && key !== NO_KEY_FILE ? resolve(key) : null,
           certificate: certificate ? resolve(certificate) : null,
@@ -90,6 +96,7 @@ function addSsh(program: Command, run: ActionWrapper): void {
     .argument("[command...]", "the program and its arguments (default: a shell)")
     .option(...SUDO_OPTION)
     .option(...IN_OPTION)
+    .option(...NO_INPUT_OPTION)
     .action(
       run(async (fleet, node: string, words: string[], flags: SessionFlags, command: Command) => {
         const { runSsh } = await import("../commands/sessions/ssh.ts");
@@ -97,7 +104,14 @@ function addSsh(program: Command, run: ActionWrapper): void {
         // Before `--`, rollcall would take the command's options for its own.
         if (words.length !== wordsAfterDashes(program).length)
           command.error("write the command after --, as in rollcall ssh NODE -- df -h");
-        const request = { node, command: words, asRoot: flags.sudo, container: flags.in ?? null, operator };
+        const request = {
+          node,
+          command: words,
+          asRoot: flags.sudo,
+          container: flags.in ?? null,
+          operator,
+          readsInput: flags.input,
+        };
         return withSessionPorts(fleet, command, (ports) => runSsh(ports, request));
       }),
     );
@@ -110,6 +124,7 @@ function addExec(program: Command, run: ActionWrapper): void {
     .option("--all", "every node", false)
     .option(...SUDO_OPTION)
     .option(...IN_OPTION)
+    .option(...NO_INPUT_OPTION)
     .option("--parallel <n>", "how many nodes at a time (default: rollout.parallel)", parseWholeNumber)
     .option(
       "--timeout <duration>",
@@ -127,6 +142,7 @@ function addExec(program: Command, run: ActionWrapper): void {
           asRoot: flags.sudo,
           container: flags.in ?? null,
           operator: (await fleet.caller()).actor,
+          readsInput: flags.input,
           parallel: flags.parallel ?? null,
           timeoutMs: flags.timeout ?? null,
         };

@@ -33,6 +33,8 @@ export interface OperatorConsole {
   readonly out: OutputSink<Uint8Array | string>;
   readonly err: OutputSink<Uint8Array | string>;
   input(): AsyncIterable<Uint8Array>;
+  /** False if standard input is a terminal or /dev/null. */
+  readonly hasPipedInput: boolean;
   /** True if both standard input and standard output are terminals. */
   readonly isInteractive: boolean;
   /** Aborted by Ctrl-C and similar signals, and when nobody reads standard output any more. */

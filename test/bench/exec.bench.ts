@@ -38,16 +38,16 @@ test("time of exec, parallel ssh and ansible -m raw", { timeout: 1_200_000 }, as
     ...(hasAnsible && { "ansible -m raw": () => [ansibleRun(fleet, repository)] }),
   };
   try {
-    for (const [name, start] of Object.entries(tools)) {
-      const times = [];
-      for (let run = 0; run < RUNS; run++) {
+    const measured = Object.entries(tools).map(([name, start]) => ({ name, start, times: [] }));
+    // The tools take turns, so that other work on the machine slows them alike.
+    for (let run = 0; run < RUNS; run++)
+      for (const { start, times } of measured) {
         const began = performance.now();
         for (const { code, stdout, stderr } of await Promise.all(start()))
           expect({ code, stdout }, stderr).toEqual({ code: 0, stdout: expect.stringContaining("load average") });
         times.push((performance.now() - began) / 1000);
       }
-      console.log(`| ${name} | ${median(times).toFixed(2)} s |`);
-    }
+    for (const { name, times } of measured) console.log(`| ${name} | ${median(times).toFixed(2)} s |`);
   } finally {
     repository.remove();
     await fleet.stop();

@@ -1,6 +1,8 @@
 import { setMaxListeners } from "node:events";
+import { fstatSync } from "node:fs";
 import type { OperatorConsole, OutputSink } from "../../ports/terminal.ts";
 import { writeText } from "./streams.ts";
+import { watchReader } from "./watch-reader.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
@@ -23,6 +25,7 @@ export async function withOperatorConsole<Answer>(work: (io: OperatorConsole) =>
   };
   for (const signal of SIGNALS) process.on(signal, onSignal);
   process.stdout.on("error", onReaderLeft);
+  const stopWatching = watchReader(onReaderLeft);
   try {
     return await work({
       out: sinkOf(process.stdout, controller.signal),
@@ -31,10 +34,12 @@ export async function withOperatorConsole<Answer>(work: (io: OperatorConsole) =>
         isReading = true;
         return process.stdin;
       },
+      hasPipedInput: !fstatSync(0).isCharacterDevice(),
       isInteractive: process.stdout.isTTY === true && process.stdin.isTTY === true,
       signal: controller.signal,
     });
   } finally {
+    stopWatching();
     forgetSignals();
     process.stdout.removeListener("error", onReaderLeft);
     if (isReading) process.stdin.destroy();

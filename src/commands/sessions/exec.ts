@@ -14,10 +14,13 @@ import { loadState } from "../load-state.ts";
 import type { Selection } from "../nodes/selectors.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { withoutLoginOutput } from "./login-output.ts";
+import { readInputFrames, shareInput } from "./session-input.ts";
 import { type SessionPorts, selectSessionNodes } from "./session-nodes.ts";
 
 /** How much of each stream of a node is kept. */
 const MAX_OUTPUT_BYTES = 256 * 1024;
+/** The input is kept in memory for the nodes that start later. */
+const MAX_INPUT_MIB = 256;
 /** How long a result waits for equal ones before it is printed. */
 const GROUPING_MS = 1000;
 /** A longer timer would fire at once. */
@@ -28,7 +31,8 @@ export interface ExecPorts extends SessionPorts {
   knownFreeze(observedBranch: string): Promise<Freeze | null>;
 }
 
-export interface ExecRequest extends Omit<SessionRequest, "hasTerminal"> {
+export interface ExecRequest extends Omit<SessionRequest, "input"> {
+  readonly readsInput: boolean;
   readonly selection: Selection;
   readonly isAll: boolean;
   /** The number of nodes at a time, or null for the fleet's `rollout.parallel`. */
@@ -51,6 +55,10 @@ export async function runExec(ports: ExecPorts, request: ExecRequest): Promise<C
   if (freeze !== null && paint !== null)
     await io.err(`note: ${escapeUnprintable(describeFreeze(freeze))}; exec runs anyway\n`);
 
+  const overflow = new AbortController();
+  const onOverflow = (): void => overflow.abort();
+  const hasInput = request.readsInput && io.hasPipedInput;
+  const input = hasInput ? shareInput(readInputFrames(io), MAX_INPUT_MIB * 2 ** 20, onOverflow) : null;
   const groups = new ExecResultGroups();
   let timer: ReturnType<typeof setTimeout> | undefined;
   const print = (): void | Promise<void> => {
@@ -59,7 +67,7 @@ export async function runExec(ports: ExecPorts, request: ExecRequest): Promise<C
     return paint === null ? undefined : io.out(groups.takeText(paint));
   };
   const ran = await inParallel(selected.nodes, request.parallel ?? state.fleet.rollout.parallel, async (node) => {
-    const result = await runOnNode(ports, state, node, request);
+    const result = await runOnNode(ports, state, node, request, { input, overflow: overflow.signal });
     groups.add(result);
     timer ??= setTimeout(print, GROUPING_MS);
     return result;
@@ -68,6 +76,8 @@ export async function runExec(ports: ExecPorts, request: ExecRequest): Promise<C
   for (const result of skipped) groups.add(result);
   await print();
   if (paint !== null) await io.out(renderExecSummary(ran, request.command));
+  if (overflow.signal.aborted)
+    await io.err(`the input exceeds ${MAX_INPUT_MIB} MiB; send it to each node with rollcall ssh\n`);
   const isOk = ran.length > 0 && ran.every(({ outcome }) => outcome === "succeeded");
   return {
     exitCode: isOk ? EXIT.ok : EXIT.failed,
@@ -93,24 +103,28 @@ async function runOnNode(
   state: DesiredState,
   node: Node,
   request: ExecRequest,
+  { input, overflow }: { readonly input: AsyncIterable<Uint8Array> | null; readonly overflow: AbortSignal },
 ): Promise<ExecResult> {
   const target = nodeTarget(state, node);
   const [stdout, stderr] = [new OutputTail(MAX_OUTPUT_BYTES), new OutputTail(MAX_OUTPUT_BYTES)];
   const stop = new AbortController();
   const abort = (): void => stop.abort();
   const timer = request.timeoutMs === null ? undefined : setTimeout(abort, Math.min(request.timeoutMs, MAX_TIMER_MS));
-  if (io.signal.aborted) abort();
-  io.signal.addEventListener("abort", abort);
-  const ended = await terminal.run(target, sessionLine(target, { ...request, hasTerminal: false }), {
-    ...withoutLoginOutput({ out: (piece) => stdout.add(piece), err: (piece) => stderr.add(piece) }),
-    signal: stop.signal,
-  });
+  const signal = AbortSignal.any([stop.signal, io.signal, overflow]);
+  const ended = await terminal.run(
+    target,
+    sessionLine(target, { ...request, input: input === null ? "none" : "framed" }),
+    {
+      ...withoutLoginOutput({ out: (piece) => stdout.add(piece), err: (piece) => stderr.add(piece) }),
+      ...(input !== null && { input }),
+      signal,
+    },
+  );
   clearTimeout(timer);
-  io.signal.removeEventListener("abort", abort);
   const result =
     typeof ended === "number"
       ? { ...withoutOutput(node.name, ended === 0 ? "succeeded" : "failed", ""), exitCode: ended }
-      : unfinishedResult(node.name, ended, stop.signal.aborted && (io.signal.aborted ? "interrupted" : "timed-out"));
+      : unfinishedResult(node.name, ended, signal.aborted && (stop.signal.aborted ? "timed-out" : "interrupted"));
   return {
     ...result,
     stdout: stdout.text(),

@@ -85,7 +85,7 @@ async function readLog(
   const command = logCommand(source, range);
   // Without root, journalctl shows nothing of a system service and still succeeds.
   const asRoot = target.become === "sudo" || ("unit" in source && source.unit.user === null);
-  const line = sessionLine(target, { command, asRoot, container: null, hasTerminal: false, operator: null });
+  const line = sessionLine(target, { command, asRoot, container: null, input: "none", operator: null });
   const ended = await terminal.run(target, line, {
     ...withoutLoginOutput({
       out: (piece) => lines.add(stdout.add(piece).flatMap(toEntries)),

@@ -1,6 +1,6 @@
 import { loadRoster } from "../../desired/load-roster.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
-import { isQuotablePath, renderSshConfig, type SshFiles } from "../../render/sessions/ssh-config.ts";
+import { findUnquotablePath, renderSshConfig, type SshFiles } from "../../render/sessions/ssh-config.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
@@ -10,16 +10,16 @@ import { onStandardError } from "./session-nodes.ts";
 export async function runSshConfig({ repository }: Pick<Ports, "repository">, files: SshFiles): Promise<CommandResult> {
   const state = loadState(await repository.workingTree(), loadRoster);
   if ("exitCode" in state) return onStandardError(state);
-  const path = [files.knownHosts, files.key, files.certificate].find((one) => one !== null && !isQuotablePath(one));
-  if (path !== undefined) {
+  const path = findUnquotablePath(files);
+  if (path !== null) {
     const message = `OpenSSH would misread the path ${path}`;
-    const hint = "move it to a path without control characters, and without a $ before a brace";
+    const hint = "move it to a path without control characters, wildcards, % and $";
     return onStandardError(refused({ code: "unusable-path", message, hint }, EXIT.refused));
   }
   const jumps = new Set(state.nodes.map(({ jump }) => jump));
   const nodes = state.nodes.filter(({ name, inactive }) => inactive !== "retired" || jumps.has(name));
   const config = renderSshConfig(
-    nodes.map((node) => nodeTarget(state, node)),
+    nodes.map((node) => ({ ...nodeTarget(state, node), aliases: node.aliases })),
     files,
   );
   return { exitCode: EXIT.ok, document: { ok: true, config }, text: () => config };

@@ -5,12 +5,14 @@ import { loadState } from "../load-state.ts";
 import { WHOLE_FLEET } from "../nodes/selectors.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { withoutLoginOutput } from "./login-output.ts";
+import { readInputFrames } from "./session-input.ts";
 import { onStandardError, type SessionPorts, selectSessionNodes } from "./session-nodes.ts";
 
 /** The exit code of OpenSSH's client when it has none from the command. */
 const NO_CONNECTION = 255;
 
-export interface SshRequest extends Omit<SessionRequest, "hasTerminal"> {
+export interface SshRequest extends Omit<SessionRequest, "input"> {
+  readonly readsInput: boolean;
   readonly node: string;
 }
 
@@ -37,11 +39,17 @@ async function openSession(
     return refused({ code: "disabled", message, hint: [{ do: "show-node", node: request.node }] }, EXIT.refused);
   }
   const target = nodeTarget(state, node);
-  const line = sessionLine(target, { ...request, hasTerminal: io.isInteractive });
+  const input = !request.readsInput ? "none" : io.isInteractive ? "terminal" : "framed";
+  const line = sessionLine(target, { ...request, input });
   const { out, err, signal } = io;
-  const ended = io.isInteractive
-    ? await terminal.attach(target, line, signal)
-    : await terminal.run(target, line, { ...withoutLoginOutput({ out, err }), signal, input: io.input() });
+  const ended =
+    input === "terminal"
+      ? await terminal.attach(target, line, signal)
+      : await terminal.run(target, line, {
+          ...withoutLoginOutput({ out, err }),
+          signal,
+          ...(input === "framed" && { input: readInputFrames(io) }),
+        });
   if (typeof ended === "number" || signal.aborted)
     return { exitCode: typeof ended === "number" ? ended : NO_CONNECTION, document: null, text: () => "" };
   const refusal = { code: ended.outcome, message: `${node.name}: ${ended.message}` };

@@ -181,7 +181,7 @@ function failureLines(failures: readonly NodeOutcome[], paint: Paint): readonly 
 }
 
 /** After these outcomes, a service's log may say why. */
-const LOGGED_FAILURES: ReadonlySet<OutcomeCode> = new Set([
+export const LOGGED_FAILURES: ReadonlySet<OutcomeCode> = new Set([
   "failed",
   "not-converged",
   "rolled-back",

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { sessionLine } from "../../../src/shell/session.ts";
-import { sampled } from "../../tiers.ts";
+import { isDeep, sampled } from "../../tiers.ts";
 import { FleetRepository, fleetFile } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -92,6 +92,27 @@ describe.each(sampled(ROUTES, (_, index) => index === 0 || index === 3))("$trans
     const ran = await runScript(fleetOf(route), `rollcall ssh ${second.name} --sudo -- yes closed-pipe | head -n 1`);
     expect(ran).toMatchObject({ stdout: "closed-pipe\n", stderr: "" });
     await expectToEnd(second, "yes closed-pipe");
+  });
+
+  test("a closed pipe leaves no follower, although no further line comes", async () => {
+    await say(second, "the last line");
+    const ran = await runScript(
+      fleetOf(route),
+      `timeout 60 rollcall logs talk ${second.name} -f --lines 1 | head -n 1; exit $PIPESTATUS`,
+    );
+    expect(ran).toMatchObject({ code: 0, stdout: expect.stringContaining("talk.service"), stderr: "" });
+    await expectToEnd(second, "journalctl --quiet");
+  });
+
+  test("a command never takes an interrupted upload for the whole", async () => {
+    await second.exec("rm -f /tmp/part /tmp/whole");
+    const upload = `rollcall ssh ${second.name} --sudo -- sh -c 'cat >/tmp/part && mv /tmp/part /tmp/whole'`;
+    const { child, ended } = startInTerminal(fleetOf(route), `{ echo half; sleep 999; } | ${upload}`);
+    await expect.poll(async () => (await second.exec("cat /tmp/part")).stdout, PATIENT).toBe("half\n");
+    child.stdin.write("\u0003");
+    await ended;
+    await expectToEnd(second, "cat >/tmp/part");
+    expect((await second.exec("ls /tmp/part /tmp/whole")).stdout).toBe("/tmp/part\n");
   });
 
   test("ssh opens a shell that follows the terminal's size, passes Ctrl-C on, and restores the terminal", async () => {
@@ -249,14 +270,14 @@ test("an account that cannot become root is told so", async () => {
 });
 
 test("a command survives if the SSH server's process belongs to root, as Dropbear's does", async () => {
-  const request = { command: ["sh", "-c", "sleep 1; echo ok"], asRoot: false, container: null, hasTerminal: false };
+  const request = { command: ["sh", "-c", "sleep 1; echo ok"], asRoot: false, container: null, input: "none" as const };
   const line = sessionLine({ become: "sudo" }, { ...request, operator: null });
   const ran = await first.exec('setsid -w runuser -u ops -- sh -c "$(cat)"', { stdin: line });
   expect(ran).toMatchObject({ code: 0, stdout: "\0ok\n" });
 });
 
 test("a lost connection stops only the command if the SSH server shares its session", async () => {
-  const request = { command: ["sleep", "765"], asRoot: true, container: null, hasTerminal: false, operator: null };
+  const request = { command: ["sleep", "765"], asRoot: true, container: null, input: "none" as const, operator: null };
   await first.exec("cat >/tmp/line", { stdin: sessionLine({ become: "none" }, request) });
   // `sleep 654` stands for the server, and the inner shell for its process of one connection.
   const server = "sleep 654 & sh -c 'sh /tmp/line & until test -e /tmp/hang-up; do sleep 0.1; done'";
@@ -272,6 +293,90 @@ test("a timeout also stops a program that has left the process group", async () 
   await expect.poll(() => processesOf(first, "timeout 303"), PATIENT).toMatch(/^\d+ timeout/m);
   await ended;
   await expectToEnd(first, "sleep 303");
+});
+
+test("a timeout stops a background process that holds the output, and a finished command leaves a detached one", async () => {
+  const exec = `rollcall exec ${first.name} --timeout 8s -- sh -c`;
+  const { ended } = startScript(fleetOf(), `${exec} 'sleep 405 >/dev/null 2>&1 &' && ${exec} 'sleep 404 & echo begun'`);
+  expect(await ended).toMatchObject({ code: 1, stdout: expect.stringMatching(/exit 0[\s\S]*timed-out.*\n {2}begun/) });
+  await expectToEnd(first, "sleep 404");
+  expect(await processesOf(first, "sleep 405")).toMatch(/^\d+ sleep 405\n$/);
+});
+
+test("exec gives piped input to every node, also to one that starts later", async () => {
+  const repository = fleetOf();
+  repository.write({ ".git/in": randomBytes(300_000) });
+  const ran = await runScript(
+    repository,
+    "cat in | rollcall exec --all --parallel 1 -- dd of=/tmp/piped >&2 && cksum <in",
+  );
+  for (const node of fleet.nodes)
+    expect(ran).toMatchObject({ code: 0, stdout: (await node.exec("cksum </tmp/piped")).stdout });
+});
+
+if (isDeep)
+  test("exec stops at endless input, and starts no further node", async () => {
+    const ran = await runScript(fleetOf(), "yes | rollcall exec --all --parallel 1 -- sh -c 'wc -c >/tmp/counted'");
+    expect(ran).toMatchObject({ code: 1, stderr: expect.stringContaining("exceeds 256 MiB") });
+    await expectToEnd(first, "wc -c");
+    expect(await first.exec("cat /tmp/counted")).toMatchObject({ code: 0, stdout: "" });
+    expect((await second.exec("test -e /tmp/counted")).code).toBe(1);
+  });
+
+test("-n leaves the input to the next reader, and a shell without a terminal reads a script", async () => {
+  const readers = "rollcall ssh n1 -n -- cat; rollcall exec n1 -n -- cat >&2; rollcall ssh n1 --sudo";
+  expect(await runScript(fleetOf(), `echo 'pwd; exit 4' | { ${readers}; }`)).toMatchObject({
+    code: 4,
+    stdout: "/root\n",
+  });
+});
+
+test("input arrives whole on a node whose dd cannot wait for full blocks", async () => {
+  const stdin = '#!/bin/sh\ncase $* in *iflag*) exit 1 ;; esac\nexec /bin/dd "$@"\n';
+  await first.exec("cat >/usr/local/bin/dd; chmod 755 /usr/local/bin/dd", { stdin });
+  onTestFinished(async () => void (await first.exec("rm /usr/local/bin/dd")));
+  expect(await runScript(fleetOf(), "seq 20000 | rollcall ssh n1 -- cat | cmp - <(seq 20000)")).toMatchObject({
+    code: 0,
+  });
+});
+
+test("a script given as one word gets a hint, and its text stays out of the journal", async () => {
+  const ran = await runScript(fleetOf(), "rollcall exec n1 -- 'PASSWORD=hunter2 psql'");
+  expect(ran).toMatchObject({ code: 1, stdout: expect.stringContaining("-- sh -c 'SCRIPT'") });
+  expect((await first.exec("journalctl --sync; journalctl -t rollcall -o cat -n 1")).stdout).toMatch(
+    / ran PASSWORD\n$/,
+  );
+});
+
+test("a timeout beyond the range of a timer does not end the command at once", async () => {
+  expect(await runScript(fleetOf(), "rollcall exec n1 --timeout 1000h -- true")).toMatchObject({ code: 0, stderr: "" });
+});
+
+test("logs names a node whose connection is lost, and follows the others until its reader leaves", async () => {
+  const { child, said, prints, ended } = startScript(fleetOf(), "exec rollcall logs talk --follow");
+  for (const node of fleet.nodes)
+    await expect.poll(() => processesOf(node, "journalctl --quiet"), PATIENT).not.toBe("");
+  await first.exec('pkill -KILL -f "^sshd: ops@"');
+  await expect.poll(() => said.stderr, PATIENT).toMatch(/n1: .*connection was lost.*run the command again/);
+  await say(second, "after the loss");
+  await prints(/after the loss[\s\S]*Deactivated/);
+  child.stdout.destroy();
+  expect((await ended).code).toBe(1);
+  await expectToEnd(second, "journalctl --quiet");
+});
+
+test("ssh-config reaches a node by its alias, through the proxy that ROLLCALL_SSH_CONFIG has for its address", async () => {
+  const repository = fleetOf({ transport: "openssh", hasJump: true });
+  const file = `roster/nodes/${second.name}.yaml`;
+  repository.write({ [file]: repository.read(file).replace(/^jump:.*/m, "aliases: [inner]") });
+  const script = `export ROLLCALL_SSH_CONFIG=$(mktemp '/tmp/own config.XXXXXX'); trap 'rm "$ROLLCALL_SSH_CONFIG"' EXIT
+    printf '%s\\n' 'Host ${insideAddress}' 'User nobody' 'ProxyCommand ssh -F config -W %h:%p n1' >"$ROLLCALL_SSH_CONFIG"
+    rollcall ssh-config >config && ssh -F config -o BatchMode=yes -o ConnectTimeout=30 inner 'echo $USER $SSH_CLIENT'`;
+  const proxy = (await first.exec("hostname -I")).stdout.trim();
+  expect(await runScript(repository, script)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining(`ops ${proxy} `),
+  });
 });
 
 test("ssh and exec work while a role is invalid", async () => {
@@ -321,4 +426,5 @@ test("a failed change offers the logs that explain it", async () => {
   repository.commit();
   const [, offered = ""] = /its logs: (rollcall logs .*)/.exec((await repository.rollcall("reconcile")).stdout) ?? [];
   expect((await runScript(repository, offered)).stdout).toContain("crash.service | no database");
+  expect((await repository.rollcall("apply", first.name)).stdout).toContain("its logs: rollcall logs role:talk\n");
 });

@@ -56,7 +56,6 @@ it("logs follows a container that is replaced, and a closed pipe leaves no follo
   await prints(/starting version 2.0/);
   expect(said.stdout.match(/starting version 1.0/g)).toHaveLength(1);
   child.stdout.destroy();
-  await sh(node(), "docker exec shop-app-1 sh -c 'echo more >/proc/1/fd/1'");
   await ended;
   await expectToEnd(node(), "logs --timestamps");
 });
@@ -99,6 +98,22 @@ describe.each([
       ran.stdout.trim(),
       ran.stdout.trim(),
     ]);
+  });
+
+  it("a database commits nothing of an interrupted upload", async () => {
+    const query = async (sql: string) =>
+      (await sh(node(), `docker exec shop-db-1 psql -U postgres -Atqc '${sql}'`)).trim();
+    await query("drop table if exists part; create table part (n int)");
+    const { child, ended } = startScript(
+      shop.repository,
+      "exec rollcall ssh n1 --in shop/db -- psql -U postgres -c 'copy part from stdin'",
+    );
+    child.stdin.write("1\n".repeat(50_000));
+    await expect.poll(() => query("select tuples_processed > 0 from pg_stat_progress_copy"), PATIENT).toBe("t");
+    child.kill("SIGTERM");
+    await ended;
+    await expectToEnd(node(), "copy part");
+    expect(await query("select count(*) from part")).toBe("0");
   });
 
   it("a shell in a container has a terminal, and returns its exit code", async () => {

@@ -115,7 +115,7 @@ async function prepare({
  * Rejects an ssh_config that is in a git repository. It can run programs on the controller, so committers must not
  * control it.
  */
-async function refuseCommitted(file: string): Promise<void> {
+export async function refuseCommitted(file: string): Promise<void> {
   const path = await realpath(file).catch((error: NodeJS.ErrnoException) => {
     const hint = "name a readable file, or unset ROLLCALL_SSH_CONFIG";
     throw new ExpectedError(`${file}: ${error.code}`, { code: "ssh-config", hint, cause: error });
