@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { EXIT, refused } from "../commands/result.ts";
+import { unitOfOwner } from "../model/unit.ts";
 import type { ActionWrapper } from "./output.ts";
 
 export function addCompletion(program: Command, run: ActionWrapper): void {
@@ -51,7 +52,7 @@ function listNames(directory: string, prefix = ""): string {
 
 const NODES = listNames("roster/nodes");
 const ROLES = listNames("host-roles");
-const UNITS = listNames("host-roles", "role:");
+const UNITS = listNames("host-roles", unitOfOwner(""));
 
 /** The lists for each name of an argument or option. */
 const LISTS: Readonly<Record<string, readonly string[]>> = {

@@ -1,10 +1,13 @@
 import { setMaxListeners } from "node:events";
 import { fstatSync } from "node:fs";
+import { PassThrough, pipeline } from "node:stream";
 import type { OperatorConsole, OutputSink } from "../../ports/terminal.ts";
 import { writeText } from "./streams.ts";
 import { watchReader } from "./watch-reader.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+/** A node starts a process for each piece of input, so what arrives while the connection is busy is joined. */
+const INPUT_PIECE_BYTES = 1024 * 1024;
 
 /** Gives `work` this process's streams. After a signal, the process ends by that signal as soon as `work` has cleaned up. */
 export async function withOperatorConsole<Answer>(work: (io: OperatorConsole) => Promise<Answer>): Promise<Answer> {
@@ -32,7 +35,7 @@ export async function withOperatorConsole<Answer>(work: (io: OperatorConsole) =>
       err: sinkOf(process.stderr, controller.signal),
       input() {
         isReading = true;
-        return process.stdin;
+        return pipeline(process.stdin, new PassThrough({ highWaterMark: INPUT_PIECE_BYTES }), () => {});
       },
       hasPipedInput: !fstatSync(0).isCharacterDevice(),
       isInteractive: process.stdout.isTTY === true && process.stdin.isTTY === true,

@@ -77,7 +77,7 @@ export async function runExec(ports: ExecPorts, request: ExecRequest): Promise<C
   await print();
   if (paint !== null) await io.out(renderExecSummary(ran, request.command));
   if (overflow.signal.aborted)
-    await io.err(`the input exceeds ${MAX_INPUT_MIB} MiB; send it to each node with rollcall ssh\n`);
+    await io.err(`the input exceeds ${MAX_INPUT_MIB} MiB; send it to each node with rollcall ssh NODE\n`);
   const isOk = ran.length > 0 && ran.every(({ outcome }) => outcome === "succeeded");
   return {
     exitCode: isOk ? EXIT.ok : EXIT.failed,

@@ -32,6 +32,7 @@ function spellings(text: string): string[] {
     escapedUnits(json, /[^ -~]/g).replace(/\\u[0-9a-f]{4}/g, (unit) => `\\u${unit.slice(2).toUpperCase()}`),
     escapedUnits(json, /[<>&\u2028\u2029]/g),
     escapedBytes(text),
+    pythonBytes(text),
     ...urlSpellings(text),
   ];
 }
@@ -51,6 +52,13 @@ function escapedBytes(text: string): string {
     const code = byte.charCodeAt(0);
     const letter = { 7: "a", 8: "b", 9: "t", 10: "n", 11: "v", 12: "f", 13: "r", 34: '"', 92: "\\" }[code];
     return `\\${letter ?? code.toString(8).padStart(3, "0")}`;
+  });
+}
+
+function pythonBytes(text: string): string {
+  return utf8Bytes(text).replace(/['\\]|[^ -~]/g, (byte) => {
+    const letter = { "\t": "t", "\n": "n", "\r": "r", "'": "'", "\\": "\\" }[byte];
+    return `\\${letter ?? `x${hex(byte).toLowerCase()}`}`;
   });
 }
 

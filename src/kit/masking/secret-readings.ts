@@ -38,21 +38,15 @@ const NAMED: Readonly<Record<string, string>> = {
   "&gt;": ">",
   "&quot;": '"',
   "&apos;": "'",
-  "\\n": "\n",
-  "\\r": "\r",
-  "\\t": "\t",
-  "\\'": "'",
-  "\\\\": "\\",
 };
 
-/** The escapes of URLs, of HTML and XML, and of Python's bytes and nginx's logs. */
+/** The escapes of URLs, and of HTML and XML. */
 export const ESCAPES: readonly Decoding[] = [
   { pattern: /%[0-9A-Fa-f]{2}/g, replacement: decodeHexByte },
   {
     pattern: /&(?:amp|lt|gt|quot|apos|#\d{1,7}|#x[0-9A-Fa-f]{1,6});/g,
     replacement: (match) => NAMED[match] ?? decodeCharacterReference(match),
   },
-  { pattern: /\\(?:x[0-9A-Fa-f]{2}|[nrt'\\])/g, replacement: (match) => NAMED[match] ?? decodeHexByte(match) },
 ];
 
 function decodeHexByte(match: string): string {

@@ -322,6 +322,12 @@
   file: src/shell/write-order.ts
   find: flushOf(one) === "at-end"
   replace: "false"
+- name: emptied-key-is-not-regenerated
+  test: test/fleet/power/write-order.test.ts
+  title: keys that packages generated just before a cut
+  file: src/shell/write-order.ts
+  find: rc_repair_after_cut ||
+  replace: "true ||"
 - name: record-is-not-flushed
   test: test/fleet/power/write-order.test.ts
   title: what commands, packages and checkouts wrote

@@ -228,8 +228,7 @@ chmod 755 /usr/local/sbin/sync`,
     const again = await host.rollcall("reconcile");
     expect(again).toMatchObject({ code: 1, text: expect.stringContaining(cause) });
     await host.sh("rm /usr/local/sbin/sync");
-    const { code, text } = await host.rollcall("reconcile");
-    expect(code, text).toBe(0);
+    expect(await host.rollcall("reconcile")).toMatchObject({ code: 0 });
     await powerCycle(host.node);
     expect(await host.sh(`cat /data/${name}`)).toBe("n1");
   }

@@ -272,6 +272,8 @@ test("an account that cannot become root is told so", async () => {
 test("a command survives if the SSH server's process belongs to root, as Dropbear's does", async () => {
   const request = { command: ["sh", "-c", "sleep 1; echo ok"], asRoot: false, container: null, input: "none" as const };
   const line = sessionLine({ become: "sudo" }, { ...request, operator: null });
+  // Dropbear accepts 9,000 bytes, of which half are left for the operator's arguments.
+  expect(line.length).toBeLessThan(4500);
   const ran = await first.exec('setsid -w runuser -u ops -- sh -c "$(cat)"', { stdin: line });
   expect(ran).toMatchObject({ code: 0, stdout: "\0ok\n" });
 });
