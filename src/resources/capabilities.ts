@@ -138,8 +138,6 @@ export interface ParcelCapability<Spec, Resource> {
   evidence?(resource: Resource, facts: NodeFacts): string;
   /** Returns the package lists to store in the marker after a successful check, or null if there are none. */
   patchResult?(resource: Resource, facts: NodeFacts): PatchResult | null;
-  /** Returns the {@link VisitOptions.differences} that the node has kept from the latest attempt, or null if it has none. */
-  notedDifferences?(resource: Resource, facts: NodeFacts): readonly string[] | null;
 }
 
 export interface VisitOptions {
@@ -158,6 +156,4 @@ export interface VisitOptions {
   readonly isResumed?: boolean;
   /** True if the same version has been verified on this machine before. */
   readonly isRepair?: boolean;
-  /** For a patch, a key for each resource of the node that differs before the visit. */
-  readonly differences?: readonly string[];
 }

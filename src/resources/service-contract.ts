@@ -49,6 +49,8 @@ export interface ServiceState {
   readonly instance: string;
   /** The service itself or the first of its parts that has crashed, or null. */
   readonly crashed: ServicePart | null;
+  /** The names of the parts that are down or keep crashing, for a service whose parts fail independently. */
+  readonly failingParts?: readonly string[];
   /** The last lines that it and its parts logged, if they failed. Secrets in them are not masked yet. */
   readonly log: readonly string[];
   /** What to declare so that it starts at boot, or null if it does. */

@@ -1,5 +1,6 @@
 import { NO_HEALTH_DATA, NOT_NEEDED } from "../model/node/node-facts.ts";
 import type { ChangeRequest, NodeOperation, Step } from "../model/node/node-operation.ts";
+import { renderStoreBaseline } from "./baseline/baseline.ts";
 import { renderSteps } from "./batch-steps.ts";
 import { SWEEP_STAGING_FUNCTION } from "./functions/directories.ts";
 import { overwriteFunctions } from "./functions/saved-copies.ts";
@@ -60,6 +61,7 @@ rc_leave_login_service
 rc_begin_run
 rc_prune ${MAX_RUNS} ${RUNS_KEPT}
 rc_sweep
+${renderStoreBaseline(request.baseline)}
 rc_code='' rc_detail=''
 rc_change
 printf '' >"$rc_log"

@@ -1,4 +1,5 @@
 import type { FileContent } from "../model/file-content.ts";
+import type { Baseline } from "../model/node/baseline.ts";
 import type {
   NodeAuthority,
   NodeFence,
@@ -116,6 +117,7 @@ export class MemoryNode {
     Object.assign(this, { fence: null, authority: null, lastRun: null, owned: [], owner: null, rejectedLines: 0 });
     for (const record of [this.pending, this.undone, this.undo, this.payloads, this.written, this.savedCopies])
       record.clear();
+    this.baselines.clear();
   }
 
   /** The services that crash after they start, keyed by `unitKey`. */
@@ -134,6 +136,8 @@ export class MemoryNode {
   /** The stored rollbacks of each unit, oldest visit first. */
   readonly undo = new Map<string, readonly UndoEntry[]>();
   readonly undone = new Map<string, UndoRecord>();
+  /** The stored baselines by name, each with the units that ran then. */
+  readonly baselines = new Map<string, Pick<Baseline, "id" | "notes"> & { readonly running: readonly string[] }>();
   /** If true, every rollback on this node fails. */
   undoFails = false;
   /** Extra time in milliseconds that passes before the node's next contact. */

@@ -81,6 +81,8 @@ export interface Assignment extends ApplicableUnit {
   readonly digest: string;
   /** How long a started service must run before it is checked. */
   readonly healthWaitMs: number;
+  /** How long a role may take to work again after a change. */
+  readonly healthTimeoutMs?: number;
   /** A digest that is equal for nodes that differ only by name and address. Defaults to `digest`. */
   readonly anonymousDigest?: string;
   /** When the parcel was registered (RFC 3339), or null for roles and agents. */

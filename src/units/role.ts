@@ -93,6 +93,7 @@ function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs
     registeredAt: null,
     isRefused: false,
     healthWaitMs,
+    healthTimeoutMs: retryMs,
   };
 }
 

@@ -4,6 +4,7 @@ import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import { isOperationNotNeeded, simulateOperation } from "../../shell/operations/index.ts";
+import { storeBaseline } from "../../simulation/baselines.ts";
 import type { MemoryNode, OperationResult, OrphanedRun } from "../../simulation/memory-node.ts";
 import type { FaultBoundary, OrphanedRunFate } from "./faults.ts";
 import { saveOverwritten } from "./saved-copies.ts";
@@ -75,7 +76,8 @@ export class NodeRun {
 
   *#perform(): Generator<FaultBoundary, void> {
     const { epoch } = this.#request.fence;
-    const { runId } = this.#request;
+    const { runId, baseline } = this.#request;
+    if (baseline !== undefined) storeBaseline(this.#node, baseline);
     this.#saved = saveOverwritten(this.#node, this.#request);
     this.#record(epoch, runId, false);
     prepareUndo(this.#node, this.#request, this.steps);

@@ -1,4 +1,5 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import type { Baseline } from "../../model/node/baseline.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { Marker } from "../../model/observed/marker.ts";
@@ -56,6 +57,8 @@ export interface NodeWork {
    * The health checks that must pass after a change. If absent, all health checks of `roles` must pass, and no others.
    */
   readonly health?: HealthExpectation;
+  /** What each request of a visit stores on the node before its steps. */
+  readonly baseline?: Baseline;
 }
 
 /** The ids of the health checks that decide whether a change to a node succeeded. */

@@ -1,18 +1,8 @@
-import { abbreviateList } from "../../kit/text.ts";
 import type { StepResult } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { unitOfOwner } from "../../model/unit.ts";
-import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { type ResourceNotes, resourceNoteKey, wasLost } from "../../plan/drift/lost-resources.ts";
 import type { DeclaredService } from "../../resources/declared-services.ts";
-import {
-  declaredService,
-  isServiceType,
-  restartedServices,
-  startedServices,
-} from "../../resources/declared-services.ts";
-import { isHealthCheck } from "../../resources/health-check.ts";
+import { restartedServices, startedServices } from "../../resources/declared-services.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { determineNodeOutcome, outputFilter } from "../visit/determine-node-outcome.ts";
@@ -52,45 +42,6 @@ export function judgeRestartedNode(
       (service) => describeStoppedService(service, { after, booted }, action, outputFilter(after, redact)) ?? [],
     );
   return message === undefined ? outcome : { ...outcome, outcome: "not-converged", message };
-}
-
-/** The note that says that the others are complete. An attempt that an earlier release began lacks it. */
-const NOTED = "differences";
-
-/** Returns a note for each resource that differs, in the form of a marker's `instances`. */
-export function noteDifferences(observed: ObservedNode): ResourceNotes {
-  return Object.fromEntries([NOTED, ...differences(observed).map(resourceNoteKey)].map((note) => [note, ""]));
-}
-
-/** Returns the resources that matched before a reboot and differ now. `notes` come from {@link noteDifferences}. */
-export function findLostResources(after: ObservedNode, notes: ResourceNotes = {}): readonly DriftEntry[] {
-  if (!(NOTED in notes)) return [];
-  return differences(after).filter((entry) => !(resourceNoteKey(entry) in notes) || wasLost(entry, notes));
-}
-
-/** Fails a reboot that has lost resources. If a service has already failed it, the other resources are named as a likely cause. */
-export function withLostResources(outcome: NodeOutcome, lost: readonly DriftEntry[]): NodeOutcome {
-  const hasFailed = outcome.outcome === "not-converged";
-  if (outcome.outcome !== "converged" && !hasFailed) return outcome;
-  const named = lost.filter(({ resource }) => !hasFailed || !isServiceType(resource.spec.type));
-  if (named.length === 0) return outcome;
-  const names = named.map(({ item, role }) => `${item.resource.id} of ${unitOfOwner(role.name)}`);
-  const remedy = named.some(isBelowRun) ? " with a file in /etc/tmpfiles.d, because every boot empties /run" : "";
-  const advice = `repair it with rollcall apply ${outcome.node}, and make the role last through a boot${remedy}`;
-  const message = `${hasFailed ? `${outcome.message}; ` : ""}the reboot undid ${abbreviateList(names)}; ${advice}`;
-  return { ...outcome, outcome: "not-converged", message };
-}
-
-function isBelowRun({ resource: { spec } }: DriftEntry): boolean {
-  return "path" in spec && /^(\/var)?\/run\//.test(String(spec.path));
-}
-
-/** Health checks have their own rules, and a job is not expected to run at boot. */
-function differences({ entries, facts }: ObservedNode): readonly DriftEntry[] {
-  return entries.filter(({ finding, release, resource: { spec } }) => {
-    if (declaredService(spec)?.state(facts)?.isJob) return false;
-    return finding.severity !== "warn" && release === undefined && !isHealthCheck(spec);
-  });
 }
 
 function describeStoppedService(

@@ -2,7 +2,12 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest, Step } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { runningInvocations } from "../../model/node/watched-processes.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { restartedServices } from "../../resources/declared-services.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { confirmDamage, findDamage } from "../isolation/confirm-damage.ts";
+import { withDamage } from "../isolation/describe-damage.ts";
+import type { Isolation } from "../isolation/isolation.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import { compareWithFacts, type ObservedNode, withoutChanges } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -10,7 +15,7 @@ import { applySteps } from "../visit/converge-node.ts";
 import { withLostUnits } from "../visit/lost-units.ts";
 import { rebootNode, withBootedKernel } from "../visit/needed-reboot.ts";
 import { waitForHealth } from "../visit/waits.ts";
-import { findLostResources, judgeRestartedNode, noteDifferences, withLostResources } from "./judge-restarted-node.ts";
+import { judgeRestartedNode } from "./judge-restarted-node.ts";
 
 export type RestartAction = "restart" | "reboot";
 
@@ -33,20 +38,18 @@ interface RestartedNode {
 
 const BOOT = "boot";
 
-/**
- * Returns the ids that a restart replaces: the node's boot id, or the instance of each service. For a reboot it
- * also lists the resources that already differ, so that a later run can tell what the reboot broke.
- */
+/** Returns the ids that a restart replaces: the node's boot id, or the instance of each service. */
 export function serviceInstancesOf(action: RestartAction, observed: ObservedNode): Instances {
   const { work, facts } = observed;
-  if (action === "reboot") return { ...noteDifferences(observed), [BOOT]: facts.identity.bootId ?? "" };
+  if (action === "reboot") return { [BOOT]: facts.identity.bootId ?? "" };
   const services = work.roles.flatMap(restartedServices);
   return Object.fromEntries(services.map((service) => [service.key, service.state(facts)?.instance ?? ""]));
 }
 
 /** Restarts the services of the observed roles, or reboots the node, unless that has happened. Then it judges the node. */
-export async function restartNode(before: ObservedNode, run: RunContext, attempt: Attempt): Promise<RestartedNode> {
+export async function restartNode(isolation: Isolation, run: RunContext, attempt: Attempt): Promise<RestartedNode> {
   const { action, digest, instances } = attempt;
+  const { before, unit } = isolation;
   const node = before.work.node.name;
   const unanswered = (message: string): RestartedNode => ({
     outcome: { node, outcome: "unknown", message },
@@ -71,15 +74,22 @@ export async function restartNode(before: ObservedNode, run: RunContext, attempt
   const steps = action === "restart" ? restartSteps(before, current.facts, isDue) : [];
   const done = await applySteps(current, steps, run, healthWaitOf(before, steps.length === 0 ? null : current.facts));
   if (done.kind === "failure") return unanswered(done.message);
-  const after = compareWithFacts(before.work, done.after.facts, done.after.startedAt, done.after.finishedAt);
-  const judged = judgeRestartedNode(after, action, run, {
+  const first = compareWithFacts(before.work, done.after.facts, done.after.startedAt, done.after.finishedAt);
+  const judged = judgeRestartedNode(first, action, run, {
     before,
     steps,
     results: done.results,
     ...(action === "reboot" && { booted: booted ?? before }),
   });
-  if (action === "restart") return { outcome: judged, after };
-  const declared = withLostResources(judged, findLostResources(after, instances));
+  // Health checks have been judged by their own rules.
+  const counts = ({ resource }: DriftEntry): boolean => !isHealthCheck(resource.spec);
+  const damage =
+    judged.outcome === "converged"
+      ? await confirmDamage(isolation, first, run, counts)
+      : findDamage(isolation, first, counts);
+  const { after } = damage;
+  const declared = withDamage(judged, damage, { unit, first }, run);
+  if (action === "restart") return { outcome: declared, after };
   const outcome = await withLostUnits(declared, after, { digest, wasReported: false }, run);
   return { outcome: booted === null ? outcome : withBootedKernel(outcome, booted), after };
 }

@@ -10,8 +10,9 @@ import type { RunContext } from "../node/run-context.ts";
 import type { CheckedFleet } from "../visit/check-cache.ts";
 import { type LateCheckScope, withRestartsSince } from "../visit/late-failures.ts";
 import { type ApplyAttemptContext, differingMarker, type VisitResult } from "../visit/markers.ts";
+import { findLostResources, type StartedVisit } from "../visit/side-effects.ts";
 import { notVisited, Visits } from "../visit/visits.ts";
-import { findLostResources, judgeRestartedNode } from "./judge-restarted-node.ts";
+import { judgeRestartedNode } from "./judge-restarted-node.ts";
 import { type RestartAction, restartNode, serviceInstancesOf } from "./restart-node.ts";
 
 /** What a restart does, and the roles that must work afterwards on each node. */
@@ -62,7 +63,9 @@ export class RestartVisits extends Visits {
     const [check] = await this.checks.check([node], run);
     const before = this.#observed(node);
     if (before === null || check?.outcome !== null) return notVisited(node, check);
-    const { outcome, after } = await restartNode(withHealthExpectation(before), run, {
+    const isolated = { unit, digest: target.digest, earlier: attempt.earlier, neighbors: attempt.neighbors };
+    const isolation = await this.checks.isolate(withHealthExpectation(before), isolated, run);
+    const { outcome, after } = await restartNode(isolation, run, {
       action: this.#scope.action,
       digest: target.digest,
       instances: attempt.marker?.instances ?? serviceInstancesOf(this.#scope.action, before),
@@ -72,7 +75,7 @@ export class RestartVisits extends Visits {
     this.checks.forget([node]);
     if (after === null || OUTCOMES[outcome.outcome].open) return { outcome, marker: null, newReport: null, drift: [] };
     this.checks.keep(after, run);
-    return this.#result(unit, { target, marker: attempt.marker }, outcome, after, run);
+    return this.#result(unit, { target, marker: attempt.marker, isolation }, outcome, after, run);
   }
 
   /** Checks the canaries again. There is nothing to roll back. */
@@ -91,13 +94,17 @@ export class RestartVisits extends Visits {
       const outcome = now && judgeRestartedNode(now, this.#scope.action, run);
       if (now === null || outcome === null || outcome.outcome === "converged") return [];
       const late = { ...outcome, message: `it failed soon after: ${outcome.message}` };
-      return { ...this.#result(unit, { target, marker: undefined }, late, now, run), marker: null };
+      return { ...this.#result(unit, { target, marker: undefined, isolation: null }, late, now, run), marker: null };
     });
   }
 
   #result(
     unit: Unit,
-    { target, marker: begun }: { readonly target: RolloutTarget; readonly marker: Marker | undefined },
+    {
+      target,
+      marker: begun,
+      isolation,
+    }: Pick<StartedVisit, "target" | "isolation"> & Pick<ApplyAttemptContext, "marker">,
     outcome: NodeOutcome,
     after: ObservedNode,
     run: RunContext,
@@ -108,8 +115,9 @@ export class RestartVisits extends Visits {
     const marker: Marker =
       outcome.outcome === "converged"
         ? { ...failed, result: "converged", failures: 0 }
-        : { ...failed, ...noteLostResources(findLostResources(after, begun?.instances), begun, target.digest) };
-    return { outcome, marker, newReport: this.checks.latest(target.node, run).newReport, drift: [] };
+        : { ...failed, ...noteLostResources(findLostResources(isolation, after), begun, target.digest) };
+    const stopped = isolation?.findStopped(after);
+    return { outcome, marker, stopped, newReport: this.checks.latest(target.node, run).newReport, drift: [] };
   }
 
   #observed(node: string): ObservedNode | null {

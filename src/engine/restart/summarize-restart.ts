@@ -1,3 +1,4 @@
+import { describeStopped } from "../../model/node/baseline.ts";
 import { OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import { decodeFailureCause } from "../../model/observed/failure-cause.ts";
 import { rolloutId, unitOfOwner } from "../../model/unit.ts";
@@ -67,7 +68,8 @@ function resultOn(
   });
   if (last !== undefined && !OUTCOMES[last.outcome].good)
     return result(stopsRestart(last.outcome) ? "failed" : "unreachable", last.outcome, last.message);
-  if (proved.some((one) => one.node === node)) return result(last === undefined ? "done-earlier" : "done", "converged");
+  if (proved.some((one) => one.node === node))
+    return result(last === undefined ? "done-earlier" : "done", "converged", describeStopped(last?.stopped));
   const earlier = rollout?.failures.get(node);
   return earlier === undefined ? result("not-started") : result("failed", earlier.outcome, earlier.message);
 }

@@ -1,4 +1,5 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { describeStopped } from "../../model/node/baseline.ts";
 import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { describeCopies } from "../../model/node/saved-copy.ts";
@@ -192,15 +193,20 @@ function outcomeOf(name: string, { result, before, held, down, state, unchecked,
     const copies = describeCopies(saved.filter((copy) => !described.has(copy)));
     // A patch names the services that it restarted, and the old code that still runs.
     const parcels = own.filter(({ unit }) => parseUnit(unit)?.kind === "parcel");
-    const message = [...[...repairs, ...parcels].map((one) => one.message), ...waits, copies]
-      .filter(Boolean)
-      .join("; ");
+    const told = [...repairs, ...parcels];
+    const stopped = describeStopped(stoppedOn(own).filter((one) => !stoppedOn(told).includes(one)));
+    const message = [...told.map((one) => one.message), ...waits, stopped, copies].filter(Boolean).join("; ");
     const outcome = waits.length > 0 ? "not-converged" : "converged";
     return { node: name, outcome, message, ...(saved.length === 0 ? {} : { saved }) };
   }
   // The message of the failed unit already describes its own copies.
   const others = describeCopies(own.flatMap((one) => (one === failed ? [] : (one.saved ?? []))));
   const cause = failed.message.startsWith(`${failed.unit} `) ? failed.message : `${failed.unit}: ${failed.message}`;
-  const message = [cause, ...waits, others].filter(Boolean).join("; ");
+  const stopped = describeStopped(stoppedOn(own.filter((one) => one !== failed)));
+  const message = [cause, ...waits, stopped, others].filter(Boolean).join("; ");
   return { node: name, outcome: failed.outcome, message, ...(saved.length === 0 ? {} : { saved }) };
+}
+
+function stoppedOn(outcomes: readonly NodeOutcome[]): readonly string[] {
+  return [...new Set(outcomes.flatMap(({ stopped = [] }) => stopped))];
 }

@@ -2,7 +2,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
-import { attemptedWaves } from "../../plan/fleet/attempts.ts";
+import { attemptedWaves, readyUnitPlans } from "../../plan/fleet/attempts.ts";
 import { companionsOf } from "../../plan/fleet/companions.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { groupRollbackSignals } from "../../plan/groups/groups.ts";
@@ -279,9 +279,8 @@ class Reconciliation {
       !companions.some(({ isRelated }) => isRelated) &&
       shouldShardWave(first, shards.size, context);
     if (!isSharded) {
-      const due = new Set(units.flatMap(({ unit, next }) => (next.kind === "start" ? unit.id : [])));
-      const own = new WaveCompanions(first.unit.id, companions, due, context);
-      const withCompanions = companions.length === 0 ? context : { ...context, applyCompanion: own.apply.bind(own) };
+      const own = new WaveCompanions(first.unit.id, companions, readyUnitPlans(units), context);
+      const withCompanions = { ...context, applyCompanion: own.apply.bind(own), isDue: own.isDue.bind(own) };
       return (await runPlans(plans, withCompanions)) ? "ended" : "unreachable";
     }
     const wave = await startShardedWave(first, shards.size, context);

@@ -1,4 +1,6 @@
 import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
+import type { RolloutFailure } from "../../plan/rollout/rollout.ts";
+import type { Unit } from "../../units/contract.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 
 /** A unit that has failed, and the nodes that are retried at the operator's request. */
@@ -25,7 +27,9 @@ export function failedUnits(plan: FleetPlan, { nodes, units }: RetryScope): read
   return plan.units.flatMap(({ unit, next, rollout, open }) => {
     const isStopped = next.kind === "stopped" && next.hold === undefined;
     if ((!isStopped && next.kind !== "start") || rollout === null || units?.has(unit.id) === false) return [];
-    const asked = unit.targets.flatMap(({ node }) => (nodes.has(node) ? [node] : []));
+    const asked = unit.targets.flatMap(({ node }) =>
+      nodes.has(node) && (units !== null || isHarmlessToRetry(unit, rollout.failures.get(node))) ? [node] : [],
+    );
     const loggedAs = (node: string) => [
       ...[rollout.failures.get(node)?.node, open.get(node)].filter((name) => name !== undefined),
       ...(rollout.skipped.has(node) ? [node] : []),
@@ -36,6 +40,13 @@ export function failedUnits(plan: FleetPlan, { nodes, units }: RetryScope): read
     );
     return failed.length === 0 ? [] : [{ unit: unit.id, digest: unit.digest, nodes: failed, logged }];
   });
+}
+
+/** An `apply` that repairs or rebuilds a node must not repeat the change that did the harm, unless it names that unit. */
+function isHarmlessToRetry({ reversible, policy }: Unit, failure: RolloutFailure | undefined): boolean {
+  if (failure === undefined) return true;
+  if (reversible && (policy.batch?.approval === true || failure.outcome === "failed-rollback")) return false;
+  return failure.cause.kind !== "damage";
 }
 
 /** Logs a `retry` signal for the failed nodes that are selected and reachable, since a manual apply implies a retry. */

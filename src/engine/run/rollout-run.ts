@@ -26,8 +26,10 @@ export interface RolloutRun {
   readonly run: RunContext;
   /** Returns whether a drained node stays out of service after this unit, because the run has more to install on it. */
   readonly staysDrained?: (node: string, unit: string) => boolean;
-  /** Applies another due role to a node on which the wave's change has broken a health check. */
+  /** Applies another due role to a node on which the wave's change has broken a health check or a resource. */
   readonly applyCompanion?: (node: string, request: CompanionRequest) => Promise<CompanionResult | null>;
+  /** Returns whether the run is still going to visit a node for another unit. */
+  readonly isDue?: (node: string, unit: string) => boolean;
   /** The gate overrides, keyed by unit. */
   readonly overrides: ReadonlyMap<string, PreRolloutOverride>;
   /** The pull requests that were merged since the previous run. */

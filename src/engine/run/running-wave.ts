@@ -15,6 +15,7 @@ import type { DrainCommand } from "./drains.ts";
 import { commandsOfNodesThatStayOut, drainCommands, drainMarkerEntries, drainNode, runDrainCommand } from "./drains.ts";
 import { putBackNode, putBackReturnedNode, putBackVisit } from "./put-back.ts";
 import type { WaveContext } from "./rollout-run.ts";
+import { neighborsOfWave } from "./wave-neighbors.ts";
 import { WaveResults } from "./wave-results.ts";
 
 /**
@@ -28,6 +29,7 @@ export class RunningWave {
   readonly #context: WaveContext;
   readonly #results: WaveResults;
   readonly #plannedAt: Date;
+  readonly #neighborsOn: ReturnType<typeof neighborsOfWave>;
   /** The commands that take each node out of service, as they were determined before its marker changed. */
   readonly #drains = new Map<string, readonly DrainCommand[]>();
   /** The commands to repeat on a load balancer after it has been changed. */
@@ -46,6 +48,7 @@ export class RunningWave {
     this.#announced = announced;
     this.#context = context;
     this.#plannedAt = context.run.clock.now();
+    this.#neighborsOn = neighborsOfWave(plan.unit.id, announced.nodes, context);
     this.#results = new WaveResults(plan, context);
   }
 
@@ -261,6 +264,7 @@ export class RunningWave {
       commit,
       earlierResults: resultsBefore(node, this.#stageResults, state),
       marker,
+      neighbors: this.#neighborsOn(node),
       earlier: this.#results.earlierMarkers.has(node) ? this.#results.earlierMarkers.get(node) : marker,
       othersFollow: recorder.mayAnswer(this.#plan.next.waves.slice(1).flat()),
       isCanary: this.#plan.next.strategy === "canary" && proved.length < (unit.policy.batch?.canaries ?? 0),
@@ -273,8 +277,15 @@ export class RunningWave {
     const isChanged = action === "converge" && this.#results.earlierMarkers.has(node);
     if (!isChanged || !this.unit.pace.interrupts || done.isUnhealthy || done.marker?.result !== "converged") return;
     const { visits, run } = this.#context;
-    const { rollback = null, withheld } = done;
-    this.#applied.push({ target, attempt, rollback, withheld, ...lateCheckBaselineOf(node, visits.checks, run) });
+    const { rollback = null, withheld, isolation = null } = done;
+    this.#applied.push({
+      target,
+      attempt,
+      rollback,
+      withheld,
+      isolation,
+      ...lateCheckBaselineOf(node, visits.checks, run),
+    });
   }
 
   /**

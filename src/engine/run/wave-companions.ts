@@ -1,9 +1,9 @@
 import { cached } from "../../kit/cached.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
+import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import { type Companion, predecessorsOf } from "../../plan/fleet/companions.ts";
 import { Holds } from "../../plan/waves/holds.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
-import type { Unit } from "../../units/contract.ts";
 import type { CompanionRequest, CompanionResult } from "../visit/companion-visit.ts";
 import type { VisitResult } from "../visit/markers.ts";
 import { logPlannedWaves } from "./announce-wave.ts";
@@ -15,16 +15,18 @@ export class WaveCompanions {
   readonly #unit: string;
   readonly #companions: readonly Companion[];
   /** The units that are due in this run. */
-  readonly #due: ReadonlySet<string>;
+  readonly #due: ReadonlyMap<string, ReadyUnitPlan>;
+  /** The companions that did not succeed, and so cure nothing on other nodes. */
+  readonly #failed = new Set<string>();
   readonly #context: RolloutRun;
   readonly #rounds = new Map<string, number>();
   /** Whether the first attempt at each companion succeeded. That attempt is the companion's canary. */
   readonly #canaries = new Map<string, Promise<boolean>>();
 
-  constructor(unit: string, companions: readonly Companion[], due: ReadonlySet<string>, context: RolloutRun) {
+  constructor(unit: string, companions: readonly Companion[], due: readonly ReadyUnitPlan[], context: RolloutRun) {
     this.#unit = unit;
     this.#companions = companions;
-    this.#due = due;
+    this.#due = new Map(due.map((plan) => [plan.unit.id, plan]));
     this.#context = context;
   }
 
@@ -36,9 +38,12 @@ export class WaveCompanions {
   ): Promise<CompanionResult | null> {
     const companion = this.#select(node, request, [this.#unit, ...applied]);
     if (companion === undefined) return null;
-    const { id } = companion.plan.unit;
+    const { id } = companion.unit;
     const canary = this.#canaries.get(id);
-    if (canary !== undefined && !(await canary)) return null;
+    if (canary !== undefined && !(await canary)) {
+      this.#failed.add(id);
+      return null;
+    }
     const result = this.#visit(companion, node, request, [...applied, id]);
     if (canary === undefined)
       this.#canaries.set(
@@ -51,26 +56,29 @@ export class WaveCompanions {
     return result;
   }
 
-  #select(node: string, { unhealthy }: CompanionRequest, begun: readonly string[]): Companion | undefined {
+  isDue(node: string, id: string): boolean {
     const { visited, recorder, state, run } = this.#context;
+    const plan = this.#due.get(id);
+    if (plan === undefined || this.#failed.has(id) || visited.has(visitKey(id, node))) return false;
+    if (!plan.next.targets.some((target) => target.node === node)) return false;
     const holds = new Holds(state, recorder.observedState, run.clock.now());
+    const hold = holds.find({ purpose: "change", trigger: "reconcile", unit: plan.unit });
     // A companion belongs to a visit in progress, which a hold that only postpones starts does not cut short.
-    const isHeld = (unit: Unit): boolean => {
-      const hold = holds.find({ purpose: "change", trigger: "reconcile", unit });
-      return hold !== null && !hold.postpones;
-    };
-    const able = this.#companions.filter(
-      ({ plan: { unit }, nodes }) =>
-        nodes.has(node) &&
-        !visited.has(visitKey(unit.id, node)) &&
-        !isHeld(unit) &&
-        predecessorsOf(unit).every((id) => begun.includes(id) || !this.#due.has(id)),
-    );
-    return able.find(({ plan }) => unhealthy.includes(plan.unit.id)) ?? able.find(({ isRelated }) => isRelated);
+    return hold === null || hold.postpones === true;
+  }
+
+  #select(node: string, { unhealthy, broken }: CompanionRequest, begun: readonly string[]): ReadyUnitPlan | undefined {
+    const isAble = ({ unit }: ReadyUnitPlan): boolean =>
+      this.isDue(node, unit.id) &&
+      unit.reboot === "never" &&
+      predecessorsOf(unit).every((id) => begun.includes(id) || !this.#due.has(id));
+    if (broken !== undefined) return broken.flatMap((id) => this.#due.get(id) ?? []).find(isAble);
+    const able = this.#companions.filter(({ plan, nodes }) => nodes.has(node) && isAble(plan));
+    return (able.find(({ plan }) => unhealthy.includes(plan.unit.id)) ?? able.find(({ isRelated }) => isRelated))?.plan;
   }
 
   async #visit(
-    { plan }: Companion,
+    plan: ReadyUnitPlan,
     node: string,
     request: CompanionRequest,
     applied: readonly string[],
@@ -84,7 +92,12 @@ export class WaveCompanions {
     const wave = new RunningWave(
       { ...plan, unit },
       { number, nodes: [node] },
-      { ...context, staysDrained: () => true, applyCompanion: (name, next) => this.apply(name, next, applied) },
+      {
+        ...context,
+        staysDrained: () => true,
+        isDue: this.isDue.bind(this),
+        applyCompanion: (name, next) => this.apply(name, next, applied),
+      },
     );
     const done = await wave.runAsCompanion(target, request.required);
     return done && { unit: unit.id, result: resultOf(done), message: done.outcome.message };

@@ -1,5 +1,8 @@
+import { describeStopped } from "../../model/node/baseline.ts";
 import { isFinalOutcome, OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
+import { describeCopies } from "../../model/node/saved-copy.ts";
 import type { Marker } from "../../model/observed/marker.ts";
+import { remarkEvent } from "../../model/observed/remark-event.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
 import { stopsRestart } from "../../plan/restart/plan-restart.ts";
@@ -9,7 +12,7 @@ import type { NodeTraits } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import { redactSecretsDeep } from "../node/masked.ts";
 import type { VisitResult } from "../visit/markers.ts";
-import { savedCopiesEvent, withSavedCopies } from "../visit/reported-copies.ts";
+import { withSavedCopies } from "../visit/reported-copies.ts";
 import type { WavePlan } from "./announce-wave.ts";
 import type { WaveContext } from "./rollout-run.ts";
 
@@ -68,7 +71,7 @@ export class WaveResults {
     }
   }
 
-  record(node: string, { outcome, marker, newReport, drift, saved = [] }: VisitResult): void {
+  record(node: string, { outcome, marker, newReport, drift, saved = [], stopped: names = [] }: VisitResult): void {
     const { recorder, onNode, run } = this.#context;
     const { unit } = this.#plan;
     if (marker !== null) recorder.mark(node, marker, marker.machine_id);
@@ -86,14 +89,20 @@ export class WaveResults {
         more: 0,
       });
     const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
-    if (copies.length > 0) this.append(savedCopiesEvent(node, copies));
+    if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));
+    const stopped = names.map((name) => run.secrets.redact(name));
+    if (stopped.length > 0) this.append(remarkEvent(node, describeStopped(stopped)));
     if (isApplied) this.append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
     else this.append({ event: "node-failed", node, outcome: outcome.outcome, message: outcome.message });
     this.hasFailed ||= !isApplied;
     this.#countResult(node, isApplied, outcome.outcome);
     const exceptions = isApplied ? describePatchExceptions(marker.proved?.patch) : [];
-    const message = [outcome.message, ...exceptions].filter(Boolean).join("; ");
-    onNode({ unit: unit.id, outcome: withSavedCopies({ ...outcome, message }, copies), reports: drift });
+    const message = [outcome.message, ...exceptions, describeStopped(stopped)].filter(Boolean).join("; ");
+    onNode({
+      unit: unit.id,
+      outcome: withSavedCopies({ ...outcome, message, ...(stopped.length > 0 && { stopped }) }, copies),
+      reports: drift,
+    });
   }
 
   /** Restores the marker of a node that was marked as `begun` and that no step has reached. */
@@ -139,7 +148,7 @@ export class WaveResults {
       recorder.mark(node, { ...restored, ...(marker?.drained && { drained: marker.drained }) });
     if (newReport !== null) recorder.report(node, newReport);
     const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
-    if (copies.length > 0) this.append(savedCopiesEvent(node, copies));
+    if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));
     this.append({ event: "node-postponed", node });
   }
 

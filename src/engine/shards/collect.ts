@@ -1,6 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { SAVED_COPIES_MESSAGE_PREFIX } from "../../model/node/saved-copy.ts";
+import { readRemark } from "../../model/observed/remark-event.ts";
 import type { NodeSubmission, ShardSubmission } from "../../model/observed/shard-submission.ts";
 import type { FinishedVisit } from "../run/rollout-run.ts";
 import type { RunRecorder } from "../run/run-recorder.ts";
@@ -44,7 +44,7 @@ export function collectShards(
     for (const one of acceptedSubmissions) {
       replay(one, assignment, recorder);
       if (one.outcome !== null)
-        visits.push({ unit: assignment.unit, outcome: withReportedCopies(one.outcome, one), reports: [] });
+        visits.push({ unit: assignment.unit, outcome: withRemarks(one.outcome, one), reports: [] });
     }
     const known = new Set(acceptedSubmissions.map(({ node }) => node));
     const missing = nodes.filter((node) => !known.has(node));
@@ -54,10 +54,9 @@ export function collectShards(
   return { visits, unknown: unknown.sort(), refused };
 }
 
-function withReportedCopies(outcome: NodeOutcome, { ends }: NodeSubmission): NodeOutcome {
-  const texts = ends.flatMap((end) => (end.event === "drift-found" ? end.items.join("") : []));
-  const copies = texts.filter((text) => text.startsWith(SAVED_COPIES_MESSAGE_PREFIX));
-  return { ...outcome, message: [outcome.message, ...copies].filter(Boolean).join("; ") };
+function withRemarks(outcome: NodeOutcome, { ends }: NodeSubmission): NodeOutcome {
+  const remarks = ends.flatMap((end) => (end.event === "drift-found" ? (readRemark(end.items)?.text ?? []) : []));
+  return { ...outcome, message: [outcome.message, ...remarks].filter(Boolean).join("; ") };
 }
 
 function reasonToReject(

@@ -5,11 +5,14 @@ import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { ownerOf } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { STORED_ATTEMPTS } from "../../plan/drift/stored-attempts.ts";
+import { driftIgnoreMatcher } from "../../plan/status/ignored-drift.ts";
 import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import type { SecretValues } from "../../resources/contract.ts";
+import { STORED_BASELINES } from "../../shell/baseline/baseline.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf, isWithinRecheckPeriod } from "../../units/index.ts";
+import { type IsolatedVisit, Isolation } from "../isolation/isolation.ts";
 import { MachineIdIndex } from "../node/machine-ids.ts";
 import { buildNodeReport } from "../node/node-report.ts";
 import { type NodeWork, narrowToRoles, nodeWork, workForVisit } from "../node/node-work.ts";
@@ -156,6 +159,12 @@ export class CheckCache {
     this.store(observed.work.node.name, this.forAllUnits(observed), run);
   }
 
+  /** Notes what works on a node before a visit. */
+  isolate(before: ObservedNode, visit: Omit<IsolatedVisit, "whole" | "ignores">, run: RunContext): Promise<Isolation> {
+    const ignores = driftIgnoreMatcher(this.#state.fleet.drift.ignore, this.now);
+    return Isolation.begin(before, { ...visit, whole: this.#work(before.work.node.name, null), ignores }, run);
+  }
+
   targetOf(name: string): NodeTarget {
     return this.#work(name, null).target;
   }
@@ -246,7 +255,7 @@ export class CheckCache {
 
   #wholeWork(node: Node, isAsked: (one: Assignment) => boolean): NodeWork {
     const work = nodeWork(this.#state, node, null, this.secrets, isAsked);
-    const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [STORED_ATTEMPTS] }]);
+    const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [STORED_ATTEMPTS, STORED_BASELINES] }]);
     return { ...work, queries, releasesDroppedRoles: true, markers: this.#statesBefore.get(node.name)?.markers ?? [] };
   }
 }

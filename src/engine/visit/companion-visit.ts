@@ -10,6 +10,8 @@ import { outcomeWithoutSteps } from "./determine-node-outcome.ts";
 export interface CompanionRequest {
   /** The units whose health checks fail. */
   readonly unhealthy: readonly string[];
+  /** The units whose resources the change has broken. */
+  readonly broken?: readonly string[];
   /** The ids of the checks that must pass once the companion is applied. */
   readonly required: ReadonlySet<string>;
   /** Whether the first change cannot be rolled back, in which case the companion's must stay too. */

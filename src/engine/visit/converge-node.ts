@@ -299,6 +299,7 @@ function sendSteps(
     steps,
     owned,
     ...more,
+    ...(work.baseline && { baseline: work.baseline }),
     confidential: work.confidential,
     queries: queries ?? roleAndReleasedResourceQueries(work, facts),
     stepTimeoutMs: work.target.stepTimeoutMs,

@@ -233,7 +233,7 @@ function stillDiffers(entry: DriftEntry, done: AppliedStepResults): string {
   const why = entry.finding.reasons.map((reason) =>
     done.steps.length === 0 ? reason : (AFTER_STEPS[reason] ?? reason),
   );
-  const differs = `${what}: ${why.join(", ")}${explanation(entry)}${laterCause(entry, done)}`;
+  const differs = `${what}: ${why.join(", ")}${explainError(entry)}${laterCause(entry, done)}`;
   return logged === "" ? differs : `${differs}; its log ends with: ${logged}`;
 }
 
@@ -250,7 +250,7 @@ function laterCause({ resource, finding }: DriftEntry, { steps, earlier, before 
 }
 
 /** Returns the resource type's explanation of an error, since the code alone does not tell the user what to do. */
-function explanation({ resource, finding }: DriftEntry): string {
+export function explainError({ resource, finding }: DriftEntry): string {
   const documented = resourceType(resource.spec.type).docs.reasons.find(
     ({ severity, codes }) => severity === "error" && codes.includes(finding.reasons[0] ?? ""),
   );

@@ -8,10 +8,14 @@ import { ownerOf } from "../../model/unit.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
 import { planRollback } from "../../plan/drift/rollback.ts";
 import { planSteps } from "../../plan/drift/steps.ts";
+import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
 import { assetsOf } from "../../resources/assets.ts";
 import { resourceType } from "../../resources/index.ts";
 import { overwritesOf } from "../../shell/operations/index.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
+import { confirmDamage } from "../isolation/confirm-damage.ts";
+import { withDamage } from "../isolation/describe-damage.ts";
+import type { Isolation } from "../isolation/isolation.ts";
 import type { HealthExpectation } from "../node/node-work.ts";
 import { affectedRoles } from "../node/node-work.ts";
 import { compareWithFacts, driftReport, type ObservedNode } from "../node/observe-node.ts";
@@ -24,7 +28,7 @@ import {
   type VisitResult,
   verificationGradeOfVisit,
 } from "./markers.ts";
-import { settleChange, withRestoredHealth } from "./rollback.ts";
+import { judgeRollback, settleChange } from "./rollback.ts";
 
 /** One unit's part in a visit that applies several units. */
 export interface JointVisitPart {
@@ -48,6 +52,7 @@ const PLAIN: ReadonlySet<NodeOperation["do"]> = new Set([
  */
 export function asIndependentUnits(observed: ObservedNode): ObservedNode | null {
   const { entries, facts, work } = observed;
+  if (entries.some(revokesAccess)) return null;
   if (work.roles.every(({ independent }) => independent === true)) return observed;
   const assets = work.roles.flatMap(({ resources }) => [...new Set(resources.flatMap(assetsOf))]);
   const units = new Map(work.roles.map((role) => [role.name, unitsOf(role)]));
@@ -71,6 +76,7 @@ function unitsOf({ resources }: Assignment): ReadonlySet<string> {
 /** The result of a joint visit for one of its units. */
 interface UnitEnd extends ConvergeResult {
   readonly part: JointVisitPart;
+  readonly stopped?: readonly string[];
 }
 
 interface JointEnd {
@@ -81,10 +87,11 @@ interface JointEnd {
 
 /** Applies the steps of several units in one round trip. Each unit that fails is rolled back separately. */
 export async function runJointVisit(
-  before: ObservedNode,
+  isolation: Isolation,
   parts: readonly JointVisitPart[],
   run: RunContext,
 ): Promise<JointEnd> {
+  const { before } = isolation;
   const made = await convergeNode(before, run, (steps, facts) =>
     parts.map((part) => rollback(part, steps, facts, before.work.health)),
   );
@@ -95,23 +102,35 @@ export async function runJointVisit(
   if (met === null)
     return { after: null, ends: parts.map((part) => ({ ...ended, part, saved: copiesFor(part.unit, made) })) };
   const ends: UnitEnd[] = [];
-  let latest = met;
+  const damage = await confirmDamage(isolation, met, run, (entry) => !isolation.isDue(entry));
+  let latest = damage.after;
   for (const part of parts) {
     const { unit } = part;
     const rollbacks = made.rollbacks.flatMap((one) =>
       one.unit === unit.id ? { ...one, onFailure: unit.onFailure === "rollback" } : [],
     );
     const after = ofUnit(latest, unit);
-    const alone = { ...ended, outcome: outcomeFor(unit, before, { ...ended, after: met }, run), after, rollbacks };
+    const own = outcomeFor(unit, before, { ...ended, after: met }, run);
+    // Nothing tells which of the units did the damage, so each one that had steps answers for it.
+    const hasSteps = made.done?.steps.some(({ role }) => role === ownerOf(unit.id)) === true;
+    const outcome = hasSteps ? withDamage(own, damage, { unit, first: met }, run) : own;
+    const alone = { ...ended, outcome, after, rollbacks };
     const end = await settleChange(ofUnit(before, unit), alone, unit, false, run);
     ends.push({ ...end, part, saved: copiesFor(unit, made) });
     if (end.after !== null && end.after !== after)
       latest = compareWithFacts(before.work, end.after.facts, end.after.startedAt, end.after.finishedAt);
   }
   // Health is judged last, because a unit that was not rolled back yet may have been why a check failed.
-  const judge = ({ outcome, part: { unit } }: UnitEnd): NodeOutcome =>
-    withRestoredHealth(outcome, ofUnit(latest, unit), unit, run);
-  return { after: latest, ends: ends.map((end) => ({ ...end, outcome: judge(end) })) };
+  const judged: UnitEnd[] = [];
+  for (const end of ends) {
+    const { unit } = end.part;
+    const last = await judgeRollback({ ...end, after: ofUnit(latest, unit) }, { unit, isolation }, run);
+    const { facts, startedAt, finishedAt } = last.after;
+    if (facts !== latest.facts) latest = compareWithFacts(before.work, facts, startedAt, finishedAt);
+    judged.push({ ...last, after: end.after });
+  }
+  const stopped = isolation.findStopped(latest);
+  return { after: latest, ends: judged.map((end) => ({ ...end, stopped })) };
 }
 
 function copiesFor(unit: Unit, { saved = [], done }: ConvergeResult): readonly SavedCopy[] {
@@ -155,7 +174,7 @@ function outcomeFor(
 
 /** Builds one unit's result from a joint visit. `newReport` is the node's latest report. */
 export function jointVisitResult(
-  { part: { unit, target, attempt }, outcome, after, rollbacks, saved = [] }: UnitEnd,
+  { part: { unit, target, attempt }, outcome, after, rollbacks, saved = [], stopped }: UnitEnd,
   { before: whole, newReport }: { readonly before: ObservedNode; readonly newReport: NewReport | null },
   run: RunContext,
 ): VisitResult {
@@ -170,6 +189,7 @@ export function jointVisitResult(
       : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, run }),
     newReport,
     rollback: rollbacks[0] ?? null,
+    stopped,
     saved,
     drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
   };

@@ -6,6 +6,9 @@ import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { declaredService } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
+import { confirmDamage } from "../isolation/confirm-damage.ts";
+import { withDamage } from "../isolation/describe-damage.ts";
+import type { Isolation } from "../isolation/isolation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
 import { compareWithFacts, driftReport, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -13,8 +16,8 @@ import { type CheckCache, rolesToCheck } from "./check-cache.ts";
 import { applySteps } from "./converge-node.ts";
 import { outcomeWithoutSteps } from "./determine-node-outcome.ts";
 import { type ApplyAttemptContext, finishedVisitMarker, type VisitResult } from "./markers.ts";
-import { rollBackAfterLateFailure } from "./rollback.ts";
-import { differenceKeys, findBrokenResources, withoutHealthChecks, withUnitConflicts } from "./unit-conflicts.ts";
+import { judgeRollback, rollBackAfterLateFailure } from "./rollback.ts";
+import { findLostResources, whyNeverReversed } from "./side-effects.ts";
 import { waitFor } from "./waits.ts";
 
 /** The longest time after its verification for which a node is watched. */
@@ -32,8 +35,7 @@ export interface AppliedVisit {
   readonly verifiedAt: Date;
   /** How often each unit or container had been restarted after a crash by then. Those that never were are left out. */
   readonly restarts: ReadonlyMap<string, number>;
-  /** The keys of the resources that differed then, in any unit of the node. */
-  readonly differences: ReadonlySet<string>;
+  readonly isolation: Isolation | null;
 }
 
 export interface LateCheckScope {
@@ -51,13 +53,12 @@ export function lateCheckBaselineOf(
   node: string,
   cache: CheckCache,
   run: RunContext,
-): Pick<AppliedVisit, "verifiedAt" | "restarts" | "differences"> {
+): Pick<AppliedVisit, "verifiedAt" | "restarts"> {
   const observation = cache.observation(node);
   const observed = observation?.kind === "observed" ? observation.observed : null;
   const processes = observed === null ? [] : watchedProcesses(observed.facts);
-  const differences = new Set(observed === null ? [] : differenceKeys(observed));
   const restarts = processes.flatMap(({ key, restarts }) => (restarts === 0 ? [] : [[key, restarts] as const]));
-  return { verifiedAt: run.clock.now(), restarts: new Map(restarts), differences };
+  return { verifiedAt: run.clock.now(), restarts: new Map(restarts) };
 }
 
 /** Marks the units and containers that have crashed since a visit, which fail it as they would during its health wait. */
@@ -85,7 +86,7 @@ export async function rollBackLateFailures(
   if (broken.length === 0) return [];
   const watchMs = Math.min(MAX_WATCH_MS, Math.max(...broken.map(({ visit }) => ageOf(visit))));
   const results = await inParallel(broken, run.parallel, (failure) => rollBack(failure, context));
-  let watched = applied.filter((visit) => !broken.some((failure) => failure.visit === visit));
+  let watched = applied.filter((visit) => !broken.some((failure) => failure.visit.target === visit.target));
   // The first pass does not wait, so that no node that has already failed waits for the others.
   const remainingMs = new Map<AppliedVisit, number>();
   while (watched.length > 0 && (await mayContinue())) {
@@ -112,8 +113,6 @@ interface Context {
 interface LateFailure extends Pick<VisitResult, "outcome"> {
   readonly visit: AppliedVisit;
   readonly found: ObservedNode;
-  /** The services and health checks of roles that have failed after a patch. */
-  readonly broken: readonly DriftEntry[];
 }
 
 function nodesOf(visits: readonly AppliedVisit[]): readonly string[] {
@@ -133,40 +132,53 @@ async function readAfter(waitMs: number, node: string, { unit, cache, run }: Con
 /** Judges visits by the latest checks of their nodes. A node that does not answer has not failed. */
 async function findFailures(visits: readonly AppliedVisit[], { unit, cache, run }: Context): Promise<LateFailure[]> {
   const checks = await cache.check(nodesOf(visits), run, unit.yieldsToRoles ? null : rolesToCheck(unit));
-  return visits.flatMap((visit, index) => {
+  const answered = visits.filter((_, index) => checks[index]?.outcome === null);
+  const failures = await inParallel(answered, run.parallel, async (visit) => {
     const observed = cache.observedFor(unit, visit.target.node);
-    if (checks[index]?.outcome !== null || observed === null) return [];
+    if (observed === null) return [];
     const found = withRestartsSince(observed, visit);
-    const broken = unit.yieldsToRoles ? findFailedServices(found, visit, cache) : [];
-    const own = { outcome: outcomeWithoutSteps(found, run), after: found };
-    const now = withUnitConflicts(own, broken, (text) => run.secrets.redact(text)).outcome;
-    if (now.outcome === "converged") return [];
-    return {
-      visit,
-      found,
-      broken,
-      outcome: { ...now, message: `it was applied, and failed soon after: ${now.message}` },
-    };
+    const judged = await judgeOtherRoles({ visit, found, outcome: outcomeWithoutSteps(found, run) }, run);
+    const { outcome } = judged;
+    if (outcome.outcome === "converged") return [];
+    return { ...judged, outcome: { ...outcome, message: `it was applied, and failed soon after: ${outcome.message}` } };
   });
+  return failures.flat();
 }
 
-/** A patch has no service of its own, so those of the node's roles show whether it has failed. Other new drift is not its doing. */
-function findFailedServices(
-  found: ObservedNode,
-  { differences }: AppliedVisit,
-  cache: CheckCache,
-): readonly DriftEntry[] {
-  return findBrokenResources(found, cache.forAllUnits(found).observed, differences).filter(
-    ({ resource }) => isHealthCheck(resource.spec) || declaredService(resource.spec) !== null,
-  );
+/** Only the services and health checks of other roles show that a change has failed late. Other new drift is not its doing. */
+async function judgeOtherRoles(own: LateFailure, run: RunContext): Promise<LateFailure> {
+  const { visit, found } = own;
+  const isolation = isolationOf(visit);
+  if (isolation === null || own.outcome.outcome !== "converged") return own;
+  const { unit, before } = isolation;
+  const counts = (entry: DriftEntry): boolean =>
+    (isHealthCheck(entry.resource.spec) || declaredService(entry.resource.spec) !== null) && !isolation.isDue(entry);
+  const first = { ...found, work: { ...found.work, queries: before.work.queries } };
+  const damage = await confirmDamage(isolation, first, run, counts);
+  const outcome = withDamage(own.outcome, damage, { unit, first }, run);
+  const withheld = whyNeverReversed({ unit, target: visit.target }, isolation);
+  return { visit: withheld === null ? visit : { ...visit, rollback: null, withheld }, found: damage.after, outcome };
+}
+
+/** A visit answers for the other roles until another unit changes the node. */
+function isolationOf({ isolation, attempt, verifiedAt }: AppliedVisit): Isolation | null {
+  const markers = attempt.neighbors?.markers() ?? [];
+  return markers.some(({ at }) => Date.parse(at) > verifiedAt.getTime()) ? null : isolation;
 }
 
 async function rollBack(
-  { visit, found, broken, outcome: died }: LateFailure,
+  { visit, found, outcome: died }: LateFailure,
   { unit, cache, run }: Context,
 ): Promise<VisitResult> {
   const { target, attempt, rollback, withheld } = visit;
-  const { outcome, after } = await rollBackAfterLateFailure(died, found, { unit, rollback, withheld }, run);
+  const isolation = isolationOf(visit);
+  const work = { ...found.work, queries: (isolation?.before ?? found).work.queries };
+  const ended = await rollBackAfterLateFailure(died, { ...found, work }, { unit, rollback, withheld }, run);
+  const { outcome, after } = await judgeRollback(
+    ended,
+    { unit, isolation: ended.after?.facts === found.facts ? null : isolation },
+    run,
+  );
   const last = after ?? found;
   const marker = finishedVisitMarker({
     unit,
@@ -175,7 +187,7 @@ async function rollBack(
     grade: "transition",
     after: last,
     outcome,
-    lost: withoutHealthChecks(broken),
+    lost: findLostResources(isolation, last),
     run,
   });
   const whole = cache.forAllUnits(await cache.withRemainingChecks(last, run));

@@ -16,6 +16,8 @@ import { ownedResource } from "../../plan/drift/released.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
+import type { Isolation } from "../isolation/isolation.ts";
+import type { Neighbors } from "../isolation/neighbors.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ApplyCompanion } from "./companion-visit.ts";
@@ -37,6 +39,7 @@ export interface ApplyAttemptContext {
   readonly applyCompanion?: ApplyCompanion | undefined;
   /** The checks that must pass afterwards, if this visit is such a companion. */
   readonly requiredChecks?: ReadonlySet<string>;
+  readonly neighbors?: Neighbors | undefined;
   readonly earlierResults?: VisitOptions["earlierResults"];
 }
 
@@ -55,7 +58,7 @@ export interface VisitResult {
   readonly rollback?: UnitRollback | null;
   /** Why that rollback is missing or must not be used, if the visit changed the node. */
   readonly withheld?: string | undefined;
-  /** Whether a rollback restored the node, which may still be unhealthy. */
+  /** Whether no step ran, or a rollback restored the node, which may still be unhealthy. */
   readonly isRestored?: boolean;
   /** Whether the steps succeeded, and only health checks made the visit fail. */
   readonly isHealthFailure?: boolean;
@@ -63,6 +66,9 @@ export interface VisitResult {
   readonly isUnhealthy?: boolean;
   /** The backup copies that the node made of overwritten files. */
   readonly saved?: readonly SavedCopy[];
+  /** The undeclared services and containers that ran before the visit, and no longer do. */
+  readonly stopped?: readonly string[] | undefined;
+  readonly isolation?: Isolation | null;
   /** The full drift reports from before and after the visit. */
   readonly drift: readonly DriftReport[];
 }

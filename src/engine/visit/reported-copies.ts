@@ -2,7 +2,6 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { describeCopies, type SavedCopy } from "../../model/node/saved-copy.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 
 /** Returns the backup copies made by the node's last change, if that change belongs to the given run. */
 export function savedCopiesOfRun({ lastRun }: NodeFacts, runId: string): readonly SavedCopy[] {
@@ -17,12 +16,4 @@ export function unreportedCopies(facts: NodeFacts, earlier: Marker | undefined):
 export function withSavedCopies(outcome: NodeOutcome, saved: readonly SavedCopy[]): NodeOutcome {
   if (saved.length === 0) return outcome;
   return { ...outcome, message: [outcome.message, describeCopies(saved)].filter(Boolean).join("; "), saved };
-}
-
-/**
- * Logs backup copies as the items of a `drift-found` event. A new event type would change the stored format on an
- * unchanged fleet.
- */
-export function savedCopiesEvent(node: string, saved: readonly SavedCopy[]): RolloutEventBody {
-  return { event: "drift-found", node, items: describeCopies(saved).match(/.{1,100}/gsu) ?? [], more: 0 };
 }

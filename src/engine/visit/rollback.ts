@@ -8,11 +8,13 @@ import type { Marker } from "../../model/observed/marker.ts";
 import { hasRunCommand, storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { undoDirectory } from "../../shell/undo/undo-directory.ts";
 import type { Unit } from "../../units/contract.ts";
+import type { Isolation } from "../isolation/isolation.ts";
+import { restoreNeighbors } from "../isolation/restore-neighbors.ts";
 import { withNotedHealth } from "../node/health-expectation.ts";
 import { compareWithFacts, type ObservedNode, roleAndReleasedResourceQueries } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps, type ConvergeResult } from "./converge-node.ts";
-import { describeLostHealth, withVerifiedHealth } from "./restored-health.ts";
+import { describeLostHealth } from "./restored-health.ts";
 import { waitForHealth } from "./waits.ts";
 
 type Undoable = Pick<Unit, "id" | "recovery">;
@@ -23,16 +25,14 @@ const ROLLBACK_TIME_MS = 120_000;
 const WITHOUT_SYSTEMD =
   "it has no systemd: until this change was confirmed, a power loss could have locked rollcall out";
 
-/** Finishes the visit of one unit, and judges the node's health if it was rolled back. */
-export async function confirmOrRollBack(
-  before: ObservedNode,
-  ended: ConvergeResult,
-  unit: Pick<Unit, "id" | "onFailure" | "recovery">,
-  othersFollow: boolean,
+/** Brings back what a change has broken in other roles, and judges the node's health if it was rolled back. */
+export async function judgeRollback<Ended extends Pick<ConvergeResult, "outcome" | "after">>(
+  settled: Ended,
+  { unit, isolation }: { readonly unit: Undoable; readonly isolation: Isolation | null },
   run: RunContext,
-): Promise<ConvergeResult> {
-  const settled = await settleChange(before, ended, unit, othersFollow, run);
-  return { ...settled, outcome: withRestoredHealth(settled.outcome, settled.after, unit, run) };
+): Promise<Ended> {
+  const restored = await restoreNeighbors(settled, isolation, run);
+  return { ...restored, outcome: withRestoredHealth(restored.outcome, restored.after, unit, run) };
 }
 
 /**
@@ -125,8 +125,7 @@ export async function rollBackAfterLateFailure(
 ): Promise<Pick<ConvergeResult, "outcome" | "after">> {
   const ended = { outcome, after, acted: true, rollbacks: rollback === null ? [] : [rollback], undo: null };
   if (rollback?.onFailure === true) {
-    const back = await runRollback(ended, withNotedHealth(after, rollback.notes ?? []), unit, run);
-    return { ...back, outcome: withRestoredHealth(back.outcome, back.after, unit, run) };
+    return runRollback(ended, withNotedHealth(after, rollback.notes ?? []), unit, run);
   }
   const attempts = storedAttempts(after.facts, unit.id);
   const ran = rollback?.commands?.filter((id) => attempts.some((notes) => hasRunCommand(notes, id)));
@@ -202,8 +201,7 @@ export function unattendedRollbackOutcome(
   const undo = resultOf(record);
   const message = "the run that changed it ended or lost its connection, and the change was not confirmed";
   if (undo === null) return null;
-  const outcome = withRollbackResult({ node, outcome: "failed", message }, undo, unit, run);
-  return withRestoredHealth(outcome, withVerifiedHealth(observed, earlier), unit, run);
+  return withRollbackResult({ node, outcome: "failed", message }, undo, unit, run);
 }
 
 function resultOf(record: UndoRecord | undefined): RollbackOutcome | null {
@@ -230,7 +228,7 @@ function withRollbackResult(
 }
 
 /** Turns `rolled-back` into `failed-rollback` if something that was healthy before the change has not recovered. */
-export function withRestoredHealth(
+function withRestoredHealth(
   outcome: NodeOutcome,
   after: ObservedNode | null,
   { recovery }: Undoable,

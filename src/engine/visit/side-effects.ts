@@ -1,14 +1,17 @@
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
+import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
-import type { NodeObservation, ObservedNode } from "../node/observe-node.ts";
+import { confirmDamage } from "../isolation/confirm-damage.ts";
+import { withDamage } from "../isolation/describe-damage.ts";
+import type { Isolation } from "../isolation/isolation.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import type { CheckCache } from "./check-cache.ts";
+import type { CompanionRequest } from "./companion-visit.ts";
 import type { ConvergeResult } from "./converge-node.ts";
 import { withLostUnits } from "./lost-units.ts";
-import { type ApplyAttemptContext, isResumed, isUnfinishedAttempt } from "./markers.ts";
-import { rebootIfNeeded } from "./needed-reboot.ts";
-import { findBrokenResources, toleratedDifferences, withoutHealthChecks, withUnitConflicts } from "./unit-conflicts.ts";
+import { type ApplyAttemptContext, isUnfinishedAttempt, visitKind } from "./markers.ts";
 
 /** A visit whose node has answered the first check. */
 export interface StartedVisit {
@@ -16,48 +19,72 @@ export interface StartedVisit {
   readonly target: RolloutTarget;
   readonly attempt: ApplyAttemptContext;
   readonly before: ObservedNode;
-  /** The same observation, compared with all units of the node. */
-  readonly wholeBefore: NodeObservation | undefined;
+  /** Null if the visit has nothing to change or to finish. */
+  readonly isolation: Isolation | null;
   readonly run: RunContext;
 }
 
-interface JudgedChange {
-  readonly judged: ConvergeResult;
-  /** The resources of other units that a retry must find repaired. */
-  readonly lost: readonly DriftEntry[];
-}
+type WithCompanion = (ended: ConvergeResult, request: CompanionRequest) => Promise<ConvergeResult>;
 
-/** Reboots the node if the change needs that, and fails the change if either has broken something else there. */
-export async function rebootAndJudgeSideEffects(
+/** Fails an otherwise good change if it, or its reboot, has broken something else on the node. */
+export async function judgeSideEffects(
   changed: ConvergeResult,
   visit: StartedVisit,
-  checks: CheckCache,
-): Promise<JudgedChange> {
-  const { unit, target, attempt, before, run } = visit;
-  const { digest } = target;
-  const { earlier } = attempt;
-  const wasUnfinished = isUnfinishedAttempt(earlier, digest);
-  const rebooted = await rebootIfNeeded(changed, unit, digest, wasUnfinished, run);
-  const { after } = rebooted;
-  if (after === null || unit.repeats) return { judged: rebooted, lost: [] };
-  const broken = findBrokenByVisit(after, visit, checks);
-  const judged = withUnitConflicts(rebooted, broken, (text) => run.secrets.redact(text));
-  if (!unit.yieldsToRoles) return { judged, lost: [] };
-  const lost = withoutHealthChecks(broken);
-  const hasRebooted = after.facts.identity.bootId !== before.facts.identity.bootId;
-  if (unit.reboot === "never" || !(hasRebooted || wasUnfinished)) return { judged, lost };
-  const wasReported = !hasRebooted && earlier?.result === "differs";
-  const outcome = await withLostUnits(judged.outcome, after, { digest, wasReported }, run);
-  return { judged: { ...judged, outcome }, lost };
+  withCompanion: WithCompanion,
+): Promise<ConvergeResult> {
+  const { unit, isolation, run } = visit;
+  if (isolation === null) return changed;
+  const ended = await applyDueRoles(changed, isolation, withCompanion);
+  const { outcome, after: first } = ended;
+  if (first === null || outcome.outcome !== "converged") return ended;
+  const damage = await confirmDamage(isolation, first, run, (entry) => !isolation.isDue(entry));
+  const judged = { ...ended, after: damage.after, outcome: withDamage(outcome, damage, { unit, first }, run) };
+  if (judged.outcome === outcome) return { ...judged, outcome: await judgePatchReboot(judged, visit) };
+  const withheld = whyNeverReversed(visit, isolation);
+  if (withheld === null) return judged;
+  return { ...judged, withheld, rollbacks: judged.rollbacks.map((one) => ({ ...one, onFailure: false })) };
 }
 
-function findBrokenByVisit(
-  after: ObservedNode,
-  { target, attempt, before, wholeBefore }: StartedVisit,
-  checks: CheckCache,
-): readonly DriftEntry[] {
-  if (wholeBefore?.kind !== "observed") return [];
-  const interrupted = isResumed(attempt, target) ? before : null;
-  const tolerated = toleratedDifferences(wholeBefore.observed, attempt.marker?.instances, interrupted);
-  return findBrokenResources(after, checks.forAllUnits(after).observed, tolerated);
+/** Applies the due roles that the change has broken. They would otherwise be broken on every node until their turn, which may fail. */
+async function applyDueRoles(
+  changed: ConvergeResult,
+  isolation: Isolation,
+  withCompanion: WithCompanion,
+): Promise<ConvergeResult> {
+  const { after, outcome, rollbacks } = changed;
+  if (after === null || outcome.outcome !== "converged") return changed;
+  const broken = isolation.findBroken(after).filter((one) => isolation.isStillDeclared(one) && isolation.isDue(one));
+  if (broken.length === 0) return changed;
+  const ended = await withCompanion(changed, {
+    unhealthy: [],
+    broken: broken.map(({ role }) => unitOfOwner(role.name)),
+    required: new Set(),
+    staysOnFailure: rollbacks[0]?.onFailure !== true,
+  });
+  return ended === changed ? changed : applyDueRoles(ended, isolation, withCompanion);
+}
+
+/** Returns why the change stays although it has broken something else, or null if it may be rolled back. */
+export function whyNeverReversed(
+  { unit, target }: Pick<StartedVisit, "unit" | "target">,
+  { revokesAccess }: Isolation,
+): string | null {
+  if (visitKind(unit, target, false).undoes) return "it is itself a rollback";
+  return revokesAccess ? "it revokes access" : null;
+}
+
+async function judgePatchReboot(
+  { outcome, after }: ConvergeResult & { readonly after: ObservedNode },
+  { unit, target: { digest }, attempt: { earlier }, before, run }: StartedVisit,
+): Promise<ConvergeResult["outcome"]> {
+  const hasRebooted = after.facts.identity.bootId !== before.facts.identity.bootId;
+  if (!unit.yieldsToRoles || unit.reboot === "never" || !(hasRebooted || isUnfinishedAttempt(earlier, digest)))
+    return outcome;
+  return withLostUnits(outcome, after, { digest, wasReported: !hasRebooted && earlier?.result === "differs" }, run);
+}
+
+/** Returns what a patch or reboot has broken. Its marker notes that, so that the advice is to repair the node first. */
+export function findLostResources(isolation: Isolation | null, after: ObservedNode): readonly DriftEntry[] {
+  if (isolation === null || !(isolation.unit.yieldsToRoles || isolation.unit.restart?.role === null)) return [];
+  return isolation.findBroken(after).filter(({ resource }) => !isHealthCheck(resource.spec));
 }

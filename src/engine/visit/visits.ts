@@ -4,7 +4,6 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { isSecretChange } from "../../observed/recorded-items.ts";
-import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { noteLostResources } from "../../plan/drift/lost-resources.ts";
 import { planRollback, whyWithheld } from "../../plan/drift/rollback.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
@@ -24,7 +23,13 @@ import {
 import type { RunContext } from "../node/run-context.ts";
 import type { CheckedFleet } from "./check-cache.ts";
 import { CheckCache, rolesToCheck } from "./check-cache.ts";
-import { type CompanionResult, companionRequest, withCompanionResult, withRequiredChecks } from "./companion-visit.ts";
+import {
+  type CompanionRequest,
+  type CompanionResult,
+  companionRequest,
+  withCompanionResult,
+  withRequiredChecks,
+} from "./companion-visit.ts";
 import { type ConvergeResult, convergeNode } from "./converge-node.ts";
 import { attemptsAtChange, decideRollback } from "./decide-rollback.ts";
 import { resumeInterruptedChange, withHealthBeforeInterruption } from "./interrupted-change.ts";
@@ -40,24 +45,29 @@ import {
   verificationGradeOfVisit,
   visitKind,
 } from "./markers.ts";
+import { rebootIfNeeded } from "./needed-reboot.ts";
 import { type NodeCheckResult, uncontactedNodeCheck } from "./node-check.ts";
 import type { CommandFailure, ServedRole } from "./node-commands.ts";
 import { isServing, runNodeCommand } from "./node-commands.ts";
 import { prepareVisit } from "./prepare-visit.ts";
 import { savedCopiesOfRun, unreportedCopies } from "./reported-copies.ts";
-import { confirmOrRollBack, forgetRollbacks, unattendedRollbackOutcome, withFailedReversal } from "./rollback.ts";
+import { withVerifiedHealth } from "./restored-health.ts";
+import {
+  forgetRollbacks,
+  judgeRollback,
+  settleChange,
+  unattendedRollbackOutcome,
+  withFailedReversal,
+} from "./rollback.ts";
 import { SelfCheckRecords } from "./self-check-records.ts";
 import { uploadMissingPayloads } from "./shipped-payloads.ts";
-import { rebootAndJudgeSideEffects, type StartedVisit } from "./side-effects.ts";
+import { findLostResources, judgeSideEffects, type StartedVisit } from "./side-effects.ts";
 import { SkippedCommands } from "./skipped-commands.ts";
 import { failAfterUnfinishedVisits } from "./unfinished-visits.ts";
-import { differenceKeys } from "./unit-conflicts.ts";
 
 type CheckedVisit = StartedVisit & { readonly check: NodeCheckResult };
 
-type ChangedNode = ConvergeResult &
-  Required<Pick<ConvergeResult, "saved">> &
-  Pick<VisitResult, "isHealthFailure"> & { readonly lost: readonly DriftEntry[] };
+type ChangedNode = ConvergeResult & Required<Pick<ConvergeResult, "saved">> & Pick<VisitResult, "isHealthFailure">;
 
 /** Performs a run's changes on nodes. A visit applies one unit, and its final observation counts as the next check. */
 export class Visits {
@@ -133,19 +143,21 @@ export class Visits {
     const wholeBefore = this.checks.observation(target.node);
     const found = this.checks.observedFor(unit, target.node, visitOptions(unit, target, attempt, wholeBefore));
     if (check === undefined || found === null || check.outcome !== null) return notVisited(target.node, check);
-    const { earlier } = attempt;
+    const { earlier, neighbors } = attempt;
     const { digest } = target;
     const expected = withHealthBeforeInterruption(withHealthExpectation(found, earlier, digest), {
       unit,
       digest,
       earlier,
     });
-    const before = withRequiredChecks(expected, attempt.requiredChecks);
-    const visit = { unit, target, attempt, before, wholeBefore, check, run };
-    const rolledBack = rolledBackByNode(visit);
-    if (rolledBack !== null) return rolledBack;
-    const changed = await this.#change(visit);
-    // The change may have broken another role. That is asked last, so that it never delays a confirmation or rollback.
+    const checked = withRequiredChecks(expected, attempt.requiredChecks);
+    const mayBreak =
+      checked.entries.some(({ finding }) => finding.verb !== "noop") || isUnfinishedAttempt(earlier, digest);
+    const isolation = mayBreak ? await this.checks.isolate(checked, { unit, digest, earlier, neighbors }, run) : null;
+    const before = isolation?.before ?? checked;
+    const visit = { unit, target, attempt, before, isolation, check, run };
+    const changed = (await rolledBackByNode(visit)) ?? (await this.#change(visit));
+    // The slow checks of other roles run last, so that they never delay a confirmation or rollback.
     const { after, isUnreachable } = changed;
     if (after === null || after === before || isUnreachable) return this.#finishVisit(visit, changed);
     return this.#finishVisit(visit, { ...changed, after: await this.checks.withRemainingChecks(after, run) });
@@ -163,29 +175,34 @@ export class Visits {
       return [planRollback(steps, facts, policy)];
     });
     const resumed = await resumeInterruptedChange(before, applied, policy, run);
-    const { judged, lost } = await rebootAndJudgeSideEffects(resumed, visit, this.checks);
-    const decided = await this.#withCompanion(decideRollback({ ...judged, withheld }, policy), attempt, run);
+    const rebooted = await rebootIfNeeded(
+      resumed,
+      unit,
+      target.digest,
+      isUnfinishedAttempt(earlier, target.digest),
+      run,
+    );
+    const alone = decideRollback({ ...rebooted, withheld }, policy);
+    const decided = await this.#withCompanion(alone, companionRequest(alone, run), attempt, run);
+    const judged = await judgeSideEffects(decided, visit, (now, request) =>
+      this.#withCompanion(now, request, attempt, run),
+    );
     const isHealthFailure = companionRequest(decided, run) !== null;
-    const ended = await confirmOrRollBack(before, decided, unit, othersFollow, run);
-    const settled = visitKind(unit, target, false)?.undoes ? withFailedReversal(ended) : ended;
+    const ended = await settleChange(before, judged, unit, othersFollow, run);
     // If the answer to the steps was lost, a later observation still lists the copies.
-    const laterCopies =
-      settled.after === null || !applied.acted ? [] : savedCopiesOfRun(settled.after.facts, run.runId);
-    return {
-      ...settled,
-      isHealthFailure,
-      lost,
-      saved: [...unreportedCopies(before.facts, earlier), ...(applied.saved ?? laterCopies)],
-    };
+    const laterCopies = ended.after === null || !applied.acted ? [] : savedCopiesOfRun(ended.after.facts, run.runId);
+    const saved = [...unreportedCopies(before.facts, earlier), ...(applied.saved ?? laterCopies)];
+    const restored = await judgeRollback({ ...ended, isHealthFailure, saved }, visit, run);
+    return visitKind(unit, target, false).undoes ? { ...restored, ...withFailedReversal(restored) } : restored;
   }
 
-  /** Lets another due role of the node cure the health checks that a change has broken, and judges the change again. */
+  /** Lets another due role of the node cure what a change has broken, and judges the change again. */
   async #withCompanion(
     ended: ConvergeResult,
+    request: CompanionRequest | null,
     { applyCompanion }: ApplyAttemptContext,
     run: RunContext,
   ): Promise<ConvergeResult> {
-    const request = companionRequest(ended, run);
     if (applyCompanion === undefined || request === null || ended.after === null) return ended;
     const { work } = ended.after;
     this.checks.keep(await this.checks.withRemainingChecks(ended.after, run), run);
@@ -205,7 +222,7 @@ export class Visits {
   /** Keeps the final observation as the node's latest check, and turns the outcome into a marker and reports. */
   #finishVisit(visit: CheckedVisit, changed: ChangedNode): VisitResult {
     const { outcome, after, rollbacks, isUnreachable, saved, withheld, isHealthFailure = false } = changed;
-    const { unit, target, attempt, before, check, run } = visit;
+    const { unit, target, attempt, before, isolation, check, run } = visit;
     const isOpen = OUTCOMES[outcome.outcome].open;
     this.checks.forget([target.node]);
     run.progress.event({ kind: "finished", node: target.node, outcome: outcome.outcome });
@@ -230,12 +247,23 @@ export class Visits {
       outcome,
       marker: isOpen
         ? null
-        : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, lost: changed.lost, run }),
+        : finishedVisitMarker({
+            unit,
+            target,
+            attempt,
+            grade,
+            after,
+            outcome,
+            lost: findLostResources(isolation, after),
+            run,
+          }),
       newReport: buildNodeReport(last.observed, run.secrets),
       rollback,
       withheld,
       isHealthFailure,
-      isRestored: changed.undo?.result === "undone",
+      isRestored: changed.undo?.result === "undone" || (!changed.acted && !isResumed(attempt, target)),
+      stopped: isolation?.findStopped(after),
+      isolation,
       saved,
       drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
       isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.spec)),
@@ -259,8 +287,12 @@ export class Visits {
       attempt.earlier?.result === "begun" && storedAttempts(found.facts, unit.id).length > 0;
     if (parts.some(isInterrupted)) return null;
     const before = asIndependentUnits(withHealthExpectation(found));
-    if (before === null) return null;
-    const { after, ends } = await runJointVisit(before, parts, run);
+    const [first, ...rest] = parts;
+    if (before === null || first === undefined) return null;
+    const { earlier, neighbors } = first.attempt;
+    const others = rest.map(({ unit }) => unit);
+    const isolated = { unit: first.unit, others, digest: first.target.digest, earlier, neighbors };
+    const { after, ends } = await runJointVisit(await this.checks.isolate(before, isolated, run), parts, run);
     for (const { part, outcome } of ends)
       run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
     this.checks.forget([name]);
@@ -346,20 +378,15 @@ function visitOptions(
     earlierResults: attempt.earlierResults ?? [],
     isResumed: isResumed(attempt, target),
     isRepair: isSameMachine && earlier.result !== "released" && earlier.proved?.digest === target.digest,
-    differences: unit.yieldsToRoles && whole?.kind === "observed" ? differenceKeys(whole.observed) : [],
   };
 }
 
 /** Returns the failure of an earlier visit that the node has since rolled back by itself, or null if there was none. */
-function rolledBackByNode({ unit, target, attempt, before, check, run }: CheckedVisit): VisitResult | null {
+async function rolledBackByNode(visit: StartedVisit): Promise<ChangedNode | null> {
+  const { unit, target, attempt, before, run } = visit;
   const outcome = unattendedRollbackOutcome(unit, target.digest, before, attempt.earlier, run);
   if (outcome === null) return null;
-  const ended = { unit, target, attempt, grade: "transition", after: before, outcome, run } as const;
-  return {
-    outcome,
-    marker: OUTCOMES[outcome.outcome].open ? null : finishedVisitMarker(ended),
-    newReport: check.newReport,
-    saved: unreportedCopies(before.facts, attempt.earlier),
-    drift: [driftReport(before, run, { dryRun: false })],
-  };
+  const after = withVerifiedHealth(before, attempt.earlier);
+  const saved = unreportedCopies(before.facts, attempt.earlier);
+  return judgeRollback({ outcome, after, saved, acted: false, rollbacks: [], undo: null }, visit, run);
 }

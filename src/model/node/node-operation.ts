@@ -1,6 +1,7 @@
 import type { ContainerOperation } from "../container-operation.ts";
 import type { FileContent } from "../file-content.ts";
 import type { UpgradeOperation } from "../upgrade-operation.ts";
+import type { Baseline } from "./baseline.ts";
 import type { NodeAuthority, NodeFence, RunRecord } from "./node-facts.ts";
 import type { NodeQueries, UnitName } from "./node-query.ts";
 import type { OwnedChange } from "./owned-resource.ts";
@@ -215,6 +216,8 @@ export interface ChangeRequest {
   readonly healthWait?: HealthWait;
   /** The rollbacks to store on the node before the first step, one for each unit that has steps. */
   readonly rollbacks?: readonly UnitRollback[];
+  /** What to store about the node before the first step. */
+  readonly baseline?: Baseline;
   /** The id of a unit whose last visit is to be rolled back. Such a request has no steps. */
   readonly rollBack?: string;
 }
@@ -294,6 +297,4 @@ export interface RollbackGuard {
 export interface PatchAttempt {
   /** True if no run has seen the end of the previous attempt. */
   readonly isResumed: boolean;
-  /** A key for each resource that differs. The node keeps them, unless it has those of the attempt that is resumed. */
-  readonly differences: readonly string[];
 }

@@ -78,4 +78,6 @@ export interface NodeOutcome {
    * The backup copies made on the node before files were overwritten. They appear in results but not in observed state.
    */
   readonly saved?: readonly SavedCopy[];
+  /** The undeclared services, containers and addresses that ran before the visit, and no longer do. */
+  readonly stopped?: readonly string[];
 }

@@ -16,12 +16,15 @@ export type FailureCause =
   | ({ readonly kind: "drain" } & DrainFailure)
   /** A one-time change undid resources of these units. */
   | { readonly kind: "conflict"; readonly units: readonly string[] }
+  /** The change of a role broke resources of other roles. */
+  | { readonly kind: "damage" }
   /** The node refused a reboot only because it was busy, and needs no repair. */
   | { readonly kind: "reboot-postponed" }
   | { readonly kind: "other" };
 
 const DRAIN = /^drain\.(out|in) of role:(\S+) failed on ([^\s:]+): /;
 const CONFLICT = /conflicts-with (\w+:[^:\s]+): /g;
+const DAMAGE = /(?:^|[:;,] )(?:it broke|still broken:) \S/;
 const REBOOT_POSTPONED = /^the reboot failed: (reboot-inhibited|dpkg-busy)/;
 
 export function describeDrainFailure({ direction, role, host }: DrainFailure, cause: string): string {
@@ -42,5 +45,6 @@ export function decodeFailureCause(outcome: OutcomeCode, message: string): Failu
   const [, direction, role, host] = DRAIN.exec(message) ?? [];
   if (role !== undefined && host !== undefined)
     return { kind: "drain", direction: direction === "in" ? "in" : "out", role, host };
+  if (DAMAGE.test(message)) return { kind: "damage" };
   return { kind: REBOOT_POSTPONED.test(message) ? "reboot-postponed" : "other" };
 }

@@ -5,12 +5,12 @@ import type { DriftEntry } from "./drift.ts";
 // A patch or a reboot ignores drift that existed before it. A failed attempt therefore records the resources that it broke
 // in its marker. Otherwise a retry would ignore them as existing drift, and the rollout would continue to other nodes.
 
-export type ResourceNotes = NonNullable<Marker["instances"]>;
+type ResourceNotes = NonNullable<Marker["instances"]>;
 
 const LOST = "lost";
 
 /** Returns the key of a resource in a marker's notes. Its id can be longer than a marker allows. */
-export function resourceNoteKey({ role, resource }: DriftEntry): string {
+function resourceNoteKey({ role, resource }: DriftEntry): string {
   return `differs ${sha256Hex(`${role.name} ${(resource.shown ?? resource).spec.id}`).slice(0, 12)}`;
 }
 

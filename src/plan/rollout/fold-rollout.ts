@@ -1,5 +1,6 @@
 import { isFinalOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { decodeFailureCause } from "../../model/observed/failure-cause.ts";
+import { readRemark } from "../../model/observed/remark-event.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
@@ -40,7 +41,12 @@ function fold(events: readonly RolloutEvent[]): Rollout | null {
 /** Applies one event to a rollout draft, modifying the draft in place. */
 export function applyEventToDraft(before: RolloutDraft | null, event: RolloutEvent): RolloutDraft | null {
   const draft = event.event === "created" ? withWaves(event, before) : before;
-  if (draft === null || event.event === "drift-found") return draft;
+  if (draft === null) return null;
+  if (event.event === "drift-found") {
+    const remark = readRemark(event.items);
+    if (remark?.kind === "stopped") draft.stopped.set(event.node, remark.text);
+    return draft;
+  }
   if (event.event !== "created") advance(draft, event);
   return Object.assign(draft, { lastSeq: Math.max(draft.lastSeq, event.seq), lastAt: event.at });
 }
@@ -56,7 +62,11 @@ function withWaves(event: Created, before: RolloutDraft | null): RolloutDraft | 
   const isOther = before !== null && (before.unit !== unit || before.digest !== digest);
   if (isOther || !isWhole || targets.length === 0 || targets.some(({ node }) => !inWaves.has(node))) return before;
   const digests = before?.digests ?? new Map<string, string>();
-  for (const target of targets) digests.set(target.node, target.digest);
+  for (const target of targets) {
+    // New values of a role's variables arrive in the same rollout, and are another change.
+    if (digests.get(target.node) !== target.digest) before?.stopped.delete(target.node);
+    digests.set(target.node, target.digest);
+  }
   return {
     id: rolloutId(unit, digest),
     unit,
@@ -80,6 +90,7 @@ function withWaves(event: Created, before: RolloutDraft | null): RolloutDraft | 
     nodes: new Map(waves.flatMap((names, index) => names.map((node) => [node, untouched(node, index + 1)]))),
     wave: 0,
     escapes: before?.escapes ?? [],
+    stopped: before?.stopped ?? new Map(),
     ignored: before?.ignored ?? [],
     lastSeq: before?.lastSeq ?? 0,
     lastAt: event.at,

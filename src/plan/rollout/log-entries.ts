@@ -1,5 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
-import { SAVED_COPIES_MESSAGE_PREFIX } from "../../model/node/saved-copy.ts";
+import { readRemark } from "../../model/observed/remark-event.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { restartActionOf } from "../../model/restart-unit.ts";
 import { SECRET_CHANGE_PREFIX } from "../../observed/recorded-items.ts";
@@ -130,7 +130,8 @@ function describeReview({
 }
 
 function describeFoundDrift(items: readonly string[], more: number): string {
-  if (items[0]?.startsWith(SAVED_COPIES_MESSAGE_PREFIX)) return items.join("");
+  const remark = readRemark(items);
+  if (remark !== null) return remark.text;
   const names = [...items, ...(more === 0 ? [] : [`${more} more`])].join(", ");
   if (names === "") return "as applied again";
   return names.startsWith(SECRET_CHANGE_PREFIX) ? names : `found changed on the node: ${names}`;

@@ -86,6 +86,8 @@ export interface RolloutHistory {
   }[];
   /** The signals that were not valid when they arrived. They are shown but never applied. */
   readonly ignored: readonly { readonly seq: number; readonly event: string; readonly why: string }[];
+  /** For each node, a sentence about the undeclared services and containers that the change has stopped. */
+  readonly stopped: ReadonlyMap<string, string>;
   readonly lastSeq: number;
   readonly lastAt: string;
 }

@@ -64,7 +64,7 @@ function describeNode(node: RestartNodeSummary, action: string, isDryRun: boolea
   const out = isDrained ? "; it stays out of service until a run finds it healthy" : "";
   switch (state) {
     case "done":
-      return `${paint.green(`${action}ed`)}${what}${out}`;
+      return `${paint.green(`${action}ed`)}${what}${message === "" ? "" : `; ${escapeUnprintable(message)}`}${out}`;
     case "done-earlier":
       return `already ${action}ed, and not again${out}`;
     case "not-started":

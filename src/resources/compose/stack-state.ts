@@ -61,7 +61,11 @@ export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | 
   );
   const looping = containers.find((one) => isContainerCrashLooping(one, all));
   const hasContainer = (name: string): boolean => containers.some(({ service }) => service === name);
+  const failing = containers.filter(
+    (one) => isStopped(one) || one.health === "unhealthy" || isContainerCrashLooping(one, all),
+  );
   return {
+    failingParts: expected.filter((name) => !hasContainer(name) || failing.some(({ service }) => service === name)),
     isUp: containers.length > 0 && expected.every(hasContainer) && !containers.some(isStopped),
     isInactive: facts.stacks.engine !== "unreachable" && all.every(isStopped),
     isCrashLooping: looping !== undefined,

@@ -65,7 +65,7 @@ export const patch: ResourceType<PatchSpec> = {
   queries: (spec) => ({
     ...NO_QUERIES,
     paths: [receiptPath(spec), ...resultPaths(spec)].map((path) => ({ path, hash: false, entries: false })),
-    texts: [receiptPath(spec), differencesPath(spec), ...resultPaths(spec)],
+    texts: [receiptPath(spec), ...resultPaths(spec)],
     probes: [RUNNING_CODE_QUERY],
   }),
   observe: ({ spec }, facts) => ({ finished: Boolean(facts.paths.get(receiptPath(spec))?.found) }),
@@ -120,15 +120,11 @@ export const patch: ResourceType<PatchSpec> = {
     return names.length === 0 ? "" : `may restart ${abbreviateList(names)}`;
   },
   parcel: {
-    forVisit: (spec, { earlierResults = [], isResumed = false, differences = [] }) => ({
+    forVisit: (spec, { earlierResults = [], isResumed = false }) => ({
       ...spec,
       ...(spec.onlyTested && { earlierResults }),
-      attempt: { isResumed, differences },
+      attempt: { isResumed },
     }),
-    notedDifferences: ({ spec }, { texts }) => {
-      const bytes = texts.get(differencesPath(spec));
-      return bytes ? new TextDecoder().decode(bytes).split("\n") : null;
-    },
     patchResult: ({ spec }, facts) => readPatchResult(spec, facts),
     evidence: ({ spec }, facts) =>
       [...describeOldCode(spec, facts), ...receiptLines(spec, facts)].join("; ").slice(0, EVIDENCE_LENGTH),
@@ -174,8 +170,4 @@ function receiptLines(spec: PatchSpec, { texts }: NodeFacts): readonly string[] 
 
 function receiptPath({ receipt }: PatchSpec): string {
   return `${STATE_DIRECTORY}/${receipt}/done`;
-}
-
-function differencesPath({ receipt }: PatchSpec): string {
-  return `${STATE_DIRECTORY}/${receipt}/differences`;
 }

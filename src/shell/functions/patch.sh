@@ -42,14 +42,13 @@ rc_pa_patch() {
 }
 
 # Takes over from an attempt whose end no run has seen. Its timeout is reported now, because running into it again would outlast this run
-# too. Its list of differences stays, because what it broke would otherwise count as earlier drift.
+# too.
 rc_pa_resume() {
   if "$rc_pa_is_resumed"; then
     [ ! -e "$rc_pa_home/timeout" ] || rc_fail step-timeout "$(cat "$rc_pa_home/timeout")" || return 1
-    [ ! -e "$rc_pa_home/differences" ] || return 0
   fi
   rm -f "$rc_pa_home/timeout"
-  rc_store "$rc_pa_name/differences" "$rc_pa_differences" || rc_fail write-failed
+  mkdir -p -- "$rc_pa_home" || rc_fail write-failed
 }
 
 # Says which package hung. The next attempt then gives apt the chance to replace it, before dpkg runs the same script again.

@@ -9,16 +9,18 @@ rc_engine_is_up() {
   esac
 }
 
-# Prints the containers that are meant to stay. Those that remove themselves are jobs, and orchestrators and units manage their own.
-rc_list_running_containers() {
+# Prints "container ENGINE/NAME RESTART_POLICY PROJECT" for the containers that are meant to stay. Those that remove themselves are jobs,
+# and orchestrators and units manage their own.
+rc_describe_running_containers() {
   for rc_engine in docker podman; do
     command -v "$rc_engine" >/dev/null && rc_engine_is_up "$rc_engine" || continue
     timeout 20 "$rc_engine" ps -q --filter status=running 2>/dev/null |
-      xargs -r timeout 20 "$rc_engine" container inspect -f '{{.Name}} {{.HostConfig.AutoRemove}} {{json .Config.Labels}}' 2>/dev/null |
-      awk -v engine="$rc_engine" '{ name = $1; removes_itself = $2 }
+      xargs -r timeout 20 "$rc_engine" container inspect -f '{{.Name}} {{.HostConfig.AutoRemove}} {{or .HostConfig.RestartPolicy.Name "no"}}
+        {{- " "}}{{urlquery (or (index .Config.Labels "com.docker.compose.project") "-")}} {{json .Config.Labels}}' 2>/dev/null |
+      awk -v engine="$rc_engine" '{ name = $1; removes_itself = $2; policy = $3; project = $4 }
         removes_itself == "false" && name !~ /-infra$/ &&
         !/"(io\.kubernetes\.pod\.name|com\.docker\.swarm\.task\.id|com\.hashicorp\.nomad\.alloc_id|com\.amazonaws\.ecs\.task-arn)"/ &&
-        !/"PODMAN_SYSTEMD_UNIT"|"com\.docker\.compose\.oneoff":"True"/ { sub(/^\//, "", name); print engine "/" name }'
+        !/"PODMAN_SYSTEMD_UNIT"|"com\.docker\.compose\.oneoff":"True"/ { sub(/^\//, "", name); print "container", engine "/" name, policy, project }'
   done
 }
 

@@ -3,7 +3,7 @@
 # PROGRAM: runs an awk program for each unit that the input names, with its properties in unit[NAME].
 rc_describe_units() {
   grep -v -e / -e '^$' | xargs -r -d '\n' timeout 20 systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,TriggeredBy,Type,FragmentPath \
-    -p DropInPaths,Requires,BindsTo,PartOf,WantedBy,RequiredBy,Where,NRestarts,ConditionTimestampMonotonic,ActiveEnterTimestampMonotonic -- |
+    -p RemainAfterExit,DropInPaths,Requires,BindsTo,PartOf,WantedBy,RequiredBy,Where,NRestarts,ConditionTimestampMonotonic,ActiveEnterTimestampMonotonic -- |
     awk -v RS= -F '\n' -v uptime="$(cut -d ' ' -f 1 /proc/uptime)" -v stable=5 '{
       split("", unit)
       for (at = 1; at <= NF; at++) unit[substr($at, 1, index($at, "=") - 1)] = substr($at, index($at, "=") + 1)
@@ -29,7 +29,7 @@ rc_list_running_units() {
     } else if (unit["TriggeredBy"] == "" && unit["Type"] !~ /^(squashfs|nsfs|fuse\.(portal|gvfsd-fuse))$/ && unit["Where"] !~ /\/(merged|rootfs|shm)$/ &&
       unit["Where"] !~ /^\/($|(dev|proc|run|sys|snap|tmp|var\/snap|var\/lib\/(docker|containerd|containers|kubelet|lx[cd]|lxcfs|incus|nfs))(\/|$))/)
       print unit["Id"]'
-  rc_list_running_containers
+  rc_describe_running_containers | cut -d ' ' -f 2
 }
 
 # SINCE: waits until the services of its input that started after this uptime have run for a few seconds, in which they may still crash.

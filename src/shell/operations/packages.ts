@@ -72,10 +72,7 @@ export const PACKAGE_OPERATIONS = {
   "patch-packages": {
     shell: patchPackages,
     functions: [PACKAGE_FUNCTIONS, UNIT_FUNCTIONS, STEP_FUNCTIONS, PATCH_FUNCTIONS],
-    simulate: (node, { receipt, attempt }) => {
-      const notes = `${STATE_DIRECTORY}/${receipt}/differences`;
-      if (!attempt?.isResumed || node.files.get(notes) === undefined)
-        simulatedFiles.putFile(node, notes, `${attempt?.differences.join("\n") ?? ""}\n`);
+    simulate: (node, { receipt }) => {
       const inventory = [...node.packages.values()].map(({ name, version }) => `${name}=${version}\n`);
       simulatedFiles.putFile(node, `${STATE_DIRECTORY}/${receipt}/after`, inventory.join(""));
       simulatedFiles.putFile(node, `${STATE_DIRECTORY}/${receipt}/done`, "simulated\n");

@@ -35,7 +35,7 @@ export const patchPackages: OperationBlock<"patch-packages"> = (operation) => {
   return `${defineServices(restarts)}
 rc_pa_restarts=${restarts.length > 0} rc_pa_may_reboot=${mayReboot} rc_pa_may_restart=${operation.restarts !== undefined}
 rc_pa_autoremove=${autoremove?.scope ?? "never"} rc_pa_declared_packages=${quoteWords(autoremove?.declared.join(" ") ?? "")}
-rc_pa_is_resumed=${attempt?.isResumed ?? false} rc_pa_differences=${quoteWords(attempt?.differences.join("\n") ?? "")}
+rc_pa_is_resumed=${attempt?.isResumed ?? false}
 rc_pa_patch ${quoteWords(receipt, tested, updates, ...exclude)}`;
 };
 

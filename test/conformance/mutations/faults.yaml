@@ -334,3 +334,14 @@
   file: src/shell/write-order.ts
   find: rc_flush_records || rc_report_unflushed
   replace: ":"
+- name: broken-role-is-not-restored
+  search: a role that breaks another
+  file: src/engine/isolation/restore-neighbors.ts
+  find: "const MAX_ROUNDS = 3;"
+  replace: "const MAX_ROUNDS = 0;"
+- name: killed-run-forgets-the-baseline
+  test: test/unit/engine/visit/isolation.test.ts
+  title: the run after a killed one
+  file: src/plan/isolation/baseline-notes.ts
+  find: earlier?.result !== "begun" ||
+  replace: earlier === undefined || true ||

@@ -24,7 +24,9 @@ export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): strin
         return [...(waits ? [] : groups), ...repairs.flatMap((repair) => repair.groups)];
       })
       .flatMap((group) => (group.nodes.includes(node) ? group.items : []));
-    return steps.flatMap(({ role, resource, operations }) => {
+    return steps.flatMap(({ role, resource, operations, phase }) => {
+      // Bringing back what a change broke in another role is part of the rollback that its plan promised.
+      if (phase === "rollback") return [];
       const shown = items.filter(
         (item) =>
           item.role === role.replace(RELEASED_ROLE_PREFIX, "") &&

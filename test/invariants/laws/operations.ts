@@ -66,6 +66,8 @@ export type Kind =
   | "renames"
   | "freezes"
   | "promotions"
+  /** A version of a that overwrites the file of b. */
+  | "spoilers"
   /** The clock of a fleet with a recurring parcel, its failures and its signals. */
   | "clock"
   | "rounds";
@@ -93,6 +95,9 @@ export function operationsOf(fleet: Declared): readonly Operation[] {
     ...(fleet.options.includes("gated") ? roles.map(promotion) : []),
     ...(hasDrains(fleet) ? [...drainOperations(roles[0]), ...FREEZE_OPERATIONS] : []),
     ...(fleet.options.includes("gated") ? gatedOperations(fleet) : []),
+    ...(fleet.options.includes("crowded")
+      ? [of("spoilers", "spoiling a", (world) => editRole(world, "a", "spoils"))]
+      : []),
   ];
 }
 

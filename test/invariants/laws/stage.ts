@@ -74,6 +74,11 @@ export const SEARCHES: readonly NamedSearch[] = [
   search("mistyped age secrets", "n1 | a | healthy secret age", "runs secrets health", 3, 20),
   search("file secrets in interrupted runs", "n1 | a | healthy secret file", "runs secrets killed", 3, 20),
   search("two roles that share a secret", "n1 | a b | healthy secret paired", "runs secrets killed", 2, 20),
+  search("a role that breaks another", "n1 n2 | a b | crowded", "runs spoilers versions signals", 3, 20),
+  after(
+    "spoiling a",
+    search("a role that breaks another in killed runs", "n1 | a b | crowded", "runs killed signals", 3, 20),
+  ),
   search("rounds and a moved clock", "n1 n2 | a | recurring", "runs clock rounds", 4, 20),
   after(
     "a night passes, reconcile",

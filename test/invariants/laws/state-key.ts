@@ -113,7 +113,7 @@ function reportsOf({ reports }: ObservedState): unknown[] {
 function named(text: string): string {
   const names = new Map<string, string>();
   return text.replace(
-    /[0-9a-f]{32,64}|\b[0-9a-f]{12}\b|(?<=(good|fails|cuts|picky|dies|sick|skips|wrecks|token|wrong)-)\d+/g,
+    /[0-9a-f]{32,64}|\b[0-9a-f]{12}\b|(?<=(good|fails|cuts|picky|dies|sick|skips|wrecks|spoils|token|wrong)-)\d+/g,
     (word) => {
       const name = names.get(word) ?? `#${names.size}`;
       names.set(word, name);

@@ -1,3 +1,5 @@
+import { groupBy } from "../../../kit/group-by.ts";
+import { abbreviateList } from "../../../kit/text.ts";
 import { rolloutId } from "../../../model/unit.ts";
 import { allowedSignals } from "../../../plan/fleet/allowed-signals.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
@@ -16,7 +18,12 @@ export function mergeSummaryRow(plan: UnitPlan): MergeRow {
   const causes = new Set(
     plan.cells.flatMap((cell) => (cell.state === "pending" && cell.reason === "secret-changed" ? cell.detail : [])),
   );
-  const detail = [status, ...[...causes].filter((cause) => !status.includes(cause))].filter(Boolean).join("; ");
+  const stopped = [...groupBy([...(plan.rollout?.stopped ?? [])], ([, text]) => text)].map(
+    ([text, own]) => `on ${abbreviateList(own.map(([node]) => node))}, ${text}`,
+  );
+  const detail = [status, ...[...causes].filter((cause) => !status.includes(cause)), ...stopped]
+    .filter(Boolean)
+    .join("; ");
   return {
     unit,
     standing,

@@ -13,8 +13,9 @@ import { NIGHTLY, recurringFiles } from "./recurring-parcel.ts";
  * `sick` fails the role's health check.
  * `skips` does too, and has a command without `undo` that an earlier step makes unnecessary.
  * `wrecks` fails the check too, which keeps failing after the file is restored.
+ * `spoils` overwrites the file of the role b, with a command that has an `undo`.
  */
-export type Operation = "good" | "fails" | "cuts" | "picky" | "dies" | "sick" | "skips" | "wrecks";
+export type Operation = "good" | "fails" | "cuts" | "picky" | "dies" | "sick" | "skips" | "wrecks" | "spoils";
 
 export interface RoleRequest {
   readonly version: number;
@@ -66,6 +67,7 @@ const FLEET_OPTIONS = [
   "windowed",
   "hours",
   "checked",
+  "crowded",
 ] as const;
 type FleetOption = (typeof FLEET_OPTIONS)[number];
 
@@ -202,6 +204,7 @@ const COMMANDS: Readonly<Record<Operation, string | null>> = {
   sick: null,
   skips: null,
   wrecks: null,
+  spoils: null,
 };
 
 /** Returns the file fragments that the unit kind defines for this version, in order. */

@@ -1,5 +1,6 @@
 import { STATE_DIRECTORY } from "../../../../src/model/node/state-directory.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode, SimulatedCommandResult } from "../../../../src/simulation/memory-node.ts";
 import { effectOf, pathOf, SECRET_VALUE, secretPathOf } from "./declared.ts";
 
@@ -11,11 +12,15 @@ export function program(node: MemoryNode, run: string): SimulatedCommandResult |
   if (version?.startsWith(" fails")) return { exitCode: 127, output: "no such command" };
   if (direction === "take out") node.values.set(drainKey(drained), "out");
   if (direction === "put back") node.values.delete(drainKey(drained));
+  if (run === "spoil b") putFile(node, pathOf("b"), SPOILED);
+  if (run.startsWith("rm /srv/")) node.files.remove(run.slice("rm ".length));
   const [, role, other = role] = /^pg_isready -d (\w+)(?: -U (\w+))?$/.exec(run) ?? [];
   if (role !== undefined && effectOf(textAt(node, pathOf(role))) === "wrecks") node.values.set(wreckKey(role), "yes");
   if (role !== undefined) return isHealthy(node, role, other) ? undefined : failure(node);
   return run === "false" ? failure(node) : undefined;
 }
+
+export const SPOILED = "overwritten";
 
 export const drainKey = (node: string): string => `drained ${node}`;
 

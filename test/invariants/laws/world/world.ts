@@ -24,6 +24,7 @@ import { greenRunWithDrains, unavailabilityCausedBy } from "../availability.ts";
 import { type FileTexts, fileTexts, losses } from "../conservation.ts";
 import { changesDuringFreeze } from "../freezes.ts";
 import { dishonestRollbacks, healthyRoles, repairWrecks } from "../honest-rollbacks.ts";
+import { spoiledNodes, spoiledRoles } from "../isolation.ts";
 import { forgetRetiredBackends, Restoration } from "../restoration.ts";
 import { finishedRounds, NO_ROUNDS, roundsAfterCommand, roundsAfterSignal, startsOutsideWindow } from "../rounds.ts";
 import { leaks } from "../secrecy.ts";
@@ -60,7 +61,7 @@ export class World {
   rounds = NO_ROUNDS;
   /** The violations of the laws that are checked after each command. */
   breaches: readonly {
-    readonly law: "honesty" | "restoration" | "conservation" | "secrecy" | "availability" | "containment";
+    readonly law: "honesty" | "restoration" | "conservation" | "secrecy" | "availability" | "containment" | "isolation";
     readonly what: string;
   }[] = [];
   /** The texts and secret values that an operator has promoted. */
@@ -159,7 +160,9 @@ export class World {
       runReconcile({ ...ports, interrupted: () => this.isInterrupted }, options),
     );
     this.#note("availability", [...greenRunWithDrains(this), ...startsOutsideWindow(this)]);
-    if (isPlain && result?.exitCode !== 2) this.#note("restoration", this.restoration.settle(this));
+    if (!isPlain || result?.exitCode === 2) return result;
+    this.#note("restoration", this.restoration.settle(this));
+    if (this.declared.options.includes("crowded")) this.#note("isolation", spoiledRoles(this));
     return result;
   }
 
@@ -260,6 +263,7 @@ export class World {
   }
 
   #checkCommand(before: FileTexts, isDisturbed: boolean): void {
+    if (isDisturbed) this.changed = new Set([...this.changed, ...spoiledNodes(this).map((node) => `${node} b`)]);
     if (this.declared.options.includes("balanced")) forgetRetiredBackends(this);
     if (this.told.changes.length > 0) this.#note("conservation", losses(this, before, isDisturbed));
     if (this.declared.options.includes("secret")) this.#note("secrecy", leaks(this));

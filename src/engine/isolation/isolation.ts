@@ -1,0 +1,196 @@
+import type { Baseline, ClosedAddress } from "../../model/node/baseline.ts";
+import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import { ownerOf, parseUnit, unitOfOwner } from "../../model/unit.ts";
+import { isSecretChange } from "../../observed/recorded-items.ts";
+import { compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
+import { noteLostResources, wasLost } from "../../plan/drift/lost-resources.ts";
+import { baselineName, faultsNotedAs, planBaseline, REVOKES_ACCESS } from "../../plan/isolation/baseline-notes.ts";
+import { earlierFaultsOf, faultsOf } from "../../plan/isolation/faults.ts";
+import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
+import type { DriftIgnoreMatcher } from "../../plan/status/ignored-drift.ts";
+import { assetsOf } from "../../resources/assets.ts";
+import { declaredServices, startedServices } from "../../resources/declared-services.ts";
+import { resourceType } from "../../resources/index.ts";
+import {
+  baselineLossesQuery,
+  readClosedAddresses,
+  readStoppedProcesses,
+  readStoredBaseline,
+} from "../../shell/baseline/baseline.ts";
+import type { Assignment, Unit } from "../../units/contract.ts";
+import type { NodeWork } from "../node/node-work.ts";
+import { type ObservedNode, observeNode } from "../node/observe-node.ts";
+import type { RunContext } from "../node/run-context.ts";
+import { findDeployedRoles, type Neighbors } from "./neighbors.ts";
+
+export interface IsolatedVisit {
+  readonly unit: Unit;
+  /** The other units of a joint visit. */
+  readonly others?: readonly Unit[];
+  readonly digest: string;
+  /** The result of the unit's previous visit to the node. */
+  readonly earlier: Marker | undefined;
+  readonly neighbors: Neighbors | undefined;
+  /** The node with all of its units. */
+  readonly whole: NodeWork;
+  readonly ignores: DriftIgnoreMatcher;
+}
+
+/** Knows what worked on a node before a visit, and finds what no longer does. It serves visits of every purpose. */
+export class Isolation {
+  /** The node before the visit. Requests that start from it store the baseline, and read what the comparison needs. */
+  readonly before: ObservedNode;
+  readonly baseline: Baseline;
+  readonly unit: Unit;
+  readonly revokesAccess: boolean;
+  readonly #visit: IsolatedVisit;
+  readonly #guarded: readonly Assignment[];
+  readonly #tolerated: ReadonlySet<string>;
+  /** The roles that need a secret's new value. */
+  readonly #rotating: ReadonlySet<string>;
+
+  /** The node is read again only if a waiting change drops something that the deployed version declares. */
+  static async begin(before: ObservedNode, visit: IsolatedVisit, run: RunContext): Promise<Isolation> {
+    const { unit, others = [], whole, neighbors } = visit;
+    const own = new Set(unit.restart ? [] : [unit, ...others].map(({ id }) => ownerOf(id)));
+    const { roles, queries } = await findDeployedRoles(before, whole, own, neighbors);
+    // A role may replace what a parcel did, but a parcel must not undo anything.
+    const isGuarded = (one: Assignment): boolean => parseUnit(one.unit)?.kind !== "role" && !own.has(one.name);
+    const rest = unit.repeats || unit.restart ? [] : whole.roles.filter(isGuarded);
+    const again = queries === null ? null : await observeNode({ ...before.work, queries }, run);
+    return new Isolation(again?.kind === "observed" ? again.observed : before, [...roles, ...rest], visit, run);
+  }
+
+  private constructor(before: ObservedNode, guarded: readonly Assignment[], visit: IsolatedVisit, run: RunContext) {
+    const { unit, digest, earlier } = visit;
+    const { work, facts, startedAt } = before;
+    this.unit = unit;
+    this.#visit = visit;
+    this.#guarded = guarded;
+    const found = this.compare(before);
+    this.#rotating = new Set(found.flatMap(({ role, item }) => (isSecretChange(item) ? role.name : [])));
+    const lost = noteLostResources([], earlier, digest).instances;
+    const faults = found.flatMap((entry) => (wasLost(entry, lost) ? [] : earlierFaultsOf(entry, facts)));
+    const listsAddresses = unit.restart !== undefined || unit.yieldsToRoles === true || unit.reboot !== "never";
+    const name = baselineName(unit);
+    const { bootId } = facts.identity;
+    const attempt = { digest, earlier, runId: run.runId, bootId, startedAt, answersForBoot: listsAddresses };
+    const revokes = !unit.restart && before.entries.some(revokesAccess);
+    const notes = planBaseline(faults, readStoredBaseline(name, facts), { ...attempt, revokes });
+    this.revokesAccess = notes.notes.includes(REVOKES_ACCESS);
+    this.baseline = { ...notes, name, listsAddresses };
+    this.#tolerated = faultsNotedAs("tolerated", notes);
+    const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [baselineLossesQuery(name)] }]);
+    this.before =
+      work.node.os === "linux" ? { ...before, work: { ...work, queries, baseline: this.baseline } } : before;
+  }
+
+  /** The units that the visit answers for. A role that has got its new version meanwhile was judged by its own visit. */
+  get guarded(): readonly Assignment[] {
+    const markers = this.#visit.neighbors?.markers() ?? [];
+    const isReplaced = ({ unit, digest }: Assignment): boolean =>
+      markers.some((one) => one.unit === unit && (one.proved?.digest ?? digest) !== digest);
+    return this.#guarded.filter((role) => !isReplaced(role));
+  }
+
+  /**
+   * Compares the node with the guarded units. Each resource is judged by itself, without the restarts that others cause,
+   * and no finding delivers a secret's new value.
+   */
+  compare({ work, facts, finishedAt }: ObservedNode): readonly DriftEntry[] {
+    const { guarded } = this;
+    const earlier = guarded.filter((role) => !this.#visit.whole.roles.includes(role));
+    const compared = {
+      host: work.node.name,
+      facts,
+      at: finishedAt,
+      everyRole: [...work.everyRole, ...earlier],
+      appliedRoles: new Set(guarded.map(({ name }) => name)),
+    };
+    const observing = guarded.map((role) => ({ ...role, mode: "observe", isPinned: true }) as const);
+    const byName = new Map(guarded.map((role) => [role.name, role]));
+    return compareNode(observing, compared)
+      .entries.filter((entry) => this.#isJudged(entry))
+      .map((entry) => ({ ...entry, role: byName.get(entry.role.name) ?? entry.role }));
+  }
+
+  /** The visit of a role does not run the slow checks of others until it is confirmed. */
+  #isJudged({ resource, item }: DriftEntry): boolean {
+    const { unit, whole, ignores } = this.#visit;
+    if (unit.repeats && !unit.restart && resourceType(resource.spec.type).hasUnknownEffects) return false;
+    return ignores(whole.node.name, item) === undefined;
+  }
+
+  /** Returns the resources that have a fault which they did not have before. */
+  findBroken(after: ObservedNode): readonly DriftEntry[] {
+    return this.compare(after).filter(
+      (entry) => faultsOf(entry, after.facts).some((fault) => !this.#tolerated.has(fault)) && !this.#isPlanned(entry),
+    );
+  }
+
+  /** Returns whether the resource moves to the visited role, or is removed by it, as the plan has shown. */
+  #isPlanned({ role, resource }: DriftEntry): boolean {
+    if (!this.unit.repeats || this.#visit.whole.roles.some((one) => one === role)) return false;
+    const assets = assetsOf(resource);
+    const declares = ({ resources }: Assignment): boolean =>
+      resources.some((one) => assetsOf(one).some((asset) => assets.includes(asset)));
+    const { roles, everyRole } = this.before.work;
+    return roles.some(declares) && !everyRole.some((one) => one.name === role.name && declares(one));
+  }
+
+  /** Returns whether this run still applies a change of the resource's role. Without a planner, any waiting change may be due. */
+  isDue({ role }: DriftEntry): boolean {
+    const { neighbors, whole, unit } = this.#visit;
+    if (!unit.repeats || unit.restart) return false;
+    const waits = !whole.roles.some((one) => one === role) || this.#rotating.has(role.name);
+    return waits && (neighbors?.isDue(unitOfOwner(role.name)) ?? true);
+  }
+
+  /** Returns whether the resource's role still declares it on main. */
+  isStillDeclared({ role, resource }: DriftEntry): boolean {
+    const main = this.#visit.whole.roles.find(({ name }) => name === role.name);
+    return main?.resources.some(({ spec }) => spec.id === resource.spec.id) === true;
+  }
+
+  /** Returns the addresses that the guarded services, or their parts, no longer listen on. */
+  findClosedAddresses({ work, facts }: ObservedNode): readonly ClosedAddress[] {
+    if (!this.baseline.listsAddresses || !this.#isStored(facts)) return [];
+    const isJudged = ({ spec }: Assignment["resources"][number]): boolean =>
+      this.#visit.ignores(work.node.name, { resource: { type: spec.type, id: spec.id } }) === undefined;
+    const resources = this.guarded.flatMap((role) => role.resources.filter(isJudged));
+    const keys = startedServices({ resources }).map(({ key }) => key);
+    const units = unitNames(keys, facts);
+    return readClosedAddresses(this.baseline.name, facts).filter(({ unit }) => units.has(unit));
+  }
+
+  /** Names the services and containers that have stopped although no unit declares or removes them, and the closed addresses. */
+  findStopped({ work, facts }: ObservedNode): readonly string[] {
+    const { name } = this.baseline;
+    if (!this.#isStored(facts)) return [];
+    const removed = this.before.entries.flatMap(({ resource, finding }) => (finding.verb === "noop" ? [] : resource));
+    const services = [...work.roles, ...this.#guarded, { resources: removed }].flatMap(declaredServices);
+    const keys = services.map(({ key }) => key);
+    const units = new Set([...unitNames(keys, this.before.facts), ...unitNames(keys, facts)]);
+    // A patch and a reboot have stricter rules of their own for services and containers.
+    const isStrict = this.unit.yieldsToRoles === true || this.unit.restart?.role === null;
+    const processes = readStoppedProcesses(name, facts);
+    const stopped = (isStrict ? [] : processes).filter(
+      (one) => !units.has(one.name) && !services.some(({ stack }) => stack?.name === one.stack),
+    );
+    const closed = readClosedAddresses(name, facts).filter(
+      ({ unit, isAssigned }) => !(units.has(unit) && isAssigned) && !processes.some((one) => one.name === unit),
+    );
+    return [...stopped.map((one) => one.name), ...closed.map(({ unit, address }) => `${unit} on ${address}`)];
+  }
+
+  /** The node still has an older baseline if no request of this visit has run. */
+  #isStored(facts: ObservedNode["facts"]): boolean {
+    return readStoredBaseline(this.baseline.name, facts)?.id === this.baseline.id;
+  }
+}
+
+/** Adds the real names of aliases, and the parts of units that group others. */
+function unitNames(keys: readonly string[], { units }: ObservedNode["facts"]): ReadonlySet<string> {
+  return new Set(keys.flatMap((key) => [key, units.get(key)?.id ?? key, ...(units.get(key)?.parts ?? [])]));
+}

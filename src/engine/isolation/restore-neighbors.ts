@@ -1,0 +1,121 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { OUTCOMES } from "../../model/node/node-outcome.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
+import { planSteps } from "../../plan/drift/steps.ts";
+import { withLostFaults } from "../../plan/isolation/baseline-notes.ts";
+import { faultsOf, isDown } from "../../plan/isolation/faults.ts";
+import { declaredService } from "../../resources/declared-services.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
+import { compareWithFacts, type ObservedNode, withoutChanges } from "../node/observe-node.ts";
+import type { RunContext } from "../node/run-context.ts";
+import { applySteps, type ConvergeResult } from "../visit/converge-node.ts";
+import { savedCopiesOfRun } from "../visit/reported-copies.ts";
+import { waitAfterRollback } from "../visit/waits.ts";
+import { confirmDamage } from "./confirm-damage.ts";
+import { describeBroken } from "./describe-damage.ts";
+import type { Isolation } from "./isolation.ts";
+
+type Ended = Pick<ConvergeResult, "outcome" | "after" | "saved" | "isUnreachable">;
+
+/** A stack may need its engine first, and a restored file makes the restart of its service due. */
+const MAX_ROUNDS = 3;
+
+/**
+ * Ends a failed visit. After a rollback it brings back what the change broke in other roles, and otherwise it names what
+ * stays broken.
+ */
+export async function restoreNeighbors<Result extends Ended>(
+  ended: Result,
+  isolation: Isolation | null,
+  run: RunContext,
+): Promise<Result> {
+  const { outcome, after } = ended;
+  const { good, open } = OUTCOMES[outcome.outcome];
+  if (isolation === null || after === null || ended.isUnreachable || good || open) return ended;
+  const broken = isolation.findBroken(after).filter(isOfRole);
+  if (broken.length === 0) return ended;
+  if (outcome.outcome !== "rolled-back") {
+    // A parcel has its own message and advice for a conflict.
+    if (!isolation.unit.repeats) return ended;
+    const message = `${outcome.message}; still broken: ${describeBroken(broken)}`;
+    return { ...ended, outcome: { ...outcome, message }, after: await noteLost(broken, after, isolation, run) };
+  }
+  const repaired = await repair(after, isolation, run);
+  const left = await confirmDamage(isolation, repaired.after, run, isOfRole);
+  const restored = { ...ended, after: left.after, saved: [...(ended.saved ?? []), ...repaired.saved] };
+  if (left.broken.length === 0) return restored;
+  const message = `restored, still broken: ${describeBroken(left.broken)}; the change had failed with: ${outcome.message}`;
+  return {
+    ...restored,
+    outcome: { ...outcome, outcome: "failed-rollback", message },
+    after: await noteLost(left.broken, left.after, isolation, run),
+  };
+}
+
+/** Health checks have their own rules after a rollback, and a parcel is never repeated unasked. */
+function isOfRole({ resource: { spec } }: DriftEntry): boolean {
+  return !isHealthCheck(spec) && resourceType(spec.type).parcel === undefined;
+}
+
+/** Acts only on what the visit broke, so that earlier manual changes stay. */
+async function repair(
+  first: ObservedNode,
+  isolation: Isolation,
+  run: RunContext,
+): Promise<{ readonly after: ObservedNode } & Required<Pick<Ended, "saved">>> {
+  const saved = new Map<string, ReturnType<typeof savedCopiesOfRun>[number]>();
+  const tried = new Set<DriftEntry["resource"]>();
+  let after = first;
+  for (let round = 0; round < MAX_ROUNDS; round++) {
+    const { work, facts } = after;
+    const broken = isolation.findBroken(after).filter((entry) => isRestorable(entry) && !tried.has(entry.resource));
+    const triggered = isolation
+      .compare(after)
+      .filter((entry) => hasPendingRestart(entry, facts) && !hasPendingRestart(entry, isolation.before.facts))
+      .filter(
+        (entry) => !isDown(entry, isolation.before.facts) && !broken.some((one) => one.resource === entry.resource),
+      );
+    const due = [...broken, ...triggered];
+    const steps = planSteps(due, isolation.guarded, facts).steps.map((step) => ({ ...step, phase: "rollback" }));
+    if (steps.length === 0) break;
+    for (const { resource } of broken) tried.add(resource);
+    const roles = isolation.guarded.filter((role) => due.some((entry) => entry.role === role));
+    const wait = waitAfterRollback({ ...after, work: { ...work, roles, dependentRoles: [] } });
+    // The steps of other roles may handle secrets.
+    const done = await applySteps(
+      withoutChanges({ ...after, work: { ...work, confidential: true } }),
+      steps,
+      run,
+      wait,
+    );
+    if (done.kind === "failure") break;
+    for (const copy of savedCopiesOfRun(done.after.facts, run.runId)) saved.set(copy.path, copy);
+    after = compareWithFacts(work, done.after.facts, done.after.startedAt, done.after.finishedAt);
+  }
+  return { after, saved: [...saved.values()] };
+}
+
+/** Nobody has reviewed another run of a command, which may be a migration. */
+function isRestorable(entry: DriftEntry): boolean {
+  const { finding, resource } = entry;
+  if (finding.verb === "noop" || finding.verb === "run") return false;
+  return isOfRole(entry) && !resourceType(resource.spec.type).hasUnknownEffects;
+}
+
+function hasPendingRestart({ resource }: DriftEntry, { pending }: NodeFacts): boolean {
+  return pending.has(declaredService(resource.spec)?.key ?? "");
+}
+
+/** Without this note, a retry would take the damage for earlier drift, and the rollout would go on to the next node. */
+async function noteLost(
+  broken: readonly DriftEntry[],
+  after: ObservedNode,
+  isolation: Isolation,
+  run: RunContext,
+): Promise<ObservedNode> {
+  const faults = broken.flatMap((entry) => faultsOf(entry, after.facts));
+  const work = { ...after.work, baseline: withLostFaults(isolation.baseline, faults) };
+  const done = await applySteps(withoutChanges({ ...after, work }), [], run);
+  return done.kind === "failure" ? after : compareWithFacts(work, done.after.facts, after.startedAt, run.clock.now());
+}

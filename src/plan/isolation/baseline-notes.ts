@@ -1,0 +1,74 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import type { Baseline } from "../../model/node/baseline.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import type { Unit } from "../../units/contract.ts";
+import { changeNote } from "../drift/stored-attempts.ts";
+
+// The notes of a baseline are words of the form KIND:HASH.
+//
+//     change       identifies the change, which is the same for each attempt at it
+//     run, boot    the run that wrote the notes, and the node's boot at that time
+//     tolerated    a fault that the node had before the change
+//     lost         a fault that a failed attempt has left, and that a retry must find repaired
+
+/** Notes that the change takes access away, which a later attempt can no longer see. */
+export const REVOKES_ACCESS = "revokes:access";
+
+export interface BaselineAttempt {
+  readonly digest: string;
+  /** The result of the unit's previous visit to the node. */
+  readonly earlier: Marker | undefined;
+  readonly runId: string;
+  readonly bootId: string | null;
+  readonly startedAt: Date;
+  /** Whether the visit answers for what a boot loses. Otherwise another boot means that the power has failed. */
+  readonly answersForBoot: boolean;
+  readonly revokes: boolean;
+}
+
+type Notes = Pick<Baseline, "id" | "notes">;
+
+/** Parcels and restarts come and go, so each kind shares one name, and their files do not accumulate on a node. */
+export function baselineName({ id, kind, repeats, restart }: Unit): string {
+  if (restart !== undefined) return restart.role === null ? "reboot" : "restart";
+  return repeats ? id : kind;
+}
+
+/** Decides which of the `faults` that a node has now are not the doing of this change, or of an earlier attempt at it. */
+export function planBaseline(faults: readonly string[], stored: Notes | null, attempt: BaselineAttempt): Notes {
+  const { digest, earlier, runId, bootId, startedAt } = attempt;
+  const change = changeNote(digest, earlier);
+  const isRetry = earlier?.digest === digest && earlier.result !== "converged" && stored?.notes.includes(change);
+  const lost = faultsNotedAs("lost", isRetry ? stored : null);
+  const continued = isRetry && stored !== null && wasInterrupted(stored, attempt) ? stored : null;
+  const tolerated = continued ? [...faultsNotedAs("tolerated", continued)] : faults.filter((one) => !lost.has(one));
+  return {
+    id: continued?.id ?? hashOf(`${runId} ${digest} ${startedAt.toISOString()}`),
+    notes: [
+      change,
+      `run:${hashOf(runId)}`,
+      `boot:${hashOf(bootId ?? "")}`,
+      ...(attempt.revokes || (isRetry && stored?.notes.includes(REVOKES_ACCESS)) ? [REVOKES_ACCESS] : []),
+      ...tolerated.map((fault) => `tolerated:${fault}`),
+      ...[...lost].map((fault) => `lost:${fault}`),
+    ],
+  };
+}
+
+/** A run may have been killed before it reached the node. The notes then belong to an older visit, unless that was killed too. */
+function wasInterrupted({ notes }: Notes, { earlier, bootId, answersForBoot }: BaselineAttempt): boolean {
+  if (earlier?.result !== "begun" || !(answersForBoot || notes.includes(`boot:${hashOf(bootId ?? "")}`))) return false;
+  return earlier.failures > 0 || notes.includes(`run:${hashOf(earlier.run_id)}`);
+}
+
+export function faultsNotedAs(kind: "tolerated" | "lost", baseline: Notes | null): ReadonlySet<string> {
+  return new Set(baseline?.notes.flatMap((note) => (note.startsWith(`${kind}:`) ? note.slice(kind.length + 1) : [])));
+}
+
+export function withLostFaults(baseline: Baseline, faults: readonly string[]): Baseline {
+  return { ...baseline, notes: [...new Set([...baseline.notes, ...faults.map((fault) => `lost:${fault}`)])] };
+}
+
+function hashOf(text: string): string {
+  return sha256Hex(text).slice(0, 12);
+}

@@ -1,0 +1,55 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { declaredService } from "../../resources/declared-services.ts";
+import type { DriftEntry } from "../drift/drift.ts";
+import { WITHHELD } from "../drift/withheld.ts";
+
+// A fault is one thing that is wrong with a resource. A service that already differed can still go down, and so can one
+// container of a stack in which another is stopped, so each of those is a fault of its own.
+
+/** These reasons say that a service has work waiting, and not that it has stopped working. */
+const PENDING_REASONS: ReadonlySet<string> = new Set([
+  "restart-due",
+  "reload-due",
+  "enablement-due",
+  "daemon-reload-needed",
+  "source-not-loaded",
+  "unverified",
+]);
+
+const DIFFERS = "differs";
+
+/** Returns the faults that a later visit is not blamed for. A service that keeps crashing is down even while it runs. */
+export function earlierFaultsOf(entry: DriftEntry, facts: NodeFacts): readonly string[] {
+  const state = declaredService(entry.resource.spec)?.state(facts);
+  const isUnstable = state?.isCrashLooping === true || isDown(entry, facts);
+  return isUnstable ? [faultKey(entry, DIFFERS), ...outagesOf(entry, facts)] : faultsOf(entry, facts);
+}
+
+/** Returns a key for each fault of a resource. A job ends by itself, so it has none. */
+export function faultsOf(entry: DriftEntry, facts: NodeFacts): readonly string[] {
+  const { severity, reasons } = entry.finding;
+  const service = declaredService(entry.resource.spec);
+  if (service?.state(facts)?.isJob) return [];
+  if (isDown(entry, facts)) return outagesOf(entry, facts);
+  if (severity === "warn" && !reasons.includes(WITHHELD)) return [];
+  // A service that has stayed up while it was watched has recovered, however often it was restarted before.
+  const isWorking = reasons.includes("crash-loop") || reasons.every((reason) => PENDING_REASONS.has(reason));
+  return service !== null && isWorking ? [] : [faultKey(entry, DIFFERS)];
+}
+
+/** Returns whether the resource is a service that should run, and does not. */
+export function isDown({ resource }: Pick<DriftEntry, "resource">, facts: NodeFacts): boolean {
+  const service = declaredService(resource.spec);
+  const state = service?.isStarted ? service.state(facts) : null;
+  return state !== null && (!state.isUp || state.crashed !== null);
+}
+
+function outagesOf(entry: DriftEntry, facts: NodeFacts): readonly string[] {
+  const parts = declaredService(entry.resource.spec)?.state(facts)?.failingParts ?? [];
+  return (parts.length === 0 ? [""] : parts).map((part) => faultKey(entry, `down ${part}`));
+}
+
+function faultKey({ role, resource }: DriftEntry, fault: string): string {
+  return sha256Hex(`${role.name} ${(resource.shown ?? resource).spec.id} ${fault}`).slice(0, 12);
+}

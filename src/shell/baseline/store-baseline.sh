@@ -1,0 +1,35 @@
+# NAME ID NOTES LISTS_ADDRESSES: stores a baseline. What runs is listed only before the first request with this id.
+rc_store_baseline() {
+  rc_baseline=$rc_state/baseline-$1 rc_baseline_id=''
+  [ ! -e "$rc_baseline.notes" ] || read -r rc_baseline_id _ <"$rc_baseline.notes"
+  if [ "$rc_baseline_id" != "$2" ]; then
+    {
+      # systemd keeps a link for each active unit, so that listing them starts no process.
+      for rc_link in /run/systemd/units/invocation:*.service; do
+        [ ! -L "$rc_link" ] || [ -e "/run/systemd/transient/${rc_link#*:}" ] || printf 'unit %s\n' "${rc_link#*:}"
+      done
+      rc_describe_running_containers
+      if "$4"; then rc_list_fixed_addresses; fi
+    } >"$rc_baseline.running" 3>&- 9>&-
+  fi
+  printf '%s %s\n' "$2" "$3" >"$rc_baseline.notes"
+}
+
+# Prints "address PROTOCOL ADDRESS:PORT UNIT" for the sockets that a service will open again after a restart. That leaves out ports that
+# the kernel or a UDP client chose, link-local addresses, the ports of containers, and those that an SSH session forwards.
+rc_list_fixed_addresses() {
+  timeout 20 ss -Hlntup 2>/dev/null | awk -v range="$(cat /proc/sys/net/ipv4/ip_local_port_range)" '
+    BEGIN { split(range, chosen) }
+    { protocol = $1; address = $5; port = address; sub(/.*:/, "", port); port += 0 }
+    protocol == "udp" ? port >= 512 || port == 68 : port >= chosen[1] && port <= chosen[2] && port >= 32768 { next }
+    address ~ /^(\[fe80|169\.254)/ || /"(docker-proxy|dockerd|conmon|sshd-session|rpc\.statd)"/ { next }
+    /"sshd"/ && address ~ /^(127\.|\[::1\])/ { next }
+    match($0, /pid=[0-9]+/) {
+      file = "/proc/" substr($0, RSTART + 4, RLENGTH - 4) "/cgroup"
+      unit = ""
+      while ((getline line <file) > 0)
+        if (line ~ /\/system\.slice\// && match(line, /[^\/]+\.service/)) unit = substr(line, RSTART, RLENGTH)
+      close(file)
+      if (unit != "" && !seen[protocol, address]++) print "address", protocol, address, unit
+    }'
+}

@@ -1,0 +1,169 @@
+import { describe, expect, it } from "vitest";
+import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
+import { startUnit, stopUnit } from "../../../../src/simulation/units/unit-operations.ts";
+import { flat } from "../../../support/units/upgrade-desk.ts";
+import { file, Staged } from "../run/staged-fleet.ts";
+
+const NAMES = ["p1", "p2", "s"];
+const unit = (name) => ({ name: `${name}.service`, user: null });
+const service = (name, more = {}) => [
+  file(`/etc/systemd/system/${name}.service`, "[Service]\nExecStart=/bin/app\n"),
+  { type: "systemd_unit", name: `${name}.service`, state: "started", ...more },
+];
+const shop = (text = "one") => [file("/etc/shop", text), file("/etc/other", "same"), ...service("shop")];
+const command = (run, more = { undo: "true" }) => ({ type: "command", id: "step", run, creates: "/srv/ran", ...more });
+
+/** Three nodes with the roles `base` and `shop`. A command such as `stop shop` or `write /etc/shop` does what it says. */
+async function start(fleet = {}, resources = shop(), base = []) {
+  const staged = new Staged({ stages: undefined, drift: {}, ...fleet }, { roles: ["base", "shop"] });
+  for (const node of staged.desk.nodes.values())
+    node.program = (machine, run) => {
+      const [verb, subject] = run.split(" ");
+      if (verb === "stop") stopUnit(machine, unit(subject));
+      if (verb === "write") putFile(machine, subject, "overwritten");
+    };
+  const role = (name, own, more = {}) => ({
+    [`host-roles/${name}.yaml`]: Object.values(staged.role(own, { role: name, ...more }))[0],
+  });
+  staged.desk.secrets = { "env:PW": "first-value" };
+  const first = await staged.stage({
+    ...role("base", [file("/etc/base", "one"), ...base]),
+    ...role("shop", resources),
+  });
+  expect(first.exit, first.text).toBe(0);
+  const isUp = (name) => staged.desk.nodes.get(name).runtime.get("shop.service")?.activeState === "active";
+  return Object.assign(staged, {
+    declare: role,
+    base: (...more) => role("base", [file("/etc/base", "two"), ...more]),
+    states: () =>
+      NAMES.map((name) => `${staged.text(name, "/etc/base")} ${staged.text(name, "/etc/shop")} ${isUp(name)}`),
+  });
+}
+
+const UNCHANGED = NAMES.map(() => "one one true");
+const reached = ({ desk }) =>
+  new Set(desk.sent.flatMap(({ node, steps }) => (steps.some(({ resource }) => resource === "step") ? node : [])));
+
+describe.each([
+  ["stop shop", "systemd_unit:shop.service of role:shop (inactive)"],
+  ["write /etc/shop", "file:/etc/shop of role:shop (content)"],
+])("a change that runs `%s`", (run, named) => {
+  it("ends at the canary, with both roles as before and a manual edit untouched", async () => {
+    const fleet = await start();
+    fleet.edit("p1", "/etc/other");
+    const { exit, text } = await fleet.stage(fleet.base(command(run)));
+    expect(flat(text)).toContain(`it broke ${named}`);
+    expect([exit, fleet.states(), reached(fleet)]).toEqual([1, UNCHANGED, new Set(["p1"])]);
+    expect(fleet.text("p1", "/etc/other")).toBe("by hand");
+    expect(flat(text)).toContain("rollcall revert role:base");
+  });
+
+  it("is judged by the deployed version of a role whose change waits, and restores that version", async () => {
+    const fleet = await start();
+    expect(await fleet.desk.freeze("audit", { except: ["role:base"] })).toMatchObject({ exit: 0 });
+    await fleet.stage(fleet.declare("shop", [file("/etc/new", "two")]));
+    expect(flat((await fleet.stage(fleet.base(command(run)))).text)).toContain(`it broke ${named}`);
+    expect([fleet.states(), fleet.text("p1", "/etc/new")]).toEqual([UNCHANGED, null]);
+  });
+
+  it("is rolled back by the run after a killed one, also during a freeze", async () => {
+    const fleet = await start();
+    fleet.desk.faults = [{ node: "p1", on: { kind: "change" }, fault: "controller-killed", at: "end", orphan: "dies" }];
+    await expect(fleet.stage(fleet.base(command(run)))).rejects.toThrow(ControllerKilled);
+    fleet.desk.faults = [];
+    fleet.desk.nowMs += 3_600_000;
+    await fleet.desk.freeze("incident");
+    expect(flat((await fleet.desk.reconcile()).text)).toContain(`it broke ${named}`);
+    expect(fleet.states()).toEqual(UNCHANGED);
+  });
+
+  it("names what stays without a rollback, and neither a retry nor the repair takes it to another node", async () => {
+    const fleet = await start();
+    const { text } = await fleet.stage(fleet.base(command(run, {})));
+    expect(flat(text)).toContain(`ran and has no undo; still broken: ${named}`);
+    await fleet.desk.apply({ nodes: ["p1"], unit: "role:base" });
+    expect([(await fleet.desk.reconcile()).exit, reached(fleet)]).toEqual([1, new Set(["p1"])]);
+    await fleet.desk.apply({ nodes: ["p1"] });
+    await fleet.desk.reconcile();
+    expect(fleet.states()).toEqual(["two one true", ...UNCHANGED.slice(1)]);
+  });
+
+  it("succeeds if the other role is due in the same run", async () => {
+    const fleet = await start();
+    const { exit, text } = await fleet.stage({ ...fleet.base(command(run)), ...fleet.declare("shop", shop("two")) });
+    expect([exit, fleet.states()], text).toEqual([0, NAMES.map(() => "two two true")]);
+    expect(flat(text)).toContain("applied together with role:shop");
+  });
+
+  it("succeeds if the other role only observes", async () => {
+    const fleet = await start();
+    await fleet.stage(fleet.declare("shop", shop(), { mode: "observe" }));
+    expect(await fleet.stage(fleet.base(command(run)))).toMatchObject({ exit: 0 });
+  });
+
+  it("succeeds if that drift is ignored", async () => {
+    const ignore = NAMES.map((host) => ({ host, resource: named.split(" ")[0], reason: "test", until: "2026-12-20" }));
+    const fleet = await start({ drift: { ignore } });
+    expect(await fleet.stage(fleet.base(command(run)))).toMatchObject({ exit: 0 });
+  });
+});
+
+it("a service that was down before does not fail a change, and costs no further request", async () => {
+  const fleet = await start();
+  stopUnit(fleet.desk.nodes.get("p1"), unit("shop"));
+  fleet.desk.sent.length = 0;
+  expect(await fleet.stage(fleet.base())).toMatchObject({ exit: 0 });
+  expect(fleet.desk.sent.map(({ node }) => node).sort()).toEqual(NAMES);
+});
+
+it("a service that comes back by itself within health_timeout does not fail a change", async () => {
+  const fleet = await start();
+  fleet.desk.afterVisit = () => startUnit(fleet.desk.nodes.get("p1"), unit("shop"));
+  await fleet.stage(fleet.base(command("stop shop")));
+  expect(fleet.states()[0]).toBe("two one true");
+});
+
+it("a service that cannot be started again makes the rollback a failed one", async () => {
+  const fleet = await start();
+  fleet.desk.nodes.get("p1").crashing.set("shop.service", { afterMs: 1, says: "no data" });
+  const { document } = await fleet.stage(fleet.base(command("stop shop")));
+  expect(document.outcomes).toMatchObject([
+    { outcome: "failed-rollback", message: expect.stringMatching(/^restored, still broken: systemd_unit:shop/) },
+  ]);
+});
+
+it("a service is restarted with its restored file", async () => {
+  const fleet = await start({}, [file("/etc/shop", "one"), ...service("shop", { restart_on: ["file:/etc/shop"] })]);
+  const node = fleet.desk.nodes.get("p1");
+  const { invocation } = node.runtime.get("shop.service");
+  await fleet.stage(fleet.base(command("write /etc/shop")));
+  expect(node.runtime.get("shop.service").invocation).not.toBe(invocation);
+  expect([fleet.states(), node.pending.size]).toEqual([UNCHANGED, 0]);
+});
+
+it("a revocation that breaks another role stops at the canary, and is not reversed", async () => {
+  const rule = (content) => file("/etc/sudoers.d/people", content, { mode: "0440" });
+  const directory = { type: "directory", path: "/etc/sudoers.d" };
+  const fleet = await start({}, shop(), [directory, rule("bob ALL=(ALL) ALL\n")]);
+  const { text } = await fleet.stage(fleet.base(directory, rule("# nobody\n"), command("stop shop")));
+  expect(flat(text)).toContain("not rolled back, because it revokes access");
+  expect([fleet.text("p1", "/etc/sudoers.d/people"), reached(fleet)]).toEqual(["# nobody\n", new Set(["p1"])]);
+});
+
+it("an undeclared service that stops is named in the result and the history, and fails nothing", async () => {
+  const fleet = await start();
+  fleet.edit("p2", "/etc/systemd/system/wiki.service", "[Service]\nExecStart=/bin/app\n");
+  startUnit(fleet.desk.nodes.get("p2"), unit("wiki"));
+  const { exit, text } = await fleet.stage(fleet.base(command("stop wiki")));
+  expect([exit, flat(text)]).toEqual([0, expect.stringContaining("no longer running after this change: wiki.service")]);
+  expect(flat((await fleet.desk.log("p2")).text)).toContain("no longer running after this change: wiki.service");
+});
+
+it("a service of another role that fails on the canary during the next wave fails the change late", async () => {
+  const fleet = await start();
+  fleet.desk.nodes.get("p2").program = () => void stopUnit(fleet.desk.nodes.get("p1"), unit("shop"));
+  const { text } = await fleet.stage(fleet.base(command("wait"), ...service("agent")));
+  expect(flat(text)).toContain("failed soon after: it broke systemd_unit:shop.service");
+  expect(fleet.states()[0]).toBe("one one true");
+});
