@@ -37,6 +37,8 @@ export const TRUST_CODES = [
   ...FILE_TRUST_CODES,
   /** A container gets or loses a privilege on its node, such as a mount of the engine's socket or a published port. */
   "container",
+  /** A variable changes that a role marks with `access: true`, such as the open ports of a firewall. */
+  "variable",
   /** The branch that stores observed state changes. */
   "observed-branch",
   /** A secret is written to a new location. */

@@ -22,6 +22,7 @@ import {
   type TrustFact,
   unrevokedGrantFacts,
 } from "./trust-facts.ts";
+import { maskVariableChange, variableFacts } from "./variable-facts.ts";
 
 /** One revision to compare: its desired state and its files, which include known_hosts and the allowed signers. */
 export interface TrustSource {
@@ -58,7 +59,9 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
   const files = accessFileChanges(base?.state ?? null, head.state, renamed).toSorted((a, b) =>
     compareText(a.subject, b.subject),
   );
-  return [...mergeAcrossNodes(changes), ...files].sort((a, b) => weight(a) - weight(b));
+  const exposed = [...(base?.state.exposedSecrets ?? []), ...head.state.exposedSecrets];
+  const merged = mergeAcrossNodes(changes).map((change) => maskVariableChange(change, exposed));
+  return [...merged, ...files].sort((a, b) => weight(a) - weight(b));
 }
 
 type Changed = Omit<TrustChange, "nodes"> & { readonly node: string | null };
@@ -102,6 +105,7 @@ function factsOf({ state, files }: TrustSource, hosts: NodesByHost, same: Same) 
     ...fleetFacts(state.fleet),
     ...grantFacts(state),
     ...containerFacts(state),
+    ...variableFacts(state),
     ...secretFacts(state),
   ];
 }

@@ -28,6 +28,7 @@ const LABELS: Readonly<Record<TrustCode, string>> = {
   "package-source": "Package source",
   "system-trust": "System trust",
   container: "Container",
+  variable: "Access",
   secret: "Secret",
   claim: "Claimed as applied",
   decline: "Declined",
