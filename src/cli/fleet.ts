@@ -113,6 +113,8 @@ export function createFleetContext(directory: string, onSecret: (secret: string)
     signing,
     isLockHeld: (branch: string, own: { readonly runId: string; readonly epoch: number }) =>
       checkLockStatus(directory, branch, own),
+    readObserved: async (branch: string) =>
+      (await gitObservedStore(directory, { branch, clock: systemClock, signing }).read()).observed,
     /** Returns ports that work without the remote. They use the last fetched state and record nothing. */
     async unrecorded() {
       const { offlinePorts } = await import("../adapters/observed/without-remote.ts");

@@ -5,7 +5,7 @@ import type { BranchEditor, DesiredEditor } from "../ports/desired-editor.ts";
 import type { Forge } from "../ports/forge.ts";
 import type { History } from "../ports/history.ts";
 import type { LockStatus } from "../ports/lock-status.ts";
-import type { HeldLock, ObservedStore } from "../ports/observed-store.ts";
+import type { HeldLock, ObservedFiles, ObservedStore } from "../ports/observed-store.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import type { Recheck } from "../ports/recheck.ts";
 import type { RemoteCommits } from "../ports/remote-commits.ts";
@@ -26,6 +26,8 @@ export interface Ports {
   readonly store: (branch: string) => ObservedStore;
   /** Checks whether the given run still holds the fleet lock of that observed branch. */
   readonly isLockHeld: (branch: string, own: Pick<HeldLock, "runId" | "epoch">) => Promise<LockStatus>;
+  /** Reads the observed branch for a job that has no fleet files. */
+  readonly readObserved: (branch: string) => Promise<ObservedFiles>;
   readonly simulator: Simulator;
   readonly signatures: SignatureVerifier;
   readonly recheck: Recheck;

@@ -231,6 +231,8 @@ export interface Role {
   readonly version: number;
   readonly description: string;
   readonly requires: readonly string[];
+  /** The roles under `mutually_exclusive`, if there are any. */
+  readonly excludes?: readonly string[];
   readonly mode: "enforce" | "observe";
   readonly risk: "risky" | "safe";
   readonly onRelease: "keep" | "remove";

@@ -47,9 +47,12 @@ export function driftFromProof(marker: Marker, report: NodeReport | undefined): 
   const items = report.items.filter(
     (item) => unitOfItem(item) === marker.unit && isDrift(item) && !isStaleSecret(item),
   );
-  return items.some(isSecretChange)
-    ? items.filter((item) => !isSecretChange(item) && item.action_to_apply.params?.because === undefined)
-    : items;
+  return items.some(isSecretChange) ? items.filter(differsBesidesSecret) : items;
+}
+
+function differsBesidesSecret(item: RecordedItem): boolean {
+  const { because, needs_repair } = item.action_to_apply.params ?? {};
+  return needs_repair === true || (!isSecretChange(item) && because === undefined);
 }
 
 /** Returns whether a report was compared with exactly the version that this marker last verified. */

@@ -18,6 +18,7 @@ const WRONG_MACHINE = new Set(["foreign-fleet", "identity-mismatch", "duplicate-
  */
 export function reconcileExitCode({ stopped, units, silent, outcomes, repairs }: ReconcileResult): number {
   if (stopped !== null || units.some(({ standing }) => UNFINISHED.has(standing))) return EXIT.failed;
+  if (units.some(({ stranded = [] }) => stranded.length > 0)) return EXIT.failed;
   // A new machine that cannot get its stage's version shows no failure on the board, where it only waits.
   if (repairs.some(({ outcome }) => outcome === "not-converged")) return EXIT.failed;
   if (outcomes.some(({ outcome }) => WRONG_MACHINE.has(outcome))) return EXIT.failed;

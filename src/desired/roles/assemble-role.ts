@@ -26,6 +26,7 @@ export function assembleRole(
     version,
     description: file.description,
     requires: file.requires,
+    ...(file.mutually_exclusive.length > 0 && { excludes: file.mutually_exclusive }),
     mode: file.mode,
     risk: file.risk,
     onRelease: file.on_release,

@@ -129,6 +129,13 @@ export class Isolation {
     );
   }
 
+  /** Returns the resources that a killed attempt at another version has broken. */
+  findOrphaned(after: ObservedNode): readonly DriftEntry[] {
+    const orphaned = faultsNotedAs("orphaned", this.baseline);
+    if (orphaned.size === 0) return [];
+    return this.compare(after).filter((entry) => faultsOf(entry, after.facts).some((fault) => orphaned.has(fault)));
+  }
+
   /** Returns whether the resource moves to the visited role, or is removed by it, as the plan has shown. */
   #isPlanned({ role, resource }: DriftEntry): boolean {
     if (!this.unit.repeats || this.#visit.whole.roles.some((one) => one === role)) return false;

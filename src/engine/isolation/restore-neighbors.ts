@@ -22,17 +22,28 @@ type Ended = Pick<ConvergeResult, "outcome" | "after" | "saved" | "isUnreachable
 const MAX_ROUNDS = 3;
 
 /**
- * Ends a failed visit. After a rollback it brings back what the change broke in other roles, and otherwise it names what
- * stays broken.
+ * Ends a visit. After a rollback it brings back what the change broke in other roles, and after any other failure it names
+ * what stays broken.
  */
 export async function restoreNeighbors<Result extends Ended>(
   ended: Result,
   isolation: Isolation | null,
   run: RunContext,
 ): Promise<Result> {
-  const { outcome, after } = ended;
-  const { good, open } = OUTCOMES[outcome.outcome];
-  if (isolation === null || after === null || ended.isUnreachable || good || open) return ended;
+  const { good, open } = OUTCOMES[ended.outcome.outcome];
+  if (isolation === null || ended.after === null || ended.isUnreachable || open) return ended;
+  const { after, saved } = await repair(ended.after, (now) => isolation.findOrphaned(now), isolation, run);
+  const cleared = { ...ended, after, saved: [...(ended.saved ?? []), ...saved] };
+  return good ? cleared : restoreAfterFailure(cleared, after, isolation, run);
+}
+
+async function restoreAfterFailure<Result extends Ended>(
+  ended: Result,
+  after: ObservedNode,
+  isolation: Isolation,
+  run: RunContext,
+): Promise<Result> {
+  const { outcome } = ended;
   const broken = isolation.findBroken(after).filter(isOfRole);
   if (broken.length === 0) return ended;
   if (outcome.outcome !== "rolled-back") {
@@ -41,7 +52,7 @@ export async function restoreNeighbors<Result extends Ended>(
     const message = `${outcome.message}; still broken: ${describeBroken(broken)}`;
     return { ...ended, outcome: { ...outcome, message }, after: await noteLost(broken, after, isolation, run) };
   }
-  const repaired = await repair(after, isolation, run);
+  const repaired = await repair(after, (now) => isolation.findBroken(now), isolation, run);
   const left = await confirmDamage(isolation, repaired.after, run, isOfRole);
   const restored = { ...ended, after: left.after, saved: [...(ended.saved ?? []), ...repaired.saved] };
   if (left.broken.length === 0) return restored;
@@ -58,9 +69,10 @@ function isOfRole({ resource: { spec } }: DriftEntry): boolean {
   return !isHealthCheck(spec) && resourceType(spec.type).parcel === undefined;
 }
 
-/** Acts only on what the visit broke, so that earlier manual changes stay. */
+/** Acts only on what `find` returns, so that earlier manual changes stay. */
 async function repair(
   first: ObservedNode,
+  find: (observed: ObservedNode) => readonly DriftEntry[],
   isolation: Isolation,
   run: RunContext,
 ): Promise<{ readonly after: ObservedNode } & Required<Pick<Ended, "saved">>> {
@@ -69,7 +81,8 @@ async function repair(
   let after = first;
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const { work, facts } = after;
-    const broken = isolation.findBroken(after).filter((entry) => isRestorable(entry) && !tried.has(entry.resource));
+    const broken = find(after).filter((entry) => isRestorable(entry) && !tried.has(entry.resource));
+    if (broken.length + tried.size === 0) break;
     const triggered = isolation
       .compare(after)
       .filter((entry) => hasPendingRestart(entry, facts) && !hasPendingRestart(entry, isolation.before.facts))

@@ -29,6 +29,8 @@ export interface RoleBaseline {
   readonly read: boolean;
   /** Whether the drift comes from an unfinished change rather than from a manual edit. */
   readonly halfway: boolean;
+  /** After an unfinished change, the digest that was verified before it. */
+  readonly verified?: string | undefined;
   /** False if the node has only been compared with the role, as in observe mode. */
   readonly wasApplied: boolean;
 }
@@ -63,6 +65,7 @@ export function roleBaselines(
         drift,
         read,
         halfway,
+        verified: halfway ? left.get(unit) : undefined,
         wasApplied: marker !== undefined,
       });
     }
@@ -84,10 +87,14 @@ export function baselineAssignments(
   });
 }
 
-/** Returns the units whose last change on the node was interrupted or failed. */
-function leftHalfway(node: string, { states }: ObservedState): ReadonlySet<string> {
+/** Returns the units whose last change on the node was interrupted or failed, each with its verified digest. */
+function leftHalfway(node: string, { states }: ObservedState): ReadonlyMap<string, string | undefined> {
   const markers = states.get(node)?.markers ?? [];
-  return new Set(markers.flatMap(({ unit, result }) => (result === "begun" || result === "differs" ? [unit] : [])));
+  return new Map(
+    markers.flatMap(({ unit, result, proved }) =>
+      result === "begun" || result === "differs" ? [[unit, proved?.digest]] : [],
+    ),
+  );
 }
 
 /**

@@ -7,9 +7,9 @@ import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { isCausedBySecretChange, itemKey } from "../../observed/recorded-items.ts";
+import { isCausedBySecretChange, itemKey, type RecordedItem } from "../../observed/recorded-items.ts";
 import { healthCheckItems } from "../../plan/document/check-items.ts";
-import { itemFromReport, recordedReasons } from "../../plan/document/item-from-report.ts";
+import { itemFromReport, recordedReasons, wasNeverDeployed } from "../../plan/document/item-from-report.ts";
 import { itemKind, plannedItem } from "../../plan/document/planned-item.ts";
 import { forgetPreservedAttributes } from "../../plan/document/preserved-attributes.ts";
 import { seedSimulation, simulatedPrerequisites } from "../../plan/document/simulated-needs.ts";
@@ -210,7 +210,10 @@ function itemsOf(
   const baseline = known.grounds.get(role);
   const found = { halfway: baseline?.halfway === true, drift: baseline?.drift ?? [] };
   const drift = new Map(found.drift.map((item) => [itemKey(item), item]));
+  const isRevert = work.roles.some(({ digest }) => digest === baseline?.verified);
+  const isUntouched = (item: RecordedItem): boolean => isRevert && wasNeverDeployed(item, drift.get(itemKey(item)));
   const items = entries
+    .filter(({ item }) => !isUntouched({ ...item }))
     .filter((entry) => !isSimulatorArtifact(entry, known.beyond.get(itemKey(entry.item))))
     .map((entry) => {
       const seen = isFirstApply(entry, baseline, known) ? undefined : drift.get(itemKey(entry.item));
@@ -241,7 +244,7 @@ function itemsOf(
       const key = declaredKey(own.name, resource);
       const item = shown.has(key) || isHealthCheck(resource.spec) ? undefined : drift.get(key);
       if (item === undefined || adoptsManualChange(resource, item) || isDueOnlyFor(item, adopted)) return [];
-      return itemFromReport(item, resource, found, facts);
+      return isUntouched(item) ? [] : itemFromReport(item, resource, found, facts);
     }),
   );
   return [...items, ...unseen, ...work.roles.flatMap((own) => healthCheckItems(own, known.applied, items))];

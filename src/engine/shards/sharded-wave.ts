@@ -5,6 +5,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
 import { stageResults } from "../../plan/stages/tested-patches.ts";
 import { Availability } from "../../plan/waves/availability.ts";
+import { type Purpose, purposeOf } from "../../plan/waves/purpose.ts";
 import type { UnitTarget } from "../../units/contract.ts";
 import { announceWave, type WavePlan } from "../run/announce-wave.ts";
 import type { RolloutRun } from "../run/rollout-run.ts";
@@ -12,13 +13,14 @@ import { RunningWave } from "../run/running-wave.ts";
 import { partitionIntoShards } from "./placement.ts";
 
 /**
- * One job's part of a wave. It is self-contained, so the job reads neither git nor observed state (docs/decisions/034).
+ * One job's part of a wave. It is self-contained, so the job reads only the lock and the freezes (docs/decisions/034).
  */
 export interface Shard {
   /** The desired state, limited to the shard's nodes, their jump hosts, and nodes with the same machine id. */
   readonly state: DesiredState;
   readonly observedState: Pick<ObservedState, "states" | "reports">;
   readonly plan: WavePlan;
+  readonly purpose: Purpose;
   readonly nodes: readonly string[];
   readonly commit: string | null;
   /** Whether later waves with reachable nodes depend on this wave's result. */
@@ -105,6 +107,7 @@ export async function startShardedWave(
         processes: parts.length,
         stageResults: results,
       },
+      purpose: purposeOf(unit, rollout),
       nodes,
       commit,
       othersFollow,

@@ -152,7 +152,9 @@ export class Visits {
     });
     const checked = withRequiredChecks(expected, attempt.requiredChecks);
     const mayBreak =
-      checked.entries.some(({ finding }) => finding.verb !== "noop") || isUnfinishedAttempt(earlier, digest);
+      checked.entries.some(({ finding }) => finding.verb !== "noop") ||
+      earlier?.result === "begun" ||
+      isUnfinishedAttempt(earlier, digest);
     const isolation = mayBreak ? await this.checks.isolate(checked, { unit, digest, earlier, neighbors }, run) : null;
     const before = isolation?.before ?? checked;
     const visit = { unit, target, attempt, before, isolation, check, run };

@@ -27,6 +27,7 @@ import { unreachabilityOf } from "../status/reachability.ts";
 import { unmanagedLogins } from "../trust/unmanaged-logins.ts";
 import { Availability } from "../waves/availability.ts";
 import { nodeDurations } from "./expected-duration.ts";
+import { exclusiveRoleWarnings } from "./neighbor-notes.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { plannedSchedules } from "./planned-schedules.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
@@ -74,7 +75,13 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     live: source.asked !== null,
     ...(freeze !== null && { freeze }),
     blocks: [...source.blocks],
-    warnings: [...source.warnings, ...loginWarnings(source), ...drainWarnings(source), ...restartWarnings(source)],
+    warnings: [
+      ...source.warnings,
+      ...loginWarnings(source),
+      ...drainWarnings(source),
+      ...restartWarnings(source),
+      ...exclusiveRoleWarnings(shown, source),
+    ],
     trust: [...source.trust],
     decisions: planDecisions(units, leavingNodes(source)),
     ...(causes.length > 0 && units.length > 0 && { causes: [...causes] }),

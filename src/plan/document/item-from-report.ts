@@ -1,5 +1,6 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { type PlannedContainer, plannedContainers } from "../../model/node/planned-container.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { isCausedBySecretChange, type RecordedItem } from "../../observed/recorded-items.ts";
 import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
@@ -57,4 +58,16 @@ export function itemFromReport(
 
 export function recordedReasons({ action_to_apply: { params } }: RecordedItem): string[] {
   return Array.isArray(params?.reasons) ? params.reasons.map(String).filter((reason) => reason !== "") : [];
+}
+
+/**
+ * Returns whether a failed change, as `recorded` after it, had reached none of the containers of this item. They still
+ * have the version before it, so its revert leaves them alone.
+ */
+export function wasNeverDeployed(item: RecordedItem, recorded: RecordedItem | undefined): boolean {
+  const containersOf = (one: RecordedItem | undefined): readonly PlannedContainer[] =>
+    plannedContainers({ params: one?.action_to_apply.params ?? {} });
+  const waiting = containersOf(recorded).filter(({ reason }) => reason === "image" || reason === "definition");
+  const planned = containersOf(item);
+  return planned.length > 0 && planned.every(({ service }) => waiting.some((one) => one.service === service));
 }

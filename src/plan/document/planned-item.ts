@@ -107,7 +107,7 @@ export function irreversibleField(
   facts: NodeFacts,
 ): Pick<PlannedItem, "irreversible"> {
   if (finding.verb === "noop") return {};
-  if (release?.isFinal) return { irreversible: "is removed" };
+  if (release?.isFinal && finding.verb !== "start") return { irreversible: "is removed" };
   const irreversible = whyIrreversible(resourceType(resource.spec.type).actions(resource, finding, facts), facts);
   return irreversible === null ? {} : { irreversible };
 }
@@ -217,7 +217,7 @@ function whyOf(
 ): string {
   const { params, verb } = finding;
   if (typeof params.login === "string") return params.login;
-  if (release !== undefined) return releasedWhy(finding);
+  if (release !== undefined && finding.verb !== "start") return releasedWhy(finding);
   if (resourceType(resource.spec.type).appliesOnce && typeof params.reason === "string") return params.reason;
   if (verb === "noop") return "cannot be applied as declared";
   const triggers = describeTriggers(finding);

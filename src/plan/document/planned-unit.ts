@@ -26,6 +26,7 @@ import { describeFailurePolicy, rollsBackAutomatically } from "./describe-failur
 import { withDrainItems } from "./drain-items.ts";
 import { expectedDuration } from "./expected-duration.ts";
 import { missingRestartWarnings } from "./missing-restart-warnings.ts";
+import { engineRestartNotes } from "./neighbor-notes.ts";
 import { routineChecks } from "./routine-checks.ts";
 
 /** The predicted changes that restore one deployed version, keyed by node. */
@@ -135,6 +136,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ...changedRulesNotes(plan, context),
       ...unit.notes,
       ...missingRestartWarnings(unit.id, context.state, groups),
+      ...engineRestartNotes(plan, context),
       ...routineNotes,
     ],
     routine: { notes: routineNotes, ...routineChecks(unit.id, groups, context) },

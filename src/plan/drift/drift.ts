@@ -100,7 +100,7 @@ export function compareNode(
           resource,
           facts,
         );
-      const finding = withheldFromRepair(found, resource, role);
+      const finding = withheldFromRepair(found, resource, role, facts);
       if (finding === null) continue;
       const observed = type.observe(resource, facts);
       entries.push({

@@ -8,6 +8,7 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import { driftItem } from "./drift-item.ts";
+import { findReleaseTriggers } from "./release-triggers.ts";
 import { isDeclaredUnderOtherName, type OwnedEntry } from "./released.ts";
 import { lazyResourceNeeds, refuseRemovalIfInUse } from "./resource-needs.ts";
 
@@ -54,6 +55,8 @@ export function compareReleasedResources(
   const settled: OwnedResource[] = [];
   /** The assets being removed, tracked per role because another role may keep its resources or be released later. */
   const changingOf = new Map<string, Set<string>>();
+  /** What is being removed, or was removed by a run that ended before it could tell the services. */
+  const removals = new Map<DeclaredResource, OwnedResource>();
   const kept = keptAssets(released, scope);
   const inScope = released.filter(({ owned }) => scope.only === null || scope.only.has(owned.role));
   for (const entry of inScope.toReversed()) {
@@ -63,11 +66,33 @@ export function compareReleasedResources(
     changingOf.set(owned.role, changing);
     const finding = gone === null ? left([], fated) : judge(gone, fated, scope, facts, changing);
     if (isSettled(finding, gone, fated)) settled.push(owned);
+    if (gone !== null && fated === "remove" && finding?.verb !== "noop") removals.set(gone, owned);
     if (finding === null) continue;
     entries.push(entryOf(entry, finding, scope, facts, at));
     if (finding.verb !== "noop" && gone !== null) for (const asset of assetsOf(gone)) changing.add(asset);
   }
-  return { entries, settled };
+  const triggered = triggeredEntries(removals, scope, facts, at);
+  return {
+    entries: [...entries, ...triggered],
+    settled: settled.filter((owned) => !triggered.some(({ release }) => release?.owned === owned)),
+  };
+}
+
+/** The node lists the cause of a restart or reload until that is done, so that a killed run loses neither. */
+function triggeredEntries(
+  removals: ReadonlyMap<DeclaredResource, OwnedResource>,
+  { host, manifests, everyResource }: Scope,
+  facts: NodeFacts,
+  at: Date,
+): readonly DriftEntry[] {
+  return findReleaseTriggers([...removals.keys()], everyResource, facts).flatMap(({ resource, finding, cause }) => {
+    const owned = removals.get(cause);
+    if (owned === undefined) return [];
+    const role = manifests.get(owned.role) ?? missingRole(owned.role);
+    const observed = resourceType(resource.spec.type).observe(resource, facts);
+    const item = driftItem({ host, role: role.name, resource, finding, observed, at: at.toISOString() });
+    return { role, resource, finding, item, release: { owned, ready: true, isFinal: true } };
+  });
 }
 
 /**

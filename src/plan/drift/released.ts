@@ -6,6 +6,7 @@ import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts
 import { resourceType } from "../../resources/index.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 import { type DeclaredAssets, declaredAssets } from "./ownership.ts";
+import { triggeredUnitsOf } from "./release-triggers.ts";
 
 /** A validated entry from a node's list of managed resources. */
 export interface OwnedEntry {
@@ -82,9 +83,8 @@ function readOwned(owned: readonly OwnedResource[], { assets, byId }: Names): Ow
 
 /** Returns the queries needed to read the current state of released resources. */
 export function releasedResourceQueries(released: readonly OwnedEntry[]): NodeQueries {
-  return mergeQueries(
-    released.flatMap(({ gone }) => (gone === null ? [] : resourceType(gone.spec.type).queries(gone.spec))),
-  );
+  const resources = released.flatMap(({ gone }) => (gone === null ? [] : [gone, ...triggeredUnitsOf(gone)]));
+  return mergeQueries(resources.map(({ spec }) => resourceType(spec.type).queries(spec)));
 }
 
 /** Returns a resource's entry for the node's managed list, or null if it leaves nothing on the node to manage. */

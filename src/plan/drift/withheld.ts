@@ -1,4 +1,6 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 
@@ -13,6 +15,7 @@ export function withheldFromRepair(
   finding: ResourceFinding | null,
   resource: DeclaredResource,
   { isPinned }: ApplicableUnit,
+  facts: NodeFacts,
 ): ResourceFinding | null {
   if (finding === null || isPinned !== true) return finding;
   const absent = secretRefsOf(resource).filter((reference) => resource.secrets?.valueOf(reference) === null);
@@ -20,6 +23,9 @@ export function withheldFromRepair(
   if (finding.verb === "noop" && finding.severity === "warn" && absent.length === 0) return finding;
   const isRotated = finding.params.new_secret === true || finding.reasons.includes("secret-rotated");
   if (resource.isWithheld !== true && !isRotated && absent.length === 0) return finding;
+  const inPlace =
+    finding.severity === "error" ? null : resourceType(resource.spec.type).compareInPlace?.(resource, facts);
+  if (inPlace) return inPlace;
   return {
     verb: "noop",
     severity: "warn",

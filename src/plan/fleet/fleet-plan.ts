@@ -106,6 +106,8 @@ export interface UnitPlan {
   readonly repairsOnRequest: readonly DeployedVersion[];
   /** The due nodes of each stage that gets the unit for the first time, if `first_install: together` applies. */
   readonly firstInstalls?: readonly (readonly string[])[];
+  /** For an upgrade, the nodes from whose version no path leads to it. */
+  readonly stranded?: readonly string[];
   /** Set for a recurring parcel. */
   readonly nextRound?: NextRound;
   /** The rollouts of other versions that this one replaces. */

@@ -1,8 +1,9 @@
-import type { Node } from "../../desired/desired-state.ts";
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { parseUnit, rolloutId } from "../../model/unit.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { withoutSettledConflicts } from "../rollout/conflicts.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
+import { assignmentIn } from "../stages/carried-change.ts";
 import { withFailuresByCurrentName } from "../status/open-visits.ts";
 import type { FleetPlan, UnitPlan } from "./fleet-plan.ts";
 
@@ -41,13 +42,23 @@ export function currentRollouts(
   units: readonly Unit[],
   rollouts: ReadonlyMap<string, readonly Rollout[]>,
   nodes: ReadonlyMap<string, Node>,
+  state: DesiredState,
 ): ReadonlyMap<string, Rollout> {
   const wanted = new Set(units.flatMap(({ id, targets }) => (targets.some(isConverging) ? [id] : [])));
   return new Map(
     units.flatMap(({ id, digest, targets }) => {
       const rollout = rollouts.get(id)?.find((one) => one.id === rolloutId(id, digest));
       if (rollout === undefined) return [];
-      return [[id, withFailuresByCurrentName(withoutSettledConflicts(rollout, wanted), nodes, targets)] as const];
+      const dependsOnName = (node: string): boolean => {
+        const { digest: own, anonymousDigest } = assignmentIn(state, id, node) ?? {};
+        return own === undefined || own !== anonymousDigest;
+      };
+      return [
+        [
+          id,
+          withFailuresByCurrentName(withoutSettledConflicts(rollout, wanted), nodes, targets, dependsOnName),
+        ] as const,
+      ];
     }),
   );
 }

@@ -63,7 +63,7 @@ export function planContext(desired: DesiredState, known: ObservedState, now: Da
   const holds = new Holds(state, observedState, now, options.ignoredHolds);
   const availability = new Availability(state, observedState, now);
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
-  const current = currentRollouts(units, holds.rollouts, nodes);
+  const current = currentRollouts(units, holds.rollouts, nodes, state);
   const staging = stageContext(state, units, observedState, options.startedAt ?? now);
   return {
     state,

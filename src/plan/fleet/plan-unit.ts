@@ -10,6 +10,8 @@ import { isUnrepairable } from "../status/cell.ts";
 import { drainCause } from "../status/drain-cause.ts";
 import { openVisitsOf } from "../status/open-visits.ts";
 import { boardCellsOf } from "../status/status.ts";
+import { findDamagingUpgrade } from "../upgrades/damaged-service.ts";
+import { findStrandedNodes } from "../upgrades/nodes-behind.ts";
 import { withPathNotes } from "../upgrades/path-notes.ts";
 import { afterUpgradeOfRollcall, isHealable } from "../upgrades/upgrade-steps.ts";
 import type { DrainedNode } from "../waves/availability.ts";
@@ -93,6 +95,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
       deployed,
     ),
     deployed,
+    ...(unit.reversible && { stranded: findStrandedNodes(cells, context.observedState.reports) }),
     ...repairsOf({ unit, next, deployed }, missing.length > 0, context),
     rollout,
     open,
@@ -180,7 +183,7 @@ function repairsOf(
 
 function mayRepair(unit: Unit, node: string, context: UnitPlanContext): boolean {
   const { facts, blocked, options, current } = context;
-  if (isHeldDown(node, "repair", context)) return false;
+  if (isHeldDown(node, "repair", context) || findDamagingUpgrade(unit, node, context) !== null) return false;
   if (facts.get(node)?.unreachable === true && options.assumesStillUnreachable === true) return false;
   return blocked.before(node, unit.requires).length === 0 && current.get(unit.id)?.skipped.has(node) !== true;
 }

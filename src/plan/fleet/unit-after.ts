@@ -16,6 +16,7 @@ export interface ReconciledUnit extends UnitStatus {
   readonly applied: number;
   readonly targets: number;
   readonly escapes: readonly GateOverride[];
+  readonly stranded?: UnitPlan["stranded"];
   readonly packageLists?: UnitPlan["packageLists"];
 }
 
@@ -35,6 +36,7 @@ export function summarizeUnitAfterRun(plan: UnitPlan): ReconciledUnit {
     applied: cells.filter(({ state }) => state === "applied").length,
     targets: cells.length,
     escapes: overridesOf(plan),
+    stranded: plan.stranded,
     packageLists: plan.packageLists,
   };
 }

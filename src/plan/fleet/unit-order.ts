@@ -1,4 +1,5 @@
 import type { Unit } from "../../units/contract.ts";
+import { findDamagingUpgrade } from "../upgrades/damaged-service.ts";
 import { awaitedSteps } from "../upgrades/upgrade-steps.ts";
 import { visitKey } from "../waves/purpose.ts";
 import { type BlockedUnits, type BlockersByNode, unitsRequiring } from "./blocked-units.ts";
@@ -24,22 +25,25 @@ export function blockersOf(
   due: readonly DueTarget[],
   missing: readonly string[],
   earlier: BlockersByNode,
-  { order, blocked, heldRotations, comingSteps }: UnitPlanContext,
+  context: UnitPlanContext,
 ): ReadonlyMap<string, readonly string[]> {
+  const { order, blocked, heldRotations, comingSteps, brokenBy } = context;
   const onPaths = unit.reversible ? unit.targets.filter(({ after }) => after !== undefined) : [];
   const steps = new Map(onPaths.map((target) => [target.node, awaitedSteps(target, comingSteps)]));
   const causes =
     missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size + heldRotations.size;
-  if (causes + steps.size === 0) return new Map();
+  if (causes + steps.size + brokenBy.size === 0) return new Map();
   return new Map(
     due.flatMap(({ candidate: { node, action, unavailable }, because, isOwn }) => {
       // An unavailable node waits only for its own recovery, not for other units.
       if (unavailable) return [];
+      const damaging = findDamagingUpgrade(unit, node, context);
       const on =
         action === "release"
           ? (earlier.get(node) ?? [])
           : [
               ...missing,
+              ...(damaging === null ? [] : [damaging]),
               ...(steps.get(node) ?? []),
               // `after` orders changes, and must not delay the repair of what a node already has.
               ...(because === "heal" && isOwn ? [] : order.blockers(unit, node)),

@@ -10,6 +10,7 @@ import { changeNote } from "../drift/stored-attempts.ts";
 //     run, boot    the run that wrote the notes, and the node's boot at that time
 //     tolerated    a fault that the node had before the change
 //     lost         a fault that a failed attempt has left, and that a retry must find repaired
+//     orphaned     a fault that a killed attempt at another version has left, and that this visit repairs
 
 /** Notes that the change takes access away, which a later attempt can no longer see. */
 export const REVOKES_ACCESS = "revokes:access";
@@ -42,6 +43,7 @@ export function planBaseline(faults: readonly string[], stored: Notes | null, at
   const lost = faultsNotedAs("lost", isRetry ? stored : null);
   const continued = isRetry && stored !== null && wasInterrupted(stored, attempt) ? stored : null;
   const tolerated = continued ? [...faultsNotedAs("tolerated", continued)] : faults.filter((one) => !lost.has(one));
+  const orphaned = findOrphanedFaults(faults, stored, attempt);
   return {
     id: continued?.id ?? hashOf(`${runId} ${digest} ${startedAt.toISOString()}`),
     notes: [
@@ -50,9 +52,23 @@ export function planBaseline(faults: readonly string[], stored: Notes | null, at
       `boot:${hashOf(bootId ?? "")}`,
       ...(attempt.revokes || (isRetry && stored?.notes.includes(REVOKES_ACCESS)) ? [REVOKES_ACCESS] : []),
       ...tolerated.map((fault) => `tolerated:${fault}`),
+      ...orphaned.map((fault) => `orphaned:${fault}`),
       ...[...lost].map((fault) => `lost:${fault}`),
     ],
   };
+}
+
+/** The change that replaces a killed one, such as its revert, is not blamed for what that one broke. */
+function findOrphanedFaults(
+  faults: readonly string[],
+  stored: Notes | null,
+  attempt: BaselineAttempt,
+): readonly string[] {
+  const { earlier, digest } = attempt;
+  if (stored === null || !wasInterrupted(stored, attempt)) return [];
+  if (!stored.notes.includes(changeNote(earlier?.digest ?? "", earlier))) return [];
+  const [tolerated, orphaned] = [faultsNotedAs("tolerated", stored), faultsNotedAs("orphaned", stored)];
+  return faults.filter((fault) => orphaned.has(fault) || (earlier?.digest !== digest && !tolerated.has(fault)));
 }
 
 /** A run may have been killed before it reached the node. The notes then belong to an older visit, unless that was killed too. */
@@ -61,7 +77,7 @@ function wasInterrupted({ notes }: Notes, { earlier, bootId, answersForBoot }: B
   return earlier.failures > 0 || notes.includes(`run:${hashOf(earlier.run_id)}`);
 }
 
-export function faultsNotedAs(kind: "tolerated" | "lost", baseline: Notes | null): ReadonlySet<string> {
+export function faultsNotedAs(kind: "tolerated" | "lost" | "orphaned", baseline: Notes | null): ReadonlySet<string> {
   return new Set(baseline?.notes.flatMap((note) => (note.startsWith(`${kind}:`) ? note.slice(kind.length + 1) : [])));
 }
 

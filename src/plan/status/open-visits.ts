@@ -70,14 +70,15 @@ export function withFailuresByCurrentName(
   rollout: Rollout,
   nodes: ReadonlyMap<string, Node>,
   targets: readonly { readonly node: string; readonly digest: string }[],
+  dependsOnName: (node: string) => boolean,
 ): Rollout {
   if (rollout.failures.size === 0) return rollout;
   const at = namesByAddress(nodes);
   const now = currentNamesByAlias(nodes.values());
   const failures = [...rollout.failures].map(([name, one]) => {
     const here = at.get(one.address ?? "") ?? now.get(name) ?? name;
-    // The node had another name when it failed, which changes its digest, so use the current one.
-    const asked = here === name ? undefined : targets.find(({ node }) => node === here);
+    // If the new name alone changes the node's digest, another digest does not show that the fault was corrected.
+    const asked = here === name || !dependsOnName(here) ? undefined : targets.find(({ node }) => node === here);
     return [here, asked === undefined ? one : { ...one, digest: asked.digest }] as const;
   });
   return { ...rollout, failures: new Map(failures) };

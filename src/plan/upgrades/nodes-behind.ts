@@ -46,6 +46,17 @@ export function findNodesBehind(
   });
 }
 
+/** Returns the nodes that run a version from which no path leads to an upgrade. */
+export function findStrandedNodes(
+  cells: UnitPlan["cells"],
+  reports: ReadonlyMap<string, NodeReport>,
+): readonly string[] {
+  return cells.flatMap((cell) => {
+    const report = cell.state === "pending" && cell.reason === "not-qualified" ? reports.get(cell.node) : undefined;
+    return report !== undefined && isStranded(cell.unit, report) ? cell.node : [];
+  });
+}
+
 function isStranded(unit: string, { items }: NodeReport): boolean {
   return items.some((item) => {
     const reasons = item.action_to_apply.params?.reasons;

@@ -9,6 +9,7 @@ import type { Unit } from "../../units/contract.ts";
 import { isMarkedDown } from "../status/down-verdict.ts";
 import { isAlreadyRunning } from "./already-running.ts";
 import { readDrainRecords, type StoredDrainRecord } from "./drain-record.ts";
+import { hasLiveRestore, mayRestartEngine, stackNamesOf } from "./engine-restarts.ts";
 import { mayInterrupt } from "./may-interrupt.ts";
 import { hasRules, RoleVersions } from "./role-versions.ts";
 
@@ -52,7 +53,10 @@ export class Availability {
       const role = this.#serves(roleName, node) ? this.#versionInForce(unit, roleName, node) : undefined;
       if (role?.mode !== "enforce" || !hasRules(role)) return [];
       const key = `${unit.id} ${role.name} ${role.digest}`;
-      return cached(this.#interrupts, key, () => mayInterrupt(unit, role, this.#state)) ? role : [];
+      if (cached(this.#interrupts, key, () => mayInterrupt(unit, role, this.#state))) return role;
+      const restartsStack = (): boolean => stackNamesOf(role).length > 0 && mayRestartEngine(unit, this.#state);
+      if (!cached(this.#interrupts, `${key} engine`, restartsStack)) return [];
+      return hasLiveRestore(node, this.#state, this.#observedState) ? [] : role;
     });
   }
 

@@ -8,7 +8,7 @@ import { isDeclaredPresent } from "../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "./compose-spec.ts";
 import { describeMovedData } from "./moved-data.ts";
-import { isCreating, planContainers } from "./service-changes.ts";
+import { isCreating, planContainers, planRepairsInPlace } from "./service-changes.ts";
 import {
   existsOnNode,
   hasRestartedAfterCrash,
@@ -65,6 +65,18 @@ export function compareStack(
   return changeFinding(resource, stack, facts, context);
 }
 
+/** Compares a stack whose secrets must stay as they are on the node. */
+export function compareStackInPlace({ spec }: DeclaredResource<ComposeSpec>, facts: NodeFacts): ResourceFinding | null {
+  const containers = facts.stacks?.engine === "running" ? planRepairsInPlace(spec, stackOnNode(spec.name, facts)) : [];
+  if (containers.length === 0) return null;
+  return driftFinding("start", [...new Set(containers.map(({ reason }) => reason))], {
+    service: spec.name,
+    containers,
+    untouched: [],
+    restart: containers.some(({ action }) => action === "restart" || action === "recreate") || undefined,
+  });
+}
+
 function changeFinding(
   resource: DeclaredResource<ComposeSpec>,
   stack: StackOnNode,
@@ -102,6 +114,7 @@ function changeFinding(
     restart: containers.some(({ service, action }) => action !== "start" && runs(service)) || undefined,
     because: because.length === 0 ? undefined : because,
     awaits_engine: mayChangeEngine(context) || undefined,
+    needs_repair: (reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0) || undefined,
     awaits_files: awaitsFiles || undefined,
     secrets: absent.length === 0 ? undefined : absent,
   });

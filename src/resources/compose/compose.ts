@@ -8,7 +8,7 @@ import type { DeclaredResource, ResourceProblem, ResourceType } from "../contrac
 import { requiredWhenPresent } from "../key-problems.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
 import type { Service } from "../service-contract.ts";
-import { compareStack, secretRefsOfServices, secretRefsOfStack } from "./compare-stack.ts";
+import { compareStack, compareStackInPlace, secretRefsOfServices, secretRefsOfStack } from "./compare-stack.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
 import { registryOf } from "./image-registry.ts";
@@ -46,6 +46,7 @@ export const compose: ResourceType<ComposeSpec> = {
   }),
   observe: ({ spec }, facts) => observeStack(spec, facts),
   compare: compareStack,
+  compareInPlace: compareStackInPlace,
   actions: stackActions,
   describe: (_spec, finding) => describeContainers(finding),
   seed: (node, { name, directory }, isLeaving) => {

@@ -80,6 +80,22 @@ export function planContainers(
   ];
 }
 
+/** Plans the repairs that deliver no secret: starting containers that exist, and creating those that have none. */
+export function planRepairsInPlace(
+  spec: ComposeSpec,
+  { record, containers }: StackOnNode,
+): readonly PlannedContainer[] {
+  return modelOf(spec).services.flatMap((service) => {
+    const own = containers.filter((one) => one.service === service.name);
+    const deployed = record?.services.get(service.name);
+    const change = deployed === undefined ? null : repair(service, deployed, own);
+    if (change === null) return [];
+    const exists = change.reason === "stopped" || change.reason === "unhealthy";
+    const isAsRecorded = service.secrets.length === 0 && record?.reread?.includes(service.name) !== true;
+    return exists || isAsRecorded ? { service: service.name, ...change } : [];
+  });
+}
+
 type Change = Pick<PlannedContainer, "action" | "reason">;
 
 const ADOPT: Change = { action: "adopt", reason: "adopted" };

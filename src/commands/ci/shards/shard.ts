@@ -1,8 +1,13 @@
 import { missingSecrets, secretValues } from "../../../engine/node/secret-values.ts";
 import { applyShard } from "../../../engine/shards/apply-shard.ts";
+import type { Shard } from "../../../engine/shards/sharded-wave.ts";
 import { unpackFromJson } from "../../../model/packed.ts";
+import { activeFreeze, describeFreeze, type Freeze, isExceptedFromFreeze } from "../../../observed/freeze.ts";
+import { readFreezeLog } from "../../../observed/freeze-log.ts";
+import { obeys } from "../../../plan/waves/hold-table.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { renderShard } from "../../../render/run/shard.ts";
+import { escapeUnprintable } from "../../../render/text/printable.ts";
 import { outcomeJson, reportJson } from "../../json/checks.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
@@ -17,7 +22,9 @@ const MARGIN_MS = 60_000;
  * final job to evaluate, so it exits with 0 even if nodes fail.
  */
 export async function runShard(
-  ports: Pick<Ports, "open" | "interrupted" | "isLockHeld"> & { readonly run: Pick<WorkflowRun, "document"> },
+  ports: Pick<Ports, "open" | "interrupted" | "isLockHeld" | "readObserved"> & {
+    readonly run: Pick<WorkflowRun, "document">;
+  },
   text: string,
 ): Promise<CommandResult> {
   const { shard, number, run_id: runId, epoch, until } = unpackFromJson(text) as ShardInput;
@@ -41,7 +48,9 @@ export async function runShard(
     return refused({ code: "secret-missing", message, hint }, EXIT.refused);
   }
   const deadline = new Date(Date.parse(until) - state.fleet.defaults.visitTimeoutMs - MARGIN_MS);
-  const { submission, visits } = await applyShard(shard, { run, secrets, deadline, interrupted: ports.interrupted });
+  const freeze = await findFreeze(shard, ports, run.clock.now());
+  const interrupted = (): boolean => freeze !== null || ports.interrupted();
+  const { submission, visits } = await applyShard(shard, { run, secrets, deadline, interrupted });
   await ports.run.document(shardResultFileName(number), JSON.stringify(submission));
   const outcomes = visits.map(({ unit, outcome }) => ({ unit, ...outcome }));
   return {
@@ -51,6 +60,21 @@ export async function runShard(
       outcomes: outcomes.map((outcome) => ({ unit: outcome.unit, ...outcomeJson(outcome) })),
       reports: visits.flatMap(({ reports }) => reports.map(reportJson)),
     },
-    text: (paint) => renderShard({ unit: submission.unit, nodes: shard.nodes.length, outcomes }, paint),
+    text: (paint) =>
+      freeze !== null
+        ? `No node was started, because ${escapeUnprintable(describeFreeze(freeze))}\n`
+        : renderShard({ unit: submission.unit, nodes: shard.nodes.length, outcomes }, paint),
   };
+}
+
+/** A job may wait a long time for its runner, and must obey a freeze that began meanwhile. */
+async function findFreeze(
+  { state, plan, purpose }: Shard,
+  { readObserved }: Pick<Ports, "readObserved">,
+  now: Date,
+): Promise<Freeze | null> {
+  if (!obeys("freeze", { purpose, trigger: "reconcile" })) return null;
+  const observed = await readObserved(state.fleet.observedBranch);
+  const freeze = activeFreeze(readFreezeLog(observed), now);
+  return freeze === null || isExceptedFromFreeze(freeze, plan.unit.id) ? null : freeze;
 }

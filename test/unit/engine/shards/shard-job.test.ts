@@ -4,6 +4,7 @@ import { runShard } from "../../../../src/commands/ci/shards/shard.ts";
 import { writeShardInputs } from "../../../../src/commands/ci/shards/shard-files.ts";
 import type { WaveShardSet } from "../../../../src/engine/shards/sharded-wave.ts";
 import { packAsJson, unpackFromJson } from "../../../../src/model/packed.ts";
+import { NO_FILES } from "../../../../src/ports/no-files.ts";
 import { desiredFleet, file, World } from "../run/reconcile-world.ts";
 
 const NAMES = ["n1", "n2", "n3", "n4"];
@@ -13,7 +14,7 @@ const fleet = (content: string) =>
     roles: { site: { risk: "safe", resources: [file("/etc/site", content)] } },
   });
 
-it("a shard job that is re-run after its run has ended changes nothing", async () => {
+it("a shard job that starts during a freeze, or after its run has ended, changes nothing", async () => {
   const world = new World(NAMES);
   const waves: WaveShardSet[] = [];
   const shards = { size: 2, take: (wave: WaveShardSet) => void waves.push(wave) };
@@ -34,10 +35,11 @@ it("a shard job that is re-run after its run has ended changes nothing", async (
       const entry = world.node(name).files.get("/etc/site");
       return entry?.type === "file" ? new TextDecoder().decode(entry.content.bytes()) : null;
     });
-  const job = (text = "") =>
+  const job = (text = "", observed = NO_FILES) =>
     runShard(
       {
         run: { document: async () => {} },
+        readObserved: async () => observed,
         interrupted: () => false,
         isLockHeld: async (_branch, own) => {
           const now = world.refs.lock;
@@ -55,6 +57,21 @@ it("a shard job that is re-run after its run has ended changes nothing", async (
       },
       text,
     );
+  const freeze = {
+    v: 4,
+    event: "freeze",
+    at: "2026-11-30T10:00:00Z",
+    actor: "alice",
+    reason: "sale",
+    until: null,
+    except: [],
+  };
+  const before = contents();
+  const frozen = await job(texts[0], { commit: null, paths: ["freezes.jsonl"], read: () => JSON.stringify(freeze) });
+  expect([contents(), frozen.text()]).toEqual([
+    before,
+    "No node was started, because the fleet is frozen by alice: sale\n",
+  ]);
   expect(await job(texts[0])).toMatchObject({ exitCode: 0 });
   expect(new Set(contents())).toEqual(new Set(["bad\n", "good\n"]));
   // The other job was lost, and an operator reverts the change from a workstation.

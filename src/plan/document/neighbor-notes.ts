@@ -1,0 +1,72 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { addToGroup } from "../../kit/group-by.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import type { PlanFinding } from "../../model/document/plan-document.ts";
+import { ownerOf } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { isServiceType } from "../../resources/declared-services.ts";
+import { assignmentsOf } from "../../units/index.ts";
+import { reviewedNodes } from "../fleet/attempts.ts";
+import type { UnitPlan } from "../fleet/fleet-plan.ts";
+import { hasLiveRestore, mayRestartEngine, stackNamesOf } from "../waves/engine-restarts.ts";
+
+// These notes say what the change of a role means for the other roles of its nodes.
+
+interface Fleet {
+  readonly state: DesiredState;
+  readonly baseState: DesiredState | null;
+  readonly observedState: ObservedState;
+}
+
+/** Names the running stacks that a restart of their engine would interrupt. */
+export function engineRestartNotes(plan: UnitPlan, { state, observedState }: Fleet): readonly string[] {
+  if (!plan.unit.repeats || !mayRestartEngine(plan.unit, state)) return [];
+  const names = new Set(reviewedNodes(plan));
+  const nodesByStack = new Map<string, string[]>();
+  for (const node of state.nodes) {
+    if (!names.has(node.name) || hasLiveRestore(node, state, observedState)) continue;
+    const markers = observedState.states.get(node.name)?.markers ?? [];
+    const running = assignmentsOf(node, state).filter(({ unit }) =>
+      markers.some((one) => one.unit === unit && one.proved),
+    );
+    for (const stack of running.flatMap(stackNamesOf)) addToGroup(nodesByStack, stack, node.name);
+  }
+  return [...nodesByStack].map(
+    ([stack, nodes]) =>
+      `a restart of Docker also restarts ${stack} on ${abbreviateList(nodes)}, unless live restore is on`,
+  );
+}
+
+/** Warns if a node gets a role while it keeps the services of a former one that excludes it. */
+export function exclusiveRoleWarnings(plans: readonly UnitPlan[], fleet: Fleet): readonly PlanFinding[] {
+  const { state, baseState, observedState } = fleet;
+  const excludes = (one: string, other: string): boolean =>
+    (state.roles.get(ownerOf(one)) ?? baseState?.roles.get(ownerOf(one)))?.excludes?.includes(ownerOf(other)) === true;
+  const nodesByMessage = new Map<string, string[]>();
+  for (const plan of plans.filter(({ unit }) => unit.kind === "role")) {
+    const { id } = plan.unit;
+    const declared = new Set(state.roles.get(ownerOf(id))?.resources.map(({ spec }) => spec.id));
+    for (const node of reviewedNodes(plan)) {
+      const markers = observedState.states.get(node)?.markers ?? [];
+      if (markers.some((one) => one.unit === id && one.proved && one.result !== "released")) continue;
+      for (const { unit, proved } of markers.filter((one) => excludes(id, one.unit) || excludes(one.unit, id))) {
+        const kept = (proved?.resources ?? [])
+          .filter((one) => isServiceType(one.type) && one.on_release !== "remove" && !declared.has(one.id))
+          .map((one) => one.id);
+        if (kept.length > 0)
+          addToGroup(
+            nodesByMessage,
+            `${id} and ${unit} exclude each other, but ${abbreviateList(kept)} of ${unit} is not stopped`,
+            node,
+          );
+      }
+    }
+  }
+  return [...nodesByMessage].map(([message, nodes]) => ({
+    code: "mutually-exclusive",
+    message: `${message} on ${abbreviateList(nodes)}`,
+    hint: "Declare it as stopped or absent at the top of the new role.",
+    file: null,
+    line: null,
+  }));
+}

@@ -1,0 +1,59 @@
+import type { DesiredState, Node, Role } from "../../desired/desired-state.ts";
+import { parseJson } from "../../kit/parse-json.ts";
+import { contentText } from "../../model/text-content.ts";
+import { ownerOf } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { declaredService, declaredServices } from "../../resources/declared-services.ts";
+import { resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
+import type { Unit } from "../../units/contract.ts";
+import { assignmentsOf, declarationsOf } from "../../units/index.ts";
+
+const ENGINE_UNITS = ["docker.service", "docker.socket", "containerd.service"];
+const ENGINE_PACKAGE = /^package:(docker\.io|docker-ce|docker|moby-engine|containerd(\.io)?)$/;
+const ENGINE_COMMAND =
+  /\bsystemctl\s+(\S+-)?(restart|stop)\s+(docker|containerd)\b|\bservice\s+docker\s+(restart|stop)\b/;
+
+/** Returns whether a unit may restart the container engine. Merely installing and starting it restarts nothing. */
+export function mayRestartEngine({ id, restart }: Unit, state: DesiredState): boolean {
+  const resources = declarationsOf(state).get(restart?.role ?? ownerOf(id))?.resources ?? [];
+  return resources.some((resource) => (restart ? isEngine(resource) : restartsEngine(resource)));
+}
+
+function isEngine({ spec }: DeclaredResource): boolean {
+  return ENGINE_UNITS.includes(declaredService(spec)?.key ?? "");
+}
+
+function restartsEngine(resource: DeclaredResource): boolean {
+  const { spec } = resource;
+  const type = resourceType(spec.type);
+  const { state, version, restart_on: triggers = [] } = spec as { state?: string; version?: string; restart_on?: [] };
+  if (isEngine(resource)) return state === "stopped" || triggers.length > 0;
+  if (type.assets(spec).some((asset) => ENGINE_PACKAGE.test(asset))) return state === "absent" || version !== undefined;
+  return (
+    ENGINE_UNITS.some((unit) => spec.restarts?.includes(unit) || declaredPath(resource)?.includes(`/${unit}`)) ||
+    (type.runs?.(spec) ?? []).some(({ text }) => ENGINE_COMMAND.test(text))
+  );
+}
+
+/** Returns the names of a role's stacks, as in `compose:shop`. */
+export function stackNamesOf(role: Pick<Role, "resources">): readonly string[] {
+  return declaredServices(role).flatMap(({ stack, isStarted, key }) => (stack !== undefined && isStarted ? key : []));
+}
+
+/** Returns whether a node's containers are known to survive a restart of Docker. Only the stopping engine's setting counts. */
+export function hasLiveRestore(node: Node, state: DesiredState, { states }: Pick<ObservedState, "states">): boolean {
+  const markers = states.get(node.name)?.markers ?? [];
+  return assignmentsOf(node, state).some(
+    ({ unit, digest, resources }) =>
+      markers.some((one) => one.unit === unit && one.result === "converged" && one.digest === digest) &&
+      resources.some(setsLiveRestore),
+  );
+}
+
+function setsLiveRestore(resource: DeclaredResource): boolean {
+  if (declaredPath(resource) !== "/etc/docker/daemon.json" || resource.content === null) return false;
+  const settings = parseJson(contentText(resource.content)) as Record<string, unknown> | null | undefined;
+  return settings?.["live-restore"] === true;
+}
