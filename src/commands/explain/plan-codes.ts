@@ -33,6 +33,7 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   sshd: "A file changes that configures the SSH server.",
   pam: "A file changes that decides how accounts authenticate.",
   polkit: "A file changes that decides who may perform privileged actions.",
+  variable: "A variable changes that its role marks with `access: true`, such as a list of open ports.",
   setuid: "A file changes that runs with the rights of its owner or group.",
   "package-source":
     "A package source or its key changes. Compare the fingerprint with the one that the vendor publishes.",

@@ -3,9 +3,9 @@ import { cached } from "../../kit/cached.ts";
 import { ownerOf, parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
-import { assignmentIn } from "../../plan/stages/carried-change.ts";
 import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
 import { attemptedVersion, hasRules, haveSameRules } from "../../plan/waves/role-versions.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
 import type { EarlierCommits } from "./deployed-fleet.ts";
 
 /** A version of a role that some nodes have, or were getting when a run ended. */

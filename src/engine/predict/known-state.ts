@@ -65,7 +65,7 @@ export function roleBaselines(
         drift,
         read,
         halfway,
-        verified: halfway ? left.get(unit) : undefined,
+        verified: left.get(unit),
         wasApplied: marker !== undefined,
       });
     }

@@ -210,7 +210,7 @@ function itemsOf(
   const baseline = known.grounds.get(role);
   const found = { halfway: baseline?.halfway === true, drift: baseline?.drift ?? [] };
   const drift = new Map(found.drift.map((item) => [itemKey(item), item]));
-  const isRevert = work.roles.some(({ digest }) => digest === baseline?.verified);
+  const isRevert = baseline?.halfway === true && work.roles.some(({ digest }) => digest === baseline.verified);
   const isUntouched = (item: RecordedItem): boolean => isRevert && wasNeverDeployed(item, drift.get(itemKey(item)));
   const items = entries
     .filter(({ item }) => !isUntouched({ ...item }))

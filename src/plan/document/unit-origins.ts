@@ -1,9 +1,10 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { PlannedGroup, PlannedUnit } from "../../model/document/plan-document.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
 import { changedUnits, unitDigestsOf } from "../fleet/changed-units.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
-import { appliedProof, assignmentIn, carriesChange, stagesWaitingAt } from "../stages/carried-change.ts";
+import { appliedProof, carriesChange, stagesWaitingAt } from "../stages/carried-change.ts";
 
 interface OriginSource {
   readonly state: DesiredState;

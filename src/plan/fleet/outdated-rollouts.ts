@@ -1,9 +1,9 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { parseUnit, rolloutId } from "../../model/unit.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { withoutSettledConflicts } from "../rollout/conflicts.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
-import { assignmentIn } from "../stages/carried-change.ts";
 import { withFailuresByCurrentName } from "../status/open-visits.ts";
 import type { FleetPlan, UnitPlan } from "./fleet-plan.ts";
 

@@ -6,8 +6,8 @@ import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { Proof } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { assignmentsOf } from "../../units/index.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { planFleet } from "../fleet/planner.ts";
 import { firstClosedStage } from "../waves/plan-stages.ts";
@@ -49,22 +49,6 @@ export function stagesWaitingAt(
 export function appliedProof({ states }: ObservedState, unit: string, node: string): Proof | null {
   const marker = states.get(node)?.markers.find((one) => one.unit === unit);
   return marker?.result === "released" ? null : (marker?.proved ?? null);
-}
-
-const nodesByName = new WeakMap<DesiredState, ReadonlyMap<string, DesiredState["nodes"][number]>>();
-
-function nodeIn(state: DesiredState, name: string): DesiredState["nodes"][number] | undefined {
-  return cached(nodesByName, state, () => new Map(state.nodes.map((node) => [node.name, node]))).get(name);
-}
-
-export function hasNode(state: DesiredState | null, name: string): boolean {
-  return state !== null && nodeIn(state, name) !== undefined;
-}
-
-/** Returns what a desired state requires of a node for one unit, or undefined if it requires nothing. */
-export function assignmentIn(state: DesiredState, unit: string, name: string): Assignment | undefined {
-  const node = nodeIn(state, name);
-  return node === undefined ? undefined : assignmentsOf(node, state).find((one) => one.unit === unit);
 }
 
 type LineCounts = ReadonlyMap<string, number>;

@@ -53,8 +53,8 @@
 - name: rollback-by-the-node-is-not-judged
   test: test/unit/engine/visit/honest-rollback.test.ts
   title: after its controller was killed is judged too
-  file: src/engine/visit/rollback.ts
-  find: withVerifiedHealth(observed, earlier)
+  file: src/engine/visit/visits.ts
+  find: withVerifiedHealth(before, attempt.earlier)
   replace: "null"
 - name: rollback-is-deleted-after-confirmation
   test: test/unit/engine/visit/honest-rollback.test.ts
@@ -147,8 +147,8 @@
 - name: copy-is-not-logged
   search: manual edits
   file: src/engine/run/wave-results.ts
-  find: "if (copies.length > 0) this.append(savedCopiesEvent(node, copies));\n    if (isApplied)"
-  replace: if (isApplied)
+  find: "if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));\n    const stopped"
+  replace: const stopped
 - name: copy-of-removed-role-is-not-reported
   search: manual edits
   file: src/render/run/reconcile.ts

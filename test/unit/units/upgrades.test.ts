@@ -148,7 +148,7 @@ describe("a service upgrade", () => {
     const n2 = desk.nodes.get("n2");
     if (n2 !== undefined) removeFile(n2, "/usr/local/bin/api");
     const run = await desk.reconcile();
-    expect([run.exit, versions(desk)]).toEqual([0, "v1.4.2 other v1.5.0 v1.5.0"]);
+    expect([run.exit, versions(desk)]).toEqual([1, "v1.4.2 other v1.5.0 v1.5.0"]);
     const board = await desk.board();
     expect([board.exit, board.text.replace(/\s+/g, " ")]).toEqual([1, expect.stringContaining("it runs v1.3.0")]);
     desk.nodes.get("n1")?.saying.set("version:api", "v1.4.2");

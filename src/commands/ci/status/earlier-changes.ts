@@ -1,7 +1,8 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { groupBy } from "../../../kit/group-by.ts";
-import { assignmentIn, carriesChange, hasNode, type StateChange } from "../../../plan/stages/carried-change.ts";
+import { carriesChange, type StateChange } from "../../../plan/stages/carried-change.ts";
 import type { EarlierChange } from "../../../render/plan/overview/other-changes.ts";
+import { assignmentIn, hasNode } from "../../../units/assignment-in.ts";
 import type { MergeHistory } from "./merge-history.ts";
 
 /** What a promotion of one unit would bring to the nodes of a stage. */
