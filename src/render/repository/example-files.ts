@@ -86,6 +86,8 @@ reboot: never
 rollout: { hours: "Mon-Fri 08:00-17:00 Europe/Berlin", parallel: 10, failure_threshold: 0.1, health_wait: 30s, first_install: waves, canary: web-01, concurrent: false, on_failure: rollback }
 syntax: jinja
 vars: { port: 8080 }
+vars_schema:
+  port: { type: integer, minimum: 1, maximum: 65535 }
 health:
   - { http_ok: "http://127.0.0.1:8080/" }
 drain: { out: touch /run/shop.drained, in: rm -f /run/shop.drained }
