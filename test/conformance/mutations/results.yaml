@@ -38,6 +38,9 @@ faults/earlier-env-value-is-printed:
 faults/edited-archive-is-no-drift:
   detail: a directory that holds the declared archive with an edited file is compared with the download
   outcome: caught
+faults/emptied-key-is-not-regenerated:
+  detail: on ext4 keys that packages generated just before a cut are generated again, and other empty files stay
+  outcome: caught
 faults/failed-drain-counts-as-undone:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'lost load balancers'"
   outcome: caught
