@@ -430,7 +430,7 @@ rc_flush_backups() {
     done
   done
   for rc_one in "$rc_state"/undo/*/[0-9]*-"$rc_run"; do set -- "$@" "$rc_one" "$rc_one/do" "$rc_one/notes"; done
-  rc_flush_files "$rc_state" "$rc_state"/last "$rc_home" "$rc_state"/undo "$rc_state"/undo/* "$@"
+  rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/baseline-* "$rc_home" "$rc_state"/undo "$rc_state"/undo/* "$@"
 }
 
 # FUNCTION [NOTE]: runs an operation, and flushes whatever it wrote before the next one can rely on it. Its own error comes first.
@@ -556,6 +556,7 @@ rc_leave_login_service
 rc_begin_run
 rc_prune 12 4
 rc_sweep
+
 rc_code='' rc_detail=''
 rc_change
 printf '' >"$rc_log"
