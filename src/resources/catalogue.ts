@@ -1,6 +1,7 @@
 // The types that a role may declare. Schemas, docs and the contract test follow from this list.
 
 export { ansibleRole } from "./ansible-role/ansible-role.ts";
+export { assert } from "./assert/assert.ts";
 export { block } from "./block/block.ts";
 export { certificate } from "./certificate/certificate.ts";
 export { command } from "./command/command.ts";

@@ -1,4 +1,4 @@
-import { MAX_CHECK_OUTPUT_BYTES, type NodeFacts } from "../model/node/node-facts.ts";
+import { maxOutputBytes, type NodeFacts } from "../model/node/node-facts.ts";
 import type { ChangeRequest } from "../model/node/node-operation.ts";
 import { MAX_TEXT_BYTES, type NodeQueries } from "../model/node/node-query.ts";
 import type { ConfirmedVisit } from "../model/node/rollback-state.ts";
@@ -60,7 +60,7 @@ export function maxReplyBytes(queries: NodeQueries, steps = 0): number {
     names.reduce((sum, name) => sum + name.length * BYTES_PER_NAME_CHARACTER + BYTES_PER_ENTRY, 0) +
     units.length * BYTES_PER_UNIT +
     (texts.length + probes.length + stacks.length) * MAX_TEXT_BYTES +
-    checks.length * (2 * MAX_CHECK_OUTPUT_BYTES + BYTES_PER_ENTRY) +
+    checks.reduce((sum, check) => sum + 2 * maxOutputBytes(check) + BYTES_PER_ENTRY, 0) +
     steps * (MAX_LOG_BYTES * 2 + BYTES_PER_ENTRY)
   );
 }

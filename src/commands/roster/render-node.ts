@@ -68,7 +68,7 @@ function described({ name, resources, rendering }: Role, node: Node): object {
       .map(({ spec, content }) => ({
         ...spec,
         template: undefined,
-        ...(content === null ? {} : { content: undefined, ...shownContent(content) }),
+        ...(content === null ? {} : { content: undefined, derived: undefined, ...shownContent(content) }),
       })),
   };
 }

@@ -51,10 +51,15 @@ export const FLUSH_DUE = "flush";
 export type CheckFact =
   /** The check did not run because its payload files are not on the node. */
   | { readonly kind: "payload-missing" }
-  /** The check ran. `output` has its first {@link MAX_CHECK_OUTPUT_BYTES} bytes, and exit status 124 means that it timed out. */
+  /** The check ran. `output` has its first {@link maxOutputBytes} bytes, and exit status 124 means that it timed out. */
   | { readonly kind: "ran"; readonly exit: number; readonly output: string };
 
 export const MAX_CHECK_OUTPUT_BYTES = 400;
+const MAX_CHECK_MESSAGE_BYTES = 2000;
+
+export function maxOutputBytes({ isMessage }: { readonly isMessage?: true }): number {
+  return isMessage ? MAX_CHECK_MESSAGE_BYTES : MAX_CHECK_OUTPUT_BYTES;
+}
 
 export interface NodeIdentity {
   /** The SHA-256 of /etc/machine-id including its newline, or null if the file does not exist. */

@@ -51,8 +51,10 @@ export interface CheckQuery {
   /** The id of the resource that the check belongs to. */
   readonly key: string;
   readonly step: StepText;
-  /** Set for a role's health check, which a simulated node passes by default. */
+  /** Set for a role's health check or assertion, which a simulated node passes by default. */
   readonly isHealth?: true;
+  /** Set if the output is a message for the operator, which reports show. */
+  readonly isMessage?: true;
   /** Set for a check that takes seconds. A run leaves it out of reads whose result only serves other roles. */
   readonly isSlow?: true;
   /** Replaces {@link CHECK_TIMEOUT_SECONDS}. */

@@ -1,6 +1,7 @@
 // Generated from src/resources/ by `npm run schemas`.
 export const RESOURCE_TYPES = [
   "ansible_role",
+  "assert",
   "block",
   "certificate",
   "command",

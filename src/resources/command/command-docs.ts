@@ -37,6 +37,7 @@ export const COMMAND_DOCS: ResourceDocs = {
       severity: "drift",
       means: "the check in `unless` fails; a check that depends on a file above needs `run_on` too",
     },
+    { codes: ["not-in-force"], severity: "drift", means: "the same with `explain: true`; its output follows" },
     {
       codes: ["run-due"],
       severity: "drift",

@@ -7,10 +7,10 @@ import type { CheckQuery, UnitName } from "../../model/node/node-query.ts";
 import { NO_QUERIES, unitKey } from "../../model/node/node-query.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
-import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { isUnfinishedResult } from "../../shell/unfinished-result.ts";
 import { replayPath } from "../../simulation/from-report.ts";
-import { commonKeys, environmentName, withDefaultId } from "../common-keys.ts";
+import { checkMessage } from "../check-message.ts";
+import { commonKeys, withDefaultId } from "../common-keys.ts";
 import type {
   CompareContext,
   DeclaredResource,
@@ -30,6 +30,7 @@ import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { shellCommandSchema } from "../validate-key.ts";
 import { COMMAND_DOCS } from "./command-docs.ts";
+import { commandEnvSchema, missingSecrets, secretRefs } from "./command-env.ts";
 import { buildCommandScript, commandStep, executeCommandOperation } from "./command-script.ts";
 import { hasNewSecrets, recordUsedSecrets, usedSecretsQuery } from "./used-secrets.ts";
 
@@ -46,6 +47,9 @@ const schema = z
       .describe(
         "A read-only check, limited to 30 seconds. The command runs when it fails, and it must pass afterwards. Audits run it too.",
       ),
+    explain: boolean
+      .optional()
+      .describe("true: what a failing `unless` prints is shown as the reason, and stored in observed state."),
     run_on: z
       .array(text)
 
@@ -60,16 +64,7 @@ const schema = z
       ),
     user: account.optional().describe("Who runs `run`, `unless` and `undo`. Default: root."),
     cwd: absolutePath.optional().describe("Their working directory. Default: `/`."),
-    env: z
-      .record(
-        environmentName,
-        z.union([
-          z.string().regex(/^[^\0]*$/, "must not contain NUL"),
-          z.strictObject({ secret_ref: secretRef.transform(secretRefText) }),
-        ]),
-      )
-      .optional()
-      .describe("Their environment: name → value, or `{ secret_ref: … }`."),
+    env: commandEnvSchema.optional().describe("Their environment: name → value, or `{ secret_ref: … }`."),
     idempotent: boolean
       .prefault("true")
       .describe(
@@ -80,6 +75,8 @@ const schema = z
   .transform(withDefaultId);
 
 type CommandSpec = z.output<typeof schema>;
+
+const COMMAND_NOT_FOUND = 127;
 
 export const command: ResourceType<CommandSpec> = {
   type: "command",
@@ -99,6 +96,7 @@ export const command: ResourceType<CommandSpec> = {
   problems: ({ spec }, siblings) => [
     ...conditionProblems(spec),
     ...(spec.creates?.includes("*") ? [CREATES_PATTERN] : []),
+    ...(spec.explain && spec.unless === undefined ? [NOTHING_TO_EXPLAIN] : []),
     ...triggerProblems(spec, siblings),
     ...inlineSecretProblems("env", spec.env ?? {}),
   ],
@@ -137,14 +135,6 @@ export const command: ResourceType<CommandSpec> = {
   },
 };
 
-function secretRefs({ env = {} }: CommandSpec): readonly string[] {
-  return Object.values(env).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref));
-}
-
-function missingSecrets({ spec, secrets }: DeclaredResource<CommandSpec>): readonly string[] {
-  return secretRefs(spec).filter((reference) => (secrets?.valueOf(reference) ?? null) === null);
-}
-
 function runs(spec: CommandSpec): readonly ReviewableScript[] {
   const steps = [
     ["apply", spec.run],
@@ -160,9 +150,19 @@ function runs(spec: CommandSpec): readonly ReviewableScript[] {
 
 /** Returns the query for `unless`. Its key hashes all inputs, so that a plan expects a changed check to fail. */
 function checkOf(resource: DeclaredResource<CommandSpec>): CheckQuery | null {
-  const { unless, user, cwd, env } = resource.spec;
+  const { unless, explain, user, cwd, env } = resource.spec;
   if (unless === undefined) return null;
-  return { key: `unless:${sha256Hex(stableJson({ unless, user, cwd, env }))}`, step: commandStep(unless, resource) };
+  const key = `unless:${sha256Hex(stableJson({ unless, explain, user, cwd, env }))}`;
+  return { key, step: commandStep(unless, resource), ...(explain && { isMessage: true }) };
+}
+
+function reasonsToRun(resource: DeclaredResource<CommandSpec>, facts: NodeFacts): readonly [string, ...string[]] {
+  const check = checkOf(resource);
+  if (check === null) return ["has-not-run"];
+  const result = facts.checks.get(check.key);
+  if (!check.isMessage || result?.kind !== "ran" || result.output === "") return ["unless-fails"];
+  // A check that the role has yet to install has nothing to explain.
+  return [0, COMMAND_NOT_FOUND].includes(result.exit) ? ["unless-fails"] : ["not-in-force", checkMessage(result)];
 }
 
 /** Returns the command's `unless` check if the command uses secrets, and otherwise an empty list. */
@@ -197,7 +197,7 @@ function compare(
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
-  const { run, creates, unless, run_on, idempotent } = resource.spec;
+  const { run, creates, run_on, idempotent } = resource.spec;
   const secrets = missingSecrets(resource);
   if (secrets.length > 0) return { verb: "noop", severity: "warn", reasons: ["secret-absent"], params: { secrets } };
   const done = hasRun(resource, facts);
@@ -207,7 +207,7 @@ function compare(
   if (done === null) return creates === undefined ? null : unsatisfiableFinding("not-observed");
   if (done) return null;
   const isRotation = secretChecks(resource).some((check) => hasNewSecrets(check, facts));
-  return driftFinding("run", [unless === undefined ? "has-not-run" : "unless-fails"], {
+  return driftFinding("run", reasonsToRun(resource, facts), {
     run,
     creates,
     new_secret: isRotation || undefined,
@@ -304,6 +304,12 @@ const CREATES_PATTERN: ResourceProblem = {
   hint: "for a pattern, write unless: ls -d PATTERN",
 };
 
+const NOTHING_TO_EXPLAIN = resourceError(
+  "invalid-value",
+  "explain",
+  "explain shows the output of unless, which this command lacks",
+  "add unless, or remove explain",
+);
 const REASON_MISSING = resourceError(
   "reason-missing",
   "idempotent",

@@ -1,4 +1,4 @@
-import { type CheckFact, MAX_CHECK_OUTPUT_BYTES } from "../../model/node/node-facts.ts";
+import { type CheckFact, maxOutputBytes } from "../../model/node/node-facts.ts";
 import { CHECK_TIMEOUT_SECONDS, type CheckQuery } from "../../model/node/node-query.ts";
 import type { Payload } from "../../model/node/step.ts";
 import { payloadPresentCondition, prunePayloads, shipPayload } from "../functions/payloads.ts";
@@ -25,11 +25,12 @@ export function renderChecks(checks: readonly CheckQuery[], payloads: readonly P
 
 const REMOVE = '[ "$rc_my_said" = /dev/null ] || rm -f -- "$rc_my_said"';
 
-function renderCheck({ step, timeoutSeconds = CHECK_TIMEOUT_SECONDS }: CheckQuery, index: number): string {
+function renderCheck(check: CheckQuery, index: number): string {
+  const { step, timeoutSeconds = CHECK_TIMEOUT_SECONDS } = check;
   const run = `{ ${renderStepCall(step, String(timeoutSeconds))}
 } >"$rc_my_said" 2>&1
 printf 'check ${index} %s\\n' "$?"
-head -c ${MAX_CHECK_OUTPUT_BYTES} "$rc_my_said" | sed 's/^/ /'
+head -c ${maxOutputBytes(check)} "$rc_my_said" | sed 's/^/ /'
 echo`;
   if (step.payload === null) return run;
   return `if ${payloadPresentCondition(step.payload)}; then

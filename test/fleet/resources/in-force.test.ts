@@ -15,6 +15,33 @@ async function auditWarns(text: string): Promise<void> {
   expect(await host.rollcall("audit")).toMatchObject({ code: 0, text: expect.stringContaining(text) });
 }
 
+describe("checks that explain themselves", () => {
+  const file = { type: "file", path: "/srv/guarded", content: "new" };
+  const check = "test -e /srv/disk || { printf '%0900d mount the disk' 0; exit 1; }";
+  const assertion = { type: "assert", name: "disk", check };
+
+  it("a failed assertion refuses even the steps above it, until it passes", async () => {
+    await host.fails([file, assertion], /assert:disk.*0{900} mount the disk/);
+    await host.sh("test ! -e /srv/guarded && touch /srv/disk");
+    expect(await host.rollcall("apply", "n1")).toMatchObject({ code: 0 });
+    expect(await host.sh("rm /srv/disk; cat /srv/guarded")).toBe("new");
+  });
+
+  it("an assertion with severity warn lets the role apply, and audits show its message", async () => {
+    await host.applies([
+      { ...assertion, severity: "warn" },
+      { ...file, content: "newer" },
+    ]);
+    expect(await host.sh("cat /srv/guarded")).toBe("newer");
+    await auditWarns("mount the disk");
+  });
+
+  it.each([true, false])("check shows the output of unless only with explain, here %s", async (explain) => {
+    host.merge([{ type: "command", run: "touch /srv/disk", unless: "ls /srv/disk", explain }]);
+    expect((await host.rollcall("check")).text.includes("No such file")).toBe(explain);
+  });
+});
+
 describe("sshd settings", () => {
   const path = "/etc/ssh/sshd_config";
   const dropIn = "/etc/ssh/sshd_config.d/10-cloud.conf";

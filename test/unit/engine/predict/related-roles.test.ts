@@ -34,7 +34,10 @@ const THEMES = [
       },
     ],
     [file("/usr/local/bin/app", "_N_", { mode: "0755" })],
-    [{ type: "self_check", metrics_file: "/srv/site/v_N_.prom" }],
+    [
+      { type: "self_check", metrics_file: "/srv/site/v_N_.prom" },
+      { type: "assert", name: "has srv", check: "test -d /srv" },
+    ],
     [{ type: "compose", name: "web", source: "stack", env: { TAG: "_N_" } }],
   ],
   [

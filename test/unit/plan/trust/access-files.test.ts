@@ -49,6 +49,7 @@ describe("every resource type", () => {
     "certificate",
     "certificate_order",
     // Its files are resources of their own.
+    "assert",
     "compose",
     "cron",
     "facts",
