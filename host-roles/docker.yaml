@@ -2,21 +2,65 @@ role: docker
 description: Docker with Compose, and container logs that cannot fill the disk.
 syntax: jinja
 vars:
-  # These are the names on Debian 13. On Ubuntu 24.04, use [docker.io, docker-compose-v2].
   docker_packages: [docker.io, docker-cli, docker-compose]
-  # Settings of daemon.json, which are added to the defaults below. A change restarts the engine, and containers keep running.
   docker_settings: {}
+  docker_all_settings: "{{ {'log-driver': 'local', 'live-restore': true} | combine(docker_settings) }}"
+vars_schema:
+  docker_packages:
+    description: The packages of the engine and of Compose. The default fits Debian 13, and the example Ubuntu 24.04
+    examples: [[docker.io, docker-compose-v2]]
+    type: array
+    minItems: 1
+    items: { type: string }
+  docker_settings:
+    description: "The content of daemon.json, besides `log-driver: local` and `live-restore: true`. A change restarts the engine, and containers keep running unless live restore is turned off"
+    examples: [{ data-root: /data/docker }]
+    access: true
+    type: object
+    propertyNames: { pattern: "^[a-z0-9-]+$" }
+    properties:
+      data-root: { type: string, pattern: "^/" }
+      live-restore: { type: boolean }
+      log-driver: { type: string }
+      log-opts: { type: object, additionalProperties: { type: string } }
 health:
   - docker version --format '{% raw %}{{ .Server.Version }}{% endraw %}' | grep -q .
   - docker compose version | grep -q 'Compose version'
 resources:
+  - type: assert
+    name: keeps containers and settings
+    env:
+      PACKAGES: "{{ docker_packages | join(' ') }}"
+      DECLARED_KEYS: "{{ docker_settings | list | join(' ') }}"
+      DATA_ROOT: "{{ docker_settings['data-root'] | default('/var/lib/docker') }}"
+      STORAGE_DRIVER: "{{ docker_settings['storage-driver'] | default('') }}"
+      LIVE_RESTORE: "{{ docker_all_settings['live-restore'] | to_json }}"
+    source: can-apply.sh
+    template: false
   - { type: package, names: "{{ docker_packages }}" }
   - { type: directory, path: /etc/docker }
   - type: file
     path: /etc/docker/daemon.json
     template: true
     content: |
-      {{ {'log-driver': 'local', 'live-restore': true} | combine(docker_settings) | to_nice_json }}
+      {{ docker_all_settings | to_nice_json }}
     validate: dockerd --validate --config-file %s
+    restarts: [docker.service]
+  - { type: file, path: /usr/local/bin/docker-settings, source: docker-settings, template: false, mode: "0755" }
+  - { type: directory, path: /etc/systemd/system/docker.service.d }
+  - { type: file, path: /etc/systemd/system/docker.service.d/loaded-settings.conf, source: loaded-settings.conf }
+  - type: command
+    id: settings-loaded
+    env:
+      # These are the settings that the engine reports. For the others, the file that it has loaded counts.
+      SETTINGS: |-
+        {% for key in ['live-restore', 'log-driver', 'data-root', 'storage-driver', 'default-runtime', 'debug',
+          'bip', 'bridge', 'fixed-cidr', 'icc', 'ip', 'ip-masq', 'ipv6', 'mtu'] if key in docker_all_settings %}
+        {{ key }} {{ docker_all_settings[key] | to_json if docker_all_settings[key] is boolean else docker_all_settings[key] }}
+        {% endfor %}
+    unless: docker-settings compare
+    explain: true
+    run: docker-settings prepare-restart
+    undo: docker-settings prepare-rollback
     restarts: [docker.service]
   - { type: systemd_unit, name: docker.service, state: started, enabled: true }

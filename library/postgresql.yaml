@@ -2,49 +2,130 @@ role: postgresql
 description: PostgreSQL with the listed users and databases. It never drops one.
 syntax: jinja
 vars:
-  # Example: [{ name: shop, password: { secret_ref: "age:shop_db" } }]. A rotated secret changes the password.
   postgresql_users: []
-  # Example: [{ name: shop, owner: shop }]
   postgresql_databases: []
-  # Who may log in from other machines. Example: [{ database: shop, user: shop, from: 10.99.0.0/24 }]
-  # With any entry, the server listens on all addresses, so open its port only where it is needed.
   postgresql_access: []
-  # Settings of postgresql.conf, such as { work_mem: 8MB }. A change restarts the server.
   postgresql_settings: {}
-  # The major version that the package postgresql installs.
-  postgresql_version: "{{ {'bookworm': 15, 'trixie': 17, 'jammy': 14, 'noble': 16}[facts.codename] }}"
-  postgresql_directory: "/etc/postgresql/{{ postgresql_version }}/main"
+  postgresql_version: >-
+    {{ {'bookworm': 15, 'trixie': 17, 'jammy': 14, 'noble': 16, 'resolute': 18}.get(facts.codename)
+    or ('set postgresql_version, because the role does not know the release ' ~ facts.codename) | fail }}
+  postgresql_cluster: main
+  postgresql_directory: "/etc/postgresql/{{ postgresql_version }}/{{ postgresql_cluster }}"
+  postgresql_service: "postgresql@{{ postgresql_version }}-{{ postgresql_cluster }}.service"
   postgresql_port: "{{ postgresql_settings.port | default(5432) }}"
+  postgresql_all_settings: "{{ {'listen_addresses': '*' if postgresql_access else 'localhost'} | combine(postgresql_settings) }}"
+vars_schema:
+  postgresql_users:
+    description: The users that can log in
+    access: true
+    type: array
+    items:
+      type: object
+      required: [name, password]
+      additionalProperties: false
+      properties:
+        name: { description: The user's name, type: string, pattern: &name "^[^/\\p{Cc}]\\P{Cc}{0,62}$" }
+        password: { description: "A secret, such as `{ secret_ref: \"age:shop_db\" }`. Rotating it changes the password", type: string, minLength: 1 }
+  postgresql_databases:
+    description: The databases to create
+    examples: [[{ name: shop, owner: shop }]]
+    access: true
+    type: array
+    items:
+      type: object
+      required: [name]
+      additionalProperties: false
+      properties:
+        name: { description: The database's name, type: string, pattern: *name }
+        owner: { description: "Without it, a database keeps its owner, and a new one belongs to `postgres`", type: string, pattern: *name }
+  postgresql_access:
+    description: Who may log in from other machines, besides the rules that pg_hba.conf already has. With any entry, `listen_addresses` defaults to all addresses
+    examples: [[{ database: shop, user: shop, from: 10.99.0.0/24 }]]
+    access: true
+    type: array
+    items:
+      type: object
+      required: [database, user, from]
+      additionalProperties: false
+      properties:
+        database: { description: "A database, `all` or `replication`", type: string, pattern: *name }
+        user: { description: "A user, `+GROUP` or `all`", type: string, pattern: *name }
+        from:
+          description: An address, network or host name, or a list of them
+          type: [string, array]
+          pattern: &source "^[A-Za-z0-9.:-]+(/[0-9]+)?$"
+          items: { type: string, pattern: *source }
+  postgresql_settings:
+    description: Settings that override those of postgresql.conf. A change restarts the server
+    examples: [{ work_mem: 8MB }]
+    access: true
+    type: object
+    propertyNames: { pattern: "^[A-Za-z_][A-Za-z0-9_.]*$" }
+    properties: { listen_addresses: { type: string } }
+    additionalProperties: { type: [string, number, boolean] }
+  postgresql_version:
+    description: The major version. The default is the distribution's. The role never upgrades a cluster
+    type: [integer, string]
+    pattern: "^[0-9]+$"
+  postgresql_cluster:
+    description: The cluster's name in `pg_lsclusters`. Any other than `main` must exist already
+    type: string
+    pattern: "^[A-Za-z0-9_.]+$"
 health:
   - pg_isready -q -p {{ postgresql_port | quote }}
-  # A reload keeps the old rules if the new ones have an error, and the next restart would fail.
-  - command_output:
-      run: runuser -u postgres -- psql -p {{ postgresql_port | quote }} -Atc 'select error from pg_hba_file_rules where error is not null'
-      equals: ""
 resources:
-  - { type: package, name: postgresql }
+  - type: assert
+    name: keeps the cluster and its clients
+    env:
+      VERSION: "{{ postgresql_version }}"
+      CLUSTER: "{{ postgresql_cluster }}"
+      DIRECTORY: "{{ postgresql_directory }}"
+      PORT: "{{ postgresql_port }}"
+      LISTEN_ADDRESSES: "{{ postgresql_all_settings.listen_addresses }}"
+      DECLARED_KEYS: "{{ postgresql_settings | list | join(' ') }}"
+    source: can-apply.sh
+  - type: assert
+    for_each: "{{ postgresql_users }}"
+    name: "keeps the password of {{ item.name }}"
+    env: { NAME: "{{ item.name }}", PGPASSWORD: "{{ item.password }}", PGCLUSTER: "{{ postgresql_version }}/{{ postgresql_cluster }}" }
+    source: keeps-password.sh
+    template: true
+  - { type: package, name: "postgresql-{{ postgresql_version }}" }
   - type: file
     path: "{{ postgresql_directory }}/conf.d/rollcall.conf"
     template: true
     content: |
-      {% for key, value in {'listen_addresses': '*' if postgresql_access else 'localhost'} | combine(postgresql_settings) | items %}
-      {{ key }} = '{{ value | string | replace("'", "''") }}'
+      {% for key, value in postgresql_all_settings | items %}
+      {% set escaped = value | string | replace('\\', '\\\\') | replace("'", "''") | replace('\n', '\\n') %}
+      {{ key }} = '{{ escaped }}'
       {% endfor %}
-    restarts: [postgresql.service]
+    validate: /usr/lib/postgresql/{{ postgresql_version }}/bin/postgres -C port -D {{ postgresql_directory | quote }} -c config_file=%s
+    restarts: ["{{ postgresql_service }}"]
   - type: block
     name: access
     path: "{{ postgresql_directory }}/pg_hba.conf"
+    content: "{% include 'access.j2' %}"
     template: true
-    content: |
-      # From postgresql_access
-      {% for rule in postgresql_access %}
-      {% for source in [rule['from']] | flatten %}
-      host {{ rule.database }} {{ rule.user }} {{ source }}{{ '' if '/' in source else '/128' if ':' in source else '/32' }} scram-sha-256
-      {% endfor %}
-      {% endfor %}
-    reloads: [postgresql.service]
+    reloads: ["{{ postgresql_service }}"]
+  - { type: directory, path: "/etc/systemd/system/{{ postgresql_service }}.d" }
+  # The order matters only at boot, so a reload replaces the restart that a drop-in implies.
+  - type: file
+    path: "/etc/systemd/system/{{ postgresql_service }}.d/after-network.conf"
+    source: after-network.conf.j2
+    template: true
+    reloads: ["{{ postgresql_service }}"]
+  # postgresql.service only groups the clusters, and stays active without them.
+  - { type: systemd_unit, name: "{{ postgresql_service }}", state: started, enabled: true }
   - { type: systemd_unit, name: postgresql.service, state: started, enabled: true }
-  - { type: file, path: /usr/local/bin/postgresql-ensure, source: postgresql-ensure, mode: "0755" }
+  - { type: file, path: /usr/local/bin/postgresql-settings, source: postgresql-settings, mode: "0755" }
+  - { type: file, path: /usr/local/bin/postgresql-ensure, source: postgresql-ensure, template: true, mode: "0755" }
+  - type: command
+    id: settings-loaded
+    env: { VERSION: "{{ postgresql_version }}", CLUSTER: "{{ postgresql_cluster }}", DIRECTORY: "{{ postgresql_directory }}" }
+    unless: postgresql-settings compare
+    explain: true
+    run: postgresql-settings load
+    undo: systemctl try-reload-or-restart {{ postgresql_service | quote }}
   - type: command
     for_each: "{{ postgresql_users }}"
     id: "user-{{ item.name }}"
@@ -57,7 +138,7 @@ resources:
     for_each: "{{ postgresql_databases }}"
     id: "database-{{ item.name }}"
     user: postgres
-    env: { NAME: "{{ item.name }}", OWNER: "{{ item.owner | default('postgres') }}", PGPORT: "{{ postgresql_port }}" }
+    env: { NAME: "{{ item.name }}", OWNER: "{{ item.owner | default('') }}", PGPORT: "{{ postgresql_port }}" }
     unless: postgresql-ensure has-database
     run: postgresql-ensure database
     undo: postgresql-ensure earlier-owner

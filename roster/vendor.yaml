@@ -4,12 +4,12 @@ roles:
   docker:
     source: library
     ref: 0.4.0
-    sha256: 79dd64e1a1a785643b4b824472d9fee7ed2a0746ac38dbdf123599de55b58896
+    sha256: ab671f7642c54ca14d99ffb8b3f66fec68c15a7ec0c8a50521d9033f008f105a
   firewall:
     source: library
     ref: 0.4.0
-    sha256: 2f5ff7a59fa698eb1403e882d18f4abee1c1bc3f8547231cbcde9044d9f0b0e3
+    sha256: 6188a9ad9a7cfa5cac40882d2917d4cf1da08494553216904c821c776c40782d
   sshd:
     source: library
     ref: 0.4.0
-    sha256: 97dccea137c82462c85bb92051575124062d3dc35ef5d2636e08825fd4d5981f
+    sha256: 9f50acecf166068e7aec9073379984330706b5f16e37a35655bdfcbe6e48007d

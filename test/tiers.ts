@@ -115,6 +115,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/docs/guides",
     "slow/github/install",
     "slow/jinja-differential",
+    "slow/library/roles/",
     "slow/server-in-use/server-in-use",
     "slow/stack/etcd",
     "slow/systems/",

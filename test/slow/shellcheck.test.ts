@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
@@ -77,4 +77,12 @@ it("a variable that another part assigns is accepted, and a mistyped one is not"
   expect(warningsOf(parts, [{ file: "library", text: "rc_state=/a" }])).toEqual([
     expect.stringContaining("rc_stat is referenced but not assigned"),
   ]);
+});
+
+it("ShellCheck has no warnings for the scripts of the library's roles", () => {
+  const scripts = readdirSync("library", { recursive: true, encoding: "utf8" })
+    .filter((name) => /\/files\/[\w-]+(\.sh)?$/.test(name))
+    .map((file) => ({ file, text: readFileSync(`library/${file}`, "utf8").replace(/^\{% include .*/gm, "") }));
+  expect(scripts).not.toEqual([]);
+  expect(warningsOf(scripts, [])).toEqual([]);
 });

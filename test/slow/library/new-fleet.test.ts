@@ -257,10 +257,9 @@ if (isDeep) {
     edit(
       "roster/groups/app.yaml",
       "docker_settings: {",
-      "firewall_ssh_ports: [2222]\n  docker_settings: { storage-driver: none-such,",
+      "firewall_ssh_ports: [2222]\n  docker_settings: { metrics-addr: none-such,",
     );
     edit("roster/groups/db.yaml", "vars:", "vars:\n  sshd_settings: { AllowUsers: nobody }");
-    edit("roster/nodes/db-1.yaml", "vars: {", "vars: { wireguard_prefix: 99,");
     edit("roster/groups/db.yaml", '"{{ db_password }}"', '{ secret_ref: "age:registry" }');
     edit(
       "roster/groups/db.yaml",
@@ -268,7 +267,12 @@ if (isDeep) {
       "[{ name: shop }, { name: new }, { name: bad, owner: nobody }]",
     );
 
-    expect((await merge()).sort()).toEqual(
+    const failures = await merge();
+    // The bad key comes last, because a replaced secret withholds the output of the other roles.
+    const [key] = /age:[\w./-]+/.exec(repository.read("roster/nodes/db-1.yaml"));
+    edit("roster/nodes/db-1.yaml", key, "age:registry");
+
+    expect([...failures.sort(), ...(await merge())]).toEqual(
       [
         /^role:docker app-1 rolled-back .*docker\.service/s,
         /^role:firewall app-1 rolled-back .*(lock|connect|log in)/s,

@@ -12,15 +12,15 @@ const LIBRARY = Object.fromEntries(
 );
 
 /** Renders one role of the library for the first of some nodes. Returns its files, or the errors. */
-function render(name: string, ...variables: object[]): string {
-  const nodes = variables.map((vars, index) => [
+function render(name: string, ...variables: Record<string, unknown>[]): string {
+  const nodes = variables.map(({ codename = "trixie", ...vars }, index) => [
     `roster/nodes/n${index}.yaml`,
     JSON.stringify({
       name: `n${index}`,
       class: "x",
       address: `2001:db8::${index}`,
       roles: [name],
-      facts: { codename: "trixie" },
+      facts: { codename },
       vars,
     }),
   ]);
@@ -31,7 +31,7 @@ function render(name: string, ...variables: object[]): string {
   const { state, diagnostics } = loadDesired(textFiles({ ...LIBRARY, ...fleet, ...Object.fromEntries(nodes) }));
   if (diagnostics.length > 0) return diagnostics.map(({ message }) => `error: ${message}`).join("\n");
   const { resources } = state.roles.get(name).byNode.get("n0");
-  return resources.map(({ content }) => (content ? contentText(content) : "")).join("");
+  return resources.map(({ spec, content }) => (content && spec.type !== "assert" ? contentText(content) : "")).join("");
 }
 
 const peer = (number: number, more = {}) => ({
@@ -51,10 +51,48 @@ it.each([
   [
     "firewall",
     [{ firewall_allow: [{ port: 5432, form: "10.0.0.1" }] }],
-    /^error: an entry of firewall_allow has the key form/,
+    /^error: the key firewall_allow\[0\].form is unknown/,
   ],
-  ["firewall", [{ firewall_allow: [{}] }], /^error: an entry of firewall_allow is empty/],
-  ["sshd", [{ sshd_settings: { X11Forwarding: true, Port: [22, 2222] } }], /X11Forwarding yes\nPort 22\nPort 2222\n$/],
+  ["firewall", [{ firewall_allow: [{}] }], /^error: firewall_allow\[0\] must have at least 1 key/],
+  ["firewall", [{ firewall_tcp_ports: 443 }], /^error: firewall_tcp_ports must be a list/],
+  ["firewall", [{ firewall_tcp_port: [80] }], /^error: no role uses the variable firewall_tcp_port/],
+  ["firewall", [{ firewall_tcp_ports: ["80/tcp"] }], /^error: firewall_tcp_ports\[0\] must match/],
+  [
+    "firewall",
+    [{ firewall_allow: [{ from: ["10.0.0.7 # office"] }] }],
+    /^error: firewall_allow\[0\].from\[0\] must match/,
+  ],
+  ["firewall", [{ firewall_allow: [{ from: "10.0.0.300" }] }], /^error: .*10.0.0.300, which is no address/],
+  [
+    "firewall",
+    [{ firewall_allow: [{ interface: 'a" accept #' }] }],
+    /^error: firewall_allow\[0\].interface must match/,
+  ],
+  ["firewall", [{ firewall_allow: [{ port: [80, 443] }] }], /tcp dport 80 accept\n +tcp dport 443 accept/],
+  ["firewall", [{ firewall_allow: [{ port: 80, from: [] }] }], /tcp dport 22 accept\n +}/],
+  ["sshd", [{ sshd_settings: { Banner: "none\nPermitRootLogin yes" } }], /^error: sshd_settings.Banner must match/],
+  ["docker", [{ docker_settings: { "live-restore": "no" } }], /^error: docker_settings.live-restore must be a boolean/],
+  ["postgresql", [{ postgresql_databases: [{ name: "a", ower: "b" }] }], /^error: the key .*ower is unknown/],
+  ["postgresql", [{ postgresql_settings: { "a.b": "\\1\n" } }], /a.b = '\\\\1\\n'\n/],
+  [
+    "postgresql",
+    [{ postgresql_access: [{ database: "my shop", user: "@a", from: "app.internal" }] }],
+    /host "my shop" "@a" app.internal scram/,
+  ],
+  [
+    "postgresql",
+    [{ postgresql_access: [{ database: "a", user: "a", from: "10.0.0.0/33" }] }],
+    /^error: .*10.0.0.0\/33, which is no address/,
+  ],
+  ["postgresql", [{ codename: "resolute" }], /^listen_addresses/],
+  ["postgresql", [{ codename: "unknown" }], /^error: set postgresql_version/],
+  ["postgresql", [{ codename: "unknown", postgresql_version: 19 }], /^listen_addresses/],
+  ["wireguard", [peer(1, { wireguard_address: "10.9.0.1/24" })], /^error: wireguard_address must be a valid ipv4/],
+  [
+    "sshd",
+    [{ sshd_settings: { X11Forwarding: true, Port: [22, 2222] } }],
+    /X11Forwarding yes\nPort 22\nPort 2222\n#.*\nListenStream=\nListenStream=22\nListenStream=2222\n/s,
+  ],
   ["docker", [{ docker_settings: { "live-restore": false } }], /"live-restore": false,\s+"log-driver": "local"/],
   ["postgresql", [{}], /^listen_addresses = 'localhost'\n/],
   ["postgresql", [{ postgresql_settings: { log_line_prefix: "it's" } }], /log_line_prefix = 'it''s'/],
@@ -80,6 +118,6 @@ it("only the firewall and the mesh are uninstalled when a node loses them", () =
 
 it("the example fleet has the current versions of the library's roles", () => {
   const used = Object.entries(LIBRARY).filter(([path]) => /^host-roles\/(docker|firewall|sshd)\b/.test(path));
-  expect(used).toHaveLength(6);
+  expect(used).toHaveLength(15);
   for (const [path, text] of used) expect(readFileSync(path, "utf8"), "run rollcall vendor update").toBe(text);
 });

@@ -1,7 +1,10 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { type Command, Help } from "commander";
 import { expect, it } from "vitest";
+import { parse, stringify } from "yaml";
 import { commandLine } from "../../../src/cli/program.ts";
 import { CODE_GROUPS } from "../../../src/commands/explain/explain.ts";
+import type { ValueSchema } from "../../../src/desired/vars-schema/value-schema.ts";
 import { HOLDS, SCOPES } from "../../../src/plan/waves/hold-table.ts";
 import { PURPOSES } from "../../../src/plan/waves/purpose.ts";
 import { inlineCode, markdownTable } from "../../../src/render/repository/docs-table.ts";
@@ -86,4 +89,47 @@ it("docs/reference/codes.md lists every error code; `npm run docs` regenerates i
     ...groups,
   ];
   await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../../../docs/reference/codes.md");
+});
+
+function flowYaml(value: unknown): string {
+  const options = { collectionStyle: "flow", lineWidth: 0, version: "1.1" } as const;
+  return inlineCode(stringify(value, options).trim().replaceAll("[ ", "[").replaceAll(" ]", "]"));
+}
+
+/** Returns the row of a variable, and one for each key of its items. Descriptions explain computed defaults. */
+function variableRows(
+  name: string,
+  { description, examples, access, items }: ValueSchema,
+  fallback?: unknown,
+): string[][] {
+  const keys = typeof items === "object" ? Object.entries(items.properties ?? {}) : [];
+  return [
+    [
+      inlineCode(name),
+      fallback === undefined || String(fallback).includes("{{") ? "–" : flowYaml(fallback),
+      access ? "yes" : "",
+      `${prose(description)}.${examples === undefined ? "" : ` Example: ${flowYaml(examples[0])}`}`,
+    ],
+    ...keys.flatMap(([key, schema]) => variableRows(`${name}[].${key}`, schema as ValueSchema)),
+  ];
+}
+
+it("docs/reference/library.md lists the variables of every library role; `npm run docs` regenerates it", async () => {
+  const roles = readdirSync("library")
+    .filter((name) => name.endsWith(".yaml"))
+    .map((name) => parse(readFileSync(`library/${name}`, "utf8")));
+  const page = [
+    GENERATED,
+    "# Variables of the library's roles",
+    "[Use shared roles](../guides/shared-roles.md) shows how to add one. A change of a variable that is marked under Access is a [trust change](trust-changes.md).",
+    ...roles.flatMap(({ role, description, vars, vars_schema }) => [
+      `## ${role}`,
+      `${description} [Source](../../library/${role}.yaml)`,
+      markdownTable(
+        ["Variable", "Default", "Access", "Description"],
+        Object.entries<ValueSchema>(vars_schema).flatMap(([name, schema]) => variableRows(name, schema, vars[name])),
+      ),
+    ]),
+  ];
+  await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../../../docs/reference/library.md");
 });

@@ -1,0 +1,67 @@
+# Fails if the role's defaults would lock someone out, or if the role would open what the server has closed.
+refuse() {
+  printf '%s\n' "$*"
+  exit 1
+}
+keep() { refuse "$1 To keep that, add to the variables: { sshd_settings: { $2 } }"; }
+is_default() { echo "$DEFAULTS" | grep -qF " $1 "; }
+is_declared() { echo " $DECLARED_KEYS " | grep -qF " $1 "; }
+
+# KEYWORD OPTION...
+setting() {
+  keyword=$1
+  shift
+  sshd -T "$@" | awk -v keyword="$keyword" 'tolower($1) == keyword { $1 = ""; print substr($0, 2) }'
+}
+
+# USER HOME
+has_key() {
+  for path in $(setting authorizedkeysfile -C "user=$1" | sed "s|%h|$2|g; s|%u|$1|g"); do
+    case $path in /*) ;; *) path=$2/$path ;; esac
+    if [ -s "$path" ]; then return 0; fi
+  done
+  return 1
+}
+
+users_who_need_passwords() {
+  awk -F : 'FILENAME ~ /shadow/ { has_password[$1] = $2 ~ /^[$]/; next } has_password[$1] { print $1, $6 }' /etc/shadow /etc/passwd |
+    while read -r user home; do
+      if [ "$user" = root ] && [ "$(setting permitrootlogin)" != yes ]; then continue; fi
+      if has_key "$user" "$home"; then continue; fi
+      # A Match section may decide for this user, and it stays.
+      before=$(setting passwordauthentication -C "user=$user")
+      after=$(setting passwordauthentication -C "user=$user" -o PasswordAuthentication=no)
+      if [ "$before" != "$after" ]; then printf ' %s' "$user"; fi
+    done
+}
+
+grep -qiE '^\s*Include\s.*sshd_config\.d/' /etc/ssh/sshd_config ||
+  refuse "sshd does not read sshd_config.d. Run on the node: \`sed -i '1i Include /etc/ssh/sshd_config.d/*.conf' /etc/ssh/sshd_config\`"
+
+# The role is about to replace the socket's addresses for the first time.
+if systemctl -q is-active ssh.socket && ! grep -qs ^ListenStream /etc/systemd/system/ssh.socket.d/rollcall.conf; then
+  sockets=$(systemctl show -p Listen --value ssh.socket | cut -d ' ' -f 1)
+  addresses=$(echo "$sockets" | sed -E '/^(0\.0\.0\.0|\[::\]):/d; s/:[0-9]+$//; s/[][]//g; s/.*/"&"/' | sort -u | paste -sd , -)
+  ports=$(echo "$sockets" | sed 's/.*://' | sort -u | paste -sd , -)
+  if is_declared Port && ! is_declared ListenAddress && [ -n "$addresses" ]; then
+    keep 'ssh.socket listens only on some addresses.' "ListenAddress: [$addresses]"
+  elif is_declared ListenAddress && ! is_declared Port && [ "$ports" != 22 ]; then
+    keep 'ssh.socket has its own ports.' "Port: [$ports]"
+  fi
+fi
+
+[ ! -e /etc/ssh/sshd_config.d/00-rollcall.conf ] || exit 0
+root_login=$(setting permitrootlogin)
+if is_default PermitRootLogin=prohibit-password && echo "$root_login" | grep -qxE 'no|forced-commands-only'; then
+  keep 'The server restricts logins of root more than this role does.' "PermitRootLogin: \"$root_login\""
+fi
+if is_default KbdInteractiveAuthentication=no && [ "$(setting kbdinteractiveauthentication)" = yes ] &&
+  grep -rqiE '^\s*AuthenticationMethods.*keyboard-interactive' /etc/ssh/sshd_config /etc/ssh/sshd_config.d; then
+  keep 'Some logins need a second factor.' 'KbdInteractiveAuthentication: "yes"'
+fi
+if is_default PasswordAuthentication=no && [ "$(setting passwordauthentication)" = yes ]; then
+  users=$(users_who_need_passwords)
+  case "$users " in *' root '*) more=', PermitRootLogin: "yes"' ;; *) more='' ;; esac
+  [ -z "$users" ] || refuse "These accounts have a password and no key:$users. Give them keys, or lock them out with PasswordAuthentication \"no\"" \
+    "in sshd_settings. To keep passwords, add to the variables: { sshd_settings: { PasswordAuthentication: \"yes\"$more } }"
+fi

@@ -1,0 +1,108 @@
+# Fails if the first apply would cut off a service, or if ufw blocks what $RULES open.
+# The functions print lines of "KIND PROTOCOL PORTS SOURCE INTERFACE".
+
+ufw_rules() {
+  cat /etc/ufw/user.rules /etc/ufw/user6.rules | awk '
+    $2 != "tuple" || $4 ~ /^route/ { next }
+    { sub(/ comment=.*/, "") }
+    $NF ~ /^in/ {
+      count = split($6, ports, ",")
+      for (i = 1; i <= count; i++) {
+        sub(/:/, "-", ports[i])
+        rest = ports[i] " " ($9 ~ /\/0$/ ? "any" : $9) " " ($NF == "in" ? "any" : substr($NF, 4))
+        kind = $4 ~ /^(allow|limit)/ ? "allowed" : "denied"
+        if ($5 == "any" && $6 != "any") print kind, "tcp", rest "\n" kind, "udp", rest
+        else print kind, $5, rest
+      }
+    }'
+}
+
+listeners() {
+  ss -Hlntup | awk -v ipv6="$(ip -o -6 address show scope global)" -v ephemeral="$(cut -f 1 /proc/sys/net/ipv4/ip_local_port_range)" '
+    { port = $5; sub(/.*:/, "", port) }
+    $5 ~ /^(127\.|\[::1\]|\[::ffff:127\.)/ { next }
+    # Published ports bypass the firewall, except where a proxy serves them over IPv6.
+    /"docker-proxy"/ && (ipv6 == "" || $5 !~ /^\[/) { next }
+    # DHCP, NTP and name resolution listen as clients, and so do most programs on ephemeral UDP ports.
+    port ~ /^(68|123|546|5353|5355)$/ || ($1 == "udp" && port + 0 >= ephemeral && /users:/ && !/wireguard/) { next }
+    { print "listening", $1, port, "any any" }' | sort -k 3n
+}
+
+unit=/etc/systemd/system/firewall.service
+if [ -e $unit ] && [ ! -e /etc/firewall.nft ] && ! grep -q /etc/firewall.nft $unit; then
+  echo "$unit belongs to another firewall. Disable that service and rename its file first"
+  exit 1
+fi
+
+has_ufw=0
+if iptables -S INPUT 2>/dev/null | tr '\n' ' ' | grep -q '^-P INPUT DROP .*ufw-before-input' && grep -q '^ENABLED=yes' /etc/ufw/ufw.conf; then
+  has_ufw=1
+fi
+keeps_ports=1
+if [ -e /etc/firewall.nft ] || [ -e $unit ] || [ "$CLOSE_UNLISTED" = true ]; then keeps_ports=0; fi
+if [ $has_ufw$keeps_ports = 01 ] && ! command -v ss >/dev/null; then
+  echo 'Ports in use cannot be listed without ss. Install iproute2, or add to the variables: { firewall_close_unlisted: true }'
+  exit 1
+fi
+
+problem=$({
+  printf '%s\n' "$RULES" | sed -n 's/^./declared &/p'
+  if [ $has_ufw = 1 ]; then ufw_rules; elif [ $keeps_ports = 1 ]; then listeners; fi
+} | awk -v has_ufw=$has_ufw -v keeps_ports=$keeps_ports '
+  function network(parts, bits) { return int((((parts[1] * 256 + parts[2]) * 256 + parts[3]) * 256 + parts[4]) / 2 ^ (32 - bits)) }
+  # IPv6 networks are not compared, because they have many spellings.
+  function contains(outer, inner,    a, b) {
+    if (outer == "any" || inner == "any") return outer == "any"
+    if (outer ~ /:/ || inner ~ /:/) return outer ~ /:/ && inner ~ /:/
+    split(outer "/32", a, "[./]")
+    split(inner "/32", b, "[./]")
+    return a[5] + 0 <= b[5] + 0 && network(a, a[5]) == network(b, a[5])
+  }
+  function has_port(rule, other, port) {
+    return (protocol[rule] == "any" || protocol[rule] == protocol[other]) && low[rule] <= port && port <= high[rule]
+  }
+  function covers(rule, other, port) {
+    return has_port(rule, other, port) && contains(source[rule], source[other]) && (device[rule] == "any" || device[rule] == device[other])
+  }
+  # A rule that limits a public port to some clients is a decision about that port.
+  function is_declared(found, port,    i) {
+    for (i = 1; kind[i] == "declared"; i++)
+      if (covers(i, found, port) || (source[found] device[found] == "anyany" && ports[i] != "any" && has_port(i, found, port))) return 1
+  }
+  function passes_ufw(rule, port,    i) {
+    for (i = 1; i <= count; i++) if (kind[i] != "declared" && covers(i, rule, port)) return kind[i] == "allowed"
+  }
+  function option(before, value, after) { return value == "any" ? "" : before value after }
+  function list(name) { return name in missing ? ", firewall_" name ": [" substr(missing[name], 3) "]" : "" }
+  function add_missing(i,    keys) {
+    keys = option(", port: ", ports[i]) option(", protocol: ", protocol[i]) option(", from: \"", source[i], "\"") option(", interface: ", device[i])
+    if (source[i] device[i] == "anyany" && ports[i] != "any") missing[protocol[i] "_ports"] = missing[protocol[i] "_ports"] ", " ports[i]
+    else missing["allow"] = missing["allow"] ", { " substr(keys, 3) " }"
+  }
+  function add_blocked(i,    range) {
+    range = ports[i]
+    sub(/-/, ":", range)
+    blocked = blocked "; ufw allow in" option(" on ", device[i]) " from " source[i] " to any" option(" port ", range) option(" proto ", protocol[i])
+  }
+  !seen[$0]++ {
+    kind[++count] = $1; protocol[count] = $2; ports[count] = $3; source[count] = $4; device[count] = $5
+    last = split($3 == "any" ? "1-65535" : $3, ends, "-")
+    low[count] = ends[1] + 0; high[count] = ends[last] + 0
+  }
+  END {
+    for (n = 1; n <= count; n++) {
+      if (kind[n] == "declared") {
+        # ufw has no way to write a pattern of interfaces.
+        if (has_ufw && device[n] !~ /[*]/ && !(passes_ufw(n, low[n]) && passes_ufw(n, high[n]))) add_blocked(n)
+      } else if (keeps_ports && kind[n] != "denied" && !(is_declared(n, low[n]) && is_declared(n, high[n]))) add_missing(n)
+    }
+    variables = substr(list("tcp_ports") list("udp_ports") list("allow"), 3)
+    if (variables != "")
+      print "Ports that " (has_ufw ? "ufw allows" : "services listen on") " would be closed. If you want that, set firewall_close_unlisted to true. To keep them open, add to the variables: { " variables " }"
+    else if (blocked != "")
+      print "ufw blocks what the variables open. Narrow the variables, or run on the node: `" substr(blocked, 3) "`"
+  }') || exit
+[ -z "$problem" ] || {
+  printf '%s\n' "$problem"
+  exit 1
+}

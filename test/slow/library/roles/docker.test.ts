@@ -1,0 +1,76 @@
+// The tests depend on their order.
+
+import { expect, it } from "vitest";
+import { AdoptedServer, loadEdited } from "../adopted-server.ts";
+
+const server = new AdoptedServer("lib-docker", ["container"]);
+server.roles = ["docker"];
+const FILE = "/etc/docker/daemon.json";
+const withSettings = (more: object) => ({ docker_settings: { ...(server.vars.docker_settings as object), ...more } });
+const serves = async () => expect((await server.fleet.startTraffic().stop()).down).toEqual([]);
+
+it("packages that would replace the engine are refused", async () => {
+  await server.followsRefusal("would replace the installed docker.io", { docker_packages: ["docker-ce"] });
+  delete server.vars.docker_packages;
+});
+
+it("a password in daemon.json is not printed, and a log tag is carried over as text", async () => {
+  await server.sh(`sed -i '1a "proxies": { "http-proxy": "http://me:hunter2@localhost" },' ${FILE}`);
+  const { text } = await server.apply();
+  await server.sh(`sed -i '/proxies/d; s/"max-size"/"tag": "{{.Name}}, {{.ID}}", &/' ${FILE}`);
+  expect(text, text).toContain('"proxies": COPY-FROM-THE-NODE');
+  expect(text).not.toContain("hunter2");
+  await server.followsRefusal("would be lost");
+});
+
+it("a first apply that is rolled back brings back a container without a restart policy", async () => {
+  const { text } = await server.apply(withSettings({ "metrics-addr": "none-such" }));
+  expect(text, text).toContain("rolled-back");
+  await serves();
+});
+
+it("a swarm is refused until live restore is off and every container can come back", async () => {
+  await server.sh("docker swarm init --advertise-addr 127.0.0.1 --listen-addr 127.0.0.1");
+  await server.followsRefusal("A swarm cannot", withSettings({ "metrics-addr": undefined }));
+  await server.followsRefusal("unless-stopped wiki");
+  await server.applies();
+  await serves();
+  await server.sh("docker swarm leave --force");
+  await server.applies(withSettings({ "live-restore": undefined }));
+  expect(JSON.parse(await server.sh(`cat ${FILE}`))["log-opts"].tag).toBe("{{.Name}}, {{.ID}}");
+});
+
+it.each([
+  [{ "data-root": undefined }, "containers and volumes are in /data/docker"],
+  [{ "storage-driver": "vfs" }, "would hide all containers"],
+  [{ hosts: ["unix:///run/other.sock"] }, "gets hosts on its command line"],
+])("the later change %o is refused", (settings, message) => server.followsRefusal(message, withSettings(settings)));
+
+it("an engine that has loaded other settings is repaired without restarting containers", async () => {
+  await server.applies(withSettings({ hosts: undefined, labels: ["site=a"] }));
+  const query = "docker info -f '{{.Labels}} {{.LiveRestoreEnabled}}'; docker inspect -f '{{.State.StartedAt}}' wiki";
+  const reload = (edit: string, word: string) =>
+    loadEdited(FILE, edit, `systemctl reload docker; until (${query}) | grep ${word}; do sleep 0.2; done`);
+  await server.repairs(reload("s/site=a/site=b/", "site=b"), "not started with the present daemon.json", query);
+  await server.repairs(reload("s/true/false/", "false"), "live-restore false, not true", query);
+});
+
+it("settings that Docker ignores while containers run are rolled back with the cause, and apply without them", async () => {
+  const network = {
+    bip: "172.30.0.1/24",
+    "fixed-cidr": "172.30.0.0/25",
+    icc: true,
+    ip: "0.0.0.0",
+    "ip-masq": false,
+    ipv6: false,
+    mtu: 1400,
+  };
+  for (const settings of [{ bridge: "none-such" }, { ...network, bridge: undefined }]) {
+    const { text } = await server.apply(withSettings(settings));
+    expect(text, text).toMatch(/rolled-back.*only in a restart without running containers/);
+    await serves();
+  }
+  await server.sh("docker stop wiki");
+  await server.applies();
+  expect(await server.sh("ip -br -4 address show docker0")).toContain(network.bip);
+});

@@ -1,0 +1,97 @@
+// The tests depend on their order.
+
+import { expect, it } from "vitest";
+import { AdoptedServer, loadEdited, SECRETS } from "../adopted-server.ts";
+
+const server = new AdoptedServer("lib-postgresql", ["postgresql"]);
+server.roles = ["postgresql"];
+const SETTINGS = "/etc/postgresql/17/main/conf.d/rollcall.conf";
+const RULES = "/etc/postgresql/17/main/pg_hba.conf";
+const RELOAD = "systemctl reload postgresql@17-main; sleep 1";
+const RESTART = "systemctl restart postgresql@17-main";
+const ADD_ADDRESS = "ip address add 10.98.0.1/32 dev lo";
+const LOG_IN = `PGPASSWORD=$(cat /root/password) psql -h 10.98.0.1 -U 'my "user"' -Atc 'select 1' 'my shop'`;
+const settings = {
+  listen_addresses: "localhost,10.98.0.1",
+  work_mem: "8MB",
+  max_connections: 50,
+  "app.text": "it's \\1 \\n\n#",
+};
+const sql = (query: string): string => `runuser -u postgres -- psql -Atc "${query}"`;
+const user = (name: string, secret: string) => ({ name, password: { secret_ref: `env:${secret}` } });
+
+it("another version, a missing address, ALTER SYSTEM and another password are each refused", async () => {
+  await server.followsRefusal("cluster is not 16/main", { postgresql_version: 16 });
+  await server.followsRefusal("10.98.0.1, which is no address", { postgresql_settings: settings });
+  await server.sh(ADD_ADDRESS);
+  await server.followsRefusal("ALTER SYSTEM has set work_mem");
+  await server.followsRefusal("crm has another password", { postgresql_users: [user("crm", "WRONG")] });
+});
+
+it("names, passwords and settings reach the server as text", async () => {
+  await server.applies({
+    postgresql_users: [user("crm", "RIGHT"), user('my "user"', "ODD")],
+    postgresql_databases: [{ name: "my shop", owner: 'my "user"' }],
+    postgresql_access: [{ database: "my shop", user: 'my "user"', from: ["10.98.0.1", "app.internal"] }],
+  });
+  await server.node.exec("cat >/root/password", { stdin: SECRETS.ODD });
+  expect(await server.sh(LOG_IN)).toBe("1");
+  expect(await server.sh(sql("show app.text"))).toBe(settings["app.text"]);
+});
+
+it.each([
+  ["a stopped cluster", "pg_ctlcluster 17 main stop", "postgresql@17-main", LOG_IN],
+  [
+    "a reloaded setting",
+    loadEdited(SETTINGS, "s/8MB/9MB/", RELOAD),
+    "has not read",
+    sql("select current_setting('work_mem'), pg_postmaster_start_time()"),
+  ],
+  [
+    "a setting from the start",
+    `${loadEdited(SETTINGS, "s/50/40/", RESTART)}; ${RELOAD}`,
+    "another max_connections",
+    sql("show max_connections"),
+  ],
+  ["a rule that is not loaded", loadEdited(RULES, "/my shop/d", RELOAD), "has not read", LOG_IN],
+  [
+    "a late address",
+    `${ADD_ADDRESS.replace("add ", "del ")}; ${RESTART}; ${ADD_ADDRESS}`,
+    "does not listen on 10.98.0.1",
+    LOG_IN,
+  ],
+])("%s is reported and repaired", (_what, script, message, query) => server.repairs(script, message, query));
+
+it("an override, an earlier rule and a misspelled setting are named without a restart", async () => {
+  const started = await server.sh(sql("select pg_postmaster_start_time()"));
+  await server.namesCause(
+    `${sql("alter system set work_mem = '1MB'")}; ${RELOAD}`,
+    "ALTER SYSTEM RESET work_mem",
+    sql("alter system reset work_mem"),
+  );
+  expect(await server.sh(sql("show work_mem"))).toBe("8MB");
+  await server.namesCause(
+    `sed -i '1i host all all 10.0.0.0/8 reject' ${RULES}; ${RELOAD}`,
+    "pg_hba.conf:1 (reject)",
+    `sed -i 1d ${RULES}`,
+  );
+  const { text } = await server.apply({ postgresql_settings: { ...settings, wrok_mem: "1MB" } });
+  expect(text, text).toContain('unrecognized configuration parameter "wrok_mem"');
+  expect(await server.sh(sql("select pg_postmaster_start_time()"))).toBe(started);
+});
+
+it("after a boot, the server listens on an address that the network adds late", async () => {
+  await server.sh(`cat >/etc/systemd/system/late.service <<'END'
+[Unit]
+Before=network-online.target
+[Service]
+Type=oneshot
+ExecStart=sh -c 'sleep 6; ${ADD_ADDRESS}'
+[Install]
+WantedBy=multi-user.target
+END
+systemctl -q enable late`);
+  await server.node.kill();
+  await server.node.start();
+  await expect.poll(() => server.sh(LOG_IN), { timeout: 60_000, interval: 1000 }).toBe("1");
+});

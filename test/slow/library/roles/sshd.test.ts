@@ -1,0 +1,51 @@
+// The tests depend on their order.
+
+import { expect, it } from "vitest";
+import { AdoptedServer, loadEdited } from "../adopted-server.ts";
+
+const server = new AdoptedServer("lib-sshd", ["accounts", "ssh"]);
+server.roles = ["sshd"];
+const FILE = "/etc/ssh/sshd_config.d/00-rollcall.conf";
+const LISTENING = "ss -Hltn | awk '{ print $4 }' | sort | xargs";
+const METHODS = "ssh -o BatchMode=yes -o StrictHostKeyChecking=no asks@127.0.0.1 2>&1 | grep -o '(publickey.*)'";
+
+it("a stricter rule for root, and an account that has only a password, are carried over", async () => {
+  await server.sh(`install -D -m 644 /etc/ssh/fleet_authorized_keys /home/ops/.ssh/authorized_keys
+sed -i 's/^Include .*/PermitRootLogin no/' /etc/ssh/sshd_config
+echo 'HostKey /etc/ssh/ssh_host_ed25519_key' >/etc/ssh/sshd_config.d/fleet.conf`);
+  await server.followsRefusal("does not read sshd_config.d");
+  await server.followsRefusal("restricts logins of root");
+  await server.followsRefusal("a password and no key: asks.");
+  await server.applies();
+  expect(await server.sh(`sshd -T | grep permitrootlogin; ${METHODS}`)).toBe(
+    "permitrootlogin no\n(publickey,password)",
+  );
+});
+
+it("the socket follows ListenAddress, and returns to its own port without it", async () => {
+  const before = await server.sh(LISTENING);
+  await server.applies({ sshd_settings: { ListenAddress: ["0.0.0.0", "127.0.0.1:2200", "::1"] } });
+  expect(await server.sh(LISTENING)).toBe("0.0.0.0:22 127.0.0.1:2200 [::1]:22");
+  await server.applies({ sshd_settings: {} });
+  expect(await server.sh(LISTENING)).toBe(before);
+});
+
+it("an sshd that still accepts passwords is repaired", () =>
+  server.repairs(
+    loadEdited(FILE, "/^Password/s/no/yes/", `systemctl restart ssh; ${METHODS}`),
+    "has not read",
+    METHODS,
+  ));
+
+it("without the socket, a missing port is repaired, and a port from another file is named", async () => {
+  await server.sh("systemctl -q disable --now ssh.socket ssh; systemctl -q enable --now ssh");
+  await server.applies({ sshd_settings: { Port: [22, 2222] } });
+  await server.repairs(loadEdited(FILE, "/2222/d", "systemctl restart ssh"), "listens on *:22, not", LISTENING);
+  const other = "/etc/ssh/sshd_config.d/old.conf";
+  await server.namesCause(
+    `echo Port 2200 >${other}; systemctl restart ssh`,
+    "old.conf:1 adds Port 2200",
+    `rm ${other}`,
+  );
+  expect(await server.sh(LISTENING)).not.toContain("2200");
+});
