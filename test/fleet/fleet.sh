@@ -160,11 +160,12 @@ power_on() { # a node that is off; does not wait
 inside() {
   setpriv --bounding-set=-sys_time,-sys_module,-sys_rawio nsenter -t "$(<"$node/pid")" -m -u -i -n -p -C -- "$@"
 }
-listening() { # its sshd has written its number, which it does once it listens
+listening() { # its sshd has written its number, which it does once it listens; or ssh.socket listens for it
   local pid
   [[ ! -e $node/off ]] ||
     die "$id $name went off: $(cat "$node/off"; tail -n 2 "$node/console.log"); see $node/console.log"
-  read -r pid 2>/dev/null <"$node/pid" && [[ -e /proc/$pid/root/run/sshd.pid ]]
+  read -r pid 2>/dev/null <"$node/pid" &&
+    [[ -e /proc/$pid/root/run/sshd.pid || -L /proc/$pid/root/run/systemd/units/invocation:ssh.socket ]]
 }
 await() { # until ssh is served, and systemd has nothing left to start
   until_true $((60 + ${1:-0})) "$id $name has no sshd, see $node/console.log" listening
