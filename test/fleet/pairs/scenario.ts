@@ -155,7 +155,7 @@ systemctl stop ${this.#name}.service; rm -rf ${this.directory} /srv/sources/* /r
         ? (remove ?? declare.toReversed().map((one) => ({ ...one, state: "absent" })))
         : declare;
     const restarts = this.service === null || provides === "service" ? {} : { restarts: [this.service] };
-    return resources.map((resource) => ({ ...resource, ...restarts }));
+    return resources.map((resource) => (resource.type === "assert" ? resource : { ...resource, ...restarts }));
   }
 
   #role(resources: Resources, isFailing: boolean): object {
