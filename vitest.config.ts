@@ -55,6 +55,7 @@ const LONG = [
   "fleet/rollout/github-loop",
   "slow/github/install",
   "slow/compose/pairs",
+  "slow/compose/lost-data",
   "slow/docs/tutorial",
   "fleet/rollout/earlier-releases",
   "fleet/rollout/rollout",

@@ -27,6 +27,8 @@ export interface NodeQueries {
   readonly stacks?: readonly string[];
   /** The declared Compose files of stacks, by name. The node's Compose reads them if they have changed. */
   readonly stackFiles?: Readonly<Record<string, readonly string[]>>;
+  /** The volumes and paths in which the services of stacks hold data, by the stack's name. */
+  readonly stackStorage?: Readonly<Record<string, readonly string[]>>;
   /** The entries of `texts` that contain secrets, at most one for each path. */
   readonly secretTexts?: readonly SecretTextQuery[];
 }
@@ -123,7 +125,13 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
   return {
     ...(secretTexts.length === 0 ? {} : { secretTexts }),
     ...(probes.size === 0 ? {} : { probes: [...probes.values()] }),
-    ...(stacks.length === 0 ? {} : { stacks, stackFiles: Object.assign({}, ...parts.map((part) => part.stackFiles)) }),
+    ...(stacks.length === 0
+      ? {}
+      : {
+          stacks,
+          stackFiles: Object.assign({}, ...parts.map((part) => part.stackFiles)),
+          stackStorage: Object.assign({}, ...parts.map((part) => part.stackStorage)),
+        }),
     packages: [...new Set(parts.flatMap((part) => part.packages))],
     paths: [...paths.values()],
     units: [...units.values()],

@@ -73,6 +73,10 @@ export interface ServiceChange extends ServiceGrants {
   readonly containerName: string | null;
   /** The files that it mounts and that the stack does not ship. The engine would create a directory for a missing one. */
   readonly neededFiles: readonly string[];
+  /** The volumes and paths that must have data, or else be the empty directory with this identity. */
+  readonly neededStorage: readonly { readonly source: string; readonly identity: string; readonly override: string }[];
+  /** The storage to record once it has started, or null if it holds no data. */
+  readonly storage: readonly { readonly source: string; readonly target: string }[] | null;
   readonly image: string;
   /** Whether it gets the recorded image again, wherever its tag points by now. */
   readonly keepsImage: boolean;
@@ -87,6 +91,7 @@ export interface ServiceChange extends ServiceGrants {
 export interface ServiceBefore {
   readonly name: string;
   readonly isJob: boolean;
+  readonly holdsData: boolean;
   /** The invocation of one of its containers, or null if it had none. */
   readonly invocation: string | null;
   readonly wasRunning: boolean;
@@ -101,5 +106,5 @@ export interface StackRollback {
 
 export interface StackRestart {
   readonly stack: StackPlace;
-  readonly services: readonly { readonly name: string; readonly image: string }[];
+  readonly services: readonly { readonly name: string; readonly image: string; readonly holdsData: boolean }[];
 }

@@ -7,6 +7,22 @@ export interface StackFacts {
   readonly containers: readonly ContainerFact[];
   /** What rollcall has deployed, by the stack's name. */
   readonly records: ReadonlyMap<string, StackRecord>;
+  /** The volumes and paths of deployed services that hold data. A simulated node does not know them. */
+  readonly storage?: ReadonlyMap<string, StorageFact>;
+}
+
+export interface StorageFact {
+  /** `empty` has nothing but directories. `other` is a file, or a volume whose data is elsewhere. */
+  readonly state: "missing" | "empty" | "filled" | "other";
+  /** The directory's inode and time of birth. */
+  readonly identity: string;
+}
+
+/** Where a service that holds data kept it at its last start. */
+export interface RecordedStorage extends MountFact {
+  readonly service: string;
+  /** Null if it is no directory of the node. */
+  readonly identity: string | null;
 }
 
 export interface ContainerFact {
@@ -51,6 +67,7 @@ export interface StackRecord {
   /** The Compose files, relative to `directory`. */
   readonly files: readonly string[];
   readonly services: ReadonlyMap<string, DeployedService>;
+  readonly storage: readonly RecordedStorage[];
   /**
    * The services that the node's Compose reads differently than when they were created. It is null if the node cannot
    * tell, because it has no hashes from its present version of Compose.
@@ -86,7 +103,7 @@ export function stackRecordHeader({
   role,
   directory,
   files,
-}: Omit<StackRecord, "version" | "services" | "reread">): string {
+}: Pick<StackRecord, "role" | "directory" | "files">): string {
   return [`stack ${STACK_RECORD_VERSION} ${role}`, `path ${directory}`, ...files.map((file) => `file ${file}`)].join(
     "\n",
   );
@@ -105,5 +122,36 @@ export function parseStackRecord(lines: readonly string[]): StackRecord | null {
   });
   const [directory = ""] = valuesOf("path");
   const reread = lines.includes("compared") ? valuesOf("reread") : null;
-  return { version: Number(version), role, directory, files: valuesOf("file"), services: new Map(services), reread };
+  return {
+    version: Number(version),
+    role,
+    directory,
+    files: valuesOf("file"),
+    services: new Map(services),
+    storage: valuesOf("storage").map(parseStorage),
+    reread,
+  };
+}
+
+function parseStorage(line: string): RecordedStorage {
+  const [service = "", target = "", identity = "-", ...source] = line.split(" ");
+  return {
+    service,
+    source: source.join(" "),
+    target: decodeTarget(target),
+    identity: identity === "-" ? null : identity,
+  };
+}
+
+/** Makes one word of a mount's target, which is empty for the directory behind a volume. */
+export function encodeTarget(target: string): string {
+  return target.replace(/[%+ \p{Cc}]/gu, encodeURIComponent) || "-";
+}
+
+function decodeTarget(word: string): string {
+  try {
+    return word === "-" ? "" : decodeURIComponent(word.replaceAll("+", " "));
+  } catch {
+    return word;
+  }
 }

@@ -8,6 +8,7 @@ import { isDeclaredPresent } from "../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "./compose-spec.ts";
 import { describeMovedData } from "./moved-data.ts";
+import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "./needed-storage.ts";
 import { isCreating, planContainers, planRepairsInPlace } from "./service-changes.ts";
 import {
   existsOnNode,
@@ -93,6 +94,10 @@ function changeFinding(
   const isUnverified = awaitsFiles || (replacesSources && stack.record?.reread === null);
   const downgraded = findDowngradedDatabase(spec, stack, planned);
   if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
+  const lost = neededStorage(spec, planned, facts).filter(
+    (need) => isStorageLost(need, facts) && !mayProvideStorage(need, facts, context),
+  );
+  if (lost.length > 0) return unsatisfiableFinding("data-missing", describeLostStorage(lost, facts));
   // A stopped engine lists no containers, and starts them again by itself.
   const containers = planned.map((one) =>
     facts.stacks?.engine !== "running" && one.reason === "container-missing"
@@ -150,6 +155,12 @@ function mayChangeEngine({ changing, changingIds, siblings }: CompareContext): b
     [...changing].some((asset) => ENGINE_ASSET.test(asset)) ||
     siblings.some(({ spec }) => changingIds.has(spec.id) && ("run" in spec || "url" in spec))
   );
+}
+
+/** An earlier step may mount a disk, copy the data or start the engine. The node then checks the storage after it. */
+function mayProvideStorage({ source }: NeededStorage, { stacks }: NodeFacts, context: CompareContext): boolean {
+  if (source === null) return stacks?.engine !== "running";
+  return mayChangeEngine(context) || [...context.changing].some((asset) => asset.startsWith(`path:${source}/`));
 }
 
 /** Returns a service that holds data and would be created from its recorded image, although someone has replaced that. */

@@ -101,6 +101,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "a service would start without its data, so nothing of the role is changed",
     },
     {
+      codes: ["data-missing"],
+      severity: "error",
+      means: "a service that holds data no longer finds its storage, so nothing of the role is changed",
+    },
+    {
       codes: ["engine-missing"],
       severity: "error",
       means: "the node has no `docker` command; declare its package above the stack, or require a role that does",

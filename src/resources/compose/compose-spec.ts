@@ -30,6 +30,7 @@ export interface ComposeSpec extends ResourceSpec {
     | undefined;
   readonly jobs?: readonly string[] | undefined;
   readonly holds_data?: readonly string[] | undefined;
+  readonly start_empty?: readonly string[] | undefined;
   readonly rollback_after_jobs: boolean;
   readonly timeout?: number | undefined;
   readonly derived?: StackModel;
@@ -81,8 +82,16 @@ export const composeSchema = z
       "Services that must exit 0. One that another awaits with `service_completed_successfully` is a job anyway.",
     ),
     holds_data: names.describe(
-      "Services whose new image cannot be rolled back. Default: those with a well-known database image.",
+      "Services whose new image cannot be rolled back, and that never start without their storage. Default: those with a well-known database image.",
     ),
+    start_empty: z
+      .array(
+        z.string().regex(/^[\w.-]+@[0-9a-f]{8}$/, "must be a value that data-missing has named, such as db@1a2b3c4d"),
+      )
+      .optional()
+      .describe(
+        "Values from a `data-missing` error. Each lets one service start without the storage that the error names.",
+      ),
     rollback_after_jobs: boolean
       .prefault("false")
       .describe("true: the old containers still work after the jobs have run, so a failed change is rolled back."),

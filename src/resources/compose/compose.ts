@@ -1,4 +1,4 @@
-import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { describeContainers } from "../../model/node/planned-container.ts";
 import { stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
 import { restartStack } from "../../shell/compose/stack-operations.ts";
@@ -43,6 +43,7 @@ export const compose: ResourceType<ComposeSpec> = {
     ...NO_QUERIES,
     stacks: [spec.name],
     ...(spec.derived && { stackFiles: { [spec.name]: spec.derived.files } }),
+    ...storageQuery(spec),
   }),
   observe: ({ spec }, facts) => observeStack(spec, facts),
   compare: compareStack,
@@ -67,6 +68,12 @@ export const compose: ResourceType<ComposeSpec> = {
       return { name, privileges, mounts, registry: { host, password: login?.password.secret_ref ?? null } };
     }),
 };
+
+function storageQuery(spec: ComposeSpec): Pick<NodeQueries, "stackStorage"> {
+  const holders = modelOf(spec).services.filter(({ holdsData }) => holdsData);
+  const sources = holders.flatMap(({ storage }) => storage.map(({ source }) => source));
+  return holders.length === 0 ? {} : { stackStorage: { [spec.name]: sources } };
+}
 
 function problems(
   resource: DeclaredResource<ComposeSpec>,

@@ -1,6 +1,8 @@
 import { isWithin } from "../../kit/paths.ts";
 import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { type ComposeSpec, modelOf } from "./compose-spec.ts";
+import { isSystemPath } from "./moved-data.ts";
+import type { StackFiles } from "./stack-files.ts";
 import type { Mount } from "./stack-model.ts";
 
 /** Compose does not say whether a mount is a file, so only its name can. */
@@ -10,6 +12,15 @@ const FILE_NAME =
 /** Returns whether a mount is meant to be a file, which something other than the stack has to provide. */
 export function isUnshippedFile({ kind, source, target }: Mount): boolean {
   return kind === "path" && (FILE_NAME.test(source) || FILE_NAME.test(target));
+}
+
+/** Returns whether a mount can hold data. A directory with shipped files holds settings, which a repair brings back. */
+export function isStorage(mount: Mount, shipped: StackFiles): boolean {
+  const { kind, source, target, isWritable } = mount;
+  // A record has one line for each source.
+  if (!isWritable || isSystemPath(source) || isSystemPath(target) || /\p{Cc}| $/u.test(source)) return false;
+  if (kind !== "path") return kind === "volume";
+  return !isUnshippedFile(mount) && ![...shipped.keys()].some((path) => isWithin(path, source));
 }
 
 /** Warns about mounts in the stack's directory that nothing seems to fill. A command or a person still may. */

@@ -38,12 +38,24 @@ export function describeMovedData(
   return null;
 }
 
-function dataMounts({ writableMounts }: ContainerFact): readonly MountFact[] {
-  return writableMounts.filter(({ source }) => !SYSTEM_PATH.test(source));
+export function isSystemPath(path: string): boolean {
+  return SYSTEM_PATH.test(path);
+}
+
+export function isAnonymousVolume(source: string): boolean {
+  return ANONYMOUS_VOLUME.test(source);
+}
+
+export function describeSource(source: string): string {
+  return isAnonymousVolume(source) ? `the anonymous volume ${source}` : source;
+}
+
+export function dataMounts({ writableMounts }: ContainerFact): readonly MountFact[] {
+  return writableMounts.filter(({ source }) => !isSystemPath(source));
 }
 
 function describeMount({ service }: ContainerFact, { source, target }: MountFact): string {
-  return `${service} keeps ${target} in ${ANONYMOUS_VOLUME.test(source) ? `the anonymous volume ${source}` : source}`;
+  return `${service} keeps ${target} in ${describeSource(source)}`;
 }
 
 function isShipped({ target }: MountFact, services: readonly ServiceModel[]): boolean {
@@ -57,5 +69,5 @@ function isStillMounted(mount: MountFact, service: string, services: readonly Se
   const there = mounts.filter(({ target }) => target === mount.target.replace(/(.)\/$/, "$1"));
   if (there.some(({ kind, source }) => kind === "shipped" || canonicalPath(source) === canonicalPath(mount.source)))
     return true;
-  return ANONYMOUS_VOLUME.test(mount.source) && own !== undefined && there.every(({ kind }) => kind === "anonymous");
+  return isAnonymousVolume(mount.source) && own !== undefined && there.every(({ kind }) => kind === "anonymous");
 }

@@ -10,6 +10,7 @@ import { grantsOf, privilegesOf } from "./container-privileges.ts";
 import { firstReading } from "./first-reading.ts";
 import type { VariableLookup } from "./interpolate.ts";
 import { ProjectLoader } from "./load-project.ts";
+import { isStorage } from "./mounted-files.ts";
 import {
   engineName,
   firstInputsOf,
@@ -220,6 +221,7 @@ function modelOfService(
     joins,
     restartsWith: awaited.flatMap(([other, { restart }]) => (isTrue(restart) ? other : [])),
     mounts,
+    storage: mounts.filter((mount) => isStorage(mount, project.files)),
     privileges: privilegesOf(service, project.value),
     grants: grantsOf(service, project.value, mounts),
   };

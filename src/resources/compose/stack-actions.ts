@@ -17,6 +17,7 @@ import type { StackParams } from "./compare-stack.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
 import { DOCKER_HUB, registryOf } from "./image-registry.ts";
 import { isUnshippedFile } from "./mounted-files.ts";
+import { neededStorage } from "./needed-storage.ts";
 import { isCreating, secretsHash } from "./service-changes.ts";
 import type { ServiceModel } from "./stack-model.ts";
 import { isStopped, type StackOnNode, stackOnNode } from "./stack-state.ts";
@@ -125,6 +126,7 @@ function changeOf(
     before: containers.map(({ service: name }) => ({
       name,
       isJob: planned.some(({ service }) => service.name === name && service.isJob),
+      holdsData: planned.some(({ service }) => service.name === name && service.holdsData),
       invocation: containersOf(name)[0]?.invocation ?? null,
       // An engine that is down lists no containers, and would have started them.
       wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((one) => !isStopped(one)),
@@ -153,6 +155,11 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     initializes: service.holdsData && !isJob && change.reason === "new-service",
     containerName: service.containerName,
     neededFiles: mounts.filter(isUnshippedFile).map(({ source }) => source),
+    neededStorage: neededStorage(resource.spec, [change], facts).map(({ source, former, identity, override }) =>
+      // A stopped engine does not say whether a container still has its anonymous volume.
+      source === null ? { source: former.source, identity: former.identity, override } : { source, identity, override },
+    ),
+    storage: service.holdsData && !isJob ? service.storage : null,
     image,
     keepsImage: change.to === undefined,
     grants,

@@ -41,6 +41,8 @@ export interface ServiceModel extends ServiceDigest {
   /** The services after whose change it restarts, because its `depends_on` says so. */
   readonly restartsWith: readonly string[];
   readonly mounts: readonly Mount[];
+  /** The named volumes and directories among them in which it can keep data. */
+  readonly storage: readonly Mount[];
   /** What it may do to the node, apart from its mounts. */
   readonly privileges: readonly string[];
   /** Its image, privileges and mounts in the form in which the node compares them with what its Compose reads. */

@@ -10,7 +10,7 @@ rc_st_begin() {
     return 1
   fi
   rc_store "${rc_st_record##*/}" "$1
-$(grep -E '^(service|hash|hashed|source) ' "$rc_st_record" 2>/dev/null)" || rc_fail write-failed
+$(grep -E '^(service|hash|hashed|source|storage) ' "$rc_st_record" 2>/dev/null)" || rc_fail write-failed
 }
 
 rc_st_commit() {

@@ -1,5 +1,5 @@
 # shellcheck disable=SC2046 # The fields of records and of containers contain no spaces.
-# SERVICE INVOCATION IS_JOB WAS_RUNNING: sorts a changed service by what its rollback needs. The record and the files are
+# SERVICE INVOCATION IS_JOB WAS_RUNNING HOLDS_DATA: sorts a changed service by what its rollback needs. The record and the files are
 # those from before the change again.
 rc_st_review() {
   rc_st_own=$(rc_st_containers "$1") || rc_fail no-compose "the container engine stopped answering" || return 1
@@ -11,8 +11,14 @@ rc_st_review() {
   [ "$3" = no ] || return 0
   # A container that has lost its name gets it back by being created again.
   [ -z "$2" ] || ! rc_st_is_aside "${2%@*}" || rc_st_invocations=''
+  case $rc_st_invocations in *" $2 running "*) return 0 ;; esac
+  # Even a container that is only created would get a new volume. The other services are still restored.
+  if [ "$5" = yes ] && ! rc_st_need_recorded_storage "$1"; then
+    [ "$4" = no ] || rc_st_lost=$rc_detail
+    rc_code='' rc_detail=''
+    return 0
+  fi
   case $rc_st_invocations in
-    *" $2 running "*) return 0 ;;
     *" ${2%@*}@"*) rc_st_stops="$rc_st_stops $1" ;;
     *)
       rc_st_pin_image "$1" || rc_fail backup-missing "the image that $1 ran is no longer on the node" || return 1

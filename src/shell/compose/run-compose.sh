@@ -154,10 +154,10 @@ rc_st_remove_containers() {
   [ $# = 0 ] || { rc_timed docker stop "$@" && rc_ct rm "$@"; } >/dev/null || rc_fail container-failed
 }
 
-# SERVICE [LINE]: replaces or removes the service's line in the record.
+# SERVICE [LINE]: replaces the service's line in the record, or removes it along with its storage.
 rc_st_set_line() {
   rc_store "${rc_st_record##*/}" "$(
-    awk -v name="$1" "$rc_st_service_fields"' !(kind == "service" && service == name)' "$rc_st_record"
+    awk -v name="$1" -v is_removed=$(($# == 1)) "$rc_st_service_fields"' !(service == name && (kind == "service" || (is_removed && kind == "storage")))' "$rc_st_record"
     printf '%s' "${2-}"
   )" || rc_fail write-failed
 }

@@ -9,14 +9,16 @@ import type {
   StackRollback,
   StackValidation,
 } from "../../model/node/stack-change.ts";
-import { START_GRACE_SECONDS, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
+import { encodeTarget, START_GRACE_SECONDS, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
 import * as simulated from "../../simulation/stacks/stack-operations.ts";
 import { defineOperation, type OperationRollback, restoreFile } from "../operations/contract.ts";
 import { quote, quoteWords } from "../text.ts";
 import changeStackScript from "./change-stack.sh";
 import checkGrantsScript from "./check-grants.sh";
+import keepStorageScript from "./keep-storage.sh";
 import noteHashesScript from "./note-hashes.sh";
 import prepareStackScript from "./prepare-stack.sh";
+import readStorageScript from "./read-storage.sh";
 import removeStackScript from "./remove-stack.sh";
 import restoreStackScript from "./restore-stack.sh";
 import runComposeScript from "./run-compose.sh";
@@ -24,6 +26,7 @@ import stackImagesScript from "./stack-images.sh";
 import { STACK_INSPECTION } from "./stack-query.ts";
 
 const COMPOSE = [STACK_INSPECTION, runComposeScript];
+const STORAGE = [readStorageScript, keepStorageScript];
 
 function inTurn(commands: readonly string[]): string {
   return commands.join(" &&\n");
@@ -97,6 +100,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
       ...groups
         .flat()
         .flatMap(({ name, neededFiles }) => neededFiles.map((path) => `rc_st_need ${quoteWords(name, path)}`)),
+      ...groups.flat().flatMap(needStorage),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
       ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
       ...groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group, sources)))),
@@ -105,12 +109,23 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
       "rc_st_commit",
     ]);
   },
-  functions: [...COMPOSE, checkGrantsScript, noteHashesScript, changeStackScript],
+  functions: [...COMPOSE, ...STORAGE, checkGrantsScript, noteHashesScript, changeStackScript],
   simulate: simulated.simulateStackChange,
   inverse: rollbackOfChange,
   runsProgram: true,
   mayStartServices: true,
 });
+
+function needStorage({ name, neededStorage }: ServiceChange): readonly string[] {
+  return neededStorage.map(
+    ({ source, identity, override }) => `rc_st_need_storage ${quoteWords(name, source, identity, override)}`,
+  );
+}
+
+function noteStorage({ name, storage }: ServiceChange): readonly string[] {
+  const words = storage?.flatMap(({ source, target }) => [encodeTarget(target), source]);
+  return words === undefined ? [] : [`rc_st_note_storage ${quoteWords(name, ...words)}`];
+}
 
 /** A failure is reported, and so rolled back, only when the new databases have had time to initialize. */
 function sparing(services: readonly ServiceChange[], commands: string): string {
@@ -144,6 +159,7 @@ function changeGroup(services: readonly ServiceChange[], sources: readonly strin
     ...note(created.filter(({ isJob }) => !isJob)),
     ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
     ...call("rc_st_start", services),
+    ...services.flatMap(noteStorage),
     ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, services),
     ...note(jobs),
   ];
@@ -170,14 +186,15 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
   shell: ({ stack, services, movesNames }) =>
     inTurn([
       open(stack),
-      "rc_st_stops='' rc_st_creates='' rc_st_starts=''",
+      "rc_st_stops='' rc_st_creates='' rc_st_starts='' rc_st_lost=''",
       ...services.map(
-        ({ name, invocation, isJob, wasRunning }) =>
-          `rc_st_review ${quoteWords(name, invocation ?? "", yesOrNo(isJob), yesOrNo(wasRunning))}`,
+        ({ name, invocation, isJob, wasRunning, holdsData }) =>
+          `rc_st_review ${quoteWords(name, invocation ?? "", yesOrNo(isJob), yesOrNo(wasRunning), yesOrNo(holdsData))}`,
       ),
       `rc_st_restore ${yesOrNo(movesNames)}`,
+      '{ [ -z "$rc_st_lost" ] || rc_fail container-failed "$rc_st_lost"; }',
     ]),
-  functions: [...COMPOSE, restoreStackScript],
+  functions: [...COMPOSE, ...STORAGE, restoreStackScript],
   simulate: simulated.restoreStack,
   inverse: () => [],
   runsProgram: true,
@@ -216,12 +233,13 @@ export const restartStack = defineOperation<StackRestart>("restart-stack", {
     const names = quoteWords(...services.map(({ name }) => name));
     return inTurn([
       open(stack),
+      `rc_st_need_recorded_storage ${quoteWords(...services.flatMap(({ name, holdsData }) => (holdsData ? name : [])))}`,
       `{ rc_st_compose stop ${names} || rc_st_refused; }`,
       `rc_st_start ${names}`,
       `rc_st_settle ${graceOf(services)} '' ${names}`,
     ]);
   },
-  functions: COMPOSE,
+  functions: [...COMPOSE, ...STORAGE],
   simulate: simulated.simulateStackRestart,
   inverse: () => "restarts a stack",
   runsProgram: true,

@@ -5,6 +5,7 @@ import {
   parseStackRecord,
   START_GRACE_SECONDS,
   type StackFacts,
+  type StorageFact,
 } from "../../model/node/stack-facts.ts";
 import { DOCKER_FUNCTIONS } from "../functions/containers.ts";
 import { cleanLogLine } from "../services/service-logs.ts";
@@ -12,6 +13,7 @@ import { latin1ToText, quoteWords } from "../text.ts";
 import askCompose from "./ask-compose.sh";
 import inspectStacks from "./inspect-stacks.sh";
 import readStacks from "./read-stacks.sh";
+import readStorage from "./read-storage.sh";
 import watchStacks from "./watch-stacks.sh";
 
 export const STACK_INSPECTION = `${DOCKER_FUNCTIONS}
@@ -19,10 +21,15 @@ rc_st_grace=${START_GRACE_SECONDS}
 ${inspectStacks}
 ${askCompose}`;
 
-/** Renders the query for these stacks, which calls the engine twice however many containers there are. Compose reads only files that have changed since the last deployment. */
-export function renderStackQuery(stacks: readonly string[], files: NodeQueries["stackFiles"] = {}): string {
+/** Renders the query for these stacks, which calls the engine twice however many containers there are, and once for each volume with data. Compose reads only files that have changed since the last deployment. */
+export function renderStackQuery(
+  stacks: readonly string[],
+  files: NodeQueries["stackFiles"] = {},
+  storage: NodeQueries["stackStorage"] = {},
+): string {
   const rereads = Object.entries(files).map(([name, own]) => `\nrc_st_print_reread ${quoteWords(name, ...own)}`);
-  return `${STACK_INSPECTION}\n${readStacks}\nrc_st_read ${quoteWords(...stacks)}${rereads.join("")}`;
+  const stored = Object.entries(storage).map(([name, own]) => `\nrc_st_print_storage ${quoteWords(name, ...own)}`);
+  return `${STACK_INSPECTION}\n${readStacks}\n${readStorage}\nrc_st_read ${quoteWords(...stacks)}${[...rereads, ...stored].join("")}`;
 }
 
 /** Renders the part of a health wait that notes which containers run. */
@@ -53,8 +60,13 @@ export function parseStacks(section: string): StackFacts {
   );
   const listed = lines.filter((line) => line.startsWith("container "));
   const containers = listed.flatMap((line) => parseContainer(line, Number(now) * 1000, logs) ?? []);
-  if (containers.length < listed.length) return { engine: "unreachable", containers: [], records };
-  return { engine: engine as StackFacts["engine"], containers, records };
+  if (containers.length < listed.length) return { engine: "unreachable", containers: [], records, storage: new Map() };
+  return { engine: engine as StackFacts["engine"], containers, records, storage: new Map(lines.flatMap(parseStorage)) };
+}
+
+function parseStorage(line: string): readonly [source: string, fact: StorageFact][] {
+  const [, state, identity = "", source = ""] = /^storage (missing|empty|filled|other) (\S+) (.+)$/s.exec(line) ?? [];
+  return state === undefined ? [] : [[latin1ToText(source), { state: state as StorageFact["state"], identity }]];
 }
 
 function parseContainer(line: string, nowMs: number, logs: ReadonlyMap<string, string[]>): ContainerFact | null {

@@ -54,7 +54,8 @@ export function renderQueries(queries: NodeQueries): string {
     ask(UNITS, unitsQueryBlock.render(queries.units));
     ask(LOGS, READ_LOGS);
   }
-  if (queries.stacks !== undefined) ask(STACKS, renderStackQuery(queries.stacks, queries.stackFiles));
+  if (queries.stacks !== undefined)
+    ask(STACKS, renderStackQuery(queries.stacks, queries.stackFiles, queries.stackStorage));
   const { secretTexts = [] } = queries;
   const plain = queries.texts.filter((path) => !secretTexts.some((one) => one.path === path));
   if (plain.length > 0) ask(TEXTS, textsQueryBlock.render(plain));
