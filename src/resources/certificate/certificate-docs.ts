@@ -24,7 +24,11 @@ export const ORDER_DOCS: ResourceDocs = {
         "certbot renews it from another `server`, or with another `webroot` or `dns`. If this recurs, remove them from its `cli.ini`",
     },
     { codes: ["no-account"], severity: "drift", means: "the account that certbot renews it with is missing" },
-    { codes: ["overdue"], severity: "drift", means: "a certificate to adopt has under a quarter of its life left" },
+    {
+      codes: ["overdue"],
+      severity: "drift",
+      means: "a certificate to adopt has under a quarter of its life left, and at most 22 days",
+    },
     { codes: ["placeholder"], severity: "drift", means: "services have the self-signed placeholder" },
     { codes: ["copy"], severity: "drift", means: "services have another certificate than certbot" },
     {

@@ -15,6 +15,7 @@ export function certificateProblems(
     ...exclusiveKeyProblems({ webroot, dns }),
     ...((webroot ?? dns) === undefined ? [NO_CHALLENGE] : []),
     ...domainProblems(spec),
+    ...(dns?.plugin === "route53" && dns.wait !== undefined ? [ROUTE53_WAIT] : []),
     ...triggers,
     ...((reloads ?? restarts) === undefined && triggers.length === 0 ? [NO_SERVICE] : []),
   ];
@@ -26,6 +27,16 @@ const NO_CHALLENGE = resourceError(
   "a certificate needs webroot or dns, to prove its names",
   "add webroot: /var/www/acme, or dns: { plugin, credentials }",
 );
+
+const ROUTE53_WAIT: ResourceProblem = {
+  code: "invalid-value",
+  severity: "warning",
+  isErrorIfNew: true,
+  key: "dns.wait",
+  message:
+    "route53 takes no wait: certbot 2.9 would order a new certificate in every run, and later versions refuse it",
+  hint: "remove wait; this plugin waits until Route 53 has published the record",
+};
 
 const NO_SERVICE: ResourceProblem = {
   code: "missing-key",

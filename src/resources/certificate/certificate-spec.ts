@@ -44,7 +44,9 @@ export const certificateSchema = z
         credentials: certbotPath
           .optional()
           .describe('The plugin\'s credentials file. Declare it with mode "0600", and take its secret from a secret.'),
-        wait: duration.optional().describe("How long a record takes to propagate. Default: the plugin's own."),
+        wait: duration
+          .optional()
+          .describe("How long a record takes to propagate. Default: the plugin's own. Not for `route53`."),
       })
       .optional()
       .describe("Proves the names through DNS records, instead of `webroot`."),

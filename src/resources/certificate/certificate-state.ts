@@ -23,6 +23,8 @@ export function certificateQuery(name: string): ProbeQuery {
 }
 
 export interface RenewalTimer {
+  /** Whether the service that it starts is masked. */
+  readonly isMasked: boolean;
   readonly name: string;
   /** False if the service that it starts is masked. */
   readonly isActive: boolean;
@@ -71,7 +73,12 @@ export function certificateState(name: string, facts: NodeFacts): CertificateSta
     timers: linesAfterPrefix("timer", lines).map((line) => {
       const [timer = "", activity, enablement] = line.split(" ");
       const isMasked = lines.includes(`masked ${timer.replace(/timer$/, "service")}`);
-      return { name: timer, isActive: activity === "active" && !isMasked, isEnabled: enablement === "enabled" };
+      return {
+        name: timer,
+        isMasked,
+        isActive: activity === "active" && !isMasked,
+        isEnabled: enablement === "enabled",
+      };
     }),
     failedService: linesAfterPrefix("failed", lines).find((unit) => TIMER_UNITS.includes(unit)) ?? null,
   };

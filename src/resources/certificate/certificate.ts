@@ -112,11 +112,18 @@ function removalOperations({ name }: CertificateSpec): readonly NodeOperation[] 
   ];
 }
 
+/** Before version 4, certbot renews 30 days before the end, however long a certificate lives. */
+const MAX_COUNTED_LIFE_SECONDS = 90 * 86_400;
+
 function expiry({ spec }: DeclaredResource<CertificateSpec>, facts: NodeFacts): Omit<CertificateExpiry, "unit"> | null {
   const validity = spec.state === "absent" ? null : (certificateState(spec.name, facts)?.validity ?? null);
   if (validity === null) return null;
   const [from, to] = validity;
   const at = (seconds: number): string => new Date(Math.floor(seconds) * 1000).toISOString();
   // certbot renews when a third is left, so with a quarter left it has failed several times.
-  return { name: spec.name, expires_at: at(to), overdue_at: at(to - (to - from) / 4) };
+  return {
+    name: spec.name,
+    expires_at: at(to),
+    overdue_at: at(to - Math.min(to - from, MAX_COUNTED_LIFE_SECONDS) / 4),
+  };
 }

@@ -48,7 +48,7 @@ rc_my_cert_entries() {
 # SERVER: prints the directory of certbot's accounts with an authority.
 rc_my_cert_accounts() { printf '%s\n' "/etc/letsencrypt/accounts/${1#https://}"; }
 
-# SOURCE: prints the names of a certificate, the start and end of its life, and whether under a quarter of that is left.
+# SOURCE: prints the names of a certificate, the start and end of its life, and whether under a quarter of that, or of 90 days, is left.
 rc_my_cert_read() {
   openssl x509 -in "$1/fullchain.pem" -noout -dates -ext subjectAltName 2>/dev/null | awk -v now="$(date +%s)" '
     function seconds(line,  field, month, year, days) {
@@ -64,7 +64,7 @@ rc_my_cert_read() {
     END {
       if (to == "") exit 1
       printf "valid %.0f %.0f\n", from, to
-      if ((to - now) * 4 < to - from) print "overdue"
+      if ((to - now) * 4 < to - from && (to - now) * 4 < 90 * 86400) print "overdue"
     }'
 }
 

@@ -1,5 +1,6 @@
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
+import { DIRECTORY_FUNCTIONS } from "../../shell/functions/directories.ts";
 import { UNIT_FUNCTIONS } from "../../shell/functions/units.ts";
 import { defineOperation, type RollbackStep, restoreFile } from "../../shell/operations/contract.ts";
 import { quote, quoteWords } from "../../shell/text.ts";
@@ -12,6 +13,7 @@ import { certificateState, isRenewalOff, RENEWAL_TIMERS, type RenewalTimer } fro
 import COPIES from "./copies.sh";
 import { type NotifiedService, notifyFunction } from "./deploy-hook.ts";
 import LINEAGE from "./lineage.sh";
+import MAKE_DIRECTORY from "./make-directory.sh";
 import ORDER from "./order.sh";
 import SHELF from "./shelf.sh";
 import { deploySimulated, obtainSimulated, updateSimulated } from "./simulated-certbot.ts";
@@ -21,7 +23,8 @@ const LINEAGE_FUNCTIONS = [COPIES, LINEAGE, SHELF];
 
 /** Creates a directory with its ancestors. Existing ones are left as they are, since other resources may manage them. */
 export const ensureDirectory = defineOperation<{ readonly path: string }>("ensure-directory", {
-  shell: ({ path }) => `mkdir -p -- ${quote(path)} || rc_fail write-failed`,
+  shell: ({ path }) => `rc_my_cert_make_directory ${quote(path)}`,
+  functions: [DIRECTORY_FUNCTIONS, MAKE_DIRECTORY],
   simulate: (node, { path }) => {
     putDirectories(node, path);
     return null;
@@ -47,7 +50,9 @@ export const startRenewalTimer = defineOperation<{ readonly name: string }>("sta
   functions: [UNIT_FUNCTIONS, TIMER],
   simulate: () => null,
   inverse: ({ name }, facts) => {
-    const timer = certificateState(name, facts)?.timers.find((one) => RENEWAL_TIMERS.includes(one.name));
+    const timer = certificateState(name, facts)?.timers.find(
+      (one) => RENEWAL_TIMERS.includes(one.name) && !one.isMasked,
+    );
     return timer === undefined ? [] : restoreTimer(timer);
   },
   runsProgram: true,

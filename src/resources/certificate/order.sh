@@ -54,7 +54,7 @@ rc_my_cert_inherited_options() {
   # A standalone lineage's hooks stop and start the web server, which must now answer the challenge.
   rc_my_around='pre_hook|post_hook|'
   [ "$(rc_my_cert_entry authenticator)" != standalone ] || [ -z "$(rc_my_cert_entry pre_hook)" ] || rc_my_around=''
-  printf '%s\n' "$rc_my_entries" | awk -v kept="^(${rc_my_around}renew_hook|deploy_hook|rsa_key_size|elliptic_curve|reuse_key|preferred_chain|preferred_profile)\$" '
+  printf '%s\n' "$rc_my_entries" | awk -v kept="^(${rc_my_around}renew_hook|deploy_hook|rsa_key_size|elliptic_curve|reuse_key|preferred_chain|preferred_profile|required_profile)\$" '
     $1 == "renewalparams" && $2 ~ kept {
       value = substr($0, length($1 $2) + 3)
       option = $2 == "renew_hook" ? "deploy_hook" : $2; gsub(/_/, "-", option)

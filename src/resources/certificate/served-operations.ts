@@ -1,10 +1,12 @@
 import type { NodeOperation } from "../../model/node/node-operation.ts";
+import { DIRECTORY_FUNCTIONS } from "../../shell/functions/directories.ts";
 import { defineOperation, restoreFile } from "../../shell/operations/contract.ts";
 import { quote, quoteWords } from "../../shell/text.ts";
 import { currentLink, servedDirectory } from "./certificate-spec.ts";
 import { certificateState } from "./certificate-state.ts";
 import COPIES from "./copies.sh";
 import LINEAGE from "./lineage.sh";
+import MAKE_DIRECTORY from "./make-directory.sh";
 import PLACE from "./place.sh";
 import { placeSimulated, updateSimulated } from "./simulated-certbot.ts";
 
@@ -19,13 +21,9 @@ interface Readers {
 export const placeCertificate = defineOperation<Readers & { readonly domains: readonly string[] }>(
   "place-certificate",
   {
-    shell: ({
-      name,
-      group,
-      domains,
-    }) => `mkdir -p -- ${quote(servedDirectory(name))} || { rc_fail write-failed; return 1; }
+    shell: ({ name, group, domains }) => `rc_my_cert_make_directory ${quote(servedDirectory(name))} || return 1
 rc_my_cert_place ${quoteWords(name, group, ...domains)}`,
-    functions,
+    functions: [...functions, DIRECTORY_FUNCTIONS, MAKE_DIRECTORY],
     simulate: (node, { name }) => placeSimulated(node, name),
     inverse: ({ name }, facts) =>
       facts.paths.get(servedDirectory(name))?.found === null

@@ -2,7 +2,9 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import LINEAGE from "../../../src/resources/certificate/lineage.sh";
+import MAKE_DIRECTORY from "../../../src/resources/certificate/make-directory.sh";
 import ORDER from "../../../src/resources/certificate/order.sh";
+import TIMER from "../../../src/resources/certificate/timer.sh";
 import { temporaryDirectory } from "../../support/desired/git-fleet.ts";
 
 const INTACT = `mkdir -p live/shop archive/shop renewal accounts/ca.test/dir/a accounts/ca.test/dir/b
@@ -53,7 +55,37 @@ it.each([
   [`add 'authenticator = standalone' ${HOOKS} 'reuse_key = False'`, USUAL],
   ["rm -r accounts/ca.test/dir/b", ["--account=a", "--key-type=ecdsa"]],
   ["echo 'account = a' >cli.ini", ["--key-type=ecdsa"]],
+  ["add 'required_profile = shortlived'", [...USUAL, "--required-profile=shortlived"]],
   ["rm renewal/shop.conf", ["--account=a"]],
 ])("an order repeats what the node has after: %s", (edit, options) => {
   expect(linesAfter(edit, "rc_my_wanted='server https://ca.test/dir'; rc_my_cert_inherited_options")).toEqual(options);
+});
+
+it.each([
+  ["2026-12-02", false],
+  ["2026-12-12", true],
+])("on %s, a certificate for the year 2026 is overdue: %s", (day, isOverdue) => {
+  const programs = `date() { echo ${Date.parse(day) / 1000}; }
+openssl() { echo 'notBefore=Jan  1 00:00:00 2026 GMT'; echo 'notAfter=Jan  1 00:00:00 2027 GMT'; }`;
+  expect(linesAfter(programs, "rc_my_cert_read live/shop").includes("overdue")).toBe(isOverdue);
+});
+
+it("only the new directories of a webroot are labeled, from the top", () => {
+  const label = `${MAKE_DIRECTORY}\nrc_label() { ls -d "$1"; }`;
+  expect(linesAfter(label, "rc_my_cert_make_directory ./live/www/acme")).toEqual(["./live/www", "./live/www/acme"]);
+});
+
+it.each([
+  ["apt.timer", "snap.timer", ""],
+  ["none", "snap.timer", ""],
+  ["apt.service", "none", "enable --now -- snap.timer"],
+  ["none", "none", "enable --now -- apt.timer"],
+  ["*.timer", "none", "unit-masked"],
+])("with %s masked and %s running, starting a renewal timer gives %j", (masked, running, result) => {
+  const systemd = `${TIMER}
+certbot() { :; }; rc_my_manager() { :; }; rc_my_systemctl() { echo "$*"; }; rc_fail() { echo "$1"; }
+rc_my_ask() {
+  case $* in show*${masked}) echo LoadState=masked ;; show*) echo LoadState=loaded ;; *) [ "$4" = ${running} ] ;; esac
+}`;
+  expect(linesAfter(systemd, "rc_my_cert_start_timer apt.timer snap.timer")).toEqual([result]);
 });

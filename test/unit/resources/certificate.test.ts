@@ -157,6 +157,16 @@ describe("a certificate that is not renewed", () => {
     ]);
   });
 
+  it("is not reported before an older certbot would renew it, even if it lives for a year", async () => {
+    const { world, node } = authorityWorld();
+    const now = world.nowMs / 1000;
+    const issued = { exitCode: 0, output: `valid ${now} ${now + 365 * DAY}` };
+    node.program = (_node, run) => (run.startsWith("certbot ") ? issued : undefined);
+    await world.reconcile(site(ONE));
+    expect((await auditAfter(world, 335)).certificates).toMatchObject([{ overdue: false }]);
+    expect((await auditAfter(world, 10)).certificates).toMatchObject([{ overdue: true }]);
+  });
+
   it("has its date on the board and in the metrics", async () => {
     const { world } = authorityWorld();
     await world.reconcile(site(ONE));
@@ -312,4 +322,19 @@ it("the text of the hook is unchanged, because upgrading rollcall must not be dr
   expect(deployHook(order, [{ name: "web.service", user: null, how: "reload" }]).content?.sha256).toMatchInlineSnapshot(
     `"09c7a499789b79dee8e1304b93610d46e42ee388d12d0a08b61dcac47ae619a4"`,
   );
+});
+
+it.each([
+  ["route53", ["resources.0.dns.wait"]],
+  ["cloudflare", []],
+])("a new wait for the plugin %s is refused at %j", (plugin, keys) => {
+  const resources = [certificate(ONE, { webroot: undefined, dns: { plugin, wait: "60s" }, reloads: [] })];
+  const { state, diagnostics } = loadDesired(
+    textFiles({
+      "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+      "host-roles/web.yaml": JSON.stringify({ role: "web", version: 1, description: "Test.", resources }),
+    }),
+  );
+  expect(diagnostics.flatMap(({ key, isErrorIfNew }) => (isErrorIfNew ? key : []))).toEqual(keys);
+  expect(state).not.toBeNull();
 });
