@@ -32,7 +32,7 @@ export const PACKAGE_DOCS: ResourceDocs = {
         downgrade: "true: the declared version is older",
       },
     },
-    { verb: "write", does: "sets or lifts the hold", params: NAME },
+    { verb: "write", does: "sets or lifts the hold, and marks it as manually installed", params: NAME },
     {
       verb: "remove",
       does: "removes it with apt or dnf; its configuration files stay",
@@ -62,6 +62,12 @@ export const PACKAGE_DOCS: ResourceDocs = {
     },
     { codes: ["no-dpkg"], severity: "error", means: "the node has neither dpkg nor dnf" },
     { codes: ["hold"], severity: "drift", means: "its hold differs" },
+    {
+      codes: ["automatic"],
+      severity: "drift",
+      means:
+        "apt installed it as a dependency, so `autoremove` may remove it. A role that is already applied only gets a warning until it changes",
+    },
     { codes: ["hold-unsupported"], severity: "error", means: "dnf has no holds; pin `version` instead" },
     NOT_OBSERVED,
   ],

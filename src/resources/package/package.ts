@@ -19,6 +19,7 @@ import { exclusiveKeyProblems, haveSameValuesExcept } from "../key-problems.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
+import { automaticQuery, compareMark, isAutomatic, setMark } from "./automatic-mark.ts";
 import { compareDebianVersions } from "./debian-version.ts";
 import { PACKAGE_DOCS } from "./package-docs.ts";
 import { withHoldAndPurge } from "./package-options.ts";
@@ -111,7 +112,11 @@ export const packageType: ResourceType<PackageSpec> = {
   },
   describe: ({ hold, purge, state }) =>
     purge ? "purge" : hold === undefined || state === "absent" ? "" : `hold: ${hold}`,
-  queries: (spec) => ({ ...NO_QUERIES, packages: [spec.name] }),
+  queries: (spec) => ({
+    ...NO_QUERIES,
+    packages: [spec.name],
+    ...(spec.state === "present" && { probes: [automaticQuery(spec.name)] }),
+  }),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) => refuseDnf5(compare(resource, facts, context), facts),
   actions: (resource, finding, facts) =>
@@ -194,7 +199,9 @@ function compare(
   if (fact === undefined) return unsatisfiableFinding("not-observed");
   return spec.state === "absent"
     ? compareAbsent(spec, fact)
-    : (withSharedOptions(comparePresent(spec, fact), spec, context) ?? compareHold(spec, fact));
+    : (withSharedOptions(comparePresent(spec, fact), spec, context) ??
+        compareHold(spec, fact) ??
+        compareMark(spec.name, facts, context));
 }
 
 function compareHold(spec: PackageSpec, fact: PackageFact): ResourceFinding | null {
@@ -255,6 +262,7 @@ function operations(
   finding: ResourceFinding,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
+  if (finding.verb === "write" && isAutomatic(spec.name, facts)) return [setMark({ name: spec.name, mark: "manual" })];
   if (finding.verb !== "remove") {
     const shared = finding.params as Partial<Pick<PackageSpec, "version" | "recommends">>;
     const { version = spec.version === "present" ? null : spec.version, recommends = spec.recommends } = shared;

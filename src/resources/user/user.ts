@@ -16,12 +16,13 @@ import type {
   ResourceProblem,
   ResourceType,
 } from "../contract.ts";
-import { directoryQuery, idInDirectory } from "../directory-accounts.ts";
+import { directoryFinding, directoryQuery, idInDirectory } from "../directory-accounts.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { accountPartsToKeep, removalOperations } from "./account-removal.ts";
 import { differingKeyFiles, isSameSet, keyObstacle, keyOperations } from "./authorized-keys.ts";
+import { accountWithGroupName, directoryGroupQueries, groupsInDirectory } from "./directory-groups.ts";
 import { compareDirectoryUser, membershipOperations } from "./directory-user.ts";
 import type { SshLoginSettings } from "./login.ts";
 import {
@@ -175,15 +176,15 @@ export const user: ResourceType<UserSpec> = {
 };
 
 function queries(spec: UserSpec): NodeQueries {
-  const directory = directoryQuery("passwd", spec.name);
+  const directory = [directoryQuery("passwd", spec.name), ...directoryGroupQueries(spec)];
   if (spec.authorized_keys === undefined && spec.state === "present")
-    return { ...NO_QUERIES, texts: ACCOUNT_FILES, probes: [directory] };
+    return { ...NO_QUERIES, texts: ACCOUNT_FILES, probes: directory };
   const file = defaultKeyFile(spec);
   return {
     ...NO_QUERIES,
     texts: [...ACCOUNT_FILES, file],
     paths: [defaultHome(spec), directoryOf(file), file].map((path) => ({ path, hash: false, entries: false })),
-    probes: [loginQuery(spec), directory],
+    probes: [loginQuery(spec), ...directory],
   };
 }
 
@@ -203,7 +204,7 @@ function problems({ spec }: DeclaredResource<UserSpec>): readonly ResourceProble
 
 /** Returns the observed state of an account. From its key files, only lines that are public keys are reported. */
 function observe({ spec }: DeclaredResource<UserSpec>, facts: NodeFacts): ObservedResourceState | null {
-  const found = accountOf(spec.name, facts);
+  const found = accountWithGroupName(spec, facts);
   if (found === undefined) return { exists: null };
   if (found === null) {
     const isInDirectory = typeof idInDirectory("passwd", spec.name, facts) === "number";
@@ -245,7 +246,22 @@ function compare(
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
-  const found = accountOf(spec.name, facts);
+  const foreign = groupsInDirectory(spec, facts);
+  if (foreign.length === 0) return compareAccount(spec, facts, context);
+  // Other differences come first, because they may revoke access.
+  const local = compareAccount(
+    { ...spec, groups: spec.groups?.filter((one) => !foreign.includes(one)) },
+    facts,
+    context,
+  );
+  if (local !== null && local.severity !== "warn") return local;
+  return directoryFinding(
+    `a directory service has the members of ${foreign.join(", ")}; add ${spec.name} there, and list only local groups`,
+  );
+}
+
+function compareAccount(spec: UserSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
+  const found = accountWithGroupName(spec, facts);
   const directoryUid = idInDirectory("passwd", spec.name, facts);
   if (found === undefined || directoryUid === "unknown") return unsatisfiableFinding("not-observed");
   if (directoryUid !== null)

@@ -65,6 +65,19 @@ rc_my_add_account() {
   rc_timed useradd --password '*' ${rc_my_wanted:+--uid "$rc_my_wanted"} "$@" -- "$rc_my_user"
 }
 
+# NAME OPTION...: changes the account that `rc_my_account` has read. Status 8 of usermod means that it has processes.
+rc_my_modify_account() {
+  rc_my_user=$1
+  shift
+  rc_timed usermod "$@" -- "$rc_my_user" && return 0
+  set -- $?
+  [ "$1" = 8 ] || return "$1"
+  rc_my_users=$(find /proc -maxdepth 1 -name '[0-9]*' -printf '%p/status\n' 2>/dev/null |
+    xargs grep -lsE "^Uid:[[:space:]]+${rc_my_uid}[[:space:]]" | sed 's/status$/cgroup/' |
+    xargs -r grep -hsoE '[^/]+\.(service|scope)$' | sort -u | head -n 5 | paste -sd ' ' -)
+  rc_fail command-failed "the home and uid of $rc_my_user cannot change while it runs ${rc_my_users:-a process}; stop that on the node and retry, and a systemd_unit declared below the user starts it again"
+}
+
 # Gives a returning account the home directory that was closed when it was removed.
 rc_my_reopen_home() {
   [ -e "$rc_state/accounts/$1" ] && rc_my_account "$1" || return 0

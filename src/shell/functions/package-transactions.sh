@@ -191,10 +191,27 @@ rc_my_locate_journal() {
   rc_my_configs=${rc_my_journal:+$rc_my_journal.configs}
 }
 
-# REPAIR RECOMMENDS CHANGE...: applies the changes in one transaction, and journals it for a rollback.
+# REPAIR RECOMMENDS CHANGE...
 rc_my_change_packages() {
   rc_my_repair=$1 rc_my_recommends=$2 rc_my_split='' rc_my_reverts=''
   shift 2
+  rc_my_journaled_transaction "$@" && rc_my_mark_manual "$@"
+}
+
+# CHANGE...: an earlier step may have installed one of these as a dependency, which autoremove would take away.
+rc_my_mark_manual() {
+  rc_my_marked=''
+  for rc_my_change in "$@"; do
+    rc_my_parse_change "$rc_my_change"
+    if [ -z "$rc_my_removes" ] && grep -qsxF "Package: ${rc_my_package%:*}" /var/lib/apt/extended_states; then
+      rc_my_marked="$rc_my_marked $rc_my_package"
+    fi
+  done
+  [ -z "$rc_my_marked" ] || rc_my_unlocked rc_timed apt-mark manual $rc_my_marked
+}
+
+# CHANGE...: applies the changes in one transaction, and journals it for a rollback.
+rc_my_journaled_transaction() {
   rc_my_select "$@"
   [ -n "$rc_my_due" ] || return 0
   rc_my_locate_journal "$1"

@@ -32,7 +32,7 @@ const setAccount: OperationBlock<"set-account"> = (operation) => {
     needsHome ? "--create-home" : "--no-create-home",
   ];
   return `if rc_my_account ${quote(name)}; then
-${changed.length === 0 ? ":" : `rc_my_check_uid ${quoteWords(number, directory)} && rc_timed usermod ${quoteWords(...changed, "--", name)}`}
+${changed.length === 0 ? ":" : `rc_my_check_uid ${quoteWords(number, directory)} && rc_my_modify_account ${quoteWords(name, ...changed)}`}
 else
 rc_my_add_account ${quoteWords(name, number, directory, system ? "yes" : "", group ?? "", ...created)}
 fi && rc_my_reopen_home ${quote(name)}`;

@@ -62,6 +62,41 @@ sed -i -E 's/^(passwd|group):.*/& extrausers/' /etc/nsswitch.conf && gpasswd -a 
   expect(await host.sh("id -Gn dana; grep -c dana /etc/passwd || :")).toBe("staffers\n0");
 });
 
+it("a local account takes its primary group from a directory, and another membership there is explained", async () => {
+  const robot = { type: "user", name: "robot" };
+  await host.applies([{ ...robot, group: "staffers" }]);
+  await host.fails([{ ...robot, group: "adm" }, FAILING], "rolled-back");
+  expect(await host.sh("id -gn robot")).toBe("staffers");
+  await host.fails([{ ...robot, groups: ["adm", "staffers"] }], "has the members of staffers; add robot there");
+});
+
+it("a new home for the account of a running service names the service, and the advice works", async () => {
+  const service = (home: string): object[] => [
+    { type: "user", name: "busy", system: true, home },
+    unitFile("busy.service", "[Service]\nUser=busy\nExecStart=sleep infinity\n"),
+    { type: "systemd_unit", name: "busy.service", state: "started" },
+  ];
+  await host.applies(service("/srv/one"));
+  await host.fails(service("/srv/two"), "cannot change while it runs busy.service; stop that");
+  await host.sh("systemctl stop busy");
+  await host.rollcall("rollout", "retry", "role:host", "--reason", "stopped");
+  await host.rollcall("reconcile");
+  expect(await host.sh("echo ~busy; systemctl is-active busy")).toBe("/srv/two\nactive");
+});
+
+it("a declared package that came as a dependency survives autoremove, and only a change of its role marks it", async () => {
+  const [tool, front] = ["demo-tool", "demo-depends"].map((name) => ({ type: "package", name }));
+  const automatic = (): Promise<string> => host.sh("apt-mark showauto demo-tool");
+  await host.applies([front, { type: "directory", path: "/srv/between" }, tool]);
+  expect(await automatic()).toBe("");
+  await host.sh("apt-mark auto demo-tool");
+  expect(await host.rollcall("audit")).toEqual({ code: 0, text: expect.stringContaining("autoremove") });
+  await host.fails([tool, FAILING], "rolled-back");
+  expect(await automatic()).toBe("demo-tool");
+  await host.applies([tool, { ...front, state: "absent" }]);
+  await host.sh("apt-get -y autoremove && demo-tool");
+});
+
 it("thresholds that were both lowered are accepted in the order of a boot", async () => {
   await host.applies([
     { type: "sysctl", name: "net.ipv4.ipfrag_low_thresh", value: "196608" },
