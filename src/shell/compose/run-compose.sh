@@ -63,6 +63,13 @@ rc_st_start() {
   rc_st_error=$rc_st_said
   rc_st_failed=$(rc_st_containers "$@" | rc_st_containers_awk '
     status == "restarting" || health == "unhealthy" || (status == "exited" && exit_status != 0) { print id, service, status, health, exit_status; exit }')
+  # A container cannot join the namespaces of one that crashes, which may be running again by now.
+  case $rc_st_error in *'is restarting'* | *'non running container'* | *namespace* | */ns/*)
+    [ -n "$rc_st_failed" ] || rc_st_failed=$(rc_st_inspect "$rc_st_name" | rc_st_containers_awk '
+      restarts > 0 && (named == "" || id == named) { print id, service, "restarting", health, exit_status; exit }
+    ' named="$(printf '%s\n' "$rc_st_error" | grep -oE '[0-9a-f]{64}' | tail -n 1 | cut -c1-12)")
+    ;;
+  esac
   [ -z "$rc_st_failed" ] || { rc_st_explain $rc_st_failed; return 1; }
   rc_st_said=$rc_st_error
   rc_st_refused
