@@ -39,7 +39,7 @@ export async function runNodeSync(
   const list = readNodeList(input, classes);
   if ("message" in list) return refused({ code: "invalid-node-list", ...list }, EXIT.failed);
   const request = { source, nodes: list.nodes, prune };
-  const common = { source, prune, check, skipped: list.skipped };
+  const common = { source, prune, check, skipped: list.skipped, ignoredVariables: list.ignoredVariables };
   if (check) {
     const files = await repository.workingTree();
     const plan = planSync(files, request);
@@ -96,6 +96,7 @@ function syncResult(
       removed: prune && !check ? plan.vanished : [],
       vanished: plan.vanished,
       skipped,
+      ignored_variables: report.ignoredVariables,
       scanned: scans.map(scanJson),
       without_host_key: withoutKey,
       diagnostics: remaining.map(diagnosticJson),

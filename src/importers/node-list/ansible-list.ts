@@ -6,9 +6,11 @@ import type { AnsibleValue, AnsibleVariables, InventorySection } from "../ansibl
 import { isJsonObject, type ListEntry, type ListProblem } from "./list-entry.ts";
 
 const variablesSchema = z.record(z.string(), z.unknown());
+/** Ansible 2.14 wraps the names that an inventory plugin has marked as unsafe. */
+const namesSchema = z.array(z.preprocess(unwrapUnsafe, z.string())).default([]);
 const groupSchema = z.object({
-  hosts: z.array(z.string()).default([]),
-  children: z.array(z.string()).default([]),
+  hosts: namesSchema,
+  children: namesSchema,
   vars: variablesSchema.default({}),
 });
 const listSchema = z
@@ -27,7 +29,13 @@ export function isAnsibleList(value: object): boolean {
 export function readAnsibleList(
   value: object,
   classes: readonly string[],
-): { readonly entries: readonly ListEntry[]; readonly skipped: readonly string[] } | ListProblem {
+):
+  | {
+      readonly entries: readonly ListEntry[];
+      readonly skipped: readonly string[];
+      readonly ignoredVariables: readonly string[];
+    }
+  | ListProblem {
   const { data, error } = listSchema.safeParse(value);
   if (data === undefined)
     return {
@@ -47,7 +55,9 @@ export function readAnsibleList(
   const { hosts } = resolveInventory(sections, []);
   const context = { defaults: NO_DEFAULTS, classes, nodeNames: nodeNamesOfHosts(hosts) };
   const entries = hosts.map((host) => entryOf(host, context));
+  const variables = new Set(hosts.flatMap((host) => [...host.variables.keys()]));
   return {
+    ignoredVariables: [...variables].filter((name) => !name.startsWith("ansible_") && name !== "host_key").sort(),
     entries: entries.flatMap((entry) => entry ?? []),
     skipped: hosts.filter((_, index) => entries[index] === null).map(({ name }) => name),
   };
@@ -77,9 +87,13 @@ function entryOf(host: InventoryHost, context: ImportContext): ListEntry | null 
 /** Keeps the values from which connection settings can be made. Inventory plugins mark their text as unsafe. */
 function scalarVariables(variables: Readonly<Record<string, unknown>>): AnsibleVariables {
   const entries = Object.entries(variables).map(([name, written]): [string, AnsibleValue] => {
-    const value = isJsonObject(written) ? written.__ansible_unsafe : written;
+    const value = unwrapUnsafe(written);
     const isScalar = typeof value === "string" || typeof value === "number" || typeof value === "boolean";
     return [name, isScalar ? { kind: "text", text: String(value), value } : { kind: "map", value: null }];
   });
   return new Map(entries);
+}
+
+function unwrapUnsafe(written: unknown): unknown {
+  return isJsonObject(written) ? written.__ansible_unsafe : written;
 }

@@ -10,6 +10,8 @@ export interface NodeList {
   readonly nodes: readonly ListedNode[];
   /** The hosts of an Ansible inventory that are not reached over SSH. */
   readonly skipped: readonly string[];
+  /** The names of an inventory's variables that no node gets. Their values may be decrypted secrets. */
+  readonly ignoredVariables: readonly string[];
 }
 
 const SHAPE = 'It must be { "web-01": { "address": "…" }, … }, or the output of ansible-inventory --list.';
@@ -47,7 +49,9 @@ export function readNodeList(input: Uint8Array, classes: readonly string[]): Nod
   const parsed = parseObject(input);
   if ("message" in parsed) return parsed;
   const { value } = parsed;
-  const read = isAnsibleList(value) ? readAnsibleList(value, classes) : { entries: entriesOf(value), skipped: [] };
+  const read = isAnsibleList(value)
+    ? readAnsibleList(value, classes)
+    : { entries: entriesOf(value), skipped: [], ignoredVariables: [] };
   if ("message" in read) return read;
   if (read.entries.length === 0)
     return {
@@ -57,7 +61,11 @@ export function readNodeList(input: Uint8Array, classes: readonly string[]): Nod
   const results = read.entries.map(readEntry);
   const problems = results.flatMap((result) => ("problems" in result ? result.problems : []));
   if (problems.length === 0)
-    return { nodes: results.flatMap((result) => ("problems" in result ? [] : result)), skipped: read.skipped };
+    return {
+      nodes: results.flatMap((result) => ("problems" in result ? [] : result)),
+      skipped: read.skipped,
+      ignoredVariables: read.ignoredVariables,
+    };
   const more = problems.length > MAX_PROBLEMS ? [`and ${problems.length - MAX_PROBLEMS} more`] : [];
   return {
     message: ["the input has errors:", ...problems.slice(0, MAX_PROBLEMS), ...more].join("\n  "),

@@ -16,19 +16,25 @@ export interface SyncReport {
   readonly scans: readonly NodeScan[];
   readonly withoutKey: readonly string[];
   readonly skipped: readonly string[];
+  readonly ignoredVariables: readonly string[];
   readonly remaining: readonly Diagnostic[];
 }
 
 const MAX_NAMES = 12;
 
 export function renderSync(report: SyncReport, paint: Paint): string {
-  const { source, plan, check, scans, withoutKey, skipped, remaining } = report;
+  const { source, plan, check, scans, withoutKey, skipped, ignoredVariables, remaining } = report;
   const differences = differenceLines(report, paint);
   const verdict = differences.length === 0 ? "the roster is up to date" : check ? "the roster differs" : "synchronized";
   const lines = [
     `${source}: ${plural(plan.listed.length, "node")} listed, ${verdict}`,
     ...differences,
     ...(skipped.length === 0 ? [] : [`  skipped ${escapeUnprintable(names(skipped))}: not reached over SSH`]),
+    ...(ignoredVariables.length === 0
+      ? []
+      : [
+          `  variables not copied: ${escapeUnprintable(names(ignoredVariables))}; set those that roles need in roster/groups/ or with node set`,
+        ]),
     ...scannedKeyLines(scans, paint),
     ...(withoutKey.length === 0 || scans.length > 0
       ? []

@@ -70,7 +70,7 @@ describe("validation of an Ansible role", () => {
   });
 
   const password = (term) => `- copy:\n    dest: /etc/db\n    content: "{{ lookup('password', ${term}) }}"\n`;
-  const DIRECTORIES = "near: '{{ playbook_dir }}/keys'\nfar: /var/lib/keys\n";
+  const DIRECTORIES = "near: '{{ playbook_dir }}/keys'\nfar: /var/lib/keys\nleaf: db\nall: { keys: '{{ near }}' }\n";
 
   it.each([
     [password("'credentials/db length=9'"), "credentials/db"],
@@ -78,6 +78,18 @@ describe("validation of an Ansible role", () => {
     [password("role_path ~ '/db'"), "{{ role_path }}"],
     [password("near + '/db'"), "{{ playbook_dir }}"],
     ["- debug: { var: item }\n  with_password: keys/db\n", "keys/db"],
+    [password("'{{ playbook_dir }}/db'"), "{{ playbook_dir }}"],
+    [password("[playbook_dir, 'db'] | path_join"), "{{ playbook_dir }}"],
+    [password("'{}/db'.format(playbook_dir)"), "{{ playbook_dir }}"],
+    [password("'/'.join([near, leaf])"), "{{ playbook_dir }}"],
+    [password("(unset | default(playbook_dir)) ~ '/db'"), "{{ playbook_dir }}"],
+    [password("all['keys'] ~ '/db'"), "{{ playbook_dir }}"],
+    [`${password("own")}  vars: { own: "{{ playbook_dir }}/db" }\n`, "{{ playbook_dir }}"],
+    [`- set_fact: { own: "{{- playbook_dir }}/db" }\n${password("own")}`, "{{ playbook_dir }}"],
+    [password("own").replace("{{", "{% set own = playbook_dir ~ '/db' %}{{"), "{{ playbook_dir }}"],
+    [password("'/root/db') ~ lookup('password', near"), "{{ playbook_dir }}"],
+    [password("unset ~ leaf) ~ lookup('file', playbook_dir"), null],
+    [password("'%s/db' % far"), null],
     [password("'/root/db'"), null],
     [password("far + '/db'"), null],
     [password("'db', seed=inventory_hostname"), null],

@@ -108,7 +108,12 @@ export function importPlaybooks(
         reason: "the nodes are assumed to run Debian or Ubuntu, so tasks such as this one have no TODO",
         instead: FOR_OTHER_SYSTEMS.instead,
       });
-  const { requirements, writes: withRecords } = recordRequirements(project, files, writes);
+  const { requirements, writes: withRecords } = recordRequirements(
+    project,
+    [...request.playbooks, ...request.roles],
+    files,
+    writes,
+  );
   const report = {
     roles: fresh.map(({ name }) => name),
     isBridged: isWanted,

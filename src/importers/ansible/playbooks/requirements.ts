@@ -4,6 +4,7 @@ import { roleFilesDirectory } from "../../../desired/layout.ts";
 import { obstacleToAdding } from "../../../desired/vendor/vendor-edits.ts";
 import { editVendorFile, readVendorFile, type VendorEntry } from "../../../desired/vendor/vendor-file.ts";
 import { hashOfTarget } from "../../../desired/vendor/vendored-content.ts";
+import { directoryOf } from "../../../kit/paths.ts";
 import { refSchema, sourceSchema, treePathSchema } from "../../../model/vendor-source.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
@@ -34,15 +35,18 @@ const FILES = ["", "roles/", "collections/"].flatMap((directory) => [
 
 /**
  * Records the git sources of a project's requirements. A bridged role is recorded where the import copied it, and any
- * other where `vendor update` can fetch it.
+ * other where `vendor update` can fetch it. They are looked for in each directory from the root to the `imported` playbooks and roles.
  */
 export function recordRequirements(
   project: AnsibleProject,
+  imported: readonly string[],
   files: DesiredFiles,
   writes: readonly FileWrite[],
 ): { readonly requirements: readonly Requirement[]; readonly writes: readonly FileWrite[] } {
-  const paths = FILES.map((name) => `${project.source.root}/${name}`);
-  const listed = paths.flatMap((path) => readRequirements(project, path, []));
+  const { root } = project.source;
+  const directories = [root, ...imported.flatMap((path) => directoriesUpTo(root, directoryOf(path)))];
+  const paths = new Set(directories.flatMap((directory) => FILES.map((name) => `${directory}/${name}`)));
+  const listed = [...paths].flatMap((path) => readRequirements(project, path, []));
   const after = overlayWrites(files, writes);
   const recorded = readVendorFile(files).entries;
   const entries: VendorEntry[] = [];
@@ -65,6 +69,10 @@ export function recordRequirements(
   });
   const isWritten = entries.length > 0 && writes.length > 0;
   return { requirements, writes: isWritten ? [...writes, editVendorFile(files, entries)] : writes };
+}
+
+function directoriesUpTo(root: string, directory: string): readonly string[] {
+  return directory.startsWith(`${root}/`) ? [...directoriesUpTo(root, directoryOf(directory)), directory] : [directory];
 }
 
 /** Finds the directories into which the bridge copied an Ansible role with its tasks. */
@@ -93,8 +101,13 @@ function readRequirements(project: AnsibleProject, path: string, including: read
     return (isSeq(list) ? list.items : []).flatMap((item) => {
       const fields = fieldsOf(item);
       const included = fields.get("include");
-      if (included !== undefined)
-        return readRequirements(project, project.source.resolve(project.source.root, included), [...including, path]);
+      if (included !== undefined) {
+        // The path starts from wherever ansible-galaxy is run.
+        const found = [project.source.root, directoryOf(path)]
+          .map((directory) => project.source.resolve(directory, included))
+          .find((candidate) => project.source.kind(candidate) === "file");
+        return found === undefined ? [] : readRequirements(project, found, [...including, path]);
+      }
       const line = parsed.lineAt(isMap(item) || isScalar(item) ? (item.range?.[0] ?? 0) : 0);
       return { file, line, kind, ...describe(fields, kind) };
     });

@@ -207,11 +207,16 @@ it("reads the output of ansible-inventory --list", async () => {
     Web1: { ansible_host: { __ansible_unsafe: "192.0.2.1" }, ansible_port: 2222, host_key: key(1), tags: ["x"] },
     localhost: { ansible_connection: "local" },
   };
-  const groups = { eu: { children: ["web"] }, cache: { hosts: ["Web1"] }, web: { hosts: ["Web1", "db.example.org"] } };
+  const groups = {
+    eu: { children: [{ __ansible_unsafe: "web" }] },
+    cache: { hosts: [{ __ansible_unsafe: "Web1" }], vars: { stage: "test" } },
+    web: { hosts: ["Web1", "db.example.org"] },
+  };
   const input = { _meta: { hostvars }, ...groups, ungrouped: { hosts: ["localhost"] } };
   const tree = new MemoryTree(FLEET);
   expect(await sync(tree, input, { classes: ["web"] })).toMatchObject({
-    document: { added: ["web1", "db.example.org"], skipped: ["localhost"] },
+    document: { added: ["web1", "db.example.org"], skipped: ["localhost"], ignored_variables: ["stage", "tags"] },
+    text: expect.stringContaining("variables not copied: stage"),
   });
   expect(tree.read("roster/nodes/web1.yaml")).toBe(
     'name: web1\nsource: cloud\nclass: web\naddress: 192.0.2.1\nport: 2222\nlabels: { cache: "yes", eu: "yes", web: "yes" }\n',

@@ -22,6 +22,7 @@ export function imported(
   more: Readonly<Record<string, string>> = {},
   systems: string[] = [],
   bridge = false,
+  playbook = "site.yml",
 ) {
   const outer = mkdtempSync(join(tmpdir(), "rollcall-playbooks-"));
   const directory = join(outer, "project");
@@ -45,7 +46,7 @@ export function imported(
   );
   const request = {
     source: { ...ansibleSource(directory, []), readVault },
-    playbooks: [join(directory, "site.yml")],
+    playbooks: [join(directory, playbook)],
     roles: [],
     extraVariables: {},
     systems,

@@ -40,6 +40,20 @@ it("records the git sources of requirements.yml, and lists the others", () => {
   expect(result.repeated().writes).toEqual([]);
 });
 
+it("finds requirements beside a playbook and in the directories above it", () => {
+  const project = {
+    "ansible/plays/main.yml": "- { hosts: web, become: yes, tasks: [{ apt: { name: curl } }] }",
+    "ansible/plays/roles/requirements.yml": "- git+https://git.example.org/dns.git\n",
+    "ansible/requirements.yml": "- { include: more.yml }\n",
+    "ansible/more.yml": "- git+https://git.example.org/ntp.git\n",
+  };
+  const { files } = imported([], project, [], false, "ansible/plays/main.yml");
+  expect(readVendorFile(files).entries.map(({ name }) => name)).toEqual([
+    "host-roles/dns/files/dns",
+    "host-roles/ntp/files/ntp",
+  ]);
+});
+
 it("does not bridge a role above 64 MiB", () => {
   const { outcomes } = imported(
     ["mysql_db: { name: shop }"],
