@@ -104,7 +104,7 @@ async function readDerivedEnds(
 export async function checkImmutableContent(
   repository: Pick<Repository, "at">,
   { files, state }: Pick<Merged, "state"> & { readonly files: DesiredFiles },
-  { reconciled }: Pick<ObservedState, "reconciled">,
+  { reconciled }: { readonly reconciled: { readonly commit: string } | null },
   found: readonly Diagnostic[] = [],
 ): Promise<readonly Diagnostic[]> {
   const last = reconciled === null ? undefined : await repository.at(reconciled.commit);

@@ -34,6 +34,17 @@ export function checkBehindMain({ behind, merged, mainBranch, dirty }: Repositor
   return [fileDiagnostic(FLEET_FILE, { code: "behind-main", message, hint: `Run: ${commit}git merge ${mainBranch}` })];
 }
 
+/** Returns the last reconciled commit if HEAD comes after it. The next run also judges the commits in between. */
+export async function findEarlierReconciled(
+  repository: Pick<Repository, "lineage" | "lastReconciled">,
+  { head }: RepositoryStatus,
+  observedBranch: string,
+): Promise<string | undefined> {
+  const last = await repository.lastReconciled?.(observedBranch);
+  if (head === null || !last || last === head) return undefined;
+  return (await repository.lineage(head, last)).descends ? last : undefined;
+}
+
 /** On main, returns the files of the last reconciled commit, or undefined if there is nothing to compare. */
 export async function lastReconciledFiles(
   repository: Pick<Repository, "at" | "lineage" | "lastReconciled">,

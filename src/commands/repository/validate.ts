@@ -6,7 +6,8 @@ import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnosti
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { renderDiagnostics } from "../../render/text/diagnostics.ts";
-import { checkBehindMain, findComparisonBase, lastReconciledFiles } from "../compared-base.ts";
+import { checkImmutableContent } from "../check-merge-fence.ts";
+import { checkBehindMain, findComparisonBase, findEarlierReconciled, lastReconciledFiles } from "../compared-base.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { validateAgainstBase } from "../validate-against-base.ts";
@@ -35,7 +36,13 @@ export async function runValidate(
   const against = await validateAgainstBase(repository, baseFiles, { draft, state }, signatures, stage);
   const behind = base === null ? checkBehindMain(await readStatus()) : [];
   const own = refuseNewWarnings(baseFiles, state, diagnostics);
-  return validationResult(generation, sortDiagnostics([...behind, ...own, ...against]));
+  const found = [...behind, ...own, ...against];
+  if (state === null || base !== null || stage === "merged")
+    return validationResult(generation, sortDiagnostics(found));
+  const commit = await findEarlierReconciled(repository, await readStatus(), state.fleet.observedBranch);
+  const reconciled = commit === undefined ? null : { commit };
+  const all = await checkImmutableContent(repository, { files: tree, state }, { reconciled }, found);
+  return validationResult(generation, sortDiagnostics(all));
 }
 
 export function validationResult(generation: number | null, diagnostics: readonly Diagnostic[]): CommandResult {

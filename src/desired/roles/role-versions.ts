@@ -18,7 +18,8 @@ export function checkRoleVersions(
   head: DesiredFiles,
   stage: "proposed" | "merged",
 ): readonly Diagnostic[] {
-  if (head.counters?.provisional) return [];
+  // Counting starts from the written numbers, so the merge cannot make up for an edit before the switch.
+  if (head.counters?.provisional && base.counters !== undefined) return [];
   const checksJinja = stage === "proposed" || (base.counters ?? head.counters) !== undefined;
   const isComparable = (role: RoleFile): boolean => (role.unexpanded === undefined ? role.complete : checksJinja);
   return rolesToCompare(base, head).flatMap((role) => {

@@ -179,3 +179,25 @@ it("with written counters, a changed Jinja role needs a new version in a branch"
   fleet.write({ [WEB]: jinja("1", 2) });
   expect(await problemsOf(fleet)).toEqual([]);
 });
+
+it.each([
+  ["derived", derived(2)],
+  ["written", written(2)],
+])(
+  "with %s counters, validate reports an earlier edit without a bump before and after the commit",
+  async (_kind, next) => {
+    const fleet = fleetWith({ [FLEET]: written(1), [WEB]: web("0", "version: 1\n") });
+    const reconciled = fleet.git("rev-parse", "HEAD").trim();
+    const validate = async () => {
+      const repository = { ...openFleetRepository(fleet.root).repository, lastReconciled: async () => reconciled };
+      return (await runValidate({ repository, signatures: parcelVerifier }, { base: null })).document;
+    };
+    fleet.commit({ [WEB]: web("1", "version: 1\n") });
+    fleet.write({ [FLEET]: next });
+    expect(await validate()).toMatchObject({ diagnostics: [{ code: "role-version" }] });
+    fleet.commit();
+    expect(await validate()).toMatchObject({ diagnostics: [{ code: "role-version" }] });
+    fleet.write({ [FLEET]: next.replace("generation: 2", "generation: 3"), [WEB]: web("1", "version: 2\n") });
+    expect(await validate()).toMatchObject({ ok: true });
+  },
+);
