@@ -1,14 +1,18 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type Probe, type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
+import AUTOMATIC_PACKAGES from "../../shell/functions/automatic-packages.sh";
 import { PACKAGE_FUNCTIONS } from "../../shell/functions/packages.ts";
 import { defineOperation, type OperationRollback } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import type { CompareContext, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { warningFinding } from "../not-in-force.ts";
-import script from "./automatic-mark.sh";
 
-const AUTOMATIC: Probe = { name: "automatic", script };
+const AUTOMATIC: Probe = {
+  name: "automatic",
+  script: `${AUTOMATIC_PACKAGES}
+for rc_key in $(rc_my_automatic_among "$@"); do rc_answer "$rc_key" automatic; done`,
+};
 
 export function automaticQuery(name: string): ProbeQuery {
   return { probe: AUTOMATIC, key: name };

@@ -200,13 +200,12 @@ rc_my_change_packages() {
 
 # CHANGE...: an earlier step may have installed one of these as a dependency, which autoremove would take away.
 rc_my_mark_manual() {
-  rc_my_marked=''
+  rc_my_named=''
   for rc_my_change in "$@"; do
     rc_my_parse_change "$rc_my_change"
-    if [ -z "$rc_my_removes" ] && grep -qsxF "Package: ${rc_my_package%:*}" /var/lib/apt/extended_states; then
-      rc_my_marked="$rc_my_marked $rc_my_package"
-    fi
+    [ -n "$rc_my_removes" ] || rc_my_named="$rc_my_named $rc_my_package"
   done
+  rc_my_marked=$(rc_my_automatic_among $rc_my_named)
   [ -z "$rc_my_marked" ] || rc_my_unlocked rc_timed apt-mark manual $rc_my_marked
 }
 

@@ -117,6 +117,7 @@ describe.each(SHELLS)("package operations on a node (%s %s)", (...shell) => {
       dpkg: "echo amd64",
       "dpkg-query": "exit 1",
       "apt-cache": "exit 100",
+      "apt-mark": "exit 0",
       "apt-get": `{ env | grep -E '^(DEBIAN_FRONTEND|NEEDRESTART_MODE|UCF_FORCE_CONFFOLD|APT_LISTCHANGES_FRONTEND)=' | sort; echo "$*"; } >>${directory}/said; exit 0`,
       ...more,
     });

@@ -28,6 +28,8 @@ esac`;
     initializes: false,
     containerName: null,
     neededFiles: [],
+    neededStorage: [],
+    storage: null,
     image: "postgres:17",
     keepsImage: false,
     grants: [],
