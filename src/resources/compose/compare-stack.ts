@@ -70,6 +70,8 @@ export function compareStack(
 export function compareStackInPlace({ spec }: DeclaredResource<ComposeSpec>, facts: NodeFacts): ResourceFinding | null {
   const containers = facts.stacks?.engine === "running" ? planRepairsInPlace(spec, stackOnNode(spec.name, facts)) : [];
   if (containers.length === 0) return null;
+  const lost = neededStorage(spec, containers, facts).filter((need) => isStorageLost(need, facts));
+  if (lost.length > 0) return unsatisfiableFinding("data-missing", describeLostStorage(lost, facts));
   return driftFinding("start", [...new Set(containers.map(({ reason }) => reason))], {
     service: spec.name,
     containers,
