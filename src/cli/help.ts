@@ -50,6 +50,7 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
       "rollout",
       "freeze",
       "unfreeze",
+      "rollback",
       "revert",
       "generation",
     ],

@@ -18,6 +18,7 @@ import { addPlanCommands } from "./plan.ts";
 import { addRehearse } from "./rehearse.ts";
 import { addExplain, addGeneratedCommands, addInit, addValidate } from "./repository.ts";
 import { addRestartCommands } from "./restart.ts";
+import { addRollbackCommand } from "./rollback.ts";
 import { addRolloutCommands } from "./rollout.ts";
 import { addBootstrap } from "./roster/bootstrap.ts";
 import { addRosterCommands } from "./roster.ts";
@@ -109,6 +110,7 @@ export function commandLine(version: string, run: ActionWrapper): Command {
   addRehearse(program, run);
   addRolloutCommands(program, run);
   addRestartCommands(program, run);
+  addRollbackCommand(program, run);
   addFreezeCommands(program, run);
   addRosterCommands(program, run);
   addSecretCommands(program, run);

@@ -1,10 +1,13 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import { readRoleEntry } from "../desired/draft.ts";
+import { overlayWrites } from "../desired/edit/overlay.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import { loadWithCurrentNodes } from "../desired/with-current-nodes.ts";
 import type { EarlierCommits } from "../engine/deployed/deployed-fleet.ts";
 import { cached } from "../kit/cached.ts";
+import { SECRETS_DIRECTORY } from "../model/secret/managed-secret.ts";
 import { parseUnit } from "../model/unit.ts";
+import type { FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import type { Repository } from "../ports/repository.ts";
@@ -42,10 +45,13 @@ export function createAncestorReader(
       const files = (await repository.at(commit)) ?? (await filesAt(commit));
       return (files && readRoleEntry(files, role).value?.value) ?? null;
     },
-    async load(commit, unit, currentNodes) {
-      const files = await filesAt(commit);
-      if (files === undefined) return null;
-      const state = await cached(states, [commit, ...(currentNodes ?? [])].join(" "), async () =>
+    async load(commit, unit, currentNodes, secretsCommit = commit) {
+      const [own, withSecrets] = [await filesAt(commit), await filesAt(secretsCommit)];
+      if (own === undefined || withSecrets === undefined) return null;
+      const rotated = own === withSecrets ? [] : rotatedSecretFiles(own, withSecrets);
+      const files = rotated.length === 0 ? own : overlayWrites(own, rotated);
+      const key = [commit, rotated.length === 0 ? "" : secretsCommit, ...(currentNodes ?? [])].join(" ");
+      const state = await cached(states, key, async () =>
         currentNodes === undefined ? loadDesired(files).state : loadWithCurrentNodes(files, main.files, currentNodes),
       );
       if (state === null || signatures === null || parseUnit(unit)?.kind !== "parcel") return state;
@@ -53,4 +59,14 @@ export function createAncestorReader(
       return withTrustedParcels(state, trust);
     },
   };
+}
+
+/** Returns the later contents of the encrypted secrets that an earlier commit has. */
+function rotatedSecretFiles(earlier: DesiredFiles, later: DesiredFiles): readonly FileWrite[] {
+  return earlier.paths.flatMap((path) => {
+    const content = path.startsWith(SECRETS_DIRECTORY) ? later.read(path) : undefined;
+    return content === undefined || content.sha256 === earlier.read(path)?.sha256
+      ? []
+      : { path, text: content.bytes() };
+  });
 }

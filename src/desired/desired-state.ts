@@ -80,7 +80,7 @@ export interface Fleet {
     readonly deployments?: boolean | undefined;
     readonly statuses?: boolean | undefined;
     readonly unattended?: readonly string[] | undefined;
-    readonly allow_comments?: readonly ("restart" | "reboot")[] | undefined;
+    readonly allow_comments?: readonly ("restart" | "reboot" | "rollback")[] | undefined;
   };
   readonly drift: {
     readonly alertAfter?: number;

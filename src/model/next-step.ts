@@ -24,6 +24,14 @@ export interface RolloutCommand {
   readonly needsReason?: true;
 }
 
+export interface RollBackRoleCommand {
+  readonly do: "roll-back-role";
+  readonly unit: string;
+  readonly stage?: string;
+  readonly without?: readonly string[];
+  readonly allowsIrreversible?: true;
+}
+
 export interface VisitCommand {
   readonly do: "apply" | "check" | "audit";
   readonly unit?: string;
@@ -39,6 +47,7 @@ export type NodeEditCommand = { readonly node: string; readonly generation?: num
 
 type Action =
   | RolloutCommand
+  | RollBackRoleCommand
   | VisitCommand
   | NodeEditCommand
   | { readonly do: "reconcile"; readonly override?: ReconcileOverride }
@@ -112,6 +121,8 @@ function formatAction(action: Action): string {
       return command("parcel new ID");
     case "revert":
       return command("revert", action.unit);
+    case "roll-back-role":
+      return command(...rollbackWords(action));
     case "withdraw":
       return command("parcel withdraw", parseUnit(action.unit)?.name ?? action.unit, REASON_FLAG);
     case "show-status":
@@ -137,6 +148,22 @@ export function rolloutWords(action: RolloutCommand): readonly string[] {
     ...(action.nodes ?? []),
     ...(action.acceptsAlreadyTrue ? ["--accept-already-true"] : []),
     ...(action.needsReason ? [REASON_FLAG] : []),
+  ];
+}
+
+export function rollbackWords({
+  unit,
+  stage,
+  without = [],
+  allowsIrreversible,
+}: RollBackRoleCommand): readonly string[] {
+  return [
+    "rollback",
+    unit,
+    ...(stage === undefined ? [] : ["--stage", stage]),
+    ...(without.length === 0 ? [] : ["--without", ...without]),
+    ...(allowsIrreversible ? ["--allow-irreversible"] : []),
+    REASON_FLAG,
   ];
 }
 

@@ -69,6 +69,8 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly isOwn?: true;
   /** True if the resource belongs to an earlier version and must not be restored, because main has revoked it. */
   readonly isWithheld?: true;
+  /** Set while `rollback` returns to this version of the resource, and says whether the release has changed it. */
+  readonly returning?: "changed" | "unchanged";
   /** How long a health check is retried after a change, in milliseconds. */
   readonly retryMs?: number;
   /** Returns the drift code for a finding, if this kind of unit has its own codes. */
@@ -323,6 +325,11 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * rest.
    */
   actions(resource: DeclaredResource<R>, finding: ResourceFinding, facts: NodeFacts): readonly Action[];
+  /**
+   * Returns why a role must not go back unasked from this declaration to an earlier one, as a phrase such as "runs a job".
+   * `isChanged` ignores what a composite resource reads from its parts.
+   */
+  whyIrreversible?(spec: R, earlier: R | undefined, isChanged: boolean): string | null;
   /** Returns the service that the resource manages. */
   service?(spec: R): Service;
   /** Returns the containers that the resource runs, for trust changes, rehearsals and the order of changes. */

@@ -64,6 +64,8 @@ export interface ApplicableUnit {
   readonly independent?: true;
   /** Set if this is the earlier version that a node keeps while the newest one waits. */
   readonly isPinned?: true;
+  /** The resources of the version from which a rollback returns to this one. */
+  readonly returnsFrom?: readonly DeclaredResource[];
   readonly resources: readonly DeclaredResource[];
 }
 
@@ -153,6 +155,8 @@ export interface Unit {
   readonly portable?: true;
   /** Whether the rollback was forced, so that it replaces files that were edited after the upgrade. */
   readonly overwritesEdits?: boolean;
+  /** Set if this is the earlier version of a role to which `rollback` returns. */
+  readonly isReturning?: true;
   /** Other upgrades of the same service. Whichever was applied last is the one in effect on a node. */
   readonly kin?: readonly string[];
   /** Those of `kin` that were registered before it. */

@@ -5,9 +5,10 @@ import { cached } from "../kit/cached.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { MAX_TEXT_BYTES } from "../model/node/node-query.ts";
+import { withoutRevisions } from "../model/secret/managed-secret.ts";
 import type { DeclaredResource, ResourceSpec, SecretValues } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
-import { bindResource } from "../resources/marked-secrets.ts";
+import { bindResource, secretRefsOf } from "../resources/marked-secrets.ts";
 import { nodeTemplateScope } from "../templates/node-scope.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 
@@ -52,6 +53,17 @@ function anonymousPart({ spec, content }: DeclaredResource, node: Node): string 
     type.shownPath === undefined ? fields : anonymize(fields, node),
     anonymize(text, node),
   ]);
+}
+
+/** Returns a hash of one resource as a node gets it, which the rotation of a secret does not change. */
+export function digestWithoutSecretRevisions(resource: DeclaredResource, scope: TemplateScope): string {
+  const [fields = "", content] = partsOf(resource);
+  const rendered = typeof content === "object" ? bindResource(resource, { secrets: NO_SECRETS, scope }) : resource;
+  const body =
+    secretRefsOf(resource).length === 0
+      ? rendered.content?.sha256
+      : new TextDecoder().decode(rendered.content?.bytes());
+  return sha256Hex(withoutRevisions(`${fields}\n${body ?? ""}`));
 }
 
 /** A part of a digest: text that is the same on every node, or a simple-syntax template that is rendered per node. */

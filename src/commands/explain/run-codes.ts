@@ -8,7 +8,17 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unfinished-change":
     "A node has part of a change, which a restart or reboot would put into effect. Finish or revert that change first.",
   "comment-not-allowed":
-    "restart and reboot work as comments only if github.allow_comments in roster/fleet.yaml lists them.",
+    "restart, reboot and the rollback of roles work as comments only if github.allow_comments in roster/fleet.yaml lists them.",
+  "ambiguous-stage": "The stages run different releases of the role. Choose one with --stage.",
+  "nothing-to-roll-back":
+    "No node has an earlier version to return to, or the release changed only what a rollback leaves. Merge a correction.",
+  "already-rolled-back": "The previous version is one that was rolled back itself. Merge a correction.",
+  "not-restorable":
+    "The earlier version needs a secret that main has replaced, or a file that another role has now. Merge a correction.",
+  "irreversible-release":
+    "The release may have changed data. If the earlier version can work with that, add --allow-irreversible.",
+  "unreadable-version":
+    "A commit that nodes were verified with is not in main's history. Fetch the whole history, or merge a correction.",
   "request-expired":
     "The comment that asked for a restart or reboot is too old, or its request has ended. Write a new one.",
   "no-container-engine": "A rehearsal needs Podman or Docker. Install one, or start the one that is installed.",

@@ -11,6 +11,7 @@ import { renderRecordedSignal } from "../../render/run/rollout.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
 import { checkReason } from "../reason.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
+import { endRollback } from "../rollback/end-rollback.ts";
 import { componentToSkip, signalGroup } from "./group.ts";
 import { promoteStage } from "./promote.ts";
 import { asksForNewRound, requestRound } from "./request-round.ts";
@@ -66,6 +67,8 @@ export async function runRolloutSignal(
   const named = parseUnitArgument(operatorSignal.unit, view);
   if (isRefusal(named)) return refused(named, EXIT.refused);
   const plan = view.plans?.find(({ unit }) => unit.id === named.unit);
+  if (say === "start" && plan?.rollback?.isHolding)
+    return endRollback(view.store, plan.rollback, request, ports.clock.now());
   if (say === "start" && plan !== undefined && asksForNewRound(plan))
     return requestRound(view.store, plan, request, ports.clock.now());
   let verdict: Verdict = { kind: "refused", refusal: noRolloutRefusal(named.unit) };

@@ -172,7 +172,7 @@ const fleetKeys = z.strictObject({
           "The authors whose pull requests get the commit status [`rollcall unattended`](../guides/image-updates.md).",
         ),
       allow_comments: z
-        .array(z.enum(["restart", "reboot"]))
+        .array(z.enum(["restart", "reboot", "rollback"]))
         .optional()
         .describe(
           "The [commands](../guides/restarts.md#in-comments) that everyone with write access may also run as comments.",

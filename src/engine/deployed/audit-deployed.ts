@@ -14,7 +14,12 @@ import {
   type RecordedItem,
   unitOfItem,
 } from "../../observed/recorded-items.ts";
-import { type DeployedVersion, describeUnreadable, describeVersion } from "../../plan/deployed/deployed-version.ts";
+import {
+  type DeployedVersion,
+  describesNode,
+  describeUnreadable,
+  describeVersion,
+} from "../../plan/deployed/deployed-version.ts";
 import { WITHHELD } from "../../plan/drift/withheld.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import { currentPlan } from "../../plan/fleet/unit-status.ts";
@@ -90,7 +95,7 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
       const found = items.filter((item) => countsAsDrift(item, version, newest));
       drift.push(...found.map((item) => ({ node: version.node, unit: version.unit, item })));
       unchecked.push(...items.flatMap((item) => uncheckedResource(item, version)));
-      const isOwn = !version.isInstall && version.condition !== "partial";
+      const isOwn = describesNode(version);
       if (isOwn && (found.length > 0 || hadDrift(version, observedState))) recorded.add(version.unit);
     }
     const isCompared = (unit: string): boolean => recorded.has(unit) && report.digests[unit] !== undefined;

@@ -1,6 +1,5 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
-import { stableJson } from "../../kit/stable-json.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { type DeployedVersion, versionKey } from "../../plan/deployed/deployed-version.ts";
@@ -11,20 +10,28 @@ import {
   withoutRevokedAccess,
 } from "../../plan/deployed/revoked-resources.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { pairResources } from "../../plan/rollback/changed-resources.ts";
+import { isReturning } from "../../plan/rollback/pinned-versions.ts";
 import { withOnlyUpgrade } from "../../plan/upgrades/recorded-paths.ts";
 import type { AvailabilityRules } from "../../plan/waves/role-versions.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
-import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf, type PinnedState, unitsOf } from "../../units/index.ts";
 import { unitTarget } from "../../units/unit-target.ts";
+import { AssignmentIndex } from "./assignment-index.ts";
 
 export interface EarlierCommits {
   /**
    * Loads an ancestor of main, or returns null if the commit is none, or cannot be loaded. The nodes in `currentNodes`
-   * are taken from main. If `unit` is a parcel, its signature is verified with main's signers.
+   * are taken from main, and the encrypted secrets from `secretsCommit`.
+   * If `unit` is a parcel, its signature is verified with main's signers.
    */
-  load(commit: string, unit: string, currentNodes?: ReadonlySet<string>): Promise<DesiredState | null>;
+  load(
+    commit: string,
+    unit: string,
+    currentNodes?: ReadonlySet<string>,
+    secretsCommit?: string,
+  ): Promise<DesiredState | null>;
   /**
    * Reads only a role's `drain` and `max_unavailable`, which is much cheaper. The commit need not be an ancestor of main,
    * so the result may only be compared. Returns null if the role cannot be read there.
@@ -41,6 +48,8 @@ export interface LoadedVersion {
   readonly unit: Unit;
   readonly assignment: Assignment;
   readonly source: DesiredState;
+  /** The release from which a rollback returns. */
+  readonly later?: Assignment | undefined;
   /** The withheld files without which a new machine must not get this version. */
   readonly lacks: readonly string[];
 }
@@ -101,13 +110,19 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
   if (first === undefined || source === null || !declared || declared.refusal !== null) return [];
   const { unit_digest: digest, spec, version: number } = first.proof;
   const then = new AssignmentIndex(source, first.unit, nodes);
-  const changed = versions.filter(({ node, isInstall }) => isInstall && !then.describesSameMachine(node));
+  // A rollback also brings a node to a commit that describes it differently, or not at all.
+  const isRenderedAnew = (one: DeployedVersion): boolean =>
+    one.isInstall ||
+    isReturning(one) ||
+    (one.secretsCommit !== undefined && then.of(one.node)?.digest !== one.proof.digest);
+  const changed = versions.filter((one) => isRenderedAnew(one) && !then.describesSameMachine(one.node));
   const names = new Set(changed.map(({ node }) => node));
   const combined = names.size === 0 ? null : await loadCommit(first, context, names);
   const now = combined && new AssignmentIndex(combined, first.unit, nodes);
   const newest = new Map(waiting.targets.map((target) => [target.node, target.digest]));
-  const assignmentOf = ({ node, isInstall, proof, verifiedOn }: DeployedVersion): Assignment | undefined => {
-    if (!names.has(node)) return [then.of(node)].find((one) => isInstall || one?.digest === proof.digest);
+  const assignmentOf = (version: DeployedVersion): Assignment | undefined => {
+    const { node, proof, verifiedOn } = version;
+    if (!names.has(node)) return [then.of(node)].find((one) => isRenderedAnew(version) || one?.digest === proof.digest);
     const own = now?.of(node);
     // The waiting change is in the node's own file, so only a node that main declares alike shows what came before.
     if (own?.digest === newest.get(node) && newest.get(verifiedOn) === newest.get(node)) return then.of(verifiedOn);
@@ -121,48 +136,36 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
   const replaced = new Set(found.map(({ version }) => version.node));
   const targets = [...declared.targets.filter(({ node }) => !replaced.has(node)), ...found.map(({ target }) => target)];
   const unit = { ...declared, digest, spec, version: number, targets, startsByHand: false, mustFailFirst: false };
-  return found.map(({ version, assignment }) => ({ version, waiting: waiting.id, unit, assignment, source }));
+  const read = found.map(({ version, assignment }) => ({ version, waiting: waiting.id, unit, assignment, source }));
+  if (first.returnsFrom === undefined) return read;
+  const release = await context.commits.load(first.returnsFrom, first.unit, undefined, first.secretsCommit);
+  const later = release && new AssignmentIndex(release, first.unit, nodes);
+  return read.flatMap((one) => (later === null ? [] : returningFrom(later.of(one.version.node) ?? later.any(), one)));
+}
+
+function returningFrom(later: Assignment | undefined, read: ReadVersion): ReadVersion {
+  const { assignment, unit } = read;
+  const changed = new Set(
+    pairResources(assignment, later ?? assignment).flatMap((one) => (one.isChanged ? one.id : [])),
+  );
+  const resources = assignment.resources.map(
+    (one): DeclaredResource => ({ ...one, returning: changed.has(one.spec.id) ? "changed" : "unchanged" }),
+  );
+  return {
+    ...read,
+    later,
+    unit: { ...unit, isReturning: true },
+    assignment: { ...assignment, resources, returnsFrom: later?.resources ?? [] },
+  };
 }
 
 async function loadCommit(
-  { unit, proof }: DeployedVersion,
+  { unit, proof, secretsCommit }: DeployedVersion,
   { commits, main, waiting }: LoadContext,
   currentNodes?: ReadonlySet<string>,
 ): Promise<DesiredState | null> {
-  const state = await commits.load(proof.commit, unit, currentNodes);
+  const state = await commits.load(proof.commit, unit, currentNodes, secretsCommit);
   return state !== null && waiting.reversible ? withOnlyUpgrade(state, parseUnit(unit)?.name ?? "", main) : state;
-}
-
-/** Finds one unit's assignments in an earlier desired state, by the names that the nodes have on main. */
-class AssignmentIndex {
-  readonly #state: DesiredState;
-  readonly #unit: string;
-  readonly #current: ReadonlyMap<string, Node>;
-  readonly #earlier: ReadonlyMap<string, Node>;
-
-  constructor(state: DesiredState, unit: string, current: ReadonlyMap<string, Node>) {
-    this.#state = state;
-    this.#unit = unit;
-    this.#current = current;
-    this.#earlier = new Map(state.nodes.flatMap((node) => [...node.aliases, node.name].map((name) => [name, node])));
-  }
-
-  of(name: string): Assignment | undefined {
-    const node = this.#node(name);
-    const assignment = node && assignmentsOf(node, this.#state).find(({ unit }) => unit === this.#unit);
-    return node && assignment && { ...assignment, scope: nodeTemplateScope(node), isPinned: true };
-  }
-
-  /** Returns whether the unit was declared for the node, with the name, address and facts that it has now. */
-  describesSameMachine(name: string): boolean {
-    const identity = (node: Node | undefined): string => stableJson([node?.name, node?.address, node?.facts]);
-    return identity(this.#node(name)) === identity(this.#current.get(name)) && this.of(name) !== undefined;
-  }
-
-  #node(name: string): Node | undefined {
-    const names = [name, ...(this.#current.get(name)?.aliases ?? [])];
-    return names.map((one) => this.#earlier.get(one)).find((node) => node !== undefined);
-  }
 }
 
 /** Returns a node's assignments with each waiting unit replaced by its deployed version. */

@@ -3,6 +3,7 @@ import { cached } from "../../kit/cached.ts";
 import { ownerOf, parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
 import { attemptedVersion, hasRules, haveSameRules } from "../../plan/waves/role-versions.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
@@ -29,7 +30,10 @@ export async function withEarlierRoles<State extends DesiredState>(
   if (known.rulesBaseline === undefined && ![...state.roles.values()].some(hasRules)) return state;
   const baseline = known.rulesBaseline ?? known.reconciled?.commit ?? "";
   const earlierRoles = new Map<string, Role | null>();
-  for (const version of versionsInUse(state, withCurrentNodeNames(known, state.nodes))) {
+  for (const version of [
+    ...rollbackTargets(state, known),
+    ...versionsInUse(state, withCurrentNodeNames(known, state.nodes)),
+  ]) {
     const main = state.roles.get(version.role);
     const commit = await commitOfRules(version, baseline, commits);
     const rules = await commits.rulesOf(commit, version.role);
@@ -40,6 +44,19 @@ export async function withEarlierRoles<State extends DesiredState>(
     } else if (!haveSameRules(role, main)) earlierRoles.set(version.digest, role);
   }
   return earlierRoles.size === 0 ? state : { ...state, earlierRoles };
+}
+
+function rollbackTargets(state: DesiredState, observedState: ObservedState): readonly VersionInUse[] {
+  const versions = new Map<string, VersionInUse>();
+  for (const { unit, pins } of roleRollbacks(state, observedState).values()) {
+    for (const node of state.nodes) {
+      const to = pins.get(node.name)?.to;
+      if (to === undefined) continue;
+      const version = { role: ownerOf(unit), digest: to.unit_digest, commit: to.commit, verified: new Map() };
+      cached(versions, to.unit_digest, () => version).verified.set(node, to.digest);
+    }
+  }
+  return [...versions.values()].filter(({ role, digest }) => state.roles.get(role)?.digest !== digest);
 }
 
 function versionsInUse({ nodes, roles }: DesiredState, observedState: ObservedState): readonly VersionInUse[] {

@@ -1,5 +1,6 @@
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { isReturning } from "../../plan/rollback/pinned-versions.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 
 /** Decides when a run restores deployed versions, and makes sure that it tries each node and unit once. */
@@ -24,13 +25,22 @@ export class RepairQueue {
     );
   }
 
-  /** Returns the first unit with repairs to run now. On each node, units keep their order. */
+  /** Returns the first unit with repairs to run now. Rollbacks come first. On each node, units keep their order. */
   next(plans: readonly UnitPlan[]): UnitPlan | undefined {
     if (plans.every(({ repairs }) => repairs.length === 0)) return undefined;
+    for (const plan of plans.toReversed()) {
+      const repairs = plan.repairs.filter(
+        (one) => isReturning(one) && !this.#finished.has(rollbackKey(plan, one.node)),
+      );
+      if (repairs.length > 0) return { ...plan, repairs };
+    }
     const busy = new Set<string>();
     for (const plan of plans) {
       const repairs = plan.repairs.filter(
-        ({ node, isInstall }) => !this.#finished.has(visitKey(plan.unit.id, node)) && !(isInstall && busy.has(node)),
+        (one) =>
+          !isReturning(one) &&
+          !this.#finished.has(visitKey(plan.unit.id, one.node)) &&
+          !(one.isInstall && busy.has(one.node)),
       );
       if (repairs.length > 0) return { ...plan, repairs };
       const waves = attemptedWaves(plan);
@@ -48,7 +58,12 @@ export class RepairQueue {
     );
   }
 
-  finish({ unit }: UnitPlan, nodes: readonly string[]): void {
-    for (const node of nodes) this.#finished.add(visitKey(unit.id, node));
+  finish(plan: UnitPlan, nodes: readonly string[]): void {
+    for (const node of nodes) this.#finished.add(visitKey(plan.unit.id, node)).add(rollbackKey(plan, node));
   }
+}
+
+/** Each request gets its own attempt, also on a node that this run has just changed. */
+function rollbackKey({ unit, rollback }: UnitPlan, node: string): string {
+  return `${visitKey(unit.id, node)} ${rollback?.request.number}`;
 }

@@ -1,5 +1,7 @@
+import { stageOf } from "../../desired/stage-of.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import {
   type DeployedVersion,
   describeUnreadable,
@@ -7,7 +9,9 @@ import {
   versionKey,
 } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { isReturning } from "../../plan/rollback/pinned-versions.ts";
 import { Availability } from "../../plan/waves/availability.ts";
+import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
 import { Holds } from "../../plan/waves/holds.ts";
 import { planRepair } from "../../plan/waves/plan-repair.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
@@ -34,7 +38,7 @@ export async function runRepairWave(
   const { recorder, run, drains } = context;
   // Units that were not selected also have to be compared at their deployed versions.
   const plans = [due, ...drains.allPlans().filter(({ unit }) => unit.id !== waiting.id)];
-  const [versions = []] = groupBy(repairs, versionKey).values();
+  const [versions = []] = groupBy(mostUrgentFirst(repairs, context), versionKey).values();
   const names = new Set(versions.map(({ node }) => node));
   const fleet = await loadDeployedFleet(context.state, plans, names, commits, !isRequested);
   const own = fleet.loaded.filter(({ version }) => versions.includes(version));
@@ -57,6 +61,7 @@ export async function runRepairWave(
   const plan = { ...planned, next };
   const state = { ...fleet.state, fleet: { ...fleet.state.fleet, generation: source.fleet.generation } };
   const visits = await visitsForDeployedFleet({ state, loaded: fleet.loaded }, context);
+  const outcomes: OutcomeCode[] = [];
   const repair: RolloutRun = {
     ...context,
     state,
@@ -67,7 +72,10 @@ export async function runRepairWave(
     reviews: [],
     visited: new Set(),
     appliedVisits: new Map(),
-    onNode: (visit) => context.onNode(asRepairOf(waiting, version, visit)),
+    onNode: (visit) => {
+      outcomes.push(visit.outcome.outcome);
+      context.onNode(asRepairOf(waiting, version, visit));
+    },
   };
   const wave = await announceWave(plan, repair);
   if (wave === null) return [...names];
@@ -75,7 +83,25 @@ export async function runRepairWave(
   await runWaves([running], repair);
   await visits.forgetRollbacks(run);
   context.visits.checks.forget(wave.nodes);
-  return running.hasFailed ? [...names] : wave.nodes.filter((node) => repair.visited.has(visitKey(unit.id, node)));
+  // A node that does not answer must not keep a bad release on the others.
+  const hasFailed = unit.isReturning ? outcomes.some(isFinalFailure) : running.hasFailed;
+  return hasFailed ? [...names] : wave.nodes.filter((node) => repair.visited.has(visitKey(unit.id, node)));
+}
+
+/** A rollback begins with the nodes that are out of service, which hold the others, and then with the last stage. */
+function mostUrgentFirst(
+  repairs: readonly DeployedVersion[],
+  { state, recorder }: RolloutRun,
+): readonly DeployedVersion[] {
+  if (!repairs.some(isReturning)) return repairs;
+  const stages = new Map(state.nodes.map((node) => [node.name, stageOf(node, state.fleet.stages, state.roles)]));
+  const isOut = ({ node }: DeployedVersion): number => Number(hasDrainRecord(recorder.observedState, node));
+  return repairs.toSorted((a, b) => isOut(b) - isOut(a) || (stages.get(b.node) ?? 0) - (stages.get(a.node) ?? 0));
+}
+
+function isFinalFailure(outcome: OutcomeCode): boolean {
+  const { good, observed, open } = OUTCOMES[outcome];
+  return !good && (observed || open);
 }
 
 function incompleteInstall({ id }: Unit, { version, lacks }: LoadedVersion): FinishedVisit {

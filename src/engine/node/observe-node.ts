@@ -12,6 +12,7 @@ import {
   type OwnedClassification,
   releasedResourceQueries,
 } from "../../plan/drift/released.ts";
+import { withAdditionsRemoved } from "../../plan/rollback/additions.ts";
 import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
 import { dependentRestarts } from "./dependent-restarts.ts";
@@ -119,7 +120,7 @@ export function roleAndReleasedResourceQueries(work: NodeWork, facts: NodeFacts)
 }
 
 function releasedOn({ everyRole }: NodeWork, facts: NodeFacts): OwnedClassification["released"] {
-  return classifyOwnedResources(facts.owned.resources, everyRole).released;
+  return classifyOwnedResources(withAdditionsRemoved(facts.owned, everyRole, facts).resources, everyRole).released;
 }
 
 /** Compares a node's facts with its roles. See {@link dependentRestarts} for `watched`. */
@@ -131,10 +132,11 @@ export function compareWithFacts(
   watched: ReadonlySet<string> = new Set(),
 ): ObservedNode {
   const { node, everyRole, manifests, only } = work;
-  const owned = withOnRelease(
+  const resolved = withOnRelease(
     answered.owned,
     (role) => manifests.get(role)?.onRelease ?? (work.removeOnRelease?.includes(role) ? "remove" : "keep"),
   );
+  const owned = withAdditionsRemoved(resolved, work.roles, answered);
   const facts = withShowableOutput(work, owned === answered.owned ? answered : { ...answered, owned });
   const reading = classifyOwnedResources(facts.owned.resources, everyRole);
   const scope = { host: node.name, roles: everyRole, manifests, only };

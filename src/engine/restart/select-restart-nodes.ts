@@ -3,9 +3,10 @@ import { firstAdvice } from "../../model/combine-advice.ts";
 import type { Hint } from "../../model/next-step.ts";
 import { parseUnit, unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { describeUnreadable } from "../../plan/deployed/deployed-version.ts";
+import { describesNode, describeUnreadable } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { currentPlan, unitStatus } from "../../plan/fleet/unit-status.ts";
+import { isReturning } from "../../plan/rollback/pinned-versions.ts";
 import { isMarkedDown } from "../../plan/status/down-verdict.ts";
 import type { Circumstances } from "../../plan/waves/hold-table.ts";
 import { obeys } from "../../plan/waves/hold-table.ts";
@@ -57,7 +58,7 @@ export async function selectRestartNodes(
   const names = new Set(named.length > 0 ? named : own?.unit.targets.map(({ node }) => node));
   const installed = plans.map(({ unit, deployed }) => ({
     unit,
-    deployed: deployed.filter(({ isInstall, condition }) => unit.repeats && !isInstall && condition !== "partial"),
+    deployed: deployed.filter((one) => unit.repeats && describesNode(one)),
   }));
   const deployed = await loadDeployedFleet(state, installed, new Set(state.nodes.map(({ name }) => name)), commits);
   const declining = new Set(own?.cells.flatMap(({ node, state }) => (state === "not-for-me" ? node : [])));
@@ -138,6 +139,7 @@ function findUnfinishedChange(
   const plan = plans.find(({ unit, deployed, open, rollout }) => {
     const isBegun = markers.some((one) => one.unit === unit.id && one.result === "begun");
     if (!unit.repeats) return isBegun && open.has(node) && rollout?.skipped.has(node) !== true;
+    if (deployed.some((one) => one.node === node && isReturning(one))) return true;
     const isPartial = deployed.some((one) => one.node === node && one.condition === "partial");
     return !valid.has(unit.id) && (isBegun || isPartial);
   });

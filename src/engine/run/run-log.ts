@@ -1,5 +1,6 @@
 import { rolloutId } from "../../model/unit.ts";
 import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { eventAfterMerge, roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { isRoundOver } from "../../plan/rounds/next-round.ts";
 import { hasRules } from "../../plan/waves/role-versions.ts";
 import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
@@ -22,12 +23,20 @@ export function logRunStart(request: ReconcileRequest, plans: RunPlans): void {
     if (upgradeBaseline === undefined && plans.isNewGeneration && upgradesByProfile(state).size > 0)
       recorder.setUpgradeBaseline(reconciled?.generation ?? 0);
     markReconciled(request, reviews);
+    logRollbackHolds(request, commit);
     if (plans.isNewGeneration) recorder.allowRepairs();
   }
   const { units, ownerless } = plans.current();
   for (const plan of units) endSupersededRollouts(plan, recorder);
   endUndeclaredRollouts(ownerless, recorder);
   endExpiredRestarts(recorder, plans.startedAt);
+}
+
+function logRollbackHolds({ state, recorder }: ReconcileRequest, commit: string): void {
+  for (const rollback of roleRollbacks(state, recorder.observedState).values()) {
+    const event = eventAfterMerge(rollback, commit);
+    if (event !== null) recorder.append(rollback.unit, rollback.log, event);
+  }
 }
 
 /** Marks the finished rollouts as completed. `isCutShort` says that the run has not tried everything that was due. */

@@ -69,7 +69,7 @@ export function whyNeverReversed(
   { unit, target }: Pick<StartedVisit, "unit" | "target">,
   { revokesAccess }: Isolation,
 ): string | null {
-  if (visitKind(unit, target, false).undoes) return "it is itself a rollback";
+  if (unit.isReturning || visitKind(unit, target, false).undoes) return "it is itself a rollback";
   return revokesAccess ? "it revokes access" : null;
 }
 

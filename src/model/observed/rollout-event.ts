@@ -3,6 +3,7 @@ import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { loggedUnitIdSchema, name } from "../scalar.ts";
 import { nodeAddress, VERIFICATION_GRADES } from "./marker.ts";
+import { ROLLBACK_EVENTS } from "./rollback-events.ts";
 import { formatVersion } from "./stored-format.ts";
 
 /** The commands that an operator can send to a rollout. */
@@ -153,6 +154,7 @@ const BODIES = [
     /** The id of the comment that asked for it, or null on the command line. */
     comment: label.nullable(),
   }),
+  ...ROLLBACK_EVENTS,
   /** The run ended before the rollout finished, and the next run continues it. */
   z.strictObject({ event: z.literal("run-ended"), reason: z.enum(["budget", "interrupted", "lock-lost"]) }),
   z.strictObject({

@@ -28,6 +28,11 @@ export function withoutRevision(reference: string): string {
   return managed === null ? reference : `age:${managed.name}`;
 }
 
+/** Removes the revision from every reference in a text. */
+export function withoutRevisions(text: string): string {
+  return text.replace(/(age:[\w-]+)@[0-9a-f]{12}/g, "$1");
+}
+
 export function staleSecretAdvice(references: readonly string[]): string {
   return `the run had an earlier value of ${references.join(", ")}; update it, or restore it on purpose with ROLLCALL_RESTORE_SECRETS=${references.join(",")}`;
 }

@@ -6,6 +6,9 @@ import { driftFromProof } from "../../observed/found-drift.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { adoptsAllDrift, isAdoptedBy } from "../keep/adopted-drift.ts";
+import { isReturning, pinnedVersion } from "../rollback/pinned-versions.ts";
+import type { RoleRollback } from "../rollback/role-rollback.ts";
+import { secretsCommitOf } from "../rollback/rollback-log.ts";
 import { foldRollout } from "../rollout/fold-rollout.ts";
 import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
 import type { BoardCell } from "../status/cell.ts";
@@ -21,6 +24,8 @@ export interface VerifiedVersion {
   readonly proof: Proof & { readonly commit: string };
   /** The node on which it was verified. */
   readonly verifiedOn: string;
+  /** The commit whose encrypted secrets it is rendered with, if a rollback has left the node with newer ones. */
+  readonly secretsCommit?: string | undefined;
 }
 
 /**
@@ -33,9 +38,11 @@ export interface DeployedVersion extends VerifiedVersion {
   readonly isInstall: boolean;
   /**
    * `partial` means that an attempt at a newer version has left changes behind, which no repair undoes. `interrupted`
-   * and `failed` describe the last repair.
+   * and `failed` describe the last repair. `newer` means that the node has a release that was rolled back.
    */
-  readonly condition: "intact" | "drifted" | "missing" | "interrupted" | "failed" | "partial";
+  readonly condition: "intact" | "drifted" | "missing" | "interrupted" | "failed" | "partial" | "newer";
+  /** The commit of the rolled-back release, until the node has returned from it. */
+  readonly returnsFrom?: string;
   /** The recorded differences from this version. */
   readonly drift: readonly RecordedItem[];
   /** Whether the waiting version declares exactly those differences, as it does after `keep`. */
@@ -48,6 +55,7 @@ export interface DeployedContext extends ProofContext {
   readonly state: DesiredState;
   readonly seen: ReadonlyMap<string, NodeObservedSummary>;
   readonly stageOf: ReadonlyMap<string, number>;
+  readonly rollback: RoleRollback | undefined;
   readonly withdrawn: readonly { readonly parcel: string }[];
 }
 
@@ -66,19 +74,33 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
   const withdrawn = new Set<string>(context.withdrawn.map(({ parcel }) => unitId("parcel", parcel)));
   const line = new Set([unit.id, ...(unit.kin ?? []), ...(unit.supersedes ?? [])].filter((id) => !withdrawn.has(id)));
   const lastOn = (node: string) => lastVerifiedMarker(context.seen.get(node)?.state?.markers ?? [], line);
-  const stages = new StageVersions({ unit, cells }, (node) => verifiedVersion(node, lastOn(node)), context);
+  const pinnedOn = (node: string) => pinnedVersion(context.rollback, context.seen.get(node), context.observedState);
+  const versionOn = (node: string) => pinnedOn(node) ?? verifiedVersion(node, lastOn(node), context);
+  const stages = new StageVersions<VerifiedVersion>({ unit, cells }, versionOn, context);
   return unit.targets.flatMap((target, index) => {
     const seen = context.seen.get(target.node);
-    if (cells[index]?.state !== "pending" || seen === undefined || seen.node.inactive !== undefined) return [];
+    const state = cells[index]?.state;
+    if (seen === undefined || seen.node.inactive !== undefined || state === "claimed" || state === "not-for-me")
+      return [];
+    const pinned = pinnedOn(target.node);
+    if (pinned !== null || state !== "pending") return pinned ?? [];
     if ((target.action === "release" && !unit.repeats) || target.after !== undefined) return [];
     const last = lastOn(target.node);
     const facts = { unit, target, seen, line, context };
-    const install = stageInstallOf(last, stages, facts);
-    if (install !== null || last === undefined || last.machine_id !== seen.machine) return install ?? [];
-    const isNewest = last.unit === unit.id && last.proved?.digest === target.digest;
-    const waits = !isNewest || proofs[index]?.kind === "secret-changed" || hasOtherRules(context.state, last.proved);
-    return waits ? (ownVersionOf(last, facts) ?? []) : [];
+    return stageInstallOf(last, stages, facts) ?? waitingVersionOf(last, proofs[index], facts) ?? [];
   });
+}
+
+function waitingVersionOf(
+  last: Marker | undefined,
+  proof: ProofStatus | undefined,
+  facts: TargetFacts,
+): DeployedVersion | null {
+  const { unit, target, seen, context } = facts;
+  if (last === undefined || last.machine_id !== seen.machine) return null;
+  const isNewest = last.unit === unit.id && last.proved?.digest === target.digest;
+  const waits = !isNewest || proof?.kind === "secret-changed" || hasOtherRules(context.state, last.proved);
+  return waits ? ownVersionOf(last, facts) : null;
 }
 
 interface TargetFacts {
@@ -99,15 +121,20 @@ function lastVerifiedMarker(markers: readonly Marker[], line: ReadonlySet<string
 }
 
 /** An unmerged version has no commit, so nothing can be compared with it. */
-function verifiedVersion(node: string, marker: Marker | undefined): VerifiedVersion | null {
+function verifiedVersion(
+  node: string,
+  marker: Marker | undefined,
+  { rollback }: DeployedContext,
+): VerifiedVersion | null {
   const proof = marker?.proved ?? null;
   if (marker === undefined || proof === null || proof.commit === null) return null;
-  return { unit: marker.unit, proof: { ...proof, commit: proof.commit }, verifiedOn: node };
+  const secretsCommit = rollback && secretsCommitOf(proof, rollback.history);
+  return { unit: marker.unit, proof: { ...proof, commit: proof.commit }, verifiedOn: node, secretsCommit };
 }
 
 function ownVersionOf(marker: Marker, facts: TargetFacts): DeployedVersion | null {
   const { node, report } = facts.seen;
-  const version = verifiedVersion(node.name, marker);
+  const version = verifiedVersion(node.name, marker, facts.context);
   // Until the node is read at its new address, it may be another machine.
   const isSameMachine = marker.visited_as === null && [marker.address, report?.address].includes(addressOf(node));
   if (version === null || !isSameMachine) return null;
@@ -136,7 +163,19 @@ function stageInstallOf(
   if (waiting.reversible && !mayInstallUpgrade(version.unit, last?.unit, facts.context)) return null;
   const isRepair = ({ unit }: Marker): boolean => unit === version.unit && wasInstallBegun(version, facts);
   const condition = unfinishedCondition(isRepair, facts) ?? "missing";
-  return { ...version, node: facts.target.node, isInstall: true, condition, drift: [], isAdopted: false, adopted: [] };
+  const { unit, proof, verifiedOn, secretsCommit } = version;
+  return {
+    unit,
+    proof,
+    verifiedOn,
+    secretsCommit,
+    node: facts.target.node,
+    isInstall: true,
+    condition,
+    drift: [],
+    isAdopted: false,
+    adopted: [],
+  };
 }
 
 /** Returns whether the node's unfinished marker belongs to an attempt at this version, according to its log. */
@@ -165,6 +204,11 @@ function unfinishedCondition(
   return repair === undefined ? null : repair.result === "begun" ? "interrupted" : "failed";
 }
 
+/** Returns whether the node has this version, apart from drift. */
+export function describesNode(version: DeployedVersion): boolean {
+  return !version.isInstall && version.condition !== "partial" && !isReturning(version);
+}
+
 /** Names a version for people, as in `version 3 of role:web`. */
 export function describeVersion({ unit, proof }: VerifiedVersion): string {
   return `${proof.version === null ? unit : `version ${proof.version} of ${unit}`} (commit ${proof.commit.slice(0, 12)})`;
@@ -176,6 +220,6 @@ export function describeUnreadable(version: VerifiedVersion): string {
 }
 
 /** Returns a key that is equal for the nodes of one version. */
-export function versionKey({ unit, proof }: VerifiedVersion): string {
-  return `${unit} ${proof.unit_digest} ${proof.spec} ${proof.commit}`;
+export function versionKey({ unit, proof, secretsCommit, returnsFrom }: DeployedVersion): string {
+  return [unit, proof.unit_digest, proof.spec, proof.commit, secretsCommit, returnsFrom].join(" ");
 }

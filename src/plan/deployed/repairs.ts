@@ -6,10 +6,11 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { PlanOptions, UnitPlan } from "../fleet/fleet-plan.ts";
 import { isNamedByOperator } from "../fleet/plan-context.ts";
+import { isReturning } from "../rollback/pinned-versions.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isUnfixableByApply, summarizeDriftItems } from "../status/summarize-drift-items.ts";
 import type { Holds } from "../waves/holds.ts";
-import type { Trigger } from "../waves/purpose.ts";
+import type { Purpose, Trigger } from "../waves/purpose.ts";
 import { type DeployedVersion, describeVersion } from "./deployed-version.ts";
 
 export interface RepairRules {
@@ -35,6 +36,7 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
   const isExplicit = options.isExplicit === true;
   const isDue = (version: DeployedVersion): boolean => {
     const { condition, drift, isInstall } = version;
+    if (condition === "newer") return failures <= unit.policy.failureThreshold || isExplicit;
     if (condition === "interrupted") return isAutomatic || isExplicit;
     if (condition === "missing") return isUnasked || isExplicit;
     // Like the newest parcel, an earlier one is repeated only if the operator selects it.
@@ -47,13 +49,19 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
   return selected.filter((version) => isDue(version) && !isHeld(version, rules));
 }
 
-function isHeld({ unit: id, proof, isInstall, condition }: DeployedVersion, rules: RepairRules): boolean {
+function isHeld(version: DeployedVersion, rules: RepairRules): boolean {
+  const { unit: id, proof, isInstall, condition } = version;
   const { unit, holds, trigger, lacksSecret } = rules;
-  const work = { purpose: "repair", trigger, unit, isInstall, rolloutId: rolloutId(id, proof.unit_digest) } as const;
+  const purpose = purposeOfRepair(version);
+  const work = { purpose, trigger, unit, isInstall, rolloutId: rolloutId(id, proof.unit_digest) } as const;
   if (lacksSecret && holds.obeys("missing-secret", work)) return true;
   const hold = holds.find({ ...work, isUnitNamed: isNamedByOperator(unit, rules) });
   // A repair that an earlier run left unfinished is completed at any hour.
   return hold !== null && !(hold.kind === "hours" && condition === "interrupted");
+}
+
+export function purposeOfRepair(version: DeployedVersion): Purpose {
+  return isReturning(version) ? "role-rollback" : "repair";
 }
 
 function isRepairable({ condition, drift }: DeployedVersion): boolean {
@@ -66,6 +74,8 @@ function describeCondition(version: DeployedVersion): string {
   switch (version.condition) {
     case "drifted":
       return `differs from ${name}: ${summarizeDriftItems(version.drift)}`;
+    case "newer":
+      return `has not returned to ${name} yet`;
     case "missing":
       return `lacks ${name}, which its stage runs`;
     case "interrupted":
@@ -82,7 +92,9 @@ export function withVersionConditions(
   cells: readonly BoardCell[],
   deployed: readonly DeployedVersion[],
 ): readonly BoardCell[] {
-  const drifted = new Map(deployed.flatMap((one) => (one.condition === "drifted" ? [[one.node, one] as const] : [])));
+  const drifted = new Map(
+    deployed.flatMap((one) => (one.condition === "drifted" || isReturning(one) ? [[one.node, one] as const] : [])),
+  );
   if (drifted.size === 0) return cells;
   return cells.map((cell) => {
     const version = drifted.get(cell.node);

@@ -111,6 +111,12 @@ function hasFormerSecret(
   );
 }
 
+/** Returns whether a resource can let someone in, as an account, a key or a trust path does. */
+export function concernsAccess(resource: DeclaredResource): boolean {
+  const { provides } = resourceType(resource.spec.type);
+  return provides === "account" || provides === "group" || isSetuid(resource) || grantsAccess(resource);
+}
+
 function grantsAccess(resource: DeclaredResource): boolean {
   const type = resourceType(resource.spec.type);
   const isRemoval = type.removal(resource.spec) === null && resource.content === null;

@@ -70,7 +70,7 @@ export class StageVersions<Verified extends Version> {
       version.unit !== this.#unit.id ||
       version.proof.digest !== target.digest ||
       hasOtherRules(this.#state, version.proof);
-    // Versions only move forward, so the oldest one that waits for replacement has reached every node.
+    // The oldest version that waits for replacement has reached every node. One that a rollback has left is not listed.
     const first = having.find(isOutdated)?.version;
     if (first === undefined) return null;
     const log = this.#logs.get(rolloutId(first.unit, first.proof.unit_digest)) ?? [];

@@ -17,6 +17,7 @@ import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
 import type { Companion } from "../fleet/companions.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
 import { adoptionNotes } from "../keep/adoption-notes.ts";
+import { rollbackNotes } from "../rollback/rollback-status.ts";
 import { appliedProof } from "../stages/carried-change.ts";
 import type { Availability } from "../waves/availability.ts";
 import { rolloutHoursOf } from "../waves/holds.ts";
@@ -125,6 +126,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       repairs: repairs.map(({ version, groups }) => ({ unit: version.unit, commit: version.proof.commit, groups })),
     }),
     notes: [
+      ...rollbackNotes(plan),
       ...adoptionNotes(unit.id, context.state, context.observedState),
       ...repairs.flatMap(({ version, groups }) => groups.map((group) => repairNote(version, group))),
       ...predicted.flatMap(({ refusal }) => refusal ?? []),

@@ -2,6 +2,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { unsatisfiableFinding } from "../../resources/unsatisfiable.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
 
 /** The drift reason of a resource that a repair leaves to the waiting change. */
@@ -23,6 +24,8 @@ export function withheldFromRepair(
   if (finding.verb === "noop" && finding.severity === "warn" && absent.length === 0) return finding;
   const isRotated = finding.params.new_secret === true || finding.reasons.includes("secret-rotated");
   if (resource.isWithheld !== true && !isRotated && absent.length === 0) return finding;
+  if (resource.returning === "changed" && resource.isWithheld !== true)
+    return unsatisfiableFinding("secret-absent", "going back needs the values of its secrets that the node has");
   const inPlace =
     finding.severity === "error" ? null : resourceType(resource.spec.type).compareInPlace?.(resource, facts);
   if (inPlace) return inPlace;

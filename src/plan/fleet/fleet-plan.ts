@@ -3,6 +3,7 @@ import type { SkipReason, StrategyName, WaveReasons } from "../../model/observed
 import type { NodeTraits } from "../../strategies/contract.ts";
 import type { GateOverride, Unit } from "../../units/contract.ts";
 import type { DeployedVersion } from "../deployed/deployed-version.ts";
+import type { RoleRollback } from "../rollback/role-rollback.ts";
 import type { HeldRollout } from "../rollout/holder.ts";
 import type { Rollout, RolloutState } from "../rollout/rollout.ts";
 import type { PackageList } from "../stages/package-list.ts";
@@ -61,6 +62,8 @@ export interface PlanOptions {
   readonly assumesStillUnreachable?: boolean;
   /** The holds that count as lifted, so that a plan shows reviewers everything that will run without another review. */
   readonly ignoredHolds?: readonly HoldCode[];
+  /** Set for `rollback`, whose run applies no version of main. */
+  readonly onlyRollsBack?: true;
   /** The nodes that have never answered and that the run reads before it plans. */
   readonly readFirst?: ReadonlySet<string>;
 }
@@ -85,6 +88,8 @@ export interface UnitPlan {
   readonly open: OpenVisits;
   /** The rollout, of any version, that an operator paused or canceled. Null if there is none. */
   readonly held: HeldRollout | null;
+  /** The last rollback of a role, with the command that continues it if it is unfinished. */
+  readonly rollback?: RoleRollback & { readonly advice: Advice };
   readonly next: NextUnitAction;
   /** The nodes of a role that are out of service, each with the reason and the next step. */
   readonly drained: readonly DrainCause[];

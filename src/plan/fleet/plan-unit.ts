@@ -1,8 +1,10 @@
 import { startsWithCommand } from "../../model/combine-advice.ts";
 import type { Unit } from "../../units/contract.ts";
 import { type DeployedVersion, deployedVersions } from "../deployed/deployed-version.ts";
-import { dueRepairs, withVersionConditions } from "../deployed/repairs.ts";
+import { dueRepairs, purposeOfRepair, withVersionConditions } from "../deployed/repairs.ts";
 import { applyGroupOrder } from "../groups/groups.ts";
+import { isReturning } from "../rollback/pinned-versions.ts";
+import { continueRollbackAdvice, withRolledBackCells } from "../rollback/rollback-status.ts";
 import { rolledBackUnit } from "../rollout/rolled-back.ts";
 import { packageLists } from "../stages/tested-patches.ts";
 import type { BoardCell } from "../status/cell.ts";
@@ -47,16 +49,20 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
   };
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   const hold = holds.find(work);
+  const rollback = holds.rollbacks.get(unit.id);
   const { open, held, drained, ...targets } = readStatus(unit, { rollout, hold }, missing, context);
   const { cells, proofs } = targets;
   const all = dueTargets(unit, targets, { rollout, open }, context);
   const blockers = blockersOf(unit, all, holds.obeys("missing-secret", work) ? missing : [], earlier, context);
-  const due = blockers.size === 0 ? all : all.filter(({ candidate }) => !blockers.has(candidate.node));
   const proved = provedOn(unit, targets);
   const deployed = deployedVersions(
     { unit, cells, proofs },
-    { ...context, stageOf: context.staging.stageOf, withdrawn: state.fleet.withdrawn },
+    { ...context, stageOf: context.staging.stageOf, withdrawn: state.fleet.withdrawn, rollback },
   );
+  // A node goes back before it gets anything else, even the rest of an unfinished change.
+  const returning = new Set(deployed.filter(isReturning).map(({ node }) => node));
+  const isFree = (node: string): boolean => !options.onlyRollsBack && !blockers.has(node) && !returning.has(node);
+  const due = all.filter(({ candidate }) => isFree(candidate.node));
   const firstInstalls = findFirstInstalls({ unit, cells, due: all }, context);
   const change: ChangeInput = {
     ...work,
@@ -100,6 +106,9 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     rollout,
     open,
     held,
+    ...(rollback && {
+      rollback: { ...rollback, advice: continueRollbackAdvice({ unit, deployed }, rollback, context) },
+    }),
     next,
     drained,
     proved,
@@ -146,7 +155,13 @@ function readStatus(
     heal: options.heal,
     generation: state.fleet.generation,
   };
-  return { open, held, drained, proofs, cells: boardCellsOf(unit, status, proofs) };
+  return {
+    open,
+    held,
+    drained,
+    proofs,
+    cells: withRolledBackCells(boardCellsOf(unit, status, proofs), holds.rollbacks.get(unit.id)),
+  };
 }
 
 /** Replaces the advice to start a run, which would do nothing on the node. */
@@ -165,12 +180,12 @@ function repairsOf(
   const { holds, options, trigger } = context;
   const attempted = new Set(next.kind === "start" ? next.waves.flat() : []);
   const waiting = deployed.filter(({ node }) => !attempted.has(node));
-  const reachable = waiting.filter(({ node }) => mayRepair(unit, node, context));
+  const reachable = waiting.filter((version) => mayRepair(unit, version, context));
   const rules = {
     unit,
     holds,
     deployed,
-    isAutomatic: context.repairsByItself,
+    isAutomatic: context.repairsByItself || holds.rollbacks.has(unit.id),
     isHealable: (drift: DeployedVersion["drift"]) => isHealable(unit, drift, context),
   };
   const requested = { heal: true, isExplicit: true, units: new Set([unit.id]) } as const;
@@ -181,9 +196,12 @@ function repairsOf(
   };
 }
 
-function mayRepair(unit: Unit, node: string, context: UnitPlanContext): boolean {
+function mayRepair(unit: Unit, version: DeployedVersion, context: UnitPlanContext): boolean {
+  const { node } = version;
   const { facts, blocked, options, current } = context;
-  if (isHeldDown(node, "repair", context) || findDamagingUpgrade(unit, node, context) !== null) return false;
+  if (isHeldDown(node, purposeOfRepair(version), context) || findDamagingUpgrade(unit, node, context) !== null)
+    return false;
   if (facts.get(node)?.unreachable === true && options.assumesStillUnreachable === true) return false;
+  if (isReturning(version)) return true;
   return blocked.before(node, unit.requires).length === 0 && current.get(unit.id)?.skipped.has(node) !== true;
 }

@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
+import { inReverseOrder } from "../rollback/rollback-status.ts";
 import { withNextRound } from "../rounds/next-round.ts";
 import { visitKey } from "../waves/purpose.ts";
 import { BlockedUnits, delayRemovals } from "./blocked-units.ts";
@@ -29,11 +30,14 @@ export function planFleet(
   const heldRotations = findHeldRotations(first, context);
   const planned =
     heldRotations.blockers.size === 0 ? first : planUnits(units, { ...context, heldRotations: heldRotations.blockers });
-  const plans = planned
-    // A stopped role may follow the one that now waits for it, and must still say what stopped it.
-    .map((plan, index) => (first[index]?.next.kind === "stopped" ? first[index] : plan))
-    .map((plan) => ({ ...plan, unread: [...plan.unread, ...(heldRotations.unread.get(plan.unit.id) ?? [])] }))
-    .map((plan) => narrowed(withNextRound(plan, context)));
+  const plans = inReverseOrder(
+    planned
+      // A stopped role may follow the one that now waits for it, and must still say what stopped it.
+      .map((plan, index) => (first[index]?.next.kind === "stopped" ? first[index] : plan))
+      .map((plan) => ({ ...plan, unread: [...plan.unread, ...(heldRotations.unread.get(plan.unit.id) ?? [])] }))
+      .map((plan) => narrowed(withNextRound(plan, context))),
+    context,
+  );
   const wanted = options.units;
   return {
     generation: desired.fleet.generation,

@@ -39,7 +39,16 @@ export function currentPlan(state: DesiredState, observedState: ObservedState, n
 export function unitStatus(
   plan: Pick<
     UnitPlan,
-    "unit" | "cells" | "next" | "held" | "deployed" | "repairs" | "repairsOnRequest" | "drained" | "nextRound"
+    | "unit"
+    | "cells"
+    | "next"
+    | "held"
+    | "deployed"
+    | "repairs"
+    | "repairsOnRequest"
+    | "drained"
+    | "nextRound"
+    | "rollback"
   >,
 ): UnitStatus {
   const status = withDrainedNodes(withScheduleStatus(rolloutStatus(plan), plan), plan);
@@ -48,7 +57,7 @@ export function unitStatus(
   return {
     standing: repair.hasFailed && plan.next.kind !== "stopped" ? "failed" : status.standing,
     detail: [status.detail, repair.detail].filter(Boolean).join("; "),
-    advice: adviceWithRepair(plan.next, status.advice, repair),
+    advice: firstAdvice(plan.rollback?.advice ?? [], adviceWithRepair(plan.next, status.advice, repair)),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { isReturning } from "../rollback/pinned-versions.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isUnrepairable } from "../status/cell.ts";
 import { nodesNotReadAtNewAddress } from "../status/open-visits.ts";
@@ -26,6 +27,8 @@ export function unreadNodes(
     ...witnesses,
     // An availability budget needs current health data.
     ...availability.peers(unit, [...due, ...repairs.map(({ node }) => node)]),
+    // Unhealthy nodes go back first.
+    ...repairs.filter(isReturning).map(({ node }) => node),
     ...moved.map(({ node }) => node),
     ...(isInstalling && (next.because === "first" || firstInstalls.length > 0) ? due : []),
   ]);

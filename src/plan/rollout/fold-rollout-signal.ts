@@ -3,6 +3,7 @@ import { firstAdvice } from "../../model/combine-advice.ts";
 import { type Advice, type NextStep, RECONCILE } from "../../model/next-step.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { isRestartUnit } from "../../model/restart-unit.ts";
+import { parseUnit } from "../../model/unit.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
 import type { RequestedSignal, Rollout, SignalCheckResult } from "./rollout.ts";
 import type { RolloutDraft } from "./rollout-draft.ts";
@@ -59,6 +60,11 @@ const GUARDS: Readonly<
       : null;
   },
   rollback: (rollout) => {
+    if (parseUnit(rollout.unit)?.kind === "role")
+      return refuse("revert-instead", "this signal is for upgrades", [
+        { do: "roll-back-role", unit: rollout.unit },
+        { do: "revert", unit: rollout.unit },
+      ]);
     if (isContinuousUnit(rollout.unit))
       return refuse("revert-instead", "it is rolled back through git", [{ do: "revert", unit: rollout.unit }]);
     return rollout.rolledBack === null ? null : wrongState(rollout, "rollback");

@@ -173,6 +173,9 @@ function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | { e
       return;
     case "promoted":
     case "restart-requested":
+    case "rollback-requested":
+    case "rollback-continued":
+    case "rollback-ended":
     case "round-started":
     case "round-requested":
     case "completed":

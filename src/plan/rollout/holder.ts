@@ -19,12 +19,18 @@ function isHolder(rollout: Rollout): rollout is HeldRollout {
 
 type Logs = Pick<ObservedState, "rollouts" | "freezes">;
 
+const OPERATOR_EVENTS: ReadonlySet<string> = new Set([
+  "signal",
+  "start-requested",
+  "rollback-requested",
+  "rollback-ended",
+]);
+
 /** Counts the freezes and the signals in all rollout logs, excluding those written by this run. */
 export function countSignals({ rollouts, freezes = [] }: Logs, runId: string): number {
   let signals = freezes.length;
   for (const events of rollouts.values())
-    for (const { event, run_id: by } of events)
-      if ((event === "signal" || event === "start-requested") && by !== runId) signals += 1;
+    for (const { event, run_id: by } of events) if (OPERATOR_EVENTS.has(event) && by !== runId) signals += 1;
   return signals;
 }
 

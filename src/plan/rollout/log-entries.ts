@@ -90,6 +90,10 @@ function describeEvent(event: RolloutEvent, left: "released" | "rolled back" | n
     }
     case "run-ended":
       return `the run ended early (${event.reason}); the next one continues`;
+    case "rollback-requested":
+    case "rollback-ended":
+      return describeRollbackEvent(event);
+    case "rollback-continued":
     case "restart-requested":
     case "wave-started":
     case "node-started":
@@ -114,6 +118,17 @@ function describeRestartEvent(rollout: string, event: RolloutEvent): string | nu
     default:
       return null;
   }
+}
+
+function describeRollbackEvent(
+  event: Extract<RolloutEvent, { event: "rollback-requested" | "rollback-ended" }>,
+): string {
+  const reason = event.reason === null ? "" : `: ${event.reason}`;
+  if (event.event === "rollback-ended")
+    return `the hold of the rollback ended with ${event.commit === null ? "start" : `commit ${event.commit.slice(0, 7)}`}${reason}`;
+  const nodes = event.pins.flatMap(({ node, from }) => (from === null ? [] : node));
+  const override = event.irreversible.length === 0 ? "" : " with --allow-irreversible";
+  return `rollback of ${abbreviateList(nodes)} requested${override}${reason}`;
 }
 
 function describeReview({

@@ -1,4 +1,5 @@
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import { newestFirst, versionHistory } from "../rollback/version-history.ts";
 import { foldRollout } from "./fold-rollout.ts";
 import { lastCompletedBefore } from "./last-completed.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "./rollout.ts";
@@ -13,7 +14,7 @@ interface Aged {
 
 /**
  * Returns the ids of finished rollouts whose events are all older than `before`, so that their logs may be deleted
- * (docs/decisions/014). Each unit keeps its newest rollout and the one that `revert` would return to.
+ * (docs/decisions/014). Each unit keeps its newest rollout and those that `revert` and `rollback` need.
  */
 export function expiredRollouts(logs: Logs, before: Date): readonly string[] {
   const aged = [...logs.values()].flatMap((events): readonly Aged[] => {
@@ -33,7 +34,8 @@ export function expiredRollouts(logs: Logs, before: Date): readonly string[] {
 }
 
 /**
- * Returns the rollouts of a unit to keep: the newest by generation, the newest by time, and the revert target of each.
+ * Returns the rollouts of a unit to keep: the newest by generation, the newest by time, the revert target of each,
+ * the last two versions of each node, and those with a rollback.
  */
 function keptOf(unit: string, aged: readonly Aged[], logs: Logs): readonly string[] {
   const own = aged.filter(({ rollout }) => rollout.unit === unit);
@@ -44,5 +46,13 @@ function keptOf(unit: string, aged: readonly Aged[], logs: Logs): readonly strin
     digest,
     lastCompletedBefore(logs, unit, digest)?.digest ?? digest,
   ]);
-  return digests.map((digest) => `${unit} ${digest}`);
+  const lastTwo = [...versionHistory(logs, unit).values()].flatMap((versions) =>
+    [...new Set(newestFirst(versions).map(({ unitDigest }) => unitDigest))].slice(0, 2),
+  );
+  const requested = own.filter(({ rollout }) =>
+    logs.get(rollout.id)?.some(({ event }) => event === "rollback-requested"),
+  );
+  return [...digests, ...lastTwo, ...requested.map(({ rollout }) => rollout.digest)].map(
+    (digest) => `${unit} ${digest}`,
+  );
 }

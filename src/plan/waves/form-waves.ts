@@ -44,7 +44,10 @@ export function formWaves(request: WaveRequest, { state, holds, availability }: 
   const start = isInterruption(request) ? { ...ordered, waves: withJumpHostsApart(ordered.waves, state) } : ordered;
   return (
     startTogether(start, firstInstalls, { unit, availability, blockers }) ??
-    splitWavesByAvailability(start, unit, availability, !holds.obeys("out-of-service", request))
+    splitWavesByAvailability(start, unit, availability, {
+      assumesPutBack: !holds.obeys("out-of-service", request),
+      without: request.purpose === "role-rollback" ? (holds.rollbacks.get(unit.id)?.request.without ?? []) : [],
+    })
   );
 }
 
@@ -56,14 +59,17 @@ export function formWavesByStage(request: WaveRequest, fleet: WaveFleet): NextUn
   const { nodes, roles, fleet: settings } = fleet.state;
   const stages = new Map(nodes.map((node) => [node.name, stageOf(node, settings.stages, roles)]));
   const stageOfTarget = ({ candidate }: DueTarget): number => stages.get(candidate.node) ?? 0;
+  // A bad release does the most harm in the last stage.
+  const direction = request.purpose === "role-rollback" ? -1 : 1;
   const due = request.due.toSorted(
-    (a, b) => Number(b.candidate.halfway) - Number(a.candidate.halfway) || stageOfTarget(a) - stageOfTarget(b),
+    (a, b) =>
+      Number(b.candidate.halfway) - Number(a.candidate.halfway) || direction * (stageOfTarget(a) - stageOfTarget(b)),
   );
   const nexts = [...groupBy(due, stageOfTarget)].map(([stage, own]) =>
     formWaves({ ...request, due: own, proved: request.proved.filter(({ node }) => stages.get(node) === stage) }, fleet),
   );
   // A stage that cannot be repaired says nothing about the next one.
-  const blocked = request.purpose === "repair" ? -1 : nexts.findIndex(({ kind }) => kind !== "start");
+  const blocked = restoresVersion(request.purpose) ? -1 : nexts.findIndex(({ kind }) => kind !== "start");
   const ready = (blocked === -1 ? nexts : nexts.slice(0, blocked)).filter((next) => next.kind === "start");
   return joinStages(ready) ?? nexts[0] ?? { kind: "no-node", detail: "the remaining nodes did not answer" };
 }
@@ -91,6 +97,10 @@ export function failureHold(
   return holds(of(false), proved, unit.policy) ?? holds(of(true), released, unit.policy);
 }
 
+function restoresVersion(purpose: Work["purpose"]): boolean {
+  return purpose === "repair" || purpose === "role-rollback";
+}
+
 function isInterruption({ purpose }: Work): boolean {
   return purpose === "restart" || purpose === "reboot";
 }
@@ -102,7 +112,7 @@ function orderNodes(request: WaveRequest): StartAction {
   const leaving = due.filter(({ because }) => because === "leaving");
   const isLeaving = coming.every(({ candidate }) => candidate.unavailable);
   const now = isLeaving ? leaving : coming;
-  const name = rollout?.forced === true || request.atOnce || purpose === "repair" ? "safe" : unit.strategy;
+  const name = rollout?.forced === true || request.atOnce || restoresVersion(purpose) ? "safe" : unit.strategy;
   const { waves: first, reasons, concurrent } = wavesOf(request, now, { name, isLeaving });
   const last = isLeaving || leaving.length === 0 ? [] : wavesOf(request, leaving, { name, isLeaving: true }).waves;
   const waves = [...openFirst(first, now, request), ...last].filter((wave) => wave.length > 0);

@@ -41,7 +41,7 @@ interface HoldRule {
 /** Builds a row in which `others` applies to every purpose without an entry. */
 function row(others: Scope, entries: Partial<Record<Purpose, Scope>> = {}): HoldRule["holds"] {
   const [change, repair, round, rollback, restart, reboot] = [others, others, others, others, others, others];
-  return { change, repair, round, rollback, restart, reboot, ...entries };
+  return { change, repair, round, rollback, "role-rollback": others, restart, reboot, ...entries };
 }
 
 /** Decides what keeps each purpose from starting. Nothing else may, and the manual is generated from it. */
@@ -51,26 +51,37 @@ export const HOLDS = {
     wayOut: "Restore the line on the observed branch.",
     holds: row("yes"),
   },
+  "rolled-back": {
+    meaning: "An operator rolled the role back, and main still declares the change.",
+    wayOut: "Merge a correction or a revert, or `rollcall rollout start UNIT`.",
+    holds: { change: "yes", repair: "no", restart: "no", reboot: "no" },
+  },
   pause: {
     meaning: "An operator paused or canceled a version of the unit.",
     wayOut: "`rollcall rollout resume UNIT`, or `start` after `cancel`",
-    holds: row("yes", { repair: "unrequested" }),
+    holds: row("yes", { repair: "unrequested", "role-rollback": "no" }),
   },
   "unreviewed-plan": {
     meaning:
       "On GitHub, the unit would do more than the reviewed plans showed, or shares a pull request with such a unit, or is ordered after one.",
     wayOut: "`/rollcall accept`, or merge a revert. A `reconcile` outside GitHub reads no reviews, and lifts it.",
-    holds: row("reconciled", { restart: "no", reboot: "no" }),
+    holds: row("reconciled", { "role-rollback": "no", restart: "no", reboot: "no" }),
   },
   freeze: {
     meaning: "An operator froze the fleet, and did not except the unit.",
     wayOut: "`rollcall unfreeze`, or wait for its end",
-    holds: row("yes", { rollback: "no" }),
+    holds: row("yes", { rollback: "no", "role-rollback": "no" }),
   },
   hours: {
     meaning: "The time is outside `rollout.hours`.",
     wayOut: "Wait, or run `rollcall reconcile`.",
-    holds: { change: "scheduled", repair: "scheduled", round: "scheduled", rollback: "scheduled" },
+    holds: {
+      change: "scheduled",
+      repair: "scheduled",
+      round: "scheduled",
+      rollback: "scheduled",
+      "role-rollback": "no",
+    },
   },
   window: {
     meaning: "The time is outside the `window` of a parcel.",
@@ -80,7 +91,7 @@ export const HOLDS = {
   "stage-gate": {
     meaning: "An earlier stage is unfinished or soaking, or this one needs approval.",
     wayOut: "`rollcall rollout promote UNIT`",
-    holds: { change: "yes", round: "yes", rollback: "no" },
+    holds: { change: "yes", round: "yes", rollback: "no", "role-rollback": "no" },
   },
   down: {
     meaning: "The node has a down mark that has not lapsed.",
@@ -90,7 +101,7 @@ export const HOLDS = {
   "missing-secret": {
     meaning: "The run lacks a secret that the unit needs.",
     wayOut: "Give the secret to the run.",
-    holds: { change: "yes", repair: "installs", rollback: "no" },
+    holds: { change: "yes", repair: "installs", rollback: "no", "role-rollback": "no" },
   },
   "out-of-service": {
     meaning: "Another node of a role that would be drained has not been put back.",

@@ -10,6 +10,8 @@ import { activeFreeze, describeFreeze, isExceptedFromFreeze } from "../../observ
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { NextUnitAction } from "../fleet/fleet-plan.ts";
+import { type RoleRollback, roleRollbacks } from "../rollback/role-rollback.ts";
+import { rollbackHold } from "../rollback/rollback-status.ts";
 import { unblockAdvice } from "../rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout, type HeldRollout, rolloutsByUnit } from "../rollout/holder.ts";
 import type { Rollout } from "../rollout/rollout.ts";
@@ -28,6 +30,7 @@ export interface Work extends Circumstances {
 /** Finds the holds of the table that concern whole units. Those of single nodes are tested where nodes are selected. */
 export class Holds {
   readonly rollouts: ReadonlyMap<string, readonly Rollout[]>;
+  readonly rollbacks: ReadonlyMap<string, RoleRollback>;
   readonly damaged: ReadonlyMap<string, LogDamage>;
   readonly #activeFreeze: Freeze | null;
   readonly #unreviewedHold: UnreviewedHold | undefined;
@@ -35,9 +38,10 @@ export class Holds {
   readonly #ignored: readonly HoldCode[];
 
   /** The `ignored` holds count as lifted. */
-  constructor({ fleet }: DesiredState, observedState: ObservedState, now: Date, ignored: readonly HoldCode[] = []) {
+  constructor(state: DesiredState, observedState: ObservedState, now: Date, ignored: readonly HoldCode[] = []) {
     this.rollouts = rolloutsByUnit(observedState);
-    this.damaged = damagedLogs(observedState, fleet.observedBranch);
+    this.rollbacks = roleRollbacks(state, observedState);
+    this.damaged = damagedLogs(observedState, state.fleet.observedBranch);
     this.#activeFreeze = activeFreeze(observedState, now);
     this.#unreviewedHold = observedState.reconciled?.unreviewed;
     this.#now = now;
@@ -52,6 +56,7 @@ export class Holds {
   find(work: Work, ...ignored: readonly HoldCode[]): Hold | null {
     const found = [
       this.#damage(work),
+      this.#rolledBack(work),
       this.#pause(work),
       this.#unreviewed(work),
       this.#freeze(work),
@@ -72,6 +77,11 @@ export class Holds {
     if (damage === undefined || !this.obeys("damaged-log", work)) return null;
     const current = this.rollouts.get(unit.id)?.find(({ id }) => id === rolloutId(unit.id, unit.digest));
     return { kind: "damaged-log", state: current?.state ?? "paused", ...damage };
+  }
+
+  #rolledBack(work: Work): Hold | null {
+    const rollback = this.rollbacks.get(work.unit.id);
+    return rollback?.isHolding && this.obeys("rolled-back", work) ? rollbackHold(rollback) : null;
   }
 
   #pause(work: Work): Hold | null {

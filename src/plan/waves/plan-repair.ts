@@ -15,7 +15,7 @@ export function planRepair(
   const rollout = fleet.holds.rollouts.get(unit.id)?.find(({ id }) => id === rolloutId(unit.id, unit.digest)) ?? null;
   const due = targets.map((target) => ({ ...plainDueTarget(target, "heal"), isOwn: true }));
   const request = {
-    purpose: "repair",
+    purpose: unit.isReturning ? "role-rollback" : "repair",
     trigger: "reconcile",
     unit,
     rollout,

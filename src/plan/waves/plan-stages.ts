@@ -5,6 +5,7 @@ import type { StageContext, StageGate } from "../stages/stage-gate.ts";
 import { stageGate } from "../stages/stage-gate.ts";
 import type { WaveFleet } from "./form-waves.ts";
 import { joinStages } from "./form-waves.ts";
+import { heldBy } from "./holds.ts";
 import type { ChangeInput } from "./plan-change.ts";
 import { planChange } from "./plan-change.ts";
 
@@ -26,6 +27,10 @@ export function planStages(
 ): StagedChange {
   const context = fleet.staging;
   const { unit, cells } = situation;
+  if (situation.hold?.kind === "rolled-back" && unit.enforced) {
+    const next = planChange(situation, fleet);
+    return { next: next.kind === "start" ? next : heldBy(situation.hold, []), stages: [], witnesses: [] };
+  }
   if (context.stages.length === 0 || situation.atOnce || !unit.enforced || all.length === 0)
     return { next: planChange(situation, fleet), stages: [], witnesses: [] };
   const coming = new Set<string>();

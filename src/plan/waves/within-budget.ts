@@ -16,20 +16,27 @@ interface Pool {
   readonly drained: Set<string>;
 }
 
+interface Assumptions {
+  /** Whether the nodes that are drained now count as in service. */
+  readonly assumesPutBack: boolean;
+  /** The nodes whose loss the operator has accepted. */
+  readonly without: readonly string[];
+}
+
 /**
  * Splits the waves of one stage so that none takes more nodes of a role out of service than it allows, or changes a load
  * balancer together with a node that it drains. A run replans after each wave, which accounts for nodes that did not
- * recover. With `assumesPutBack`, the nodes that are drained now count as in service.
+ * recover.
  */
 export function splitWavesByAvailability(
   next: StartAction,
   unit: Unit,
   availability: Availability,
-  assumesPutBack: boolean,
+  assumed: Assumptions,
 ): NextUnitAction {
   const nodes = next.waves.flat();
   if (nodes.every((node) => availability.disturbed(unit, node).length === 0)) return next;
-  const budget = new Budget(next, unit, availability, assumesPutBack);
+  const budget = new Budget(next, unit, availability, assumed);
   const refusal = budget.refuseConcurrentCanaries();
   if (refusal !== null) return refusal;
   let queue = [...nodes].sort((a, b) => budget.rank(a) - budget.rank(b));
@@ -59,17 +66,18 @@ class Budget {
     { waves, concurrent = [] }: StartAction,
     unit: Unit,
     availability: Availability,
-    assumesPutBack: boolean,
+    { assumesPutBack, without }: Assumptions,
   ) {
     this.#unit = unit;
     this.#availability = availability;
     this.#pair = concurrent;
+    const counts = (node: string): boolean => !without.includes(node);
     for (const node of waves.flat()) {
       this.#roles.set(node, availability.disturbed(unit, node));
       for (const { name } of this.#rolesOf(node))
         cached(this.#pools, name, () => {
-          const members = availability.pool(name, node);
-          const drained = new Set(assumesPutBack ? [] : availability.outOfService(name, node));
+          const members = availability.pool(name, node).filter(counts);
+          const drained = new Set(assumesPutBack ? [] : availability.outOfService(name, node).filter(counts));
           const unavailable = members.filter((one) => drained.has(one) || availability.isFailing(name, one));
           return { size: members.length, unavailable: new Set(unavailable), drained };
         });

@@ -51,6 +51,12 @@ function line(event: RolloutEvent): string {
       return event.number === 0 ? "the schedule takes effect" : `round ${event.number} begins`;
     case "restart-requested":
       return "a restart is requested";
+    case "rollback-requested":
+      return "a rollback is requested";
+    case "rollback-continued":
+      return "the hold of the rollback continues";
+    case "rollback-ended":
+      return "the hold of the rollback ends";
     case "round-requested":
       return "another round is requested";
     case "promoted":

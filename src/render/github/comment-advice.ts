@@ -6,6 +6,7 @@ import {
   type NodeEditCommand,
   REASON_FLAG,
   type ReconcileOverride,
+  rollbackWords,
   rolloutWords,
 } from "../../model/next-step.ts";
 import { type Paint, PLAIN } from "../text/colour.ts";
@@ -70,6 +71,8 @@ function onGitHub(step: NextStep): readonly Part[] {
       return ["add parcels/ID/parcel.yaml in a pull request"];
     case "revert":
       return [comment("revert", step.unit)];
+    case "roll-back-role":
+      return [comment(...rollbackWords(step))];
     case "withdraw":
       return [comment("revert", step.unit, REASON_FLAG)];
     case "show-status":

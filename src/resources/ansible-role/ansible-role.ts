@@ -32,6 +32,7 @@ export const ansibleRole: ResourceType<AnsibleRoleSpec> = {
   guards: true,
   hasSideEffects: true,
   hasUnknownEffects: true,
+  whyIrreversible: (_spec, _earlier, isChanged) => (isChanged ? "ran an Ansible role" : null),
   templating: { typedKeys: ["vars", "params", "hosts", "secret_files"] },
   packing: { sources: sourcesOf, pack: packRole },
   problems: roleProblems,

@@ -24,6 +24,9 @@ import { compareDebianVersions } from "./debian-version.ts";
 import { PACKAGE_DOCS } from "./package-docs.ts";
 import { withHoldAndPurge } from "./package-options.ts";
 
+const DATABASE_PACKAGE =
+  /^(postgresql|timescaledb|mysql|mariadb|percona|mongodb|redis|valkey|elasticsearch|opensearch|clickhouse|cassandra|couchdb|influxdb|neo4j|etcd|rabbitmq)/;
+
 export interface PackageSpec {
   readonly type: "package";
   readonly id: string;
@@ -84,6 +87,10 @@ export const packageType: ResourceType<PackageSpec> = {
   type: "package",
   alwaysHashed: ["version", "state"],
   keeps: ["version"],
+  whyIrreversible: ({ name, version }, earlier) =>
+    DATABASE_PACKAGE.test(name) && ![undefined, "present", version].includes(earlier?.version)
+      ? "is a database, whose newer version may have converted its data"
+      : null,
   replay: replayPackage,
   provides: "package",
   summary: "An apt or dnf package: installed in any version or an exact one, or absent.",

@@ -7,14 +7,15 @@ export interface CommentArguments {
   readonly flags: readonly string[];
   readonly reason: string | null;
   readonly until: string | null;
-  /** The number of operands that precede `--except`, or all of them if it is absent. */
+  readonly stage: string | null;
+  /** The number of operands that precede `--except` or `--without`, or all of them if both are absent. */
   readonly beforeExcept: number;
 }
 
 /** Matches an option. En and em dashes are accepted because phones substitute them for `--`. */
 const OPTION = /^(?:--|[\u2013\u2014])([^\s=]*)(?:=(.*))?$/s;
 
-/** Separates operands from options, or returns what is wrong. Only `--reason` and `--until` take a value. */
+/** Separates operands from options, or returns what is wrong. Only `--reason`, `--until` and `--stage` take a value. */
 export function readCommentArguments(
   words: readonly Token[],
   allowed: readonly string[],
@@ -31,11 +32,11 @@ export function readCommentArguments(
       continue;
     }
     const [, flag = "", inline] = option;
-    const takesValue = flag === "reason" || flag === "until";
+    const takesValue = ["reason", "until", "stage"].includes(flag);
     if (!allowed.includes(flag) || flags.includes(flag) || (!takesValue && inline !== undefined))
       return { problem: `${quoteInMessage(text)} cannot be used here` };
     flags.push(flag);
-    if (flag === "except") beforeExcept = operands.length;
+    if (["except", "without"].includes(flag)) beforeExcept = operands.length;
     if (!takesValue) continue;
     const value = inline ?? optionValue(words[++index]);
     const problem = valueProblem(flag, value, words.slice(index));
@@ -43,7 +44,14 @@ export function readCommentArguments(
     values.set(flag, value);
   }
   const [reason = null, until = null] = [values.get("reason"), values.get("until")];
-  return { operands, flags, reason, until, beforeExcept: beforeExcept ?? operands.length };
+  return {
+    operands,
+    flags,
+    reason,
+    until,
+    stage: values.get("stage") ?? null,
+    beforeExcept: beforeExcept ?? operands.length,
+  };
 }
 
 /** In `--reason new kernel`, the second word must not be taken for a node. */

@@ -98,7 +98,7 @@ export async function postCommentReply(
 }
 
 /** Returns who asked for a change and when, as the fleet's files record it. */
-export function authorshipOf({ author }: CommentEvent, clock: Clock): Authorship {
+export function authorshipOf({ author }: Pick<CommentEvent, "author">, clock: Clock): Authorship {
   return { by: author, at: `${clock.now().toISOString().slice(0, 19)}Z` };
 }
 

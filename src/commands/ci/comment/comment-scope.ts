@@ -25,7 +25,7 @@ export interface MainTip {
 /** Returns the scope of a comment, or null if it is on an open pull request or on an issue about something else. */
 export async function readCommentScope(
   { repository, history }: Pick<CiCommentPorts, "repository" | "history">,
-  { forge, number, onPullRequest }: CommentEvent,
+  { forge, number, onPullRequest }: Pick<CommentEvent, "forge" | "number" | "onPullRequest">,
   main: MainTip,
   wanted: RolloutView["wanted"],
 ): Promise<CommentScope | null> {

@@ -93,7 +93,17 @@ export const COMMENT_SYNTAX = {
     "",
     "let the other nodes follow a claimed canary, or the canary of a breaking upgrade",
   ),
-  rollback: signal("rollback", "", "upgrades only: restore the previous version"),
+  rollback: {
+    usage: 'rollback [UNIT…] [--stage NAME] [--without NODE…] [--allow-irreversible] [--reason "…"]',
+    does: "return to the previous version now; roles need a reason, and `rollback` in `github.allow_comments`",
+    flags: ["reason", "stage", "without", "allow-irreversible"],
+    read: ({ operands, beforeExcept, flags, reason, stage }: CommentArguments) => {
+      const [units, without] = [[...new Set(operands.slice(0, beforeExcept))], operands.slice(beforeExcept)];
+      if (without.some(isUnitOperand) || (flags.includes("without") && without.length === 0)) return null;
+      const allowsIrreversible = flags.includes("allow-irreversible");
+      return { kind: "rollback", units, without, stage, reason, allowsIrreversible } as const;
+    },
+  },
   freeze: {
     usage: 'freeze --reason "…" [--until TIME] [--except UNIT…]',
     does: "stop all changes to the fleet; `TIME` is `2h`, `3d`, `2027-01-04` or `2027-01-04T08:00+01:00`",

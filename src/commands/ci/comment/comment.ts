@@ -20,6 +20,7 @@ import { registerParcels } from "./register-comment.ts";
 import { repostPlan } from "./repost-plan.ts";
 import { forwardRestart } from "./restart-comment.ts";
 import { prepareRevert } from "./revert-comment.ts";
+import { requestRollback } from "./rollback-comment.ts";
 import { prepareNodeDown, prepareNodeUp } from "./roster-comment.ts";
 import { recordSignals } from "./signal-comment.ts";
 import { answerStatus } from "./status-comment.ts";
@@ -53,6 +54,7 @@ const HANDLERS: { readonly [Kind in ValidCommand["kind"]]: Handler<CommandOfKind
   run: forwardToReconcile,
   restart: forwardRestart,
   reboot: forwardRestart,
+  rollback: requestRollback,
   reconcile: startReconcile,
   revert: prepareRevert,
   down: prepareNodeDown,

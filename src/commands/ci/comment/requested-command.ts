@@ -17,6 +17,7 @@ import { type CommandOfKind, isUnitOperand, type ValidCommand } from "./comment-
 import { type KeepCommentPorts, prepareKeep } from "./keep-comment.ts";
 import { describeHandEdits, repairedExceptWaiting } from "./node-replies.ts";
 import { runRequestedRestart } from "./restart-comment.ts";
+import { followUpRollback, runRequestedRollback } from "./rollback-comment.ts";
 
 interface RequestedCommand {
   /** The command to run, such as `apply web-01 web-02` or `check role:edge`. */
@@ -37,8 +38,8 @@ interface Connections {
 type AskedPorts = Omit<KeepCommentPorts, "open"> & Pick<Ports, "recheck" | "history">;
 
 /**
- * Runs `ci reconcile --instead`, which executes a comment's `apply`, `check`, `audit`, `keep`, `restart` or `reboot` in the job
- * that has the SSH key. A failure to post the reply does not change the exit code.
+ * Runs `ci reconcile --instead`, which executes a comment's `apply`, `check`, `audit`, `keep`, `restart`, `reboot` or
+ * `rollback` in the job that has the SSH key. A failure to post the reply does not change the exit code.
  */
 export async function runRequestedCommand(
   ports: AskedPorts,
@@ -46,7 +47,12 @@ export async function runRequestedCommand(
   { overNodes, untilInterrupted }: Connections,
 ): Promise<CommandResult> {
   const command = parseCommentCommand(`/rollcall ${instead}`);
-  if (command?.kind !== "run" && command?.kind !== "restart" && command?.kind !== "reboot") {
+  if (
+    command?.kind !== "run" &&
+    command?.kind !== "restart" &&
+    command?.kind !== "reboot" &&
+    command?.kind !== "rollback"
+  ) {
     const hint = "write apply, check or audit with a unit or nodes, or keep with a node and an item: apply web-01";
     return refused({ code: "usage", message: `${JSON.stringify(instead)} is not to be run here`, hint }, EXIT.usage);
   }
@@ -54,14 +60,18 @@ export async function runRequestedCommand(
   const origin = number === undefined || comment === undefined ? null : { number, comment };
   const author = requestAuthorOf({ answerTo, actor });
   let prepared: CommentOutcome | undefined;
-  let edits: readonly string[] = [];
+  let notes: readonly string[] = [];
   const running =
     command.kind !== "run"
-      ? untilInterrupted((nodes) => runRequestedRestart({ ...ports, ...nodes }, command, { answerTo, author }))
+      ? untilInterrupted((nodes) =>
+          command.kind === "rollback"
+            ? runRequestedRollback({ ...ports, ...nodes }, command, author)
+            : runRequestedRestart({ ...ports, ...nodes }, command, { answerTo, author }),
+        )
       : overNodes(async (open) => {
           if (command.verb !== "keep") {
             const ran = await runOnNodes(ports, open, command, author);
-            if (command.verb === "check") edits = await describeHandEdits({ ...ports, open }, ran);
+            if (command.verb === "check") notes = await describeHandEdits({ ...ports, open }, ran);
             return ran;
           }
           const [node = "", item = ""] = command.about;
@@ -69,12 +79,13 @@ export async function runRequestedCommand(
           return prepared.result;
         });
   const ran = await running.catch(resultFromError);
+  if (command.kind === "rollback") notes = await followUpRollback(ports, command, { origin, author });
   // A failure is shown from `ran`, in which secrets are masked.
   const { headline, output, after, result } =
     prepared !== undefined && ran.exitCode === EXIT.ok
       ? { ...prepared, result: ran }
       : outcomeOf(instead, command, ran);
-  const answer = renderCommentAnswer({ to: origin?.comment ?? 0, headline, output, after: [...after, ...edits] });
+  const answer = renderCommentAnswer({ to: origin?.comment ?? 0, headline, output, after: [...after, ...notes] });
   await ports.run.summary(answer);
   if (origin !== null) await postResult(ports, origin.number, origin.comment, answer);
   return result;

@@ -18,7 +18,7 @@ export async function forwardRestart(
   command: RestartCommand,
 ): Promise<CommentOutcome> {
   const writtenAt = event.writtenAt ?? ports.clock.now().toISOString();
-  const refusal = await refuseRequest(ports, command, writtenAt);
+  const refusal = await refuseUnlistedOrLate(ports, command, writtenAt);
   if (refusal !== null) return printedOutcome("Nothing was done.", refusal);
   const { kind, unit, nodes, reason } = command;
   const words = [kind, ...(unit === null ? [] : [unit]), ...nodes].join(" ");
@@ -49,12 +49,13 @@ export async function runRequestedRestart(
     return refused({ code: "usage", message: `${kind} runs here only for a comment`, hint }, EXIT.usage);
   }
   const options = { unit, nodes, reason, comment, actor: author, holder: author, dryRun: false, fromStart: false };
-  return (await refuseRequest(ports, command, writtenAt)) ?? runRestartCommand(ports, options);
+  return (await refuseUnlistedOrLate(ports, command, writtenAt)) ?? runRestartCommand(ports, options);
 }
 
-async function refuseRequest(
+/** Refuses a command that `github.allow_comments` does not list, or whose comment is too old. */
+export async function refuseUnlistedOrLate(
   { repository, clock }: Pick<Ports, "repository" | "clock">,
-  { kind }: RestartCommand,
+  { kind }: CommandOfKind<"restart" | "reboot" | "rollback">,
   writtenAt: string,
 ): Promise<CommandResult | null> {
   const merged = await loadMergedState(repository);

@@ -1,14 +1,17 @@
 import { parseUnit } from "../../../model/unit.ts";
 import { markdownCode, markdownText } from "../../../render/text/markdown-text.ts";
 import { runParcelWithdraw } from "../../parcels/parcel-edit.ts";
+import type { Ports } from "../../ports.ts";
 import { runMergeRevert, runRevert } from "../../roster/revert.ts";
 import { repositoryAtCommit } from "../plan/recomputed-plan.ts";
 import { MAX_SEARCHED_COMMITS } from "../status/merge-history.ts";
-import { authorshipOf, type CiCommentPorts, type CommentEvent } from "./comment-event.ts";
+import { authorshipOf, type CommentEvent } from "./comment-event.ts";
 import { type CommentOutcome, refusedOutcome } from "./comment-outcome.ts";
 import { pinMain, readCommentScope } from "./comment-scope.ts";
 import type { CommandOfKind } from "./comment-syntax.ts";
 import { prepareChange } from "./prepare-change.ts";
+
+export type RevertPorts = Pick<Ports, "repository" | "history" | "store" | "branch" | "run" | "clock">;
 
 const PARCEL_STAYS = "A withdrawn parcel runs on no further node. What it has already changed stays.";
 
@@ -17,8 +20,8 @@ const PARCEL_STAYS = "A withdrawn parcel runs on no further node. What it has al
  * are withdrawn instead.
  */
 export async function prepareRevert(
-  ports: CiCommentPorts,
-  event: CommentEvent,
+  ports: RevertPorts,
+  event: Pick<CommentEvent, "forge" | "number" | "comment" | "onPullRequest" | "author">,
   { what: named, reason }: CommandOfKind<"revert">,
 ): Promise<CommentOutcome> {
   const { main } = await pinMain(ports);

@@ -1,0 +1,40 @@
+import type { Command } from "commander";
+import type { CommandResult } from "../commands/result.ts";
+import type { FleetContext } from "./fleet.ts";
+import type { ActionWrapper } from "./output.ts";
+
+interface RollbackFlags {
+  readonly reason?: string;
+  readonly stage?: string;
+  readonly without?: readonly string[];
+  readonly allowIrreversible: boolean;
+  readonly dryRun: boolean;
+}
+
+export function addRollbackCommand(program: Command, run: ActionWrapper): void {
+  program
+    .command("rollback")
+    .description("return roles to their previous version now, and hold them there")
+    .argument("<units...>", "the roles, such as role:web")
+    .option("--reason <text>", "reason, shown by the board; required except in a dry run")
+    .option("--stage <name>", "only this stage; required if the stages run different releases")
+    .option("--without <nodes...>", "nodes that do not count against max_unavailable, and follow later")
+    .option("--allow-irreversible", "also go back across a step without rollback", false)
+    .option("--dry-run", "read the nodes and list the changes, without making them", false)
+    .action(run((fleet, units: string[], flags: RollbackFlags) => rollBack(fleet, units, flags)));
+}
+
+async function rollBack(fleet: FleetContext, units: readonly string[], flags: RollbackFlags): Promise<CommandResult> {
+  const { runRollbackCommand } = await import("../commands/rollback/rollback.ts");
+  const { dryRun, reason = dryRun ? "dry run" : "", stage = null, without = [], allowIrreversible } = flags;
+  const options = {
+    units,
+    reason,
+    stage,
+    without,
+    allowsIrreversible: allowIrreversible,
+    dryRun,
+    ...(await fleet.caller()),
+  };
+  return fleet.untilInterrupted((ports) => runRollbackCommand({ ...fleet, ...ports }, options));
+}

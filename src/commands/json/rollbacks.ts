@@ -1,0 +1,22 @@
+import { formatAdvice } from "../../model/next-step.ts";
+import type { RollbackView } from "../../render/run/render-rollback.ts";
+import { type JsonObject, pickJsonFields } from "./fields.ts";
+
+export function rollbackJson({ roles, isDryRun, drains, stopped, next }: RollbackView): JsonObject {
+  return {
+    dry_run: isDryRun,
+    recorded: !isDryRun,
+    units: roles.map((role) => ({
+      ...pickJsonFields(role, "unit", "stays", "irreversible"),
+      held: role.isHolding,
+      nodes: role.nodes.map((node) => ({
+        ...pickJsonFields(node, "node", "state", "message", "changes"),
+        from: pickJsonFields(node.from, "version", "commit"),
+        to: pickJsonFields(node.to, "version", "commit"),
+      })),
+    })),
+    drains: drains.map((command) => pickJsonFields(command, "on", "what")),
+    stopped,
+    next: next.map(formatAdvice).filter(Boolean),
+  };
+}

@@ -1,0 +1,77 @@
+import type { PreviewLog } from "../../engine/preview/preview-visits.ts";
+import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
+import type { Advice } from "../../model/next-step.ts";
+import { OUTCOMES } from "../../model/node/node-outcome.ts";
+import { itemName } from "../../model/node/resource-name.ts";
+import { unitOfItem } from "../../observed/recorded-items.ts";
+import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { unitStatus } from "../../plan/fleet/unit-status.ts";
+import { isReturning } from "../../plan/rollback/pinned-versions.ts";
+import { type RolledBackNode, type RolledBackRole, renderRollback } from "../../render/run/render-rollback.ts";
+import { rollbackJson } from "../json/rollbacks.ts";
+import { type CommandResult, EXIT } from "../result.ts";
+
+/** Builds the result of `rollback`. It exits with 4 if only nodes that do not answer, or are left out, are missing. */
+export function rollbackResult(
+  plans: readonly UnitPlan[],
+  ran: ReconcileResult,
+  preview: PreviewLog | null,
+): CommandResult {
+  const roles = plans.flatMap((plan) => summarizeRole(plan, ran, preview) ?? []);
+  const states = new Set(roles.flatMap(({ nodes }) => nodes.map(({ state }) => state)));
+  const hasFailed = ran.stopped !== null || states.has("failed") || states.has("waiting") || !states.has("restored");
+  const exitCode = hasFailed ? EXIT.failed : states.has("unreachable") ? EXIT.notObserved : EXIT.ok;
+  const view = {
+    roles,
+    isDryRun: preview !== null,
+    drains: preview?.commands ?? [],
+    stopped: ran.stopped?.reason ?? null,
+    next: plans.flatMap((plan): Advice[] => (preview !== null && !hasFailed ? [] : [unitStatus(plan).advice])),
+  };
+  return { exitCode, document: rollbackJson(view), text: (paint) => renderRollback(view, paint) };
+}
+
+function summarizeRole(plan: UnitPlan, ran: ReconcileResult, preview: PreviewLog | null): RolledBackRole | null {
+  const { unit, rollback } = plan;
+  if (rollback === undefined) return null;
+  const items =
+    preview?.visits.flatMap(({ observed }) => observed.entries.map(({ item }) => item)) ??
+    ran.reports.flatMap((report) => report.items);
+  const targets = new Set(unit.targets.flatMap(({ node, action }) => (action === "converge" ? node : [])));
+  const nodes = [...rollback.pins].flatMap(([node, { from, to }]) => {
+    if (from === null || !targets.has(node)) return [];
+    const own = items.filter((item) => item.host === node && unitOfItem(item) === unit.id);
+    const changes = own.flatMap((item) =>
+      item.action_to_apply.verb === "noop" ? [] : `${item.action_to_apply.verb} ${itemName(item)}`,
+    );
+    return { node, from, to, changes: [...new Set(changes)], ...stateOf(node, plan, ran) };
+  });
+  const { stays, irreversible } = rollback.request;
+  return { unit: unit.id, nodes, stays, irreversible, isHolding: rollback.isHolding };
+}
+
+function stateOf(node: string, plan: UnitPlan, ran: ReconcileResult): Pick<RolledBackNode, "state" | "message"> {
+  const outcomes = ran.outcomes.filter((one) => one.node === node && one.unit === plan.unit.id);
+  const failure = outcomes.find(({ outcome }) => outcome !== "converged");
+  if (failure !== undefined)
+    return { state: OUTCOMES[failure.outcome].observed ? "failed" : "unreachable", message: failure.message };
+  const cell = plan.cells.find((one) => one.node === node);
+  const isIdle = cell?.state === "pending" && (cell.reason === "down" || cell.reason === "disabled");
+  const version = plan.deployed.find((one) => one.node === node);
+  const isMissing = version === undefined ? isIdle : isReturning(version) || version.isInstall;
+  const drained = plan.drained.find((one) => one.node === node);
+  if (!isMissing) return drained ? { state: "failed", message: drained.detail } : { state: "restored", message: "" };
+  if (isIdle || ran.silent.includes(node) || plan.rollback?.request.without.includes(node))
+    return { state: "unreachable", message: "it follows when it returns" };
+  return { state: "waiting", message: "" };
+}
+
+/** Reports a request that is recorded although this command could not carry it out. */
+export function recordedOnly(units: readonly string[], refusal: CommandResult): CommandResult {
+  const line = `The rollback of ${units.join(", ")} is recorded, and holds the release. An active reconcile carries it out, or else the next one.`;
+  return {
+    exitCode: EXIT.failed,
+    document: { ...(refusal.document as object), recorded: true },
+    text: (paint) => `${line}\n${refusal.text(paint)}`,
+  };
+}

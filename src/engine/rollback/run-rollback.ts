@@ -1,0 +1,39 @@
+import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { planFleet } from "../../plan/fleet/planner.ts";
+import { isReturning } from "../../plan/rollback/pinned-versions.ts";
+import type { RunContext } from "../node/run-context.ts";
+import { reconcile } from "../run/reconcile.ts";
+import type { Planner, ReconcileRequest } from "../run/reconcile-request.ts";
+import type { ReconcileResult } from "../run/reconcile-result.ts";
+
+type RollbackRun = Pick<
+  ReconcileRequest,
+  "state" | "commit" | "actor" | "recorder" | "visits" | "commits" | "missingSecrets" | "interrupted"
+>;
+
+/** Runs the recorded rollbacks of these roles, and nothing else that is due. */
+export function runRollback(
+  units: ReadonlySet<string>,
+  request: RollbackRun,
+  run: RunContext,
+): Promise<ReconcileResult> {
+  const planner: Planner = (state, observedState, now, options) => {
+    // The correction may be on main already, and must not take the rollback's place.
+    const plan = planFleet(state, observedState, now, { ...options, onlyRollsBack: true });
+    return { ...plan, units: plan.units.map(onlyRollback) };
+  };
+  return reconcile(
+    { ...request, planner, options: { heal: false, units }, budgetMs: null, marksReconciled: false },
+    run,
+  );
+}
+
+/** A node in `without` would only cost a timeout now. It follows in a later run. */
+function onlyRollback(plan: UnitPlan): UnitPlan {
+  const isAwaited = (node: string): boolean => plan.rollback?.request.without.includes(node) !== true;
+  return {
+    ...plan,
+    repairs: plan.repairs.filter((one) => isReturning(one) && isAwaited(one.node)),
+    unread: plan.unread.filter(isAwaited),
+  };
+}

@@ -1,0 +1,50 @@
+import * as z from "zod";
+import { commitId, count, digest, label, storedMessage } from "../recorded-scalar.ts";
+import { name } from "../scalar.ts";
+
+/** A version of a role on one node. `digest` covers the resources as they are rendered for that node. */
+const versionSchema = z.strictObject({ commit: commitId, version: count.nullable(), unit_digest: digest, digest });
+
+/** The version at which a rollback holds one node. */
+const pinSchema = z.strictObject({
+  node: name,
+  /** Null if the node never got the release, and stays as it is. */
+  from: versionSchema.nullable(),
+  to: versionSchema.extend({ spec: digest }),
+  /** The commit whose encrypted secrets the node has. Both versions are rendered with them. */
+  secrets: commitId,
+  /** The run of the node's last visit before the request. */
+  visit: label,
+});
+export type RollbackPin = z.output<typeof pinSchema>;
+
+/** Hashes of what main declares for each node that goes back: the rolled-back resources, and the role with its variables. */
+const declaredSchema = z.array(z.strictObject({ node: name, resources: label, inputs: label }));
+export type DeclaredHashes = z.output<typeof declaredSchema>;
+
+/** The events of `rollcall rollback`. They are in the log of the version that is rolled back. */
+export const ROLLBACK_EVENTS = [
+  z.strictObject({
+    event: z.literal("rollback-requested"),
+    /** Orders the requests of one role across its logs. The highest replaces all others. */
+    number: z.int().min(1),
+    reason: storedMessage,
+    /** The id of the comment that asked for it, or null on the command line. */
+    comment: label.nullable(),
+    pull_request: z.int().min(1).nullable(),
+    pins: z.array(pinSchema),
+    /** The nodes that do not count against `max_unavailable`. */
+    without: z.array(name),
+    /** The ids of the resources that the release changed. */
+    changed: z.array(z.string().max(4200)),
+    declared: declaredSchema,
+    /** One sentence for each thing that does not go back. */
+    stays: z.array(storedMessage),
+    /** The steps without rollback that the operator has overridden. */
+    irreversible: z.array(storedMessage),
+  }),
+  /** A merge changed the role without ending the hold. Later merges are compared with it. */
+  z.strictObject({ event: z.literal("rollback-continued"), declared: declaredSchema }),
+  /** The hold has ended with this commit, or with `rollout start` if that is null. */
+  z.strictObject({ event: z.literal("rollback-ended"), commit: commitId.nullable(), reason: storedMessage.nullable() }),
+] as const;

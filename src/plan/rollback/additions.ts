@@ -1,0 +1,51 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { OwnedFact, OwnedResource } from "../../model/node/owned-resource.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
+import { trustCodeOf } from "../trust/trust-paths.ts";
+
+/**
+ * Returns whether going back removes a resource that a release has added. Packages, accounts and data stay. So does a file
+ * on a trust path, because it may be what keeps someone out.
+ */
+export function isRemovedByRollback(resource: DeclaredResource): boolean {
+  const { spec } = resource;
+  const type = resourceType(spec.type);
+  const removal = type.removal(spec);
+  if (removal === null || removal === "stays" || ("create_only" in spec && spec.create_only === true)) return false;
+  if (type.provides === "package" || type.provides === "account" || type.provides === "group") return false;
+  return type.writes(resource).every(({ path }) => trustCodeOf(path) === null);
+}
+
+/** Marks what the rolled-back version has created on a node for removal. The usual rules for released resources do the rest. */
+export function withAdditionsRemoved(owned: OwnedFact, roles: readonly ApplicableUnit[], facts: NodeFacts): OwnedFact {
+  if (roles.every(({ returnsFrom }) => returnsFrom === undefined)) return owned;
+  const resources = owned.resources.map((entry): OwnedResource => {
+    const { resources: earlier = [], returnsFrom: later = [] } = roles.find(({ name }) => name === entry.role) ?? {};
+    const added = later.find(({ spec }) => spec.id === entry.id);
+    if (added === undefined || earlier.some(({ spec }) => spec.id === entry.id)) return entry;
+    if (entry.removal === null || !isRemovedByRollback(added)) return { ...entry, on_release: "keep" };
+    return { ...entry, on_release: "remove", removal: { ...entry.removal, ...triggersOf(added, later, facts) } };
+  });
+  return { ...owned, resources };
+}
+
+/** A service that watched the added resource has to learn of its removal, although its earlier version does not mention it. */
+function triggersOf(
+  added: DeclaredResource,
+  siblings: readonly DeclaredResource[],
+  facts: NodeFacts,
+): Readonly<Record<string, string>> {
+  const triggers = siblings.flatMap((one) =>
+    resourceType(one.spec.type).containers
+      ? []
+      : (resourceType(one.spec.type).trigger?.(one, added, facts, siblings) ?? []),
+  );
+  const entries = (["restart", "reload"] as const).flatMap((how) => {
+    const watching = triggers.flatMap((one) => (one.how === how && one.unit.user === null ? one.unit.name : []));
+    const names = new Set([...(added.spec[`${how}s`] ?? []), ...watching]);
+    return names.size === 0 ? [] : [[`${how}s`, [...names].join(" ")]];
+  });
+  return Object.fromEntries(entries);
+}

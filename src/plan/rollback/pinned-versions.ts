@@ -1,0 +1,54 @@
+import type { Marker } from "../../model/observed/marker.ts";
+import type { RollbackPin } from "../../model/observed/rollback-events.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import type { DeployedVersion, VerifiedVersion } from "../deployed/deployed-version.ts";
+import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
+import type { NodeObservedSummary } from "../status/proof-status.ts";
+import type { RoleRollback } from "./role-rollback.ts";
+
+/** Returns the version to which a rollback still has to bring a node, or null if there is none. */
+export function pinnedVersion(
+  rollback: RoleRollback | undefined,
+  seen: NodeObservedSummary | undefined,
+  observedState: ObservedState,
+): DeployedVersion | null {
+  const pin = seen && rollback?.pins.get(seen.node.name);
+  const marker = pin && seen?.state?.markers.find(({ unit }) => unit === rollback?.unit);
+  if (!rollback || !seen || !pin || !marker || marker.result === "released") return null;
+  const node = seen.node.name;
+  const isAttempt = marker.digest === pin.to.digest && marker.result !== "converged";
+  // After the hold, a node still goes back unless a newer version has reached it first.
+  if (!rollback.isHolding && !isAttempt && marker.run_id !== pin.visit) return null;
+  const isInstall = (marker.machine_id ?? seen.machine) !== seen.machine;
+  const isFinished = marker.result === "converged" || wasRolledBack(node, marker, observedState);
+  if (!isInstall && isFinished && isVerified(pin, marker)) return null;
+  const version = { ...versionOf(pin, node, rollback), node, isInstall, drift: [], isAdopted: false, adopted: [] };
+  if (isInstall) return { ...version, condition: "missing" };
+  const from = pin.from ?? rollback.request.pins.find((one) => one.from !== null)?.from ?? pin.to;
+  return { ...version, condition: isAttempt ? conditionOfAttempt(marker, pin) : "newer", returnsFrom: from.commit };
+}
+
+/** The digest differs from the pinned one if the node got another name or address before it went back. */
+function isVerified({ to }: RollbackPin, { proved }: Marker): boolean {
+  return proved?.digest === to.digest || proved?.commit === to.commit;
+}
+
+/** A new request tries a failed node again. */
+function conditionOfAttempt({ result, run_id }: Marker, { visit }: RollbackPin): DeployedVersion["condition"] {
+  if (result === "begun") return "interrupted";
+  return run_id === visit ? "newer" : "failed";
+}
+
+function versionOf({ to, secrets }: RollbackPin, node: string, { unit, request }: RoleRollback): VerifiedVersion {
+  const { at, run_id } = request;
+  return {
+    unit,
+    verifiedOn: node,
+    secretsCommit: secrets,
+    proof: { ...to, at, run_id, grade: "transition", evidence: "", resources: [] },
+  };
+}
+
+export function isReturning({ returnsFrom }: DeployedVersion): boolean {
+  return returnsFrom !== undefined;
+}

@@ -1,0 +1,84 @@
+import { abbreviateList } from "../../kit/text.ts";
+import type { Advice } from "../../model/next-step.ts";
+import type { UnitPlan } from "../fleet/fleet-plan.ts";
+import type { PlanContext } from "../fleet/plan-context.ts";
+import { type BoardCell, PENDING_REASONS, type PendingReason } from "../status/cell.ts";
+import type { Hold } from "../waves/hold.ts";
+import { isReturning } from "./pinned-versions.ts";
+import { describeRoleRollback, type RoleRollback } from "./role-rollback.ts";
+
+export function rollbackHold(rollback: RoleRollback): Hold {
+  return {
+    kind: "rolled-back",
+    state: "rolled_back",
+    detail: `${describeRoleRollback(rollback)}; main still declares the change`,
+    advice: [{ do: "revert-commit" }, { do: "start", unit: rollback.unit, after: " to release it again" }],
+  };
+}
+
+/** These say more about a node than that its role was rolled back. */
+const KEPT_REASONS: ReadonlySet<PendingReason> = new Set([
+  ...PENDING_REASONS.slice(0, PENDING_REASONS.indexOf("rolled-back")),
+  "down",
+  "unreachable",
+  "drained",
+  "leaving",
+]);
+
+/** A node that still runs the rolled-back version does not count as applied, although main declares that version. */
+export function withRolledBackCells(cells: readonly BoardCell[], rollback?: RoleRollback): readonly BoardCell[] {
+  if (rollback?.isHolding !== true) return cells;
+  const { advice } = rollbackHold(rollback);
+  const detail = describeRoleRollback(rollback);
+  return cells.map((cell): BoardCell => {
+    const { node, unit } = cell;
+    const isReplaced = cell.state === "pending" ? !KEPT_REASONS.has(cell.reason) : cell.state === "applied";
+    if (!isReplaced || !rollback.pins.get(node)?.from) return cell;
+    return { node, unit, state: "pending", reason: "rolled-back", since: rollback.request.at, detail, advice };
+  });
+}
+
+/** Returns the command that continues an unfinished rollback. It offers to go on without the nodes that do not answer. */
+export function continueRollbackAdvice(
+  { unit, deployed }: Pick<UnitPlan, "unit" | "deployed">,
+  { request }: RoleRollback,
+  { facts, availability }: PlanContext,
+): Advice {
+  const isSilent = (node: string): boolean => facts.get(node)?.missedLastContact === true;
+  const waiting = deployed.filter(
+    (one) => isReturning(one) && !isSilent(one.node) && facts.get(one.node)?.down === false,
+  );
+  if (waiting.length === 0) return [];
+  const peers = availability.peers(
+    unit,
+    waiting.map(({ node }) => node),
+  );
+  const without = peers.filter((node) => isSilent(node) && !request.without.includes(node));
+  return [{ do: "roll-back-role", unit: unit.id, without }];
+}
+
+/** Says in a plan whether the change ends the hold. */
+export function rollbackNotes({ rollback }: Pick<UnitPlan, "rollback">): readonly string[] {
+  if (rollback === undefined || rollback.endedBy !== null) return [];
+  const changed = abbreviateList(rollback.request.changed);
+  return [
+    rollback.isHolding
+      ? `the hold of its rollback stays, so no node gets this change until a merge changes ${changed} for every node that went back`
+      : `this ends the hold of its rollback (${describeRoleRollback(rollback)}), so check that it corrects ${changed}`,
+  ];
+}
+
+/** Lets the roles of one request go back in the reverse of their order, each after the nodes of the later ones. */
+export function inReverseOrder(plans: readonly UnitPlan[], { facts, holds }: PlanContext): readonly UnitPlan[] {
+  if (holds.rollbacks.size < 2) return plans;
+  const answers = (node: string): boolean => facts.get(node)?.down === false && !facts.get(node)?.missedLastContact;
+  const isUnfinished = ({ deployed }: UnitPlan): boolean =>
+    deployed.some((one) => isReturning(one) && answers(one.node));
+  return plans.map((plan, index) => {
+    if (!plan.repairs.some(isReturning)) return plan;
+    const later = plans
+      .slice(index + 1)
+      .filter((one) => one.rollback?.request.run_id === plan.rollback?.request.run_id);
+    return later.some(isUnfinished) ? { ...plan, repairs: plan.repairs.filter((one) => !isReturning(one)) } : plan;
+  });
+}
