@@ -1,4 +1,4 @@
-import { MAX_CHECK_OUTPUT_BYTES, type NodeFacts } from "../../model/node/node-facts.ts";
+import { MAX_CHECK_OUTPUT_BYTES, maxOutputBytes, type NodeFacts } from "../../model/node/node-facts.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import type { UnknownValues } from "../../model/secret/earlier-secrets.ts";
 import { historyHash } from "../../plan/drift/secret-history.ts";
@@ -57,6 +57,12 @@ export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts 
     if (check?.kind === "ran")
       checks.set(spec.id, { ...check, output: showableOutput(work, withoutCutWord(check.output)) });
   }
+  for (const query of work.queries.checks) {
+    const check = query.isMessage ? checks.get(query.key) : undefined;
+    if (check?.kind !== "ran") continue;
+    const output = showableOutput(work, withoutCutWord(check.output, maxOutputBytes(query)));
+    checks.set(query.key, { ...check, output });
+  }
   const undone = Array.from(
     facts.undone,
     ([unit, record]) => [unit, { ...record, why: showableOutput(work, record.why) }] as const,
@@ -65,8 +71,8 @@ export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts 
 }
 
 /** Drops the last word of truncated output, because a partial secret would escape redaction. */
-function withoutCutWord(output: string): string {
-  const mayBeCut = new TextEncoder().encode(output).length >= MAX_CHECK_OUTPUT_BYTES - TRIMMED_BYTES;
+function withoutCutWord(output: string, maxBytes = MAX_CHECK_OUTPUT_BYTES): string {
+  const mayBeCut = new TextEncoder().encode(output).length >= maxBytes - TRIMMED_BYTES;
   return mayBeCut ? output.replace(/\S+$/, "…") : output;
 }
 

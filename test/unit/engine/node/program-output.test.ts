@@ -14,6 +14,7 @@ function work(whyHeld = null) {
   return {
     node: { name: "n1" },
     everyRole: [{ resources: [{ spec: { type: "health", id: "health:a" } }] }],
+    queries: { checks: [{ key: "assert:a", isMessage: true }] },
     earlierSecrets: { known: ["current-value"], unknown: new Map([["n1", { whyHeld, hashes }]]) },
   };
 }
@@ -40,4 +41,12 @@ it("a health check's truncated output loses its last word, which may be part of 
   const output = `${"x".repeat(385)}\n pw=current-va`;
   const checks = new Map([["health:a", { kind: "ran", exit: 1, output }]]);
   expect(withShowableOutput(work(), { ...caseFacts(), checks }).checks.get("health:a").output).toMatch(/x\n …$/);
+});
+
+it.each([
+  ["is withheld if it has a rotated secret", `pw=${OLD}`, /^output withheld/],
+  ["keeps its last word below its own limit", `${"x".repeat(500)} end`, /x end$/],
+])("the message of a check %s", (_what, output, expected) => {
+  const checks = new Map([["assert:a", { kind: "ran", exit: 1, output }]]);
+  expect(withShowableOutput(work(), { ...caseFacts(), checks }).checks.get("assert:a").output).toMatch(expected);
 });
