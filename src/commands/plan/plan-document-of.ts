@@ -173,7 +173,8 @@ async function planChange(
   const causes = base.side === null ? [] : planCauses(base.side, { state, files: headFiles });
   const answer = await planned(ports, { state, observedState, commits, base, source: { ...source, trust, causes } });
   if ("refusal" in answer) return answer;
-  const unattended = base.side && judgeUnattended(base.side, { state, files: headFiles }, answer.document);
+  const unattended =
+    base.side && judgeUnattended(base.side, { state, files: headFiles }, answer.document, observedState);
   return {
     document: { ...answer.document, ...(unattended && { unattended }) },
     made: { state: answer.state, input: answer.input, observed, live, repositoryStatus },

@@ -2,7 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
-import { type DeployedVersion, versionKey } from "../../plan/deployed/deployed-version.ts";
+import { type DeployedVersion, isReturning, versionKey } from "../../plan/deployed/deployed-version.ts";
 import {
   assetsTakenFrom,
   filesThatServicesLack,
@@ -11,7 +11,6 @@ import {
 } from "../../plan/deployed/revoked-resources.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { pairResources } from "../../plan/rollback/changed-resources.ts";
-import { isReturning } from "../../plan/rollback/pinned-versions.ts";
 import { withOnlyUpgrade } from "../../plan/upgrades/recorded-paths.ts";
 import type { AvailabilityRules } from "../../plan/waves/role-versions.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
@@ -180,7 +179,7 @@ function pinVersions(
   const others = current.filter(({ unit }) => !loaded.some(({ waiting }) => waiting === unit));
   const enforced = others.flatMap((one) => (one.registeredAt === null && one.mode === "enforce" ? one.resources : []));
   const pinned = loaded.map((read) => {
-    const { assignment, source, version, waiting } = read;
+    const { assignment, source, version } = read;
     const formerPasswords = source.exposedSecrets.filter((value) => !main.exposedSecrets.includes(value));
     const takenAssets = assetsTakenFrom(assignment, enforced);
     const declarations = { resources, takenAssets, formerPasswords };
@@ -190,12 +189,12 @@ function pinVersions(
     );
     const drains = source.roles.get(assignment.name)?.drain !== undefined;
     const lacks = version.isInstall ? filesThatServicesLack(kept, takenAssets, drains) : [];
-    return { waiting, assignment: { ...assignment, resources: kept }, loaded: { ...read, lacks } };
+    return { ...read, assignment: { ...assignment, resources: kept }, lacks };
   });
   const leaving = pinned.filter(({ waiting }) => !current.some(({ unit }) => unit === waiting));
   const assignments = [
     ...current.map((one) => pinned.find(({ waiting }) => waiting === one.unit)?.assignment ?? one),
     ...leaving.map(({ assignment }) => assignment),
   ];
-  return { assignments, loaded: pinned.map((one) => one.loaded) };
+  return { assignments, loaded: pinned };
 }

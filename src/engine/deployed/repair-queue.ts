@@ -1,6 +1,6 @@
+import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import { isReturning } from "../../plan/rollback/pinned-versions.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 
 /** Decides when a run restores deployed versions, and makes sure that it tries each node and unit once. */

@@ -6,10 +6,10 @@ import {
   type DeployedVersion,
   describeUnreadable,
   describeVersion,
+  isReturning,
   versionKey,
 } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import { isReturning } from "../../plan/rollback/pinned-versions.ts";
 import { Availability } from "../../plan/waves/availability.ts";
 import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
 import { Holds } from "../../plan/waves/holds.ts";

@@ -1,4 +1,5 @@
 import { cached } from "../../kit/cached.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { RollbackPin } from "../../model/observed/rollback-events.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
@@ -40,7 +41,7 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Rol
   return {
     pins: (await Promise.all(moves.map((move) => pinOf(move, byNode.get(move.release.node.name), fleet)))).flat(),
     changed: distinct(changed.map(({ id }) => id)),
-    stays: distinct(changed.map(whatStays)),
+    stays: distinct(changed.map((pair) => whatStays(pair) ?? describePreexisting(pair, moves))),
     irreversible: distinct(pairs.map(whyIrreversible)),
     unrestorable: distinct(
       changed.map(({ id, earlier }) => (earlier?.isWithheld && !concernsAccess(earlier) ? id : null)),
@@ -105,6 +106,15 @@ function whatStays({ id, earlier, later }: ResourcePair): string | null {
   if (earlier?.isWithheld) return `${id} is not restored, because that could bring back revoked access`;
   if (earlier !== undefined || later === undefined || isHealthCheck(later.spec)) return null;
   return isRemovedByRollback(later) ? null : `${id} is new in the release, and is not undone`;
+}
+
+/** rollcall removes only what it has created. */
+function describePreexisting({ id, earlier, later }: ResourcePair, moves: readonly Move[]): string | null {
+  if (earlier !== undefined || later === undefined || isHealthCheck(later.spec)) return null;
+  const nodes = moves.flatMap(({ to, release: { node, marker } }) =>
+    to !== null && marker.proved?.resources.some((one) => one.id === id && one.on_release === null) ? node.name : [],
+  );
+  return nodes.length === 0 ? null : `${id} existed on ${abbreviateList(nodes)} before the release, and is not undone`;
 }
 
 function whyIrreversible({ id, earlier, later, isChanged }: ResourcePair): string | null {

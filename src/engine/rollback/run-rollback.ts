@@ -1,6 +1,6 @@
+import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
-import { isReturning } from "../../plan/rollback/pinned-versions.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { reconcile } from "../run/reconcile.ts";
 import type { Planner, ReconcileRequest } from "../run/reconcile-request.ts";

@@ -105,6 +105,10 @@ async function movesOfMerge(
     const digest = await reader.digestAt(after, release);
     return digest === undefined || before === null || digest !== (await reader.digestAt(before, release));
   };
+  const targetOf = async (release: NodeRelease, step: Step | undefined): Promise<PastVersion | null> => {
+    const own = await reader.predecessorOf(release);
+    return (own !== null && !(await hasMerge(own.version)) ? own : step)?.version ?? null;
+  };
   const moves: Move[] = [];
   const left: string[] = [];
   for (const { name, releases } of stages) {
@@ -116,11 +120,8 @@ async function movesOfMerge(
       left.push(`${name} already runs a later version, from commit ${shortCommit(step)}`);
       continue;
     }
-    for (const release of releases) {
-      const own = having.includes(release) ? await reader.predecessorOf(release) : undefined;
-      const isUsable = own && !(await hasMerge(own.version));
-      moves.push({ release, to: own === undefined ? null : ((isUsable ? own : step)?.version ?? null) });
-    }
+    for (const release of releases)
+      moves.push({ release, to: having.includes(release) ? await targetOf(release, step) : null });
   }
   return { moves, left };
 }

@@ -23,9 +23,9 @@ export function logRunStart(request: ReconcileRequest, plans: RunPlans): void {
     if (upgradeBaseline === undefined && plans.isNewGeneration && upgradesByProfile(state).size > 0)
       recorder.setUpgradeBaseline(reconciled?.generation ?? 0);
     markReconciled(request, reviews);
-    logRollbackHolds(request, commit);
     if (plans.isNewGeneration) recorder.allowRepairs();
   }
+  logRollbackHolds(request, commit);
   const { units, ownerless } = plans.current();
   for (const plan of units) endSupersededRollouts(plan, recorder);
   endUndeclaredRollouts(ownerless, recorder);

@@ -6,12 +6,11 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { PlanOptions, UnitPlan } from "../fleet/fleet-plan.ts";
 import { isNamedByOperator } from "../fleet/plan-context.ts";
-import { isReturning } from "../rollback/pinned-versions.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isUnfixableByApply, summarizeDriftItems } from "../status/summarize-drift-items.ts";
 import type { Holds } from "../waves/holds.ts";
 import type { Purpose, Trigger } from "../waves/purpose.ts";
-import { type DeployedVersion, describeVersion } from "./deployed-version.ts";
+import { type DeployedVersion, describeVersion, isReturning } from "./deployed-version.ts";
 
 export interface RepairRules {
   /** The unit whose newest version waits, and all of its deployed versions. */

@@ -31,14 +31,18 @@ export function healthCheckItems(
         severity: "warn",
         reasons: ["new-check"],
         basis: "desired",
-        why: isHealthCheck(spec)
-          ? "runs after every change of the node, and in audits"
-          : "runs whenever this resource changes",
+        why: whenItRuns(resource),
         guarded: false,
         content: null,
       },
     ];
   });
+}
+
+function whenItRuns({ spec }: DeclaredResource): string {
+  if (isHealthCheck(spec)) return "runs after every change of the node, and in audits";
+  const isAudited = Object.keys(resourceType(spec.type).auditChecks?.(spec) ?? {}).length > 0;
+  return isAudited ? "runs in every check of the node" : "runs whenever this resource changes";
 }
 
 function checksOf({ spec }: DeclaredResource): readonly ReviewableScript[] {

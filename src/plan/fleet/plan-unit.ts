@@ -1,9 +1,9 @@
 import { startsWithCommand } from "../../model/combine-advice.ts";
 import type { Unit } from "../../units/contract.ts";
-import { type DeployedVersion, deployedVersions } from "../deployed/deployed-version.ts";
+import { type DeployedVersion, isReturning } from "../deployed/deployed-version.ts";
+import { deployedVersions } from "../deployed/find-deployed.ts";
 import { dueRepairs, purposeOfRepair, withVersionConditions } from "../deployed/repairs.ts";
 import { applyGroupOrder } from "../groups/groups.ts";
-import { isReturning } from "../rollback/pinned-versions.ts";
 import { continueRollbackAdvice, withRolledBackCells } from "../rollback/rollback-status.ts";
 import { rolledBackUnit } from "../rollout/rolled-back.ts";
 import { packageLists } from "../stages/tested-patches.ts";

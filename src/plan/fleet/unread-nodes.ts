@@ -1,5 +1,5 @@
 import type { Unit, UnitTarget } from "../../units/contract.ts";
-import { isReturning } from "../rollback/pinned-versions.ts";
+import { isReturning } from "../deployed/deployed-version.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isUnrepairable } from "../status/cell.ts";
 import { nodesNotReadAtNewAddress } from "../status/open-visits.ts";

@@ -50,7 +50,7 @@ export function hashDeclared(
     return {
       node: node.name,
       resources: hash(own.map((one) => digestWithoutSecretRevisions(one, scope)).sort()),
-      inputs: hash([role?.digest, role?.byNode?.get(node.name)?.rendering?.cohort ?? node.vars]),
+      inputs: hash([role?.digest, role?.byNode?.get(node.name)?.rendering?.cohort ?? "", node.vars]),
     };
   });
 }

@@ -48,7 +48,3 @@ function versionOf({ to, secrets }: RollbackPin, node: string, { unit, request }
     proof: { ...to, at, run_id, grade: "transition", evidence: "", resources: [] },
   };
 }
-
-export function isReturning({ returnsFrom }: DeployedVersion): boolean {
-  return returnsFrom !== undefined;
-}

@@ -1,10 +1,12 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { DeclaredHashes, RollbackPin } from "../../model/observed/rollback-events.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
+import type { Hold } from "../waves/hold.ts";
 import { hashDeclared } from "./changed-resources.ts";
 import { type LoggedRollback, rollbacksByUnit } from "./rollback-log.ts";
 
@@ -73,4 +75,14 @@ export function eventAfterMerge(rollback: RoleRollback, commit: string): Rollout
 
 export function describeRoleRollback({ request: { actor, reason, pull_request } }: LoggedRollback): string {
   return `${pull_request === null ? "" : `#${pull_request} was `}rolled back by ${actor}: ${reason}`;
+}
+
+export function rollbackHold(rollback: RoleRollback): Hold {
+  const changed = abbreviateList(rollback.request.changed) || "it back";
+  return {
+    kind: "rolled-back",
+    state: "rolled_back",
+    detail: `${describeRoleRollback(rollback)}; held until a merge changes ${changed}`,
+    advice: [{ do: "revert-commit" }, { do: "start", unit: rollback.unit, after: " to release it again" }],
+  };
 }

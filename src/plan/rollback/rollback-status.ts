@@ -1,20 +1,10 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { Advice } from "../../model/next-step.ts";
+import { isReturning } from "../deployed/deployed-version.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import type { PlanContext } from "../fleet/plan-context.ts";
 import { type BoardCell, PENDING_REASONS, type PendingReason } from "../status/cell.ts";
-import type { Hold } from "../waves/hold.ts";
-import { isReturning } from "./pinned-versions.ts";
-import { describeRoleRollback, type RoleRollback } from "./role-rollback.ts";
-
-export function rollbackHold(rollback: RoleRollback): Hold {
-  return {
-    kind: "rolled-back",
-    state: "rolled_back",
-    detail: `${describeRoleRollback(rollback)}; main still declares the change`,
-    advice: [{ do: "revert-commit" }, { do: "start", unit: rollback.unit, after: " to release it again" }],
-  };
-}
+import { describeRoleRollback, type RoleRollback, rollbackHold } from "./role-rollback.ts";
 
 /** These say more about a node than that its role was rolled back. */
 const KEPT_REASONS: ReadonlySet<PendingReason> = new Set([
@@ -57,14 +47,12 @@ export function continueRollbackAdvice(
   return [{ do: "roll-back-role", unit: unit.id, without }];
 }
 
-/** Says in a plan whether the change ends the hold. */
+/** Says in a plan that the change ends the hold. A change that does not is shown as stopped. */
 export function rollbackNotes({ rollback }: Pick<UnitPlan, "rollback">): readonly string[] {
-  if (rollback === undefined || rollback.endedBy !== null) return [];
+  if (rollback === undefined || rollback.endedBy !== null || rollback.isHolding) return [];
   const changed = abbreviateList(rollback.request.changed);
   return [
-    rollback.isHolding
-      ? `the hold of its rollback stays, so no node gets this change until a merge changes ${changed} for every node that went back`
-      : `this ends the hold of its rollback (${describeRoleRollback(rollback)}), so check that it corrects ${changed}`,
+    `this ends the hold of its rollback (${describeRoleRollback(rollback)}), so check that it corrects ${changed}`,
   ];
 }
 

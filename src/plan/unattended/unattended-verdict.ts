@@ -1,6 +1,8 @@
 import type { DecisionCode, PlanDocument } from "../../model/document/plan-document.ts";
 import type { UnattendedObstacle, UnattendedVerdict } from "../../model/document/unattended-verdict.ts";
 import { unitId } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { rollbacksByUnit } from "../rollback/rollback-log.ts";
 import { mountGrantsAccess } from "../trust/container-facts.ts";
 import type { TrustSource } from "../trust/trust-changes.ts";
 import { findImageUpdates, findOtherDifference, type ImageUpdate } from "./image-updates.ts";
@@ -10,12 +12,18 @@ import { editsOnlyVersions, findChangedPaths, parseImage } from "./version-edits
 const ROUTINE_DECISIONS: readonly DecisionCode[] = ["last-healthy", "second-canary-missing", "canary"];
 
 /** Decides whether a change is safe to merge without a review. Returns null if it changes no image, which is never safe. */
-export function judgeUnattended(base: TrustSource, head: TrustSource, plan: PlanDocument): UnattendedVerdict | null {
+export function judgeUnattended(
+  base: TrustSource,
+  head: TrustSource,
+  plan: PlanDocument,
+  observedState: ObservedState,
+): UnattendedVerdict | null {
   const updates = findImageUpdates(base.state, head.state);
   if (updates.length === 0) return null;
   const paths = findChangedPaths(base.files, head.files);
   const obstacles = [
     ...updates.flatMap(serviceObstacles),
+    ...rollbackObstacles(updates, observedState),
     ...otherChanges(base, head, paths, updates),
     ...planObstacles(plan, new Set(updates.map(({ role }) => unitId("role", role)))),
   ];
@@ -37,6 +45,18 @@ function serviceObstacles({ service, from, to, isChecked }: ImageUpdate): readon
     ...risks.slice(0, 1).map((risk) => ({ kind: "service" as const, message: `${service} ${risk}` })),
     ...(isChecked ? [] : [{ kind: "unchecked" as const, message: `${service} has no healthcheck` }]),
   ];
+}
+
+/** A newer image may contain the release that was rolled back, and would end its hold. */
+function rollbackObstacles(
+  updates: readonly ImageUpdate[],
+  observedState: ObservedState,
+): readonly UnattendedObstacle[] {
+  const rollbacks = rollbacksByUnit(observedState);
+  return updates
+    .map(({ role }) => unitId("role", role))
+    .filter((unit) => rollbacks.get(unit)?.[0]?.endedBy === null)
+    .map((unit) => ({ kind: "plan", message: `${unit} is rolled back` }));
 }
 
 function otherChanges(

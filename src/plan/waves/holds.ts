@@ -10,8 +10,7 @@ import { activeFreeze, describeFreeze, isExceptedFromFreeze } from "../../observ
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { NextUnitAction } from "../fleet/fleet-plan.ts";
-import { type RoleRollback, roleRollbacks } from "../rollback/role-rollback.ts";
-import { rollbackHold } from "../rollback/rollback-status.ts";
+import { type RoleRollback, roleRollbacks, rollbackHold } from "../rollback/role-rollback.ts";
 import { unblockAdvice } from "../rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout, type HeldRollout, rolloutsByUnit } from "../rollout/holder.ts";
 import type { Rollout } from "../rollout/rollout.ts";

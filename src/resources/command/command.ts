@@ -88,6 +88,7 @@ export const command: ResourceType<CommandSpec> = {
         ? `${entryId.replace(/^command:.*/, "command")}-${sha256Hex(JSON.stringify([run, user, cwd])).slice(0, 8)}`
         : null,
   },
+  whyIrreversible: ({ undo }, _earlier, isChanged) => (isChanged && undo === undefined ? "has no undo" : null),
   summary: "A shell command, with the path that it creates, a check of its result, or the changes that trigger it.",
   query: "lstat of creates; the exit status of unless",
   docs: COMMAND_DOCS,

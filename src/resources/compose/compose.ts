@@ -12,6 +12,7 @@ import { compareStack, compareStackInPlace, secretRefsOfServices, secretRefsOfSt
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
 import { registryOf } from "./image-registry.ts";
+import { whyReleaseIsIrreversible } from "./irreversible-release.ts";
 import { missingMountProblems } from "./mounted-files.ts";
 import { stackActions } from "./stack-actions.ts";
 import { stackImages } from "./stack-images.ts";
@@ -62,6 +63,7 @@ export const compose: ResourceType<ComposeSpec> = {
   trigger: ({ spec }, other) =>
     triggeredServices(spec, other).length === 0 ? null : { unit: stackService(spec).name, how: "restart" },
   images: stackImages,
+  whyIrreversible: whyReleaseIsIrreversible,
   containers: (spec) =>
     modelOf(spec).services.map(({ name, image, privileges, mounts }) => {
       const { host, login } = registryOf(image, spec);

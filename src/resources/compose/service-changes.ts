@@ -46,7 +46,9 @@ export function planContainers(
   const { services } = modelOf(resource.spec);
   const planned = new Map<string, PlannedContainer>();
   const plan = (service: ServiceModel, change: Change | null): void => {
-    if (change !== null) planned.set(service.name, withImages(change, service, record?.services.get(service.name)));
+    if (change === null) return;
+    const action = !service.isJob ? change.action : resource.returning ? "recreate" : "run";
+    planned.set(service.name, withImages({ ...change, action }, service, record?.services.get(service.name)));
   };
   for (const service of services) {
     const own = containers.filter((one) => one.service === service.name);
@@ -105,10 +107,10 @@ const REREAD: Change = { action: "recreate", reason: "compose-differs" };
 const DECLARED_REASONS = new Set(["new-service", "image", "definition", "secret-rotated", "same-tag", "adopted"]);
 
 function withImages(change: Change, service: ServiceModel, deployed: DeployedService | undefined): PlannedContainer {
-  const { name, image, pullPolicy, isJob } = service;
+  const { name, image, pullPolicy } = service;
   const isPulled = pullPolicy === "always" && DECLARED_REASONS.has(change.reason);
   const images = deployed?.image !== image || isPulled ? { ...(deployed && { from: deployed.image }), to: image } : {};
-  return { service: name, ...change, ...(isJob && { action: "run" }), ...images };
+  return { service: name, ...change, ...images };
 }
 
 function declaredChange(

@@ -1,5 +1,4 @@
 import { isWithin } from "../../kit/paths.ts";
-import { abbreviateList } from "../../kit/text.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { PlannedContainer } from "../../model/node/planned-container.ts";
@@ -16,6 +15,7 @@ import type { Action, DeclaredResource, ResourceFinding } from "../contract.ts";
 import type { StackParams } from "./compare-stack.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
 import { DOCKER_HUB, registryOf } from "./image-registry.ts";
+import { whyChangeIsIrreversible } from "./irreversible-release.ts";
 import { isUnshippedFile } from "./mounted-files.ts";
 import { neededStorage } from "./needed-storage.ts";
 import { isCreating, secretsHash } from "./service-changes.ts";
@@ -81,7 +81,7 @@ function validation({ spec, files = [] }: Stack, created: readonly Planned[]): N
 
 function imagesOf(resource: Stack, created: readonly Planned[]): ImagePull["images"] {
   const images = created.map(({ service: { image, pullPolicy, platform }, change }) => {
-    const policy = pullPolicy === "always" && change.to === undefined ? "missing" : pullPolicy;
+    const policy = pullPolicy === "always" && (change.to === undefined || resource.returning) ? "missing" : pullPolicy;
     return { image, policy, platform, login: loginFor(image, resource) };
   });
   return [...new Map(images.map((one) => [`${one.policy} ${one.image}`, one])).values()];
@@ -162,6 +162,7 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     storage: service.holdsData && !isJob ? service.storage : null,
     image,
     keepsImage: change.to === undefined,
+    ...(resource.returning && { isReturning: true }),
     grants,
     digest,
     firstDigest: first.digest,
@@ -177,11 +178,10 @@ function mountsOwnFiles({ mounts }: ServiceModel, { directory }: ComposeSpec): b
   );
 }
 
-function whyIrreversible({ rollback_after_jobs }: ComposeSpec, planned: readonly Planned[]): string | null {
-  const namesOf = (test: (one: Planned) => boolean): string[] =>
-    planned.filter(test).map(({ service }) => service.name);
-  const databases = namesOf(({ service, change }) => service.holdsData && change.from !== undefined);
-  if (databases.length > 0) return `gives ${abbreviateList(databases)} a new image, which may convert its data`;
-  const jobs = rollback_after_jobs ? [] : namesOf(({ service }) => service.isJob);
-  return jobs.length === 0 ? null : `runs the ${jobs.length === 1 ? "job" : "jobs"} ${abbreviateList(jobs)}`;
+function whyIrreversible(spec: ComposeSpec, planned: readonly Planned[]): string | null {
+  const started = planned.filter(({ service, change }) => !service.isJob || change.action === "run");
+  return whyChangeIsIrreversible(
+    spec,
+    started.map(({ service, change }) => ({ service, replacesImage: change.from !== undefined })),
+  );
 }

@@ -22,7 +22,25 @@ rc_st_note() {
   set -- "$@" $(rc_st_containers "$1" | rc_st_containers_awk '{ print image, configuration; exit }')
   [ $# = 7 ] || rc_fail container-failed "$1 has no container" || return 1
   rc_st_served=$(rc_ct image inspect -f '{{range .RepoDigests}}{{println .}}{{end}}' "$6" | sed -n 's/.*@//p' | sort -u | paste -sd, -)
+  rc_st_note_earlier "$1" "$6" || rc_fail write-failed || return 1
   rc_st_set_line "$1" "service $1 $2 $3 $4 $6 ${rc_st_served:--} $7 $5"
+}
+
+# SERVICE IMAGE_ID: keeps the service's line before it is replaced. The lines name its current and its previous image.
+rc_st_note_earlier() {
+  rc_st_line=$(awk -v name="$1" "$rc_st_service_fields"' kind == "service" && service == name' "$rc_st_record")
+  [ -n "$rc_st_line" ] || return 0
+  rc_store "${rc_st_record##*/}.earlier" "$(
+    { printf '%s\n' "$rc_st_line"; cat -- "$rc_st_record.earlier" 2>/dev/null; } | awk -v name="$1" -v new="$2" "$rc_st_service_fields"'
+      NR == 1 { old = image_id }
+      NF && (service != name || ((old == new || image_id == old) && ++kept <= 10))'
+  )"
+}
+
+# SERVICE DIGEST: points the tag at the image that the service had with this definition, if the node still has it.
+rc_st_return_image() {
+  set -- $(awk -v name="$1" -v wanted="$2" "$rc_st_service_fields"' service == name && $NF == wanted { print image, image_id; exit }' "$rc_st_record.earlier" 2>/dev/null)
+  case ${1-@} in *@*) ;; *) rc_ct tag "$2" "$1" 2>/dev/null || : ;; esac
 }
 
 # SERVICE PATH

@@ -41,7 +41,7 @@ rc_st_download() {
   rc_ct_pull_failed "$rc_st_image" "$rc_st_said" 'check the tag, and that it has been pushed' "$rc_st_more"
 }
 
-# IMAGE...: removes the images that were pulled for the stack, unless they are wanted, deployed or named by a rollback.
+# IMAGE...: removes the images that were pulled for the stack, unless they are wanted, deployed, or needed to go back.
 # The engine keeps any that a container uses.
 rc_st_prune() {
   [ -s "$rc_st_record.pulled" ] || return 0
@@ -60,5 +60,5 @@ rc_st_prune() {
 }
 
 rc_st_is_recorded() {
-  find "$rc_state" -type f -name 'stack-*' ! -name '*.*' -exec grep -lF -- " $1 " {} + 2>/dev/null | grep -q .
+  find "$rc_state" -type f -name 'stack-*' \( ! -name '*.*' -o -name '*.earlier' \) -exec grep -lF -- " $1 " {} + 2>/dev/null | grep -q .
 }

@@ -149,7 +149,11 @@ function changeGroup(services: readonly ServiceChange[], sources: readonly strin
   ];
   const created = having("create", "adopt");
   const jobs = services.filter(({ isJob }) => isJob);
+  const started = services.filter(({ isJob, isReturning }) => !(isJob && isReturning));
   return [
+    ...created.flatMap(({ name, digest, isReturning }) =>
+      isReturning ? `rc_st_return_image ${quoteWords(name, digest)}` : [],
+    ),
     ...created.flatMap(({ name, keepsImage }) => (keepsImage ? `{ rc_st_pin_image ${quote(name)} || :; }` : [])),
     ...created.flatMap(({ name, containerName }) =>
       containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
@@ -158,9 +162,9 @@ function changeGroup(services: readonly ServiceChange[], sources: readonly strin
     ...call("rc_st_create", having("adopt")),
     ...note(created.filter(({ isJob }) => !isJob)),
     ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
-    ...call("rc_st_start", services),
+    ...call("rc_st_start", started),
     ...services.flatMap(noteStorage),
-    ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, services),
+    ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, started),
     ...note(jobs),
   ];
 }
@@ -218,7 +222,7 @@ export const removeStack = defineOperation<Named>("remove-stack", {
   shell: ({ name }) =>
     inTurn([
       `rc_st_take_down ${quote(name)}`,
-      'rm -f -- "$rc_st_record"',
+      'rm -f -- "$rc_st_record" "$rc_st_record.earlier"',
       "rc_st_prune",
       'rm -rf -- "$rc_st_record".*',
     ]),

@@ -71,7 +71,7 @@ function changeGroup(
   for (const service of created) if (!service.isJob) note(service);
   for (const service of services) {
     if (service.action === "restart") stop(node, stack.name, service.name);
-    const failure = start(node, stack.name, service.name, service.isJob);
+    const failure = service.isJob && service.isReturning ? null : start(node, stack.name, service.name, service.isJob);
     if (failure !== null) return failure;
     if (service.isJob) note(service);
   }

@@ -1,6 +1,8 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose writes variables this way.
+
 import { expect, it } from "vitest";
 import type { PlanDocument } from "../../../src/model/document/plan-document.ts";
+import { EMPTY_OBSERVED_STATE } from "../../../src/observed/observed-state.ts";
 import { judgeUnattended } from "../../../src/plan/unattended/unattended-verdict.ts";
 import { type StackText, service, stackFiles, stackFleet } from "../resources/compose/stack-fleet.ts";
 
@@ -28,7 +30,7 @@ const anchored = (tag: string, more = ""): StackText => ({
 
 function judge(before: StackText, after: StackText) {
   const side = (text: StackText) => ({ state: stackFleet(text), files: stackFiles(text) });
-  return judgeUnattended(side(before), side(after), NO_WORK);
+  return judgeUnattended(side(before), side(after), NO_WORK, EMPTY_OBSERVED_STATE);
 }
 
 it.each<[string, Stack]>([

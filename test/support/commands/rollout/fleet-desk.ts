@@ -23,6 +23,7 @@ import { runPlan } from "../../../../src/commands/plan/plan.ts";
 import { type BoardPorts, readBoard } from "../../../../src/commands/plan/read-board.ts";
 import { type RestartOptions, runRestartCommand } from "../../../../src/commands/restart/restart.ts";
 import type { CommandResult } from "../../../../src/commands/result.ts";
+import { type RollbackOptions, runRollbackCommand } from "../../../../src/commands/rollback/rollback.ts";
 import { runEvents, runLog } from "../../../../src/commands/rollout/log.ts";
 import { runMetrics } from "../../../../src/commands/rollout/metrics.ts";
 import { runReconcile } from "../../../../src/commands/rollout/reconcile.ts";
@@ -212,6 +213,14 @@ export class FleetDesk {
     const options = { unit, nodes, reason: null, dryRun: false, fromStart: false, comment: null, ...more };
     const ports = { ...this.#doors(), interrupted: () => this.isInterrupted };
     return this.#answer(runRestartCommand(ports, { ...options, actor: "octocat", holder: "octocat" }));
+  }
+
+  rollBack(unit: string, more: Partial<RollbackOptions> = {}): Promise<Answer> {
+    const options = { units: [unit], reason: "it is wrong", stage: null, without: [], allowsIrreversible: false };
+    const ports = { ...this.#doors(), interrupted: () => this.isInterrupted };
+    return this.#answer(
+      runRollbackCommand(ports, { ...options, dryRun: false, actor: "octocat", holder: "octocat", ...more }),
+    );
   }
 
   node(name: string): Promise<Answer> {

@@ -1,0 +1,171 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { addressOf } from "../../desired/node-address.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import { rolloutId, unitId } from "../../model/unit.ts";
+import { driftFromProof } from "../../observed/found-drift.ts";
+import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { adoptsAllDrift, isAdoptedBy } from "../keep/adopted-drift.ts";
+import { pinnedVersion } from "../rollback/pinned-versions.ts";
+import type { RoleRollback } from "../rollback/role-rollback.ts";
+import { secretsCommitOf } from "../rollback/rollback-log.ts";
+import { foldRollout } from "../rollout/fold-rollout.ts";
+import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
+import type { BoardCell } from "../status/cell.ts";
+import type { NodeObservedSummary, ProofContext, ProofStatus } from "../status/proof-status.ts";
+import { mayInstallUpgrade } from "../upgrades/upgrade-history.ts";
+import { hasOtherRules } from "../waves/role-versions.ts";
+import type { DeployedVersion, VerifiedVersion } from "./deployed-version.ts";
+import { StageVersions } from "./stage-versions.ts";
+
+export interface DeployedContext extends ProofContext {
+  readonly state: DesiredState;
+  readonly seen: ReadonlyMap<string, NodeObservedSummary>;
+  readonly stageOf: ReadonlyMap<string, number>;
+  readonly rollback: RoleRollback | undefined;
+  readonly withdrawn: readonly { readonly parcel: string }[];
+}
+
+interface UnitState {
+  readonly unit: Unit;
+  /** The board cell and the verification status of each target, in target order. */
+  readonly cells: readonly BoardCell[];
+  readonly proofs: readonly ProofStatus[];
+}
+
+/** Returns the deployed version of each target that still waits for the unit's newest version. */
+export function deployedVersions({ unit, cells, proofs }: UnitState, context: DeployedContext): DeployedVersion[] {
+  if (!unit.enforced || context.observedState.states.size === 0) return [];
+  // An earlier round is over, so there is nothing to compare or restore.
+  if (unit.recurrence !== undefined) return [];
+  const withdrawn = new Set<string>(context.withdrawn.map(({ parcel }) => unitId("parcel", parcel)));
+  const line = new Set([unit.id, ...(unit.kin ?? []), ...(unit.supersedes ?? [])].filter((id) => !withdrawn.has(id)));
+  const lastOn = (node: string) => lastVerifiedMarker(context.seen.get(node)?.state?.markers ?? [], line);
+  const pinnedOn = (node: string) => pinnedVersion(context.rollback, context.seen.get(node), context.observedState);
+  const versionOn = (node: string) => pinnedOn(node) ?? verifiedVersion(node, lastOn(node), context);
+  const stages = new StageVersions<VerifiedVersion>({ unit, cells }, versionOn, context);
+  return unit.targets.flatMap((target, index) => {
+    const seen = context.seen.get(target.node);
+    const state = cells[index]?.state;
+    if (seen === undefined || seen.node.inactive !== undefined || state === "claimed" || state === "not-for-me")
+      return [];
+    const pinned = pinnedOn(target.node);
+    if (pinned !== null || state !== "pending") return pinned ?? [];
+    if ((target.action === "release" && !unit.repeats) || target.after !== undefined) return [];
+    const last = lastOn(target.node);
+    const facts = { unit, target, seen, line, context };
+    return stageInstallOf(last, stages, facts) ?? waitingVersionOf(last, proofs[index], facts) ?? [];
+  });
+}
+
+function waitingVersionOf(
+  last: Marker | undefined,
+  proof: ProofStatus | undefined,
+  facts: TargetFacts,
+): DeployedVersion | null {
+  const { unit, target, seen, context } = facts;
+  if (last === undefined || last.machine_id !== seen.machine) return null;
+  const isNewest = last.unit === unit.id && last.proved?.digest === target.digest;
+  const waits = !isNewest || proof?.kind === "secret-changed" || hasOtherRules(context.state, last.proved);
+  return waits ? ownVersionOf(last, facts) : null;
+}
+
+interface TargetFacts {
+  readonly unit: Unit;
+  readonly target: UnitTarget;
+  readonly seen: NodeObservedSummary;
+  /** The unit and the units that it replaces. */
+  readonly line: ReadonlySet<string>;
+  readonly context: DeployedContext;
+}
+
+function lastVerifiedMarker(markers: readonly Marker[], line: ReadonlySet<string>): Marker | undefined {
+  const verifiedAt = ({ proved }: Marker): number => Date.parse(proved?.at ?? "");
+  return markers
+    .filter(({ unit, proved, result }) => line.has(unit) && proved !== null && result !== "released")
+    .sort((a, b) => verifiedAt(a) - verifiedAt(b))
+    .at(-1);
+}
+
+/** An unmerged version has no commit, so nothing can be compared with it. */
+function verifiedVersion(
+  node: string,
+  marker: Marker | undefined,
+  { rollback }: DeployedContext,
+): VerifiedVersion | null {
+  const proof = marker?.proved ?? null;
+  if (marker === undefined || proof === null || proof.commit === null) return null;
+  const secretsCommit = rollback && secretsCommitOf(proof, rollback.history);
+  return { unit: marker.unit, proof: { ...proof, commit: proof.commit }, verifiedOn: node, secretsCommit };
+}
+
+function ownVersionOf(marker: Marker, facts: TargetFacts): DeployedVersion | null {
+  const { node, report } = facts.seen;
+  const version = verifiedVersion(node.name, marker, facts.context);
+  // Until the node is read at its new address, it may be another machine.
+  const isSameMachine = marker.visited_as === null && [marker.address, report?.address].includes(addressOf(node));
+  if (version === null || !isSameMachine) return null;
+  const drift = (driftFromProof(marker, report) ?? []).filter(
+    (item) => facts.context.ignores(node.name, item) === undefined,
+  );
+  const isRepair = (one: Marker): boolean => one === marker && one.digest === version.proof.digest;
+  const condition = unfinishedCondition(isRepair, facts) ?? (drift.length > 0 ? "drifted" : "intact");
+  const adopted = drift.flatMap((item) => (isAdoptedBy(facts.context.state, node, item) ? item.resource.id : []));
+  const isAdopted = condition === "drifted" && adoptsAllDrift(facts.context.state, node, drift);
+  return { ...version, node: node.name, isInstall: false, condition, drift, isAdopted, adopted };
+}
+
+/** Returns the stage's version if the machine is new, or if installing that version on it has not finished. */
+function stageInstallOf(
+  last: Marker | undefined,
+  stages: StageVersions<VerifiedVersion>,
+  facts: TargetFacts,
+): DeployedVersion | null {
+  const { unit: waiting, target, seen } = facts;
+  const isNewMachine = last === undefined || last.machine_id !== seen.machine;
+  // The targets of a parcel are fixed, so a new node never gets an earlier one.
+  const isTarget = target.action === "converge" && (waiting.repeats || waiting.reversible || last !== undefined);
+  const version = isTarget && (isNewMachine || last.result !== "converged") ? stages.of(target, last) : null;
+  if (version === null || !(isNewMachine || wasInstallBegun(version, facts))) return null;
+  if (waiting.reversible && !mayInstallUpgrade(version.unit, last?.unit, facts.context)) return null;
+  const isRepair = ({ unit }: Marker): boolean => unit === version.unit && wasInstallBegun(version, facts);
+  const condition = unfinishedCondition(isRepair, facts) ?? "missing";
+  const { unit, proof, verifiedOn, secretsCommit } = version;
+  return {
+    unit,
+    proof,
+    verifiedOn,
+    secretsCommit,
+    node: facts.target.node,
+    isInstall: true,
+    condition,
+    drift: [],
+    isAdopted: false,
+    adopted: [],
+  };
+}
+
+/** Returns whether the node's unfinished marker belongs to an attempt at this version, according to its log. */
+function wasInstallBegun({ unit, proof }: VerifiedVersion, { target, seen, context }: TargetFacts): boolean {
+  const marker = seen.state?.markers.find((one) => one.unit === unit);
+  const events = context.observedState.rollouts.get(rolloutId(unit, proof.unit_digest)) ?? [];
+  if (marker === undefined || marker.result === "converged" || marker.digest === target.digest) return false;
+  const isStart = events.some(
+    (event) => event.event === "node-started" && event.node === target.node && event.run_id === marker.run_id,
+  );
+  return isStart && marker.digest !== marker.proved?.digest && foldRollout(events)?.commit === proof.commit;
+}
+
+/** Describes what an unfinished visit has left on the machine, or returns null if there is nothing. */
+function unfinishedCondition(
+  isRepair: (marker: Marker) => boolean,
+  { seen, line, context }: TargetFacts,
+): DeployedVersion["condition"] | null {
+  const unfinished = (seen.state?.markers ?? []).filter(
+    ({ unit, result, machine_id }) =>
+      line.has(unit) && (result === "begun" || result === "differs") && (machine_id ?? seen.machine) === seen.machine,
+  );
+  if (unfinished.some((one) => !isRepair(one) && !wasRolledBack(seen.node.name, one, context.observedState)))
+    return "partial";
+  const repair = unfinished.find(isRepair);
+  return repair === undefined ? null : repair.result === "begun" ? "interrupted" : "failed";
+}

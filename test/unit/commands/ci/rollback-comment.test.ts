@@ -1,0 +1,99 @@
+import { describe, expect, it } from "vitest";
+import { all, failsOn, PRODUCTION, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
+
+const ROLLBACK = '/rollcall rollback --reason "checkout is broken"';
+const ORDER = "rollout: { after: [role:api], max_unavailable: 1 }\n";
+const SERVICE = `  - { type: file, path: /etc/systemd/system/cart.service, content: "[Service]\\nExecStart=/bin/cart\\n" }
+  - { type: systemd_unit, name: cart.service, state: started, restart_on: ["file:/etc/cart"] }
+`;
+const ADDED = "  - { type: file, path: /etc/limit.conf, content: none }\n";
+const cart = (limit, added = "") => role("cart", { limit, more: `${added}${SERVICE}${ORDER}` });
+const limits = (team, nodes = PRODUCTION) => nodes.map((name) => valuesOn(team, name, "limit").join(""));
+
+async function badRelease(edits = cart("2"), options = {}, allowed = ["rollback"]) {
+  const team = await shop({ fleet: { github: { allow_comments: allowed } }, files: cart("1") });
+  const bad = await team.land(edits);
+  await team.command(bad, "/rollcall promote", options);
+  expect(limits(team)).not.toEqual(["111", "111"]);
+  return { team, bad };
+}
+
+async function rollBack(team, number, body = ROLLBACK, options = {}, exitCode = 0) {
+  const answer = await team.command(number, body, options);
+  expect(answer.exitCode, answer.reply).toBe(exitCode);
+  return answer;
+}
+
+describe("one comment restores production, and releases nothing else", () => {
+  it.each([
+    ["plainly", async () => {}],
+    ["in a freeze", (team, bad) => team.command(bad, '/rollcall freeze --reason "holidays"')],
+    ["while another change of the role waits", (team) => team.land(cart("2", ADDED))],
+    ["while a role before it waits", (team) => team.land(role("api", { limit: "5" }))],
+    ["while the next release waits", (team) => team.land(cart("3"))],
+  ])("%s", async (_, meanwhile) => {
+    const { team, bad } = await badRelease();
+    await meanwhile(team, bad);
+    await rollBack(team, bad);
+    expect(limits(team)).toEqual(["111", "111"]);
+    await team.reconcile({ isScheduled: true });
+    expect([limits(team), team.read("web-01", "/etc/limit.conf")]).toEqual([["111", "111"], undefined]);
+  });
+
+  it("after the rollout was canceled halfway", async () => {
+    const { team, bad } = await badRelease(cart("2"), { faults: [failsOn("web-02")] });
+    await team.command(bad, "/rollcall cancel");
+    await rollBack(team, bad);
+    expect(limits(team, [STAGING, ...PRODUCTION])).toEqual(["111", "111", "111"]);
+  });
+
+  it("with a second comment if a node is offline", async () => {
+    const { team, bad } = await badRelease();
+    const options = { faults: [{ node: "web-01", fault: "unreachable" }] };
+    const { reply } = await rollBack(team, bad, ROLLBACK, options, 1);
+    await rollBack(team, bad, /next: (\/rollcall rollback .*)/.exec(reply)[1], options, 4);
+    expect(limits(team)).toEqual(["121", "111"]);
+    await team.reconcile({ isScheduled: true });
+    expect(limits(team)).toEqual(["111", "111"]);
+  });
+
+  it("if the release added a file, and the prepared revert then changes no node", async () => {
+    const { team, bad } = await badRelease(cart("2", ADDED));
+    const { branch, reply } = await rollBack(team, bad);
+    expect([limits(team), team.read("web-01", "/etc/limit.conf")]).toEqual([["111", "111"], undefined]);
+    await team.reconcile({ isScheduled: true });
+    await team.audit();
+    const starts = () => [...team.nodes.values()].map((node) => node.starts);
+    const before = starts();
+    const revert = await team.openBranch(team.git.branches.get(branch));
+    expect(team.plan(revert)).toContain("ends the hold");
+    team.merge(revert);
+    expect(await team.reconcile()).toMatchObject({ exitCode: 0 });
+    expect(starts()).toEqual(before);
+  });
+});
+
+it("the roles of a pull request go back in reverse order", async () => {
+  const { team, bad } = await badRelease(all(cart("2"), role("api", { limit: "2" })));
+  await rollBack(team, bad, ROLLBACK, { faults: [failsOn("web-02")] }, 1);
+  expect(limits(team)).toEqual(["211", "221"]);
+  await rollBack(team, bad);
+  expect(limits(team)).toEqual(["111", "111"]);
+});
+
+it("a stage that runs a later version is named and left", async () => {
+  const { team, bad } = await badRelease();
+  await team.land(cart("3"));
+  expect((await rollBack(team, bad)).reply).toContain("staging already runs a later version");
+  expect(limits(team, [STAGING])).toEqual(["131"]);
+});
+
+it.each([
+  ["comment-not-allowed", ["restart"], ROLLBACK],
+  ["reason-missing", ["rollback"], "/rollcall rollback"],
+])("a comment is refused with %s", async (code, allowed, body) => {
+  const { team, bad } = await badRelease(cart("2"), {}, allowed);
+  expect((await rollBack(team, bad, body, {}, 2)).reply).toContain(code);
+  await team.reconcile();
+  expect(limits(team)).toEqual(["121", "121"]);
+});
