@@ -158,7 +158,12 @@ describe("signalAnswer", () => {
   ])("refuses %s", (_what, answer, code) => expect(answer).toMatchObject({ allowed: false, code }));
 
   it("suggests the right command when it refuses a signal", () => {
-    expect(ask(failed, "rollback")).toMatchObject({ advice: [{ do: "revert", unit: "role:edge" }] });
+    expect(ask(failed, "rollback")).toMatchObject({
+      advice: [
+        { do: "roll-back-role", unit: "role:edge" },
+        { do: "revert", unit: "role:edge" },
+      ],
+    });
     expect(ask(paused, "pause")).toMatchObject({ advice: [{ do: "resume", unit: "role:edge" }] });
     expect(ask(failed, "resume")).toMatchObject({ advice: [{ do: "retry", unit: "role:edge" }] });
   });
