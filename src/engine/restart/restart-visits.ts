@@ -75,6 +75,7 @@ export class RestartVisits extends Visits {
     this.checks.forget([node]);
     if (after === null || OUTCOMES[outcome.outcome].open) return { outcome, marker: null, newReport: null, drift: [] };
     this.checks.keep(after, run);
+    this.selfChecks.noteVisit(after, unit.id, null);
     return this.#result(unit, { target, marker: attempt.marker, isolation }, outcome, after, run);
   }
 

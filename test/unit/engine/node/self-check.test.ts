@@ -67,3 +67,10 @@ it("a self-check whose line is deleted ends with the run that releases it, and n
   expect(await sentBy(() => desk.audit())).toMatch(/^selfcheckrecord fence/);
   expect(await sentBy(() => desk.reconcile())).toBe("selfcheckforget all");
 });
+
+it("a reboot ends with a new list of all roles, which tells the self-check that the run is over", async () => {
+  const desk = await appliedFleet();
+  const sent = await sentBy(() => desk.restart(null, ["n1"]));
+  expect(sent).toMatch(/^selfcheckrecord fence/);
+  expect(sent).toMatch(/\/etc\/motd.*\/etc\/site/s);
+});
