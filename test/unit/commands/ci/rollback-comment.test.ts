@@ -59,7 +59,7 @@ describe("one comment restores production, and releases nothing else", () => {
 
   it("if the release added a file, and the prepared revert then changes no node", async () => {
     const { team, bad } = await badRelease(cart("2", ADDED));
-    const { branch, reply } = await rollBack(team, bad);
+    const { branch } = await rollBack(team, bad);
     expect([limits(team), team.read("web-01", "/etc/limit.conf")]).toEqual([["111", "111"], undefined]);
     await team.reconcile({ isScheduled: true });
     await team.audit();
