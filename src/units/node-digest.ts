@@ -62,7 +62,7 @@ export function digestWithoutSecretRevisions(resource: DeclaredResource, scope: 
   const body =
     secretRefsOf(resource).length === 0
       ? rendered.content?.sha256
-      : new TextDecoder().decode(rendered.content?.bytes());
+      : new TextDecoder().decode(rendered.content?.bytes() ?? new Uint8Array());
   return sha256Hex(withoutRevisions(`${fields}\n${body ?? ""}`));
 }
 
