@@ -12,4 +12,4 @@ roles:
   sshd:
     source: library
     ref: 0.4.0
-    sha256: 9f50acecf166068e7aec9073379984330706b5f16e37a35655bdfcbe6e48007d
+    sha256: 7496960c7e992b8d531020f1b8d49bc4589a9965bdf353e61fb4c942886e93f5

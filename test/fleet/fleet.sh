@@ -164,8 +164,9 @@ listening() { # its sshd has written its number, which it does once it listens; 
   local pid
   [[ ! -e $node/off ]] ||
     die "$id $name went off: $(cat "$node/off"; tail -n 2 "$node/console.log"); see $node/console.log"
-  read -r pid 2>/dev/null <"$node/pid" &&
-    [[ -e /proc/$pid/root/run/sshd.pid || -L /proc/$pid/root/run/systemd/units/invocation:ssh.socket ]]
+  read -r pid 2>/dev/null <"$node/pid" || return 1
+  [[ ! -e /proc/$pid/root/run/sshd.pid ]] || return 0
+  [[ -L /proc/$pid/root/etc/systemd/system/sockets.target.wants/ssh.socket ]] && grep -qs ':0016 0*:0000 0A' "/proc/$pid/net/tcp"{,6}
 }
 await() { # until ssh is served, and systemd has nothing left to start
   until_true $((60 + ${1:-0})) "$id $name has no sshd, see $node/console.log" listening

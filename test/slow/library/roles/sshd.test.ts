@@ -30,6 +30,12 @@ it("the socket follows ListenAddress, and returns to its own port without it", a
   expect(await server.sh(LISTENING)).toBe(before);
 });
 
+it("after a boot with the socket, the node is reachable and as declared", async () => {
+  await server.node.kill();
+  await server.node.start();
+  expect(await server.rollcall("check")).toMatchObject({ code: 0 });
+});
+
 it("an sshd that still accepts passwords is repaired", () =>
   server.repairs(
     loadEdited(FILE, "/^Password/s/no/yes/", `systemctl restart ssh; ${METHODS}`),
@@ -48,4 +54,11 @@ it("without the socket, a missing port is repaired, and a port from another file
     `rm ${other}`,
   );
   expect(await server.sh(LISTENING)).not.toContain("2200");
+});
+
+it("a repair restarts an sshd that has used up its start limit", async () => {
+  await server.sh(`mkdir -p /etc/systemd/system/ssh.service.d
+printf '[Unit]\\nStartLimitIntervalSec=1h\\nStartLimitBurst=1\\n' >/etc/systemd/system/ssh.service.d/limit.conf
+systemctl daemon-reload; systemctl reset-failed ssh`);
+  await server.repairs(loadEdited(FILE, "/2222/d", "systemctl restart ssh"), "listens on *:22, not", LISTENING);
 });
