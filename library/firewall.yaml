@@ -105,7 +105,7 @@ resources:
     id: rules-loaded
     unless: |
       nft --stateless list table inet firewall | cmp -s - /run/firewall/loaded &&
-        test -z "$(find /etc/firewall.nft -cnewer /run/firewall/loaded)" ||
+        test -z "$(find /etc/firewall.nft -newer /run/firewall/loaded)" ||
         { echo 'the loaded rules are not those of /etc/firewall.nft'; exit 1; }
     explain: true
     run: systemctl reload firewall.service

@@ -8,8 +8,8 @@ roles:
   firewall:
     source: library
     ref: 0.4.0
-    sha256: 6188a9ad9a7cfa5cac40882d2917d4cf1da08494553216904c821c776c40782d
+    sha256: b8f734ef7be6b9a550082a3e7c5729578ceea6de0f4512929f9c09f2543d6199
   sshd:
     source: library
     ref: 0.4.0
-    sha256: 7496960c7e992b8d531020f1b8d49bc4589a9965bdf353e61fb4c942886e93f5
+    sha256: f29b45adda1941eced3a3d0e0e749c67f9c2a25ea77ef396b75483d9e07a8935

@@ -114,5 +114,5 @@ function addTo(present: object | undefined, added: object): unknown {
 
 /** Returns a script that makes a program load an edited file, and then puts the file back. */
 export function loadEdited(path: string, expression: string, load: string): string {
-  return `cp -p ${path} /root/original; sed -i '${expression}' ${path}; ${load}; cp -p /root/original ${path}`;
+  return `cp -p ${path} /root/original; sed -i '${expression}' ${path}; ${load}; sleep 0.1; cp /root/original ${path}`;
 }

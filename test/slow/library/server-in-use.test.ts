@@ -55,5 +55,9 @@ it("firewall carries over the rules of ufw with their sources, and can then repl
   expect(await server.sh("nft list table inet firewall | grep 5432")).toBe(
     `ip saddr ${server.fleet.addressOf(server.fleet.client)} tcp dport 5432 accept`,
   );
+});
+
+it("an audit finds no drift after hard links, such as those of a rollback, have renewed the files' ctime", async () => {
+  await server.sh("cp -al /etc/firewall.nft /etc/ssh/sshd_config.d /etc/postgresql /etc/docker /root");
   expect(await server.rollcall("audit")).toMatchObject({ code: 0 });
 });

@@ -21,7 +21,7 @@ it("ports in use are printed, and are closed only on request", async () => {
 
 it("rules from an earlier file are reported and repaired", () =>
   server.repairs(
-    loadEdited("/etc/firewall.nft", "s/dport 80/dport 81/", "systemctl reload firewall; sleep 0.1"),
+    loadEdited("/etc/firewall.nft", "s/dport 80/dport 81/", "systemctl reload firewall"),
     "the loaded rules are not those",
     "nft list table inet firewall",
   ));
