@@ -38,6 +38,13 @@ export interface VisitCommand {
   readonly nodes?: readonly string[];
 }
 
+/** Replaces the freeze with one that has these terms. */
+export interface FreezeCommand {
+  readonly do: "freeze";
+  readonly until: string | null;
+  readonly except: readonly string[];
+}
+
 /** A command that edits a node's file. It fails if `generation` is no longer the current one. */
 export type NodeEditCommand = { readonly node: string; readonly generation?: number } & (
   | { readonly do: "mark-down" | "mark-up" | "enable" | "adopt" }
@@ -53,6 +60,7 @@ type Action =
   | { readonly do: "reconcile"; readonly override?: ReconcileOverride }
   | { readonly do: "unfreeze" | "show-board" | "revert-commit" | "create-parcel" | "accept" }
   | { readonly do: "revert" | "withdraw" | "show-status" | "list-nodes"; readonly unit: string }
+  | FreezeCommand
   | { readonly do: "show-node"; readonly node: string }
   | { readonly do: "bump"; readonly command: string }
   /** A command that is the same for every reader, such as one of git's. */
@@ -111,6 +119,8 @@ function formatAction(action: Action): string {
       return action.override === undefined
         ? command("reconcile")
         : command(`reconcile --${action.override}`, REASON_FLAG);
+    case "freeze":
+      return command(...freezeWords(action));
     case "unfreeze":
       return command("unfreeze");
     case "show-board":
@@ -138,6 +148,11 @@ function formatAction(action: Action): string {
     default:
       return "node" in action ? formatNodeEdit(action) : command("rollout", ...rolloutWords(action));
   }
+}
+
+export function freezeWords({ until, except }: FreezeCommand): readonly string[] {
+  const end = until === null ? [] : ["--until", until.replace(/\.\d+Z$/, "Z")];
+  return ["freeze", REASON_FLAG, ...end, "--except", ...except];
 }
 
 /** Returns the action and its arguments, which are the same on the command line and in a comment. */

@@ -1,5 +1,6 @@
 import { formatTimestamp } from "../kit/format-timestamp.ts";
 import { abbreviateList } from "../kit/text.ts";
+import type { FreezeCommand } from "../model/next-step.ts";
 import { FREEZES_FILE } from "../model/observed/observed-layout.ts";
 import { restartedRoleOf } from "../model/restart-unit.ts";
 import { unitId } from "../model/unit.ts";
@@ -35,6 +36,14 @@ export function activeFreeze(
 export function isExceptedFromFreeze({ except }: Pick<Freeze, "except">, unit: string): boolean {
   const restarted = restartedRoleOf(unit);
   return except.includes(unit) || (restarted !== null && except.includes(unitId("role", restarted)));
+}
+
+/** Returns the command that lets further units pass. A freeze replaces the last one, so it repeats the end and the exceptions. */
+export function exceptionStep(
+  { until, except }: Pick<Freeze, "until" | "except">,
+  units: readonly string[],
+): FreezeCommand {
+  return { do: "freeze", until, except: [...new Set([...except, ...units])] };
 }
 
 /** Returns a sentence such as `the fleet is frozen by alice until 2027-01-04 08:00 UTC: holidays`. It is not escaped. */

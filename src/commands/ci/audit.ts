@@ -34,7 +34,7 @@ export async function runCiAudit(ports: CiAuditPorts): Promise<CommandResult> {
   if (answer.exitCode !== EXIT.ok) {
     const text =
       answer.exitCode === EXIT.failed
-        ? "nodes have drifted, are out of service, or have a failed job"
+        ? "nodes have drifted, grant revoked access, are out of service, or have a failed job"
         : "the audit is incomplete: some nodes were not checked";
     run.annotate({ level: "error", title: "rollcall audit", text });
   }

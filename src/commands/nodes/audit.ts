@@ -23,8 +23,8 @@ import type { Selection } from "./selectors.ts";
 export type AuditPorts = NodePorts & Pick<Ports, "store" | "recheck">;
 
 /**
- * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift, a failed job or an
- * overdue certificate, 3 for drift that could not be recorded, and 4 if a node was not checked or the state is damaged.
+ * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift, revoked access, a failed job
+ * or an overdue certificate, 3 for drift that could not be recorded, and 4 if a node was not checked or the state is damaged.
  */
 export async function runAudit(
   ports: AuditPorts,
@@ -74,7 +74,7 @@ export async function runAudit(
 function auditNotification(view: FinishedAudit["view"], exitCode: number, { runId, clock }: RunContext): Notification {
   const { outcomes, corrective, unread, drained, failedJobs, behind, certificates } = view;
   const problems = [
-    ...[...drained, ...failedJobs, ...behind].map(({ node, detail }) => `${node}: ${detail}`),
+    ...[...view.revoked, ...drained, ...failedJobs, ...behind].map(({ node, detail }) => `${node}: ${detail}`),
     ...certificates
       .filter(({ overdue }) => overdue)
       .map(({ node, name }) => `${node}: the certificate ${name} was not renewed`),
@@ -133,7 +133,7 @@ function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): numbe
   const { corrective, intentional, hadObservedState, recorded, damaged } = result;
   // Without earlier observed state, drift cannot be distinguished from a pending change, so both count.
   const drift =
-    [corrective, result.drained, result.failedJobs, result.behind].some(({ length }) => length > 0) ||
+    [corrective, result.revoked, result.drained, result.failedJobs, result.behind].some(({ length }) => length > 0) ||
     (!hadObservedState && intentional.length > 0);
   if (drift && recorded.ok === false) return EXIT.unreported;
   // Damaged files on `observed-live` are ignored because this audit has rewritten them.

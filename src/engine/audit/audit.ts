@@ -9,6 +9,7 @@ import type { LockHolder } from "../../model/observed/lock-record.ts";
 import type { Heartbeat, NodeReport } from "../../model/observed/node-record.ts";
 import type { PendingUpdates } from "../../model/observed/pending-updates.ts";
 import { ownerOf } from "../../model/unit.ts";
+import { activeFreeze } from "../../observed/freeze.ts";
 import { mergedReport } from "../../observed/merge-report.ts";
 import { nextHeartbeat } from "../../observed/next-heartbeat.ts";
 import { EMPTY_OBSERVED_STATE, type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
@@ -36,6 +37,7 @@ import { type FailedJob, findFailedAgents, findFailedJobs } from "../../plan/sta
 import { driftIgnoreMatcher } from "../../plan/status/ignored-drift.ts";
 import { differingImages } from "../../plan/status/image-versions.ts";
 import type { NodeWarning } from "../../plan/status/node-warnings.ts";
+import { findRevokedAccess, type RevokedAccess, revocationSteps } from "../../plan/status/revoked-access.ts";
 import { findNodesBehind, type NodeBehind } from "../../plan/upgrades/nodes-behind.ts";
 import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
@@ -65,7 +67,7 @@ export interface AuditResult extends AuditFindings {
   readonly verdicts: readonly RecheckedDownNode[];
   /** The status of each unit after the audit, in rollout order, as the board will show it. */
   readonly units: readonly (UnitStatus & { readonly unit: string })[];
-  /** The commands that restore the deployed versions of waiting nodes. */
+  /** The commands that complete revocations, and that restore the deployed versions of waiting nodes. */
   readonly repairSteps: Advice;
   /** The certificates of the nodes that answered. */
   readonly certificates: readonly CertificateStatus[];
@@ -74,6 +76,7 @@ export interface AuditResult extends AuditFindings {
   /** The audited nodes that a run has taken out of service and not put back. */
   readonly drained: readonly (DrainCause & { readonly unit: string })[];
   readonly failedJobs: readonly FailedJob[];
+  readonly revoked: readonly RevokedAccess[];
   readonly behind: readonly NodeBehind[];
   /** The nodes that run another image under a tag than others do. */
   readonly differingImages: readonly NodeWarning[];
@@ -154,10 +157,16 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const { units } = currentPlan(scope.state, seen, run.clock.now());
   const compared = withoutExcludedFindings({ reports, outcomes }, scope.state, run.clock.now());
   const drifted = new Set(found.corrective.map(({ node }) => node));
+  const checked = observations.flatMap((one) => (one.kind === "observed" ? one.observed : []));
+  const revoked = findRevokedAccess(checked, found.intentional);
   return {
     ...compared,
     outcomes: compared.outcomes.map((one) => (drifted.has(one.node) ? { ...one, outcome: "drift" } : one)),
-    repairSteps: units.flatMap((plan) => repairAdvice(plan)?.advice ?? []),
+    revoked,
+    repairSteps: [
+      ...revocationSteps(revoked, units, activeFreeze(observedState, run.clock.now())),
+      ...units.flatMap((plan) => repairAdvice(plan)?.advice ?? []),
+    ],
     ...findings,
     atWork: all.flatMap(({ node }) => busy.get(node.name) ?? []),
     verdicts,

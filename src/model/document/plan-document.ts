@@ -210,6 +210,8 @@ const plannedUnit = z.strictObject({
   pending: z.array(z.strictObject({ node: name, reason: label, detail: storedMessage })),
   /** The units that are applied before this one on a shared node. */
   after: z.array(unitIdSchema),
+  /** The unfinished units that must come first, each with the nodes that wait for it. Absent if there are none. */
+  awaited: z.array(z.strictObject({ unit: unitIdSchema, nodes: names })).optional(),
   /** What the change can break before any result is known. */
   blast_radius: z.strictObject({
     nodes: names,

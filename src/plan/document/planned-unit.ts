@@ -66,7 +66,7 @@ export interface UnitContext {
 }
 
 export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
-  const { unit, next, rollout } = plan;
+  const { unit, next, rollout, awaited = [] } = plan;
   const hours = rolloutHoursOf(unit);
   const attempts = attemptedWaves(plan);
   const attempted = new Set(attempts.flat());
@@ -114,6 +114,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     left_out: next.kind === "start" ? [...next.leftOut] : [],
     pending: pendingOf(plan, new Set(reviewedNodes(plan))),
     after: context.order.filter((one) => before.has(one) && !isBeside(one)),
+    ...(awaited.length > 0 && { awaited: awaited.map((one) => ({ unit: one.unit, nodes: [...one.nodes] })) }),
     blast_radius: { ...blastRadius(waves, groups, context.healthy), reboots: unit.reboot !== "never" },
     rollback: {
       ...rollbackOf(unit, changesOnlyValues(plan, context) ? "COMMIT" : unit.id),

@@ -68,6 +68,11 @@ export interface PlanOptions {
   readonly readFirst?: ReadonlySet<string>;
 }
 
+export interface AwaitedUnit {
+  readonly unit: string;
+  readonly nodes: readonly string[];
+}
+
 export interface UndeclaredRollout {
   readonly id: string;
   readonly unit: string;
@@ -97,6 +102,8 @@ export interface UnitPlan {
   readonly proved: readonly NodeTraits[];
   /** The units that required this one on the nodes it is leaving, and so must be removed first. */
   readonly after: ReadonlySet<string>;
+  /** The other units that must come first, each with the nodes of this one that wait for it, also in closed stages. */
+  readonly awaited?: readonly AwaitedUnit[];
   /** The nodes that a run must read before it acts on this plan. */
   readonly unread: readonly string[];
   /** The nodes that applied this version, but whose last check does not show whether they still match it. */

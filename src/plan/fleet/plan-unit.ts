@@ -23,6 +23,7 @@ import type { Hold } from "../waves/hold.ts";
 import type { ChangeInput } from "../waves/plan-change.ts";
 import { planStages } from "../waves/plan-stages.ts";
 import { purposeOf } from "../waves/purpose.ts";
+import { listAwaitedUnits } from "./awaited-units.ts";
 import type { BlockersByNode } from "./blocked-units.ts";
 import { dueTargets, excludedTarget } from "./due-targets.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
@@ -114,6 +115,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     proved,
     asked: options.nodes === undefined ? null : planSelectedNodes(next, options.nodes, due),
     after: requiringOf(unit, all, context),
+    ...(blockers.size > 0 && { awaited: listAwaitedUnits(unit.id, blockers) }),
     stages,
     packageLists: packageLists(unit, stages, context.staging),
     uncompared: unit.targets

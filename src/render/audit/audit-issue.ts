@@ -53,6 +53,7 @@ export function needsAuditIssue(view: AuditView): boolean {
   const { corrective, intentional, hadObservedState, unreachable, verdicts, damaged, unread, nothing } = view;
   return (
     corrective.length > 0 ||
+    (view.revoked?.length ?? 0) > 0 ||
     view.drained.length > 0 ||
     view.failedJobs.length > 0 ||
     (view.behind?.length ?? 0) > 0 ||
@@ -71,7 +72,9 @@ export function auditTitle(view: AuditView): string {
   const drained = new Set(view.drained.map(({ node }) => node)).size;
   const behind = new Set(view.behind?.map(({ node }) => node)).size;
   const overdue = overdueCertificates(view).length;
+  const revoked = new Set(view.revoked?.map(({ node }) => node)).size;
   const parts = [
+    ...(revoked === 0 ? [] : [`revoked access still works on ${plural(revoked, "node")}`]),
     ...(drained === 0 ? [] : [`${plural(drained, "node")} out of service`]),
     ...(view.failedJobs.length === 0 ? [] : [plural(view.failedJobs.length, "failed job")]),
     ...(behind === 0 ? [] : [`${plural(behind, "node")} behind on upgrades`]),
@@ -129,6 +132,12 @@ function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext,
     ...(recorded.ok === false
       ? ["", `> [!WARNING]\n> Not recorded: **${recorded.code}** ${text(recorded.message)}. ${text(recorded.hint)}`]
       : []),
+    ...section(
+      "Revoked access that still works",
+      view.revoked ?? [],
+      detail,
+      (one) => `${markdownCode(one.node)} ${markdownCode(one.unit)}: ${text(one.detail)}`,
+    ),
     ...section(
       "Out of service",
       view.drained,

@@ -14,6 +14,7 @@ import type { CertificateStatus } from "../../plan/status/certificate-status.ts"
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import type { FailedJob } from "../../plan/status/failed-jobs.ts";
 import { type NodeWarning, nodeWarnings } from "../../plan/status/node-warnings.ts";
+import type { RevokedAccess } from "../../plan/status/revoked-access.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import type { NodeBehind } from "../../plan/upgrades/nodes-behind.ts";
@@ -39,6 +40,7 @@ export interface AuditView extends AuditFindings {
   readonly units: readonly { readonly unit: string; readonly standing: UnitStatusCode; readonly advice: Advice }[];
   readonly drained: readonly { readonly node: string; readonly unit: string; readonly detail: string }[];
   readonly failedJobs: readonly FailedJob[];
+  readonly revoked?: readonly RevokedAccess[];
   readonly behind?: readonly NodeBehind[];
   readonly differingImages?: readonly NodeWarning[];
   readonly repairSteps: Advice;
@@ -70,6 +72,12 @@ interface VerdictView {
 export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Paint): string {
   const { failed, waiting } = splitByRollout(view);
   const sections = [
+    section(
+      paint.red("revoked access that still works"),
+      view.revoked ?? [],
+      ({ node, unit, detail }) => [node, unit, escapeUnprintable(detail)],
+      paint,
+    ),
     section(paint.red("out of service"), view.drained, ({ node, unit, detail }) => [node, unit, detail], paint),
     section(
       paint.red("failed jobs"),
@@ -228,7 +236,7 @@ function ignoreRow({ host, resource, reason, until }: IgnoredDrift): string[] {
 }
 
 function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
-  const { recorded, outcomes, unread, nothing, corrective, behind = [] } = view;
+  const { recorded, outcomes, unread, nothing, corrective, behind = [], revoked = [] } = view;
   const { failed, waiting } = splitByRollout(view);
   const recordingLines =
     recorded.ok === true
@@ -242,6 +250,7 @@ function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
   const overdue = view.certificates.filter((one) => one.overdue);
   const parts = [
     `${outcomes.filter(({ outcome }) => outcome === "converged").length} as declared`,
+    ...(revoked.length === 0 ? [] : [`${nodesOf(revoked)} with revoked access that still works`]),
     ...(view.drained.length === 0 ? [] : [`${nodesOf(view.drained)} out of service`]),
     ...(view.failedJobs.length === 0 ? [] : [`${nodesOf(view.failedJobs)} with a failed job`]),
     ...(behind.length === 0 ? [] : [`${nodesOf(behind)} behind on upgrades`]),

@@ -1,5 +1,6 @@
 import {
   adviceOf,
+  freezeWords,
   type Hint,
   leadOf,
   type NextStep,
@@ -60,6 +61,8 @@ function onGitHub(step: NextStep): readonly Part[] {
       return step.override === undefined
         ? [comment("reconcile")]
         : [`start reconcile.yml under Actions with a reason in ${INPUTS[step.override]}`];
+    case "freeze":
+      return [comment(...freezeWords(step))];
     case "accept":
     case "unfreeze":
       return [comment(step.do)];

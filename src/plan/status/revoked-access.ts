@@ -1,0 +1,67 @@
+import type { Advice } from "../../model/next-step.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { itemName } from "../../model/node/resource-name.ts";
+import { exceptionStep, type Freeze, isExceptedFromFreeze } from "../../observed/freeze.ts";
+import { resourceType } from "../../resources/index.ts";
+import type { DriftEntry } from "../drift/drift.ts";
+import type { UnitPlan } from "../fleet/fleet-plan.ts";
+import { unitAdvice } from "../fleet/unit-advice.ts";
+import { revokesAccess } from "../isolation/revokes-access.ts";
+import type { NodeFinding } from "./excluded-findings.ts";
+
+/** Access that main has revoked and a node still grants. Unlike other changes that wait, it fails the audit. */
+export interface RevokedAccess {
+  readonly node: string;
+  readonly unit: string;
+  readonly detail: string;
+}
+
+interface CheckedNode {
+  readonly entries: readonly DriftEntry[];
+  readonly facts: NodeFacts;
+}
+
+/** Returns those of the `pending` changes that take access away. */
+export function findRevokedAccess(
+  nodes: readonly CheckedNode[],
+  pending: readonly NodeFinding[],
+): readonly RevokedAccess[] {
+  const keyOf = (node: string, { role, resource }: Pick<NodeFinding["item"], "role" | "resource">): string =>
+    `${node} ${role} ${resource.id}`;
+  const revoking = new Set(
+    nodes.flatMap(({ entries, facts }) =>
+      entries.filter((entry) => isCertainRevocation(entry, facts)).map(({ item }) => keyOf(item.host, item)),
+    ),
+  );
+  return pending
+    .filter(({ node, item }) => revoking.has(keyOf(node, item)))
+    .map(({ node, unit, item }) => ({ node, unit, detail: `${itemName(item)} still grants revoked access` }));
+}
+
+/** An edited file or another login shell may take nothing away, and an alarm must not be a guess. */
+function isCertainRevocation(entry: DriftEntry, facts: NodeFacts): boolean {
+  if (!revokesAccess(entry)) return false;
+  const {
+    resource: { spec },
+    finding,
+  } = entry;
+  const { access, removal } = resourceType(spec.type);
+  if (removal(spec) === null) return access?.admitsLogin(spec, facts) ?? true;
+  if (access === undefined) return false;
+  if ("shell" in spec && /\/(nologin|false)$/.test(String(spec.shell))) return access.admitsLogin(spec, facts);
+  const reasons = finding.reasons.filter((reason) => reason !== "shell");
+  return revokesAccess({ ...entry, finding: { ...finding, reasons } });
+}
+
+/** Returns the commands that bring the revocations to their nodes, and leave a freeze in force for everything else. */
+export function revocationSteps(
+  revoked: readonly RevokedAccess[],
+  plans: readonly UnitPlan[],
+  freeze: Freeze | null,
+): Advice {
+  const own = plans.filter(({ unit }) => revoked.some((one) => one.unit === unit.id));
+  const needed = own.flatMap(({ unit, awaited = [] }) => [unit.id, ...awaited.map((one) => one.unit)]);
+  if (freeze !== null && !needed.every((unit) => isExceptedFromFreeze(freeze, unit)))
+    return [exceptionStep(freeze, needed)];
+  return own.flatMap((plan) => unitAdvice(plan).steps.slice(0, 1));
+}
