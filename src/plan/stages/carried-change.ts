@@ -6,6 +6,7 @@ import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { Proof } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
@@ -77,10 +78,12 @@ function declaredLines({ spec, content }: DeclaredResource, variables: readonly 
   const text = content === null || content.size > MAX_TEXT_BYTES ? undefined : decodeUtf8(content.bytes());
   const read = variables.filter(([name]) => text?.includes(`vars.${name}`));
   const keys = Object.entries(spec).filter(([key]) => key !== "content" || content === null);
-  return [
+  const lines = [
     ...[...keys, ...read].flatMap(([key, value]) =>
       (Array.isArray(value) ? value : [value]).map((member) => JSON.stringify([key, member])),
     ),
     ...(text?.split("\n") ?? (content === null ? [] : [content.sha256])),
   ];
+  // A removal repeats the type and path of what it removes, but contains nothing of the change that added it.
+  return resourceType(spec.type).removal(spec) === null ? lines.map((line) => `removal ${line}`) : lines;
 }
