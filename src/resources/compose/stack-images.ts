@@ -38,7 +38,7 @@ export function stackImages(
     sources,
     rest: stableJson({ written, settings, others, variables: [...variables.keys()] }),
     services: model.services.map((service) =>
-      imageOf(service, composeMap(definitions[service.name]), project, sources),
+      imageOf(service, composeMap(definitions[service.name]), project, sources, spec.holds_data !== undefined),
     ),
   };
 }
@@ -48,11 +48,13 @@ function imageOf(
   definition: ComposeMap,
   { value, directory }: Project,
   sources: readonly string[],
+  isDataDeclared: boolean,
 ): ServiceImage {
   const { name, image, isJob, holdsData, sharesWith, mounts } = service;
   const { test, disable } = composeMap(definition.healthcheck);
   const [probe = "NONE"] = composeList(test).map(asText);
   const paths = mounts.filter(({ kind }) => kind === "path" || kind === "shipped");
+  const writable = mounts.filter(({ kind, isWritable }) => isWritable && kind !== "shipped");
   const risks = [
     // A published port lets others reach the container, and gives the container nothing.
     ...privilegesOf({ ...definition, ports: null }, value).map((one) => `has ${one}`),
@@ -63,6 +65,7 @@ function imageOf(
     }),
     ...(isJob ? ["is a job"] : []),
     ...(holdsData ? ["holds data"] : []),
+    ...(isDataDeclared ? [] : writable.map(({ target }) => `may hold data in ${target}; set holds_data`)),
   ];
   return { name, image, risks, mounts, hasHealthCheck: probe !== "NONE" && !isTrue(disable) };
 }

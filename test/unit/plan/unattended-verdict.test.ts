@@ -34,7 +34,10 @@ function judge(before: StackText, after: StackText) {
 }
 
 it.each<[string, Stack]>([
-  ["in the Compose file", (v) => stack(tagged(v, { ports: ["80:80"], volumes: ["./data:/data"] }))],
+  [
+    "in the Compose file",
+    (v) => stack(tagged(v, { ports: ["80:80"], volumes: ["./data:/data"] }), { stack: { holds_data: [] } }),
+  ],
   ["in a variable of the stack", (v) => stack(tagged("v${TAG}-alpine"), { stack: { env: { TAG: v } } })],
   ["in a variable of the role", (v) => stack(tagged("{{ tag }}"), jinja({ tag: `v${v}` }))],
   ["behind an anchor", (v) => anchored(v)],
@@ -71,13 +74,18 @@ it.each<[string, Stack]>([
   ["has network_mode host", (v) => stack(tagged(v, { network_mode: "host" }))],
   ["mounts /srv/other, which", (v) => stack(tagged(v, { volumes: ["../other:/data:ro"] }))],
   ["mounts /opt, which", (v) => stack(tagged(v, { volumes: ["data:/data"] }), {}, volume)],
-  ["mounts /etc/cron.d", (v) => stack(tagged(v, { volumes: ["./cron.d:/data"] }), { stack: { path: "/etc" } })],
+  [
+    "mounts /etc/cron.d",
+    (v) => stack(tagged(v, { volumes: ["./cron.d:/data"] }), { stack: { path: "/etc", holds_data: [] } }),
+  ],
   ["can rewrite its Compose files", (v) => stack(tagged(v, { volumes: [".:/data"] }))],
   [
     "shares namespaces or volumes with db",
     (v) => stack(tagged(v, { volumes_from: ["db"] }), {}, {}, { db: service("db:1") }),
   ],
   ["is a job", (v) => stack(tagged(v, { restart: "no" }), { stack: { jobs: ["app"] } })],
+  ["may hold data in /data", (v) => stack(tagged(v, { volumes: ["data:/data"] }), {}, { volumes: { data: {} } })],
+  ["may hold data in /data", (v) => stack(tagged(v, { volumes: ["./data:/data"] }))],
   ["holds data", (v) => stack({ image: `postgres:${v}` })],
   ["has no healthcheck", (v) => stack(tagged(v, { healthcheck: { test: ["NONE"] } }))],
   ["has no healthcheck", (v) => stack(tagged(v, { healthcheck: { test: "/ready", disable: true } }))],
