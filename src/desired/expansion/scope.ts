@@ -24,6 +24,7 @@ import {
   expansionErrorAt,
   type SourceOrigin,
 } from "./expansion-error.ts";
+import { nodeSecretHint } from "./node-secret-hint.ts";
 import type { TemplateRenderer } from "./renderer.ts";
 
 /** A file that defines `vars`: a role, fleet.yaml, a group or a node. */
@@ -46,6 +47,7 @@ export class VariableScope {
   readonly #tracer: TextTracer;
   readonly #node: NodeFile;
   readonly #layers: readonly VariableLayer[];
+  readonly #fleetLayers: readonly VariableLayer[];
   readonly #renderer: TemplateRenderer;
   readonly #isPeer: boolean;
   readonly #values = new Map<string, TemplateValue | ExpansionError>();
@@ -64,6 +66,7 @@ export class VariableScope {
   ) {
     this.#node = node;
     this.#layers = layers;
+    this.#fleetLayers = fleetLayers;
     this.#renderer = renderer;
     this.#isPeer = isPeer;
     this.#tracer = new TextTracer(
@@ -298,7 +301,10 @@ export class VariableScope {
     if (cause instanceof ExpansionError) return cause;
     const hint =
       fact === undefined
-        ? didYouMean(name, cause === undefined ? this.names : [], error.hint)
+        ? (nodeSecretHint(
+            name,
+            this.#fleetLayers.map(({ value }) => value.vars),
+          ) ?? didYouMean(name, cause === undefined ? this.names.filter((one) => one !== name) : [], error.hint))
         : `The facts are ${FACT_NAMES.join(", ")}.`;
     return expansionErrorAt(origin, { code, message, hint }, place);
   }
