@@ -20,6 +20,7 @@ jobs:
       # For the record alone.
       contents: write
       issues: write
+      pull-requests: read
     steps:
       - name: Check out the controller, from the default branch
         uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

@@ -158,6 +158,7 @@ function setupIn(text: string): WorkflowSetup | null {
     judgesUnattended: reports.includes("statuses"),
     rehearsesOnArm,
     isBefore04: /^0\.[0-3]\./.test(version) && !/--after-cancel|--overlapping/.test(text),
+    isBefore05: /^0\.[0-4]\./.test(version) && !/, rollcall reconcile\]|pull-requests: read/.test(text),
     postsForEveryBot: /^0\.[0-4]\./.test(version) && text.includes(EVERY_BOT),
   };
 }

@@ -31,7 +31,7 @@ jobs:
     permissions:
       # For the record alone.
       contents: write
-      issues: write${idTokenPermission(setup)}
+      issues: write${setup.isBefore05 ? "" : "\n      pull-requests: read"}${idTokenPermission(setup)}
     steps:
 ${pushingCheckoutSteps(setup)}
 ${actionStep(setup, {

@@ -25,6 +25,14 @@ const MAY_BE_COMMAND = `contains(github.event.comment.body, '/rollcall') && (${[
 export const EVERY_BOT = "endsWith(github.event.workflow_run.actor.login, '[bot]')";
 const ONLY_READ_ONLY_BOT = `github.event.workflow_run.actor.login == '${READ_ONLY_BOT}'`;
 
+const AFTER_PUSH = "github.event_name == 'push'";
+const AFTER_RUN = "github.event.workflow_run.name == 'rollcall reconcile'";
+
+/** A run can finish the rollout that keeps the status of a bot's pull request pending. */
+function replansAfterRuns({ judgesUnattended, isBefore05 }: WorkflowSetup): boolean {
+  return judgesUnattended === true && !isBefore05;
+}
+
 export const commentWorkflow = (setup: WorkflowSetup): string => `name: rollcall comment
 # Commands in comments, and the plan comments that a pull request's own run cannot write. All jobs run the default branch's
 # code; what people wrote is data in files that the event brought.
@@ -32,7 +40,7 @@ on:
   issue_comment:
     types: [created]
   workflow_run:
-    workflows: [rollcall pull request]
+    workflows: [rollcall pull request${replansAfterRuns(setup) ? ", rollcall reconcile" : ""}]
     types: [completed]
 ${setup.isBefore04 ? "" : pushTrigger(setup)}
 permissions: {}
@@ -118,7 +126,7 @@ const overlappingJob = (
   setup: WorkflowSetup,
 ): string => `  # Plans the open pull requests again that change the same units as a merge, so that their reviewers see the combined result.
   overlapping:
-    if: ${githubExpression("github.event_name == 'push'")}
+    if: ${githubExpression(replansAfterRuns(setup) ? `${AFTER_PUSH} || ${AFTER_RUN}` : AFTER_PUSH)}
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

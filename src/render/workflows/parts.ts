@@ -5,6 +5,8 @@ import type { ScheduleInterval } from "./schedule.ts";
 export interface WorkflowSetup {
   /** Leaves out the steps that version 0.4.0 added, so that they can be merged into an edited older file. */
   readonly isBefore04?: boolean;
+  /** Leaves out the trigger and the permission that version 0.5.0 added, for the same reason. */
+  readonly isBefore05?: boolean;
   /** Keeps the earlier condition of the job `fork`, so that the new one can be merged into an edited older file. */
   readonly postsForEveryBot?: boolean;
   readonly controller: ActionSource;

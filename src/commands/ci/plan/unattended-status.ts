@@ -65,6 +65,6 @@ async function findObstacle(
   return foreign === undefined ? null : `${foreign.id.slice(0, 7)} is not a verified commit of ${author}`;
 }
 
-function isSameLogin(one: string, other: string | null): boolean {
+export function isSameLogin(one: string, other: string | null): boolean {
   return one.toLowerCase() === other?.toLowerCase();
 }

@@ -86,7 +86,7 @@ describe("the security check of the generated workflows", () => {
     [
       "write-all in a job",
       "audit",
-      /permissions:\n\s+# For.*\n\s+contents: write\n\s+issues: write/,
+      /permissions:\n\s+# For.*\n\s+contents: write\n\s+issues: write\n\s+pull-requests: read/,
       "permissions: write-all",
     ],
     ["one permission more", "comment", "actions: write", "actions: write\n      id-token: write"],

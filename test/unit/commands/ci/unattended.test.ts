@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { runCiReplan } from "../../../../src/commands/ci/plan/replan-overlaps.ts";
 import { all, failsOn, PRODUCTION, role, STAGING, settings, shop } from "../../../support/github/team/shop.ts";
 import type { Team } from "../../../support/github/team/team.ts";
 
@@ -82,6 +83,20 @@ it("a green status turns pending when another merge leaves a change of its role 
   team.merge(await team.open(image("1.4", "root")));
   await team.replan();
   expect(statusOf(team, number)).toEqual(pending("an earlier change of role:cart is unfinished"));
+});
+
+it("a pending status turns green after the run that finishes the earlier change, and idle runs plan nothing", async () => {
+  const team = await stackTeam();
+  await team.land(image("1.5"), { isCanceled: () => true });
+  const number = await team.open(image("1.6"), BOT);
+  await team.open(image("1.7"));
+  expect(statusOf(team, number)).toEqual(pending("is unfinished"));
+  const event = { workflow_run: { head_sha: team.git.main, head_branch: "main", head_repository: null } };
+  for (const planned of [[number], []]) {
+    await team.reconcile({ isScheduled: true });
+    expect((await runCiReplan(team.job("workflow_run", event), null)).document).toMatchObject({ planned });
+    expect(statusOf(team, number)).toContain("success");
+  }
 });
 
 it("stays pending if it would overwrite a hand edit, or would not be rolled back", async () => {
