@@ -9,6 +9,7 @@ import {
   closedAuditIssueBody,
   needsAuditIssue,
 } from "../../render/audit/audit-issue.ts";
+import { isUnhealthy } from "../../render/audit/suspects.ts";
 import { renderBoardPage } from "../../render/page/page.ts";
 import { pageView } from "../../render/page/page-view.ts";
 import { reportProblemJson } from "../json/ci.ts";
@@ -18,10 +19,12 @@ import { WHOLE_FLEET } from "../nodes/selectors.ts";
 import { type RecordedFleet, readBoard } from "../plan/read-board.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT } from "../result.ts";
+import { findSuspects } from "./audit-suspects.ts";
 import { GitHubReporter, reportProblemLines } from "./github-reporter.ts";
 import { AUDIT_ISSUE, IssueSync } from "./issue-sync.ts";
+import { MergeHistory, WITHOUT_GITHUB } from "./status/merge-history.ts";
 
-type CiAuditPorts = AuditPorts & Pick<Ports, "run" | "forge" | "forgeProblem" | "clock">;
+type CiAuditPorts = AuditPorts & Pick<Ports, "run" | "forge" | "forgeProblem" | "clock" | "history">;
 
 /**
  * Runs `ci audit`, which keeps one GitHub issue open while the audit has findings. Exit codes are those of `audit`, and
@@ -55,7 +58,10 @@ async function reportAudit(
   const fleet = "exitCode" in read ? null : read;
   if (fleet !== null) await saveBoardPage(ports, fleet, context);
   const keepOffers = fleet === null ? new Map() : await findKeepOffers(ports.repository, fleet, view.corrective);
-  const frame = { run: run.url, at: clock.now(), exitCode: answer.exitCode, keepOffers };
+  const main = view.corrective.some(isUnhealthy) ? await ports.repository.main() : null;
+  const merges = main && new MergeHistory({ ...ports, forge: ports.forge ?? WITHOUT_GITHUB }, main);
+  const suspects = merges && fleet ? await findSuspects(merges, fleet.observedState, view.corrective) : [];
+  const frame = { run: run.url, at: clock.now(), exitCode: answer.exitCode, keepOffers, suspects };
   await run.summary(redact(auditIssue(view, frame, SUMMARY_LIMIT / 4)));
   const alert = needsAuditIssue(view);
   const reported = ofMain && (await syncAuditIssue());
@@ -77,7 +83,10 @@ async function reportAudit(
   async function syncAuditIssue(): Promise<boolean> {
     const issue = alert
       ? // Redaction can make the text longer, so leave room below GitHub's limits.
-        { title: redact(auditTitle(view)).slice(0, 250), body: auditIssue(view, frame, FORGE_BODY_LIMIT - 4096) }
+        {
+          title: redact(auditTitle(view, suspects)).slice(0, 250),
+          body: auditIssue(view, frame, FORGE_BODY_LIMIT - 4096),
+        }
       : { title: null, body: closedAuditIssueBody(view, frame) };
     const body =
       AUDIT_ISSUE_MARKER +

@@ -13,6 +13,7 @@ import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { reasonList } from "../text/reason-list.ts";
 import { truncateText } from "../text/truncate-text.ts";
 import { type AuditView, nextCommands, otherWarnings, overdueCertificates } from "./audit.ts";
+import { isUnhealthy, type Suspect, suspectLine, unhealthyMarkLines, unhealthyTitle } from "./suspects.ts";
 
 /** The hidden marker on the first line of the audit's GitHub issue. */
 export const AUDIT_ISSUE_MARKER = "<!-- rollcall:audit -->";
@@ -25,6 +26,7 @@ export interface AuditIssueContext {
   readonly exitCode: number;
   /** What `keep` can do about each manual change. */
   readonly keepOffers: ReadonlyMap<NodeFinding, KeepOffer>;
+  readonly suspects?: readonly Suspect[];
 }
 
 interface Detail {
@@ -67,13 +69,14 @@ export function needsAuditIssue(view: AuditView): boolean {
   );
 }
 
-export function auditTitle(view: AuditView): string {
-  const drifted = new Set(view.corrective.map(({ node }) => node)).size;
+export function auditTitle(view: AuditView, suspects: readonly Suspect[] = []): string {
+  const drifted = new Set(view.corrective.filter((one) => !isUnhealthy(one)).map(({ node }) => node)).size;
   const drained = new Set(view.drained.map(({ node }) => node)).size;
   const behind = new Set(view.behind?.map(({ node }) => node)).size;
   const overdue = overdueCertificates(view).length;
   const revoked = new Set(view.revoked?.map(({ node }) => node)).size;
   const parts = [
+    ...unhealthyTitle(view.corrective, suspects),
     ...(revoked === 0 ? [] : [`revoked access still works on ${plural(revoked, "node")}`]),
     ...(drained === 0 ? [] : [`${plural(drained, "node")} out of service`]),
     ...(view.failedJobs.length === 0 ? [] : [plural(view.failedJobs.length, "failed job")]),
@@ -105,7 +108,11 @@ export function closedAuditIssueBody(view: AuditView, { run, at }: AuditIssueCon
   return [AUDIT_ISSUE_MARKER, words, ""].join("\n");
 }
 
-function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext, detail: Detail): string {
+function withDetail(
+  view: AuditView,
+  { run, at, keepOffers, suspects = [] }: AuditIssueContext,
+  detail: Detail,
+): string {
   const {
     corrective,
     intentional,
@@ -127,11 +134,14 @@ function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext,
   const text = (words: string): string => markdownText(truncateText(words, detail.characters));
   return [
     AUDIT_ISSUE_MARKER,
+    ...unhealthyMarkLines(corrective),
     facts.join(" · "),
     ...(nothing === null ? [] : ["", `**${text(nothing)}**`]),
     ...(recorded.ok === false
       ? ["", `> [!WARNING]\n> Not recorded: **${recorded.code}** ${text(recorded.message)}. ${text(recorded.hint)}`]
       : []),
+    ...section("Last changes of the unhealthy roles, newest first", suspects, detail, suspectLine),
+    ...section("Failing health checks", corrective.filter(isUnhealthy), detail, finding),
     ...section(
       "Revoked access that still works",
       view.revoked ?? [],
@@ -157,12 +167,17 @@ function withDetail(view: AuditView, { run, at, keepOffers }: AuditIssueContext,
       (one) => `${markdownCode(one.node)} ${markdownCode(one.unit)}: ${text(one.detail)}`,
     ),
     ...section("Certificates not renewed", overdueCertificates(view), detail, (one) => text(one.text)),
-    ...section("Changed on the node. Undo: comment `/rollcall apply NODE` here", corrective, detail, (one) => {
-      const offer = keepOffers.get(one);
-      if (offer === undefined) return finding(one);
-      const line = keepLine(one, offer);
-      return line.length > detail.characters + 200 ? finding(one) : `${finding(one)}\n${line}`;
-    }),
+    ...section(
+      "Changed on the node. Undo: comment `/rollcall apply NODE` here",
+      corrective.filter((one) => !isUnhealthy(one)),
+      detail,
+      (one) => {
+        const offer = keepOffers.get(one);
+        if (offer === undefined) return finding(one);
+        const line = keepLine(one, offer);
+        return line.length > detail.characters + 200 ? finding(one) : `${finding(one)}\n${line}`;
+      },
+    ),
     ...section(
       hadObservedState
         ? "Waiting for rollout or promotion"

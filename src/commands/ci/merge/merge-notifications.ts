@@ -8,8 +8,11 @@ import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import type { RolloutState } from "../../../plan/rollout/rollout.ts";
+import { appliedProof } from "../../../plan/stages/carried-change.ts";
 import type { Clock } from "../../../ports/clock.ts";
 import type { CommitState, DeploymentState } from "../../../ports/forge.ts";
+import { AUDIT_ISSUE_MARKER } from "../../../render/audit/audit-issue.ts";
+import { readUnhealthyUnits } from "../../../render/audit/suspects.ts";
 import {
   ESCALATION_COMMENT_MARKER,
   escalationComment,
@@ -74,6 +77,10 @@ export class MergeNotifications {
       fleet.observedState.rollouts
         .get(rollout?.id ?? "")
         ?.some(({ run_id, event }) => run_id === runId && event !== "signal") === true;
+    const alarms = readUnhealthyUnits((await this.#ports.issues.find(AUDIT_ISSUE_MARKER))?.body ?? "");
+    // The repair of an unhealthy role belongs to the incident that the audit's issue already reports.
+    const needsOwnIssue = (plan: UnitPlan): boolean =>
+      isTouched(plan) && !(alarms.includes(plan.unit.id) && isOnlyRepaired(plan, fleet.observedState));
     const isUnsettled = (plan: UnitPlan): boolean => !isSettledStatus(unitStatus(plan));
     const withoutIssue = plans.filter((plan) => !isRound(plan) && !open.has(rolloutId(plan.unit.id, plan.unit.digest)));
     await statuses.followUnits(
@@ -90,7 +97,7 @@ export class MergeNotifications {
         continue;
       }
       // Most rounds pass without anybody's help, and an issue for each of them would be noise.
-      const isNews = isRound(plan) ? last && unitAdvice(plan).needsPerson !== null : isTouched(plan);
+      const isNews = isRound(plan) ? last && unitAdvice(plan).needsPerson !== null : needsOwnIssue(plan);
       const view = isNews || mark !== undefined ? rolloutView(plan, this.#ports.page) : null;
       if (view !== null) await this.#keepRolloutIssue(plan, view, last);
     }
@@ -203,6 +210,13 @@ export class MergeNotifications {
     const masked = mark + redact(body.slice(mark.length));
     await issues.keep({ mark, title: redact(title), body: masked, state, what }, last);
   }
+}
+
+function isOnlyRepaired({ unit, cells }: UnitPlan, observedState: ObservedState): boolean {
+  return unit.targets.every(
+    ({ node, digest }, index) =>
+      cells[index]?.state !== "pending" || appliedProof(observedState, unit.id, node)?.digest === digest,
+  );
 }
 
 function isRound({ unit }: UnitPlan): boolean {

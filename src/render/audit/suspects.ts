@@ -1,0 +1,56 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
+import { abbreviateList, plural } from "../../kit/text.ts";
+import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
+import { markdownAdvice } from "../github/comment-advice.ts";
+import type { EarlierChange } from "../plan/overview/other-changes.ts";
+import { markdownCode } from "../text/markdown-text.ts";
+import { reasonList } from "../text/reason-list.ts";
+
+/** The last change of a role on nodes where its health checks now fail. */
+export interface Suspect {
+  readonly unit: string;
+  readonly nodes: readonly string[];
+  readonly change: EarlierChange;
+  /** When the change reached the first of these nodes. */
+  readonly at: string;
+}
+
+export function isUnhealthy({ item }: NodeFinding): boolean {
+  return reasonList(item).includes("unhealthy");
+}
+
+/** Returns the part of the audit's title about failing health checks, which starts with the newest suspect. */
+export function unhealthyTitle(findings: readonly NodeFinding[], [suspect]: readonly Suspect[]): readonly string[] {
+  const unhealthy = findings.filter(isUnhealthy);
+  if (unhealthy.length === 0) return [];
+  const nodes = plural(new Set(unhealthy.map(({ node }) => node)).size, "node");
+  return [
+    suspect === undefined ? `${nodes} unhealthy` : `${nodes} unhealthy after ${nameChange(suspect)} (${suspect.unit})`,
+  ];
+}
+
+export function suspectLine(suspect: Suspect): string {
+  const { unit, nodes, at, change } = suspect;
+  // On its pull request, a rollback knows its stages, covers all roles of the release, and prepares the revert.
+  const advice =
+    change.pullRequest === null
+      ? markdownAdvice([{ do: "roll-back-role", unit }])
+      : `${markdownAdvice([{ do: "roll-back-role", unit: "" }])} on #${change.pullRequest}`;
+  return `${markdownCode(unit)} on ${markdownCode(abbreviateList(nodes, 8, " "))}: ${nameChange(suspect)}, applied ${formatTimestamp(at)}. To undo it, comment ${advice}`;
+}
+
+function nameChange({ change: { commit, pullRequest } }: Suspect): string {
+  return pullRequest === null ? `commit ${commit.slice(0, 12)}` : `#${pullRequest}`;
+}
+
+const MAX_MARKED_UNITS = 50;
+
+/** Returns the hidden second line of the audit's issue, which tells merge runs that these units need no further issue. */
+export function unhealthyMarkLines(findings: readonly NodeFinding[]): readonly string[] {
+  const units = [...new Set(findings.filter(isUnhealthy).map(({ unit }) => unit))].slice(0, MAX_MARKED_UNITS);
+  return units.length === 0 ? [] : [`<!-- rollcall:unhealthy units=${units.join(",")} -->`];
+}
+
+export function readUnhealthyUnits(body: string): readonly string[] {
+  return /^<!-- rollcall:unhealthy units=(\S+) -->$/.exec(body.split(/\r?\n/, 2)[1] ?? "")?.[1]?.split(",") ?? [];
+}
