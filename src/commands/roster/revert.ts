@@ -4,27 +4,34 @@ import { incrementVersions } from "../../desired/edit/increment-versions.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { withdrawParcel } from "../../desired/edit/parcel-edits.ts";
 import { planCommitRevert, type RevertConflict } from "../../desired/edit/revert-commit.ts";
+import { restoredRole, roleOfPath } from "../../desired/edit/revert-role.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import { fileKind, registrationFile } from "../../desired/layout.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
 import { withLead } from "../../model/combine-advice.ts";
 import { parseUnit, rolloutId, unitId } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { lastCompletedBefore } from "../../plan/rollout/last-completed.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { describeAdditions } from "../../render/github/leftovers.ts";
+import { phraseText } from "../../render/plan/overview/phrase.ts";
 import { renderRevert } from "../../render/repository/revert.ts";
 import { unitKindOf } from "../../units/kinds.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import type { Ports } from "../ports.ts";
 import { validationResult } from "../repository/validate.ts";
 import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 import { withReplacedRoles } from "./replaced-roles.ts";
+import { type RevertWithRemovals, withRemovedAdditions } from "./revert-additions.ts";
 import type { RevertAmbiguity, RevertedUnit } from "./revert-ambiguity.ts";
 import { findChangeOutsideRoleFiles, findDoubtfulReplacement, findDoubtfulVersion } from "./revert-ambiguity.ts";
 
-type RevertPorts = Pick<Ports, "repository" | "history" | "editor" | "store">;
+type RevertPorts = Pick<Ports, "repository" | "history" | "store">;
 
 export interface RevertOptions {
   /** The commit or unit ID to revert. */
@@ -47,27 +54,48 @@ interface Prepared {
   readonly from: Source;
   /** Further commands that are needed to complete the revert. */
   readonly alsoDue?: readonly string[];
+  /** The units whose files return as a whole to a commit, so that all their later changes are undone. */
+  readonly returning?: { readonly units: readonly string[]; readonly commit: string };
 }
+
+/** A revert that is ready to be written to the files `now`. */
+export interface PlannedRevert extends Prepared, RevertWithRemovals {
+  readonly now: DesiredFiles;
+}
+
+type WritingPorts = RevertPorts & Pick<Ports, "editor">;
 
 /**
  * Runs `revert`, which undoes a commit or unit in the working tree and increments the generation, without committing.
  * It exits with 1 if refused and 2 for a stale generation.
  */
-export async function runRevert(ports: RevertPorts, { what, generation }: RevertOptions): Promise<CommandResult> {
+export async function runRevert(ports: WritingPorts, { what, generation }: RevertOptions): Promise<CommandResult> {
+  return writeRevert(ports, await planRevert(ports, what), generation);
+}
+
+/** Plans the revert of a commit or a unit. With `merge`, a unit returns to its version before that merge. */
+export async function planRevert(
+  ports: RevertPorts,
+  what: string,
+  merge: CommitRange | null = null,
+): Promise<PlannedRevert | CommandResult> {
   const now = await ports.repository.workingTree();
-  const prepared = parseUnit(what) === undefined ? await ofCommit(ports, now, what) : await ofUnit(ports, now, what);
-  return writeRevert(ports, now, prepared, generation);
+  return complete(
+    ports,
+    now,
+    await (parseUnit(what) === undefined ? ofCommit(ports, now, what) : ofUnit(ports, now, what, merge)),
+  );
 }
 
 /** Undoes all commits of one merge, and withdraws the parcels that it registered, because parcels are never deleted. */
-export async function runMergeRevert(
+export async function planMergeRevert(
   ports: RevertPorts,
   range: CommitRange,
   withdrawal: Parameters<typeof withdrawParcel>[1],
-): Promise<CommandResult> {
+): Promise<PlannedRevert | CommandResult> {
   const now = await ports.repository.workingTree();
   const ends = await readRange(ports, range);
-  if ("code" in ends) return writeRevert(ports, now, ends, null);
+  if ("code" in ends) return complete(ports, now, ends);
   const { before, after } = ends;
   const withdrawn = new Set(readDraft(now).fleet?.value.withdrawn.map(({ parcel }) => parcel));
   const parcels = after.paths.map(fileKind).flatMap((file) => (file.kind === "parcel" ? file.name : []));
@@ -78,16 +106,17 @@ export async function runMergeRevert(
     now,
     { before: withoutParcels(before), after: withoutParcels(after) },
     range.after,
+    range.before,
   );
   if ("code" in others && (others.code !== NOTHING_TO_REVERT || added.length === 0))
-    return writeRevert(ports, now, others, null);
+    return complete(ports, now, others);
   let writes = "code" in others ? [] : others.writes;
   for (const id of added.filter((parcel) => !withdrawn.has(parcel))) {
     const request = withdrawParcel(id, withdrawal)(overlayWrites(now, writes));
     if ("diagnostics" in request) return validationResult(null, request.diagnostics);
     writes = [...writes.filter(({ path }) => !request.writes.some((write) => write.path === path)), ...request.writes];
   }
-  return writeRevert(ports, now, { writes, from: undoing(range.after) }, null);
+  return complete(ports, now, { ...("code" in others ? {} : others), writes, from: undoing(range.after) });
 }
 
 function withoutParcels(files: DesiredFiles): DesiredFiles {
@@ -99,17 +128,39 @@ function withoutParcels(files: DesiredFiles): DesiredFiles {
   };
 }
 
-async function writeRevert(
+async function readObserved({ store }: RevertPorts, now: DesiredFiles): Promise<ObservedState> {
+  const { observed, live } = await store(readDraft(now).fleet?.value.observedBranch ?? "observed").read();
+  return readObservedState(observed, live);
+}
+
+async function complete(
   ports: RevertPorts,
   now: DesiredFiles,
   prepared: Prepared | Refused,
-  generation: number | null,
-): Promise<CommandResult> {
-  const hasRemote = (await ports.repository.remote()) !== null;
+): Promise<PlannedRevert | CommandResult> {
   if ("code" in prepared) {
     const { exitCode, ...refusal } = prepared;
     return refused(refusal, exitCode);
   }
+  try {
+    return { ...prepared, ...withRemovedAdditions(now, prepared.writes, await readObserved(ports, now)), now };
+  } catch (error) {
+    if (!(error instanceof ExpectedError)) throw error;
+    // A commit can be reverted while the remote is down.
+    const why = `${prepared.from.why}; what it added stays on the nodes, because observed state cannot be read`;
+    return { ...prepared, from: { ...prepared.from, why }, removed: [], staying: [], now };
+  }
+}
+
+/** Writes a planned revert, or passes its refusal on. */
+export async function writeRevert(
+  ports: WritingPorts,
+  prepared: PlannedRevert | CommandResult,
+  generation: number | null,
+): Promise<CommandResult> {
+  if ("exitCode" in prepared) return prepared;
+  const { now } = prepared;
+  const hasRemote = (await ports.repository.remote()) !== null;
   const writes = incrementVersions(now, prepared.writes);
   // With nothing to write, the edit would only increment the generation, so it is skipped.
   if (writes.length === 0) return answerOf(unchanged(now), prepared, hasRemote);
@@ -164,11 +215,13 @@ async function readRange({ repository }: RevertPorts, range: CommitRange): Promi
   return after === undefined || before === undefined ? shallow(range.before ?? range.after) : { before, after };
 }
 
+/** With `returnTo`, a role whose files conflict with later changes returns to that commit as a whole. */
 async function ofRange(
   { history }: RevertPorts,
   now: DesiredFiles,
   { before, after }: RangeFiles,
   commit: string,
+  returnTo: string | null = null,
 ): Promise<Prepared | Refused> {
   const { writes, merges, conflicts, empty } = planCommitRevert(before, after, now);
   if (empty) return { ...nothingChanged(commit), exitCode: EXIT.failed };
@@ -179,8 +232,17 @@ async function ofRange(
     if (text === null) clashes.push({ path, why: "the same lines have been changed since" });
     else merged.push({ path, text });
   }
-  if (clashes.length > 0) return conflicted(clashes);
-  return { writes: [...writes, ...merged], from: undoing(commit) };
+  const clean = [...writes, ...merged];
+  if (clashes.length === 0) return { writes: clean, from: undoing(commit) };
+  const roles = clashes.flatMap(({ path }) => roleOfPath(path) ?? []);
+  if (returnTo === null || roles.length < clashes.length) return conflicted(clashes);
+  const names = [...new Set(roles)];
+  const rest = clean.filter(({ path }) => !names.includes(roleOfPath(path) ?? ""));
+  return {
+    writes: [...rest, ...names.flatMap((name) => restoredRole(name, before, now))],
+    from: undoing(commit),
+    returning: { units: names.map((name) => unitId("role", name)), commit: returnTo },
+  };
 }
 
 function undoing(commit: string): Source {
@@ -190,17 +252,19 @@ function undoing(commit: string): Source {
 
 const NO_FILES: DesiredFiles = { origin: "before the first commit", paths: [], read: () => undefined };
 
-async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Promise<Prepared | Refused> {
+async function ofUnit(
+  ports: RevertPorts,
+  now: DesiredFiles,
+  unit: string,
+  merge: CommitRange | null,
+): Promise<Prepared | Refused> {
   const name = parseUnit(unit)?.name ?? unit;
   const earlier = unitKindOf(unit)?.earlier ?? null;
   if (earlier === null) return { ...notAState(name), exitCode: EXIT.failed };
   if ((await ports.repository.status()).head === null) return { ...NO_HISTORY, exitCode: EXIT.failed };
-  const { observed, live } = await ports.store(readDraft(now).fleet?.value.observedBranch ?? "observed").read();
-  const observedState = readObservedState(observed, live);
+  const observedState = await readObserved(ports, now);
   const reverted = { unit, name, earlier, observedState };
-  const elsewhere = await findChangeOutsideRoleFiles(reverted, now, ports);
-  if (elsewhere !== null) return ambiguous(elsewhere);
-  const source = await sourceOf(ports, now, reverted);
+  const source = await (merge === null ? sourceOf(ports, now, reverted) : sourceBefore(ports, merge, reverted));
   if ("code" in source) return source;
   const then = source.isFirst ? NO_FILES : await ports.repository.at(source.commit);
   if (then === undefined) return shallow(source.commit);
@@ -217,9 +281,11 @@ async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Prom
     readDraft(after).nodes.flatMap(({ stem, value }) => (losing.has(stem) ? [[stem, value.roles] as const] : [])),
   );
   const doubt =
-    (await findDoubtfulVersion(reverted, { now, then, commit: source.commit }, ports)) ??
+    (merge === null ? await findDoubtfulVersion(reverted, { now, then, commit: source.commit }, ports) : null) ??
     (await findDoubtfulReplacement(reverted, roles, ports));
-  return doubt === null ? { ...restored, writes, from: source } : ambiguous(doubt);
+  return doubt === null
+    ? { ...restored, writes, from: source, returning: { units: [unit], commit: source.commit } }
+    : ambiguous(doubt);
 }
 
 function ambiguous({ why, commits }: RevertAmbiguity): Refused {
@@ -233,11 +299,10 @@ function ambiguous({ why, commits }: RevertAmbiguity): Refused {
 }
 
 /** Finds the commit to restore: that of the last completed rollout, or else the one before the unit's latest change. */
-async function sourceOf(
-  ports: RevertPorts,
-  now: DesiredFiles,
-  { unit, name, earlier, observedState }: RevertedUnit,
-): Promise<Source | Refused> {
+async function sourceOf(ports: RevertPorts, now: DesiredFiles, reverted: RevertedUnit): Promise<Source | Refused> {
+  const { unit, name, earlier, observedState } = reverted;
+  const elsewhere = await findChangeOutsideRoleFiles(reverted, now, ports);
+  if (elsewhere !== null) return ambiguous(elsewhere);
   const completed = lastCompletedBefore(observedState.rollouts, unit, earlier.digest(name, now));
   if (completed !== null) {
     const why = `${unit} returns to ${rolloutId(unit, completed.digest)}, completed ${completed.at}`;
@@ -253,19 +318,51 @@ async function sourceOf(
     : { commit: parent, why, subject: backTo(unit, parent) };
 }
 
+async function sourceBefore(
+  ports: RevertPorts,
+  merge: CommitRange,
+  { unit, name, earlier }: RevertedUnit,
+): Promise<Source | Refused> {
+  const ends = await readRange(ports, merge);
+  if ("code" in ends) return ends;
+  if (merge.before === null || earlier.content(name, ends.before) === earlier.content(name, ends.after))
+    return {
+      code: "revert-ambiguous",
+      message: `this pull request changed ${unit} from outside its files, so restoring them would not undo it`,
+      hint: [{ do: "revert-commit" }],
+      exitCode: EXIT.failed,
+    };
+  const why = `${unit} returns to its state at commit ${merge.before.slice(0, 12)}`;
+  return { commit: merge.before, why, subject: backTo(unit, merge.before) };
+}
+
 function backTo(unit: string, commit: string): string {
   return `${unit} as it was at ${commit.slice(0, 12)}`;
 }
 
-function answerOf(outcome: EditOutcome, { from, alsoDue = [] }: Prepared, hasRemote: boolean): CommandResult {
+function answerOf(outcome: EditOutcome, revert: PlannedRevert, hasRemote: boolean): CommandResult {
+  const { from, alsoDue = [], removed, staying } = revert;
   const { ok, generation, writes, diagnostics } = outcome;
   if (!ok) return validationResult(generation, diagnostics);
   const changed = writes.map(({ path }) => path);
   const next = changed.length === 0 ? [] : [...alsoDue, ...nextCommands(from, hasRemote)];
   return {
     exitCode: EXIT.ok,
-    document: { ok, generation, changed, diagnostics: diagnostics.map(diagnosticJson), from: from.commit, next },
-    text: (paint) => renderRevert({ generation, writes, why: from.why, next }, paint),
+    document: {
+      ok,
+      generation,
+      changed,
+      diagnostics: diagnostics.map(diagnosticJson),
+      from: from.commit,
+      removed: removed.map((one) => pickJsonFields(one, "node", "resource")),
+      staying: staying.map((one) => pickJsonFields(one, "node", "resource")),
+      next,
+    },
+    text: (paint) =>
+      [
+        ...describeAdditions(removed, staying).map(phraseText),
+        renderRevert({ generation, writes, why: from.why, next }, paint),
+      ].join("\n"),
   };
 }
 

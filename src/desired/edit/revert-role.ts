@@ -67,6 +67,12 @@ export function findDeletedRoles(name: string, then: DesiredFiles, now: DesiredF
 }
 
 function isOf(path: string, name: string): boolean {
+  return roleOfPath(path) === name;
+}
+
+/** Returns the role whose manifest or file this is, or null for any other path. */
+export function roleOfPath(path: string): string | null {
   const file = fileKind(path);
-  return (file.kind === "role" && file.name === name) || (file.kind === "role-file" && file.role === name);
+  if (file.kind === "role") return file.name;
+  return file.kind === "role-file" ? file.role : null;
 }

@@ -4,11 +4,13 @@ import type { Hint } from "../../model/next-step.ts";
 import type { Freeze } from "../../observed/freeze.ts";
 import { failuresFirst, isSettledStatus } from "../../plan/fleet/unit-status.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
+import type { HeldChange } from "../plan/overview/held-changes.ts";
 import { PLAN_COMMENT_MARKER } from "../plan/plan-mark.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { truncateText } from "../text/truncate-text.ts";
 import { markdownAdvice } from "./comment-advice.ts";
 import { freezeAlert } from "./freeze-alert.ts";
+import { heldParagraphs } from "./hold-paragraphs.ts";
 import { failureLine, type MergeRow } from "./merge-summary.ts";
 import { type Notified, notifiedLines, readNotified } from "./notified.ts";
 import { packageListsMarkdown } from "./package-lists.ts";
@@ -38,6 +40,10 @@ export interface MergeStatusView {
   readonly promotion?: PromotionView | undefined;
   /** The issue that says why every run is refused, if there is one. */
   readonly blockedBy?: number | null;
+  /** The changes of other merges that its units wait for. */
+  readonly held?: readonly HeldChange[];
+  /** The Markdown that names what the merge stops declaring without removing it. */
+  readonly leftovers?: readonly string[];
   readonly freeze?: Freeze | null;
   /** True if main was invalid after the merge, so that no run applied it on its own. */
   readonly wasInvalid?: boolean;
@@ -117,11 +123,16 @@ export function renderMergeStatus(view: MergeStatusView): string {
     );
   return paragraphs(
     [`### Rollout: ${headline(view)}`],
-    freezeAlert(view.freeze),
+    freezeAlert(
+      view.freeze,
+      rows.flatMap((row) => (isSettledStatus(row) ? [] : row.unit)),
+    ),
+    heldParagraphs(view.held ?? []),
     carriedLines(view),
     refusal === null ? [] : refusalLines(refusal),
     rows.length === 0 ? [] : table(rows),
     [...problemLines(rows), ...later, ...earlier, ...overrides.slice(-MAX_PROBLEMS)],
+    view.leftovers ?? [],
     packageListsMarkdown(rows.flatMap(({ packageLists = [] }) => packageLists)),
     nextLines(view),
     run === null ? [] : [`<sub>Updated by [this run](${run}).</sub>`],
@@ -143,6 +154,7 @@ export function renderActionComment(view: MergeStatusView, { isReminder, issueTi
   const place = issueTitle === undefined ? "the plan comment" : "this issue";
   return paragraphs(
     [ACTION_COMMENT_MARKER, `**${subject} ${needs}: ${headline({ rows, refusal, replaced: [] })}.**`],
+    heldParagraphs(view.held ?? []),
     carriedLines(view),
     refusal === null ? problemLines(rows) : refusalLines(refusal),
     packageListsMarkdown(rows.flatMap(({ packageLists = [] }) => packageLists)),
@@ -152,13 +164,23 @@ export function renderActionComment(view: MergeStatusView, { isReminder, issueTi
 }
 
 /** Renders the comment that says that a merge has reached its last stage. */
-export function renderDoneComment({ rows, run }: MergeStatusView): string {
+export function renderDoneComment({ rows, run, leftovers = [] }: MergeStatusView): string {
   const stages = rows[0]?.stages ?? [];
   const last = stages.findLast((_, index) => rows.some((row) => (row.stages[index]?.targets ?? 0) > 0));
   const place = stages.length > 1 && last !== undefined ? ` in ${markdownText(last.name)}` : "";
   return paragraphs(
     ["<!-- rollcall:done -->", `**Done${place}.**${run === null ? "" : ` <sub>[Run](${run})</sub>`}`],
     problemLines(rows),
+    leftovers,
+  );
+}
+
+/** Renders the last status of a merge that a later pull request has reverted. */
+export function renderRevertedStatus(revert: number): string {
+  return paragraphs(
+    [`### Rollout: reverted by #${revert}`],
+    ["A node that has this change keeps it until the revert reaches it. The status there shows the progress."],
+    ["---"],
   );
 }
 

@@ -6,6 +6,7 @@ import {
   describeRest,
   describeRevert,
   isRevert,
+  nameChanges,
 } from "../plan/overview/other-changes.ts";
 import { code, type Phrase, phrase, phraseMarkdown } from "../plan/overview/phrase.ts";
 
@@ -64,4 +65,11 @@ export function promotionCommands(
 /** Says why no form of `/rollcall promote` works without a reason. */
 export function describeUnready({ asked, choices }: PromotionView): string {
   return markdown(phrase`The approval has to wait for ${unitNames((choices?.all ?? asked).unready)}.`);
+}
+
+/** Says where the release of a unit is promoted that a merge only gave to new nodes. */
+export function describeForeignRelease({ unit, changes }: CarriedChange): string {
+  return markdown(
+    phrase`The change of ${unitNames([unit])} that waits is from ${nameChanges(changes)}. Promote it there, or with ${code(`/rollcall promote ${unit}`)}.`,
+  );
 }

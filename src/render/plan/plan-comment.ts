@@ -73,7 +73,10 @@ function withDetail(
   return [
     ...(frame.mark === null ? [] : planMarkLines(frame.mark)),
     `### ${headline(overview, detail)}`,
-    ...freezeAlert(document.freeze).flatMap((alert) => ["", alert]),
+    ...freezeAlert(
+      document.freeze,
+      overview.units.flatMap(({ unit, unrelated }) => (unrelated ? [] : unit)),
+    ).flatMap((alert) => ["", alert]),
     ...blockLines(document, frame, detail),
     ...(carried === "" ? [] : ["", "> [!WARNING]", `> ${carried}`]),
     ...trust.shown,

@@ -8,6 +8,7 @@ import type { Ports, RunFactory } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
 import { postPlan } from "../plan/post-plan.ts";
+import { describeHolds } from "../status/find-holds.ts";
 import { unsettledUnits } from "../status/merge-statuses.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import { parseCommentCommand } from "./comment-command.ts";
@@ -72,6 +73,10 @@ export async function runRequestedCommand(
           if (command.verb !== "keep") {
             const ran = await runOnNodes(ports, open, command, author);
             if (command.verb === "check") notes = await describeHandEdits({ ...ports, open }, ran);
+            if (command.verb === "apply" && ran.exitCode !== EXIT.ok) {
+              const { unit, nodes } = selectionOf(command.about);
+              notes = await describeHolds(ports, unit === null ? [] : [unit], nodes);
+            }
             return ran;
           }
           const [node = "", item = ""] = command.about;

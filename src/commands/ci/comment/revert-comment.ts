@@ -1,15 +1,17 @@
 import { parseUnit } from "../../../model/unit.ts";
-import { markdownCode, markdownText } from "../../../render/text/markdown-text.ts";
+import { markdownText } from "../../../render/text/markdown-text.ts";
 import { runParcelWithdraw } from "../../parcels/parcel-edit.ts";
 import type { Ports } from "../../ports.ts";
-import { runMergeRevert, runRevert } from "../../roster/revert.ts";
+import type { CommandResult } from "../../result.ts";
+import { type PlannedRevert, planMergeRevert, planRevert, writeRevert } from "../../roster/revert.ts";
 import { repositoryAtCommit } from "../plan/recomputed-plan.ts";
-import { MAX_SEARCHED_COMMITS } from "../status/merge-history.ts";
+import { MAX_SEARCHED_COMMITS, MergeHistory } from "../status/merge-history.ts";
 import { authorshipOf, type CommentEvent } from "./comment-event.ts";
 import { type CommentOutcome, refusedOutcome } from "./comment-outcome.ts";
 import { pinMain, readCommentScope } from "./comment-scope.ts";
 import type { CommandOfKind } from "./comment-syntax.ts";
-import { prepareChange } from "./prepare-change.ts";
+import { prepareChange, type RequestedChange } from "./prepare-change.ts";
+import { describePlannedRevert } from "./revert-notes.ts";
 
 export type RevertPorts = Pick<Ports, "repository" | "history" | "store" | "branch" | "run" | "clock">;
 
@@ -25,7 +27,7 @@ export async function prepareRevert(
   { what: named, reason }: CommandOfKind<"revert">,
 ): Promise<CommentOutcome> {
   const { main } = await pinMain(ports);
-  const scope = named === null ? await readCommentScope(ports, event, main, null) : null;
+  const scope = named === null || event.onPullRequest ? await readCommentScope(ports, event, main, null) : null;
   const onMain = { ...ports, repository: repositoryAtCommit(ports.repository, main.commit) };
   const withdrawal = { reason: reason ?? `reverted in #${event.number}`, ...authorshipOf(event, ports.clock) };
   const change = (name: string, title: string, units: readonly string[], notes: readonly string[]) => ({
@@ -39,11 +41,18 @@ export async function prepareRevert(
     author: event.author,
     origin: event,
   });
-  if (scope?.merge) {
-    const { merge, units } = scope;
+  const push = async (requested: RequestedChange, planned: PlannedRevert | CommandResult): Promise<CommentOutcome> => {
+    const merges = new MergeHistory({ ...ports, forge: event.forge }, main);
+    const details = "exitCode" in planned ? [] : await describePlannedRevert(merges, planned);
+    return prepareChange(ports, main, { ...requested, notes: [...requested.notes, ...details] }, (editor) =>
+      writeRevert({ ...onMain, editor }, planned, null),
+    );
+  };
+  if (named === null && scope?.merge) {
     const notes = [`Reverts what #${event.number} changed in the fleet's files.`];
-    return prepareChange(ports, main, change(String(event.number), `Revert #${event.number}`, units, notes), (editor) =>
-      runMergeRevert({ ...onMain, editor }, merge, withdrawal),
+    return push(
+      change(String(event.number), `Revert #${event.number}`, scope.units, notes),
+      await planMergeRevert(onMain, scope.merge, withdrawal),
     );
   }
   const what = named ?? (scope?.replaced.size === 0 ? scope.units[0] : undefined);
@@ -58,8 +67,6 @@ export async function prepareRevert(
     );
   // A name such as HEAD would mean another commit by the time someone reads the pull request.
   const name = unit === undefined ? ((await ports.history.commit(what))?.id.slice(0, 12) ?? what) : what;
-  const notes = unit === undefined ? [] : [`Returns ${markdownCode(what)} to its last completed version.`];
-  return prepareChange(ports, main, change(name, `Revert ${name}`, [], notes), (editor) =>
-    runRevert({ ...onMain, editor }, { what, generation: null }),
-  );
+  const merge = scope?.units.includes(what) ? scope.merge : null;
+  return push(change(name, `Revert ${name}`, [], []), await planRevert(onMain, what, merge));
 }

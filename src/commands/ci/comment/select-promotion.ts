@@ -1,4 +1,9 @@
-import { carriedParagraph, describeUnready, promotionCommands } from "../../../render/github/promotion-view.ts";
+import {
+  carriedParagraph,
+  describeForeignRelease,
+  describeUnready,
+  promotionCommands,
+} from "../../../render/github/promotion-view.ts";
 import type { CarriedChange } from "../../../render/plan/overview/other-changes.ts";
 import type { RolloutView } from "../../rollout/rollout-view.ts";
 import { MergeHistory } from "../status/merge-history.ts";
@@ -38,9 +43,21 @@ export async function selectPromotion(
   // The signal refuses a misspelled name, which advice must not repeat.
   const unknown = named.filter((name) => !plans.some(({ unit }) => unit.id === idOf(name)));
   if (unknown.length > 0) return { units: unknown, carried: [] };
-  const promotion = await scopes.of(given.map(idOf), scope?.merge ? { ...scope.merge, number } : null);
+  const foreign = named.length === 0 && scope?.merge ? await scopes.foreignReleases(given, scope.merge) : [];
+  const isOwn = (unit: string): boolean => !foreign.some((one) => one.unit === unit);
+  const promotion = await scopes.of(given.filter(isOwn).map(idOf), scope?.merge ? { ...scope.merge, number } : null);
   const { carried, choices } = promotion;
-  if (choices === null) return { units: current, carried };
+  if (foreign.length > 0 && promotion.asked.units.length === 0) {
+    const message = "new nodes get what their stage runs, and need no promotion";
+    const refusal = refusedOutcome({ code: "shared-units", message, hint: "promote the pull request that waits" });
+    return {
+      ...refusal,
+      headline: `Nothing was promoted: ${message}.`,
+      output: null,
+      after: foreign.map(describeForeignRelease),
+    };
+  }
+  if (choices === null) return { units: current.filter(isOwn), carried };
   if (extent !== undefined && choices[extent].units.length > 0) {
     const chosen = choices[extent].units.filter((unit) => !named.some((one) => idOf(one) === unit));
     return { units: [...named, ...chosen], carried: [] };

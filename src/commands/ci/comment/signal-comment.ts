@@ -7,6 +7,7 @@ import { markdownCode } from "../../../render/text/markdown-text.ts";
 import { type CommandResult, EXIT, type Refusal } from "../../result.ts";
 import { type OperatorCommand, runRolloutSignal } from "../../rollout/rollout-signal.ts";
 import { type RolloutPorts, type RolloutView, readRollouts } from "../../rollout/rollout-view.ts";
+import { describeHolds } from "../status/find-holds.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import { usageHint } from "./comment-command.ts";
 import { type CiCommentPorts, type CommentEvent, textCommandResult } from "./comment-event.ts";
@@ -25,6 +26,8 @@ import { type SelectedPromotion, selectPromotion } from "./select-promotion.ts";
 
 /** These signals only stop a unit, so they need no run and are safe for any version. */
 const STOPS: ReadonlySet<OperatorCommand["say"]> = new Set(["pause", "cancel"]);
+/** Neither a freeze nor another unit delays these signals. */
+const PASSES_HOLDS: ReadonlySet<OperatorCommand["say"]> = new Set([...STOPS, "rollback"]);
 /** These signals open a gate, so they must not reach a version that their author has not seen. */
 const APPROVALS: ReadonlySet<OperatorCommand["say"]> = new Set(["promote", "force"]);
 
@@ -91,6 +94,7 @@ export async function recordSignals(
   const startsRun = !STOPS.has(say) && results.some(({ exitCode }) => exitCode === EXIT.ok);
   const started = startsRun ? await startWorkflow(ports, event.forge, RECONCILE_WORKFLOW, {}) : null;
   const notes = [
+    ...(PASSES_HOLDS.has(say) ? [] : await describeHolds({ ...ports, forge: event.forge }, accepted)),
     ...describeLeftOut(say, [...refusals.keys()], plans),
     ...(startsRun && blockedBy !== null ? [describeBlockedRuns(blockedBy)] : []),
   ];

@@ -30,21 +30,34 @@ export async function findEarlierMerges(
       ).at(-1);
       if (origin !== undefined) found.set(unit, [await merges.changeOf(origin)]);
     }
-    const state = units.some(({ carries }) => carries !== undefined) ? await merges.stateAt(merge) : null;
-    for (const { unit, carries } of units) {
-      if (carries === undefined || state === null) continue;
-      const release = { unit, nodes: carries.nodes, state, head: base };
-      const { included, undone } = await findUnreleasedChanges(merges, release);
-      const isRevert = !(await includesChange(merges, release, { before: await merges.stateAt(base), after: state }));
-      const changes = isRevert ? undone.map((one): EarlierChange => ({ ...one, isUndone: true })) : [];
-      for (const change of included)
-        changes.push({ ...change, rest: await restOf(merges, change, carries.stage, units) });
-      found.set(unit, changes);
+    for (const unit of units) {
+      const changes = await findCarriedChanges(merges, { before: base, after: merge }, unit, units);
+      if (changes !== null) found.set(unit.unit, changes);
     }
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
   }
   return found;
+}
+
+async function findCarriedChanges(
+  merges: MergeHistory,
+  merge: { readonly before: string; readonly after: string },
+  { unit, carries }: PlannedUnit,
+  units: readonly PlannedUnit[],
+): Promise<readonly EarlierChange[] | null> {
+  const state = carries === undefined ? null : await merges.stateAt(merge.after);
+  if (carries === undefined || state === null) return null;
+  const release = { unit, nodes: carries.nodes, state, head: merge.before };
+  const { included, undone } = await findUnreleasedChanges(merges, release);
+  if (await merges.onlyAddsNodes(unit, merge)) return included.map((one) => ({ ...one, keepsWaiting: true }));
+  const isRevert = !(await includesChange(merges, release, {
+    before: await merges.stateAt(merge.before),
+    after: state,
+  }));
+  const changes = isRevert ? undone.map((one): EarlierChange => ({ ...one, isUndone: true })) : [];
+  for (const change of included) changes.push({ ...change, rest: await restOf(merges, change, carries.stage, units) });
+  return changes;
 }
 
 /** Returns the units of an earlier change that wait for the stage too, and that this pull request does not touch. */

@@ -1,8 +1,11 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { groupBy } from "../../../kit/group-by.ts";
+import { pairResources } from "../../../plan/rollback/changed-resources.ts";
 import { carriesChange, type StateChange } from "../../../plan/stages/carried-change.ts";
 import type { EarlierChange } from "../../../render/plan/overview/other-changes.ts";
+import { resourceType } from "../../../resources/index.ts";
 import { assignmentIn, hasNode } from "../../../units/assignment-in.ts";
+import type { Assignment } from "../../../units/contract.ts";
 import type { MergeHistory } from "./merge-history.ts";
 
 /** What a promotion of one unit would bring to the nodes of a stage. */
@@ -50,7 +53,7 @@ export async function findUnreleasedChanges(merges: MergeHistory, release: Relea
     const affects = (cohort: Cohort): boolean => carries(unit, { ...cohort, release: change }, change);
     // A node that only missed a change which the rest of its stage has, for example because it was down, holds nothing back.
     if (!cohorts.some((cohort) => cohort.isReached && affects(cohort))) {
-      if (lacking.some((cohort) => carries(unit, cohort, change))) included.push(await merges.changeOf(id));
+      if (await reachesAny(merges, unit, lacking, change)) included.push(await merges.changeOf(id));
       else if (lacking.some(affects)) undone.push(await merges.changeOf(id));
     }
     // A node that has no version lacks everything since the unit was assigned to it.
@@ -63,6 +66,49 @@ export async function findUnreleasedChanges(merges: MergeHistory, release: Relea
 /** Returns whether a release contains anything of a change that is not on main yet. */
 export async function includesChange(merges: MergeHistory, release: Release, change: StateChange): Promise<boolean> {
   return (await cohortsOf(merges, release)).some((cohort) => carries(release.unit, cohort, change));
+}
+
+async function reachesAny(
+  merges: MergeHistory,
+  unit: string,
+  cohorts: readonly Cohort[],
+  change: StateChange,
+): Promise<boolean> {
+  for (const cohort of cohorts)
+    if (carries(unit, cohort, change) && !(await goesBackPast(merges, unit, cohort, change))) return true;
+  return false;
+}
+
+/**
+ * Returns whether a release returns to the version before the deployed one, without a change that waits. Both take away
+ * the lines of the deployed version, which would otherwise count as a part of that change.
+ */
+async function goesBackPast(merges: MergeHistory, unit: string, cohort: Cohort, change: StateChange): Promise<boolean> {
+  const {
+    end,
+    nodes,
+    release: { before: deployed, after },
+  } = cohort;
+  const isOverwritten = carries(unit, { ...cohort, release: { before: after, after: change.after } }, change);
+  const [origin] = end !== null && isOverwritten ? await merges.originsOf(unit, [], end) : [];
+  const commit = origin === undefined ? null : (await merges.mergeOfChange(await merges.changeOf(origin))).before;
+  const before = commit === null ? null : await merges.stateAt(commit);
+  if (before === null || after === null) return false;
+  const remains = (one: StateChange): boolean => carries(unit, { ...cohort, release: { before, after } }, one);
+  return (
+    !remains(change) &&
+    !remains({ before, after: deployed }) &&
+    nodes.every((node) => onlyAddsRemovals(assignmentIn(before, unit, node), assignmentIn(after, unit, node)))
+  );
+}
+
+function onlyAddsRemovals(before: Assignment | undefined, after: Assignment | undefined): boolean {
+  if (before === undefined || after === undefined) return false;
+  return pairResources(before, after).every(({ isChanged, earlier, later }) =>
+    earlier === undefined && later !== undefined
+      ? resourceType(later.spec.type).removal(later.spec) === null
+      : !isChanged,
+  );
 }
 
 async function cohortsOf(merges: MergeHistory, { nodes, state }: Release): Promise<readonly Cohort[]> {

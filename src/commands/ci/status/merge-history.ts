@@ -15,6 +15,7 @@ import {
 import type { Forge } from "../../../ports/forge.ts";
 import type { History } from "../../../ports/history.ts";
 import type { Repository } from "../../../ports/repository.ts";
+import { hasNode } from "../../../units/assignment-in.ts";
 
 /** The fleet as a run or a command found it. */
 export interface FleetOnMain {
@@ -125,6 +126,13 @@ export class MergeHistory {
   /** Returns the nodes that a merge adds to a unit or takes from it, or null if it revises the unit. */
   async retargetedNodes(unit: string, { before, after }: Merge): Promise<readonly string[] | null> {
     return retargetedNodes(unit, await this.#digestsAt(before), await this.#digestsAt(after));
+  }
+
+  /** Returns whether a merge does nothing to a unit but give it to nodes that join the roster. */
+  async onlyAddsNodes(unit: string, merge: Merge): Promise<boolean> {
+    const nodes = (await this.retargetedNodes(unit, merge)) ?? [];
+    const before = nodes.length === 0 || merge.before === null ? null : await this.stateAt(merge.before);
+    return before !== null && nodes.every((node) => !hasNode(before, node));
   }
 
   /**

@@ -6,6 +6,7 @@ import { activeFreeze } from "../../../observed/freeze.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { currentPlan, isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
+import { leftoverLines, readLeftoverLines } from "../../../render/github/leftovers.ts";
 import {
   type MergeStatusRow,
   type MergeStatusView,
@@ -13,19 +14,24 @@ import {
   renderActionComment,
   renderDoneComment,
   renderMergeStatus,
+  renderRevertedStatus,
   withMergeStatus,
 } from "../../../render/github/merge-status.ts";
 import { NOT_NOTIFIED, nextNotice, situationKey } from "../../../render/github/notified.ts";
 import { type PromotionView, promotionCommands } from "../../../render/github/promotion-view.ts";
+import type { HeldChange } from "../../../render/plan/overview/held-changes.ts";
 import { PLAN_COMMENT_MARKER } from "../../../render/plan/plan-mark.ts";
 import type { Ports } from "../../ports.ts";
 import type { Refusal } from "../../result.ts";
 import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
+import { findUndeclaredResources, nameOnNode, staysOnNode } from "../../roster/revert-leftovers.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
 import { mergeSummaryRow } from "../merge/merge-rows.ts";
+import { findHeldChanges, pendingNodes } from "./find-holds.ts";
 import type { FleetOnMain } from "./merge-history.ts";
 import { MergeHistory, type MergeHistoryPorts } from "./merge-history.ts";
 import { type OwnMerge, PromotionScopes } from "./promotion-scope.ts";
+import { findRevertedPullRequests } from "./reverted-merges.ts";
 
 export interface MergeStatusPorts extends Omit<MergeHistoryPorts, "forge">, Pick<Ports, "forge" | "clock"> {
   readonly reporter: GitHubReporter;
@@ -43,6 +49,7 @@ interface FollowedMerge extends OwnMerge {
   readonly replaced: MergeStatusView["replaced"];
   readonly wasInvalid: boolean;
   comment: ForgeComment | null;
+  leftovers: readonly string[];
   editedAt: number;
 }
 
@@ -60,6 +67,7 @@ export class MergeStatuses {
   /** Null stands for a pull request that was checked and needs no update. */
   readonly #followed = new Map<number, FollowedMerge | null>();
   readonly #searched = new Set<string>();
+  readonly #reopened = new Set<number>();
   #history: MergeHistory | null = null;
 
   constructor(ports: MergeStatusPorts) {
@@ -69,7 +77,7 @@ export class MergeStatuses {
   /** Follows the pull requests that this run is the first to apply, and those whose units it may finish or replace. */
   async followNew(fleet: CheckedMerge, numbers: readonly number[]): Promise<void> {
     await this.#search(fleet, async (history) => {
-      for (const number of numbers) await this.#follow(history, number, true);
+      for (const number of numbers) await this.#admit(history, fleet, number);
       const head = fleet.recorded?.commit;
       if (head === undefined) return;
       const earlier = head === fleet.commit ? fleet.state : await history.stateAt(head);
@@ -91,7 +99,10 @@ export class MergeStatuses {
     if (wanted.length === 0) return;
     await this.#search(fleet, async (history) => {
       for (const plan of wanted) {
-        await this.#followCommits(history, await history.originsOf(plan.unit.id, pendingNodes(plan)), isNew);
+        const origins = await history.originsOf(plan.unit.id, pendingNodes(plan));
+        if (plan.rollback?.isHolding)
+          await this.#reopen(history, origins.slice(-1), plan.rollback.request.pull_request);
+        await this.#followCommits(history, origins, isNew);
         this.#searched.add(plan.unit.id);
       }
     });
@@ -115,8 +126,10 @@ export class MergeStatuses {
       const rows = own.map((plan) => statusRow(plan, fleet.state));
       const promotion = await this.#promotionOf(fleet, scopes, merge, own);
       const mayApprove = promotion === undefined || promotionCommands(promotion, false).length > 0;
+      const awaited = this.#history === null ? [] : await findHeldChanges(this.#history, own, plans);
+      const held = awaited.filter((one) => !merge.units.includes(one.awaited));
       const needs = own.flatMap((plan, index) => {
-        const { needsPerson } = unitAdvice(plan);
+        const needsPerson = unitAdvice(plan).needsPerson ?? describeLastingHold(plan, held, plans);
         // A round has an issue of its own.
         if (needsPerson === null || plan.unit.recurrence !== undefined) return [];
         if (rows[index]?.standing === "staged" && !mayApprove) return [];
@@ -126,6 +139,8 @@ export class MergeStatuses {
         rows,
         replaced: merge.replaced,
         shared,
+        held,
+        leftovers: merge.leftovers,
         wasInvalid: merge.wasInvalid,
         freeze: activeFreeze(fleet.observedState, new Date(now)),
         blockedBy: fleet.blockedBy ?? null,
@@ -165,7 +180,7 @@ export class MergeStatuses {
       const found = newest === undefined ? null : await history.pullRequestOf(newest.id);
       for (const number of numbers ?? (found === null ? [] : [found.number])) {
         const merge = await this.#follow(history, number, true);
-        const view = { rows: [], replaced: [], refusal, run: this.#ports.page };
+        const view = { rows: [], replaced: [], leftovers: merge?.leftovers ?? [], refusal, run: this.#ports.page };
         // The pull requests in `numbers` get a comment of their own about the refusal.
         if (merge !== null)
           await this.#write(
@@ -187,7 +202,12 @@ export class MergeStatuses {
     let promotion: PromotionView | undefined;
     if (plans.some(({ stages }) => stages.length > 0))
       await this.#search(fleet, async () => {
-        promotion = await scopes?.of([...merge.units, ...merge.replaced.map(({ unit }) => unit)], merge);
+        const units = [...merge.units, ...merge.replaced.map(({ unit }) => unit)];
+        const foreign = (await scopes?.foreignReleases(units, merge))?.map(({ unit }) => unit) ?? [];
+        promotion = await scopes?.of(
+          units.filter((unit) => !foreign.includes(unit)),
+          merge,
+        );
       });
     return promotion;
   }
@@ -233,6 +253,36 @@ export class MergeStatuses {
       );
   }
 
+  async #admit(history: MergeHistory, fleet: FleetOnMain, number: number): Promise<void> {
+    const merge = await this.#follow(history, number, true);
+    if (merge === null) return;
+    if (merge.leftovers.length === 0) merge.leftovers = describeLeftovers(fleet, merge);
+    for (const reverted of await findRevertedPullRequests(history, merge)) await this.#markReverted(reverted, number);
+  }
+
+  /** Follows a release again that was rolled back after its status had become final. */
+  async #reopen(history: MergeHistory, commits: readonly string[], named: number | null): Promise<void> {
+    const numbers = [named];
+    for (const commit of commits) numbers.push((await history.changeOf(commit)).pullRequest);
+    for (const number of numbers) {
+      if (number === null || this.#reopened.has(number)) continue;
+      this.#reopened.add(number);
+      if (this.#followed.get(number) === null) this.#followed.delete(number);
+      await this.#follow(history, number, false);
+    }
+  }
+
+  async #markReverted(number: number, revert: number): Promise<void> {
+    this.#followed.set(number, null);
+    await this.#ports.reporter.report(`the status on #${number}`, async (forge) => {
+      const found = await forge.findComment(number, PLAN_COMMENT_MARKER);
+      if (found.kind === "failed" || found.value === null) return found;
+      const { id, body } = found.value;
+      const mark = { isFinal: true, notified: NOT_NOTIFIED };
+      return forge.updateComment(id, withMergeStatus(body, renderRevertedStatus(revert), mark));
+    });
+  }
+
   async #followCommits(history: MergeHistory, commits: Iterable<string>, isNew = false): Promise<void> {
     for (const commit of commits) {
       const pullRequest = await history.pullRequestOf(commit);
@@ -247,8 +297,9 @@ export class MergeStatuses {
     const answer = await this.#ports.forge?.findComment(number, PLAN_COMMENT_MARKER);
     if (answer?.kind === "failed") throw new ExpectedError(answer.message, answer);
     const comment = answer?.value ?? null;
-    const { mark } = readPlanCommentParts(comment?.body ?? "");
-    const merge = (mark === null ? isNew : !mark.isFinal) ? await history.mergeOf(number) : null;
+    const { mark, status } = readPlanCommentParts(comment?.body ?? "");
+    const isOpen = mark === null ? isNew : !mark.isFinal || this.#reopened.has(number);
+    const merge = isOpen ? await history.mergeOf(number) : null;
     const changed = merge === null ? [] : await history.unitsOf(merge);
     const later = await history.replacements(changed, merge?.after);
     const retargeted = new Map<string, readonly string[]>();
@@ -264,6 +315,7 @@ export class MergeStatuses {
       units: changed.filter((unit) => !later.has(unit)),
       replaced: [...later].map(([unit, replacement]) => ({ unit, ...replacement })),
       wasInvalid: changed.length === 0 && (await history.stateAt(merge.after)) === null,
+      leftovers: readLeftoverLines(status),
       editedAt: Number.NEGATIVE_INFINITY,
     };
     this.#followed.set(number, followed);
@@ -290,8 +342,22 @@ export function unsettledUnits(plans: readonly UnitPlan[]): readonly string[] {
   return plans.flatMap((plan) => (isSettledStatus(unitStatus(plan)) ? [] : plan.unit.id));
 }
 
-function pendingNodes({ cells }: UnitPlan): readonly string[] {
-  return cells.flatMap(({ state, node }) => (state === "pending" ? node : []));
+/** `fleet` must have the observed state from before the run, in which the nodes still list the resources. */
+function describeLeftovers({ state, observedState }: FleetOnMain, { units }: FollowedMerge): readonly string[] {
+  return leftoverLines(findUndeclaredResources(state, observedState, units).filter(staysOnNode).map(nameOnNode));
+}
+
+/** Identifies the situation in which a unit waits only for another merge that no run will finish by itself. */
+function describeLastingHold(
+  { unit, next }: UnitPlan,
+  held: readonly HeldChange[],
+  plans: readonly UnitPlan[],
+): string | null {
+  if (next.kind !== "waiting" || next.stage !== undefined) return null;
+  const stuck = plans
+    .filter((plan) => held.some((one) => one.unit === unit.id && one.awaited === plan.unit.id))
+    .filter((plan) => plan.held !== null || unitAdvice(plan).needsPerson !== null);
+  return stuck.length === 0 ? null : `held ${stuck.map((plan) => plan.unit.id).join(" ")}`;
 }
 
 /** A scheduled run that finds nothing new must not edit the comment just to link itself. */

@@ -70,6 +70,20 @@ export class PromotionScopes {
     };
   }
 
+  /**
+   * Returns the waiting releases of the units that a merge only gives to new nodes. Those nodes join on the deployed
+   * version, so promoting the merge leaves these units alone.
+   */
+  async foreignReleases(units: readonly string[], own: Merge): Promise<readonly CarriedChange[]> {
+    const found: CarriedChange[] = [];
+    for (const unit of units) {
+      if (!(await this.#merges.onlyAddsNodes(unit, own))) continue;
+      const one = await this.#waitingAt(unit, firstClosedStage(this.#plans.get(unit)?.stages ?? [])?.name);
+      if (one !== null && one.included.length > 0) found.push({ unit, stage: one.stage, changes: one.included });
+    }
+    return found;
+  }
+
   /** Returns the changes that a unit brings along, which are all but the own ones or, in another merge's unit, the newest. */
   async #otherChanges(
     { stage, included, undone }: WaitingUnit,

@@ -1,6 +1,7 @@
 import { plural } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlannedUnit } from "../../../model/document/plan-document.ts";
+import { type Freeze, isExceptedFromFreeze } from "../../../observed/freeze.ts";
 import { formatRoundedDuration } from "../plan-words.ts";
 import type { PlannedCommand } from "./commands.ts";
 import { distinct, groupAlike, nodesOf, unitNames } from "./effects.ts";
@@ -19,18 +20,19 @@ export interface Triggers {
 }
 
 /** Describes the rollout in one line for each stage. A stage has several only if its units wait for different things. */
-export function stageLines(units: readonly PlannedUnit[], triggers: Triggers): readonly StageLine[] {
+export function stageLines(units: readonly PlannedUnit[], triggers: Triggers, freeze?: Freeze): readonly StageLine[] {
   const active = units.filter((unit) => affectedNodes(unit).length > 0);
   const parts = active.flatMap((unit) => {
     const affected = new Set(affectedNodes(unit));
     const attempted = new Set(unit.waves.flatMap(({ nodes }) => nodes));
     const stages = unit.stages ?? [{ name: "", state: "open", detail: "", nodes: [...attempted] }];
+    const isFrozen = freeze !== undefined && !isExceptedFromFreeze(freeze, unit.unit);
     return stages.flatMap((stage, index) => {
       const nodes = stage.nodes.filter((node) => affected.has(node));
       const [now, later] = [nodes.filter((node) => attempted.has(node)), nodes.filter((node) => !attempted.has(node))];
       const base = { unit, index, name: stage.name };
       return [
-        { ...base, nodes: now, gate: null },
+        { ...base, nodes: now, gate: isFrozen ? phrase`After the freeze` : null },
         { ...base, nodes: stage.state === "open" ? [] : later, gate: gateOf(stage, triggers) },
       ].filter((part) => part.nodes.length > 0);
     });

@@ -6,11 +6,12 @@ import { removedServices } from "../../../model/node/planned-container.ts";
 import { restartKindOf, serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
 import { isPurging } from "../../../plan/document/planned-item.ts";
 import { isGuardCommand } from "../../../plan/document/routine-checks.ts";
+import { resourceType } from "../../../resources/index.ts";
 import type { Causes } from "./causes.ts";
 import type { PlannedCommand } from "./commands.ts";
 import { isIrreversible } from "./dangers.ts";
 import { distinct, type Effect, effectsOf, groupAlike, isNewUnit, nodesOf, unitNames } from "./effects.ts";
-import { separateNewNodes } from "./new-nodes.ts";
+import { separateNewNodes, withoutAssumedRemovals } from "./new-nodes.ts";
 import { code, joinPhrases, list, type Phrase, phrase, phraseText } from "./phrase.ts";
 import type { StackLine } from "./stacks.ts";
 import { changesImage, stackLines } from "./stacks.ts";
@@ -34,14 +35,18 @@ export function headlineOf(
 ): Headline {
   const { blocks, trust, schedules = [] } = document;
   const nodes = distinct(units.flatMap(affectedNodes));
-  const active = units.filter((unit) => affectedNodes(unit).length > 0);
+  const { added, others } = separateNewNodes(trust);
+  const visited = units.filter((unit) => affectedNodes(unit).length > 0);
+  const active = visited.map((unit) => withoutAssumedRemovals(unit, added));
+  const leaving = leavingClause(document);
   const effects = active.flatMap((unit) => effectsOf(unit));
   const removed = distinct(
-    effects.flatMap(({ item }) =>
-      item.kind === "remove" || isPurging(item) || removedServices(item).length > 0 ? item.resource : [],
-    ),
+    visited
+      .flatMap((unit) => effectsOf(unit))
+      .flatMap(({ item }) =>
+        item.kind === "remove" || isPurging(item) || removedServices(item).length > 0 ? item.resource : [],
+      ),
   );
-  const { added, others } = separateNewNodes(trust);
   const areNew = blocks.length === 0 && added.length > 0 && nodes.toSorted().join() === added.toSorted().join();
   const scripts = commands.filter((one) => !isGuardCommand(one) && one.step === "apply");
   const newCommands = commands.filter(({ isRoutine }) => !isRoutine).length;
@@ -69,30 +74,49 @@ export function headlineOf(
   ].filter((alarm) => alarm !== false);
   // A plan cannot know what a command, an upgrade or a patch does.
   const isKnown =
-    nodes.length > 0 && newCommands === 0 && schedules.length === 0 && active.every(({ kind }) => kind !== "parcel");
-  const assurances = [
-    isKnown && removed.length === 0 && "nothing removed",
-    isKnown && trust.length === 0 && "no access changed",
-  ].filter((assurance) => assurance !== false);
+    nodes.length > 0 &&
+    leaving === null &&
+    newCommands === 0 &&
+    schedules.length === 0 &&
+    active.every(({ kind }) => kind !== "parcel");
+  const assurances = isKnown ? assurancesOf(document, effects, removed) : [];
   const flags = { alarms, assurances, otherStacks: stacks };
   if (blocks.length > 0)
     return { ...flags, action: phrase`Blocked by ${plural(blocks.length, "problem")}`, assurances: [] };
-  if (areNew) return { ...flags, action: actionOf(clauses, active, nodes.length, "new node") };
-  if (nodes.length > 0) return { ...flags, ...actionWithStacks(stacks, clauses, active, nodes.length) };
+  const lead = leaving === null ? [] : phrase`${leaving} · `;
+  if (areNew) return { ...flags, action: phrase`${lead}${actionOf(clauses, active, nodes.length, "new node")}` };
+  if (nodes.length > 0) {
+    const { action, otherStacks } = actionWithStacks(stacks, clauses, active, nodes.length);
+    return { ...flags, otherStacks, action: phrase`${lead}${action}` };
+  }
   if (schedules.length > 0) {
     const names = unitNames(schedules.map(({ unit }) => unit));
     return { ...flags, action: phrase`Schedules ${names} on ${plural(nodesOf(schedules).length, "node")}` };
   }
-  return { ...flags, action: actionWithoutVisits(document, units.length === 0 && trust.length === 0) };
+  return { ...flags, action: leaving ?? actionWithoutVisits(document, units.length === 0 && trust.length === 0) };
 }
 
-function actionWithoutVisits(
-  { counts, decisions, unseen_secrets: unseen = [] }: PlanDocument,
-  isIdle: boolean,
-): Phrase {
+function assurancesOf(
+  { trust }: PlanDocument,
+  effects: readonly Effect[],
+  removed: readonly string[],
+): readonly string[] {
+  const removesAccount = effects.some(
+    ({ item }) => item.kind === "remove" && resourceType(item.type).provides === "account",
+  );
+  return [
+    removed.length === 0 && "nothing removed",
+    trust.length === 0 && !removesAccount && "no access changed",
+  ].filter((assurance) => assurance !== false);
+}
+
+function leavingClause({ decisions }: PlanDocument): Phrase | null {
   const leaving = decisions.filter((one) => one.code === "node-leaves").map(({ subject }) => code(subject));
-  if (leaving.length > 0)
-    return phrase`Stops managing ${leaving.length > 2 ? plural(leaving.length, "node") : list(leaving)}`;
+  if (leaving.length === 0) return null;
+  return phrase`Stops managing ${leaving.length > 2 ? plural(leaving.length, "node") : list(leaving)}`;
+}
+
+function actionWithoutVisits({ counts, unseen_secrets: unseen = [] }: PlanDocument, isIdle: boolean): Phrase {
   const secret = unseen.length === 1 ? phrase`the secret ${list(unseen.map(code))}` : "a secret";
   const caveat = unseen.length === 0 ? "" : phrase`, unless ${secret} has a new value`;
   return isIdle ? phrase`Nothing to do on ${plural(counts.of_nodes, "node")}${caveat}` : phrase`Changes no node now`;

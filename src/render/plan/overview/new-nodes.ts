@@ -1,5 +1,5 @@
 import { plural } from "../../../kit/text.ts";
-import type { PlanCause } from "../../../model/document/plan-document.ts";
+import type { PlanCause, PlannedItem, PlannedUnit } from "../../../model/document/plan-document.ts";
 import type { TrustChange } from "../../../model/document/trust-change.ts";
 import { formatNodeNames } from "../../text/node-names.ts";
 import { distinct, groupAlike, nodesOf } from "./effects.ts";
@@ -33,6 +33,33 @@ export function separateNewNodes(trust: readonly TrustChange[]): SeparatedTrust 
   const isIdentity = ({ code: kind, from, nodes }: TrustChange): boolean =>
     CONNECTION_CODES.includes(kind) && from === null && nodes.length > 0 && nodes.every((node) => isAdded.has(node));
   return { added, identities: trust.filter(isIdentity), others: trust.filter((change) => !isIdentity(change)) };
+}
+
+/** Describes a unit by the deployed version that new nodes get, without the release that waits for its own promotion. */
+export function withDeployedVersionOnly(unit: PlannedUnit): PlannedUnit {
+  const groups = unit.repairs?.flatMap((repair) => repair.groups) ?? [];
+  const nodes = [...nodesOf(groups)];
+  if (unit.waves.length > 0 || nodes.length === 0) return { ...unit, carries: undefined };
+  return {
+    ...unit,
+    groups,
+    carries: undefined,
+    awaited: undefined,
+    next: { ...unit.next, because: "joined" },
+    waves: [{ nodes, restarts: [] }],
+    stages: unit.stages?.map((stage) => (stage.state === "skipped" ? stage : { ...stage, state: "open" })),
+  };
+}
+
+/** Leaves out what is declared absent on new nodes, which nobody has seen there. */
+export function withoutAssumedRemovals(unit: PlannedUnit, added: readonly string[]): PlannedUnit {
+  const isAssumed = ({ kind, basis }: PlannedItem): boolean => kind === "remove" && basis === "unknown";
+  const groups = unit.groups.map((group) =>
+    group.nodes.every((node) => added.includes(node))
+      ? { ...group, items: group.items.filter((item) => !isAssumed(item)) }
+      : group,
+  );
+  return { ...unit, groups };
 }
 
 /** Up to this many new nodes are shown with all their values. */

@@ -12,6 +12,8 @@ export interface EarlierChange {
   readonly rest?: readonly string[];
   /** Set if the promoted change does nothing to the stage but take this one out of the release. */
   readonly isUndone?: true;
+  /** Set if the planned change only gives the unit to new nodes, so that its promotion leaves this one waiting. */
+  readonly keepsWaiting?: true;
 }
 
 /** The earlier changes of each unit, newest first. A unit is missing if they are not known. */
@@ -32,7 +34,7 @@ function nameChange({ commit, pullRequest }: EarlierChange): Phrase {
   return pullRequest === null ? phrase`commit ${code(commit.slice(0, 12))}` : pullRequestLink(pullRequest);
 }
 
-function nameChanges(changes: readonly EarlierChange[], name = nameChange): Phrase {
+export function nameChanges(changes: readonly EarlierChange[], name = nameChange): Phrase {
   return changes.length === 0 ? phrase`an earlier change` : list(distinctChanges(changes).map(name));
 }
 
@@ -86,10 +88,16 @@ export function describeRevert(carried: readonly CarriedChange[]): Phrase {
   return phrase`comment ${list(steps)} and merge the revert${steps.length > 1 ? "s" : ""}`;
 }
 
+export function keepsWaiting(unit: string, earlier: EarlierChanges): boolean {
+  return earlier.get(unit)?.some((change) => change.keepsWaiting) === true;
+}
+
 /** Returns the warning that promoting this change releases earlier ones, or nothing if it does not. */
 export function carriedWarning(units: readonly PlannedUnit[], earlier: EarlierChanges): readonly Phrase[] {
   const carried = units.flatMap(({ unit, carries }) =>
-    carries === undefined ? [] : { unit, stage: carries.stage, changes: earlier.get(unit) ?? [] },
+    carries === undefined || keepsWaiting(unit, earlier)
+      ? []
+      : { unit, stage: carries.stage, changes: earlier.get(unit) ?? [] },
   );
   if (carried.length === 0) return [];
   if (isRevert(carried)) return [phrase`Promoting this ${describeCarried(carried)}.`, ...describeRest(carried)];

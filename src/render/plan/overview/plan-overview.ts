@@ -4,9 +4,10 @@ import { commandsOf, type PlannedCommand } from "./commands.ts";
 import { failureSentences, type StageLine, stageLines, type Triggers } from "./course.ts";
 import { type Danger, dangersOf } from "./dangers.ts";
 import { type Headline, headlineOf } from "./headline.ts";
-import { type TrustOverview, trustOverview, withoutRotations } from "./new-nodes.ts";
+import { describeHeldChange, heldChangesOf } from "./held-changes.ts";
+import { type TrustOverview, trustOverview, withDeployedVersionOnly, withoutRotations } from "./new-nodes.ts";
 import { type Notice, noticesOf } from "./notices.ts";
-import { carriedWarning, type EarlierChanges, isRevert, unrelatedLines } from "./other-changes.ts";
+import { carriedWarning, type EarlierChanges, isRevert, keepsWaiting, unrelatedLines } from "./other-changes.ts";
 import type { Phrase } from "./phrase.ts";
 import { scheduleDanger } from "./schedules.ts";
 import { stackNotice } from "./stacks.ts";
@@ -14,7 +15,7 @@ import { stackNotice } from "./stacks.ts";
 /** What a reader needs to know about a plan, in reading order. The comment, the job summary and the terminal print it. */
 export interface PlanOverview {
   readonly headline: Headline;
-  /** The sentences which warn that a promotion releases earlier changes too. */
+  /** The sentences which warn that earlier changes hold this one, or that its promotion releases them too. */
   readonly carried: readonly Phrase[];
   readonly trust: TrustOverview;
   readonly dangers: readonly Danger[];
@@ -29,12 +30,16 @@ export interface PlanOverview {
   readonly waiting: readonly Phrase[];
 }
 
+const MAX_HELD = 8;
+
 export function planOverview(
   document: PlanDocument,
   triggers: Triggers,
   earlier: EarlierChanges = new Map(),
 ): PlanOverview {
-  const units = unitsInScope(document);
+  const inScope = unitsInScope(document);
+  const joined = inScope.filter(({ unit }) => keepsWaiting(unit, earlier));
+  const units = inScope.map((unit) => (joined.includes(unit) ? withDeployedVersionOnly(unit) : unit));
   const commands = commandsOf(document, units);
   const unrelated = hasOwnChange(document) ? units.filter((unit) => unit.unrelated) : [];
   const causes = causesOf(document.causes ?? [], units);
@@ -46,12 +51,15 @@ export function planOverview(
   const headline = headlineOf({ ...document, trust: [...trust] }, alarming, commands, causes);
   return {
     headline,
-    carried: carriedWarning(units, earlier),
+    carried: [
+      ...heldChangesOf(units, earlier).slice(0, MAX_HELD).map(describeHeldChange),
+      ...carriedWarning(units, earlier),
+    ],
     trust: trustOverview(trust),
     dangers: [...(document.schedules ?? []).map(scheduleDanger), ...dangersOf(document, units)],
     commands,
     causes,
-    stages: document.blocks.length > 0 ? [] : stageLines(units, triggers),
+    stages: document.blocks.length > 0 ? [] : stageLines(units, triggers, document.freeze),
     failure: document.blocks.length > 0 ? [] : failureSentences(units, commands),
     notices: [
       ...headline.otherStacks.map(stackNotice),
@@ -60,7 +68,7 @@ export function planOverview(
     ],
     units,
     waiting: unrelatedLines(
-      document.units.filter((unit) => !units.includes(unit)),
+      document.units.filter((unit) => !inScope.includes(unit) || joined.includes(unit)),
       earlier,
     ),
   };

@@ -72,9 +72,13 @@ export class Team {
     return this.openBranch(this.git.commit([this.git.main], edits), author);
   }
 
-  async openBranch(headSha: string, author = "octocat"): Promise<number> {
+  async openBranch(
+    headSha: string,
+    author = "octocat",
+    headBranch = `topic-${this.world.issues.size + 1}`,
+  ): Promise<number> {
     const pushed = [{ sha: headSha, author, signer: author }];
-    const { number } = this.world.pull(author, { headSha, pushed, headBranch: `topic-${this.world.issues.size + 1}` });
+    const { number } = this.world.pull(author, { headSha, pushed, headBranch });
     await this.check(number);
     return number;
   }
@@ -173,8 +177,9 @@ export class Team {
 
   /** Comments `/rollcall revert`, and opens the pull request that the reply links. Returns null if there is none. */
   async openRevert(number: number): Promise<number | null> {
-    const head = this.git.branches.get((await this.comment(number, "/rollcall revert")).branch ?? "");
-    return head === undefined ? null : this.openBranch(head);
+    const branch = (await this.comment(number, "/rollcall revert")).branch ?? "";
+    const head = this.git.branches.get(branch);
+    return head === undefined ? null : this.openBranch(head, "octocat", branch);
   }
 
   /** Returns the ports of one job. The clock moves between jobs, and stands still during each. */

@@ -9,6 +9,7 @@ const [unit, node, nodes, generation] = ["parcel:fix", "web-01", ["web-01", "web
 const each = (actions, fields = {}) => actions.split(" ").map((action) => ({ do: action, ...fields }));
 
 const STEPS = [
+  { do: "roll-back-role", unit: "role:web" },
   { do: "freeze", until: "2027-01-04T08:00:00.000Z", except: ["role:web", "role:db"] },
   ...each("retry resume start pause cancel approve-canary rollback promote", { unit }),
   ...each("force promote cancel rollback", { unit, needsReason: true }),

@@ -14,7 +14,7 @@ import { MINUTE, type Ran, type RunOptions, type Team } from "../../../support/g
 
 type Role = (typeof ROLES)[number];
 
-const ACTIONS = ["open", "edit", "merge", "merge two", "revert", "promote", "follow", "run"] as const;
+const ACTIONS = ["open", "edit", "merge", "merge two", "revert", "rollback", "promote", "follow", "run"] as const;
 const STEP = fc.record({
   action: fc.constantFrom(...ACTIONS, "merge", "follow", "follow"),
   roles: fc.subarray([...ROLES], { minLength: 1 }),
@@ -70,6 +70,8 @@ class Engineers {
         if (revert !== null) await this.#merge(revert);
         return this.#run(step);
       }
+      case "rollback":
+        return this.#rollBack(merged, step);
       case "promote":
         return merged === undefined ? undefined : this.#command(merged, "/rollcall promote", step);
       case "follow": {
@@ -163,6 +165,23 @@ class Engineers {
     if (isReplanned) await team.replan();
   }
 
+  /** Releases a merge, and then rolls it back. */
+  async #rollBack(number: number | undefined, step: Step): Promise<void> {
+    if (number === undefined) return;
+    await this.#command(number, "/rollcall promote", step);
+    await this.check();
+    const { place = 0 } = this.#merged.get(number) ?? {};
+    const files = [STAGING, ...PRODUCTION].flatMap((node) =>
+      ROLES.map((name) => ({ node, name, was: this.#on(node, name) })),
+    );
+    await this.#team.command(number, '/rollcall rollback --reason "outage"');
+    for (const { node, name } of files.filter((one) => this.#on(one.node, one.name) !== one.was))
+      expect(
+        this.#versions.slice(0, place).map((version) => version[name]),
+        `${name} on ${node}`,
+      ).toContain(this.#on(node, name));
+  }
+
   async #command(number: number, command: string, step: Step): Promise<void> {
     const team = this.#team;
     const before = team.world.dispatches.length;
@@ -234,7 +253,7 @@ it.each(
 )(
   "GitHub tells the truth to engineers who work in any order, in story $story",
   async ({ steps }) => {
-    const engineers = new Engineers(await shop());
+    const engineers = new Engineers(await shop({ fleet: { github: { allow_comments: ["rollback"] } } }));
     for (const [index, step] of steps.entries()) {
       const played = JSON.stringify(steps.slice(0, index + 1).map(Object.values));
       await engineers
