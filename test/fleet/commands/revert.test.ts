@@ -1,0 +1,49 @@
+import { afterAll, expect, it } from "vitest";
+import { FleetRepository } from "../command-line.ts";
+import { startFleet } from "../fleet.ts";
+
+const fleet = await startFleet({ id: "revert-adds", nodes: 1 });
+const [node] = fleet.nodes;
+const repository = new FleetRepository(fleet);
+afterAll(async () => {
+  repository.remove();
+  await fleet.stop();
+});
+
+const output = async (command: string) => (await node.exec(command)).stdout.trim();
+const role = (name: string, version: number, more = "") => `role: ${name}
+version: ${version}
+description: Test.
+rollout: { health_wait: 1s }
+resources:
+  - { type: file, path: /etc/${name}, content: good }
+${more}`;
+const ADDITIONS = `  - { type: file, path: /etc/own, content: managed }
+  - { type: file, path: /etc/systemd/system/worker.service, content: "[Service]\\nExecStart=/bin/sleep 1d\\n[Install]\\nWantedBy=multi-user.target\\n" }
+  - { type: systemd_unit, name: worker.service, state: started, enabled: true }
+`;
+
+async function run(...words: string[]): Promise<string> {
+  const { code, stdout, stderr } = await repository.rollcall(...words);
+  expect(code, stdout + stderr).toBe(0);
+  return stdout;
+}
+
+it("a revert removes the service and the role that its commit added, and leaves a file that the node had", async () => {
+  await node.exec("echo own >/etc/own");
+  repository.writeFleet({ web: role("web", 1) });
+  repository.commit();
+  await run("reconcile");
+  repository.write({ "host-roles/web.yaml": role("web", 2, ADDITIONS), "host-roles/extra.yaml": role("extra", 1) });
+  await run("node", "set", "n1", "roles+=extra");
+  repository.commit();
+  await run("reconcile");
+  expect(await output("systemctl is-active worker; cat /etc/extra")).toBe("active\ngood");
+
+  expect(await run("revert", "HEAD")).toContain("not removed: file:/etc/own on n1");
+  repository.commit();
+  await run("reconcile");
+  expect(await output("systemctl is-active worker")).toBe("inactive");
+  expect(await output("find /etc/systemd -name worker.service; ls /etc/own /etc/extra")).toBe("/etc/own");
+  await run("audit");
+});
