@@ -35,15 +35,18 @@ export class RepairQueue {
       if (repairs.length > 0) return { ...plan, repairs };
     }
     const busy = new Set<string>();
+    const coming = new Set<string>();
     for (const plan of plans) {
+      const follows = plan.unit.policy.after?.some((unit) => coming.has(unit)) === true;
       const repairs = plan.repairs.filter(
         (one) =>
           !isReturning(one) &&
           !this.#finished.has(visitKey(plan.unit.id, one.node)) &&
-          !(one.isInstall && busy.has(one.node)),
+          !(one.isInstall && (follows || busy.has(one.node))),
       );
       if (repairs.length > 0) return { ...plan, repairs };
       const waves = attemptedWaves(plan);
+      if (waves.length > 0) coming.add(plan.unit.id);
       for (const node of waves.length === 0 ? [] : (plan.asked?.attempt ?? waves.flat())) busy.add(node);
     }
     return undefined;

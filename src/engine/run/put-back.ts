@@ -12,7 +12,7 @@ import { loadDeployedFleet } from "../deployed/deployed-fleet.ts";
 import { visitsForDeployedFleet } from "../deployed/deployed-visits.ts";
 import type { Visits } from "../visit/visits.ts";
 import { runDrainCommand } from "./drains.ts";
-import type { DrainContext, FinishedVisit } from "./rollout-run.ts";
+import type { DrainContext, DrainOwner, FinishedVisit } from "./rollout-run.ts";
 /** What became of a node's drain for one role. */
 export interface PutBack {
   readonly drained: DrainedNode;
@@ -59,7 +59,7 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
 function versionsToTry(
   { node, role, servedRole, markers }: DrainedNode,
   versions: RoleVersions,
-  { versionsAtStart }: DrainContext,
+  { owner }: DrainContext,
 ): readonly Role[] {
   const isReleased = servedRole === role && versions.markerOf(role, node)?.result === "released";
   if (isReleased && !versions.isOnlyForgotten(role, node)) return [];
@@ -67,7 +67,7 @@ function versionsToTry(
     markers.some(({ unit }) => unit === unitOfOwner(role)) ? versions.attempted(role, node) : undefined,
     versions.running(role, node),
     versions.running(servedRole, node),
-    versionsAtStart.get(node)?.get(role),
+    owner.versionsAtStart.get(node)?.get(role),
   ].flatMap((version) => (version?.drain === undefined ? [] : version));
   return [...new Map(candidates.map((version) => [stableJson(version.drain), version])).values()];
 }
@@ -79,7 +79,7 @@ function canBeCorrected({ node, servedRole }: DrainedNode, versions: RoleVersion
 }
 
 /** Returns the versions that the drained nodes run, by node and role. A change of this run may remove their `drain`. */
-export function versionsOfDrainedNodes({ drainedNodes, versions }: Availability): DrainContext["versionsAtStart"] {
+export function versionsOfDrainedNodes({ drainedNodes, versions }: Availability): DrainOwner["versionsAtStart"] {
   const byNode = [...groupBy(drainedNodes, ({ node }) => node)];
   return new Map(
     byNode.map(([node, own]) => [node, new Map(own.map(({ role }) => [role, versions.running(role, node)]))]),

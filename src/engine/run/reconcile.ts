@@ -1,14 +1,11 @@
-import { groupBy } from "../../kit/group-by.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
-import { unitOfOwner } from "../../model/unit.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
-import { attemptedWaves, readyUnitPlans } from "../../plan/fleet/attempts.ts";
+import { readyUnitPlans } from "../../plan/fleet/attempts.ts";
 import { companionsOf } from "../../plan/fleet/companions.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { groupRollbackSignals } from "../../plan/groups/groups.ts";
 import { countSignals } from "../../plan/rollout/holder.ts";
 import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
-import { Availability } from "../../plan/waves/availability.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 import { RepairQueue } from "../deployed/repair-queue.ts";
 import { runRepairWave } from "../deployed/repair-wave.ts";
@@ -17,12 +14,11 @@ import { shouldShardWave, startShardedWave } from "../shards/sharded-wave.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
 import { deleteAbandonedRollbacks } from "./abandoned-rollbacks.ts";
 import { runPlans, selectJointPlans } from "./joint-waves.ts";
-import type { PutBack } from "./put-back.ts";
-import { putBackNode, putBackVisit, versionsOfDrainedNodes } from "./put-back.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 import type { ReconcileResult, RunHistory } from "./reconcile-result.ts";
 import { reconcileResult } from "./reconcile-result.ts";
 import type { DrainContext, FinishedVisit, RolloutRun } from "./rollout-run.ts";
+import { RunDrains } from "./run-drains.ts";
 import { logRunEnd, logRunStart } from "./run-log.ts";
 import { RunPlans } from "./run-plans.ts";
 import { StopCheck } from "./stop-check.ts";
@@ -44,9 +40,6 @@ class Reconciliation {
   readonly #plans: RunPlans;
   readonly #stopCheck: StopCheck;
   readonly #history: RunHistory;
-  readonly #versionsAtStart: DrainContext["versionsAtStart"];
-  /** The nodes that stay out of service for a later visit of this run. Its end puts back those that got none. */
-  readonly #leftDrained = new Set<string>();
 
   constructor(request: ReconcileRequest, run: RunContext) {
     const { budgetMs, interrupted = () => false, done = [] } = request;
@@ -54,7 +47,6 @@ class Reconciliation {
     this.#run = run;
     this.#plans = new RunPlans(request, run.clock);
     this.#history = { visits: [...done], startedUnits: new Set(done.map(({ unit }) => unit)), unreachable: new Set() };
-    this.#versionsAtStart = versionsOfDrainedNodes(this.#availability());
     const deadline = budgetMs === null ? null : new Date(run.clock.now().getTime() + budgetMs);
     this.#stopCheck = new StopCheck({ clock: run.clock, deadline, lock: run.lock ?? null, interrupted });
   }
@@ -82,18 +74,27 @@ class Reconciliation {
     this.#plans.noteFinishedParcels();
     const before = recorder.revision;
     logRunStart(this.#request, this.#plans);
-    if (recorder.revision === before) return true;
-    const note = remark ? ` (${remark})` : "";
-    return this.#push(`chore(reconcile): generation ${state.fleet.generation} starts${note}`);
+    // Every wave pushes before it changes a node, and so does the end of the run. Only a remark needs its own commit.
+    if (recorder.revision === before || !remark) return true;
+    return this.#push(`chore(reconcile): generation ${state.fleet.generation} starts (${remark})`);
   }
 
   /** Runs all due rollouts. The final push may fetch a signal that an operator sent during the last wave, and then the run continues. */
   async #applyEverythingDue(): Promise<void> {
     const repairs = new RepairQueue(this.#request.options?.isExplicit ? [] : this.#plans.current().units);
+    const drains = new RunDrains({
+      request: () => this.#request,
+      run: this.#run,
+      plans: this.#plans,
+      repairs,
+      stopCheck: this.#stopCheck,
+      checkNode: (node) => this.#checkNodes([node]),
+      onNode: (visit) => void this.#history.visits.push(visit),
+    });
     await this.#checkNodes([...new Set(this.#plans.current().units.flatMap(({ unread }) => unread))]);
     for (;;) {
-      await this.#putBackDrained(null);
-      const isFinished = await this.#runRollouts(repairs);
+      await drains.putBackFinished();
+      const isFinished = await this.#runRollouts(repairs, drains);
       const signalsBefore = this.#signalCount;
       await this.#recordEnd(isFinished);
       if (!isFinished || this.#stopCheck.stop !== null || this.#signalCount === signalsBefore) return;
@@ -120,49 +121,6 @@ class Reconciliation {
     return countSignals(this.#request.recorder.observedState, this.#run.runId);
   }
 
-  #availability(): Availability {
-    return new Availability(this.#request.state, this.#request.recorder.observedState, this.#run.clock.now());
-  }
-
-  #drainContext(): DrainContext {
-    const { state, recorder, visits, commits } = this.#request;
-    let plans: readonly UnitPlan[] | undefined;
-    const allPlans = (): readonly UnitPlan[] => (plans ??= this.#plans.ofAllUnits().units);
-    return { state, recorder, visits, commits, allPlans, run: this.#run, versionsAtStart: this.#versionsAtStart };
-  }
-
-  /**
-   * Puts back the healthy nodes that are out of service, or only these, except those that the run changes again. Returns
-   * whether one came back.
-   */
-  async #putBackDrained(only: ReadonlySet<string> | null): Promise<boolean> {
-    const attempts: PutBack[] = [];
-    for (const [node, drains] of groupBy(this.#availability().drainedNodes, (one) => one.node)) {
-      if (only?.has(node) === false || !(await this.#stopCheck.mayContinue())) continue;
-      const units = drains.flatMap(({ servedRole, markers }) => [
-        unitOfOwner(servedRole),
-        ...markers.map(({ unit }) => unit),
-      ]);
-      // A change of the load balancer may be what `in` needs.
-      const hosts = drains.flatMap((one) => (one.hasFailed ? one.hosts : []));
-      const isComing = (plan: UnitPlan): boolean =>
-        attemptedWaves(plan)
-          .flat()
-          .some((one) => hosts.includes(one) || (one === node && units.includes(plan.unit.id)));
-      if (only === null && this.#plans.current().units.some(isComing)) {
-        this.#leftDrained.add(node);
-        continue;
-      }
-      this.#leftDrained.delete(node);
-      await this.#checkNodes([node]);
-      attempts.push(...(await putBackNode(node, this.#drainContext())));
-    }
-    const blame = (units: readonly string[]): string | undefined =>
-      this.#plans.current().units.find(({ unit }) => units.includes(unit.id))?.unit.id;
-    this.#history.visits.push(...attempts.map((attempt) => putBackVisit(attempt, blame)));
-    return attempts.some(({ failure }) => failure === null);
-  }
-
   /** Checks the nodes and records what they report. Returns false if the run has to stop first. */
   async #checkNodes(names: readonly string[]): Promise<boolean> {
     if (names.length === 0) return true;
@@ -179,7 +137,7 @@ class Reconciliation {
   }
 
   /** Runs waves until nothing is due. Returns false if the run has to end while work remains. */
-  async #runRollouts(repairs: RepairQueue): Promise<boolean> {
+  async #runRollouts(repairs: RepairQueue, drains: RunDrains): Promise<boolean> {
     const { state, commit, actor, visits, recorder, overrides = new Map(), reviews = [] } = this.#request;
     const context = {
       state,
@@ -194,12 +152,6 @@ class Reconciliation {
       appliedVisits: new Map(),
       stopCheck: this.#stopCheck,
       run: this.#run,
-      staysDrained: (node: string, unit: string): boolean => {
-        const stays = repairs.hasInstall(this.#plans.current().units, node, unit);
-        if (stays) this.#leftDrained.add(node);
-        else this.#leftDrained.delete(node);
-        return stays;
-      },
       onNode: (visit: FinishedVisit): void => void this.#history.visits.push(visit),
     };
     this.#announceNodes();
@@ -210,7 +162,7 @@ class Reconciliation {
       const rolloutRun = {
         ...context,
         state: this.#request.state,
-        drains: this.#drainContext(),
+        drains: drains.context(),
         signalCount: this.#signalCount,
       };
       const hasRepaired = await this.#repairNext(repairs, units, rolloutRun);
@@ -218,7 +170,7 @@ class Reconciliation {
       if (hasRepaired) continue;
       const plans = this.#selectNextPlans(units);
       // A node that comes back lets the others of its role continue.
-      if (plans.length === 0 && !(await this.#putBackDrained(this.#leftDrained))) return true;
+      if (plans.length === 0 && !(await drains.putBackRemaining())) return true;
       const end = await this.#applyPlans(plans, rolloutRun);
       if (end === "handed-out" || this.#stopCheck.stop !== null) return false;
       if (end === "unreachable") for (const plan of plans) await this.#skipUnreachableCandidates(plan);

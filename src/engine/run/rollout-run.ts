@@ -24,8 +24,6 @@ export interface RolloutRun {
   readonly drains?: DrainContext;
   readonly stopCheck: StopCheck;
   readonly run: RunContext;
-  /** Returns whether a drained node stays out of service after this unit, because the run has more to install on it. */
-  readonly staysDrained?: (node: string, unit: string) => boolean;
   /** Applies another due role to a node on which the wave's change has broken a health check or a resource. */
   readonly applyCompanion?: (node: string, request: CompanionRequest) => Promise<CompanionResult | null>;
   /** Returns whether the run is still going to visit a node for another unit. */
@@ -58,6 +56,13 @@ export interface DrainContext extends Pick<RolloutRun, "state" | "recorder" | "v
   readonly commits: EarlierCommits | undefined;
   /** Returns the plans of all units, also those that the run was not asked for. */
   readonly allPlans: () => readonly UnitPlan[];
+  readonly owner: DrainOwner;
+}
+
+/** What waves need of `RunDrains`. */
+export interface DrainOwner {
+  /** Returns whether a drained node stays out of service after this unit, because the run has more to install on it. */
+  keepsOut(node: string, unit: string): boolean;
   /** The versions that the nodes which were out of service ran when this run began, by node and role. */
   readonly versionsAtStart: ReadonlyMap<string, ReadonlyMap<string, Role | undefined>>;
 }

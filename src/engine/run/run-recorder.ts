@@ -61,6 +61,9 @@ export interface RecorderContext {
 /** Matches every node. A run from another branch must not delete data of nodes that may still exist on main. */
 const ALL_NODES = { has: () => true };
 
+/** Rendering the pages plans the whole fleet, which would dominate a run of many short waves. */
+const PAGES_EVERY_MS = 30_000;
+
 interface OwnLog {
   readonly unit: string;
   readonly digest: string;
@@ -89,6 +92,8 @@ export class RunRecorder {
   #found: FoundDrift[] = [];
   #known: WorkingState;
   #flushedAt: Date;
+  #pagesAtMs = Number.NEGATIVE_INFINITY;
+  #arePagesOutdated = false;
   #revision = 0;
   #flushing: Promise<void> | null = null;
 
@@ -255,10 +260,13 @@ export class RunRecorder {
     return [...new Set(visited)].sort();
   }
 
-  /** Commits all pending changes, if any, with `message` as the subject, and loads what others have written. */
-  flush(message: string): Promise<WriteResult> {
+  /**
+   * Commits all pending changes, if any, with `message` as the subject, and loads what others have written. With
+   * `isInterim`, another flush is certain to follow, so recent pages may stay as they are.
+   */
+  flush(message: string, isInterim = false): Promise<WriteResult> {
     // Visits to several nodes may flush at the same time, and each flush takes the changes that it has pushed.
-    const flushed = this.#flushing?.then(() => this.#flush(message)) ?? this.#flush(message);
+    const flushed = this.#flushing?.then(() => this.#flush(message, isInterim)) ?? this.#flush(message, isInterim);
     const settled = flushed
       .catch(() => {})
       .then(() => {
@@ -268,16 +276,21 @@ export class RunRecorder {
     return flushed;
   }
 
-  async #flush(message: string): Promise<WriteResult> {
+  async #flush(message: string, isInterim: boolean): Promise<WriteResult> {
+    const nowMs = this.#context.clock.now().getTime();
+    const hasPages = !isInterim || nowMs - this.#pagesAtMs >= PAGES_EVERY_MS;
     let taken = { changes: 0, found: 0 };
     const answer = await this.#store.record(
       (files) => {
         taken = { changes: this.#changes.length, found: this.#found.length };
-        return this.#writes(files);
+        const writes = this.#writes(files);
+        return hasPages ? this.#withPages(files, writes) : writes;
       },
       { message, lock: this.#context.lock },
     );
     if (answer.kind === "recorded" || answer.kind === "unchanged") {
+      this.#arePagesOutdated = !hasPages;
+      if (hasPages) this.#pagesAtMs = nowMs;
       this.#refresh(answer.files, taken);
       this.#notify();
     }
@@ -334,10 +347,14 @@ export class RunRecorder {
       writes.set(path, null);
     for (const directory of this.#deletedLogs)
       for (const path of files.paths) if (path.startsWith(directory)) writes.set(path, null);
+    return writes;
+  }
+
+  #withPages(files: ObservedFiles, writes: ObservedWrites): ObservedWrites {
     const { pages } = this.#context;
     const hasChanges = [...writes].some(([path, text]) => (files.read(path) ?? null) !== text);
     // Render the pages only when something else changed, so that their timestamps alone cause no commit.
-    if (pages === undefined || !hasChanges) return writes;
+    if (pages === undefined || !(hasChanges || this.#arePagesOutdated)) return writes;
     return new Map([
       ...writes,
       ...pages(readObservedState(filesWithWrites(files, writes), this.#liveFiles, this.#before)),

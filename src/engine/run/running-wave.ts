@@ -1,9 +1,7 @@
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
-import { rolloutId, unitOfOwner } from "../../model/unit.ts";
+import { rolloutId } from "../../model/unit.ts";
 import { countSignals } from "../../plan/rollout/holder.ts";
 import { resultsBefore, type StageResult, stageResults } from "../../plan/stages/tested-patches.ts";
-import { Availability } from "../../plan/waves/availability.ts";
-import { hasDrainRecord, readDrainRecords } from "../../plan/waves/drain-record.ts";
 import { hasWindowClosed } from "../../plan/waves/holds.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -11,10 +9,8 @@ import { type AppliedVisit, lateCheckBaselineOf } from "../visit/late-failures.t
 import { type ApplyAttemptContext, begunMarker, nodeStartedEvent, type VisitResult } from "../visit/markers.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
-import type { DrainCommand } from "./drains.ts";
-import { commandsOfNodesThatStayOut, drainCommands, drainMarkerEntries, drainNode, runDrainCommand } from "./drains.ts";
-import { putBackNode, putBackReturnedNode, putBackVisit } from "./put-back.ts";
 import type { WaveContext } from "./rollout-run.ts";
+import { WaveDrains } from "./wave-drains.ts";
 import { neighborsOfWave } from "./wave-neighbors.ts";
 import { WaveResults } from "./wave-results.ts";
 
@@ -30,14 +26,10 @@ export class RunningWave {
   readonly #results: WaveResults;
   readonly #plannedAt: Date;
   readonly #neighborsOn: ReturnType<typeof neighborsOfWave>;
-  /** The commands that take each node out of service, as they were determined before its marker changed. */
-  readonly #drains = new Map<string, readonly DrainCommand[]>();
-  /** The commands to repeat on a load balancer after it has been changed. */
-  #stayingOut: readonly DrainCommand[] | undefined;
+  readonly #drains: WaveDrains | undefined;
   readonly #applied: AppliedVisit[] = [];
   /** The push in progress. Only one runs at a time. */
   #push: Promise<boolean> | null = null;
-  #hasDrainedNode = false;
   /** Whether an operator has sent a signal, or the time window has closed, since the wave was planned. */
   #isOutdated = false;
   #stageResults: readonly StageResult[] | undefined;
@@ -49,12 +41,13 @@ export class RunningWave {
     this.#context = context;
     this.#plannedAt = context.run.clock.now();
     this.#neighborsOn = neighborsOfWave(plan.unit.id, announced.nodes, context);
+    this.#drains = context.drains && new WaveDrains(plan.unit, context.drains, context.onNode);
     this.#results = new WaveResults(plan, context);
   }
 
   /** Whether the wave starts no further node: after a signal, too many failures, or a node that was not put back. */
   get isHeld(): boolean {
-    return this.#isOutdated || this.#results.stopsWave || this.#hasDrainedNode;
+    return this.#isOutdated || this.#results.stopsWave || this.#drains?.hasNodeLeftOut === true;
   }
 
   get hasFailed(): boolean {
@@ -68,7 +61,7 @@ export class RunningWave {
   }
 
   drains(node: string): boolean {
-    return (this.#drains.get(node)?.length ?? 0) > 0;
+    return (this.#drains?.markerEntries(node).length ?? 0) > 0;
   }
 
   /**
@@ -147,11 +140,13 @@ export class RunningWave {
 
   /** Marks the nodes as `begun` before their first step, so that an interrupted run leaves a trace. */
   #markBegun(targets: readonly RolloutTarget[], machineOn: (target: RolloutTarget) => string | null): void {
-    const { recorder, run, state, drains, visits } = this.#context;
+    const { recorder, run, state, visits } = this.#context;
     const { unit } = this.#plan;
     const nodes = new Map(state.nodes.map((node) => [node.name, node]));
-    const availability = drains && new Availability(drains.state, drains.recorder.observedState, run.clock.now());
-    this.#stayingOut ??= availability ? commandsOfNodesThatStayOut(availability, nodes) : [];
+    this.#drains?.plan(
+      targets.map(({ node }) => node),
+      nodes,
+    );
     for (const target of targets) {
       const node = nodes.get(target.node);
       if (node === undefined) continue;
@@ -161,16 +156,14 @@ export class RunningWave {
       // What was verified on a replaced machine must not make an interrupted first install look like a later change.
       const kept = before && this.#plan.next.together ? { ...before, proved: null } : before;
       const marker = { ...begunMarker(kept, visited), ...visits.noteBeforeVisit(target, before) };
-      const commands = availability ? drainCommands(unit, node, availability) : [];
-      this.#drains.set(target.node, commands);
-      const drained = [...new Set([...(marker.drained ?? []), ...drainMarkerEntries(commands)])];
+      const drained = [...new Set([...(marker.drained ?? []), ...(this.#drains?.markerEntries(target.node) ?? [])])];
       recorder.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });
       this.#results.append(nodeStartedEvent(target.node, marker));
     }
   }
 
   async visit(target: RolloutTarget): Promise<void> {
-    const { visits, run, onNode, drains, applyCompanion, staysDrained } = this.#context;
+    const { visits, run, applyCompanion } = this.#context;
     const { node } = target;
     const attempt: ApplyAttemptContext = {
       ...this.attemptOn(target),
@@ -179,43 +172,16 @@ export class RunningWave {
     const failure = await this.#prepareAndDrain(target, attempt);
     if (failure === null) this.recordVisit(target, attempt, await visits.apply(this.unit, target, attempt, run));
     else this.#results.record(node, failure);
-    if (failure === null && this.#drains.has(node)) await this.#repeatDrainsOn(node);
-    if (
-      drains &&
-      attempt.earlier?.result === "released" &&
-      drains.recorder.markerOn(node, this.unit.id)?.result === "converged"
-    )
-      for (const visit of await putBackReturnedNode(this.unit.id, node, drains)) onNode(visit);
-    // A companion or an earlier run may have drained the node too, and this version may correct the command.
-    if (!drains || !hasDrainRecord(drains.recorder.observedState, node) || staysDrained?.(node, this.unit.id)) return;
-    const attempts = failure === null ? await putBackNode(node, drains) : [];
-    // Putting back a node that this run took out goes without saying.
-    const told = attempts.filter((one) => one.failure !== null || drains.versionsAtStart.has(node));
-    for (const one of told) onNode(putBackVisit(one, () => this.unit.id));
-    // The planner decides whether another node may follow one that is still out of service.
-    const records = readDrainRecords(drains.recorder.observedState.states.get(node)?.markers ?? []);
-    this.#hasDrainedNode ||= this.drains(node) && records.some(({ isOut }) => isOut);
-  }
-
-  async #repeatDrainsOn(host: string): Promise<void> {
-    const { drains, onNode } = this.#context;
-    for (const command of this.#stayingOut ?? []) {
-      const { name: node } = command.node;
-      if (!drains || command.host !== host || !hasDrainRecord(drains.recorder.observedState, node)) continue;
-      const failure = await runDrainCommand(command, "out", drains);
-      if (failure === null) continue;
-      const message = `${failure.message}; it may get requests again, although it is not healthy`;
-      onNode({ unit: unitOfOwner(command.role.name), outcome: { node, outcome: "failed", message }, reports: [] });
-    }
+    await this.#drains?.finish(node, attempt.earlier, failure === null);
   }
 
   /** Prepares the visit, and takes the node out of service if a role asks for that. Returns the result if either fails. */
   async #prepareAndDrain(target: RolloutTarget, { marker }: ApplyAttemptContext): Promise<VisitResult | null> {
-    const { drains, visits, run } = this.#context;
+    const { visits, run } = this.#context;
     const { node } = target;
     const unprepared = await visits.prepare(this.unit, target, run);
-    if (unprepared !== null || !drains || marker === undefined || !this.drains(node)) return unprepared;
-    const failure = await drainNode(this.#drains.get(node) ?? [], drains);
+    if (unprepared !== null || !this.#drains || marker === undefined || !this.drains(node)) return unprepared;
+    const failure = await this.#drains.takeOut(node);
     if (failure === null) {
       this.#results.drainedNodes.add(node);
       return null;
@@ -350,6 +316,7 @@ export class RunningWave {
     while (this.#push !== null) await this.#push;
     const flushed = recorder.flush(
       `chore(rollout): ${rolloutId(this.unit.id, this.unit.digest)}: wave ${this.#announced.number}${others} ${what}`,
+      what !== "ends",
     );
     this.#push = flushed.then((answer) => stopCheck.recorded(answer));
     try {

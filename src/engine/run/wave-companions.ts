@@ -94,7 +94,6 @@ export class WaveCompanions {
       { number, nodes: [node] },
       {
         ...context,
-        staysDrained: () => true,
         isDue: this.isDue.bind(this),
         applyCompanion: (name, next) => this.apply(name, next, applied),
       },

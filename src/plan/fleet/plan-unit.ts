@@ -29,7 +29,7 @@ import { dueTargets, excludedTarget } from "./due-targets.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 import { supersededRollouts } from "./outdated-rollouts.ts";
 import type { PlanContext, TargetStates } from "./plan-context.ts";
-import { isHeldDown, isNamedByOperator, isVisited } from "./plan-context.ts";
+import { isHeldDown, isNamedByOperator, isVisited, markerOf } from "./plan-context.ts";
 import { suggestRemedies } from "./remedies.ts";
 import { planSelectedNodes } from "./selected-nodes.ts";
 import { provedOn, releasedOn, targetProofs, upgradedNodes } from "./target-proofs.ts";
@@ -205,5 +205,7 @@ function mayRepair(unit: Unit, version: DeployedVersion, context: UnitPlanContex
     return false;
   if (facts.get(node)?.unreachable === true && options.assumesStillUnreachable === true) return false;
   if (isReturning(version)) return true;
+  // An earlier role may have to admit a new node first, as a database does its clients.
+  if (markerOf(unit.id, node, context) === undefined && context.order.blockers(unit, node).length > 0) return false;
   return blocked.before(node, unit.requires).length === 0 && current.get(unit.id)?.skipped.has(node) !== true;
 }

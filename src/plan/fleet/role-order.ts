@@ -28,10 +28,10 @@ export class RoleOrder {
   }
 
   /** Returns what a unit waits for in this node's stage, such as `role:db on db-1`. */
-  blockers({ policy: { after = [] } }: Unit, node: string): readonly string[] {
+  blockers({ policy: { after = [] } }: Unit, node: string, isExempt?: (earlier: string) => boolean): readonly string[] {
     return after.flatMap((earlier) => {
       const nodes = this.#unfinished.get(earlier)?.get(this.#stageOf.get(node));
-      return nodes === undefined || this.#awaitedHosts.get(earlier)?.has(node)
+      return nodes === undefined || this.#awaitedHosts.get(earlier)?.has(node) || isExempt?.(earlier)
         ? []
         : `${earlier} on ${abbreviateList(nodes)}`;
     });

@@ -5,6 +5,7 @@ import { visitKey } from "../waves/purpose.ts";
 import { type BlockedUnits, type BlockersByNode, unitsRequiring } from "./blocked-units.ts";
 import type { DueTarget } from "./due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
+import { knownCombinations } from "./known-combinations.ts";
 import type { PlanContext, TargetStates } from "./plan-context.ts";
 import { lastComparedItems, markerOf } from "./plan-context.ts";
 import type { RoleOrder } from "./role-order.ts";
@@ -33,8 +34,9 @@ export function blockersOf(
   const causes =
     missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size + heldRotations.size;
   if (causes + steps.size + brokenBy.size === 0) return new Map();
+  const ranBeside = knownCombinations(unit, context);
   return new Map(
-    due.flatMap(({ candidate: { node, action, unavailable }, because, isOwn }) => {
+    due.flatMap(({ candidate: { node, digest, action, unavailable }, because, isOwn }) => {
       // An unavailable node waits only for its own recovery, not for other units.
       if (unavailable) return [];
       const damaging = findDamagingUpgrade(unit, node, context);
@@ -46,7 +48,9 @@ export function blockersOf(
               ...(damaging === null ? [] : [damaging]),
               ...(steps.get(node) ?? []),
               // `after` orders changes, and must not delay the repair of what a node already has.
-              ...(because === "heal" && isOwn ? [] : order.blockers(unit, node)),
+              ...(because === "heal" && isOwn
+                ? []
+                : order.blockers(unit, node, (other) => ranBeside({ node, digest }, other))),
               ...blocked.before(node, unit.requires),
               ...(heldRotations.get(unit.id)?.get(node) ?? []),
             ];

@@ -3,7 +3,7 @@ import type { GroupLimits } from "../../kit/in-parallel-by-group.ts";
 import type { Unit } from "../../units/contract.ts";
 
 /**
- * Returns the concurrency limits of a wave. If services are interrupted, at most a quarter of each class changes at
+ * Returns the concurrency limits of a wave. If services are interrupted, about a quarter of each class changes at
  * once.
  */
 export function waveConcurrency(
@@ -23,7 +23,7 @@ export function waveConcurrency(
       ),
     max: (name) =>
       cached(limits, name, () =>
-        Math.min(...paced.map(({ targets }) => turnSize(targets.filter((one) => one.class === name).length))),
+        Math.min(...paced.map(({ targets }) => classTurnSize(targets.filter((one) => one.class === name).length))),
       ),
   };
 }
@@ -31,6 +31,11 @@ export function waveConcurrency(
 /** Returns how many of these nodes may be interrupted at once if nothing else sets a limit. */
 export function turnSize(nodes: number): number {
   return Math.max(1, Math.floor(nodes / 4));
+}
+
+/** Rounds up where the nodes after the canary would otherwise need a fifth turn. A small class keeps going one by one. */
+function classTurnSize(nodes: number): number {
+  return turnSize(nodes) === 1 ? 1 : Math.ceil((nodes - 1) / 4);
 }
 
 const UNLIMITED = "";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { all, failsOn, PRODUCTION, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
+import { all, failsOn, node, PRODUCTION, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
 
 const ROLLBACK = '/rollcall rollback --reason "checkout is broken"';
 const ORDER = "rollout: { after: [role:api], max_unavailable: 1 }\n";
@@ -96,4 +96,28 @@ it.each([
   expect((await rollBack(team, bad, body, {}, 2)).reply).toContain(code);
   await team.reconcile();
   expect(limits(team)).toEqual(["121", "121"]);
+});
+
+describe("while a change of an earlier role waits", () => {
+  it.each([
+    ["a revert passes", "1", "111"],
+    ["a new version waits", "3", "121"],
+  ])("%s", async (_, limit, expected) => {
+    const { team } = await badRelease();
+    await team.land(role("api", { limit: "5" }));
+    await team.command(await team.land(cart(limit)), '/rollcall promote --reason "outage"');
+    expect(limits(team)).toEqual([expected, expected]);
+  });
+
+  it("a new node gets the deployed version only after it", async () => {
+    const { team } = await badRelease();
+    await team.land(cart("3"));
+    const api = await team.land(role("api", { limit: "5" }));
+    await team.land(node("web-03", ["cart"]));
+    expect(limits(team, ["web-03"])).toEqual([""]);
+    await team.command(api, "/rollcall promote", { faults: [failsOn("web-01")] });
+    expect(limits(team, ["web-03"])).toEqual([""]);
+    await team.command(api, "/rollcall retry");
+    expect(limits(team, ["web-01", "web-03"])).toEqual(["521", "2"]);
+  });
 });

@@ -1,0 +1,98 @@
+import { groupBy } from "../../kit/group-by.ts";
+import { unitOfOwner } from "../../model/unit.ts";
+import { isReturning } from "../../plan/deployed/deployed-version.ts";
+import { attemptedWaves } from "../../plan/fleet/attempts.ts";
+import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { Availability, type DrainedNode } from "../../plan/waves/availability.ts";
+import type { RepairQueue } from "../deployed/repair-queue.ts";
+import type { RunContext } from "../node/run-context.ts";
+import { type PutBack, putBackNode, putBackVisit, versionsOfDrainedNodes } from "./put-back.ts";
+import type { ReconcileRequest } from "./reconcile-request.ts";
+import type { DrainContext, DrainOwner, FinishedVisit } from "./rollout-run.ts";
+import type { RunPlans } from "./run-plans.ts";
+import type { StopCheck } from "./stop-check.ts";
+
+interface DrainingRun {
+  readonly request: () => ReconcileRequest;
+  readonly run: RunContext;
+  readonly plans: RunPlans;
+  readonly repairs: RepairQueue;
+  readonly stopCheck: StopCheck;
+  readonly checkNode: (node: string) => Promise<unknown>;
+  readonly onNode: (visit: FinishedVisit) => void;
+}
+
+/** Decides for a whole run which drained nodes stay out of service, and puts the others back. */
+export class RunDrains implements DrainOwner {
+  readonly versionsAtStart: DrainOwner["versionsAtStart"];
+  readonly #run: DrainingRun;
+  /** The nodes that stay out of service for a later visit of this run. */
+  readonly #leftDrained = new Set<string>();
+
+  constructor(run: DrainingRun) {
+    this.#run = run;
+    this.versionsAtStart = versionsOfDrainedNodes(this.#availability());
+  }
+
+  /** Returns the context for the next wave. */
+  context(): DrainContext {
+    const { state, recorder, visits, commits } = this.#run.request();
+    let plans: readonly UnitPlan[] | undefined;
+    const allPlans = (): readonly UnitPlan[] => (plans ??= this.#run.plans.ofAllUnits().units);
+    return { state, recorder, visits, commits, allPlans, run: this.#run.run, owner: this };
+  }
+
+  keepsOut(node: string, unit: string): boolean {
+    const stays = this.#run.repairs.hasInstall(this.#run.plans.current().units, node, unit);
+    if (stays) this.#leftDrained.add(node);
+    else this.#leftDrained.delete(node);
+    return stays;
+  }
+
+  /** Puts back the healthy nodes that are out of service, except those that the run changes again. */
+  async putBackFinished(): Promise<void> {
+    await this.#putBack((node, drains) => {
+      const isComing = this.#isComing(node, drains);
+      if (isComing) this.#leftDrained.add(node);
+      return !isComing;
+    });
+  }
+
+  /** Puts back the nodes that stayed out for a visit which never came. Returns whether one came back. */
+  putBackRemaining(): Promise<boolean> {
+    return this.#putBack((node) => this.#leftDrained.has(node));
+  }
+
+  async #putBack(isDue: (node: string, drains: readonly DrainedNode[]) => boolean): Promise<boolean> {
+    const { stopCheck, checkNode, plans, onNode } = this.#run;
+    const attempts: PutBack[] = [];
+    for (const [node, drains] of groupBy(this.#availability().drainedNodes, (one) => one.node)) {
+      if (!isDue(node, drains) || !(await stopCheck.mayContinue())) continue;
+      this.#leftDrained.delete(node);
+      await checkNode(node);
+      attempts.push(...(await putBackNode(node, this.context())));
+    }
+    const blame = (units: readonly string[]): string | undefined =>
+      plans.current().units.find(({ unit }) => units.includes(unit.id))?.unit.id;
+    for (const attempt of attempts) onNode(putBackVisit(attempt, blame));
+    return attempts.some(({ failure }) => failure === null);
+  }
+
+  #isComing(node: string, drains: readonly DrainedNode[]): boolean {
+    const units = drains.flatMap(({ servedRole, markers }) => [
+      unitOfOwner(servedRole),
+      ...markers.map(({ unit }) => unit),
+    ]);
+    // A change of the load balancer may be what `in` needs.
+    const hosts = drains.flatMap((one) => (one.hasFailed ? one.hosts : []));
+    return this.#run.plans.current().units.some((plan) => {
+      const visited = [...attemptedWaves(plan).flat(), ...plan.repairs.filter(isReturning).map((one) => one.node)];
+      return visited.some((one) => hosts.includes(one) || (one === node && units.includes(plan.unit.id)));
+    });
+  }
+
+  #availability(): Availability {
+    const { state, recorder } = this.#run.request();
+    return new Availability(state, recorder.observedState, this.#run.run.clock.now());
+  }
+}
