@@ -60,7 +60,9 @@ function stateOf(node: string, plan: UnitPlan, ran: ReconcileResult): Pick<Rolle
   const version = plan.deployed.find((one) => one.node === node);
   const isMissing = version === undefined ? isIdle : isReturning(version) || version.isInstall;
   const drained = plan.drained.find((one) => one.node === node);
-  if (!isMissing) return drained ? { state: "failed", message: drained.detail } : { state: "restored", message: "" };
+  const remarks = outcomes.flatMap(({ message }) => message || []).join("; ");
+  if (!isMissing)
+    return drained ? { state: "failed", message: drained.detail } : { state: "restored", message: remarks };
   if (isIdle || ran.silent.includes(node) || plan.rollback?.request.without.includes(node))
     return { state: "unreachable", message: "it follows when it returns" };
   return { state: "waiting", message: "" };

@@ -9,7 +9,7 @@ import {
   isReturning,
   versionKey,
 } from "../../plan/deployed/deployed-version.ts";
-import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import type { PlanOptions, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { Availability } from "../../plan/waves/availability.ts";
 import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
 import { Holds } from "../../plan/waves/holds.ts";
@@ -31,7 +31,7 @@ import { visitsForDeployedFleet } from "./deployed-visits.ts";
 export async function runRepairWave(
   due: UnitPlan,
   commits: EarlierCommits,
-  isRequested: boolean,
+  options: PlanOptions | undefined,
   context: RolloutRun & { readonly drains: DrainContext },
 ): Promise<readonly string[]> {
   const { unit: waiting, repairs } = due;
@@ -40,7 +40,7 @@ export async function runRepairWave(
   const plans = [due, ...drains.allPlans().filter(({ unit }) => unit.id !== waiting.id)];
   const [versions = []] = groupBy(mostUrgentFirst(repairs, context), versionKey).values();
   const names = new Set(versions.map(({ node }) => node));
-  const fleet = await loadDeployedFleet(context.state, plans, names, commits, !isRequested);
+  const fleet = await loadDeployedFleet(context.state, plans, names, commits, !options?.isExplicit);
   const own = fleet.loaded.filter(({ version }) => versions.includes(version));
   const refused = [
     ...fleet.unreadable.flatMap((version) => (versions.includes(version) ? skippedVisit(waiting, version) : [])),
@@ -74,7 +74,8 @@ export async function runRepairWave(
     appliedVisits: new Map(),
     onNode: (visit) => {
       outcomes.push(visit.outcome.outcome);
-      context.onNode(asRepairOf(waiting, version, visit));
+      // The result of `rollback` names the versions itself.
+      context.onNode(options?.onlyRollsBack ? { ...visit, isRepair: true } : asRepairOf(waiting, version, visit));
     },
   };
   const wave = await announceWave(plan, repair);

@@ -18,12 +18,17 @@ export function runRollback(
   run: RunContext,
 ): Promise<ReconcileResult> {
   const planner: Planner = (state, observedState, now, options) => {
-    // The correction may be on main already, and must not take the rollback's place.
-    const plan = planFleet(state, observedState, now, { ...options, onlyRollsBack: true });
+    const plan = planFleet(state, observedState, now, options);
     return { ...plan, units: plan.units.map(onlyRollback) };
   };
   return reconcile(
-    { ...request, planner, options: { heal: false, units }, budgetMs: null, marksReconciled: false },
+    {
+      ...request,
+      planner,
+      options: { heal: false, units, onlyRollsBack: true },
+      budgetMs: null,
+      marksReconciled: false,
+    },
     run,
   );
 }

@@ -207,7 +207,7 @@ class Reconciliation {
     const { commits, options } = this.#request;
     const plan = repairs.next(units);
     if (plan === undefined || commits === undefined) return false;
-    const nodes = await runRepairWave(plan, commits, options?.isExplicit === true, context);
+    const nodes = await runRepairWave(plan, commits, options, context);
     repairs.finish(plan, nodes);
     await this.#checkNodes(nodes);
     return true;

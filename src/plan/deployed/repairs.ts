@@ -98,6 +98,7 @@ export function withVersionConditions(
   return cells.map((cell) => {
     const version = drifted.get(cell.node);
     if (version === undefined || cell.state !== "pending") return cell;
+    if (isReturning(version) && cell.reason !== "rolled-back") return cell;
     return { ...cell, detail: [describeCondition(version), cell.detail].filter(Boolean).join("; ") };
   });
 }
@@ -123,7 +124,7 @@ export function repairAdvice({
   const [first, ...others] = differing;
   if (first === undefined) return null;
   const more = others.length === 0 ? "" : `; also ${abbreviateList(others.map(({ node }) => node))}`;
-  const manual = repairsOnRequest.find((one) => differing.includes(one));
+  const manual = repairsOnRequest.find((one) => differing.includes(one) && !isReturning(one));
   const apply: Advice = manual
     ? [{ do: "apply", ...(!unit.repeats && { unit: manual.unit }), nodes: [manual.node] }]
     : [];

@@ -4,7 +4,7 @@ import { type DeployedVersion, isReturning } from "../deployed/deployed-version.
 import { deployedVersions } from "../deployed/find-deployed.ts";
 import { dueRepairs, purposeOfRepair, withVersionConditions } from "../deployed/repairs.ts";
 import { applyGroupOrder } from "../groups/groups.ts";
-import { continueRollbackAdvice, withRolledBackCells } from "../rollback/rollback-status.ts";
+import { continueRollbackAdvice, nodesThatReturnFirst, withRolledBackCells } from "../rollback/rollback-status.ts";
 import { rolledBackUnit } from "../rollout/rolled-back.ts";
 import { packageLists } from "../stages/tested-patches.ts";
 import type { BoardCell } from "../status/cell.ts";
@@ -60,8 +60,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     { unit, cells, proofs },
     { ...context, stageOf: context.staging.stageOf, withdrawn: state.fleet.withdrawn, rollback },
   );
-  // A node goes back before it gets anything else, even the rest of an unfinished change.
-  const returning = new Set(deployed.filter(isReturning).map(({ node }) => node));
+  const returning = nodesThatReturnFirst({ unit, deployed }, rollback);
   const isFree = (node: string): boolean => !options.onlyRollsBack && !blockers.has(node) && !returning.has(node);
   const due = all.filter(({ candidate }) => isFree(candidate.node));
   const firstInstalls = findFirstInstalls({ unit, cells, due: all }, context);

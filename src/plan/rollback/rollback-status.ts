@@ -28,6 +28,24 @@ export function withRolledBackCells(cells: readonly BoardCell[], rollback?: Role
   });
 }
 
+/**
+ * Returns the nodes that go back instead of getting main's version, or the rest of an unfinished change. After the hold, a
+ * correction takes precedence. A plain revert does not, because it would leave what the release has added.
+ */
+export function nodesThatReturnFirst(
+  { unit, deployed }: Pick<UnitPlan, "unit" | "deployed">,
+  rollback: RoleRollback | undefined,
+): ReadonlySet<string> {
+  if (rollback === undefined) return new Set();
+  const declared = new Map(unit.targets.map(({ node, digest }) => [node, digest]));
+  const returning = deployed.filter(isReturning);
+  const hasFailed = returning.some(({ condition }) => condition === "failed");
+  const first = returning.filter(
+    ({ node, proof }) => rollback.isHolding || (!hasFailed && declared.get(node) === proof.digest),
+  );
+  return new Set(first.map(({ node }) => node));
+}
+
 /** Returns the command that continues an unfinished rollback. It offers to go on without the nodes that do not answer. */
 export function continueRollbackAdvice(
   { unit, deployed }: Pick<UnitPlan, "unit" | "deployed">,

@@ -69,7 +69,10 @@ function roleLines({ unit, nodes, stays, irreversible }: RolledBackRole, isDryRu
 function describeNode({ from, to, state, message, changes }: RolledBackNode, paint: Paint): string {
   const name = ({ version, commit }: Version): string => `version ${version} (${commit.slice(0, 7)})`;
   if (state === "restored")
-    return [`${name(from)} → ${name(to)}`, ...changes.map((change) => `    ${escapeUnprintable(change)}`)].join("\n");
+    return [
+      `${name(from)} → ${name(to)}`,
+      ...[...changes, message].filter(Boolean).map((change) => `    ${escapeUnprintable(change)}`),
+    ].join("\n");
   const text = state === "waiting" ? `still runs ${name(from)}` : state;
   return paint.red([text, escapeUnprintable(message)].filter(Boolean).join(": "));
 }

@@ -345,3 +345,9 @@
   file: src/plan/isolation/baseline-notes.ts
   find: earlier?.result !== "begun" ||
   replace: earlier === undefined || true ||
+- name: rolled-back-release-is-not-held
+  test: test/unit/engine/rollback/role-rollback.test.ts
+  title: no run, repair, new machine or unrelated merge
+  file: src/plan/waves/holds.ts
+  find: this.#rolledBack(work),
+  replace: ""

@@ -1,9 +1,10 @@
 import type { BoardDocument } from "../../../src/model/document/board.ts";
 import { lastCompletedBefore } from "../../../src/plan/rollout/last-completed.ts";
 import { unfreeze } from "./freezes.ts";
+import { rollBack } from "./rollbacks.ts";
 import { SECRET, unitOf } from "./world/declared.ts";
 import { nameOf } from "./world/kind.ts";
-import { deleteOrRestore, editNode, mergeRole } from "./world/merges.ts";
+import { deleteOrRestore, editNode, mergeRole, revertRole } from "./world/merges.ts";
 import { commitOf } from "./world/repository.ts";
 import type { Runs } from "./world/runs.ts";
 import type { World } from "./world/world.ts";
@@ -59,8 +60,9 @@ export async function follow(world: World, command: string): Promise<void> {
   const lines = world.board.units.flatMap(({ next, pending }) => [next, ...pending]);
   if (lines.some(({ hint, detail }) => hint.includes(command) && detail.includes(SECRET)))
     world.secret = { ...world.secret, isGiven: true };
-  const [verb = "", ...words] = command.split(" ").slice(1);
+  const [verb = "", ...words] = command.replace(" to release it again", "").split(" ").slice(1);
   const [first = "", unit = "", ...nodes] = words;
+  if (command === "rollcall revert COMMIT") return void revertRole(world, "a");
   const role = nameOf(verb === "revert" ? first : unit);
   if (verb === "reconcile") await world.reconcile();
   else if (verb === "apply" && first === "--unit") await world.apply(nodes, null, { unit });
@@ -68,6 +70,7 @@ export async function follow(world: World, command: string): Promise<void> {
   else if (verb === "audit") await world.audit();
   else if (verb === "unfreeze") await unfreeze(world);
   else if (verb === "check") return;
+  else if (verb === "rollback") await rollBack(world);
   else if (verb === "revert") mergeRevert(world, role);
   else if (verb === "node" && first === "up") editNode(world, unit, { down: null });
   else if (verb === "node" && first === "down") editNode(world, unit, { down: new Date(world.nowMs).toISOString() });

@@ -4,6 +4,7 @@ import { applyAsPreviewed } from "./dry-runs.ts";
 import { FREEZE_OPERATIONS } from "./freezes.ts";
 import { BY_HAND } from "./honesty.ts";
 import { restartOperations } from "./restarts.ts";
+import { rollbackOperations } from "./rollbacks.ts";
 import { roundOperations } from "./rounds.ts";
 import type { Death } from "./world/controller.ts";
 import type { Declared } from "./world/declared.ts";
@@ -66,6 +67,8 @@ export type Kind =
   | "renames"
   | "freezes"
   | "promotions"
+  | "rollbacks"
+  | "killed-rollbacks"
   /** A version of a that overwrites the file of b. */
   | "spoilers"
   /** The clock of a fleet with a recurring parcel, its failures and its signals. */
@@ -95,6 +98,7 @@ export function operationsOf(fleet: Declared): readonly Operation[] {
     ...(fleet.options.includes("gated") ? roles.map(promotion) : []),
     ...(hasDrains(fleet) ? [...drainOperations(roles[0]), ...FREEZE_OPERATIONS] : []),
     ...(fleet.options.includes("gated") ? gatedOperations(fleet) : []),
+    ...(fleet.options.includes("regretted") ? rollbackOperations(fleet) : []),
     ...(fleet.options.includes("crowded")
       ? [of("spoilers", "spoiling a", (world) => editRole(world, "a", "spoils"))]
       : []),

@@ -157,7 +157,7 @@ function expectPages(world: World): void {
  * After these operations (an operator's signal, a manual change or an unconfirmed change), convergence may need an
  * operator.
  */
-const BY_WORD = /^(freeze|pause|cancel|tamper|fill|the service|slow down|mistype|break the round)/;
+const BY_WORD = /^(roll back|freeze|pause|cancel|tamper|fill|the service|slow down|mistype|break the round)/;
 
 /** Normalizes a finding, so that the same fault on another node counts as a duplicate. */
 export function kindOf({ law, what, told }: Finding): string {

@@ -79,6 +79,24 @@ export const SEARCHES: readonly NamedSearch[] = [
     "spoiling a",
     search("a role that breaks another in killed runs", "n1 | a b | crowded", "runs killed signals", 3, 20),
   ),
+  after(
+    "edit a, reconcile",
+    search("going back", "n1 n2 | a | regretted heal", "runs rollbacks versions signals hands power", 3, 20),
+  ),
+  after(
+    "edit a",
+    search(
+      "going back in killed runs",
+      "n1 n2 | a | regretted healthy drained",
+      "runs rollbacks killed-rollbacks freezes",
+      4,
+      10,
+    ),
+  ),
+  after(
+    "edit a",
+    search("going back after killed runs", "n1 n2 | a | regretted healthy drained", "rollbacks killed", 2, 5),
+  ),
   search("rounds and a moved clock", "n1 n2 | a | recurring", "runs clock rounds", 4, 20),
   after(
     "a night passes, reconcile",

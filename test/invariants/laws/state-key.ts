@@ -7,6 +7,7 @@ import { FINAL_ROLLOUT_STATES } from "../../../src/plan/rollout/rollout.ts";
 import { downStatus } from "../../../src/plan/status/down-verdict.ts";
 import { unreachabilityOf } from "../../../src/plan/status/reachability.ts";
 import { declarationsOf } from "../../../src/units/index.ts";
+import { rollbackKey } from "./rollbacks.ts";
 import { roundsKey } from "./rounds.ts";
 import { secretPathOf } from "./world/declared.ts";
 import { earlierVersion, lastWithRole } from "./world/merges.ts";
@@ -43,6 +44,7 @@ export function keyOf(world: World): string {
     ]),
     ...recordParts(observedState, world),
     [world.refs.lock?.holder === undefined, world.isFrozen],
+    declared.options.includes("regretted") && rollbackKey(world),
     declared.options.includes("recurring") && roundsKey(world),
   ];
   return named(JSON.stringify(parts, (_, value) => (value instanceof Set ? [...value].sort() : value)));

@@ -68,6 +68,7 @@ const FLEET_OPTIONS = [
   "hours",
   "checked",
   "crowded",
+  "regretted",
 ] as const;
 type FleetOption = (typeof FLEET_OPTIONS)[number];
 

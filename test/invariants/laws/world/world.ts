@@ -26,6 +26,7 @@ import { changesDuringFreeze } from "../freezes.ts";
 import { dishonestRollbacks, healthyRoles, repairWrecks } from "../honest-rollbacks.ts";
 import { spoiledNodes, spoiledRoles } from "../isolation.ts";
 import { forgetRetiredBackends, Restoration } from "../restoration.ts";
+import { survivingReleases } from "../rollbacks.ts";
 import { finishedRounds, NO_ROUNDS, roundsAfterCommand, roundsAfterSignal, startsOutsideWindow } from "../rounds.ts";
 import { leaks } from "../secrecy.ts";
 import type { Told } from "../told.ts";
@@ -67,6 +68,8 @@ export class World {
   /** The texts and secret values that an operator has promoted. */
   approved: ReadonlySet<string> = new Set();
   isFrozen = false;
+  /** The text that an operator has rolled back, or null if there was no rollback. */
+  rolledBack: string | null = null;
   /** The nodes that got steps from a run which did not see their result. */
   inProgress: ReadonlySet<string> = new Set();
   nowMs = Date.parse("2026-12-01T10:00:00Z");
@@ -101,6 +104,7 @@ export class World {
     Object.assign(copy, {
       rounds: this.rounds,
       isFrozen: this.isFrozen,
+      rolledBack: this.rolledBack,
       inProgress: this.inProgress,
       breaches: this.breaches,
       approved: this.approved,
@@ -112,6 +116,7 @@ export class World {
   }
 
   merge(change: Partial<Declared>): void {
+    if (change.roles && this.rolledBack !== null) this.rolledBack = "an earlier version";
     this.declared = { ...this.declared, ...change, generation: this.declared.generation + 1 };
     this.history = [...this.history, this.declared];
   }
@@ -162,6 +167,7 @@ export class World {
     this.#note("availability", [...greenRunWithDrains(this), ...startsOutsideWindow(this)]);
     if (!isPlain || result?.exitCode === 2) return result;
     this.#note("restoration", this.restoration.settle(this));
+    this.#note("containment", survivingReleases(this));
     if (this.declared.options.includes("crowded")) this.#note("isolation", spoiledRoles(this));
     return result;
   }
@@ -222,6 +228,7 @@ export class World {
     const word = { unit: unitOf(this.declared, role), say, nodes, reason: null, acceptAlreadyTrue: false, by: "o" };
     const result = await runRolloutSignal(ports, { ...word, runId: `signal-${this.count}` });
     if (result.exitCode === 0 && (say === "retry" || say === "start")) this.harm.decided(role);
+    if (result.exitCode === 0 && say === "start") this.rolledBack = null;
     if (result.exitCode === 0) this.rounds = roundsAfterSignal(this.rounds, say, role);
     if (result.exitCode === 0 && say === "promote")
       this.approved = new Set([
@@ -289,7 +296,7 @@ export class World {
     this.#tick();
     const runId = `run-${this.count}`;
     const isWithin = this.#isAtWork;
-    const wasFrozen = this.isFrozen;
+    const wasFrozen = this.isFrozen && this.rolledBack === null;
     const texts = fileTexts(this);
     const healthy = healthyRoles(this);
     const finished = finishedRounds(this);

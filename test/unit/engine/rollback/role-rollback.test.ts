@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
 import { sha256Hex } from "../../../../src/kit/digest.ts";
+import { failsOn } from "../../../support/github/team/shop.ts";
 import { file, Staged } from "../run/staged-fleet.ts";
 
 const WEB = "role:web";
@@ -181,6 +182,29 @@ describe("a rollback", () => {
     fleet.desk.faults = [];
     await fleet.desk.reconcile();
     expect(fleet.text("p1", "/etc/site")).toBe("bad");
+    await rollBack(fleet);
+    expect(sites(fleet)).toBe("good good good");
+  });
+
+  it("that has failed does not keep a correction from the node", async () => {
+    const fleet = await released();
+    fleet.desk.faults = [failsOn("p1")];
+    await rollBack(fleet, {}, 1);
+    fleet.desk.faults = [];
+    await fleet.release(fleet.role(site("fixed")));
+    expect(sites(fleet)).toBe("fixed fixed fixed");
+  });
+
+  it("restores drained nodes that are all unhealthy", async () => {
+    const versions = ["good", "bad"].map((text) => site(text, ...service({ restart_on: ["file:/etc/site"] })));
+    const rules = { drain: { out: "take out", in: "put back" }, rollout: { max_unavailable: "1" } };
+    const fleet = await released(versions, { ...rules, health: ["pg_isready"] });
+    for (const [name, node] of fleet.desk.nodes)
+      node.program = (_, run) => ({
+        exitCode: Number(run === "pg_isready" && fleet.text(name, "/etc/site") === "bad"),
+        output: "",
+      });
+    expect(await fleet.desk.audit()).toMatchObject({ exit: 1 });
     await rollBack(fleet);
     expect(sites(fleet)).toBe("good good good");
   });
