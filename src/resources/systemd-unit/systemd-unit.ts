@@ -134,6 +134,8 @@ function validation({ validate }: UnitSpec, { verb }: ResourceFinding): readonly
  */
 function stands(fact: UnitFact | undefined, { owned }: NodeFacts): boolean {
   if (fact === undefined || !fact.reachable || !unitExists(fact) || isMasked(fact)) return false;
+  // systemd loads an instance of a template under any name, so only one that is in use was there before.
+  if (fact.id.includes("@") && fact.activeState === "inactive" && fact.unitFileState === "disabled") return false;
   return !owned.resources.some(({ removal: own }) => own?.path !== undefined && own.path === fact.fragmentPath);
 }
 

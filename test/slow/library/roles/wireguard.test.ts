@@ -48,3 +48,9 @@ it.each([
   ["wg set wg1 peer $(wg show wg1 peers) allowed-ips 10.99.0.7/32", "allows n2 the addresses 10.99.0.7/32"],
   ["ip route del 10.99.0.0/24", "is not the route to 10.99.0.2"],
 ])("`%s` is reported and repaired", (script, message) => server.repairs(script, message, STATE));
+
+it("a renamed interface replaces the old one, although the node had the package before", async () => {
+  await server.applies({ wireguard_interface: "mesh" });
+  expect((await server.sh("wg show interfaces")).split(" ").sort()).toEqual(["mesh", "wg0"]);
+  expect((await server.node.exec("systemctl is-enabled wg-quick@wg1")).stdout).toBe("disabled\n");
+});
