@@ -85,7 +85,8 @@ function declarationFootprint(resource: DeclaredResource): Footprint {
         ...(isPackage ? assetsOf(resource) : queries.packages.map((name) => `package:${name}`)),
         ...(units.length > 0 ? [ANY_UNIT] : []),
       ],
-      isUnbounded: (queries.probes?.length ?? 0) > 0 || queries.terminals,
+      // The probe of a package reads only that package.
+      isUnbounded: (!isPackage && (queries.probes?.length ?? 0) > 0) || queries.terminals,
     };
   });
 }

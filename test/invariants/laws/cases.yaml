@@ -138,7 +138,7 @@
   ends: alone
 - name: another machine at the address is noticed for every unit, also when the run that mends the first one dies
   fleet: n1 n2 n3 d1 | a b
-  do: [reinstall n1, audit, reconcile killed after record 2]
+  do: [reinstall n1, audit, reconcile killed after record 1]
   says: { a: n1 unfinished, b: n1 other-machine }
   ends: alone
 - name: a node that was cut off is asked before others that an earlier version left halfway

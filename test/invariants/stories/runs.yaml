@@ -24,12 +24,11 @@
 - name: a record that takes nothing ends the run before further nodes, and the next goes on
   fleet: n1 n2 d1 | a
   steps:
-    - { do: [edit a, refuse push 1 and later, reconcile], exit: 1, asked: "", says: ["push-refused: protected"] }
+    - { do: [edit a, refuse push 1 and later, reconcile], exit: 1, changed: "", says: ["push-refused: protected"] }
     - { do: [refuse push 1 and later, apply], exit: 1, changed: "" }
-    - { do: [refuse push 2 and later, reconcile], exit: 1, changed: "" }
-    - { do: [refuse push 3 and later, reconcile], exit: 1, changed: n1, says: ["changed but not recorded: n1"] }
-    - { do: [refuse push 4 and later, reconcile], exit: 1, changed: d1, board: { a: "d1 unfinished, n2 other-digest" } }
-    - { do: [refuse push 4 and later, reconcile], exit: 1, changed: n2, says: ["changed but not recorded: n2"] }
+    - { do: [refuse push 2 and later, reconcile], exit: 1, changed: n1, says: ["changed but not recorded: n1"] }
+    - { do: [refuse push 3 and later, reconcile], exit: 1, changed: d1, board: { a: "d1 unfinished, n2 other-digest" } }
+    - { do: [refuse push 3 and later, reconcile], exit: 1, changed: n2, says: ["changed but not recorded: n2"] }
     - { do: reconcile, exit: 0, changed: "" }
 - name: a run ends recorded when its time is up, or when it is interrupted
   fleet: n1 n2 d1 | a

@@ -11,7 +11,7 @@
 - name: a pause that was said while the run began holds its first node
   fleet: n1 n2 d1 | a
   steps:
-    - { do: [edit a, reconcile], meanwhile: { push 2: pause a }, exit: 1, changed: "", next: rollcall rollout resume a }
+    - { do: [edit a, reconcile], meanwhile: { push 1: pause a }, exit: 1, changed: "", next: rollcall rollout resume a }
 - name: an apply does not speak against a pause or a cancel
   fleet: n1 n2 d1 | a
   steps:
@@ -26,4 +26,4 @@
   new: true
   steps:
     - { do: apply c alone, exit: 0 }
-    - { do: reconcile, meanwhile: { push 2: pause c }, changed: n1 n2, has: { a: new new, b: new new, c: new new } }
+    - { do: reconcile, meanwhile: { push 1: pause c }, changed: n1 n2, has: { a: new new, b: new new, c: new new } }

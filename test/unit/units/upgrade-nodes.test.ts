@@ -46,7 +46,7 @@ describe("a node in a service upgrade", () => {
 
   it("is not marked unfinished if recording its start failed before any step ran", async () => {
     const desk = deskWith();
-    desk.storeFaults.push({ on: "record", fault: "refused", message: "an outage", nth: 2 });
+    desk.storeFaults.push({ on: "record", fault: "refused", message: "an outage", nth: 1 });
     const run = await desk.reconcile();
     expect([run.exit, versions(desk)]).toEqual([1, "v1.5.0 v1.4.2 v1.4.2 v1.4.2"]);
     expect((await desk.board()).text).not.toContain("unfinished");

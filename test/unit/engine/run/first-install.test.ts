@@ -119,7 +119,7 @@ it("a failed first install is rolled back everywhere, and its retry starts toget
   expect(statusOf(world, fleet()).standing).toBe("applied");
 });
 
-const KILLED = { storeFaults: [{ on: "record", nth: 1, fault: "controller-killed", at: "after" }] };
+const KILLED = { storeFaults: [{ on: "record", nth: 0, fault: "controller-killed", at: "after" }] };
 
 it("a killed first install continues together", async () => {
   const world = new World(MEMBERS);

@@ -1,7 +1,7 @@
 // One server in use gets the library's roles one after the other. roles/ has the other cases of each.
 
 import { expect, it } from "vitest";
-import { AdoptedServer } from "./adopted-server.ts";
+import { AdoptedServer } from "../adopted-server.ts";
 
 const server = new AdoptedServer("adopt");
 const UNDISTURBED = { interrupted: [], down: [] };
