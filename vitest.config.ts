@@ -25,7 +25,7 @@ const LONG = [
   "slow/rehearsal/rehearsal",
   "slow/ansible/modules",
   "slow/library/new-fleet",
-  "slow/library/server-in-use",
+  "slow/library/roles/together",
   "slow/systems/uutils",
   "slow/ansible/bridge",
   "slow/systems/rpm-packages",

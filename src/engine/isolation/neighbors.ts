@@ -1,7 +1,8 @@
 import { stableJson } from "../../kit/stable-json.ts";
 import { mergeQueries, type NodeQueries } from "../../model/node/node-query.ts";
-import type { Marker } from "../../model/observed/marker.ts";
+import type { Marker, Proof } from "../../model/observed/marker.ts";
 import { ownerOf, parseUnit } from "../../model/unit.ts";
+import { compareNode } from "../../plan/drift/drift.ts";
 import type { Assignment } from "../../units/contract.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -24,14 +25,16 @@ export interface DeployedRoles {
 
 /**
  * Returns the enforced roles of a node, except those named in `own`, each in the version that was verified there. If that
- * cannot be read, the resources that main still declares stand for it. `whole` has all roles of main.
+ * cannot be read, the resources that the node has as main declares them stand for it.
+ * `whole` has all roles of main.
  */
 export async function findDeployedRoles(
-  { work, facts }: ObservedNode,
+  before: ObservedNode,
   whole: NodeWork,
   own: ReadonlySet<string>,
   neighbors: Neighbors | undefined,
 ): Promise<DeployedRoles> {
+  const { work, facts } = before;
   const verified = (neighbors?.markers() ?? whole.markers ?? []).flatMap(({ unit, result, proved, machine_id }) => {
     const isPresent = result !== "released" && machine_id === facts.identity.machineId;
     if (!isPresent || proved === null || parseUnit(unit)?.kind !== "role" || own.has(ownerOf(unit))) return [];
@@ -44,12 +47,20 @@ export async function findDeployedRoles(
     if (main?.digest === proved.digest) return main;
     const earlier = deployed?.roles.find((role) => role.unit === unit && role.digest === proved.digest);
     if (earlier !== undefined || main === undefined) return earlier ?? [];
-    const ids = new Set(proved.resources.map(({ id }) => id));
-    return { ...main, digest: proved.digest, resources: main.resources.filter(({ spec }) => ids.has(spec.id)) };
+    return standInFor(proved, main, before);
   });
   const placeOf = ({ unit }: Assignment): number => whole.roles.findIndex((role) => role.unit === unit);
   roles.sort((a, b) => placeOf(a) - placeOf(b));
   return { roles, queries: deployed ? widenQueries(work.queries, deployed.queries) : null };
+}
+
+/** A resource that differs may be the waiting change, which no repair of a side effect may bring to the node. */
+function standInFor(proof: Proof, main: Assignment, { work, facts, finishedAt }: ObservedNode): Assignment {
+  const context = { host: work.node.name, facts, at: finishedAt, everyRole: work.everyRole };
+  const { entries } = compareNode([{ ...main, mode: "observe" }], context);
+  const ids = new Set(proof.resources.map(({ id }) => id));
+  for (const { resource } of entries) ids.delete(resource.spec.id);
+  return { ...main, digest: proof.digest, resources: main.resources.filter(({ spec }) => ids.has(spec.id)) };
 }
 
 /** Adds queries without changing the answer to any of `own`. Returns null if there is nothing to add. */

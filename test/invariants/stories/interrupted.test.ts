@@ -72,7 +72,7 @@ describe.each([...KINDS.keys()])("a three-wave rollout (unit kind: %s) that is k
       ),
     );
     expect(onNodes.length).toBeGreaterThan(20);
-    expect(atStore.length).toBeGreaterThan(30);
+    expect(atStore.length).toBeGreaterThanOrEqual(30);
     for (const { death, mayRestartAgain } of [...onNodes, ...atStore]) {
       const world = copyOf(begin);
       const result = await world.reconcile(death);

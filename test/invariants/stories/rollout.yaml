@@ -4,7 +4,7 @@
   new: true
   steps:
     # One push when the run begins, one before each wave, and one at the end.
-    - { do: reconcile, exit: 0, waves: n1 | d1 | d2 n2 n3, has: { a: new new new new new }, grades: { a: 5 transition }, commits: 5 }
+    - { do: reconcile, exit: 0, waves: n1 | d1 | d2 n2 n3, has: { a: new new new new new }, grades: { a: 5 transition }, commits: 4 }
     - { do: reconcile, exit: 0, asked: "", commits: 0, says: ["up to date: a"] }
 # rollout-model/5.verify-first, rollout-model/5.already-true
 - name: what is already so is adopted without a step

@@ -2,7 +2,7 @@
 - name: a second run is kept out by the lock
   fleet: n1 n2 | a
   steps:
-    - { do: [edit a, reconcile], meanwhile: { n1: reconcile }, exit: 0, commits: 4, has: { a: new new } }
+    - { do: [edit a, reconcile], meanwhile: { n1: reconcile }, exit: 0, commits: 3, has: { a: new new } }
 - name: a run that lost its lock stops before the next node, and says what it did; the other goes on from there
   fleet: n1 n2 | a
   steps:
