@@ -31,5 +31,17 @@ export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec
     const image = before.get(service.name)?.image;
     return { service, replacesImage: image !== undefined && (image !== service.image || isPulledAgain(service)) };
   });
-  return whyChangeIsIrreversible(spec, changed);
+  const [doubt = null] = changed.flatMap(({ service, replacesImage }) =>
+    replacesImage
+      ? describeUnknownData(spec, service).map((text) => `gives ${service.name} a new image, and it ${text}`)
+      : [],
+  );
+  return whyChangeIsIrreversible(spec, changed) ?? doubt;
+}
+
+/** Without `holds_data`, every mount that a service can write may hold its data. */
+export function describeUnknownData({ holds_data }: ComposeSpec, { mounts }: ServiceModel): readonly string[] {
+  const writable =
+    holds_data === undefined ? mounts.filter(({ kind, isWritable }) => isWritable && kind !== "shipped") : [];
+  return writable.map(({ target }) => `may hold data in ${target}; set holds_data`);
 }

@@ -6,6 +6,7 @@ import { declaredPath } from "../paths/declared-path.ts";
 import { type ComposeSpec, modelOf } from "./compose-spec.ts";
 import { asText, type ComposeMap, composeList, composeMap, isTrue } from "./compose-value.ts";
 import { privilegesOf } from "./container-privileges.ts";
+import { describeUnknownData } from "./irreversible-release.ts";
 import { loadProject } from "./read-stack.ts";
 import { inputsOf, type Project } from "./service-inputs.ts";
 import type { ServiceModel } from "./stack-model.ts";
@@ -38,7 +39,7 @@ export function stackImages(
     sources,
     rest: stableJson({ written, settings, others, variables: [...variables.keys()] }),
     services: model.services.map((service) =>
-      imageOf(service, composeMap(definitions[service.name]), project, sources, spec.holds_data !== undefined),
+      imageOf(service, composeMap(definitions[service.name]), project, sources, spec),
     ),
   };
 }
@@ -48,13 +49,12 @@ function imageOf(
   definition: ComposeMap,
   { value, directory }: Project,
   sources: readonly string[],
-  isDataDeclared: boolean,
+  spec: ComposeSpec,
 ): ServiceImage {
   const { name, image, isJob, holdsData, sharesWith, mounts } = service;
   const { test, disable } = composeMap(definition.healthcheck);
   const [probe = "NONE"] = composeList(test).map(asText);
   const paths = mounts.filter(({ kind }) => kind === "path" || kind === "shipped");
-  const writable = mounts.filter(({ kind, isWritable }) => isWritable && kind !== "shipped");
   const risks = [
     // A published port lets others reach the container, and gives the container nothing.
     ...privilegesOf({ ...definition, ports: null }, value).map((one) => `has ${one}`),
@@ -65,7 +65,7 @@ function imageOf(
     }),
     ...(isJob ? ["is a job"] : []),
     ...(holdsData ? ["holds data"] : []),
-    ...(isDataDeclared ? [] : writable.map(({ target }) => `may hold data in ${target}; set holds_data`)),
+    ...describeUnknownData(spec, service),
   ];
   return { name, image, risks, mounts, hasHealthCheck: probe !== "NONE" && !isTrue(disable) };
 }

@@ -36,7 +36,10 @@ export async function requestRollback(
     return signalUpgrades(ports, event, command, roles);
   const refusal = await refuseUnlistedOrLate(ports, command, event.writtenAt ?? ports.clock.now().toISOString());
   const merged = refusal ?? (await loadMergedState(ports.repository));
-  if ("exitCode" in merged) return printedOutcome("Nothing was done.", merged);
+  if ("exitCode" in merged) {
+    const revert = markdownCode(["/rollcall revert", ...command.units.slice(0, 1)].join(" "));
+    return { ...printedOutcome("Nothing was done.", merged), after: [`${revert} prepares a pull request instead.`] };
+  }
   if (command.units.length === 0 && scope?.merge === null && scope.replaced.size > 0)
     return refusedOutcome({
       code: "not-current",
