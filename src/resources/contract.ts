@@ -325,10 +325,7 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
    * rest.
    */
   actions(resource: DeclaredResource<R>, finding: ResourceFinding, facts: NodeFacts): readonly Action[];
-  /**
-   * Returns why a role must not go back unasked from this declaration to an earlier one, as a phrase such as "runs a job".
-   * `isChanged` ignores what a composite resource reads from its parts.
-   */
+  /** Returns why a role must not go back unasked from this declaration to an earlier one, as a phrase such as "runs a job". */
   whyIrreversible?(spec: R, earlier: R | undefined, isChanged: boolean): string | null;
   /** Returns the service that the resource manages. */
   service?(spec: R): Service;

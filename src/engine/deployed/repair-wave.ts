@@ -15,6 +15,8 @@ import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
 import { Holds } from "../../plan/waves/holds.ts";
 import { planRepair } from "../../plan/waves/plan-repair.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
+import type { SecretValues } from "../../resources/contract.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import type { Unit } from "../../units/contract.ts";
 import { announceWave } from "../run/announce-wave.ts";
 import type { DrainContext, FinishedVisit, RolloutRun } from "../run/rollout-run.ts";
@@ -61,6 +63,9 @@ export async function runRepairWave(
   const plan = { ...planned, next };
   const state = { ...fleet.state, fleet: { ...fleet.state.fleet, generation: source.fleet.generation } };
   const visits = await visitsForDeployedFleet({ state, loaded: fleet.loaded }, context);
+  const lacking = unit.isReturning ? own.flatMap((one) => visitWithoutSecrets(one, visits.checks.secrets) ?? []) : [];
+  for (const visit of lacking) context.onNode(visit);
+  if (lacking.length > 0) return lacking.map(({ outcome }) => outcome.node);
   const outcomes: OutcomeCode[] = [];
   const repair: RolloutRun = {
     ...context,
@@ -108,6 +113,20 @@ function isFinalFailure(outcome: OutcomeCode): boolean {
 function incompleteInstall({ id }: Unit, { version, lacks }: LoadedVersion): FinishedVisit {
   const message = `${describeVersion(version)} was not installed, because main has replaced what ${abbreviateList(lacks)} held, and its services must not start without that; the node waits for ${id}`;
   return { unit: id, outcome: { node: version.node, outcome: "not-converged", message }, reports: [], isRepair: true };
+}
+
+/** The node stays untouched and due, so that a run with the secrets rolls it back. */
+function visitWithoutSecrets({ version, assignment }: LoadedVersion, secrets: SecretValues): FinishedVisit | null {
+  const needed = assignment.resources.filter(({ returning, isWithheld }) => returning === "changed" && !isWithheld);
+  const missing = [...new Set(needed.flatMap(secretRefsOf))].filter((one) => secrets.valueOf(one) === null);
+  if (missing.length === 0) return null;
+  const message = `nothing was changed, because this run lacks ${abbreviateList(missing)}; a run that has it continues`;
+  return {
+    unit: version.unit,
+    outcome: { node: version.node, outcome: "not-converged", message },
+    reports: [],
+    isRepair: true,
+  };
 }
 
 function skippedVisit({ id }: Unit, version: DeployedVersion): FinishedVisit {

@@ -17,12 +17,12 @@ export interface ResourcePair {
   readonly isChanged: boolean;
 }
 
-/** Pairs the resources of two versions, each of which has the variables of its own commit. */
+/** Pairs the resources of two versions, each of which has the variables of its own commit. A stack changes with its files. */
 export function pairResources(earlier: Assignment, later: Assignment): readonly ResourcePair[] {
   const byId = ({ resources }: Assignment): ReadonlyMap<string, DeclaredResource> =>
     new Map(resources.map((one) => [one.spec.id, one]));
   const digestIn = ({ scope = new Map() }: Assignment, resource: DeclaredResource | undefined): string | undefined =>
-    resource && digestWithoutSecretRevisions(resource, scope);
+    resource && stableJson([digestWithoutSecretRevisions(resource, scope), resource.spec.derived ?? null]);
   const [before, after] = [byId(earlier), byId(later)];
   return [...new Set([...before.keys(), ...after.keys()])].map((id) => ({
     id,

@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
+import { snapshotBranch } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { sha256Hex } from "../../../../src/kit/digest.ts";
+import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
+import { expiredRollouts } from "../../../../src/plan/rollout/retention.ts";
+import { NO_FILES } from "../../../../src/ports/no-files.ts";
 import { failsOn } from "../../../support/github/team/shop.ts";
 import { file, Staged } from "../run/staged-fleet.ts";
 
@@ -228,6 +232,15 @@ describe("a rollback", () => {
   });
 });
 
+it("compaction keeps the version that production would return to", async () => {
+  const fleet = await released([site("old"), site("good")]);
+  const logs = () => readObservedState(snapshotBranch(fleet.desk.refs.observed), NO_FILES).rollouts;
+  const [old] = [...logs()].filter(([, events]) => events[0].generation === 1).map(([id]) => id);
+  await released([site("bad")], {}, fleet);
+  await fleet.stage(fleet.role(site("next")));
+  expect(expiredRollouts(logs(), new Date("2030-01-01"))).toEqual([old]);
+});
+
 describe("a rollback is refused", () => {
   it("for a first version, a wrong name and an unreadable commit", async () => {
     const fleet = await released([site("good")]);
@@ -341,6 +354,24 @@ describe("the rollback of a stack", () => {
     const fleet = new Staged();
     for (const tag of [6, 7]) await fleet.release(stack(fleet, services(tag), resource));
     await expectRefusal(fleet, "irreversible-release");
+  });
+
+  it.each([
+    ["lacks its secret", {}],
+    ["has a value that is not released", { "env:PW": "second-password" }],
+  ])("does not count as done in a run that %s", async (_, secrets) => {
+    const fleet = new Staged();
+    const released = { "env:PW": "first-password" };
+    fleet.desk.secrets = released;
+    const services = (tag) => ({ app: app(tag), proxy: app(0, { environment: { PW: "$PW" } }) });
+    for (const tag of [1, 2])
+      await fleet.release(stack(fleet, services(tag), { env: { PW: { secret_ref: "env:PW" } } }));
+    fleet.desk.secrets = secrets;
+    await rollBack(fleet, {}, 1);
+    expect(fleet.text("p1", "/opt/shop/compose.yaml")).toContain("app:2");
+    fleet.desk.secrets = released;
+    await rollBack(fleet);
+    expect(record(fleet)).toContain("app:1");
   });
 
   it("keeps a secret that was rotated since", async () => {
