@@ -45,15 +45,17 @@ export class NodeReleases {
     });
   }
 
-  /** Returns the version before the node's current one, and since when it has that. A rotated secret makes no new version. */
-  async predecessorOf(release: NodeRelease): Promise<{ readonly version: PastVersion; readonly since: string } | null> {
+  /** Returns the version before the node's current one, and the first visit with the current one. A rotated secret makes no new version. */
+  async predecessorOf(
+    release: NodeRelease,
+  ): Promise<{ readonly version: PastVersion; readonly first: PastVersion } | null> {
     const { current, history } = release;
-    let since = current.at;
+    let first = current;
     for (const version of history) {
       const isSame =
         version.digest === current.digest || (await this.digestAt(version.commit, release)) === current.digest;
-      if (!isSame) return { version, since };
-      since = version.at;
+      if (!isSame) return { version, first };
+      first = version;
     }
     return null;
   }

@@ -84,9 +84,13 @@ function nothingToRollBack({ unit, stage, pullRequest }: RollbackAsked, { left }
 }
 
 function refuseRolledBackTarget({ pins }: ReviewedMoves, last: RoleRollback | undefined): RollbackRefusal | null {
-  const targets = new Set(pins.flatMap(({ node, from, to }) => (from === null ? [] : `${node} ${to.commit}`)));
+  const targets = new Set(
+    pins.flatMap(({ node, from, to }) => (from === null ? [] : [`${node} ${to.commit}`, `${node} ${to.digest}`])),
+  );
   const earlier = last?.history.find(({ request }) =>
-    request.pins.some(({ node, from }) => targets.has(`${node} ${from?.commit}`)),
+    request.pins.some(
+      ({ node, from }) => targets.has(`${node} ${from?.commit}`) || targets.has(`${node} ${from?.digest}`),
+    ),
   );
   if (earlier === undefined || earlier.endedBy === "operator") return null;
   return {

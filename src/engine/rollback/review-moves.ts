@@ -72,7 +72,7 @@ function provisionalVersion({ id }: Unit, { release, to }: Move): DeployedVersio
 const unitsBySource = new WeakMap<LoadedVersion["source"], readonly Unit[]>();
 
 async function pinOf(
-  { release }: Move,
+  { release, releasedBy }: Move,
   loaded: LoadedVersion | undefined,
   fleet: RollbackFleet,
 ): Promise<RollbackPin[]> {
@@ -92,7 +92,7 @@ async function pinOf(
     {
       ...shared,
       from: {
-        commit: current.commit,
+        commit: releasedBy,
         version: later?.version ?? null,
         unit_digest: current.unitDigest,
         digest: current.digest,

@@ -9,6 +9,8 @@ import type { RollbackAsked, RollbackFleet, RollbackRefusal } from "./rollback-r
 export interface Move {
   readonly release: NodeRelease;
   readonly to: PastVersion | null;
+  /** The commit that brought it the release. Its current one may be that of a later rotation. */
+  readonly releasedBy: string;
 }
 
 export interface SelectedMoves {
@@ -21,7 +23,7 @@ export interface SelectedMoves {
 interface Step {
   readonly release: NodeRelease;
   readonly version: PastVersion;
-  readonly since: string;
+  readonly first: PastVersion;
 }
 
 interface Stage {
@@ -61,7 +63,7 @@ async function lastStep(releases: readonly NodeRelease[], reader: NodeReleases):
 }
 
 function latest(steps: readonly Step[]): Step | undefined {
-  return steps.toSorted((a, b) => Date.parse(b.since) - Date.parse(a.since))[0];
+  return steps.toSorted((a, b) => Date.parse(b.first.at) - Date.parse(a.first.at))[0];
 }
 
 /** Returns whether a node runs what the step brought, and would run something else without it. */
@@ -88,7 +90,9 @@ async function movesOfStage({ releases, step }: Stage, reader: NodeReleases): Pr
   const moves: Move[] = [];
   for (const release of releases) {
     const goesBack = step !== undefined && (release === step.release || (await hasTaken(step, release, reader)));
-    moves.push({ release, to: goesBack ? ((await reader.predecessorOf(release)) ?? step).version : null });
+    moves.push(
+      await moveOf(release, goesBack ? ((await reader.predecessorOf(release)) ?? step).version : null, reader),
+    );
   }
   return moves;
 }
@@ -121,13 +125,18 @@ async function movesOfMerge(
       continue;
     }
     for (const release of releases)
-      moves.push({ release, to: having.includes(release) ? await targetOf(release, step) : null });
+      moves.push(await moveOf(release, having.includes(release) ? await targetOf(release, step) : null, reader));
   }
   return { moves, left };
 }
 
-function shortCommit({ release }: Step): string {
-  return release.current.commit.slice(0, 12);
+async function moveOf(release: NodeRelease, to: PastVersion | null, reader: NodeReleases): Promise<Move> {
+  const first = to === null ? undefined : (await reader.predecessorOf(release))?.first;
+  return { release, to, releasedBy: (first ?? release.current).commit };
+}
+
+function shortCommit({ first }: Step): string {
+  return first.commit.slice(0, 12);
 }
 
 function ambiguousStage({ unit }: RollbackAsked, stages: readonly Stage[]): RollbackRefusal {

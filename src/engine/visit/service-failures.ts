@@ -12,7 +12,9 @@ type Redact = (text: string) => string;
 const LINES = 3;
 const WIDTH = 240;
 const ERROR_LINE =
-  /\b(emerg|alert|crit(ical)?|fatal|panic|\w*error|\w*exception|invalid|unknown|unrecognized|denied|cannot|could not|bad)\b/i;
+  /\b(emerg|alert|crit(ical)?|fatal|panic|\w*error|\w*exception|invalid|unknown|unrecognized|denied|cannot|could not|unable|bad)\b/i;
+/** Structured logs have fields such as `error="<nil>"` in lines that report nothing wrong. */
+const ROUTINE_LINE = /\blevel"?[=:]"?(info|debug)\b/i;
 
 /**
  * Returns the lines of a program's output that most likely name the cause, or the last lines if none looks like an
@@ -28,7 +30,7 @@ export function errorSummary(output: readonly string[], redact: Redact): string 
   ].filter((line) => line !== "");
   const result = all.filter((line) => line.startsWith(UNIT_RESULT_PREFIX)).slice(-1);
   const lines = all.filter((line) => !result.includes(line));
-  const first = lines.findIndex((line) => ERROR_LINE.test(line));
+  const first = lines.findIndex((line) => ERROR_LINE.test(line) && !ROUTINE_LINE.test(line));
   const chosen =
     first === -1
       ? lines.slice(-LINES)

@@ -17,6 +17,8 @@ export interface RoleRollback extends LoggedRollback {
   /** The pins, by the names that their nodes have now. `rollout start` removes them, and a merge does not. */
   readonly pins: ReadonlyMap<string, RollbackPin>;
   readonly declaredNow: DeclaredHashes;
+  /** Whether the release is the last edit of the role's own files, which `revert UNIT` undoes. */
+  readonly isLastEdit: boolean;
   /** All requests of the role, newest first. */
   readonly history: readonly LoggedRollback[];
 }
@@ -31,8 +33,11 @@ export function roleRollbacks(state: DesiredState, observedState: ObservedState)
 function evaluate(logged: LoggedRollback, state: DesiredState): Omit<RoleRollback, "history"> {
   const { unit, request, declared, endedBy } = logged;
   const pins = byCurrentName(endedBy === "operator" ? [] : request.pins, state.nodes);
-  const unchanged = { ...logged, pins, declaredNow: declared, isHolding: endedBy === null };
   const role = state.roles.get(ownerOf(unit));
+  const isLastEdit = request.pins.every(
+    ({ from, to }) => from === null || (from.unit_digest === role?.digest && to.unit_digest !== role.digest),
+  );
+  const unchanged = { ...logged, pins, isLastEdit, declaredNow: declared, isHolding: endedBy === null };
   if (endedBy !== null || role?.nodeDigests !== undefined) return unchanged;
   const assigned = state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
   const nodes = assigned.filter(({ name }) => pins.get(name)?.from);
@@ -83,6 +88,11 @@ export function rollbackHold(rollback: RoleRollback): Hold {
     kind: "rolled-back",
     state: "rolled_back",
     detail: `${describeRoleRollback(rollback)}; held until a merge changes ${changed}`,
-    advice: [{ do: "revert-commit" }, { do: "start", unit: rollback.unit, after: " to release it again" }],
+    advice: [
+      rollback.isLastEdit && rollback.request.pull_request === null
+        ? { do: "revert", unit: rollback.unit }
+        : { do: "revert-commit" },
+      { do: "start", unit: rollback.unit, after: " to release it again" },
+    ],
   };
 }

@@ -390,7 +390,9 @@ describe("the rollback of a stack", () => {
     await fleet.release({ ...version("1"), ...rotate("first-password") });
     await fleet.release(version("2"));
     await fleet.release(rotate("second-password"));
-    await rollBack(fleet);
+    const { document, text } = await rollBack(fleet);
+    expect(document.units[0].nodes[0].from.commit).toBe(fleet.desk.commitBefore(1));
+    expect(text).toContain(`next: rollcall revert ${WEB},`);
     fleet.edit("p1", "/opt/shop/.env");
     await fleet.desk.audit();
     await fleet.desk.reconcile();
