@@ -37,10 +37,17 @@ rc_st_note_earlier() {
   )"
 }
 
-# SERVICE DIGEST: points the tag at the image that the service had with this definition, if the node still has it.
+# SERVICE FIRST_DIGEST DIGEST: points the tag at the image that the service had with this definition. A service whose
+# definition stays only follows the others of its tag. Lines of version 0.4.0 have only the first digest.
 rc_st_return_image() {
-  set -- $(awk -v name="$1" -v wanted="$2" "$rc_st_service_fields"' service == name && $NF == wanted { print image, image_id; exit }' "$rc_st_record.earlier" 2>/dev/null)
-  case ${1-@} in *@*) ;; *) rc_ct tag "$2" "$1" 2>/dev/null || : ;; esac
+  set -- "$1" $(awk -v name="$1" -v first="$2" -v wanted="$3" "$rc_st_service_fields"'
+    kind != "service" || service != name { next }
+    { is_wanted = NF > 8 ? $NF "" == wanted : $3 "" == first }
+    NR == FNR { if (is_wanted) exit; current = image_id }
+    is_wanted { print image, image_id, current; exit }' "$rc_st_record" "$rc_st_record.earlier" 2>/dev/null)
+  case ${2-@} in *@*) return 0 ;; esac
+  rc_ct tag "$3" "$2" 2>/dev/null || [ "$(rc_ct image inspect -f '{{.ID}}' "$2")" != "${4-}" ] ||
+    rc_fail container-failed "the previous image of $1 is no longer on the node, and $2 is that of the release; pull the previous one there by its digest and roll back again, or merge a tag that names it"
 }
 
 # SERVICE PATH

@@ -101,6 +101,9 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
         .flat()
         .flatMap(({ name, neededFiles }) => neededFiles.map((path) => `rc_st_need ${quoteWords(name, path)}`)),
       ...groups.flat().flatMap(needStorage),
+      ...created.flatMap(({ name, firstDigest, digest, isReturning, keepsImage }) =>
+        isReturning && !keepsImage ? `rc_st_return_image ${quoteWords(name, firstDigest, digest)}` : [],
+      ),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
       ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
       ...groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group, sources)))),
@@ -151,9 +154,6 @@ function changeGroup(services: readonly ServiceChange[], sources: readonly strin
   const jobs = services.filter(({ isJob }) => isJob);
   const started = services.filter(({ isJob, isReturning }) => !(isJob && isReturning));
   return [
-    ...created.flatMap(({ name, digest, isReturning }) =>
-      isReturning ? `rc_st_return_image ${quoteWords(name, digest)}` : [],
-    ),
     ...created.flatMap(({ name, keepsImage }) => (keepsImage ? `{ rc_st_pin_image ${quote(name)} || :; }` : [])),
     ...created.flatMap(({ name, containerName }) =>
       containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
@@ -180,6 +180,7 @@ function rollbackOfChange({ stack, irreversible, previous, before, groups }: Sta
   const movesNames = groups.flat().some(({ containerName }) => containerName !== null);
   return [
     restoreFile(stackRecordPath(stack.name)),
+    restoreFile(`${stackRecordPath(stack.name)}.earlier`),
     previous === null
       ? { phase: "stop", operation: withdrawStack({ name: stack.name }) }
       : { phase: "service", operation: restoreStack({ stack: previous, services: before, movesNames }) },
