@@ -1,13 +1,16 @@
 import type { PreviewLog } from "../../engine/preview/preview-visits.ts";
 import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
 import type { Advice } from "../../model/next-step.ts";
+import type { DriftItem } from "../../model/node/drift-item.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
+import { plannedContainers } from "../../model/node/planned-container.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type RolledBackNode, type RolledBackRole, renderRollback } from "../../render/run/render-rollback.ts";
+import { serviceInterruptionOf } from "../../resources/due-restart.ts";
 import { rollbackJson } from "../json/rollbacks.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
@@ -41,13 +44,24 @@ function summarizeRole(plan: UnitPlan, ran: ReconcileResult, preview: PreviewLog
   const nodes = [...rollback.pins].flatMap(([node, { from, to }]) => {
     if (from === null || !targets.has(node)) return [];
     const own = items.filter((item) => item.host === node && unitOfItem(item) === unit.id);
-    const changes = own.flatMap((item) =>
-      item.action_to_apply.verb === "noop" ? [] : `${item.action_to_apply.verb} ${itemName(item)}`,
-    );
+    const changes = own.flatMap(describeChanges);
     return { node, from, to, changes: [...new Set(changes)], ...stateOf(node, plan, ran) };
   });
   const { stays, irreversible } = rollback.request;
   return { unit: unit.id, nodes, stays, irreversible, isHolding: rollback.isHolding };
+}
+
+/** Returns one line for a resource that changes, and for a stack one for each service. */
+function describeChanges(item: DriftItem): readonly string[] {
+  const { verb, params } = item.action_to_apply;
+  if (verb === "noop") return [];
+  const containers = plannedContainers({ params }).map(({ action, service, to }) => {
+    const image = to === undefined ? "" : ` from ${to}`;
+    return `${action} ${itemName(item)}/${service}${image}`;
+  });
+  if (containers.length > 0) return containers;
+  const reasons = Array.isArray(params.reasons) ? params.reasons.map(String) : [];
+  return [`${serviceInterruptionOf({ verb, params, reasons }) ?? verb} ${itemName(item)}`];
 }
 
 function stateOf(node: string, plan: UnitPlan, ran: ReconcileResult): Pick<RolledBackNode, "state" | "message"> {
