@@ -124,6 +124,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/library/roles/postgresql",
     "slow/library/roles/sshd",
     "slow/library/roles/wireguard",
+    "slow/rollback/stack",
     "slow/stack/etcd",
     "slow/systems/",
   ],

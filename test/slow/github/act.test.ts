@@ -11,7 +11,7 @@ const LONG = { timeoutMs: 1_500_000 };
 const WHOLE = [
   ["take a fleet with written counters through five merged pull requests", "scenario.ts", "cancelledRun"],
   [
-    "let a team edit, overlap, revert, keep, register and cancel without a clone or a number",
+    "let a team edit, roll back, overlap, revert, keep, register and cancel without a clone or a number",
     "team-scenario.ts",
     "parcelFromBrowser",
   ],

@@ -70,7 +70,7 @@ async function localFleet(): Promise<void> {
   edit("roster/fleet.yaml", "counters: derived", "counters: written");
   edit("host-roles/host.yaml", "role: host\n", "role: host\nversion: 1\n");
   edit("roster/fleet.yaml", "user: deploy", "user: ops");
-  edit("roster/fleet.yaml", /$/, "github: { statuses: true }\n");
+  edit("roster/fleet.yaml", "github: {", "github: { statuses: true,");
   write("roster/known_hosts", readFileSync(fleet.knownHostsFile, "utf8"));
   for (const role of ROLES)
     write(

@@ -149,6 +149,26 @@ async function editsWithoutNumbers(): Promise<void> {
   assert.match(lastComment(edit), /Done in production/);
 }
 
+async function rollbackComment(): Promise<void> {
+  const added = "  - { type: file, path: /etc/limit.conf, content: none }\n";
+  const pull = await checkAndMerge(propose("wrong", { [SITE]: "port=1\n", "host-roles/web.yaml": WEB + added }));
+  await green(reconcile());
+  await promote(pull);
+  const read = () => onNodes("cat /etc/site.conf /etc/limit.conf");
+  assert.deepEqual(await read(), Array(2).fill("port=1\nnone"));
+  await green(hub.command(pull, '/rollcall rollback --reason "checkout is broken"', "hubot"));
+  await green(hub.playDispatch());
+  assert.deepEqual(await read(), Array(2).fill("port=8080\n"));
+  assert.match(hub.comments(pull).join("\n"), /2 of 2 nodes rolled back/);
+
+  const instances = () => onNodes("systemctl show site -p InvocationID");
+  const before = await instances();
+  const revert = await checkAndMerge(openPrepared(pull));
+  assert.match(hub.planComment(revert), /ends the hold/);
+  await green(reconcile());
+  assert.deepEqual(await instances(), before);
+}
+
 /** A hotfix shares a role with a waiting change, and two green pull requests change another role without seeing each other. */
 async function overlappingWork(): Promise<void> {
   const slow = propose("slow", smallRole("slow", "2.0.0"));
@@ -270,6 +290,7 @@ try {
   for (const step of [
     setUp,
     editsWithoutNumbers,
+    rollbackComment,
     overlappingWork,
     revertButton,
     revertComment,

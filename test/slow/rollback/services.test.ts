@@ -1,0 +1,85 @@
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { type Fleet, startFleet } from "../../fleet/fleet.ts";
+import { isDeep } from "../../tiers.ts";
+import { sh } from "../compose/support/docker-node.ts";
+import { pageOf } from "../compose/support/shop.ts";
+import { BalancedFleet, installPackages, ROLLBACK } from "./balanced-fleet.ts";
+
+let fleet: Fleet;
+let web: BalancedFleet;
+
+const file = (path: string, content: string) => ({ type: "file", path, content, restarts: ["nginx.service"] });
+const ADDED = file("/etc/nginx/limit.extra", "return 200 limited;\n");
+const site = (text: string, ...added: object[]) => [
+  file(
+    "/etc/nginx/nginx.conf",
+    `pid /run/nginx.pid; events {} http { server { include /etc/nginx/*.extra; return 200 ${text}; } }\n`,
+  ),
+  ...added,
+  { type: "systemd_unit", name: "nginx.service", state: "started" },
+];
+
+async function release(...versions: (readonly object[])[]): Promise<void> {
+  for (const resources of versions) {
+    web.merge(resources);
+    await web.run(0, "reconcile");
+  }
+}
+
+beforeAll(async () => {
+  fleet = await startFleet({ id: "rollback-services", nodes: 3 });
+  web = new BalancedFleet(fleet, fleet.nodes[2]);
+  await Promise.all([web.startBalancer(), installPackages(web.servers, ["nginx"])]);
+});
+afterAll(async () => {
+  web?.repository.remove();
+  await fleet?.stop();
+});
+
+// This comes first, because 0.4.0 cannot read a fleet that has been rolled back.
+if (isDeep)
+  it("a release that 0.4.0 applied goes back, and 0.4.0 cannot release it again", async () => {
+    for (const resources of [site("old"), site("wrong", ADDED)]) {
+      web.merge(resources);
+      await web.reconcileWithRelease("0.4.0", 0);
+    }
+    expect(await web.answersDuring(() => web.run(0, ...ROLLBACK))).toEqual(["limited", "old"]);
+    expect(await web.reconcileWithRelease("0.4.0", 2)).toMatch(/update\s+rollcall/);
+    expect(await web.pages()).toEqual(["old", "old"]);
+  });
+
+it("in a freeze, nginx drops a file that the release added, as the dry run says, and no request fails", async () => {
+  await release(site("good"), site("good", ADDED));
+  await web.run(0, "freeze", "--reason", "holidays");
+  const planned = JSON.parse(await web.run(0, ...ROLLBACK, "--dry-run", "--json"));
+  expect(planned.units[0].nodes[0].changes).toEqual([
+    `remove file:${ADDED.path}`,
+    "restart systemd_unit:nginx.service",
+  ]);
+  expect(await web.pages()).toEqual(["limited", "limited"]);
+
+  const answers = await web.answersDuring(async () => {
+    expect(JSON.parse(await web.run(0, ...ROLLBACK, "--json")).units).toEqual(planned.units);
+  });
+  expect(answers).toEqual(["limited", "good"]);
+  expect((await web.balancer.exec("lbctl draining")).code).toBe(1);
+
+  await web.run(0, "unfreeze");
+  await web.run(1, "reconcile");
+  expect(await web.pages()).toEqual(["good", "good"]);
+});
+
+if (isDeep)
+  it("an offline node holds the other until it is left out, and follows when it returns", async () => {
+    await release(site("fixed"), site("bad"));
+    const [offline, online] = web.servers;
+    await offline.cut();
+    expect(await web.run(1, ...ROLLBACK)).toContain("--without n1");
+    expect(await pageOf(online)).toBe("bad");
+    await web.run(4, ...ROLLBACK, "--without", "n1");
+    expect([await sh(offline, "curl -s 127.0.0.1"), await pageOf(online)]).toEqual(["bad", "fixed"]);
+
+    await offline.heal();
+    expect((await web.answersDuring(() => web.run(1, "reconcile"))).sort()).toEqual(["bad", "fixed"]);
+    expect(await web.pages()).toEqual(["fixed", "fixed"]);
+  });
