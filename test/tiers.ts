@@ -125,6 +125,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/library/roles/sshd",
     "slow/library/roles/wireguard",
     "slow/rollback/stack",
+    "slow/server-in-use/isolation",
     "slow/stack/etcd",
     "slow/systems/",
   ],

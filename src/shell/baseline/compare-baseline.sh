@@ -16,7 +16,15 @@ rc_was_container_stopped() {
     running* | restarting*) return 1 ;;
     *' 137' | *' 143') return 0 ;;
   esac
-  [ "$2" = always ] || [ "$2" = unless-stopped ] || [ -n "$(find "/run/${1%/*}.pid" -newer "$rc_baseline.running")" ]
+  [ "$2" = always ] || [ "$2" = unless-stopped ] || [ -n "$(find "/run/${1%/*}.pid" -newer "$rc_baseline.running")" ] ||
+    rc_was_container_signaled "$1"
+}
+
+# CONTAINER: one that shuts down cleanly or is removed looks like a finished job, except in Docker's recent events.
+rc_was_container_signaled() {
+  [ "${1%/*}" = docker ] || return 1
+  timeout 20 docker events --since "$(stat -c %.9Y "$rc_baseline.running")" --until 0s --filter event=kill \
+    --format '{{.Actor.Attributes.name}}' </dev/null | grep -qxF -- "${1#*/}"
 }
 
 # Prints "PROTOCOL ADDRESS:PORT UNIT assigned|gone" for each address that nothing listens on. A wildcard serves every address.
