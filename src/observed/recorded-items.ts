@@ -101,6 +101,7 @@ const NEWLY_DETECTED: ReadonlySet<unknown> = new Set([
   "no-key-file",
   "source-not-loaded",
   "part-failed",
+  "oneshot-stopped",
 ]);
 
 /**

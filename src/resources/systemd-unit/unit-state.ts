@@ -76,6 +76,8 @@ export function isUnverifiableOneshot(fact: UnitFact): boolean {
 /** Returns the reasons why a unit does not satisfy `state: started`. The caller handles the `activating` state. */
 export function reasonsNotStarted(fact: UnitFact): readonly string[] {
   if (!unitExists(fact)) return ["not-found"];
+  // With RemainAfterExit=, a unit becomes inactive only when it is stopped.
+  if (isFinishedOneshot(fact) && fact.remainAfterExit) return ["inactive", "oneshot-stopped"];
   if (isUnitActive(fact) || fact.activeState === "activating" || isFinishedOneshot(fact)) return [];
   if (fact.activeState === "failed" && fact.result !== "success") return ["failed", fact.result];
   return fact.skipped ? [fact.activeState, "condition-not-met"] : [fact.activeState];
