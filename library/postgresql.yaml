@@ -81,6 +81,7 @@ resources:
       CLUSTER: "{{ postgresql_cluster }}"
       DIRECTORY: "{{ postgresql_directory }}"
       PORT: "{{ postgresql_port }}"
+      DATA_DIRECTORY: "{{ postgresql_settings.data_directory | default('') }}"
       LISTEN_ADDRESSES: "{{ postgresql_all_settings.listen_addresses }}"
       DECLARED_KEYS: "{{ postgresql_settings | list | join(' ') }}"
     source: can-apply.sh

@@ -38,6 +38,14 @@ if [ ! -e "$own" ]; then
 fi
 
 case $status in online*) ;; *) exit 0 ;; esac
+# While the server runs, any other directory has other data or an outdated copy.
+wanted=$DATA_DIRECTORY
+if [ -z "$wanted" ] && grep -qs '^data_directory = ' "$own"; then
+  wanted=$(sed -n "s/^data_directory *= *'\([^']*\)'.*/\1/p" "$DIRECTORY/postgresql.conf" | tail -n 1)
+fi
+[ -z "$wanted" ] || [ "$(readlink -m "$wanted")" = "$(readlink -m "$data")" ] ||
+  refuse "PostgreSQL's data is in $data. To move it, stop PostgreSQL and copy it to $wanted." \
+    "To leave it, add to the variables: { postgresql_settings: { data_directory: \"$data\" } }"
 if [ ! -e "$own" ]; then
   runuser -u postgres -- psql -Xw -p "$port" -c 'select 1' postgres >/dev/null 2>&1 ||
     refuse "The account postgres cannot log in. Put the line \"local all postgres peer\" first in $DIRECTORY/pg_hba.conf, and reload PostgreSQL"

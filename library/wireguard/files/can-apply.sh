@@ -20,8 +20,9 @@ fi
     "To keep it beside the mesh, add to the variables: { $variables }"
   exit 1
 }
-route=$(ip -4 route show root "$NETWORK" 2>/dev/null | head -n 1)
+# The mesh would also hide a part of a larger network to which the node is attached.
+route=$({ ip -4 route show root "$NETWORK"; ip -4 route show match "$NETWORK" proto kernel; } 2>/dev/null | head -n 1)
 [ -z "$route" ] || has_mesh || {
-  echo "The node already has a route within the mesh's network: ${route% }. Choose another network for wireguard_address"
+  echo "The node already has a route that overlaps the mesh's network: ${route% }. Choose another network for wireguard_address"
   exit 1
 }

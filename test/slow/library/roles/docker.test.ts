@@ -43,6 +43,8 @@ it("a swarm is refused until live restore is off and every container can come ba
 it.each([
   [{ "data-root": undefined }, "containers and volumes are in /data/docker"],
   [{ "storage-driver": "vfs" }, "would hide all containers"],
+  [{ features: { "containerd-snapshotter": true } }, "Another image store"],
+  [{ "userns-remap": "default" }, "Another userns-remap"],
   [{ hosts: ["unix:///run/other.sock"] }, "gets hosts on its command line"],
 ])("the later change %o is refused", (settings, message) => server.followsRefusal(message, withSettings(settings)));
 
@@ -73,4 +75,11 @@ it("settings that Docker ignores while containers run are rolled back with the c
   await server.sh("docker stop wiki");
   await server.applies();
   expect(await server.sh("ip -br -4 address show docker0")).toContain(network.bip);
+});
+
+it("userns-remap applies without containers, and its directory is not taken for another data-root", async () => {
+  await server.sh("docker rm wiki");
+  await server.applies(withSettings({ "userns-remap": "default" }));
+  expect(await server.sh("docker volume create -d local new >/dev/null; ls /data/docker/*.*/volumes")).toContain("new");
+  expect(await server.rollcall("check")).toMatchObject({ code: 0 });
 });

@@ -3,7 +3,7 @@
 import { expect, it } from "vitest";
 import { AdoptedServer, loadEdited } from "../adopted-server.ts";
 
-const server = new AdoptedServer("lib-firewall", ["nginx", "postgresql"]);
+const server = new AdoptedServer("lib-firewall", ["nginx", "postgresql", "container"]);
 server.roles = ["firewall"];
 const closed = async () => (await server.fleet.startTraffic().stop()).down;
 
@@ -13,8 +13,21 @@ it("another firewall's unit of the same name is not replaced", async () => {
   await server.sh("mv /etc/systemd/system/firewall.service /etc/systemd/system/old-firewall.service");
 });
 
+it("the printed rules let containers still reach a published port through the node's address", async () => {
+  await server.followsRefusal("{ port: 8081, protocol: tcp, interface: docker0 }");
+  await server.applies();
+  const request = `timeout 5 wget -qO- http://${server.fleet.addressOf(server.node)}:8081/`;
+  expect(await server.sh(`docker exec wiki ${request}`)).toContain("file=pages");
+  server.roles = [];
+  await server.applies();
+  server.roles = ["firewall"];
+  server.vars = {};
+});
+
 it("ports in use are printed, and are closed only on request", async () => {
-  await server.followsRefusal("{ firewall_tcp_ports: [80, 5432] }", { firewall_allow: [{ interface: "wg0" }] });
+  await server.followsRefusal("{ firewall_tcp_ports: [80, 5432], firewall_allow", {
+    firewall_allow: [{ interface: "wg0" }],
+  });
   await server.applies({ firewall_tcp_ports: [80], firewall_allow: [], firewall_close_unlisted: true });
   expect(await closed()).toEqual(["postgresql"]);
 });
@@ -25,6 +38,9 @@ it("rules from an earlier file are reported and repaired", () =>
     "the loaded rules are not those",
     "nft list table inet firewall",
   ));
+
+it("a stopped firewall is reported and started", () =>
+  server.repairs("systemctl stop firewall", "oneshot-stopped", "nft list table inet firewall"));
 
 it("ufw is named when it blocks a declared port, but not when a wider rule allows it", async () => {
   await server.sh(`sed -i 's/^IPT_SYSCTL=/#&/' /etc/default/ufw; ufw logging off

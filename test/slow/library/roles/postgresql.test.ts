@@ -95,3 +95,12 @@ systemctl -q enable late`);
   await server.node.start();
   await expect.poll(() => server.sh(LOG_IN), { timeout: 60_000, interval: 1000 }).toBe("1");
 });
+
+it("another data_directory is refused until the server is stopped, and so is a return to the outdated copy", async () => {
+  const moved = { postgresql_settings: { ...settings, data_directory: "/srv/moved" } };
+  await server.followsRefusal("stop PostgreSQL and copy it to /srv/moved", moved);
+  await server.sh("systemctl stop postgresql@17-main; cp -a /var/lib/postgresql/17/main /srv/moved");
+  await server.applies(moved);
+  expect(await server.sh(`${sql("show data_directory")}; ${sql("table customers")} crm`)).toBe("/srv/moved\nfirst");
+  await server.followsRefusal("data is in /srv/moved", { postgresql_settings: settings });
+});

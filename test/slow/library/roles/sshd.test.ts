@@ -9,6 +9,17 @@ const FILE = "/etc/ssh/sshd_config.d/00-rollcall.conf";
 const LISTENING = "ss -Hltn | awk '{ print $4 }' | sort | xargs";
 const METHODS = "ssh -o BatchMode=yes -o StrictHostKeyChecking=no asks@127.0.0.1 2>&1 | grep -o '(publickey.*)'";
 
+it("a password that is a second factor is not turned off", async () => {
+  const other = "/etc/ssh/sshd_config.d/admin.conf";
+  await server.sh(
+    `printf 'PasswordAuthentication yes\\nMatch User admin\\nAuthenticationMethods publickey,password\\n' >${other}`,
+  );
+  await server.followsRefusal("a password as a second factor");
+  expect(server.vars).toEqual({ sshd_settings: { PasswordAuthentication: "yes" } });
+  await server.sh(`rm ${other}`);
+  server.vars = {};
+});
+
 it("a stricter rule for root, and an account that has only a password, are carried over", async () => {
   await server.sh(`install -D -m 644 /etc/ssh/fleet_authorized_keys /home/ops/.ssh/authorized_keys
 sed -i 's/^Include .*/PermitRootLogin no/' /etc/ssh/sshd_config

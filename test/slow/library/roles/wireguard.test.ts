@@ -25,7 +25,11 @@ systemctl start wg-quick@wg0`);
   const before = await server.sh("wg show wg0");
   server.roles = ["wireguard"];
   await server.followsRefusal("interface or port is in use", await meshVariables(1, addressOf(server.node)));
-  await server.followsRefusal("a route within the mesh's network: 10.8.0.0/24", { wireguard_address: "10.8.0.2" });
+  await server.followsRefusal("a route that overlaps the mesh's network: 10.8.0.0/24", {
+    wireguard_address: "10.8.0.2",
+  });
+  await server.followsRefusal("overlaps the mesh's network: 10.8.0.0/24", { wireguard_prefix: 28 });
+  delete server.vars.wireguard_prefix;
   const { name, address, port } = client;
   const peer = {
     name,
@@ -53,4 +57,10 @@ it("a renamed interface replaces the old one, although the node had the package 
   await server.applies({ wireguard_interface: "mesh" });
   expect((await server.sh("wg show interfaces")).split(" ").sort()).toEqual(["mesh", "wg0"]);
   expect((await server.node.exec("systemctl is-enabled wg-quick@wg1")).stdout).toBe("disabled\n");
+});
+
+it("taking the role off removes only its own tunnel, although WireGuard was installed before", async () => {
+  server.roles = [];
+  await server.applies();
+  expect(await server.sh("wg show interfaces; systemctl is-enabled wg-quick@mesh || true")).toBe("wg0\ndisabled");
 });
