@@ -27,13 +27,15 @@ rc_st_note() {
 }
 
 # SERVICE IMAGE_ID: keeps the service's line before it is replaced. The lines name its current and its previous image.
+# Those of removed services are dropped, so that their images can be pruned.
 rc_st_note_earlier() {
   rc_st_line=$(awk -v name="$1" "$rc_st_service_fields"' kind == "service" && service == name' "$rc_st_record")
   [ -n "$rc_st_line" ] || return 0
   rc_store "${rc_st_record##*/}.earlier" "$(
     { printf '%s\n' "$rc_st_line"; cat -- "$rc_st_record.earlier" 2>/dev/null; } | awk -v name="$1" -v new="$2" "$rc_st_service_fields"'
-      NR == 1 { old = image_id }
-      NF && (service != name || ((old == new || image_id == old) && ++kept <= 10))'
+      NR == FNR { if (kind == "service") deployed[service] = 1; next }
+      FNR == 1 { old = image_id }
+      (service in deployed) && (service != name || ((old == new || image_id == old) && ++kept <= 10))' "$rc_st_record" -
   )"
 }
 

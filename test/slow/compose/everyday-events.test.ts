@@ -113,6 +113,8 @@ describe("a change", () => {
     expect(images.replaceAll(`${REGISTRY}/`, "").split("\n")).toEqual([
       "own:1",
       "app:1.1",
+      // Images are pruned before a change, when this was still the one to roll back to.
+      "app:late",
       "app:stable",
       "postgres:17",
     ]);
