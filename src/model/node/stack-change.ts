@@ -80,10 +80,11 @@ export interface ServiceChange extends ServiceGrants {
   readonly image: string;
   /** Whether it gets the recorded image again, wherever its tag points by now. */
   readonly keepsImage: boolean;
-  /** Set in a rollback of its role. It gets the image that it had with this digest, and a job is created but not run. */
+  /** Set in a rollback of its role. It gets the image that it had with `releaseDigest`, and a job is created but not run. */
   readonly isReturning?: true;
   readonly digest: string;
   readonly firstDigest: string;
+  readonly releaseDigest: string;
   readonly secrets: string;
   readonly replicas: number;
   readonly writableMounts: readonly { readonly source: string; readonly target: string }[];

@@ -1,6 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { EngineObject } from "../../model/node/stack-change.ts";
+import { withoutRevisions } from "../../model/secret/managed-secret.ts";
 import { secretReferences } from "../../templates/jinja/secret-marks.ts";
 import type { ResourceProblem } from "../contract.ts";
 import { resourceError } from "../paths/path-problems.ts";
@@ -187,6 +188,15 @@ function digestOf({ settings, paths }: ServiceInputs, { files }: Project, spec: 
   };
 }
 
+function digestWithoutRevisions({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): string {
+  const rendered = [".env", ...(spec.templates ?? [])].map((name) => `${spec.directory}/${name}`);
+  const contents = paths.map((path) => {
+    const content = files.get(path)?.content;
+    return [path, content && rendered.includes(path) ? new TextDecoder().decode(content.bytes()) : content?.sha256];
+  });
+  return sha256Hex(withoutRevisions(stableJson({ ...settings, files: Object.fromEntries(contents) }))).slice(0, 16);
+}
+
 function modelOfService(
   name: string,
   service: ComposeMap,
@@ -205,6 +215,7 @@ function modelOfService(
     ...composeList(service.volumes_from).flatMap((one) => /^(?!container:)[^:]+/.exec(asText(one))?.[0] ?? []),
   ];
   const { pull_policy: policy } = service;
+  const inputs = inputsOf(service, project);
   return {
     name,
     image,
@@ -214,7 +225,8 @@ function modelOfService(
     replicas: replicasOf(service),
     isJob: spec.jobs?.includes(name) === true || isAwaitedAsJob(name, project.value),
     holdsData: spec.holds_data?.includes(name) ?? DATABASE_IMAGE.test(image),
-    ...digestOf(inputsOf(service, project), project, spec),
+    ...digestOf(inputs, project, spec),
+    releaseDigest: digestWithoutRevisions(inputs, project, spec),
     first: digestOf(firstInputsOf(composeMap(composeMap(first.value.services)[name]), first), first, spec),
     dependsOn: [...awaited.flatMap(([other, { required = "true" }]) => (isTrue(required) ? other : [])), ...sharesWith],
     sharesWith,

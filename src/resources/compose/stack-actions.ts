@@ -166,6 +166,7 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     grants,
     digest,
     firstDigest: first.digest,
+    releaseDigest: service.releaseDigest,
     secrets: secretsHash(resource, service, facts),
     replicas,
     writableMounts: mounts.filter(({ isWritable, kind }) => isWritable && kind !== "anonymous"),

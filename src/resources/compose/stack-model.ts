@@ -33,6 +33,8 @@ export interface ServiceModel extends ServiceDigest {
   readonly holdsData: boolean;
   /** What version 0.4.0 computed. It is compared with the record of a container that this version has not created. */
   readonly first: ServiceDigest;
+  /** A digest that the rotation of a secret does not change. A rollback finds the earlier image by it. */
+  readonly releaseDigest: string;
   readonly dependsOn: readonly string[];
   /** The services whose namespaces or volumes it uses. It has to be created again whenever they are. */
   readonly sharesWith: readonly string[];

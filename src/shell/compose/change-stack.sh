@@ -17,7 +17,7 @@ rc_st_commit() {
   [ "$rc_st_record" = "${rc_st_record%.adopting}" ] || mv -f -- "$rc_st_record" "${rc_st_record%.adopting}" || rc_fail write-failed
 }
 
-# SERVICE FIRST_DIGEST SECRETS IMAGE DIGEST: records what the service's containers were just created from.
+# SERVICE FIRST_DIGEST SECRETS IMAGE DIGESTS: records what the service's containers were just created from.
 rc_st_note() {
   set -- "$@" $(rc_st_containers "$1" | rc_st_containers_awk '{ print image, configuration; exit }')
   [ $# = 7 ] || rc_fail container-failed "$1 has no container" || return 1
@@ -39,7 +39,7 @@ rc_st_note_earlier() {
   )"
 }
 
-# SERVICE FIRST_DIGEST DIGEST: points the tag at the image that the service had with this definition. A service whose
+# SERVICE FIRST_DIGEST RELEASE_DIGEST: points the tag at the image that the service had with this definition. A service whose
 # definition stays only follows the others of its tag. Lines of version 0.4.0 have only the first digest.
 rc_st_return_image() {
   set -- "$1" $(awk -v name="$1" -v first="$2" -v wanted="$3" "$rc_st_service_fields"'

@@ -101,8 +101,8 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
         .flat()
         .flatMap(({ name, neededFiles }) => neededFiles.map((path) => `rc_st_need ${quoteWords(name, path)}`)),
       ...groups.flat().flatMap(needStorage),
-      ...created.flatMap(({ name, firstDigest, digest, isReturning, keepsImage }) =>
-        isReturning && !keepsImage ? `rc_st_return_image ${quoteWords(name, firstDigest, digest)}` : [],
+      ...created.flatMap(({ name, firstDigest, releaseDigest, isReturning, keepsImage }) =>
+        isReturning && !keepsImage ? `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest)}` : [],
       ),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
       ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
@@ -148,7 +148,10 @@ function changeGroup(services: readonly ServiceChange[], sources: readonly strin
     ...(those.length === 0
       ? []
       : [`rc_st_note_hashes ${quoteWords(those.map(({ name }) => name).join(" "), ...sources)}`]),
-    ...those.map((one) => `rc_st_note ${quoteWords(one.name, one.firstDigest, one.secrets, one.image, one.digest)}`),
+    ...those.map(
+      (one) =>
+        `rc_st_note ${quoteWords(one.name, one.firstDigest, one.secrets, one.image, `${one.digest} ${one.releaseDigest}`)}`,
+    ),
   ];
   const created = having("create", "adopt");
   const jobs = services.filter(({ isJob }) => isJob);

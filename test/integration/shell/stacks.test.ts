@@ -35,6 +35,7 @@ esac`;
     grants: [],
     digest: "-",
     firstDigest: "-",
+    releaseDigest: "-",
     secrets: "-",
     replicas: 1,
     writableMounts: [],

@@ -77,12 +77,18 @@ it("a stack goes back without its registry, keeps a rotated secret, runs no job 
   const [good] = [await fleet.registry.pushApp("1"), await fleet.registry.pushApp("2")];
   await web.onServers("mkdir /srv/jobs");
   const job = { restart: "no", command: ["sh", "-c", "echo $$VERSION >>/jobs/runs"], volumes: ["/srv/jobs:/jobs"] };
+  const moving = { command: ["app", "worker"], pull_policy: "always", env_file: ".env" };
   const version = (tag: string) => ({
     app: service(tag, { ...SERVER, depends_on: { migrate: { condition: "service_completed_successfully" } } }),
     migrate: service(tag, job),
+    mailer: service("edge", { ...moving, labels: { tag } }),
+    queue: service("edge", moving),
   });
   const jobs = { jobs: ["migrate"], rollback_after_jobs: true, holds_data: [] };
+  const edge = await fleet.registry.pushApp("edge", { version: "before" });
+  const images = { app: good.id, migrate: good.id, mailer: edge.id, queue: edge.id };
   await release(version("1"), jobs);
+  await fleet.registry.pushApp("edge", { version: "after" });
   await release({ ...version("2"), worker: service("2", { command: ["app", "worker"] }) }, jobs);
   await rotate("zq-second");
   await stopRegistry();
@@ -90,11 +96,11 @@ it("a stack goes back without its registry, keeps a rotated secret, runs no job 
   expect(await web.run(0, ...ROLLBACK, "--dry-run")).toMatch(/shop\/app from \S+:1\n.*remove compose:shop\/worker/s);
   const answers = await web.answersDuring(() => web.run(0, ...ROLLBACK));
   expect(answers).toEqual([page("2", "zq-second"), page("1", "zq-second")]);
-  await expectImages({ app: good.id, migrate: good.id });
+  await expectImages(images);
 
   await sh(web.servers[0], "docker rm -f shop-app-1");
   await web.repository.rollcall("apply", "n1");
-  await expectImages({ app: good.id, migrate: good.id });
+  await expectImages(images);
   expect(await web.pages()).toEqual(Array(2).fill(page("1", "zq-second")));
   expect(await web.onServers("cat /srv/jobs/runs")).toEqual(["1\n2", "1\n2"]);
 });
