@@ -1,9 +1,12 @@
 import { addressOf } from "../../desired/node-address.ts";
 import type { PlannedItem } from "../../model/document/plan-document.ts";
+import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import { itemName, resourceName } from "../../model/node/resource-name.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
+import { classifyOwnedResources } from "../../plan/drift/released.ts";
+import { assignmentsOf } from "../../units/index.ts";
 import type { PlanItems } from "./plan-items.ts";
 import { predictNodes } from "./predict.ts";
 import type { ExpectedVisit, PredictionInput } from "./prediction.ts";
@@ -57,10 +60,16 @@ function recordedRemovals(
 ): readonly PlannedItem[] {
   const node = head.nodes.get(name);
   const address = node === undefined ? null : addressOf(node);
-  const items = [...observedState.states]
+  const owned = [...observedState.states]
     .flatMap(([other, { markers }]) => markers.filter((one) => other === name || one.address === address))
     .flatMap((marker) => (marker.unit === unit ? (marker.proved?.resources ?? []) : []))
     .filter(({ on_release }) => on_release === "remove")
+    .map((one): OwnedResource => ({ ...one, role: ownerOf(unit), on_release: "remove" }));
+  // Another role may declare the resource now, as after a rename.
+  const { declared } = classifyOwnedResources(owned, node === undefined ? [] : assignmentsOf(node, head.state));
+  const kept = new Set(declared.map(({ entry }) => entry.owned));
+  const items = owned
+    .filter((one) => !kept.has(one))
     .map(
       (one): PlannedItem => ({
         ...REMOVAL,

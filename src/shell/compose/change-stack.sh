@@ -39,15 +39,19 @@ rc_st_note_earlier() {
   )"
 }
 
-# SERVICE FIRST_DIGEST RELEASE_DIGEST: points the tag at the image that the service had with this definition. A service whose
+# SERVICE FIRST_DIGEST RELEASE_DIGEST IMAGE: points the tag at the image that the service had with this definition. A service whose
 # definition stays only follows the others of its tag. Lines of version 0.4.0 have only the first digest.
 rc_st_return_image() {
-  set -- "$1" $(awk -v name="$1" -v first="$2" -v wanted="$3" "$rc_st_service_fields"'
+  rc_st_file=$rc_st_record.earlier
+  [ -e "$rc_st_file" ] || rc_st_file=/dev/null
+  set -- "$1" $(awk -v name="$1" -v first="$2" -v wanted="$3" -v tag="$4" "$rc_st_service_fields"'
     kind != "service" || service != name { next }
     { is_wanted = NF > 8 ? $NF "" == wanted : $3 "" == first }
-    NR == FNR { if (is_wanted) exit; current = image_id }
-    is_wanted { print image, image_id, current; exit }' "$rc_st_record" "$rc_st_record.earlier" 2>/dev/null)
+    NR == FNR { if (is_wanted) exit; current = image_id; is_unknown = image == tag }
+    is_wanted { is_unknown = 0; print image, image_id, current; exit }
+    END { if (is_unknown) print tag, "-" }' "$rc_st_record" "$rc_st_file" 2>/dev/null)
   case ${2-@} in *@*) return 0 ;; esac
+  [ "$3" != - ] || rc_fail container-failed "the node has no record of which image $2 was before the release; merge a tag or digest that names it" || return 1
   rc_ct tag "$3" "$2" 2>/dev/null || [ "$(rc_ct image inspect -f '{{.ID}}' "$2")" != "${4-}" ] ||
     rc_fail container-failed "the previous image of $1 is no longer on the node, and $2 is that of the release; pull the previous one there by its digest and roll back again, or merge a tag that names it"
 }

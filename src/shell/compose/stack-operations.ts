@@ -101,8 +101,8 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
         .flat()
         .flatMap(({ name, neededFiles }) => neededFiles.map((path) => `rc_st_need ${quoteWords(name, path)}`)),
       ...groups.flat().flatMap(needStorage),
-      ...created.flatMap(({ name, firstDigest, releaseDigest, isReturning, keepsImage }) =>
-        isReturning && !keepsImage ? `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest)}` : [],
+      ...created.flatMap(({ name, firstDigest, releaseDigest, image, isReturning, keepsImage }) =>
+        isReturning && !keepsImage ? `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest, image)}` : [],
       ),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
       ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),

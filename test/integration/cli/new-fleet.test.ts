@@ -147,7 +147,12 @@ it("init --example copies the example's roles into a valid fleet with its own id
     execFileSync("diff", ["-r", path, join(directory, "example", path)]);
   const ours = parse(readFileSync("roster/fleet.yaml", "utf8"));
   const copy = parse(readFileSync(join(directory, "example/roster/fleet.yaml"), "utf8"));
-  expect(copy).toEqual({ ...ours, generation: 1, fleet: { id: expect.not.stringContaining(ours.fleet.id) } });
+  expect(copy).toEqual({
+    ...ours,
+    github: { allow_comments: ["rollback"] },
+    generation: 1,
+    fleet: { id: expect.not.stringContaining(ours.fleet.id) },
+  });
   expect(rollcall("example", "node", "set", "core", "address=192.0.2.1").status).toBe(0);
   expect(rollcall("example", "secret", "list").text).toContain("staging_db_password");
 });

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import patchFunctions from "../../../src/shell/functions/patch.sh";
 import rebootFunctions from "../../../src/shell/functions/reboot.sh";
@@ -24,25 +24,24 @@ describe("a patch after an attempt that timed out", () => {
     inDirectory(async (directory) => {
       const home = `${directory}/state/patches/fix`;
       mkdirSync(home, { recursive: true });
-      writeFileSync(`${home}/differences`, "earlier\n");
       if (hasTimedOut) writeFileSync(`${home}/timeout`, "it stopped at: Setting up app\n");
-      const attempt = { isResumed, differences: ["earlier", "broken"] };
+      const attempt = { isResumed };
       const operation = { do: "patch-packages", receipt: "patches/fix", updates: "all", exclude: [], attempt } as const;
       const tools = fakeTools(directory, {
         "dpkg-query": "echo began >&2; exit 2",
         "apt-get": "exit 1",
         dnf: "exit 1",
       });
-      return [await perform(SHELL, directory, operation, tools), readFileSync(`${home}/differences`, "utf8")];
+      return perform(SHELL, directory, operation, tools);
     });
   const began = expect.stringMatching(/^package-failed .*began$/);
 
   it.each([
-    ["reports the timeout that no run has seen", true, true, "step-timeout it stopped at: Setting up app", "earlier\n"],
-    ["begins again once the timeout was reported", false, true, began, "earlier\nbroken\n"],
-    ["goes on, with the first list of differences, if it was only killed", true, false, began, "earlier\n"],
-  ])("%s", async (_title, isResumed, hasTimedOut, result, differences) => {
-    expect(await patchAgain(isResumed, hasTimedOut)).toEqual([result, differences]);
+    ["reports the timeout that no run has seen", true, true, "step-timeout it stopped at: Setting up app"],
+    ["begins again once the timeout was reported", false, true, began],
+    ["goes on if it was only killed", true, false, began],
+  ])("%s", async (_title, isResumed, hasTimedOut, result) => {
+    expect(await patchAgain(isResumed, hasTimedOut)).toEqual(result);
   });
 });
 
@@ -82,11 +81,11 @@ describe("containers", () => {
   const podman = "exit 0";
 
   it("are expected to stay unless they are jobs, or something else manages them", async () => {
-    const docker = `[ "$1" = ps ] && echo id || printf '%s\\n' '/web false {}' '/job true {}' \\
-'/pod false {"io.kubernetes.pod.name":"a"}' '/once false {"com.docker.compose.oneoff":"True"}' \\
-'/db false {"com.docker.compose.oneoff":"False"}'`;
-    const lines = await linesOf("rc_list_running_containers", { docker, podman, systemctl: "exit 0" });
-    expect(lines).toEqual(["docker/web", "docker/db"]);
+    const docker = `[ "$1" = ps ] && echo id || printf '%s\\n' '/web false no - {}' '/job true no - {}' \\
+'/pod false no - {"io.kubernetes.pod.name":"a"}' '/once false no shop {"com.docker.compose.oneoff":"True"}' \\
+'/db false always shop {"com.docker.compose.oneoff":"False"}'`;
+    const lines = await linesOf("rc_describe_running_containers", { docker, podman, systemctl: "exit 0" });
+    expect(lines).toEqual(["container docker/web no -", "container docker/db always shop"]);
   });
 
   it.each([

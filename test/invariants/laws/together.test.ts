@@ -25,11 +25,11 @@ it("reconcile installs a node's new agents in one visit and one commit, and keep
 
 describe("several new roles on one node", () => {
   it.each([
-    ["are made in one visit and recorded together", "n1 n2 | a b c d | safe", 2, 3],
-    ["take a visit each where one requires another", "n1 n2 | a b | safe chain", 4, 4],
-    ["take a visit each where one restarts the service of another", "n1 | a | shared", 2, 3],
-    ["take a visit each where they may cut the way in", "n1 | a b | guarded", 2, 3],
-    ["share the visit of their canary too", "n1 n2 | a b", 2, 4],
+    ["are made in one visit and recorded together", "n1 n2 | a b c d | safe", 2, 2],
+    ["take a visit each where one requires another", "n1 n2 | a b | safe chain", 4, 3],
+    ["take a visit each where one restarts the service of another", "n1 | a | shared", 2, 2],
+    ["take a visit each where they may cut the way in", "n1 | a b | guarded", 2, 2],
+    ["share the visit of their canary too", "n1 n2 | a b", 2, 3],
   ])("when reconciled, %s", async (_what, fleet, visits, commits) => {
     const world = new World(fleetOf(fleet));
     expect((await world.reconcile())?.exitCode).toBe(0);

@@ -158,6 +158,7 @@ it("after a role's rename and a rebuild, the plan announces no removal of what t
   fleet.merge({ ...named(fleet, "site", service("app"), remove), ...fleet.nodeFiles({ roles: ["site"] }) });
   delete fleet.desk.files["host-roles/web.yaml"];
   for (const step of [
+    () => fleet.merge(fleet.nodeFiles({ roles: ["site"], address: "192.0.2.9" }, ["s"])),
     () => fleet.desk.reconcile(),
     () => fleet.install("p1"),
     () => fleet.desk.audit(),
