@@ -20,6 +20,7 @@ vars_schema:
     propertyNames: { pattern: "^[a-z0-9-]+$" }
     properties:
       data-root: { type: string, pattern: "^/" }
+      features: { type: object, additionalProperties: { type: boolean } }
       live-restore: { type: boolean }
       log-driver: { type: string }
       log-opts: { type: object, additionalProperties: { type: string } }
@@ -34,6 +35,8 @@ resources:
       DECLARED_KEYS: "{{ docker_settings | list | join(' ') }}"
       DATA_ROOT: "{{ docker_settings['data-root'] | default('/var/lib/docker') }}"
       STORAGE_DRIVER: "{{ docker_settings['storage-driver'] | default('') }}"
+      SNAPSHOTTER: "{{ docker_settings.get('features', {}).get('containerd-snapshotter') | to_json }}"
+      USERNS_REMAP: "{{ docker_settings['userns-remap'] | default('') }}"
       LIVE_RESTORE: "{{ docker_all_settings['live-restore'] | to_json }}"
     source: can-apply.sh
     template: false

@@ -4,12 +4,12 @@ roles:
   docker:
     source: library
     ref: 0.4.0
-    sha256: ab671f7642c54ca14d99ffb8b3f66fec68c15a7ec0c8a50521d9033f008f105a
+    sha256: babdbafe53b3fa9a8092801bded89fa11574d7daf380a1aa795bf73a4b7c8cbc
   firewall:
     source: library
     ref: 0.4.0
-    sha256: b8f734ef7be6b9a550082a3e7c5729578ceea6de0f4512929f9c09f2543d6199
+    sha256: 58d0e77232fec3032321b7dd59b5e1e695959a5f19f12a751d83a67be8079b60
   sshd:
     source: library
     ref: 0.4.0
-    sha256: f29b45adda1941eced3a3d0e0e749c67f9c2a25ea77ef396b75483d9e07a8935
+    sha256: 7966d9b396b964fc4b2b63a9712887dee26ff22cd5fc45ce7e33b371d77983e3

@@ -74,6 +74,9 @@ fi
 read -r swarm containers running driver root <<END
 $engine
 END
+# With userns-remap, the engine reports a directory UID.GID within its data-root.
+store=$root
+root=$(echo "$store" | sed -E 's|/[0-9]{4,}\.[0-9]{4,}$||')
 
 for key in log-driver live-restore config-file $DECLARED_KEYS; do
   case $key in hosts) flag='-H|--host' ;; *ies) flag="--${key%ies}y" ;; *) flag="--${key%s}s?" ;; esac
@@ -83,13 +86,24 @@ for key in log-driver live-restore config-file $DECLARED_KEYS; do
 done
 [ "$swarm" = inactive ] || [ "$LIVE_RESTORE" = false ] ||
   refuse 'A swarm cannot have live restore. To let containers restart with the engine, add to the variables: { docker_settings: { live-restore: false } }'
-if [ "$root" != "$(readlink -m "$DATA_ROOT")" ] && has_data "$root" && ! echo "$flags" | grep -q ' --data-root '; then
-  [ "$running" = 0 ] && has_data "$DATA_ROOT" ||
+if [ "$root" != "$(readlink -m "$DATA_ROOT")" ] && has_data "$store" && ! echo "$flags" | grep -q ' --data-root '; then
+  [ "$running" = 0 ] && has_data "$DATA_ROOT${store#"$root"}" ||
     refuse "Docker's containers and volumes are in $root. To move them, stop Docker and copy them to $DATA_ROOT." \
       "To leave them, add to the variables: { docker_settings: { data-root: \"$root\" } }"
 fi
 [ "$containers" = 0 ] || [ "${STORAGE_DRIVER:-$driver}" = "$driver" ] ||
   refuse "Another storage driver would hide all containers. Remove them, or add to the variables: { docker_settings: { storage-driver: $driver } }"
+if [ "$containers" != 0 ]; then
+  case $(docker info --format '{{.DriverStatus}}') in *io.containerd.snapshotter*) snapshotter=true ;; *) snapshotter=false ;; esac
+  # The default depends on the engine's version, so only dropping an explicit `true` counts as a change.
+  if [ "$SNAPSHOTTER" = null ] && found_settings | grep -q '"containerd-snapshotter": true'; then SNAPSHOTTER=false; fi
+  [ "$SNAPSHOTTER" = null ] || [ "$SNAPSHOTTER" = $snapshotter ] ||
+    refuse "Another image store would hide all containers. Remove them, or add to the variables: { docker_settings: { features: { containerd-snapshotter: $snapshotter } } }"
+  remap=''
+  [ "$store" = "$root" ] || remap=$(found_settings | sed -n 's/^"userns-remap": "\(.*\)"$/\1/p')
+  [ "$remap" = "$USERNS_REMAP" ] ||
+    refuse "Another userns-remap would hide all containers and volumes. Remove the containers, or add to the variables: { docker_settings: { userns-remap: \"$remap\" } }"
+fi
 if $is_first && [ "$LIVE_RESTORE" = false ] && [ "$running" != 0 ]; then
   stopped=$(docker ps -q --filter is-task=false |
     xargs -r docker inspect --format '{{.HostConfig.RestartPolicy.Name}} {{.Name}}' |

@@ -21,8 +21,11 @@ listeners() {
   ss -Hlntup | awk -v ipv6="$(ip -o -6 address show scope global)" -v ephemeral="$(cut -f 1 /proc/sys/net/ipv4/ip_local_port_range)" '
     { port = $5; sub(/.*:/, "", port) }
     $5 ~ /^(127\.|\[::1\]|\[::ffff:127\.)/ { next }
-    # Published ports bypass the firewall, except where a proxy serves them over IPv6.
-    /"docker-proxy"/ && (ipv6 == "" || $5 !~ /^\[/) { next }
+    # Published ports bypass the firewall, except where a proxy serves them over IPv6, or to containers of this node.
+    /"docker-proxy"/ && (ipv6 == "" || $5 !~ /^\[/) {
+      print "listening", $1, port, "any docker0\nlistening", $1, port, "any br-*"
+      next
+    }
     # DHCP, NTP and name resolution listen as clients, and so do most programs on ephemeral UDP ports.
     port ~ /^(68|123|546|5353|5355)$/ || ($1 == "udp" && port + 0 >= ephemeral && /users:/ && !/wireguard/) { next }
     { print "listening", $1, port, "any any" }' | sort -k 3n

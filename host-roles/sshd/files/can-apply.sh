@@ -60,6 +60,9 @@ if is_default KbdInteractiveAuthentication=no && [ "$(setting kbdinteractiveauth
   keep 'Some logins need a second factor.' 'KbdInteractiveAuthentication: "yes"'
 fi
 if is_default PasswordAuthentication=no && [ "$(setting passwordauthentication)" = yes ]; then
+  if grep -rqiE '^\s*AuthenticationMethods.*(,password|password,)' /etc/ssh/sshd_config /etc/ssh/sshd_config.d; then
+    keep 'Some logins need a password as a second factor.' 'PasswordAuthentication: "yes"'
+  fi
   users=$(users_who_need_passwords)
   case "$users " in *' root '*) more=', PermitRootLogin: "yes"' ;; *) more='' ;; esac
   [ -z "$users" ] || refuse "These accounts have a password and no key:$users. Give them keys, or lock them out with PasswordAuthentication \"no\"" \
