@@ -21,7 +21,8 @@ ${folderFunctionsScript}`;
 
 /**
  * Defines `rc_sweep`, which removes the staging directories of a killed run, as listed in `staged`. A path that another
- * user could have redirected is not removed recursively.
+ * user could have redirected is not removed recursively. Each entry is flushed before its directory is created, so that
+ * a power cut cannot keep the directory without it.
  */
 export const SWEEP_STAGING_FUNCTION = `rc_sweep() {
 [ -s "$rc_state/staged" ] || return 0

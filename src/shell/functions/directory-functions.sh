@@ -93,7 +93,7 @@ rc_my_follow() {
 rc_my_stage() {
   read -r rc_my_new </proc/sys/kernel/random/uuid || return 1
   rc_my_new=.rollcall.$rc_my_new
-  { printf '%s\n' "$rc_my_way/$rc_my_new" >>"$rc_state/staged"; } 2>/dev/null
+  { printf '%s\n' "$rc_my_way/$rc_my_new" >>"$rc_state/staged" && sync "$rc_state/staged"; } 2>/dev/null
   mkdir -m 700 "./$rc_my_new" && rc_bare "./$rc_my_new" && cd -P "./$rc_my_new" || return 1
   [ -z "$rc_my_shared" ] || rc_my_still_ours "$rc_my_way/$rc_my_new" && return 0
   cd /

@@ -45,7 +45,7 @@ rc_all_staged() {
     printf 'alone %s\n' "$rc_one" >>"$rc_state/staged" || return 1
     set -- "$@" "$rc_one"
   done
-  mkdir -m 700 -- "$@" && rc_bare "$@"
+  sync "$rc_state/staged" && mkdir -m 700 -- "$@" && rc_bare "$@"
 }
 
 rc_flush_batch() {

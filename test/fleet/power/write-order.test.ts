@@ -88,6 +88,21 @@ describe.each(sampled(FILE_SYSTEMS, (disk) => disk === "ext4"))("on %s", (disk) 
     expect(await host.rollcall("reconcile")).toMatchObject({ code: 0 });
   });
 
+  it.each([
+    ["one file", ["a"], { validate: "test -f %s" }],
+    ["a batch of files", ["b", "c", "d"], {}],
+  ])("no staging directory stays after a cut while %s was written", async (_, names, more) => {
+    const chmod = `case "$*" in *.rollcall.*) ${HOLD} ;; esac; exec /bin/chmod "$@"`;
+    await prepare(host.node, `printf '#!/bin/sh\\n%s\\n' '${chmod}' | install /dev/stdin /usr/local/bin/chmod`);
+    host.merge(names.map((name) => ({ type: "file", path: `/etc/staged-${name}`, content: name, ...more })));
+    await cutAtHold();
+    await prepare(host.node, "rm /usr/local/bin/chmod");
+    const find = "find /etc -name '.rollcall.*'";
+    expect(await host.sh(find)).not.toBe("");
+    expect(await host.rollcall("reconcile")).toMatchObject({ code: 0 });
+    expect(await host.sh(find)).toBe("");
+  });
+
   it("a command runs again if a cut has left its file empty", async () => {
     host.merge([{ type: "command", run: `echo secret >/data/second-key; ${HOLD}`, creates: "/data/second-key" }]);
     await cutAtHold();
