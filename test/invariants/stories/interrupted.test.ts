@@ -15,10 +15,10 @@ const ORPHANS: readonly OrphanedRunFate[] = ["finishes", "dies", { boundaries: 0
 const CALLS: readonly StoreCall[] = ["read", "record", "publish", "lock", "keep", "release"];
 const RESTARTS = ["start-unit", "restart-unit"];
 
-/** Returns three nodes with a new version due. If the kind supports it, a service reads the unit's file. */
+/** Returns four nodes with a new version due. If the kind supports it, a service reads the unit's file. */
 async function due(kind: string): Promise<World> {
   const { says, ...rest } = kindNamed(kind);
-  const world = await settled(fleetOf(`n1 n2 d1 | a | ${"shared" in says ? "shared" : ""}`, { says, ...rest }));
+  const world = await settled(fleetOf(`n1 n2 n3 d1 | a | ${"shared" in says ? "shared" : ""}`, { says, ...rest }));
   editRole(world, "a", "good");
   return world;
 }
@@ -55,7 +55,7 @@ describe.each([...KINDS.keys()])("a three-wave rollout (unit kind: %s) that is k
     await straight.reconcile();
     const expected = endOf(straight);
     const { changes = [], calls } = straight.told ?? {};
-    expect(changes).toHaveLength(3);
+    expect(changes).toHaveLength(4);
     const onNodes = changes.flatMap(({ node, nth, steps }, index) =>
       faultBoundariesOf(steps).flatMap((at, turn) =>
         ORPHANS.filter((_, one) => index === 0 || one === turn % ORPHANS.length).flatMap((orphan, first) =>
@@ -72,7 +72,7 @@ describe.each([...KINDS.keys()])("a three-wave rollout (unit kind: %s) that is k
       ),
     );
     expect(onNodes.length).toBeGreaterThan(20);
-    expect(atStore.length).toBeGreaterThanOrEqual(30);
+    expect(atStore.length).toBeGreaterThan(30);
     for (const { death, mayRestartAgain } of [...onNodes, ...atStore]) {
       const world = copyOf(begin);
       const result = await world.reconcile(death);

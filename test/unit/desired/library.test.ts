@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { parse } from "yaml";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { contentText } from "../../../src/model/text-content.ts";
 import { role, textFiles } from "../../support/desired/text-files.ts";
@@ -120,4 +121,12 @@ it("the example fleet has the current versions of the library's roles", () => {
   const used = Object.entries(LIBRARY).filter(([path]) => /^host-roles\/(docker|firewall|sshd)\b/.test(path));
   expect(used).toHaveLength(15);
   for (const [path, text] of used) expect(readFileSync(path, "utf8"), "run rollcall vendor update").toBe(text);
+});
+
+it("the example fleet has the current version of each role that it takes from the library", () => {
+  const vendored = Object.keys(parse(readFileSync("roster/vendor.yaml", "utf8")).roles);
+  const paths = Object.keys(LIBRARY).filter((path) => vendored.includes(path.split(/[/.]/)[1]));
+  expect(paths.length).toBeGreaterThan(vendored.length);
+  const outdated = paths.filter((path) => readFileSync(path, "utf8") !== LIBRARY[path]);
+  expect(outdated, "run rollcall vendor update").toEqual([]);
 });
