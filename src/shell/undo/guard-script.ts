@@ -2,6 +2,7 @@ import type { RollbackGuard } from "../../model/node/node-operation.ts";
 import type { ConfirmedVisit } from "../../model/node/rollback-state.ts";
 import { BOOT_SECONDS, IS_BOOTING } from "../boot.ts";
 import { READ_FENCE } from "../fence.ts";
+import { SWEEP_STAGING_FUNCTION } from "../functions/directories.ts";
 import { operationLibrary } from "../library.ts";
 import portableTools from "../portable-tools.sh";
 import { quote } from "../text.ts";
@@ -30,6 +31,7 @@ ${portableTools}
 rc_guard=${name} rc_seconds=${seconds} rc_booting=${until === "confirm" ? BOOT_SECONDS : 0}
 cd /
 ${operationLibrary(10)}
+${SWEEP_STAGING_FUNCTION}
 ${ROLL_BACK}
 ${READ_STATE}
 rc_is_booting() { ${IS_BOOTING}; }

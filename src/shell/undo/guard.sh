@@ -30,6 +30,7 @@ done
 flock 8
 rc_read_state
 if [ "$rc_word" = undoing ]; then
+  rc_sweep
   rc_roll_back
   rc_say "$rc_undone $rc_whose $rc_why"
 fi

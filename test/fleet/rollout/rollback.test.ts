@@ -173,6 +173,20 @@ describe("a change that can cut off access to the node", () => {
     expect(await left()).toEqual("MaxAuthTries 5\n");
   });
 
+  it("leaves no staging directory if the power fails while its file is written", async () => {
+    const [config, service] = sshd("MaxAuthTries 3");
+    merge([{ ...config, validate: "test -f %s && touch /run/writing && sleep 999" }, service]);
+    const running = fleet.repository.start("/dev/null", "reconcile");
+    await on("until [ -e /run/writing ]; do sleep 0.1; done; sync /etc/ssh/sshd_config.d");
+    running.process.kill("SIGKILL");
+    await n1().kill();
+    await running.ended;
+    await n1().start();
+    expect(await left()).toBe("MaxAuthTries 5\n");
+    expect(await on("find /etc -name '.rollcall*'")).toBe("");
+    expect(await reconcile()).toMatchObject(rolledBack);
+  });
+
   it("has its rollback finished at the next boot if the power fails during it", async () => {
     const before = await look();
     await n1().exec("mkfifo /run/held /run/go");
