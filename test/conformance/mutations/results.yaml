@@ -5,6 +5,9 @@ faults/audit-ignores-deployed-version:
 faults/backup-is-not-flushed:
   detail: on ext4 a parcel's rollback restores the real content after a cut during its apply
   outcome: caught
+faults/broken-role-is-not-restored:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'a role that breaks another'"
+  outcome: caught
 faults/changed-archive-is-no-drift:
   detail: a directory that holds another archive is compared with the download
   outcome: caught
@@ -100,6 +103,9 @@ faults/rollback-of-killed-run-stays:
   outcome: caught
 faults/rollback-skips-nodes-after-the-canary:
   detail: a service that crashes after its health wait is rolled back on every changed node, with secrets and {}
+  outcome: caught
+faults/rolled-back-release-is-not-held:
+  detail: after a rollback no run, repair, new machine or unrelated merge brings the release back
   outcome: caught
 faults/skipped-command-prevents-rollback:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'health checks in interrupted runs'"

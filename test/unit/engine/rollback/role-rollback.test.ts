@@ -115,6 +115,15 @@ describe("a rollback", () => {
     expect(text).toContain("stays: file:/etc/theirs");
   });
 
+  it("restores what the release purged from a directory, and removes what it added there", async () => {
+    const tree = (name) => [{ type: "directory", path: "/etc/sites", purge: "true" }, file(`/etc/sites/${name}`, name)];
+    const fleet = await released([tree("a"), tree("b")]);
+    const texts = () => ["a", "b"].map((name) => fleet.text("p1", `/etc/sites/${name}`));
+    expect(texts()).toEqual([null, "b"]);
+    await rollBack(fleet);
+    expect(texts()).toEqual(["a", null]);
+  });
+
   it("does not let a removed administrator in again", async () => {
     const sudo = (names) => file("/etc/sudoers", names.map((name) => `${name} ALL=(ALL) ALL\n`).join(""));
     const fleet = await released([
