@@ -15,36 +15,37 @@ type Directory = Extract<NodeOperation, { do: "make-directory" }>;
 
 /**
  * Renders a run's steps in order, batching adjacent steps where possible. `single` renders one step alone, which is
- * also the fallback for a failed batch. Progress is reported once per `every` steps.
+ * also the fallback for a failed batch. Progress is reported once per `every` steps. `listStaging` lists the staging
+ * directories of all batches in advance, so that they need no flush of their own.
  */
 export function renderSteps(
   steps: readonly Step[],
   every: number,
   single: (index: number) => string,
-): { readonly functions: string; readonly calls: string } {
+): { readonly functions: string; readonly listStaging: string; readonly calls: string } {
   const functions: string[] = [];
+  const listings: string[] = [];
   const calls = inBatches(steps).map(({ kind, indexes }) => {
     const singles = indexes.map(single).join("\n");
     if (kind === null || indexes.length === 1) return singles;
     const name = `rc_batch_${indexes[0]}`;
     const operations = indexes.flatMap((index) => steps[index]?.operations ?? []);
-    functions.push(`${name}() {\n${BODIES[kind](operations)}\n}`);
+    if (kind === "placed") {
+      const placed = operations as readonly Placed[];
+      listings.push(`${name}_staging=''; ${renderListStaging(placed)} && ${name}_staging=$rc_new`);
+      functions.push(`${name}() {\nrc_new=$${name}_staging && [ -n "$rc_new" ] &&\n${renderBatch(placed)}\n}`);
+    } else functions.push(`${name}() {\n${onUnits(operations)}\n}`);
     return `rc_together ${every} ${name} ${indexes.join(" ")} || {\n${singles}\nrc_again=''\n}`;
   });
   return {
     functions: [...(functions.length === 0 ? [] : [BATCH_FUNCTIONS]), ...functions].join("\n"),
+    listStaging: listings.join("\n"),
     calls: calls.join("\n"),
   };
 }
 
 /** The kinds of step that can be batched: placing files, enabling services and restarting services. */
 type Kind = "placed" | "enabled" | "restarted";
-
-const BODIES: { readonly [kind in Kind]: (operations: readonly NodeOperation[]) => string } = {
-  placed: (operations) => renderBatch(operations as readonly Placed[]),
-  enabled: onUnits,
-  restarted: onUnits,
-};
 
 interface Batch {
   /** The kind of batch, or null for a step that runs alone. */
@@ -131,7 +132,9 @@ export function placeFiles(
   const singles = operations.map((operation) =>
     operation.do === "write-file" ? renderWriteFile(operation) : renderMakeDirectory(operation),
   );
-  const batch = operations.every((operation) => isPlaced(operation, [])) ? renderBatch(operations) : "false";
+  const batch = operations.every((operation) => isPlaced(operation, []))
+    ? `${renderListStaging(operations)} && sync "$rc_state/staged" &&\n${renderBatch(operations)}`
+    : "false";
   return `(
 ${operationLibrary(1)}
 ${FILE_FUNCTIONS}
@@ -146,7 +149,7 @@ ${batch}
 }
 rc_disks='' rc_known_disks='' rc_folders='' rc_code='' rc_detail=''
 [ -d "$rc_state" ] || mkdir -p -m 700 -- "$rc_state"
-read -r rc_new </proc/sys/kernel/random/uuid && rc_new=.rollcall.$rc_new && rc_batch || {
+rc_batch || {
 umask 022
 ${singles.join(" &&\n")}
 }
@@ -166,7 +169,7 @@ function renderBatch(operations: readonly Placed[]): string {
     operations.flatMap((operation) => ("path" in operation ? directoriesAbove(operation.path) : [])),
   );
   const records = recordsOf(operations);
-  const into = [...new Set([...records, ...files].map(({ directory }) => directory))];
+  const into = stagingParentsOf(operations);
   const owned = [...directories.map((directory) => ({ ...directory, staged: quote(directory.path) })), ...files];
   return [
     "rc_fresh=''",
@@ -210,6 +213,16 @@ function renderBatch(operations: readonly Placed[]): string {
       into.map((directory) => `${directory}/"$rc_new"`),
     ),
   ].join(" &&\n");
+}
+
+function renderListStaging(operations: readonly Placed[]): string {
+  return ["rc_list_staging", ...stagingParentsOf(operations)].join(" ");
+}
+
+/** Returns the directories in which a batch creates a staging directory, as shell words. */
+function stagingParentsOf(operations: readonly Placed[]): string[] {
+  const files = operations.filter((operation) => operation.do === "write-file").map(({ path }) => placeOf(path));
+  return [...new Set([...recordsOf(operations), ...files].map(({ directory }) => directory))];
 }
 
 function moveInto({ directory }: { readonly directory: string }): string {

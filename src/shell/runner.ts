@@ -32,7 +32,7 @@ export function renderRunner(request: ChangeRequest): string {
   const roles = [...new Set(request.steps.flatMap((step) => [step.role, ...step.needs]))];
   const every = stepsPerProgress(request);
   const single = (index: number): string => stepCall(request.steps[index] as Step, index, roles, index % every === 0);
-  const { functions, calls } = renderSteps(request.steps, every, single);
+  const { functions, listStaging, calls } = renderSteps(request.steps, every, single);
   const parts = {
     backUp: "rc_save_overwritten && rc_prepare_undo && { rc_own_before || :; }",
     change: calls,
@@ -61,6 +61,7 @@ rc_leave_login_service
 rc_begin_run
 rc_prune ${MAX_RUNS} ${RUNS_KEPT}
 rc_sweep
+${listStaging}
 ${renderStoreBaseline(request.baseline)}
 rc_code='' rc_detail=''
 rc_change

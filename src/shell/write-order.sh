@@ -1,4 +1,4 @@
-# PATH...: flushes this run's rollbacks before its first step, with their copies of these files.
+# PATH...: flushes this run's rollbacks before its first step, with their copies of these files and the list of staging directories.
 rc_flush_backups() {
   if ! rc_is_disk_busy; then
     rc_flush_disks "$rc_state"
@@ -11,7 +11,7 @@ rc_flush_backups() {
     done
   done
   for rc_one in "$rc_state"/undo/*/[0-9]*-"$rc_run"; do set -- "$@" "$rc_one" "$rc_one/do" "$rc_one/notes"; done
-  rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/baseline-* "$rc_home" "$rc_state"/undo "$rc_state"/undo/* "$@"
+  rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/staged "$rc_state"/baseline-* "$rc_home" "$rc_state"/undo "$rc_state"/undo/* "$@"
 }
 
 # FUNCTION [NOTE]: runs an operation, and flushes whatever it wrote before the next one can rely on it. Its own error comes first.

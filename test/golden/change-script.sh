@@ -389,15 +389,15 @@ rc_begin_run() {
   [ "$rc_old" = "$rc_run" ] || { printf '%s\n' "$rc_run" >"$rc_state/last.new" && mv -f -- "$rc_state/last.new" "$rc_state/last"; }
 }
 
-rc_sweep() {
+rc_remove_staged() {
 [ -s "$rc_state/staged" ] || return 0
 while IFS= read -r rc_old; do
 case $rc_old in "alone "*) [ ! -d "${rc_old#alone }" ] || rm -rf -- "${rc_old#alone }" ;; *)
 [ ! -d "$rc_old" ] || { rm -f -- "$rc_old/.rollcall.new"; rmdir -- "$rc_old"; }
 esac
 done <"$rc_state/staged"
-printf '' >"$rc_state/staged"
 }
+rc_sweep() { [ ! -s "$rc_state/staged" ] || { rc_remove_staged; printf '' >"$rc_state/staged"; }; }
 rc_own_before() { :; }
 rc_own_after() { :; }
 rc_prepare_undo() { :; }
@@ -417,7 +417,7 @@ RC_b5bea41b6c623f7c
 rc_step_1() { rc_run_and_flush rc_effect_1_0; }
 
 rc_flush_due=$rc_state/unfinished/flush
-# PATH...: flushes this run's rollbacks before its first step, with their copies of these files.
+# PATH...: flushes this run's rollbacks before its first step, with their copies of these files and the list of staging directories.
 rc_flush_backups() {
   if ! rc_is_disk_busy; then
     rc_flush_disks "$rc_state"
@@ -430,7 +430,7 @@ rc_flush_backups() {
     done
   done
   for rc_one in "$rc_state"/undo/*/[0-9]*-"$rc_run"; do set -- "$@" "$rc_one" "$rc_one/do" "$rc_one/notes"; done
-  rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/baseline-* "$rc_home" "$rc_state"/undo "$rc_state"/undo/* "$@"
+  rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/staged "$rc_state"/baseline-* "$rc_home" "$rc_state"/undo "$rc_state"/undo/* "$@"
 }
 
 # FUNCTION [NOTE]: runs an operation, and flushes whatever it wrote before the next one can rely on it. Its own error comes first.
@@ -556,6 +556,7 @@ rc_leave_login_service
 rc_begin_run
 rc_prune 12 4
 rc_sweep
+
 
 rc_code='' rc_detail=''
 rc_change

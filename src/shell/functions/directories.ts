@@ -22,14 +22,14 @@ ${folderFunctionsScript}`;
 /**
  * Defines `rc_sweep`, which removes the staging directories of a killed run, as listed in `staged`. A path that another
  * user could have redirected is not removed recursively. Each entry is flushed before its directory is created, so that
- * a power cut cannot keep the directory without it.
+ * a power cut cannot keep the directory without it. `rc_remove_staged` leaves the list, for batches that have yet to run.
  */
-export const SWEEP_STAGING_FUNCTION = `rc_sweep() {
+export const SWEEP_STAGING_FUNCTION = `rc_remove_staged() {
 [ -s "$rc_state/staged" ] || return 0
 while IFS= read -r rc_old; do
 case $rc_old in "alone "*) [ ! -d "\${rc_old#alone }" ] || rm -rf -- "\${rc_old#alone }" ;; *)
 [ ! -d "$rc_old" ] || { rm -f -- "$rc_old/.rollcall.new"; rmdir -- "$rc_old"; }
 esac
 done <"$rc_state/staged"
-printf '' >"$rc_state/staged"
-}`;
+}
+rc_sweep() { [ ! -s "$rc_state/staged" ] || { rc_remove_staged; printf '' >"$rc_state/staged"; }; }`;

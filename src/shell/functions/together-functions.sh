@@ -37,15 +37,20 @@ rc_all_made() {
   [ $# -eq 0 ] || { mkdir -m 700 -- "$@" && rc_bare "$@" && rc_label "$@"; }
 }
 
+rc_list_staging() {
+  read -r rc_new </proc/sys/kernel/random/uuid || return 1
+  rc_new=.rollcall.$rc_new
+  for rc_one; do printf 'alone %s\n' "$rc_one/$rc_new" >>"$rc_state/staged" || return 1; done
+}
+
 rc_all_staged() {
   rc_folders="$rc_folders $*" rc_count=$#
   while [ "$rc_count" -gt 0 ]; do
     rc_count=$((rc_count - 1)) rc_one=$1/$rc_new
     shift
-    printf 'alone %s\n' "$rc_one" >>"$rc_state/staged" || return 1
     set -- "$@" "$rc_one"
   done
-  sync "$rc_state/staged" && mkdir -m 700 -- "$@" && rc_bare "$@"
+  mkdir -m 700 -- "$@" && rc_bare "$@"
 }
 
 rc_flush_batch() {
@@ -86,8 +91,7 @@ rc_together() {
   rc_every=$1 rc_batch=$2
   shift 2
   rc_read_fence
-  [ -z "$rc_failed$rc_lost" ] && [ "$rc_fence" = "$rc_epoch $rc_run" ] && read -r rc_new </proc/sys/kernel/random/uuid || return 1
-  rc_new=.rollcall.$rc_new
+  [ -z "$rc_failed$rc_lost" ] && [ "$rc_fence" = "$rc_epoch $rc_run" ] || return 1
   printf '%s\n' "$@" >>"$rc_begun"
   if "$rc_batch" >>"$rc_log" 2>&1 3>&- 9>&-; then
     umask 022
@@ -100,6 +104,6 @@ rc_together() {
     return
   fi
   umask 022
-  rc_sweep
+  rc_remove_staged
   return 1
 }
