@@ -66,6 +66,8 @@ export interface ApplicableUnit {
   readonly isPinned?: true;
   /** The resources of the version from which a rollback returns to this one. */
   readonly returnsFrom?: readonly DeclaredResource[];
+  /** The paths that a rolled-back version has left, which no `purge` removes while the node has this version. */
+  readonly keptPaths?: readonly string[];
   readonly resources: readonly DeclaredResource[];
 }
 

@@ -189,7 +189,8 @@ function pinVersions(
     );
     const drains = source.roles.get(assignment.name)?.drain !== undefined;
     const lacks = version.isInstall ? filesThatServicesLack(kept, takenAssets, drains) : [];
-    return { ...read, assignment: { ...assignment, resources: kept }, lacks };
+    const { keptPaths } = version;
+    return { ...read, assignment: { ...assignment, resources: kept, ...(keptPaths && { keptPaths }) }, lacks };
   });
   const leaving = pinned.filter(({ waiting }) => !current.some(({ unit }) => unit === waiting));
   const assignments = [

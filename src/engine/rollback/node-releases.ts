@@ -1,10 +1,12 @@
 import type { Node } from "../../desired/desired-state.ts";
+import { cached } from "../../kit/cached.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Marker } from "../../model/observed/marker.ts";
+import { ownerOf } from "../../model/unit.ts";
 import { rollbacksByUnit, secretsCommitOf } from "../../plan/rollback/rollback-log.ts";
 import { newestFirst, type PastVersion, versionHistory } from "../../plan/rollback/version-history.ts";
 import { wasRolledBack } from "../../plan/rollout/rolled-back-visits.ts";
-import { attemptedVersion } from "../../plan/waves/role-versions.ts";
+import { attemptedVersion, rulesKey } from "../../plan/waves/role-versions.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { RollbackFleet } from "./rollback-request.ts";
 
@@ -24,6 +26,7 @@ export class NodeReleases {
   readonly all: readonly NodeRelease[];
   readonly #unit: string;
   readonly #fleet: RollbackFleet;
+  readonly #rules = new Map<string, Promise<string>>();
 
   constructor(unit: string, fleet: RollbackFleet) {
     const { state, observedState } = fleet;
@@ -33,12 +36,12 @@ export class NodeReleases {
     const rollbacks = rollbacksByUnit(observedState).get(unit) ?? [];
     this.all = state.nodes.flatMap((node) => {
       const marker = observedState.states.get(node.name)?.markers.find((one) => one.unit === unit);
-      if (!marker?.proved?.commit || marker.result === "released" || !assignmentIn(state, unit, node.name)) return [];
-      const { commit, unit_digest: unitDigest, digest, at } = marker.proved;
-      const verified = { commit, unitDigest, digest, at };
+      if (marker === undefined || marker.result === "released" || !assignmentIn(state, unit, node.name)) return [];
+      const verified = verifiedVersion(marker);
       const current = this.#unfinished(node, marker) ?? verified;
+      if (current === null) return [];
       const history = [
-        verified,
+        ...(verified === null ? [] : [verified]),
         ...newestFirst([node.name, ...node.aliases].flatMap((one) => histories.get(one) ?? [])),
       ];
       return { node, marker, current, history, secrets: secretsCommitOf(current, rollbacks) ?? current.commit };
@@ -52,16 +55,33 @@ export class NodeReleases {
     const { current, history } = release;
     let first = current;
     for (const version of history) {
+      const hasSameResources =
+        version.digest === current.digest || (await this.#digestAt(version.commit, release)) === current.digest;
       const isSame =
-        version.digest === current.digest || (await this.digestAt(version.commit, release)) === current.digest;
+        hasSameResources && (await this.#rulesAt(version.commit)) === (await this.#rulesAt(current.commit));
       if (!isSame) return { version, first };
       first = version;
     }
     return null;
   }
 
-  /** Returns what a commit declares for the node with its present secrets, or undefined if it does not give it the role. */
-  async digestAt(commit: string, { node, secrets }: NodeRelease): Promise<string | undefined> {
+  /** Returns a key of the resources and rules that a commit declares for the node, or undefined if it does not give it the role. */
+  async declaredAt(commit: string, release: NodeRelease): Promise<string | undefined> {
+    const digest = await this.#digestAt(commit, release);
+    return digest && `${digest} ${await this.#rulesAt(commit)}`;
+  }
+
+  /** Returns the same key for what the node runs. */
+  async running({ current }: NodeRelease): Promise<string> {
+    return `${current.digest} ${await this.#rulesAt(current.commit)}`;
+  }
+
+  #rulesAt(commit: string): Promise<string> {
+    return cached(this.#rules, commit, () => this.#fleet.commits.rulesOf(commit, ownerOf(this.#unit)).then(rulesKey));
+  }
+
+  /** The digest is rendered with the secrets that the node has now. */
+  async #digestAt(commit: string, { node, secrets }: NodeRelease): Promise<string | undefined> {
     const state = await this.#fleet.commits.load(commit, this.#unit, undefined, secrets);
     if (state === null) throw unreadableVersion(this.#unit, commit);
     return [node.name, ...node.aliases].map((name) => assignmentIn(state, this.#unit, name)).find(Boolean)?.digest;
@@ -74,6 +94,11 @@ export class NodeReleases {
     if (!attempt?.commit) return null;
     return { commit: attempt.commit, unitDigest: attempt.digest, digest: marker.digest, at: marker.at };
   }
+}
+
+function verifiedVersion({ proved }: Marker): PastVersion | null {
+  if (!proved?.commit) return null;
+  return { commit: proved.commit, unitDigest: proved.unit_digest, digest: proved.digest, at: proved.at };
 }
 
 export function unreadableVersion(unit: string, commit: string): ExpectedError {

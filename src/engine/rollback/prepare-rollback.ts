@@ -1,8 +1,11 @@
 import { abbreviateList } from "../../kit/text.ts";
-import type { RollbackPin } from "../../model/observed/rollback-events.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import { changesOnlyRules, type RollbackPin } from "../../model/observed/rollback-events.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
+import { ownerOf } from "../../model/unit.ts";
 import { hashDeclared } from "../../plan/rollback/changed-resources.ts";
 import { describeRoleRollback, type RoleRollback, roleRollbacks } from "../../plan/rollback/role-rollback.ts";
+import { rulesKey } from "../../plan/waves/role-versions.ts";
 import type { Unit } from "../../units/contract.ts";
 import { type ReviewedMoves, reviewMoves } from "./review-moves.ts";
 import type { RollbackAsked, RollbackFleet, RollbackRefusal } from "./rollback-request.ts";
@@ -24,7 +27,7 @@ export async function prepareRollback(
   fleet: RollbackFleet,
 ): Promise<PreparedRollback | RollbackRefusal> {
   const last = roleRollbacks(fleet.state, fleet.observedState).get(unit.id);
-  const kept = keptPins(last, fleet);
+  const kept = await keptPins(last, fleet);
   const active = kept.length === 0 ? undefined : last;
   const returned = new Set(kept.flatMap(({ node, from }) => (from === null ? [] : node)));
   const isRepetition = active !== undefined && asked.stage === null && asked.pullRequest === null;
@@ -36,9 +39,10 @@ export async function prepareRollback(
   if (log === undefined) return nothingToRollBack(asked, selected);
   const refusal = refuseRolledBackTarget(reviewed, last) ?? refuseUnsafe(asked, reviewed);
   if (refusal !== null) return refusal;
-  const withEarlier = (key: "changed" | "stays" | "irreversible" | "without", more: readonly string[]): string[] => [
-    ...new Set([...(active?.request[key] ?? []), ...more]),
-  ];
+  const withEarlier = (
+    key: "changed" | "stays" | "kept" | "irreversible" | "without",
+    more: readonly string[],
+  ): string[] => [...new Set([...(active?.request[key] ?? []), ...more])];
   const changed = withEarlier("changed", reviewed.changed);
   const moving = new Set(pins.flatMap(({ node, from }) => (from === null ? [] : node)));
   const nodes = fleet.state.nodes.filter(({ name }) => moving.has(name));
@@ -57,20 +61,35 @@ export async function prepareRollback(
       changed,
       declared: isContinued ? active.declared : hashDeclared(fleet.state, unit.id, nodes, changed),
       stays: withEarlier("stays", [...selected.left, ...reviewed.stays]),
+      kept: withEarlier("kept", reviewed.kept),
       irreversible: withEarlier("irreversible", reviewed.irreversible),
     },
   };
 }
 
 /** Returns the pins of the last request, unless it is over. They name the latest visits, so that failed nodes are tried again. */
-function keptPins(last: RoleRollback | undefined, { observedState }: RollbackFleet): readonly RollbackPin[] {
-  const pins = [...(last?.pins ?? [])].map(([node, pin]) => {
-    const marker = observedState.states.get(node)?.markers.find(({ unit }) => unit === last?.unit);
-    const hasMovedOn = marker?.run_id !== pin.visit && marker?.digest !== pin.to.digest;
-    return { pin: { ...pin, node, visit: marker?.run_id ?? pin.visit }, hasMovedOn };
-  });
-  const isOver = last?.isHolding !== true && pins.some(({ hasMovedOn }) => hasMovedOn);
-  return isOver ? [] : pins.map(({ pin }) => pin);
+async function keptPins(last: RoleRollback | undefined, fleet: RollbackFleet): Promise<readonly RollbackPin[]> {
+  if (last === undefined) return [];
+  const kept: RollbackPin[] = [];
+  for (const [node, pin] of last.pins) {
+    const marker = fleet.observedState.states.get(node)?.markers.find(({ unit }) => unit === last.unit);
+    if (!last.isHolding && (await hasMovedOn(marker, pin, fleet))) return [];
+    kept.push({ ...pin, node, visit: marker?.run_id ?? pin.visit });
+  }
+  return kept;
+}
+
+/** Returns whether a visit since the request has brought the node other resources or rules than those of its pin. */
+async function hasMovedOn(
+  marker: Marker | undefined,
+  { visit, to }: RollbackPin,
+  { commits }: RollbackFleet,
+): Promise<boolean> {
+  if (marker?.run_id === visit) return false;
+  if (marker?.digest !== to.digest) return true;
+  if (marker.result !== "converged" || !marker.proved?.commit) return false;
+  const rulesAt = (commit: string): Promise<string> => commits.rulesOf(commit, ownerOf(marker.unit)).then(rulesKey);
+  return (await rulesAt(marker.proved.commit)) !== (await rulesAt(to.commit));
 }
 
 function nothingToRollBack({ unit, stage, pullRequest }: RollbackAsked, { left }: SelectedMoves): RollbackRefusal {
@@ -89,7 +108,9 @@ function refuseRolledBackTarget({ pins }: ReviewedMoves, last: RoleRollback | un
   );
   const earlier = last?.history.find(({ request }) =>
     request.pins.some(
-      ({ node, from }) => targets.has(`${node} ${from?.commit}`) || targets.has(`${node} ${from?.digest}`),
+      (pin) =>
+        targets.has(`${pin.node} ${pin.from?.commit}`) ||
+        (!changesOnlyRules(pin) && targets.has(`${pin.node} ${pin.from?.digest}`)),
     ),
   );
   if (earlier === undefined || earlier.endedBy === "operator") return null;

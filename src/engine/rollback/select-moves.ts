@@ -72,10 +72,10 @@ async function hasTaken(
   release: NodeRelease,
   reader: NodeReleases,
 ): Promise<boolean> {
-  const { digest, unitDigest } = release.current;
-  const after = await reader.digestAt(lead.current.commit, release);
-  const runsIt = after === undefined ? unitDigest === lead.current.unitDigest : after === digest;
-  return runsIt && (await reader.digestAt(version.commit, release)) !== digest;
+  const running = await reader.running(release);
+  const after = await reader.declaredAt(lead.current.commit, release);
+  const runsIt = after === undefined ? release.current.unitDigest === lead.current.unitDigest : after === running;
+  return runsIt && (await reader.declaredAt(version.commit, release)) !== running;
 }
 
 async function haveSameRelease(stages: readonly Stage[], reader: NodeReleases): Promise<boolean> {
@@ -106,8 +106,8 @@ async function movesOfMerge(
   const hasMerge = async ({ commit }: PastVersion): Promise<boolean> =>
     commit === after || commits.isAncestor(after, commit);
   const isChanged = async (release: NodeRelease): Promise<boolean> => {
-    const digest = await reader.digestAt(after, release);
-    return digest === undefined || before === null || digest !== (await reader.digestAt(before, release));
+    const declared = await reader.declaredAt(after, release);
+    return declared === undefined || before === null || declared !== (await reader.declaredAt(before, release));
   };
   const targetOf = async (release: NodeRelease, step: Step | undefined): Promise<PastVersion | null> => {
     const own = await reader.predecessorOf(release);

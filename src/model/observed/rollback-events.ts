@@ -18,6 +18,14 @@ const pinSchema = z.strictObject({
 });
 export type RollbackPin = z.output<typeof pinSchema>;
 
+/** Stands for a role's keys of availability among the ids of its resources. */
+export const RULES = "drain or max_unavailable";
+
+/** Returns whether a node goes back from a release that changed none of its resources. */
+export function changesOnlyRules({ from, to }: RollbackPin): boolean {
+  return from?.digest === to.digest;
+}
+
 /** Hashes of what main declares for each node that goes back: the rolled-back resources, and the role with its variables. */
 const declaredSchema = z.array(z.strictObject({ node: name, resources: label, inputs: label }));
 export type DeclaredHashes = z.output<typeof declaredSchema>;
@@ -35,11 +43,13 @@ export const ROLLBACK_EVENTS = [
     pins: z.array(pinSchema),
     /** The nodes that do not count against `max_unavailable`. */
     without: z.array(name),
-    /** The ids of the resources that the release changed. */
+    /** The ids of the resources that the release changed, or `RULES` if it changed none. */
     changed: z.array(z.string().max(4200)),
     declared: declaredSchema,
     /** One sentence for each thing that does not go back. */
     stays: z.array(storedMessage),
+    /** The paths that the release added to directories with `purge`, and that must not be purged during the rollback. */
+    kept: z.array(z.string().max(4200)),
     /** The steps without rollback that the operator has overridden. */
     irreversible: z.array(storedMessage),
   }),

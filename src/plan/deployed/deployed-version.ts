@@ -27,6 +27,8 @@ export interface DeployedVersion extends VerifiedVersion {
   readonly condition: "intact" | "drifted" | "missing" | "interrupted" | "failed" | "partial" | "newer";
   /** The commit of the rolled-back release, until the node has returned from it. */
   readonly returnsFrom?: string;
+  /** The paths that a rolled-back release has left, and that `purge` must spare. */
+  readonly keptPaths?: readonly string[];
   /** The recorded differences from this version. */
   readonly drift: readonly RecordedItem[];
   /** Whether the waiting version declares exactly those differences, as it does after `keep`. */

@@ -43,7 +43,7 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
   const pinnedOn = (node: string) => pinnedVersion(context.rollback, context.seen.get(node), context.observedState);
   const versionOn = (node: string) => pinnedOn(node) ?? verifiedVersion(node, lastOn(node), context);
   const stages = new StageVersions<VerifiedVersion>({ unit, cells }, versionOn, context);
-  return unit.targets.flatMap((target, index) => {
+  const versions = unit.targets.flatMap((target, index) => {
     const seen = context.seen.get(target.node);
     const state = cells[index]?.state;
     if (seen === undefined || seen.node.inactive !== undefined || state === "claimed" || state === "not-for-me")
@@ -55,6 +55,13 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
     const facts = { unit, target, seen, line, context };
     return stageInstallOf(last, stages, facts) ?? waitingVersionOf(last, proofs[index], facts) ?? [];
   });
+  return versions.map((version) => withKeptPaths(version, context.rollback));
+}
+
+function withKeptPaths(version: DeployedVersion, rollback: RoleRollback | undefined): DeployedVersion {
+  if (!rollback?.request.kept.length) return version;
+  const isPinned = rollback.pins.get(version.node)?.to.commit === version.proof.commit;
+  return isPinned ? { ...version, keptPaths: rollback.request.kept } : version;
 }
 
 function waitingVersionOf(

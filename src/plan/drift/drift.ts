@@ -69,7 +69,10 @@ export function compareNode(
   const isDeclared = (path: string): boolean => resourcesAt(path, { everyResource }).some(isDeclaredPresent);
   let declaredPaths: PathIndex<string> | undefined;
   const declaredPathsWithin = (directory: string): readonly string[] => {
-    declaredPaths ??= indexByPath(everyResource.flatMap(pathsOf), canonicalPath);
+    declaredPaths ??= indexByPath(
+      [...everyResource.flatMap(pathsOf), ...everyRole.flatMap(({ keptPaths = [] }) => keptPaths)],
+      canonicalPath,
+    );
     return declaredPaths(canonicalPath(directory));
   };
   const needs = lazyResourceNeeds(everyResource, facts);
@@ -130,6 +133,7 @@ function changedAssets(resource: DeclaredResource): readonly string[] {
   return [...resourceType(spec.type).assets(spec), ...(path === null ? [] : [`path:${path}`]), ...triggerAssets(spec)];
 }
 
-function pathsOf(resource: DeclaredResource): readonly string[] {
+/** Returns the paths that a resource declares or creates. */
+export function pathsOf(resource: DeclaredResource): readonly string[] {
   return changedAssets(resource).flatMap((asset) => /^(?:path|created):(.*)/s.exec(asset)?.[1] ?? []);
 }

@@ -20,7 +20,7 @@ export interface DeclaredAssets {
 export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets {
   const byAsset = new Map<string, DeclaredResource>();
   const needed = new Set<string>();
-  const purged = new Set<string>();
+  const purged = purgedDirectories(roles);
   for (const resource of roles.flatMap((role) => role.resources)) {
     for (const asset of assetsOf(resource)) byAsset.set(asset, resource);
     if (!isDeclaredPresent(resource)) continue;
@@ -28,8 +28,8 @@ export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets
     const path = declaredPath(resource);
     if (path === null) continue;
     needed.add(normalizeAsset(`path:${path}`));
-    if ("purge" in resource.spec && resource.spec.purge === true) purged.add(path);
   }
+  const kept = new Set(roles.flatMap(({ keptPaths = [] }) => keptPaths));
   let neededWithin: PathIndex<string> | undefined;
   const holdsSome = (directory: string): boolean => {
     neededWithin ??= indexByPath(needed, (asset) => asset);
@@ -37,12 +37,23 @@ export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets
   };
   return {
     declaredBy: (resource) => assetsOf(resource).flatMap((asset) => byAsset.get(asset) ?? [])[0],
-    purges: (resource) => purged.has(directoryOf(declaredPath(resource) ?? "")),
+    purges: (resource) => {
+      const path = declaredPath(resource) ?? "";
+      return purged.has(directoryOf(path)) && !kept.has(path);
+    },
     needs: (resource) =>
       assetsOf(resource).some(
         (asset) => needed.has(asset) || (resourceProvides(resource.spec, "directory") && holdsSome(asset)),
       ),
   };
+}
+
+/** Returns the directories from which these roles remove everything undeclared. */
+export function purgedDirectories(roles: readonly ApplicableUnit[]): ReadonlySet<string> {
+  const purging = roles.flatMap(({ resources }) =>
+    resources.filter((one) => "purge" in one.spec && one.spec.purge === true && isDeclaredPresent(one)),
+  );
+  return new Set(purging.flatMap((one) => declaredPath(one) ?? []));
 }
 
 function unitFileOf({ spec }: DeclaredResource): readonly string[] {

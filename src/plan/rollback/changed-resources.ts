@@ -1,13 +1,14 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import type { DeclaredHashes } from "../../model/observed/rollback-events.ts";
+import { type DeclaredHashes, RULES } from "../../model/observed/rollback-events.ts";
 import { ownerOf } from "../../model/unit.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { digestWithoutSecretRevisions } from "../../units/node-digest.ts";
+import { rulesKey } from "../waves/role-versions.ts";
 
 /** One resource in the version that a rollback restores, and in the one that it leaves. Either may lack it. */
 export interface ResourcePair {
@@ -42,6 +43,7 @@ export function hashDeclared(
   const ids = new Set(changed);
   const role = state.roles.get(ownerOf(unit));
   const hash = (value: unknown): string => sha256Hex(stableJson(value)).slice(0, 16);
+  const rules = ids.has(RULES) ? [rulesKey(role)] : [];
   return nodes.flatMap((node) => {
     const assignment = assignmentIn(state, unit, node.name);
     if (assignment === undefined) return [];
@@ -49,7 +51,7 @@ export function hashDeclared(
     const own = assignment.resources.filter(({ spec }) => ids.has(spec.id));
     return {
       node: node.name,
-      resources: hash(own.map((one) => digestWithoutSecretRevisions(one, scope)).sort()),
+      resources: hash([...own.map((one) => digestWithoutSecretRevisions(one, scope)).sort(), ...rules]),
       inputs: hash([role?.digest, role?.byNode?.get(node.name)?.rendering?.cohort ?? "", node.vars]),
     };
   });

@@ -1,5 +1,5 @@
 import type { Marker } from "../../model/observed/marker.ts";
-import type { RollbackPin } from "../../model/observed/rollback-events.ts";
+import { changesOnlyRules, type RollbackPin } from "../../model/observed/rollback-events.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { DeployedVersion, VerifiedVersion } from "../deployed/deployed-version.ts";
 import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
@@ -29,8 +29,10 @@ export function pinnedVersion(
 }
 
 /** The digest differs from the pinned one if the node got another name or address before it went back. */
-function isVerified({ to }: RollbackPin, { proved }: Marker): boolean {
-  return proved?.digest === to.digest || proved?.commit === to.commit;
+function isVerified(pin: RollbackPin, { proved }: Marker): boolean {
+  const { digest, unit_digest, commit } = pin.to;
+  const isSame = proved?.digest === digest && (!changesOnlyRules(pin) || proved.unit_digest === unit_digest);
+  return isSame || proved?.commit === commit;
 }
 
 /** A new request tries a failed node again. */

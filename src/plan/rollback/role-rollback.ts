@@ -1,7 +1,12 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import type { DeclaredHashes, RollbackPin } from "../../model/observed/rollback-events.ts";
+import {
+  changesOnlyRules,
+  type DeclaredHashes,
+  type RollbackPin,
+  RULES,
+} from "../../model/observed/rollback-events.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -46,9 +51,13 @@ function evaluate(logged: LoggedRollback, state: DesiredState): Omit<RoleRollbac
   if (nodes.length === 0) return { ...unchanged, isHolding: assigned.length > 0 };
   const before = byCurrentName(declared, nodes);
   const declaredNow = hashDeclared(state, unit, nodes, request.changed);
+  const isRestored = (pin: RollbackPin | undefined, node: string): boolean =>
+    pin !== undefined &&
+    assignmentIn(state, unit, node)?.digest === pin.to.digest &&
+    !(changesOnlyRules(pin) && request.changed.includes(RULES));
   // A resource also changes when a peer joins. Only an edit of the role or of its variables can be a correction.
   const isCorrected = ({ node, resources, inputs }: DeclaredHashes[number]): boolean =>
-    assignmentIn(state, unit, node)?.digest === pins.get(node)?.to.digest ||
+    isRestored(pins.get(node), node) ||
     (before.has(node) && before.get(node)?.resources !== resources && before.get(node)?.inputs !== inputs);
   // A node whose version is corrected keeps its old hashes, so that the others can follow in a later merge.
   const remembered = declaredNow.map((one) => (isCorrected(one) && before.get(one.node)) || one);

@@ -14,8 +14,12 @@ export function hasRules(role: AvailabilityRules | undefined): boolean {
 }
 
 export function haveSameRules(one: AvailabilityRules | undefined, other: AvailabilityRules | undefined): boolean {
-  const keyOf = (role?: AvailabilityRules): string => stableJson([role?.drain ?? 0, role?.rollout.maxUnavailable ?? 0]);
-  return keyOf(one) === keyOf(other);
+  return rulesKey(one) === rulesKey(other);
+}
+
+/** Returns a text that is equal for equal rules. */
+export function rulesKey(role: AvailabilityRules | null | undefined): string {
+  return stableJson([role?.drain ?? 0, role?.rollout.maxUnavailable ?? 0]);
 }
 
 /** Returns whether a node was verified with another `drain` or `max_unavailable` than main declares. */

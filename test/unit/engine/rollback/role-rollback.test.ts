@@ -124,6 +124,73 @@ describe("a rollback", () => {
     expect(texts()).toEqual(["a", null]);
   });
 
+  it.each(["its own", "another role's"])("leaves data that the release added to %s purged directory", async (whose) => {
+    const purged = [{ type: "directory", path: "/etc/app", purge: "true" }];
+    const own = whose === "its own" ? purged : [];
+    const fleet = new Staged({ stages: undefined }, { roles: ["base", "web"] });
+    const base = { role: "base", version: "1", description: "Base.", resources: own === purged ? [] : purged };
+    await fleet.stage({ "host-roles/base.yaml": JSON.stringify(base), ...fleet.role(site("good", ...own)) });
+    const added = [
+      file("/etc/app/seed", "first", { create_only: "true" }),
+      ...["uploads", "empty"].map((name) => ({ type: "directory", path: `/etc/app/${name}` })),
+      file("/etc/app/limit", "1"),
+    ];
+    await fleet.stage(fleet.role(site("bad", ...own, ...added)));
+    fleet.edit("p1", "/etc/app/uploads/photo");
+    const entries = () => fleet.desk.nodes.get("p1").files.list("/etc/app").toSorted();
+    expect((await rollBack(fleet)).text).toMatch(/stays: file:\/etc\/app\/seed .* purge removes it once/);
+    expect(entries()).toEqual(["seed", "uploads"]);
+    expect(await fleet.desk.audit()).toMatchObject({ exit: 0 });
+    fleet.edit("p1", "/etc/site");
+    await fleet.desk.audit();
+    await fleet.desk.reconcile(true);
+    expect([sites(fleet), entries()]).toEqual(["good good good", ["seed", "uploads"]]);
+    expect(fleet.text("p1", "/etc/app/uploads/photo")).toBe("by hand");
+  });
+
+  it("takes along a node whose first install is running", async () => {
+    const fleet = new Staged({ stages: undefined });
+    for (const text of ["good", "bad"]) await fleet.stage(fleet.role(site(text)));
+    fleet.install("p3");
+    let answer = null;
+    fleet.desk.afterVisit = async () => {
+      answer ??= await fleet.desk.rollBack(WEB);
+    };
+    await fleet.stage(fleet.nodeFiles({ roles: ["web"] }, ["p3"]));
+    expect([answer.document.recorded, sites(fleet)]).toEqual([true, "good good good good"]);
+  });
+
+  it("takes along a node whose first install was killed", async () => {
+    const fleet = await released();
+    fleet.install("p3");
+    fleet.desk.faults = [{ node: "p3", on: { kind: "change" }, fault: "controller-killed", at: "end", orphan: "dies" }];
+    await expect(fleet.stage(fleet.nodeFiles({ roles: ["web"] }, ["p3"]))).rejects.toThrow(ControllerKilled);
+    fleet.desk.faults = [];
+    expect((await rollBack(fleet)).text).toContain("4 of 4 nodes rolled back");
+    expect(sites(fleet)).toBe("good good good good");
+  });
+
+  it("undoes a release that changed only the drain, and not the one before it", async () => {
+    const resources = (text) => site(text, ...service());
+    const drain = (name) => ({ drain: { out: `${name} out`, in: `${name} in` } });
+    const fleet = await released([resources("old"), resources("good")], drain("right"));
+    const drainOfRestart = async () => {
+      fleet.desk.sent.length = 0;
+      expect(await fleet.desk.restart(WEB)).toMatchObject({ exit: 0 });
+      return [...new Set(operations(fleet).flatMap(({ run }) => /(\w+) out$/.exec(run ?? "")?.[1] ?? []))];
+    };
+    await released([resources("good")], drain("wrong"), fleet);
+    expect(await drainOfRestart()).toEqual(["wrong"]);
+    await rollBack(fleet);
+    expect((await fleet.stage(fleet.role(resources("next"), drain("wrong")))).text).toContain(
+      "held until a merge changes drain or max_unavailable",
+    );
+    expect([sites(fleet), await drainOfRestart()]).toEqual(["good good good", ["right"]]);
+    await released([resources("next")], drain("right"), fleet);
+    await rollBack(fleet);
+    expect(sites(fleet)).toBe("good good good");
+  });
+
   it("does not let a removed administrator in again", async () => {
     const sudo = (names) => file("/etc/sudoers", names.map((name) => `${name} ALL=(ALL) ALL\n`).join(""));
     const fleet = await released([
