@@ -1,5 +1,4 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import type { RunContext } from "../../engine/node/run-context.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import {
   ALREADY_COMPLETED,
@@ -11,19 +10,12 @@ import { summarizeRestart } from "../../engine/restart/summarize-restart.ts";
 import { isNamePattern } from "../../kit/name-pattern.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
-import type { ObservedStore } from "../../ports/observed-store.ts";
-import { checkMergeFence } from "../check-merge-fence.ts";
 import { refuseCopiedFleet } from "../copied-fleet.ts";
-import { openLockedRun } from "../locked-run.ts";
-import { loadMergedState, type MergedState } from "../merged-state.ts";
+import type { OpenedRun } from "../locked-run.ts";
+import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../main-run.ts";
 import { resolveSelectors, WHOLE_FLEET } from "../nodes/selectors.ts";
-import type { Ports } from "../ports.ts";
 import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../result.ts";
-import { withFleetLock } from "../under-lock.ts";
 import { restartResult } from "./restart-result.ts";
-
-export type RestartPorts = Pick<Ports, "repository" | "store" | "signatures" | "clock" | "open" | "interrupted">;
 
 export interface RestartOptions {
   /** The role to restart as it was typed, such as `role:web`, or null to reboot. */
@@ -41,47 +33,29 @@ export interface RestartOptions {
 }
 
 /** Runs `restart` or `reboot` under the fleet lock. Both read main, and never the working tree. */
-export async function runRestartCommand(ports: RestartPorts, options: RestartOptions): Promise<CommandResult> {
-  const before = await loadMergedState(ports.repository);
-  if ("exitCode" in before) return before;
-  const { fleet } = before.state;
+export async function runRestartCommand(ports: MainRunPorts, options: RestartOptions): Promise<CommandResult> {
+  const main = await loadMainRun(ports);
+  if ("exitCode" in main) return main;
+  const { state } = main.merged;
   // A deleted role can still be restarted where it runs, which only observed state shows.
-  const subject = resolveSubject(before.state, options, () => true);
+  const subject = resolveSubject(state, options, () => true);
   if ("code" in subject) return refused(subject, EXIT.refused);
-  const copied = await refuseCopiedFleet(fleet, ports.repository);
+  const copied = await refuseCopiedFleet(state.fleet, ports.repository);
   if (copied !== null) return refused(copied, EXIT.refused);
-  const store = ports.store(fleet.observedBranch);
-  const run = ports.open(fleet.rollout.parallel);
-  if (options.dryRun) return runOpened(ports, options, before, store, run);
-  const holder = `${options.holder}, ${options.unit === null ? "reboot" : "restart"}`;
-  return withFleetLock(store, { holder, runId: run.runId, takeOver: null }, async (lock) => {
-    // Main is read again, because another run may have applied a newer commit before this one got the lock.
-    const merged = await loadMergedState(ports.repository);
-    return "exitCode" in merged ? merged : runOpened(ports, options, merged, store, { ...run, lock });
-  });
+  const holder = options.dryRun ? null : `${options.holder}, ${options.unit === null ? "reboot" : "restart"}`;
+  return runOnMain(ports, main, { actor: options.actor, holder }, (opened) => runOpened(ports, options, opened));
 }
 
-/** Makes the same checks of main as `apply`, since drain commands and health checks come from it. */
 async function runOpened(
-  ports: RestartPorts,
+  ports: MainRunPorts,
   options: RestartOptions,
-  merged: MergedState,
-  store: ObservedStore,
-  run: RunContext,
+  { merged, run, state, recorder, notifier, commits }: OpenedRun & MainRun,
 ): Promise<CommandResult> {
   const { actor, reason, comment, fromStart } = options;
-  const { recorder, notifier, commits, ...opened } = await openLockedRun(ports, { source: merged, store, run, actor });
   const { observedState } = recorder;
   const subject = resolveSubject(merged.state, options, (unit) => isInstalledAnywhere(unit, observedState));
   if ("code" in subject) return refused(subject, EXIT.refused);
-  const { refusal } = await checkMergeFence(ports.repository, merged, observedState);
-  if (refusal !== null) return refused(refusal, EXIT.refused);
-  const fleet = {
-    state: withRecordedRounds(opened.state, observedState),
-    observedState,
-    commits,
-    now: run.clock.now(),
-  };
+  const fleet = { state, observedState, commits, now: run.clock.now() };
   const prepared = await prepareRestart({ ...subject, reason, comment, fromStart }, run.runId, fleet);
   if ("code" in prepared)
     return prepared.code === ALREADY_COMPLETED ? completedEarlier(prepared) : refused(prepared, EXIT.refused);

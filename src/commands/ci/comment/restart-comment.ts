@@ -1,7 +1,8 @@
 import { isExpired, RESTART_WINDOW_MS } from "../../../plan/restart/restart-logs.ts";
+import type { MainRunPorts } from "../../main-run.ts";
 import { loadMergedState } from "../../merged-state.ts";
 import type { Ports } from "../../ports.ts";
-import { type RestartPorts, runRestartCommand } from "../../restart/restart.ts";
+import { runRestartCommand } from "../../restart/restart.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
 import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
@@ -37,7 +38,7 @@ interface Request {
 
 /** Runs a forwarded restart or reboot. The checks are repeated, since the job may start late, or be started by hand. */
 export async function runRequestedRestart(
-  ports: RestartPorts,
+  ports: MainRunPorts,
   command: RestartCommand,
   { answerTo, author }: Request,
 ): Promise<CommandResult> {

@@ -1,9 +1,10 @@
 import { parseUnit } from "../../../model/unit.ts";
 import { markdownCode } from "../../../render/text/markdown-text.ts";
+import type { MainRunPorts } from "../../main-run.ts";
 import { loadMergedState } from "../../merged-state.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import { recordRollback } from "../../rollback/record-rollback.ts";
-import { type RollbackPorts, runRecordedRollback } from "../../rollback/rollback.ts";
+import { runRecordedRollback } from "../../rollback/rollback.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import { type CiCommentPorts, type CommentEvent, resultFromError } from "./comment-event.ts";
@@ -97,7 +98,7 @@ type Origin = Pick<CommentEvent, "number" | "comment">;
 
 /** Runs in the job that has the SSH key. It records nothing, so starting that job by hand gains no right. */
 export async function runRequestedRollback(
-  ports: RollbackPorts,
+  ports: MainRunPorts,
   { units }: RollbackCommand,
   author: string,
 ): Promise<CommandResult> {
