@@ -5,6 +5,7 @@ import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { withdrawParcel } from "../../desired/edit/parcel-edits.ts";
 import { planCommitRevert, type RevertConflict } from "../../desired/edit/revert-commit.ts";
 import { restoredRole, roleOfPath } from "../../desired/edit/revert-role.ts";
+import { revertValues } from "../../desired/edit/revert-values.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import { fileKind, registrationFile } from "../../desired/layout.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
@@ -56,6 +57,15 @@ interface Prepared {
   readonly alsoDue?: readonly string[];
   /** The units whose files return as a whole to a commit, so that all their later changes are undone. */
   readonly returning?: { readonly units: readonly string[]; readonly commit: string };
+  /** The keys of the roster that return to their earlier value, although later changes have set them again. */
+  readonly overwritten?: readonly OverwrittenKey[];
+}
+
+interface OverwrittenKey {
+  readonly path: string;
+  readonly key: string;
+  /** The commit from which the value is restored. */
+  readonly commit: string;
 }
 
 /** A revert that is ready to be written to the files `now`. */
@@ -215,7 +225,7 @@ async function readRange({ repository }: RevertPorts, range: CommitRange): Promi
   return after === undefined || before === undefined ? shallow(range.before ?? range.after) : { before, after };
 }
 
-/** With `returnTo`, a role whose files conflict with later changes returns to that commit as a whole. */
+/** With `returnTo`, a role whose files conflict with later changes returns to that commit as a whole, and so does a key of the roster. */
 async function ofRange(
   { history }: RevertPorts,
   now: DesiredFiles,
@@ -227,13 +237,17 @@ async function ofRange(
   if (empty) return { ...nothingChanged(commit), exitCode: EXIT.failed };
   const merged: FileWrite[] = [];
   const clashes: RevertConflict[] = [...conflicts];
+  const overwritten: OverwrittenKey[] = [];
   for (const { path, ...texts } of merges) {
-    const text = await history.merge(texts);
-    if (text === null) clashes.push({ path, why: "the same lines have been changed since" });
+    const lines = await history.merge(texts);
+    const values = lines === null && returnTo !== null && hasSettings(path) ? revertValues(texts) : null;
+    const text = lines ?? values?.text;
+    if (text === undefined) clashes.push({ path, why: "the same lines have been changed since" });
     else merged.push({ path, text });
+    for (const key of values?.overwritten ?? []) overwritten.push({ path, key, commit: returnTo ?? commit });
   }
   const clean = [...writes, ...merged];
-  if (clashes.length === 0) return { writes: clean, from: undoing(commit) };
+  if (clashes.length === 0) return { writes: clean, from: undoing(commit), overwritten };
   const roles = clashes.flatMap(({ path }) => roleOfPath(path) ?? []);
   if (returnTo === null || roles.length < clashes.length) return conflicted(clashes);
   const names = [...new Set(roles)];
@@ -242,7 +256,12 @@ async function ofRange(
     writes: [...rest, ...names.flatMap((name) => restoredRole(name, before, now))],
     from: undoing(commit),
     returning: { units: names.map((name) => unitId("role", name)), commit: returnTo },
+    overwritten,
   };
+}
+
+function hasSettings(path: string): boolean {
+  return ["fleet", "node", "group", "profile"].includes(fileKind(path).kind);
 }
 
 function undoing(commit: string): Source {

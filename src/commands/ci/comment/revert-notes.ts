@@ -10,12 +10,17 @@ const LIMITS = { characters: 120, lines: 12 };
 /** Returns the paragraphs that name the version to which a revert returns, and what it removes and leaves. */
 export async function describePlannedRevert(
   merges: MergeHistory,
-  { returning, removed, staying }: PlannedRevert,
+  { returning, overwritten = [], removed, staying }: PlannedRevert,
 ): Promise<readonly string[]> {
   const versions: Phrase[] = [];
   if (returning !== undefined)
     for (const unit of returning.units.slice(0, LIMITS.lines))
       versions.push(await describeReturn(merges, unit, returning.commit));
+  for (const { path, key, commit } of overwritten.slice(0, LIMITS.lines))
+    versions.push(
+      phrase`Returns ${code(key)} in ${code(path)} to its value at commit ${code(commit.slice(0, 12))}, although it was changed again since.`,
+    );
+  if (overwritten.length > LIMITS.lines) versions.push(phrase`The diff shows more such keys.`);
   return [...versions, ...describeAdditions(removed, staying)].map((line) => phraseMarkdown(line, LIMITS));
 }
 

@@ -55,6 +55,24 @@ it.each(["/rollcall revert", "/rollcall revert role:cart"])(
   },
 );
 
+it("a revert returns a variable that the next release has changed too, and keeps the variable beside it", async () => {
+  const group = (release: string, pool: string) => ({
+    "roster/groups/shop.yaml": `match: [all]\nvars:\n  release: v${release}\n  pool: p${pool}\n`,
+  });
+  const files = role("cart", {
+    db: "{{ pool }}",
+    limit: "{{ release }}",
+    more: "    template: true\nsyntax: jinja\n",
+  });
+  const team = await shop({ files: all(files, group("2", "1")) });
+  const before = team.git.main.slice(0, 12);
+  const bad = await release(team, group("3", "1"));
+  await team.land(group("4", "2"));
+  const { reply } = await revert(team, bad);
+  expect(team.read("web-01", "/etc/cart")).toBe("db=p2\nlimit=v2\n");
+  expect(reply).toContain(`\`vars.release\` in \`roster/groups/shop.yaml\` to its value at commit \`${before}\``);
+});
+
 it("a revert keeps a later change that does not conflict", async () => {
   const team = await shop();
   const bad = await release(team, role("cart", { db: "bad" }));
