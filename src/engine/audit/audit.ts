@@ -158,7 +158,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const compared = withoutExcludedFindings({ reports, outcomes }, scope.state, run.clock.now());
   const drifted = new Set(found.corrective.map(({ node }) => node));
   const checked = observations.flatMap((one) => (one.kind === "observed" ? one.observed : []));
-  const revoked = findRevokedAccess(checked, found.intentional);
+  const revoked = findRevokedAccess(checked, found.intentional, deployed.outdatedGrants);
   return {
     ...compared,
     outcomes: compared.outcomes.map((one) => (drifted.has(one.node) ? { ...one, outcome: "drift" } : one)),

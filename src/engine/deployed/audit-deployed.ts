@@ -25,6 +25,7 @@ import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import { currentPlan } from "../../plan/fleet/unit-status.ts";
 import { type DeployedComparison, differenceKey, type UncheckedResource } from "../../plan/status/audit-findings.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
+import { findOutdatedGrants, type OutdatedGrant } from "../../plan/status/revoked-access.ts";
 import { NO_PROGRESS } from "../../ports/progress.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -53,6 +54,8 @@ export interface DeployedAuditInput {
 export interface DeployedAudit extends DeployedComparison {
   /** The reports to store. A unit that has drifted from its deployed version is stored as compared with that version. */
   readonly reports: ReadonlyMap<string, NodeReport>;
+  /** The files that are still as deployed, and grant something that main has withdrawn. */
+  readonly outdatedGrants: readonly OutdatedGrant[];
 }
 
 /** Reads the nodes that wait for a change a second time, and compares them with their deployed versions. */
@@ -60,7 +63,7 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
   const { state, observedState, reports, commits } = input;
   const plans = plansToCompare(input, run.clock.now());
   const names = new Set(plans.flatMap(({ deployed }) => deployed.map(({ node }) => node)));
-  if (names.size === 0) return { drift: [], unchecked: [], reports };
+  if (names.size === 0) return { drift: [], unchecked: [], reports, outdatedGrants: [] };
   const fleet = await loadDeployedFleet(state, plans, names, commits);
   const secrets = await withDeployedSecrets(input.secrets, fleet.loaded, state, run.secrets);
   const compared = fleet.loaded.filter(({ assignment }) => isWithinRecheckPeriod(assignment, null, run.clock.now()));
@@ -79,6 +82,7 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
     why: describeUnreadable(version),
   }));
   const stored = new Map(reports);
+  const outdatedGrants: OutdatedGrant[] = [];
   for (const observation of await observeFleet(works, { ...run, progress: NO_PROGRESS })) {
     if (observation.kind === "left") {
       const { node, outcome } = observation.outcome;
@@ -90,11 +94,12 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
     const report = withSelfCheckTimes(built.report, observation.observed);
     const newest = reports.get(report.node);
     const recorded = new Set<string>();
-    for (const { version } of byNode.get(report.node) ?? []) {
+    for (const { version, assignment } of byNode.get(report.node) ?? []) {
       const items = report.items.filter((item) => unitOfItem(item) === version.unit);
       const found = items.filter((item) => countsAsDrift(item, version, newest));
       drift.push(...found.map((item) => ({ node: version.node, unit: version.unit, item })));
       unchecked.push(...items.flatMap((item) => uncheckedResource(item, version)));
+      outdatedGrants.push(...findOutdatedGrants(observation.observed.work.node, assignment, items, state));
       const isOwn = describesNode(version);
       if (isOwn && (found.length > 0 || hadDrift(version, observedState))) recorded.add(version.unit);
     }
@@ -106,7 +111,7 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
     });
     stored.set(report.node, mergedReport(newest, { report: before, isCompared }));
   }
-  return { drift, unchecked, reports: stored };
+  return { drift, unchecked, reports: stored, outdatedGrants };
 }
 
 /**

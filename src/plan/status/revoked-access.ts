@@ -1,12 +1,17 @@
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { exceptionStep, type Freeze, isExceptedFromFreeze } from "../../observed/freeze.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { resourceType } from "../../resources/index.ts";
+import type { Assignment } from "../../units/contract.ts";
+import { assignmentsOf } from "../../units/index.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import { unitAdvice } from "../fleet/unit-advice.ts";
 import { revokesAccess } from "../isolation/revokes-access.ts";
+import { findWithdrawnGrants } from "../trust/withdrawn-grants.ts";
 import type { NodeFinding } from "./excluded-findings.ts";
 
 /** Access that main has revoked and a node still grants. Unlike other changes that wait, it fails the audit. */
@@ -21,18 +26,39 @@ interface CheckedNode {
   readonly facts: NodeFacts;
 }
 
+/** A file on a node with a key or sudo rule that main has withdrawn. */
+export interface OutdatedGrant {
+  readonly node: string;
+  readonly role: string;
+  readonly resource: { readonly id: string };
+}
+
+/** The node's file is known to have the deployed content unless it is among the `differences` from that version. */
+export function findOutdatedGrants(
+  node: Node,
+  deployed: Assignment,
+  differences: readonly RecordedItem[],
+  main: DesiredState,
+): readonly OutdatedGrant[] {
+  return findWithdrawnGrants(node, deployed, assignmentsOf(node, main))
+    .filter(({ spec }) => !differences.some(({ resource }) => resource.id === spec.id))
+    .map(({ role, spec }) => ({ node: node.name, role, resource: spec }));
+}
+
 /** Returns those of the `pending` changes that take access away. */
 export function findRevokedAccess(
   nodes: readonly CheckedNode[],
   pending: readonly NodeFinding[],
+  outdated: readonly OutdatedGrant[],
 ): readonly RevokedAccess[] {
-  const keyOf = (node: string, { role, resource }: Pick<NodeFinding["item"], "role" | "resource">): string =>
+  const keyOf = (node: string, { role, resource }: Omit<OutdatedGrant, "node">): string =>
     `${node} ${role} ${resource.id}`;
-  const revoking = new Set(
-    nodes.flatMap(({ entries, facts }) =>
+  const revoking = new Set([
+    ...outdated.map((one) => keyOf(one.node, one)),
+    ...nodes.flatMap(({ entries, facts }) =>
       entries.filter((entry) => isCertainRevocation(entry, facts)).map(({ item }) => keyOf(item.host, item)),
     ),
-  );
+  ]);
   return pending
     .filter(({ node, item }) => revoking.has(keyOf(node, item)))
     .map(({ node, unit, item }) => ({ node, unit, detail: `${itemName(item)} still grants revoked access` }));

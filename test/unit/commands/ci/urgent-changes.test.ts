@@ -72,8 +72,11 @@ const sudoers = (keys: string) =>
     more: `  - { type: directory, path: /etc/sudoers.d }\n  - { type: file, path: /etc/sudoers.d/dev, ${keys} }\n`,
   });
 const RULE = 'mode: "0440", content: "dev ALL=(ALL) ALL\\n"';
+const rules = (...lines: string[]) => sudoers(`mode: "0440", content: ${JSON.stringify(`${lines.join("\n")}\n`)}`);
 
 it.each([
+  ["a removed rule", rules("dev ALL=(ALL) ALL", "ops ALL=(ALL) ALL"), rules("ops ALL=(ALL) ALL"), 1],
+  ["a wider rule", rules("dev ALL=/bin/ls"), rules("# On call", "dev ALL=(ALL) ALL"), 0],
   ["a removed group", people("groups: [root]"), people("groups: []"), 1],
   ["a locked shell", people("shell: /bin/bash"), people("shell: /usr/sbin/nologin"), 1],
   ["a removed sudoers file", sudoers(RULE), sudoers("state: absent"), 1],
