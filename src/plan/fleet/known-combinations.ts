@@ -1,6 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
-import { newestFirst, versionHistory } from "../rollback/version-history.ts";
+import { getsPreviousVersion } from "../rollback/previous-version.ts";
 import { markerOf, type PlanContext } from "./plan-context.ts";
 
 type RanBeside = (target: Pick<UnitTarget, "node" | "digest">, other: string) => boolean;
@@ -10,8 +10,7 @@ type RanBeside = (target: Pick<UnitTarget, "node" | "digest">, other: string) =>
  * another role. Such a revert does not wait for that role's next change.
  */
 export function knownCombinations({ id }: Unit, context: PlanContext): RanBeside {
-  const { observedState, staging, units } = context;
-  let history: ReturnType<typeof versionHistory> | undefined;
+  const { staging, units } = context;
   const lastChanges = new Map<string, number>();
   const lastChangeOf = (other: string, stage: number | undefined): number =>
     cached(lastChanges, `${other} ${stage}`, () => {
@@ -19,11 +18,9 @@ export function knownCombinations({ id }: Unit, context: PlanContext): RanBeside
       const proofs = nodes.flatMap(({ node }) => markerOf(other, node, context)?.proved ?? []);
       return Math.max(0, ...proofs.map(({ at }) => Date.parse(at)));
     });
-  return ({ node, digest }, other) => {
-    const current = markerOf(id, node, context)?.proved;
-    if (!current) return false;
-    history ??= versionHistory(observedState.rollouts, id);
-    const previous = newestFirst(history.get(node) ?? []).find((one) => one.digest !== current.digest);
-    return previous?.digest === digest && lastChangeOf(other, staging.stageOf.get(node)) <= Date.parse(current.at);
+  return (target, other) => {
+    const current = markerOf(id, target.node, context)?.proved;
+    if (!current || !getsPreviousVersion(id, target, context)) return false;
+    return lastChangeOf(other, staging.stageOf.get(target.node)) <= Date.parse(current.at);
   };
 }

@@ -27,6 +27,7 @@ import { listAwaitedUnits } from "./awaited-units.ts";
 import type { BlockersByNode } from "./blocked-units.ts";
 import { dueTargets, excludedTarget } from "./due-targets.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
+import { withFreezeAdvice } from "./freeze-advice.ts";
 import { supersededRollouts } from "./outdated-rollouts.ts";
 import type { PlanContext, TargetStates } from "./plan-context.ts";
 import { isHeldDown, isNamedByOperator, isVisited, markerOf } from "./plan-context.ts";
@@ -49,7 +50,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     isUnitNamed: isNamedByOperator(unit, context),
   };
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
-  const hold = holds.find(work);
+  const hold = withFreezeAdvice(holds.find(work), unit, context);
   const rollback = holds.rollbacks.get(unit.id);
   const { open, held, drained, ...targets } = readStatus(unit, { rollout, hold }, missing, context);
   const { cells, proofs } = targets;

@@ -1,6 +1,6 @@
 import type { BoardDocument } from "../../../src/model/document/board.ts";
 import { lastCompletedBefore } from "../../../src/plan/rollout/last-completed.ts";
-import { unfreeze } from "./freezes.ts";
+import { freeze, unfreeze } from "./freezes.ts";
 import { rollBack } from "./rollbacks.ts";
 import { SECRET, unitOf } from "./world/declared.ts";
 import { nameOf } from "./world/kind.ts";
@@ -62,6 +62,7 @@ export async function follow(world: World, command: string): Promise<void> {
     world.secret = { ...world.secret, isGiven: true };
   const [verb = "", ...words] = command.replace(" to release it again", "").split(" ").slice(1);
   const [first = "", unit = "", ...nodes] = words;
+  if (verb === "check") return;
   if (command === "rollcall revert COMMIT") return void revertRole(world, "a");
   const role = nameOf(verb === "revert" ? first : unit);
   if (verb === "reconcile") await world.reconcile();
@@ -69,13 +70,17 @@ export async function follow(world: World, command: string): Promise<void> {
   else if (verb === "apply") await world.apply(words);
   else if (verb === "audit") await world.audit();
   else if (verb === "unfreeze") await unfreeze(world);
-  else if (verb === "check") return;
-  else if (verb === "rollback") await rollBack(world);
+  else if (verb === "freeze") await freeze(world, words.slice(words.indexOf("--except") + 1));
+  else if (verb === "rollback") await rollBack(world, null, rollbackOrder(words));
   else if (verb === "revert") mergeRevert(world, role);
   else if (verb === "node" && first === "up") editNode(world, unit, { down: null });
   else if (verb === "node" && first === "down") editNode(world, unit, { down: new Date(world.nowMs).toISOString() });
   else if (verb === "rollout" && isSignal(first)) await world.signal(first, role, nodes);
   else throw new Error(`nobody knows how to play: ${command}`);
+}
+
+function rollbackOrder([unit, flag, stage]: readonly string[]) {
+  return { units: [unit], stage: flag === "--stage" ? stage : null };
 }
 
 function isSignal(word: string): word is "retry" | "resume" | "start" | "promote" {

@@ -119,7 +119,10 @@ it("a freeze that is set during a wave lets the node in progress finish, and sta
   world.meanwhile.set("n2", () => freeze(world));
   expect((await world.reconcile()).exitCode).toBe(1);
   expect([...world.told.changed]).toEqual(["n1", "n2"]);
-  expect(world.board.units[0]).toMatchObject({ applied: ["n1", "n2"], next: { hint: "rollcall unfreeze" } });
+  expect(world.board.units[0]).toMatchObject({
+    applied: ["n1", "n2"],
+    next: { hint: 'rollcall unfreeze, or rollcall freeze --reason "…" --except role:a' },
+  });
   await unfreeze(world);
   expect((await world.reconcile()).exitCode).toBe(0);
 });

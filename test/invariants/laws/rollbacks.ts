@@ -9,11 +9,11 @@ const ORDER = { units: ["role:a"], reason: "wrong", stage: null, without: [], al
 const lastRequest = (world: World) => rollbacksByUnit(world.observedState).get("role:a")?.[0];
 
 /** Rolls back the role a, and returns whether that was recorded. */
-export async function rollBack(world: World, death = null): Promise<boolean> {
+export async function rollBack(world: World, death = null, order = {}): Promise<boolean> {
   const { text } = world.declared.roles.a ?? {};
   const isReleased = [...world.nodes.keys()].some((node) => world.text(node, "a") === text);
   const before = lastRequest(world);
-  const options = { ...ORDER, actor: "o", holder: "o" };
+  const options = { ...ORDER, ...order, actor: "o", holder: "o" };
   const earlier = world.rolledBack;
   world.rolledBack = earlier ?? "an earlier version";
   await world.ask((ports) => runRollbackCommand({ ...ports, interrupted: () => false }, options), death);

@@ -109,6 +109,29 @@ describe("while a change of an earlier role waits", () => {
     expect(limits(team)).toEqual([expected, expected]);
   });
 
+  const WORKER = `  - { type: file, id: unit, path: /etc/systemd/system/worker.service, content: "[Service]\\nExecStart=/bin/w\\n" }
+  - { type: systemd_unit, name: worker.service, state: started }
+`;
+  const STACK = "  - { type: compose, name: shop, source: shop, path: /opt/shop }\n";
+  const COMPOSE = {
+    "host-roles/cart/files/shop/compose.yaml": "services:\n  app: { image: app:1, restart: always }\n",
+  };
+
+  it.each([
+    ["file", cart("2", ADDED)],
+    ["service", cart("2", WORKER)],
+    ["stack", all(cart("2", STACK), COMPOSE)],
+  ])("a revert that removes an added %s passes", async (_, edits) => {
+    const { team, bad } = await badRelease(edits);
+    await team.land(role("api", { limit: "5" }));
+    const { branch } = await team.command(bad, "/rollcall revert");
+    const revert = await team.openBranch(team.git.branches.get(branch));
+    team.merge(revert);
+    await team.reconcile();
+    await team.command(revert, '/rollcall promote --reason "outage"');
+    expect(limits(team)).toEqual(["111", "111"]);
+  });
+
   it("a new node gets the deployed version only after it", async () => {
     const { team } = await badRelease();
     await team.land(cart("3"));

@@ -161,7 +161,8 @@ describe("a frozen fleet", () => {
     expect([frozen.counts.nodes, frozen.units]).toEqual([3, before.units]);
     expect(fingerprintPlan(frozen, [])).toBe(fingerprintPlan(before, []));
     expect(plan.next).toEqual(["rollcall unfreeze"]);
-    expect(await desk.reconcile()).toMatchObject({ exit: 1, next: ["rollcall unfreeze"] });
+    const exception = 'rollcall freeze --reason "…" --until 2027-01-04T08:00:00Z --except role:web';
+    expect(await desk.reconcile()).toMatchObject({ exit: 1, next: [`rollcall unfreeze, or ${exception}`] });
     expect(sites(desk)).toEqual(["one", "one", "one"]);
     desk.nowMs = Date.parse(UNTIL);
     expect((await desk.reconcile()).exit).toBe(0);

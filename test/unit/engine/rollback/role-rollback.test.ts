@@ -297,6 +297,25 @@ describe("a rollback", () => {
     expect(await fleet.desk.reconcile()).toMatchObject({ exit: 0 });
   });
 
+  it.each([
+    ["before the revert has reached a stage", false, "rollcall rollback role:web"],
+    ["after the revert has reached staging", true, "rollcall rollback role:web --stage production"],
+  ])("is the board's first advice in a freeze that began %s", async (_, isStaged, command) => {
+    const fleet = await released();
+    if (isStaged) await fleet.stage(fleet.role(site("good")));
+    await fleet.desk.freeze("holidays");
+    if (isStaged) await fleet.desk.signal("promote", WEB);
+    else await fleet.stage(fleet.role(site("good")));
+    const [first, ...others] = (await fleet.desk.board()).document.units[0].next.hint.split(", or ");
+    expect([first, others]).toEqual([
+      `${command} --reason "…"`,
+      ["rollcall unfreeze", 'rollcall freeze --reason "…" --except role:web'],
+    ]);
+    await rollBack(fleet, isStaged ? PRODUCTION : {});
+    expect(sites(fleet)).toBe("good good good");
+    expect((await fleet.desk.board()).document.units[0].next.hint).toBe("");
+  });
+
   it("tells the webhook who asked, and why", async () => {
     const notify = { url: { secret_ref: "env:PW" }, on: ["rollback_initiated", "rollback_completed"] };
     const fleet = await released(undefined, {}, new Staged({ notify }));

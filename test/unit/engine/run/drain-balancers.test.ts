@@ -162,7 +162,9 @@ describe("after drain.in has failed", () => {
     const site = await stuck();
     await site.desk.freeze("incident");
     await site.change({ drain: DRAIN });
-    expect((await site.desk.board()).next).toEqual(["rollcall unfreeze"]);
+    expect((await site.desk.board()).next).toEqual([
+      'rollcall unfreeze, or rollcall freeze --reason "…" --except role:web',
+    ]);
     await site.desk.unfreeze();
     expect([(await site.desk.reconcile()).exit, site.out.size]).toEqual([0, 0]);
   });
