@@ -10,6 +10,8 @@ export interface FileContent {
   /** The size in bytes. */
   readonly size: number;
   readonly bytes: () => Uint8Array;
+  /** Whether git stores it as executable. It is known only for the files that roles ship, and is in no digest. */
+  readonly isExecutable?: boolean | undefined;
   /** Reads a byte range without loading the rest. Available only for content that is backed by a file. */
   readonly range?: (offset: number, length: number) => Uint8Array;
 }
@@ -21,6 +23,14 @@ const CHUNK = 64 * 1024;
 
 export function isFileContent(value: unknown): value is FileContent {
   return typeof value === "object" && value !== null && "bytes" in value && typeof value.bytes === "function";
+}
+
+/** Returns the same content, with or without git's executable bit. */
+export function withExecutableBit(content: FileContent, isExecutable: boolean): FileContent {
+  if ((content.isExecutable ?? false) === isExecutable) return content;
+  const { sha256, size } = content;
+  const range = content.range?.bind(content);
+  return { sha256, size, bytes: () => content.bytes(), ...(range && { range }), isExecutable };
 }
 
 /** Returns up to `length` bytes from the start of the content. */

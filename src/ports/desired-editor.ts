@@ -38,4 +38,6 @@ export interface FileWrite {
   readonly path: string;
   /** The new content as text or bytes, or null to delete the file. */
   readonly text: string | Uint8Array | null;
+  /** By default an existing file keeps its mode, and a new one is not executable. */
+  readonly isExecutable?: boolean | undefined;
 }

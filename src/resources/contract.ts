@@ -173,6 +173,12 @@ export interface ReviewableScript {
   readonly as: string;
 }
 
+export interface FormerPart {
+  readonly path: string;
+  /** Whether it was changed on the node, in which case it stays. */
+  readonly isEdited: boolean;
+}
+
 /** One step of a resource's change, with its own result and its own rollback. */
 export interface Action {
   /** The action's name, unique within its resource. It is shown if the resource has several actions. */
@@ -283,6 +289,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
     parts: readonly DeclaredResource[],
     filesDirectory: string,
   ): readonly DeclaredResource[];
+  /** Returns the files that were parts of this composite in an earlier version, and are still on the node. */
+  formerParts?(resource: DeclaredResource<R>, facts: NodeFacts): readonly FormerPart[];
   /** Returns whether the resource fills its directory with files that the repository does not list. */
   fillsPath?(spec: R): boolean;
   /**

@@ -111,7 +111,7 @@ async function removeEmptyDirectories(root: string, directory: string): Promise<
 }
 
 /** The calls are synchronous, because the thread pool would double the time of an edit of many small files. */
-function stage(root: string, { path, text }: FileWrite): Staged {
+function stage(root: string, { path, text, isExecutable }: FileWrite): Staged {
   const named = join(root, path);
   mkdirSync(dirname(named), { recursive: true });
   const existing = existingFile(named);
@@ -121,8 +121,14 @@ function stage(root: string, { path, text }: FileWrite): Staged {
   if (text === null) return { target: named, fresh: null, old: existing?.target === named ? old : null };
   const fresh = stagingPathFor(target);
   const bytes = typeof text === "string" ? new TextEncoder().encode(text) : text;
-  writeSynced(fresh, bytes, existing?.mode ?? 0o644);
+  writeSynced(fresh, bytes, withExecutableBits(existing?.mode ?? 0o644, isExecutable));
   return { target, fresh, old };
+}
+
+/** As in a checkout, an executable file can be run by all who can read it. */
+function withExecutableBits(mode: number, isExecutable: boolean | undefined): number {
+  if (isExecutable === undefined) return mode;
+  return isExecutable ? mode | ((mode & 0o444) >> 2) : mode & ~0o111;
 }
 
 /**

@@ -8,6 +8,7 @@ import { gitDirectoryOf } from "../git/git-directory.ts";
 import { runGitOrThrow, tryGit } from "../git/git-process.ts";
 import { isStagingFile } from "./atomic-write.ts";
 import { type DesiredEntry, resolveEntries } from "./desired-entries.ts";
+import { executableInGit } from "./executable-files.ts";
 import { LazyFile } from "./lazy-file.ts";
 import { lineEndConversion } from "./line-endings.ts";
 
@@ -28,6 +29,7 @@ export async function workingTreeFiles(root: string): Promise<WorkingTree> {
   }
   const { files, refused, storedAs } = resolveEntries(entries);
   const isConverted = lineEndConversion(root);
+  const isExecutable = executableInGit(root);
   const contents = new Map<string, LazyFile>();
   return {
     origin: root,
@@ -39,7 +41,11 @@ export async function workingTreeFiles(root: string): Promise<WorkingTree> {
       if (file === undefined) return undefined;
       const known = contents.get(file);
       if (known !== undefined) return known;
-      const content = new LazyFile(`${root}/${file}`, () => isConverted(file));
+      const content = new LazyFile(
+        `${root}/${file}`,
+        () => isConverted(file),
+        () => isExecutable(file),
+      );
       contents.set(file, content);
       return content;
     },

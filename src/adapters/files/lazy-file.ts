@@ -17,13 +17,19 @@ export class LazyFile implements FileContent {
   #size: number | undefined;
 
   readonly #isConverted: () => boolean;
+  readonly #isExecutable: () => boolean;
 
   /**
    * `isConverted` returns true if git would store the file with LF. It is called only for a file that contains CRLF.
    */
-  constructor(path: string, isConverted: () => boolean = () => false) {
+  constructor(path: string, isConverted: () => boolean = () => false, isExecutable: () => boolean = () => false) {
     this.path = path;
     this.#isConverted = isConverted;
+    this.#isExecutable = isExecutable;
+  }
+
+  get isExecutable(): boolean {
+    return this.#isExecutable();
   }
 
   /** True if the content is cached in memory, so that later changes on disk do not affect it. */

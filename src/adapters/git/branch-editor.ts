@@ -29,9 +29,11 @@ export function branchEditor(
   }
 
   async function committed(parent: string, writes: readonly FileWrite[], message: string): Promise<string> {
-    const fromRoot = withStoredPaths(writes, await filesAt(parent)).map(({ path, text }) => ({
+    const files = await filesAt(parent);
+    const fromRoot = withStoredPaths(writes, files).map(({ path, text, isExecutable }) => ({
       path: repositoryPrefixOf(directory) + path,
       text,
+      isExecutable: isExecutable ?? files.read(path)?.isExecutable,
     }));
     const commit = {
       message,
@@ -40,6 +42,7 @@ export function branchEditor(
       parent,
       tree: "parent" as const,
       writes: new Map(fromRoot.map(({ path, text }) => [path, text])),
+      executables: new Set(fromRoot.flatMap(({ path, isExecutable }) => (isExecutable ? path : []))),
     };
     const built = await buildCommits(directory, [commit]);
     if (built.kind === "failed") throw new ExpectedError(built.message, built);

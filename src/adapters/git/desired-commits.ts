@@ -1,5 +1,6 @@
-import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
-import type { FileContent } from "../../model/file-content.ts";
+import { cached } from "../../kit/cached.ts";
+import { DESIRED_DIRECTORIES, isShippedByRole } from "../../model/desired-directories.ts";
+import { type FileContent, withExecutableBit } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type DesiredEntry, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";
 import type { WorkingTree } from "../files/desired-files.ts";
@@ -8,6 +9,8 @@ import { contentBlobId, listTree, readBlobs } from "./git-objects.ts";
 /** The desired-state files of a commit. `ids` maps each path to its blob ID, with symlinks resolved. */
 type Listed = Pick<ResolvedEntries, "refused" | "storedAs"> & {
   readonly ids: ReadonlyMap<string, string>;
+  /** The executable files that roles ship. */
+  readonly executables: ReadonlySet<string>;
 };
 
 /**
@@ -18,13 +21,15 @@ export class DesiredCommits {
   readonly #root: string;
   readonly #listed = new Map<string, Promise<Listed>>();
   readonly #contents = new Map<string, FileContent>();
+  /** The same contents with the other mode. */
+  readonly #otherModes = new Map<string, FileContent>();
 
   constructor(root: string) {
     this.#root = root;
   }
 
   async at(commit: string, origin: string, tree: WorkingTree | undefined): Promise<DesiredFiles> {
-    const { ids, refused, storedAs } = await this.list(commit);
+    const { ids, executables, refused, storedAs } = await this.list(commit);
     const missing = new Set<string>();
     for (const [path, id] of ids) {
       if (this.#contents.has(id)) continue;
@@ -39,8 +44,15 @@ export class DesiredCommits {
       paths: [...ids.keys()],
       refused,
       storedAs,
-      read: (path) => this.#contents.get(ids.get(path) ?? ""),
+      read: (path) => this.#read(ids.get(path) ?? "", isShippedByRole(path) ? executables.has(path) : null),
     };
+  }
+
+  #read(id: string, isExecutable: boolean | null): FileContent | undefined {
+    const content = this.#contents.get(id);
+    if (content === undefined || isExecutable === null || isExecutable === (content.isExecutable ?? false))
+      return content;
+    return cached(this.#otherModes, id, () => withExecutableBit(content, isExecutable));
   }
 
   /**
@@ -48,10 +60,11 @@ export class DesiredCommits {
    * because it hides files marked assume-unchanged and every unreviewed change must be reported.
    */
   async differing(commit: string, tree: DesiredFiles): Promise<() => readonly string[]> {
-    const { ids } = await this.list(commit);
+    const { ids, executables } = await this.list(commit);
     const isSame = (path: string) => {
       const [id, content] = [ids.get(path), tree.read(path)];
-      return id !== undefined && content !== undefined && contentBlobId(content, id) === id;
+      if (id === undefined || content === undefined) return false;
+      return contentBlobId(content, id) === id && executables.has(path) === (content.isExecutable ?? false);
     };
     return once(() => [...new Set([...ids.keys(), ...tree.paths])].filter((path) => !isSame(path)).sort());
   }
@@ -76,9 +89,13 @@ async function list(root: string, commit: string): Promise<Listed> {
   });
   const { files, refused, storedAs } = resolveEntries(new Map(kinds));
   const ids = new Map(entries.map(({ path, id }) => [path, id]));
+  const executable = new Set(
+    entries.flatMap(({ path, mode }) => (mode === "100755" && isShippedByRole(path) ? path : [])),
+  );
   return {
     refused,
     storedAs,
+    executables: new Set([...files].flatMap(([path, target]) => (executable.has(target) ? path : []))),
     ids: new Map([...files].map(([path, target]) => [path, ids.get(target) ?? ""])),
   };
 }

@@ -12,6 +12,8 @@ export interface NewCommit {
   /** The tree to start from: a tree ID, the parent's tree, or an empty tree. */
   readonly tree: string | "parent" | "empty";
   readonly writes: ReadonlyMap<string, string | Uint8Array | null>;
+  /** The paths among the writes that are executable. */
+  readonly executables?: ReadonlySet<string>;
 }
 
 /** rollcall commits under its own name, so `user.name` need not be set. The events record the actual user. */
@@ -35,7 +37,7 @@ export async function buildCommits(directory: string, commits: readonly NewCommi
 }
 
 function commitCommands(commit: NewCommit, mark: number): (string | Uint8Array)[] {
-  const { message, at, email = NO_ACCOUNT, parent, tree, writes } = commit;
+  const { message, at, email = NO_ACCOUNT, parent, tree, writes, executables } = commit;
   const name = `refs/rollcall/building/${mark}`;
   const seconds = Math.floor(at.getTime() / 1000);
   // Deletions come first, because a write may replace a directory with a file.
@@ -47,7 +49,9 @@ function commitCommands(commit: NewCommit, mark: number): (string | Uint8Array)[
     tree === "parent" ? "" : tree === "empty" ? "deleteall\n" : `M 040000 ${tree} \n`,
     ...removals,
     ...[...writes].flatMap(([path, text]) =>
-      text === null ? [] : [`M 100644 inline ${checkedPath(path)}\n`, ...data(text)],
+      text === null
+        ? []
+        : [`M ${executables?.has(path) ? 100755 : 100644} inline ${checkedPath(path)}\n`, ...data(text)],
     ),
     // fast-import requires a ref name. Resetting it prevents the ref from being created.
     `\nget-mark :${mark}\nreset ${name}\n\n`,

@@ -19,6 +19,8 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "invalid-change": "Changes are written key=value, list+=item or list-=item.",
   "jump-too-long": "The node is reached through too many jump hosts.",
   "kernel-path": "The path is on a virtual file system, where nothing persists.",
+  "database-unlisted":
+    "A stack's `holds_data` leaves out a service that looks like a database. A rollback may then give it an older image, and it may start without its storage.",
   "mount-missing":
     "A stack mounts a path in its directory that nothing provides. The engine would create an empty directory.",
   "missing-checksum": "A download needs its SHA-256, so that it cannot be tampered with.",

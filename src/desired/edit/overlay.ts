@@ -1,6 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import { sha256Hex } from "../../kit/digest.ts";
-import type { FileContent } from "../../model/file-content.ts";
+import { type FileContent, withExecutableBit } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -10,7 +10,7 @@ const contents = new WeakMap<FileWrite, FileContent | undefined>();
 
 /** Returns a view of the files as they would be after the writes. */
 export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {
-  const written = new Map(writes.map((write) => [write.path, cached(contents, write, () => contentOf(write.text))]));
+  const written = new Map(writes.map((write) => [write.path, cached(contents, write, () => contentOf(write))]));
   const paths = new Set([...files.paths, ...written.keys()]);
   for (const { path, text } of writes) if (text === null) paths.delete(path);
   return {
@@ -23,8 +23,13 @@ export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[])
   };
 }
 
-function contentOf(text: FileWrite["text"]): FileContent | undefined {
+/** Returns the part of a write that restores a file's executable bit. */
+export function executableBitOf(content: FileContent | undefined): Pick<FileWrite, "isExecutable"> {
+  return content?.isExecutable ? { isExecutable: true } : {};
+}
+
+function contentOf({ text, isExecutable = false }: FileWrite): FileContent | undefined {
   if (text === null) return undefined;
-  if (typeof text === "string") return textContent(text);
-  return { sha256: sha256Hex(text), size: text.length, bytes: () => text };
+  if (typeof text === "string") return withExecutableBit(textContent(text), isExecutable);
+  return withExecutableBit({ sha256: sha256Hex(text), size: text.length, bytes: () => text }, isExecutable);
 }

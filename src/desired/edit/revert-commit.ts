@@ -6,6 +6,7 @@ import type { MergeTexts } from "../../ports/history.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { FLEET_FILE, fileKind } from "../layout.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
+import { executableBitOf } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
 
 /** The changes needed to revert one commit on top of the current files. */
@@ -38,7 +39,7 @@ export function planCommitRevert(before: DesiredFiles, after: DesiredFiles, now:
     const why = whyNotRevertible(path, old);
     if (why !== null) conflicts.push({ path, why });
     else if (same(ours, old)) continue;
-    else if (same(ours, base)) writes.push({ path, text: old });
+    else if (same(ours, base)) writes.push({ path, text: old, ...executableBitOf(before.read(path)) });
     else if (old === null || base === null || ours === null) conflicts.push({ path, why: goneWhy(ours) });
     else merges.push({ path, base, ours, theirs: old });
   }

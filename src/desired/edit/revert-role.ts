@@ -5,12 +5,12 @@ import { changedPaths } from "../generation-fence.ts";
 import { fileKind, roleManifestPath } from "../layout.ts";
 import { withRestoredRecords } from "../vendor/vendor-edits.ts";
 import { changedNodeText } from "./edit-node.ts";
-import { overlayWrites } from "./overlay.ts";
+import { executableBitOf, overlayWrites } from "./overlay.ts";
 
 /** Returns the writes that restore a role's manifest and files to their content in `then`. */
 export function restoredRole(name: string, then: DesiredFiles, now: DesiredFiles): readonly FileWrite[] {
   const changed = changedPaths(then, now).filter((path) => isOf(path, name));
-  return changed.map((path) => ({ path, text: then.read(path)?.bytes() ?? null }));
+  return changed.map((path) => ({ path, text: then.read(path)?.bytes() ?? null, ...executableBitOf(then.read(path)) }));
 }
 
 /** Returns the writes that delete a role and remove it from every node that lists it. */

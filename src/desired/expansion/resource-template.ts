@@ -1,5 +1,6 @@
 import { cached, ObjectIdRegistry } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { withExecutableBit } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
@@ -220,7 +221,11 @@ export class ResourceTemplate {
         (this.#isTemplate || isMarked) && content === null ? this.#renderedFile(resource.declared, scope, item) : null;
       return cached(this.#rendered, this.#identities.keyOf([resource, text]), () => {
         const spec = isMarked ? { ...resource.declared.spec, template: false } : resource.declared.spec;
-        const declared = text === null ? resource.declared : { ...resource.declared, spec, content: textContent(text) };
+        const isExecutable = isMarked && resource.declared.content?.isExecutable === true;
+        const declared =
+          text === null
+            ? resource.declared
+            : { ...resource.declared, spec, content: withExecutableBit(textContent(text), isExecutable) };
         const packed = declared.files && declared.content ? new TextDecoder().decode(declared.content.bytes()) : "";
         return { ...resource, declared: withSecretMarks(declared, text ?? packed, (fields.mode ?? null) !== null) };
       });

@@ -74,6 +74,7 @@ function widenQueries(own: NodeQueries, more: NodeQueries): NodeQueries | null {
       checks: more.checks.filter(({ key, isSlow }) => !isSlow && !checks.has(key)),
       secretTexts: more.secretTexts?.filter(({ path }) => !texts.has(path)) ?? [],
       stackFiles: {},
+      stackLists: {},
       payloads: [],
     },
   ]);

@@ -6,6 +6,7 @@ import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/nod
 import { withOnRelease } from "../../model/node/owned-resource.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { changesFromReleases, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
+import { withFormerParts } from "../../plan/drift/former-parts.ts";
 import { compareReleasedResources, type ReleasedResourceComparison } from "../../plan/drift/release-drift.ts";
 import {
   classifyOwnedResources,
@@ -119,8 +120,14 @@ export function roleAndReleasedResourceQueries(work: NodeWork, facts: NodeFacts)
   return released.length === 0 ? work.queries : mergeQueries([work.queries, releasedResourceQueries(released)]);
 }
 
-function releasedOn({ everyRole }: NodeWork, facts: NodeFacts): OwnedClassification["released"] {
-  return classifyOwnedResources(withAdditionsRemoved(facts.owned, everyRole, facts).resources, everyRole).released;
+function releasedOn(work: NodeWork, facts: NodeFacts): OwnedClassification["released"] {
+  return classify(work, withAdditionsRemoved(facts.owned, work.everyRole, facts), facts).released;
+}
+
+function classify(work: NodeWork, owned: NodeFacts["owned"], facts: NodeFacts): OwnedClassification {
+  const applied = appliedRoles(work);
+  const changing = work.roles.filter(({ name }) => applied?.has(name) !== true);
+  return withFormerParts(classifyOwnedResources(owned.resources, work.everyRole), changing, work.everyRole, facts);
 }
 
 /** Compares a node's facts with its roles. See {@link dependentRestarts} for `watched`. */
@@ -138,7 +145,7 @@ export function compareWithFacts(
   );
   const owned = withAdditionsRemoved(resolved, work.roles, answered);
   const facts = withShowableOutput(work, owned === answered.owned ? answered : { ...answered, owned });
-  const reading = classifyOwnedResources(facts.owned.resources, everyRole);
+  const reading = classify(work, facts.owned, facts);
   const scope = { host: node.name, roles: everyRole, manifests, only };
   const release = compareReleasedResources(reading.released, scope, facts, finishedAt);
   const compared = { host: node.name, facts, at: finishedAt, everyRole, appliedRoles: appliedRoles(work) };

@@ -29,6 +29,8 @@ export interface NodeQueries {
   readonly stackFiles?: Readonly<Record<string, readonly string[]>>;
   /** The volumes and paths in which the services of stacks hold data, by the stack's name. */
   readonly stackStorage?: Readonly<Record<string, readonly string[]>>;
+  /** The digest of the paths that each stack ships. */
+  readonly stackLists?: Readonly<Record<string, string>>;
   /** The entries of `texts` that contain secrets, at most one for each path. */
   readonly secretTexts?: readonly SecretTextQuery[];
 }
@@ -130,6 +132,7 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
       : {
           stacks,
           stackFiles: Object.assign({}, ...parts.map((part) => part.stackFiles)),
+          stackLists: Object.assign({}, ...parts.map((part) => part.stackLists)),
           stackStorage: Object.assign({}, ...parts.map((part) => part.stackStorage)),
         }),
     packages: [...new Set(parts.flatMap((part) => part.packages))],

@@ -4,11 +4,13 @@ import { groupBy } from "../../kit/group-by.ts";
 export interface PlannedContainer {
   readonly service: string;
   /** `run` is for a job, and `adopt` for containers that rollcall did not create. */
-  readonly action: "create" | "recreate" | "adopt" | "run" | "restart" | "start" | "remove";
+  readonly action: "create" | "recreate" | "adopt" | "scale" | "run" | "restart" | "start" | "remove";
   readonly reason: string;
   /** The image before and after. They are equal if only a pull may bring a new one. */
   readonly from?: string;
   readonly to?: string;
+  /** For `scale`, the number of containers before and after. */
+  readonly replicas?: readonly [from: number, to: number];
 }
 
 interface Change {
@@ -31,12 +33,19 @@ export function untouchedServices({ params: { untouched } }: Pick<Change, "param
   return Array.isArray(untouched) ? untouched.map(String) : [];
 }
 
-export const ADOPTION_NOTE = "a project of this name that already runs is taken over, without a rollback";
+/** Returns the warning about a new image whose automatic rollback may harm data, or null. */
+export function dataWarning({ params: { data_warning } }: Pick<Change, "params">): string | null {
+  return typeof data_warning === "string" ? data_warning : null;
+}
+
+export const ADOPTION_NOTE =
+  "a project of this name that already runs is taken over, and keeps its unchanged containers, modes and owners";
 
 const PAST_TENSE: Readonly<Record<PlannedContainer["action"], string>> = {
   create: "created",
   recreate: "recreated",
   adopt: "taken over",
+  scale: "scaled",
   run: "runs",
   restart: "restarted",
   start: "started",
@@ -44,7 +53,8 @@ const PAST_TENSE: Readonly<Record<PlannedContainer["action"], string>> = {
 };
 
 /** Says what happens to a container without naming it, as in `1.4 → 1.5` or `restarted`. */
-function describeContainerChange({ action, from, to }: PlannedContainer): string {
+function describeContainerChange({ action, from, to, replicas }: PlannedContainer): string {
+  if (replicas !== undefined) return `${PAST_TENSE[action]} from ${replicas[0]} to ${replicas[1]}`;
   if (to === undefined) return PAST_TENSE[action];
   if (from === undefined) return `${PAST_TENSE[action]} from ${to}`;
   if (from === to) return `${PAST_TENSE[action]} with the newest ${to}`;
@@ -77,5 +87,6 @@ export function describeContainers(change: Change): string {
     ...(untouched.length === 0 ? [] : [`${untouched.join(", ")} untouched`]),
     ...(change.verb === "install" ? [ADOPTION_NOTE] : []),
     ...(change.verb === "remove" ? ["its volumes stay"] : []),
+    ...[dataWarning(change) ?? []].flat(),
   ].join("; ");
 }

@@ -28,6 +28,12 @@ export interface StackHashes {
   readonly sources: readonly string[];
 }
 
+/** The input of the operation that records which files a stack ships. */
+export interface StackFileList {
+  readonly stack: string;
+  readonly paths: readonly string[];
+}
+
 /** A volume or network of a stack. An engine cannot change their settings once they exist. */
 export interface EngineObject {
   readonly kind: "volume" | "network";
@@ -59,14 +65,16 @@ export interface StackChange {
   readonly removals: readonly { readonly service: string; readonly containers: readonly string[] }[];
   /** Why the change cannot be rolled back, or null if it can. */
   readonly irreversible: string | null;
-  /** The stack as it was before the change, or null if this is its first install. */
+  /** The stack or project as it was before the change, or null if this is its first install. */
   readonly previous: StackPlace | null;
   readonly before: readonly ServiceBefore[];
 }
 
 export interface ServiceChange extends ServiceGrants {
-  /** `adopt` lets Compose decide whether the containers have to be created again. */
+  /** `adopt` lets Compose decide which containers have to be created. A job that is adopted does not run. */
   readonly action: "create" | "adopt" | "restart" | "start";
+  /** In a takeover, the image that it runs under the declared name. Its tag is pointed at that. */
+  readonly foundImageId?: string | undefined;
   readonly isJob: boolean;
   /** Whether it holds data and has never run, so that it must not be stopped while it prepares an empty volume. */
   readonly initializes: boolean;
@@ -98,6 +106,10 @@ export interface ServiceBefore {
   /** The invocation of one of its containers, or null if it had none. */
   readonly invocation: string | null;
   readonly wasRunning: boolean;
+  /** The number of its containers, if only that changes. */
+  readonly formerReplicas?: number;
+  /** In a takeover, the image that it ran, of which there is no record. */
+  readonly found?: { readonly image: string; readonly imageId: string } | undefined;
 }
 
 export interface StackRollback {
@@ -105,6 +117,7 @@ export interface StackRollback {
   readonly services: readonly ServiceBefore[];
   /** Whether the change may have given the name of one container to another. */
   readonly movesNames: boolean;
+  readonly wasAdopted: boolean;
 }
 
 export interface StackRestart {

@@ -1,3 +1,4 @@
+import { sha256Hex } from "../../kit/digest.ts";
 import { STATE_DIRECTORY } from "./state-directory.ts";
 
 /** The Compose projects of a node. It lists all of them, because a renamed stack must find its former containers. */
@@ -9,6 +10,27 @@ export interface StackFacts {
   readonly records: ReadonlyMap<string, StackRecord>;
   /** The volumes and paths of deployed services that hold data. A simulated node does not know them. */
   readonly storage?: ReadonlyMap<string, StorageFact>;
+  /** What the projects that rollcall has not recorded were created from, by name. */
+  readonly origins?: ReadonlyMap<string, ProjectOrigin>;
+  /** The files that recorded stacks have shipped, by name. */
+  readonly shipped?: ReadonlyMap<string, ShippedList>;
+}
+
+export interface ProjectOrigin {
+  /** The image of each service, as its Compose file named it. */
+  readonly images: ReadonlyMap<string, string>;
+  /** Its Compose files, or null if its containers cannot be created again from what is on the node. */
+  readonly files: readonly string[] | null;
+}
+
+export interface ShippedList {
+  /** The digest of the listed paths, or null if version 0.4.0 deployed the stack, which kept no list. */
+  readonly digest: string | null;
+  /**
+   * Whether each listed file that exists has been edited on the node. It is empty if the list is up to date. Without a
+   * list, it has all files that rollcall has written in the stack's directory.
+   */
+  readonly edited: ReadonlyMap<string, boolean>;
 }
 
 export interface StorageFact {
@@ -96,6 +118,14 @@ export const START_GRACE_SECONDS = 30;
 
 export function stackRecordPath(stack: string): string {
   return `${STATE_DIRECTORY}/stack-${stack}`;
+}
+
+export function shippedListPath(stack: string): string {
+  return `${stackRecordPath(stack)}.shipped`;
+}
+
+export function shippedListDigest(paths: readonly string[]): string {
+  return sha256Hex(paths.map((path) => `${path}\n`).join(""));
 }
 
 /** Returns the lines that open a record. One line for each service follows them. */

@@ -14,6 +14,7 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { ownsFile } from "../../resources/paths/filled-directory.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import { serviceForConfigFile } from "../drift/lockout.ts";
+import { EDITED_PART, FORMER_PART } from "../drift/release-drift.ts";
 import { whyIrreversible } from "../drift/rollback.ts";
 import { scriptsWithCronFiles } from "../trust/cron-commands.ts";
 
@@ -240,6 +241,9 @@ function whyOf(
 }
 
 function releasedWhy({ verb, reasons }: ResourceFinding): string {
+  if (reasons.includes(EDITED_PART)) return "no longer in its stack's source; kept, because it was edited on the node";
+  if (verb !== "noop" && reasons.includes(FORMER_PART))
+    return "no longer in its stack's source; kept if edited on the node";
   if (verb !== "noop") return "no longer declared; its role has on_release: remove";
   if (reasons.includes("observed-only")) return "no longer declared; its role only observes";
   return reasons.length > 1 ? "no longer declared, but cannot be removed" : "no longer declared; kept";

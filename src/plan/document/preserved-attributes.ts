@@ -1,6 +1,6 @@
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import { preservedAttributes } from "../../resources/paths/preserved-attributes.ts";
+import { unmanagedAttributes } from "../../resources/paths/part-attributes.ts";
 import { forgetAttributes } from "../../simulation/assumptions.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 
@@ -12,7 +12,7 @@ type Units = readonly { readonly resources: readonly DeclaredResource[] }[];
  */
 export function forgetPreservedAttributes(node: MemoryNode, before: Units, after: Units): void {
   const preserving = before.flatMap(({ resources }) =>
-    resources.filter(({ spec }) => preservedAttributes(spec).length > 0),
+    resources.filter(({ spec }) => unmanagedAttributes(spec).length > 0),
   );
   if (preserving.length === 0) return;
   const wanted = new Map(after.flatMap(({ resources }) => resources.map((one) => [declaredPath(one), one.spec])));
@@ -20,7 +20,7 @@ export function forgetPreservedAttributes(node: MemoryNode, before: Units, after
     const path = declaredPath(resource) ?? "";
     const spec = wanted.get(path);
     if (spec === undefined) continue;
-    const managed = preservedAttributes(resource.spec).filter((key) => !preservedAttributes(spec).includes(key));
+    const managed = unmanagedAttributes(resource.spec).filter((key) => !unmanagedAttributes(spec).includes(key));
     forgetAttributes(node, path, managed);
   }
 }

@@ -3,6 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
 import type { DriftEntry } from "./drift.ts";
 
 /** A drift item that changes the content of a file, for which a diff may be shown. */
@@ -72,7 +73,11 @@ export function mayHoldSecrets(resource: DeclaredResource, path: string, facts: 
 }
 
 function canHoldSecrets({ marked, spec }: DeclaredResource): boolean {
-  return marked !== undefined || resourceType(spec.type).secretRefs !== undefined;
+  return (
+    marked !== undefined ||
+    partAttributesOf(spec)?.isPrivate === true ||
+    resourceType(spec.type).secretRefs !== undefined
+  );
 }
 
 function whyHidden(isConfidential: boolean, mode: string, resource: DeclaredResource): string | null {

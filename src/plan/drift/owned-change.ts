@@ -35,7 +35,7 @@ export function ownedChange(plan: OwnershipPlan): OwnedChange {
     [...plan.lastOf].map(([entry, step]) => [entry.release?.owned ?? keyOf(entry.resource), step] as const),
   );
   const leaving: After = reading.released
-    .filter(({ owned }) => !settled.has(owned))
+    .filter(({ owned, isUnlisted }) => !settled.has(owned) && !isUnlisted)
     .map(({ owned }) => ({ resource: owned, only: until(stepOf.get(owned)) }));
   const needed: After = reading.needed.map(({ owned }) => ({ resource: owned, only: null }));
   const after = [...leaving, ...needed, ...declaredEntries(plan, stepOf)];

@@ -35,6 +35,9 @@ export interface ReleasedResourceComparison {
   readonly settled: readonly OwnedResource[];
 }
 
+export const FORMER_PART = "left-source";
+export const EDITED_PART = "edited-on-node";
+
 const REMOVALS = new Set<DriftAction>(["remove", "stop", "disable"]);
 
 /**
@@ -65,10 +68,10 @@ export function compareReleasedResources(
     const changing = changingOf.get(owned.role) ?? new Set<string>();
     changingOf.set(owned.role, changing);
     const finding = gone === null ? left([], fated) : judge(gone, fated, scope, facts, changing);
-    if (isSettled(finding, gone, fated)) settled.push(owned);
+    if (isSettled(finding, gone, fated) && !entry.isUnlisted) settled.push(owned);
     if (gone !== null && fated === "remove" && finding?.verb !== "noop") removals.set(gone, owned);
     if (finding === null) continue;
-    entries.push(entryOf(entry, finding, scope, facts, at));
+    entries.push(entryOf(entry, withLeftSource(finding, entry), scope, facts, at));
     if (finding.verb !== "noop" && gone !== null) for (const asset of assetsOf(gone)) changing.add(asset);
   }
   const triggered = triggeredEntries(removals, scope, facts, at);
@@ -120,6 +123,11 @@ function judge(
   return login === undefined ? kept : { ...kept, params: { ...kept.params, login } };
 }
 
+function withLeftSource(finding: ResourceFinding, { leftSource }: OwnedEntry): ResourceFinding {
+  if (leftSource === undefined) return finding;
+  return { ...finding, reasons: [...finding.reasons, leftSource === "edited" ? EDITED_PART : FORMER_PART] };
+}
+
 function entryOf(
   { owned, gone, isPurged }: OwnedEntry,
   finding: ResourceFinding,
@@ -159,6 +167,7 @@ function keptAssets(released: readonly OwnedEntry[], scope: Scope): ReadonlySet<
 function fateOf(entry: OwnedEntry, scope: Scope, kept: ReadonlySet<string>): Fate {
   const own = fate(entry.owned, scope);
   if (entry.isPurged && own !== "observe") return "remove";
+  if (entry.leftSource === "edited" && own !== "observe") return "keep";
   return isKeptElsewhere(entry, scope, kept) ? "keep" : own;
 }
 

@@ -15,6 +15,10 @@ export interface OwnedEntry {
   readonly gone: DeclaredResource | null;
   /** Set if the resource's directory has `purge`, which removes it. */
   readonly isPurged?: true;
+  /** Set if it is a file that has left the source of a stack, and says what has happened to it on the node. */
+  readonly leftSource?: "unchanged" | "edited";
+  /** Set if the node does not list it, because rollcall has not created it. It must not be added there. */
+  readonly isUnlisted?: true;
 }
 
 /** A node's managed resources, classified against its current roles. */

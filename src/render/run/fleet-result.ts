@@ -139,9 +139,17 @@ function verb(item: DriftItem): string {
 }
 
 function reasons(item: DriftItem): string {
-  const { reason } = item.action_to_apply.params;
-  const all = reasonList(item).join(", ");
+  const { reason, removes } = item.action_to_apply.params;
+  const lost = Array.isArray(removes) ? [`removes ${removes.join(", ")}`] : [];
+  const all = [...reasonList(item).map((one) => withValues(one, item)), ...lost].join(", ");
   return typeof reason === "string" ? `${all}: ${reason}` : all;
+}
+
+/** Adds the old and the new value to a differing attribute, as in `mode 0755 → 0644`. */
+function withValues(reason: string, { observed, action_to_apply }: DriftItem): string {
+  const [from, to] = [observed?.[reason], action_to_apply.params[reason]];
+  const isAttribute = ["owner", "group", "mode"].includes(reason);
+  return isAttribute && typeof from === "string" && typeof to === "string" ? `${reason} ${from} → ${to}` : reason;
 }
 
 function summary(result: FleetResult, goodWord: string): string {

@@ -7,6 +7,8 @@ import { warningFinding } from "../not-in-force.ts";
 import { isDeclaredPresent } from "../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "./compose-spec.ts";
+import { describeDowngradeRisk } from "./data-services.ts";
+import { isListDue } from "./former-files.ts";
 import { describeMovedData } from "./moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "./needed-storage.ts";
 import { isCreating, planContainers, planRepairsInPlace } from "./service-changes.ts";
@@ -19,6 +21,7 @@ import {
   stackOnNode,
 } from "./stack-state.ts";
 import { dueRestarts } from "./stack-triggers.ts";
+import { refuseTakeover } from "./takeover.ts";
 
 /** The parameters of a finding that changes containers. */
 export interface StackParams {
@@ -63,7 +66,7 @@ export function compareStack(
     );
   const moved = describeMovedData(resource, stacks, isKept);
   if (moved !== null) return unsatisfiableFinding("data-would-move", moved);
-  return changeFinding(resource, stack, facts, context);
+  return refuseTakeover(spec, stack, facts) ?? changeFinding(resource, stack, facts, context);
 }
 
 /** Compares a stack whose secrets must stay as they are on the node. */
@@ -94,12 +97,8 @@ function changeFinding(
   const planned = planContainers(resource, stack, facts, new Set(restarts.keys()), reread);
   const awaitsFiles = replacesSources && hasFirstDigestOnly(spec, stack, planned);
   const isUnverified = awaitsFiles || (replacesSources && stack.record?.reread === null);
-  const downgraded = findDowngradedDatabase(spec, stack, planned);
-  if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
-  const lost = neededStorage(spec, planned, facts).filter(
-    (need) => isStorageLost(need, facts) && !mayProvideStorage(need, facts, context),
-  );
-  if (lost.length > 0) return unsatisfiableFinding("data-missing", describeLostStorage(lost, facts));
+  const refusal = refuseDataLoss(spec, planned, facts, context);
+  if (refusal !== null) return refusal;
   // A stopped engine lists no containers, and starts them again by itself.
   const containers = planned.map((one) =>
     facts.stacks?.engine !== "running" && one.reason === "container-missing"
@@ -107,7 +106,7 @@ function changeFinding(
       : one,
   );
   const isPending = facts.pending.has(stackServiceName(spec.name));
-  if (containers.length === 0 && !isPending && !isUnverified) return troubleFinding(spec, stack);
+  if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
   const runs = (name: string): boolean => stack.containers.some((one) => one.service === name && !isStopped(one));
   const reasons = containers.length === 0 ? [isPending ? "restart-due" : "unverified"] : containers.flatMap(reasonsOf);
   const because = [...new Set([...restarts.values()].flat())];
@@ -115,16 +114,49 @@ function changeFinding(
   return driftFinding(existsOnNode(stack) ? "start" : "install", [...new Set(reasons)], {
     service: spec.name,
     containers,
-    untouched: modelOf(spec).services.flatMap(({ name, isJob }) =>
-      isJob || containers.some((one) => one.service === name) ? [] : name,
-    ),
-    restart: containers.some(({ service, action }) => action !== "start" && runs(service)) || undefined,
+    untouched: untouchedBy(containers, spec),
+    restart: containers.some((one) => stopsContainers(one) && runs(one.service)) || undefined,
+    data_warning: resource.returning ? undefined : describeDowngradeRisk(spec, containers),
     because: because.length === 0 ? undefined : because,
     awaits_engine: mayChangeEngine(context) || undefined,
     needs_repair: (reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0) || undefined,
     awaits_files: awaitsFiles || undefined,
     secrets: absent.length === 0 ? undefined : absent,
   });
+}
+
+function refuseDataLoss(
+  spec: ComposeSpec,
+  planned: readonly PlannedContainer[],
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const downgraded = findDowngradedDatabase(spec, stackOnNode(spec.name, facts), planned);
+  if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
+  const lost = neededStorage(spec, planned, facts).filter(
+    (need) => isStorageLost(need, facts) && !mayProvideStorage(need, facts, context),
+  );
+  return lost.length === 0 ? null : unsatisfiableFinding("data-missing", describeLostStorage(lost, facts));
+}
+
+function unchangedFinding(
+  spec: ComposeSpec,
+  stack: StackOnNode,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  if (!isListDue(spec, facts, context)) return troubleFinding(spec, stack);
+  return driftFinding("start", ["file-list"], { service: spec.name, containers: [], untouched: untouchedBy([], spec) });
+}
+
+function untouchedBy(containers: readonly PlannedContainer[], spec: ComposeSpec): readonly string[] {
+  return modelOf(spec).services.flatMap(({ name, isJob }) =>
+    isJob || containers.some((one) => one.service === name) ? [] : name,
+  );
+}
+
+function stopsContainers({ action, replicas }: PlannedContainer): boolean {
+  return replicas === undefined ? action !== "start" : replicas[1] < replicas[0];
 }
 
 function reasonsOf({ service, reason }: PlannedContainer): readonly string[] {
@@ -171,12 +203,13 @@ function findDowngradedDatabase(
   { record, containers }: StackOnNode,
   planned: readonly PlannedContainer[],
 ): string | undefined {
+  if (record === null) return undefined;
   return modelOf(spec).services.find(
     ({ name, holdsData, isJob }) =>
       holdsData &&
       !isJob &&
       planned.some((one) => one.service === name && isCreating(one) && one.to === undefined) &&
-      containers.some(({ service, imageId }) => service === name && imageId !== record?.services.get(name)?.imageId),
+      containers.some(({ service, imageId }) => service === name && imageId !== record.services.get(name)?.imageId),
   )?.name;
 }
 

@@ -2,9 +2,11 @@ import type { ResourceDocs } from "../resource-docs.ts";
 
 const PARAMS = {
   service: "the stack's name",
-  containers: "for each service that changes: `service`, `action`, `reason`, and the images `from` and `to`",
+  containers:
+    "for each service that changes: `service`, `action`, `reason`, the images `from` and `to`, and for a new scale `replicas`",
   untouched: "the services whose containers stay as they are",
   restart: "true if a running container stops",
+  data_warning: "set if a service that may hold data gets a new image, and the stack has no `holds_data`",
   because: "the resources whose change restarts a service",
   awaits_engine: "true if an earlier resource may change the engine, so that images are pulled only after the drain",
   secrets: "the secrets that this run lacks; nothing is changed without them",
@@ -71,6 +73,16 @@ export const COMPOSE_DOCS: ResourceDocs = {
       severity: "drift",
       means: "a file that it mounts has changed, or a resource that lists it under `restarts`",
     },
+    {
+      codes: ["scaled"],
+      severity: "drift",
+      means: "a service has another number of containers; the others keep running",
+    },
+    {
+      codes: ["file-list"],
+      severity: "drift",
+      means: "a file was added to the source or has left it, which the node records",
+    },
     { codes: ["adopted"], severity: "drift", means: "the project already runs, and rollcall did not create it" },
     {
       codes: ["container-missing", "stopped", "unhealthy"],
@@ -99,6 +111,12 @@ export const COMPOSE_DOCS: ResourceDocs = {
       codes: ["data-would-move"],
       severity: "error",
       means: "a service would start without its data, so nothing of the role is changed",
+    },
+    {
+      codes: ["undeclared-service", "variables-differ"],
+      severity: "error",
+      means:
+        "a takeover would remove a running service, or change the variables of one, so nothing of the role is changed",
     },
     {
       codes: ["data-missing"],

@@ -5,7 +5,7 @@ import { composeMap, type FileProblem, isComposeMap } from "./compose-value.ts";
 // A key that is not listed is refused, because a plan could not say whether it gives a container access to the node.
 const TOP_LEVEL_KEYS = new Set("version name include services networks volumes configs secrets".split(" "));
 const SERVICE_KEYS = new Set(
-  `annotations attach blkio_config cap_add cap_drop cgroup cgroup_parent command configs container_name cpu_count cpu_percent
+  `annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent command configs container_name cpu_count cpu_percent
   cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset depends_on deploy develop device_cgroup_rules devices
   dns dns_opt dns_search domainname entrypoint env_file environment expose extends external_links extra_hosts gpus group_add
   healthcheck hostname image init ipc isolation label_file labels links logging mac_address mem_limit mem_reservation
@@ -16,13 +16,6 @@ const SERVICE_KEYS = new Set(
 );
 
 const REFUSED_KEYS: ReadonlyMap<string, Omit<FileProblem, "code">> = new Map([
-  [
-    "build",
-    {
-      message: "images are not built on nodes, because a plan could not show what they contain",
-      hint: "Build and push the image in CI, name it with image:, and remove build.",
-    },
-  ],
   ["provider", { message: "a provider runs a program on the node", hint: "Declare that program as a systemd_unit." }],
   ["models", { message: "models are not supported", hint: "Run the model server as an ordinary service." }],
 ]);

@@ -25,6 +25,8 @@ export interface ComposeSpec extends ResourceSpec {
   readonly profiles?: readonly string[] | undefined;
   readonly templates?: readonly string[] | undefined;
   readonly modes?: Readonly<Record<string, string>> | undefined;
+  readonly owners?: Readonly<Record<string, string>> | undefined;
+  readonly project_vars?: boolean | undefined;
   readonly registries?:
     | Readonly<Record<string, { readonly user: string; readonly password: SecretReference }>>
     | undefined;
@@ -37,6 +39,8 @@ export interface ComposeSpec extends ResourceSpec {
 }
 
 export const SERVICE_NAME = /^[a-zA-Z0-9][a-zA-Z0-9._-]{0,99}$/;
+
+const OWNER = /^\w[\w.-]{0,31}\$?:\w[\w.-]{0,31}\$?$/;
 
 const names = z.array(z.string().regex(SERVICE_NAME, "must be a name from the Compose file")).optional();
 const secret = z.strictObject(
@@ -70,7 +74,19 @@ export const composeSchema = z
     modes: z
       .record(z.string(), mode)
       .optional()
-      .describe('File within source → octal mode. Default: "0644", or "0600" for a template with a secret.'),
+      .describe(
+        'File or directory within source, `.env` or `.` → octal mode. Default: what the node has; for a new file "0644", "0755" if it is executable in git, or "0600" for variables and secrets.',
+      ),
+    owners: z
+      .record(z.string(), z.string().regex(OWNER, "must be USER:GROUP, such as admin:docker or 1000:1000"))
+      .optional()
+      .describe("The same paths → `USER:GROUP`. Default: what the node has; for a new file `root:root`."),
+    project_vars: boolean
+      .optional()
+      .meta({ default: true })
+      .describe(
+        "false: do not add `COMPOSE_PROJECT_NAME`, `COMPOSE_FILE` and `COMPOSE_PROFILES` to `.env`, where they let `docker compose` by hand find the same project.",
+      ),
     registries: z
       .record(
         z.string().regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d+)?$/, "must be a registry's host, such as ghcr.io"),
@@ -119,4 +135,13 @@ export function modelOf({ derived }: ComposeSpec): StackModel {
 
 export function placeOf(spec: ComposeSpec): StackPlace {
   return { name: spec.name, directory: spec.directory, files: modelOf(spec).files };
+}
+
+/** The variables that make `docker compose` in the stack's directory address the same project as rollcall does. */
+export function projectVariables({ name, directory, files, profiles }: ComposeSpec): Readonly<Record<string, string>> {
+  return {
+    ...(!directory.endsWith(`/${name}`) && { COMPOSE_PROJECT_NAME: name }),
+    ...(files !== undefined && { COMPOSE_FILE: files.join(":") }),
+    ...(profiles !== undefined && { COMPOSE_PROFILES: profiles.join(",") }),
+  };
 }

@@ -1,6 +1,6 @@
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { describeContainers } from "../../model/node/planned-container.ts";
-import { stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
+import { shippedListDigest, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
 import { restartStack } from "../../shell/compose/stack-operations.ts";
 import { putFile } from "../../simulation/files/file-operations.ts";
 import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.ts";
@@ -11,6 +11,7 @@ import type { Service } from "../service-contract.ts";
 import { compareStack, compareStackInPlace, secretRefsOfServices, secretRefsOfStack } from "./compare-stack.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
+import { formerFiles } from "./former-files.ts";
 import { registryOf } from "./image-registry.ts";
 import { whyReleaseIsIrreversible } from "./irreversible-release.ts";
 import { missingMountProblems } from "./mounted-files.ts";
@@ -30,6 +31,7 @@ export const compose: ResourceType<ComposeSpec> = {
   guards: true,
   expand: expandStack,
   complete: completeStack,
+  formerParts: formerFiles,
   problems,
   bind: (resource, { secrets }) => ({ ...resource, secrets }),
   secretRefs: secretRefsOfStack,
@@ -43,7 +45,10 @@ export const compose: ResourceType<ComposeSpec> = {
   queries: (spec) => ({
     ...NO_QUERIES,
     stacks: [spec.name],
-    ...(spec.derived && { stackFiles: { [spec.name]: spec.derived.files } }),
+    ...(spec.derived && {
+      stackFiles: { [spec.name]: spec.derived.files },
+      stackLists: { [spec.name]: shippedListDigest(spec.derived.shipped) },
+    }),
     ...storageQuery(spec),
   }),
   observe: ({ spec }, facts) => observeStack(spec, facts),

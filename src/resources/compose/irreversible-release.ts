@@ -1,5 +1,6 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { type ComposeSpec, modelOf } from "./compose-spec.ts";
+import { describeUnknownData } from "./data-services.ts";
 import type { ServiceModel } from "./stack-model.ts";
 
 /** A service that a change creates or runs again. */
@@ -37,11 +38,4 @@ export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec
       : [],
   );
   return whyChangeIsIrreversible(spec, changed) ?? doubt;
-}
-
-/** Without `holds_data`, every mount that a service can write may hold its data. */
-export function describeUnknownData({ holds_data }: ComposeSpec, { mounts }: ServiceModel): readonly string[] {
-  const writable =
-    holds_data === undefined ? mounts.filter(({ kind, isWritable }) => isWritable && kind !== "shipped") : [];
-  return writable.map(({ target }) => `may hold data in ${target}; set holds_data`);
 }

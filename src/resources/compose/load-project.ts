@@ -36,6 +36,8 @@ interface Scope {
 /** The Compose files of a stack, merged into one project. It reads nothing outside the stack's source. */
 export class ProjectLoader {
   readonly problems: ResourceProblem[] = [];
+  /** The names of the variables that the files refer to. */
+  readonly variables = new Set<string>();
   readonly #files: StackFiles;
   readonly #lookUp: VariableLookup;
   readonly #documents = new Map<string, readonly ComposeDocument[]>();
@@ -43,7 +45,10 @@ export class ProjectLoader {
 
   constructor(files: StackFiles, lookUp: VariableLookup) {
     this.#files = files;
-    this.#lookUp = lookUp;
+    this.#lookUp = (name) => {
+      this.variables.add(name);
+      return lookUp(name);
+    };
   }
 
   /** The paths of the Compose files that have been read. */

@@ -8,6 +8,7 @@ import { resourceError } from "../paths/path-problems.ts";
 import type { ComposeSpec } from "./compose-spec.ts";
 import { asText, type ComposeMap, composeList, composeMap, isTrue, REFUSED_IF_NEW } from "./compose-value.ts";
 import { grantsOf, privilegesOf } from "./container-privileges.ts";
+import { isDatabase, unlistedDatabaseProblems } from "./data-services.ts";
 import { firstReading } from "./first-reading.ts";
 import type { VariableLookup } from "./interpolate.ts";
 import { ProjectLoader } from "./load-project.ts";
@@ -21,19 +22,16 @@ import {
   type ServiceInputs,
   usedObjects,
   variableFilesOf,
+  variablesNamedBy,
 } from "./service-inputs.ts";
 import { serviceProblems } from "./service-problems.ts";
 import type { StackFiles } from "./stack-files.ts";
 import { EMPTY_STACK, type ServiceDigest, type ServiceModel, type StackModel } from "./stack-model.ts";
-import { variableFileProblems } from "./text-problems.ts";
+import { plainSecretProblems, variableFileProblems } from "./text-problems.ts";
 
 /** The names that Compose looks for, in its order of preference. It prefers the override files in another order. */
 const MAIN_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 const OVERRIDE_FILES = MAIN_FILES.map((name) => name.replace(".", ".override."));
-
-/** The images that convert their data when a newer version starts, and that an older one may then be unable to read. */
-const DATABASE_IMAGE =
-  /(^|\/)(postgres(ql)?|postgis|pgvector|pgvecto-rs|pgautoupgrade|timescaledb(-ha)?|mysql(-server)?|mariadb|percona(-server)?|mssql\/server|mongo(db)?|redis|valkey|elasticsearch|opensearch|meilisearch|clickhouse(-server)?|cassandra|couchdb|cockroach|influxdb|neo4j|etcd|rabbitmq|minio)([:@][^/]*)?$/;
 
 interface ReadStack {
   readonly model: StackModel;
@@ -57,9 +55,9 @@ export function readStack(spec: ComposeSpec, files: StackFiles, variables: Reado
     return { model: { ...EMPTY_STACK, problems: [problem] }, paths: [] };
   }
   const { project, loader } = loadProject(spec, names, files, variables);
-  const read = Object.values(composeMap(project.value.services)).flatMap((one) =>
-    variableFilesOf(composeMap(one)).map(({ path }) => path),
-  );
+  const entries = Object.values(composeMap(project.value.services)).flatMap((one) => variableFilesOf(composeMap(one)));
+  const read = entries.map(({ path }) => path);
+  const variableFiles = [...new Set(entries.flatMap(({ key, path }) => (key === "env_file" ? path : [])))];
   const paths = [...new Set([...loader.paths, ...read])].filter((path) => files.has(path));
   if (project.value.name !== undefined && project.value.name !== name)
     loader.problems.push(
@@ -77,10 +75,29 @@ export function readStack(spec: ComposeSpec, files: StackFiles, variables: Reado
   const all = [
     ...ambiguousOverrideProblems(spec.files === undefined ? OVERRIDE_FILES.filter(isShipped) : []),
     ...[...new Set(read)].flatMap((path) => files.get(path) ?? []).flatMap(variableFileProblems),
+    ...variableFiles.flatMap((path) => files.get(path) ?? []).flatMap(plainSecretProblems),
     ...problems,
   ];
   const sources = [...paths, `${directory}/.env`];
-  return { model: { files: names, sources, services, objects, problems: withCausesFirst(all) }, paths };
+  const definitions = Object.values(composeMap(project.value.services)).map(composeMap);
+  const readVariables = [
+    ...new Set([...loader.variables, ...definitions.flatMap((one) => [...variablesNamedBy(one, project)])]),
+  ];
+  const shipped = [...files.keys()];
+  return {
+    model: {
+      files: names,
+      sources,
+      shipped,
+      variables: [...variables.keys()],
+      readVariables,
+      variableFiles,
+      services,
+      objects,
+      problems: withCausesFirst(all),
+    },
+    paths,
+  };
 }
 
 type Reading = Pick<StackModel, "services" | "objects" | "problems">;
@@ -123,7 +140,9 @@ function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loa
     ),
   );
   const own = distinctProblems([...loader.problems, ...found]);
-  const problems = own.some(isError) ? own : [...own, ...selectionProblems(spec, value, services)];
+  const problems = own.some(isError)
+    ? own
+    : [...own, ...selectionProblems(spec, value, services), ...unlistedDatabaseProblems(services)];
   return { services, objects: objectsOf(active, project, first), problems };
 }
 
@@ -177,6 +196,19 @@ function replicasOf({ scale, deploy }: ComposeMap): number {
   return Number.isInteger(count) ? Math.min(count, 1000) : 1;
 }
 
+/**
+ * Returns the definition without its scale, and with each way of writing this one. Compose's hash leaves the scale out,
+ * but not whether there is a `deploy`.
+ */
+function withScale({ scale: _scale, ...service }: ComposeMap, count: number | null): readonly ComposeMap[] {
+  const { replicas: _replicas, ...deploy } = composeMap(service.deploy);
+  const bare = service.deploy === undefined ? service : { ...service, deploy };
+  if (count === null) return [bare];
+  const replicated =
+    service.deploy === undefined ? [] : [{ ...service, deploy: { ...deploy, replicas: String(count) } }];
+  return [...(count === 1 ? [bare] : []), { ...bare, scale: String(count) }, ...replicated];
+}
+
 /** Returns the digest of a service's inputs, and the secrets in them and in the templates that it reads. */
 function digestOf({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): ServiceDigest {
   const inputs = stableJson(settings);
@@ -215,7 +247,10 @@ function modelOfService(
     ...composeList(service.volumes_from).flatMap((one) => /^(?!container:)[^:]+/.exec(asText(one))?.[0] ?? []),
   ];
   const { pull_policy: policy } = service;
-  const inputs = inputsOf(service, project);
+  const inputs = inputsOf(withScale(service, null)[0] ?? service, project);
+  const firstService = composeMap(composeMap(first.value.services)[name]);
+  const firstDigestOf = (definition: ComposeMap): ServiceDigest =>
+    digestOf(firstInputsOf(definition, first), first, spec);
   return {
     name,
     image,
@@ -224,10 +259,12 @@ function modelOfService(
     platform: asText(service.platform) || null,
     replicas: replicasOf(service),
     isJob: spec.jobs?.includes(name) === true || isAwaitedAsJob(name, project.value),
-    holdsData: spec.holds_data?.includes(name) ?? DATABASE_IMAGE.test(image),
+    holdsData: spec.holds_data?.includes(name) ?? isDatabase(image, mounts),
+    isDatabase: isDatabase(image, mounts),
     ...digestOf(inputs, project, spec),
     releaseDigest: digestWithoutRevisions(inputs, project, spec),
-    first: digestOf(firstInputsOf(composeMap(composeMap(first.value.services)[name]), first), first, spec),
+    first: firstDigestOf(firstService),
+    firstDigestsAt: (replicas) => withScale(firstService, replicas).map((one) => firstDigestOf(one).digest),
     dependsOn: [...awaited.flatMap(([other, { required = "true" }]) => (isTrue(required) ? other : [])), ...sharesWith],
     sharesWith,
     joins,

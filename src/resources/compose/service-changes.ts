@@ -7,9 +7,15 @@ import type { DeclaredResource } from "../contract.ts";
 import { type ComposeSpec, modelOf } from "./compose-spec.ts";
 import type { ServiceDigest, ServiceModel } from "./stack-model.ts";
 import { isContainerCrashLooping, isStopped, type StackOnNode } from "./stack-state.ts";
+import { isTakeover, planTakeover } from "./takeover.ts";
 
 export function isCreating({ action }: PlannedContainer): boolean {
-  return action === "create" || action === "recreate" || action === "adopt" || action === "run";
+  return action === "create" || action === "recreate" || action === "adopt" || action === "scale" || action === "run";
+}
+
+/** Returns whether the service certainly gets new containers. */
+function isReplacing({ action }: PlannedContainer): boolean {
+  return action === "create" || action === "recreate" || action === "run";
 }
 
 /** The hash of a service without secrets, and of one whose secrets this run does not have. */
@@ -38,29 +44,39 @@ export function secretsHash(
  */
 export function planContainers(
   resource: DeclaredResource<ComposeSpec>,
-  { record, containers }: StackOnNode,
+  stack: StackOnNode,
   facts: NodeFacts,
   restarts: ReadonlySet<string>,
   reread: readonly string[],
 ): readonly PlannedContainer[] {
   const { services } = modelOf(resource.spec);
+  const { record, containers } = stack;
   const planned = new Map<string, PlannedContainer>();
   const plan = (service: ServiceModel, change: Change | null): void => {
     if (change === null) return;
     const action = !service.isJob ? change.action : resource.returning ? "recreate" : "run";
-    planned.set(service.name, withImages({ ...change, action }, service, record?.services.get(service.name)));
+    const before = planned.get(service.name);
+    const deployed = record?.services.get(service.name);
+    planned.set(
+      service.name,
+      before?.reason === "adopted" ? { ...before, action } : withImages({ ...change, action }, service, deployed),
+    );
   };
   for (const service of services) {
+    const adopted = isTakeover(stack) ? planTakeover(service, services, stack, restarts.has(service.name)) : null;
+    if (adopted !== null) {
+      planned.set(service.name, adopted);
+      continue;
+    }
     const own = containers.filter((one) => one.service === service.name);
     const deployed = record?.services.get(service.name);
     const secrets = secretsHash(resource, deployed?.digest === null ? service.first : service, facts);
-    const isAdopted = record === null && own.length > 0 && !service.isJob;
-    const change = isAdopted
-      ? ADOPT
-      : (declaredChange(service, deployed, secrets, own) ??
-        (reread.includes(service.name) ? REREAD : null) ??
-        repair(service, deployed, own) ??
-        rejoin(service, containers));
+    const change =
+      declaredChange(service, deployed, secrets, own) ??
+      (reread.includes(service.name) ? REREAD : null) ??
+      rescale(service, deployed, own, restarts.has(service.name)) ??
+      repair(service, deployed, own) ??
+      rejoin(service, containers);
     const isRestarted = restarts.has(service.name) && (change === null || change.action === "start");
     plan(service, isRestarted ? { action: "restart", reason: change?.reason ?? "restart-due" } : change);
   }
@@ -98,9 +114,8 @@ export function planRepairsInPlace(
   });
 }
 
-type Change = Pick<PlannedContainer, "action" | "reason">;
+type Change = Pick<PlannedContainer, "action" | "reason" | "replicas">;
 
-const ADOPT: Change = { action: "adopt", reason: "adopted" };
 const REREAD: Change = { action: "recreate", reason: "compose-differs" };
 
 /** The reasons that come from a change in git or in a secret. Only these pull a tag again, or run a job. */
@@ -121,12 +136,27 @@ function declaredChange(
 ): Change | null {
   const action = own.length === 0 ? "create" : "recreate";
   if (deployed === undefined) return { action, reason: "new-service" };
-  const isSame =
-    deployed.digest === null ? deployed.firstDigest === service.first.digest : deployed.digest === service.digest;
+  const isFirstSame = (): boolean =>
+    deployed.firstDigest === service.first.digest ||
+    (own.length !== service.replicas && service.firstDigestsAt(own.length).includes(deployed.firstDigest));
+  const isSame = deployed.digest === null ? isFirstSame() : deployed.digest === service.digest;
   if (!isSame) return { action, reason: deployed.image === service.image ? "definition" : "image" };
   return secrets[0] === deployed.secrets[0] && secrets !== deployed.secrets
     ? { action, reason: "secret-rotated" }
     : null;
+}
+
+/** Of the two digests, only that of version 0.4.0 covers the scale, and so tells a declared one from a lost container. */
+function rescale(
+  { first, replicas, isJob }: ServiceModel,
+  deployed: DeployedService | undefined,
+  own: readonly ContainerFact[],
+  isRestartDue: boolean,
+): Change | null {
+  if (isJob || own.length === 0 || own.length === replicas || deployed?.firstDigest === first.digest) return null;
+  return isRestartDue
+    ? { action: "recreate", reason: "scaled" }
+    : { action: "scale", reason: "scaled", replicas: [own.length, replicas] };
 }
 
 /** A database keeps an image that someone else has given it, because it may have converted its data. */
@@ -158,13 +188,17 @@ function rejoin({ name, joins, isJob }: ServiceModel, containers: readonly Conta
 /** Returns what a service needs because of the changes of others, if that is more than it gets already. */
 function followingChange(service: ServiceModel, planned: ReadonlyMap<string, PlannedContainer>): Change | null {
   const own = planned.get(service.name);
+  const changesOf = (names: readonly string[]): PlannedContainer[] =>
+    names.flatMap((name) => planned.get(name) ?? []).filter(({ action }) => action !== "adopt" && action !== "scale");
+  if (own?.action === "adopt" && !service.isJob && changesOf(service.sharesWith).some(isReplacing))
+    return { action: "recreate", reason: "adopted" };
   if (own !== undefined && DECLARED_REASONS.has(own.reason)) return null;
-  const changesOf = (names: readonly string[]): PlannedContainer[] => names.flatMap((name) => planned.get(name) ?? []);
   // A tag that is pulled again must not leave a migration on the old image and the application on the new one.
   const isPulledAgain = [...planned.values()].some(({ from, to }) => to === service.image && from === to);
   if (isPulledAgain && service.pullPolicy === "always") return { action: "recreate", reason: "same-tag" };
-  if (service.isJob || (own !== undefined && isCreating(own))) return null;
-  if (changesOf(service.sharesWith).some(isCreating)) return { action: "recreate", reason: "dependency" };
+  if (service.isJob || (own !== undefined && isReplacing(own))) return null;
+  if (changesOf(service.sharesWith).some(isReplacing)) return { action: "recreate", reason: "dependency" };
   const isRestarted = changesOf([...service.sharesWith, ...service.restartsWith]).length > 0;
+  if (isRestarted && own?.action === "scale") return { action: "recreate", reason: "dependency" };
   return isRestarted && own?.action !== "restart" ? { action: "restart", reason: "dependency" } : null;
 }

@@ -107,21 +107,11 @@ function textOf(files: StackFiles, path: string): string {
 export function firstInputsOf(service: ComposeMap, project: Project): ServiceInputs {
   const { directory, files, variables } = project;
   const { profiles: _profiles, ...definition } = service;
-  const objects = Object.entries(usedObjects(service)).flatMap(([kind, keys]) =>
-    keys.map((key) => [`${kind} ${key}`, objectOf(project, kind as ObjectKind, key)] as const),
-  );
+  const objects = objectsUsedBy(service, project);
   const mounted = mountsOf(service, project).flatMap(({ source }) => (isWithin(source, directory) ? source : []));
   const variableFiles = variableFilesOf(service).map(({ path }) => path);
   const isRead = (path: string): boolean => variableFiles.includes(path) || mounted.some((one) => isWithin(path, one));
-  // A variable also reaches a container by its bare name, and through `${NAME}` in an env_file.
-  const named = new Set([
-    ...Object.entries(composeMap(service.environment)).flatMap(([name, value]) => (value === null ? name : [])),
-    ...objects.map(([, object]) => asText(object.environment)),
-    ...variableFiles.flatMap((path) => {
-      const text = textOf(files, path);
-      return Array.from(text.matchAll(/\$\{?(\w+)|^\s*(\w+)\s*$/gm), ([, used, bare]) => used ?? bare ?? "");
-    }),
-  ]);
+  const named = variablesNamedBy(service, project);
   const used = [...variables].filter(([name]) => named.has(name) || isRead(`${directory}/.env`));
   const paths = [...files.keys()].filter(isRead);
   const hashes = paths.map((path) => [path, files.get(path)?.content.sha256]);
@@ -135,4 +125,22 @@ export function firstInputsOf(service: ComposeMap, project: Project): ServiceInp
     },
     paths,
   };
+}
+
+function objectsUsedBy(service: ComposeMap, project: Project): readonly (readonly [string, ComposeMap])[] {
+  return Object.entries(usedObjects(service)).flatMap(([kind, keys]) =>
+    keys.map((key) => [`${kind} ${key}`, objectOf(project, kind as ObjectKind, key)] as const),
+  );
+}
+
+/** Returns the variables that reach a container by their bare names, or through `${NAME}` in an `env_file`. */
+export function variablesNamedBy(service: ComposeMap, project: Project): ReadonlySet<string> {
+  return new Set([
+    ...Object.entries(composeMap(service.environment)).flatMap(([name, value]) => (value === null ? name : [])),
+    ...objectsUsedBy(service, project).map(([, object]) => asText(object.environment)),
+    ...variableFilesOf(service).flatMap(({ path }) => {
+      const text = textOf(project.files, path);
+      return Array.from(text.matchAll(/\$\{?(\w+)|^\s*(\w+)\s*$/gm), ([, used, bare]) => used ?? bare ?? "");
+    }),
+  ]);
 }

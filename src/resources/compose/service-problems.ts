@@ -15,6 +15,7 @@ export function serviceProblems(model: ServiceModel, service: ComposeMap, projec
   const hidden = secretProblems(service, project);
   return [
     ...(hidden.length > 0 ? hidden : imageProblems(model, service)),
+    ...ignoredBuildProblems(model, service),
     ...restartProblems(model, service),
     ...referenceProblems(model, service, project),
   ];
@@ -40,8 +41,20 @@ function secretProblems(service: ComposeMap, { value }: Project): readonly Servi
   ]);
 }
 
+const NOT_BUILT: FileProblem = {
+  code: "compose-unsupported",
+  message: "images are not built on nodes, because a plan could not show what they contain",
+  hint: "Build and push the image in CI, name it with image:, and remove build.",
+};
+
+function ignoredBuildProblems({ image }: ServiceModel, { build }: ComposeMap): readonly ServiceProblem[] {
+  if (build === undefined || image === "") return [];
+  const message = `images are not built on nodes, so ${image} is pulled from its registry`;
+  return [[["build"], { ...NOT_BUILT, severity: "warning", message, hint: "Push that image, and remove build." }]];
+}
+
 function imageProblems({ name, image }: ServiceModel, { pull_policy, build }: ComposeMap): readonly ServiceProblem[] {
-  if (build !== undefined) return [];
+  if (build !== undefined && image === "") return [[["build"], NOT_BUILT]];
   if (pull_policy === "build") return [invalid("pull_policy", "images are not built on nodes", "Remove it.")];
   if (image === "") return [invalid(null, `${name} has no image`, "Add image: with a name and a tag.")];
   return IMAGE.test(image) && !image.endsWith(":")
@@ -54,7 +67,10 @@ function restartProblems({ name, isJob }: ServiceModel, { restart, deploy }: Com
   const restarts = /^(always|unless-stopped)$/.test(asText(restart)) || condition === "any";
   if (isJob === !restarts) return [];
   if (isJob) return [invalid("restart", `the job ${name} would be started again whenever it ends`, "Remove restart.")];
-  const message = `${name} has no restart policy, so it stays down after a reboot`;
+  const isOnFailure = asText(restart).startsWith("on-failure") || condition === "on-failure";
+  const message = isOnFailure
+    ? `${name} is restarted only after a failure, so it may stay down after a reboot`
+    : `${name} has no restart policy, so it stays down after a reboot`;
   const hint = "Write restart: unless-stopped, or list it under the stack's jobs if it is meant to end.";
   return [[[], { code: "not-enabled", severity: "warning", message, hint }]];
 }

@@ -1,10 +1,10 @@
-import { isWithin } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { PlannedContainer } from "../../model/node/planned-container.ts";
 import type { ImagePull, ServiceChange, StackChange } from "../../model/node/stack-change.ts";
 import {
   changeStack,
+  listFiles,
   noteHashes,
   pullImages,
   removeStack,
@@ -14,6 +14,7 @@ import { encodeBase64Lines } from "../../shell/text.ts";
 import type { Action, DeclaredResource, ResourceFinding } from "../contract.ts";
 import type { StackParams } from "./compare-stack.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
+import { isListOutdated } from "./former-files.ts";
 import { DOCKER_HUB, registryOf } from "./image-registry.ts";
 import { whyChangeIsIrreversible } from "./irreversible-release.ts";
 import { isUnshippedFile } from "./mounted-files.ts";
@@ -21,6 +22,7 @@ import { neededStorage } from "./needed-storage.ts";
 import { isCreating, secretsHash } from "./service-changes.ts";
 import type { ServiceModel } from "./stack-model.ts";
 import { isStopped, type StackOnNode, stackOnNode } from "./stack-state.ts";
+import { foundImage, foundPlace, isTakeover } from "./takeover.ts";
 
 type Stack = DeclaredResource<ComposeSpec>;
 
@@ -44,13 +46,15 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
     return change === undefined ? [] : { service, change };
   });
   const created = planned.filter(({ change }) => isCreating(change));
-  const { record } = stackOnNode(spec.name, facts);
+  const onNode = stackOnNode(spec.name, facts);
+  const { record } = onNode;
+  const pulled = created.filter((one) => runningImageId(one, onNode) === undefined);
   const readsFiles = created.length > 0 || finding.reasons.includes("unverified") || awaits_files;
   const preparations = [
     action("validate", [validation(resource, created)]),
-    ...(created.length === 0
+    ...(pulled.length === 0
       ? []
-      : [action("pull", [pullImages({ stack: spec.name, images: imagesOf(resource, created) })])]),
+      : [action("pull", [pullImages({ stack: spec.name, images: imagesOf(resource, pulled) })])]),
   ].map((one): Action => (awaits_engine ? one : { ...one, isPreparation: true }));
   // This needs the old files and no engine, so it is a preparation in any case.
   const noting: Action[] =
@@ -63,11 +67,13 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
           },
         ];
   const unit = { name: stackServiceName(spec.name), user: null };
-  const mayBePending = containers.length === 0 || finding.params.because !== undefined || facts.pending.has(unit.name);
+  const mayBePending =
+    finding.reasons.includes("unverified") || finding.params.because !== undefined || facts.pending.has(unit.name);
   return [
     ...(readsFiles ? [...noting, ...preparations] : []),
     action("start", [
       ...(containers.length === 0 ? [] : [changeStack(changeOf(resource, finding, planned, facts))]),
+      ...(isListOutdated(spec, facts) ? [listFiles({ stack: spec.name, paths: modelOf(spec).shipped })] : []),
       ...(mayBePending ? [{ do: "clear-pending", unit } as const] : []),
     ]),
   ];
@@ -109,7 +115,11 @@ function changeOf(
   const containersOf = (name: string): StackOnNode["containers"] =>
     onNode.containers.filter(({ service }) => service === name);
   const removed = containers.filter(({ action }) => action === "remove");
-  const adopts = record === null && onNode.containers.length > 0;
+  const adopts = isTakeover(onNode);
+  const previous =
+    record === null
+      ? foundPlace(spec.name, onNode)
+      : { name: spec.name, directory: record.directory, files: record.files };
   const first = servicesOfJobs(planned, modelOf(spec).services);
   const groups = [true, false].map((isFirst) => planned.filter(({ service }) => first.has(service.name) === isFirst));
   return {
@@ -121,22 +131,29 @@ function changeOf(
       .filter((group) => group.length > 0)
       .map((group) => group.map((one) => serviceChange(one, resource, facts))),
     removals: removed.map(({ service }) => ({ service, containers: containersOf(service).map(({ id }) => id) })),
-    irreversible: adopts ? "takes over running containers" : whyIrreversible(spec, planned),
-    previous: record && { name: spec.name, directory: record.directory, files: record.files },
-    before: containers.map(({ service: name }) => ({
+    irreversible:
+      adopts && previous === null
+        ? "takes over containers whose Compose files are not on the node"
+        : whyIrreversible(spec, planned),
+    previous,
+    before: containers.map(({ service: name, action, replicas }) => ({
       name,
       isJob: planned.some(({ service }) => service.name === name && service.isJob),
       holdsData: planned.some(({ service }) => service.name === name && service.holdsData),
       invocation: containersOf(name)[0]?.invocation ?? null,
       // An engine that is down lists no containers, and would have started them.
       wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((one) => !isStopped(one)),
+      ...(replicas && { formerReplicas: replicas[0] }),
+      ...(action !== "remove" && { found: foundImage(name, onNode) }),
     })),
   };
 }
 
 /** Returns the jobs that run and all that they depend on. The other services keep running until those have succeeded. */
 function servicesOfJobs(planned: readonly Planned[], services: readonly ServiceModel[]): ReadonlySet<string> {
-  const names = new Set(planned.flatMap(({ service }) => (service.isJob ? service.name : [])));
+  const names = new Set(
+    planned.flatMap(({ service, change }) => (service.isJob && change.action !== "adopt" ? service.name : [])),
+  );
   for (const name of names)
     for (const other of services.find((one) => one.name === name)?.dependsOn ?? []) names.add(other);
   return names;
@@ -144,13 +161,11 @@ function servicesOfJobs(planned: readonly Planned[], services: readonly ServiceM
 
 function serviceChange({ service, change }: Planned, resource: Stack, facts: NodeFacts): ServiceChange {
   const { name, isJob, image, digest, first, replicas, mounts, grants } = service;
-  const { action } = change;
-  // Compose would keep an adopted container, although a file that it mounts has been replaced.
-  const isKept =
-    action === "restart" || action === "start" || (action === "adopt" && !mountsOwnFiles(service, resource.spec));
+  const action = change.action === "scale" ? "adopt" : change.action;
   return {
     name,
-    action: isKept ? action : "create",
+    action: action === "restart" || action === "start" || action === "adopt" ? action : "create",
+    foundImageId: runningImageId({ service, change }, stackOnNode(resource.spec.name, facts)),
     isJob,
     initializes: service.holdsData && !isJob && change.reason === "new-service",
     containerName: service.containerName,
@@ -173,10 +188,11 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
   };
 }
 
-function mountsOwnFiles({ mounts }: ServiceModel, { directory }: ComposeSpec): boolean {
-  return mounts.some(
-    ({ kind, source, isWritable }) => kind === "shipped" || (!isWritable && isWithin(source, directory)),
-  );
+/** Returns the image that a service keeps in a takeover. A job without a container shares it with the others. */
+function runningImageId({ service, change }: Planned, onNode: StackOnNode): string | undefined {
+  if (change.reason !== "adopted" || change.to !== undefined) return undefined;
+  const found = [service.name, ...onNode.containers.map((one) => one.service)].map((name) => foundImage(name, onNode));
+  return found.find((one) => one?.image === service.image)?.imageId;
 }
 
 function whyIrreversible(spec: ComposeSpec, planned: readonly Planned[]): string | null {

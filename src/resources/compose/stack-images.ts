@@ -6,7 +6,7 @@ import { declaredPath } from "../paths/declared-path.ts";
 import { type ComposeSpec, modelOf } from "./compose-spec.ts";
 import { asText, type ComposeMap, composeList, composeMap, isTrue } from "./compose-value.ts";
 import { privilegesOf } from "./container-privileges.ts";
-import { describeUnknownData } from "./irreversible-release.ts";
+import { describeUnknownData } from "./data-services.ts";
 import { loadProject } from "./read-stack.ts";
 import { inputsOf, type Project } from "./service-inputs.ts";
 import type { ServiceModel } from "./stack-model.ts";

@@ -7,6 +7,14 @@ export interface StackModel {
   readonly files: readonly string[];
   /** The paths of all files that Compose reads. */
   readonly sources: readonly string[];
+  /** The paths of the files in the stack's source. */
+  readonly shipped: readonly string[];
+  /** The names in its `.env`. */
+  readonly variables: readonly string[];
+  /** The names that the Compose files take from `.env` if it has them. */
+  readonly readVariables: readonly string[];
+  /** The paths under `env_file` of any service. */
+  readonly variableFiles: readonly string[];
   /** The services of the active profiles, in the order in which they are written. */
   readonly services: readonly ServiceModel[];
   readonly objects: readonly EngineObject[];
@@ -31,8 +39,12 @@ export interface ServiceModel extends ServiceDigest {
   readonly replicas: number;
   readonly isJob: boolean;
   readonly holdsData: boolean;
+  /** Whether its image or its mounts are those of a well-known database. */
+  readonly isDatabase: boolean;
   /** What version 0.4.0 computed. It is compared with the record of a container that this version has not created. */
   readonly first: ServiceDigest;
+  /** Returns what that version computed if the definition had this scale, in each way of writing it. */
+  readonly firstDigestsAt: (replicas: number) => readonly string[];
   /** A digest that the rotation of a secret does not change. A rollback finds the earlier image by it. */
   readonly releaseDigest: string;
   readonly dependsOn: readonly string[];
@@ -60,4 +72,14 @@ export interface Mount {
   readonly isWritable: boolean;
 }
 
-export const EMPTY_STACK: StackModel = { files: [], sources: [], services: [], objects: [], problems: [] };
+export const EMPTY_STACK: StackModel = {
+  files: [],
+  sources: [],
+  shipped: [],
+  variables: [],
+  readVariables: [],
+  variableFiles: [],
+  services: [],
+  objects: [],
+  problems: [],
+};

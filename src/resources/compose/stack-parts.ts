@@ -2,12 +2,13 @@ import { textContent } from "../../model/text-content.ts";
 import { replaceMarks, secretMark } from "../../templates/jinja/secret-marks.ts";
 import type { ShippedFiles } from "../capabilities.ts";
 import { composeEnvText } from "../compose-env-text.ts";
-import type { DeclaredResource, ResourceProblem, WrittenResource } from "../contract.ts";
+import type { DeclaredResource, WrittenResource } from "../contract.ts";
 import { declaredPath } from "../paths/declared-path.ts";
-import { resourceError } from "../paths/path-problems.ts";
 import { directoriesAbove } from "../paths/unsafe-path.ts";
-import type { ComposeSpec, StackVariables } from "./compose-spec.ts";
+import { type ComposeSpec, projectVariables, type StackVariables } from "./compose-spec.ts";
+import { withAttributes } from "./file-attributes.ts";
 import { readStack } from "./read-stack.ts";
+import { fileProblems } from "./source-problems.ts";
 import type { StackFile, StackFiles } from "./stack-files.ts";
 
 /**
@@ -18,11 +19,12 @@ export function expandStack(
   spec: ComposeSpec,
   list: (source: string) => readonly string[],
 ): readonly WrittenResource[] | null {
-  const { directory, source, env, timeout, rollback_after_jobs, ...rest } = spec;
+  const { directory, source, env, timeout, rollback_after_jobs, project_vars, ...rest } = spec;
   const stack = {
     ...rest,
     path: directory,
     rollback_after_jobs: String(rollback_after_jobs),
+    project_vars: project_vars?.toString(),
     timeout: timeout === undefined ? undefined : `${timeout}ms`,
   };
   const names = source === undefined ? [] : list(source);
@@ -37,7 +39,7 @@ export function expandStack(
     const template = spec.templates?.includes(name) ? "true" : undefined;
     return { type: "file", path: `${directory}/${name}`, source: `${source}/${name}`, template };
   });
-  const vars = { ...projectVariables(spec), ...env };
+  const vars = { ...(project_vars !== false && projectVariables(spec)), ...env };
   return [
     { type: "directory", path: directory, parents: "true" },
     ...[...new Set(parents)].map((one): WrittenResource => ({ type: "directory", path: directory + one })),
@@ -52,15 +54,6 @@ export function expandStack(
 
 function absentFile(path: string): WrittenResource {
   return { type: "file", path, state: "absent" };
-}
-
-/** The variables that make `docker compose` in the stack's directory address the same project as rollcall does. */
-function projectVariables({ name, directory, files, profiles }: ComposeSpec): Readonly<Record<string, string>> {
-  return {
-    ...(!directory.endsWith(`/${name}`) && { COMPOSE_PROJECT_NAME: name }),
-    ...(files !== undefined && { COMPOSE_FILE: files.join(":") }),
-    ...(profiles !== undefined && { COMPOSE_PROFILES: profiles.join(",") }),
-  };
 }
 
 /** Reads the rendered files of a stack. `filesDirectory` is where the role's files are in the repository. */
@@ -94,10 +87,9 @@ export function completeStack(
   }));
   return parts.map((part) => {
     if (part === stack) return { ...stack, spec: { ...spec, derived: { ...model, problems } }, files: texts };
-    if (part.spec.type === "directory") return { ...part, isImplied: true };
-    if (part.spec.type === "env") return { ...part, writtenKeys: { vars: "env" } };
-    const mode = part.content === null ? undefined : spec.modes?.[nameOf(declaredPath(part) ?? "")];
-    return mode === undefined ? part : { ...part, spec: { ...part.spec, mode } };
+    const own = withAttributes(part, spec, model);
+    if (part.spec.type === "directory") return { ...own, isImplied: true };
+    return part.spec.type === "env" ? { ...own, writtenKeys: { vars: "env" } } : own;
   });
 }
 
@@ -116,54 +108,4 @@ export function stackInputs(
       variables.set(name, typeof value === "string" ? value : secretMark(value.secret_ref));
   }
   return { files, variables };
-}
-
-const RESERVED_VARIABLE = /^(COMPOSE_|DOCKER_(HOST|CONTEXT|CONFIG|TLS|CERT_PATH|API_VERSION|DEFAULT_PLATFORM))/;
-
-function fileProblems(
-  spec: ComposeSpec,
-  names: readonly string[],
-  variables: ReadonlyMap<string, string>,
-): readonly ResourceProblem[] {
-  const own = projectVariables(spec);
-  const reserved = [...variables].filter(([name, value]) => RESERVED_VARIABLE.test(name) && own[name] !== value);
-  const unknown = (key: string, listed: readonly string[]): ResourceProblem[] =>
-    listed
-      .filter((name) => !names.includes(name))
-      .map((name) =>
-        resourceError("source-missing", key, `source has no ${name}`, "Name a file by its path within source."),
-      );
-  const odd = (spec.files ?? []).filter(
-    (name, index) => !/^\w[\w./-]*$/.test(name) || (index === 0 && name.includes("/")),
-  );
-  return [
-    ...(names.includes(".env")
-      ? [
-          resourceError(
-            "compose-unsupported",
-            "source",
-            "source has a .env",
-            "Move its variables to env, with secrets as secret_ref, and delete it.",
-          ),
-        ]
-      : []),
-    ...reserved.map(([name]) =>
-      resourceError(
-        "compose-unsupported",
-        `env.${name}`,
-        `${name} would change how Compose runs`,
-        "Use the keys name, files and profiles instead.",
-      ),
-    ),
-    ...unknown("templates", spec.templates ?? []),
-    ...unknown("modes", Object.keys(spec.modes ?? {})),
-    ...odd.map((name) =>
-      resourceError(
-        "invalid-value",
-        "files",
-        `${name} cannot be given to Compose`,
-        "Use plain names, and keep the first file directly in source.",
-      ),
-    ),
-  ];
 }

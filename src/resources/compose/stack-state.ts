@@ -1,5 +1,10 @@
 import { type NodeFacts, STABLE_AFTER_MS } from "../../model/node/node-facts.ts";
-import { type ContainerFact, START_GRACE_SECONDS, type StackRecord } from "../../model/node/stack-facts.ts";
+import {
+  type ContainerFact,
+  type ProjectOrigin,
+  START_GRACE_SECONDS,
+  type StackRecord,
+} from "../../model/node/stack-facts.ts";
 import type { ObservedResourceState } from "../contract.ts";
 import type { ServiceState } from "../service-contract.ts";
 import { type ComposeSpec, modelOf } from "./compose-spec.ts";
@@ -8,12 +13,14 @@ import { type ComposeSpec, modelOf } from "./compose-spec.ts";
 export interface StackOnNode {
   readonly record: StackRecord | null;
   readonly containers: readonly ContainerFact[];
+  readonly origin?: ProjectOrigin | undefined;
 }
 
 export function stackOnNode(name: string, { stacks }: NodeFacts): StackOnNode {
   return {
     record: stacks?.records.get(name) ?? null,
     containers: stacks?.containers.filter(({ stack }) => stack === name) ?? [],
+    origin: stacks?.origins?.get(name),
   };
 }
 

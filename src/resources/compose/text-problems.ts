@@ -2,6 +2,7 @@ import { findEnvironmentProblems } from "../../kit/environment-file/environment-
 import { decodeUtf8 } from "../../kit/text.ts";
 import { codePointName, MAX_YAML_SIZE } from "../../kit/yaml-text.ts";
 import type { ResourceProblem } from "../contract.ts";
+import { inlineSecretProblems } from "../key-problems.ts";
 import { type FileProblem, REFUSED_IF_NEW } from "./compose-value.ts";
 import type { StackFile } from "./stack-files.ts";
 
@@ -29,6 +30,25 @@ export function variableFileProblems(file: StackFile): readonly ResourceProblem[
   );
 }
 
+/** Warns about the values of an `env_file` that would be refused under `env`. */
+export function plainSecretProblems(file: StackFile): readonly ResourceProblem[] {
+  if (textProblems(file, LONE_CARRIAGE_RETURN).length > 0) return [];
+  const text = new TextDecoder().decode(file.content.bytes());
+  return [...text.matchAll(ASSIGNMENT)].flatMap(({ 1: name = "", 2: double, 3: single, 4: bare = "", index }) => {
+    const value = double ?? single ?? bare.trim();
+    if (single === undefined && /^\$\{?\w+/.test(value)) return [];
+    const hint = `Write ${name}=\${${name}} here and a secret_ref under the stack's env, and rotate the secret: it is in the git history now.`;
+    const place = placeAfter(file, text.slice(0, index));
+    return inlineSecretProblems("", { [name]: value }).map((one) => ({
+      ...one,
+      severity: "warning" as const,
+      key: "",
+      hint,
+      place,
+    }));
+  });
+}
+
 function textProblems(file: StackFile, lineBreak: RegExp): readonly ResourceProblem[] {
   const { content } = file;
   if (content.size > MAX_YAML_SIZE) {
@@ -49,7 +69,10 @@ function textProblems(file: StackFile, lineBreak: RegExp): readonly ResourceProb
   return [problemAt(file, text.slice(0, at), { code: "carriage-return", message, hint: "Save it with LF line ends." })];
 }
 
-function problemAt({ file }: StackFile, before: string, problem: FileProblem): ResourceProblem {
-  const place = { file, line: before.split("\n").length, column: before.length - before.lastIndexOf("\n") };
-  return { ...problem, ...REFUSED_IF_NEW, key: "", place };
+function problemAt(file: StackFile, before: string, problem: FileProblem): ResourceProblem {
+  return { ...problem, ...REFUSED_IF_NEW, key: "", place: placeAfter(file, before) };
+}
+
+function placeAfter({ file }: StackFile, before: string): NonNullable<ResourceProblem["place"]> {
+  return { file, line: before.split("\n").length, column: before.length - before.lastIndexOf("\n") };
 }

@@ -18,6 +18,7 @@ import type {
 import { driftFinding } from "../drift-finding.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { pathWrite } from "../path-write.ts";
+import { withPartAttributes } from "../paths/part-attributes.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { attributeFinding, missingParentFinding, withAttributeDefaults } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
@@ -139,7 +140,7 @@ export const directory: ResourceType<DirectorySpec> = {
       resource.spec.path,
       facts,
       context,
-      omitPreservedParams(compare(resource, facts, context), resource.spec),
+      omitPreservedParams(compare(resource, facts, context), withPartAttributes(resource.spec, facts)),
     ),
   actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
 };
@@ -236,7 +237,8 @@ function expand(spec: DirectorySpec, list: (source: string) => readonly string[]
 }
 
 /** Returns the directory's effective attributes. Undeclared attributes keep their current values. */
-function effective(spec: DirectorySpec, facts: NodeFacts): OwnedPath {
+function effective(declared: DirectorySpec, facts: NodeFacts): OwnedPath {
+  const spec = withPartAttributes(declared, facts);
   const there = facts.paths.get(spec.path)?.found;
   const found = there?.type === "directory" ? there : undefined;
   const { path, mode: bits = found?.mode, owner = found?.owner, group = found?.group } = spec;

@@ -6,6 +6,8 @@ import type {
   ResourceFinding,
   ResourceSpec,
 } from "../contract.ts";
+import { refuseNewSecretInPart } from "../file/exposed-secret.ts";
+import { withPartAttributes } from "../paths/part-attributes.ts";
 import {
   attributeFinding,
   compareAbsentFile,
@@ -47,10 +49,11 @@ export function observeEnv(
 }
 
 export function compareEnv(
-  resource: DeclaredResource<ComparedEnv>,
+  declared: DeclaredResource<ComparedEnv>,
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
+  const resource = { ...declared, spec: withPartAttributes(declared.spec, facts) };
   const { spec, content } = resource;
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return unsatisfiableFinding("not-observed");
@@ -70,7 +73,19 @@ export function compareEnv(
   if (observed !== null && changed.length === 0) return attributeFinding(spec, fact.found);
   const rotated = observed !== null && changed.every((name) => isSecret(spec, name) && observed.has(name));
   const first = observed === null ? "malformed" : rotated ? "secret-rotated" : "vars";
-  return write(spec, [first, ...differingAttributes(spec, fact.found)], changed);
+  const finding = write(spec, [first, ...differingAttributes(spec, fact.found)], changed);
+  const lost = assignedNames(spec.path, facts).filter((name) => !Object.hasOwn(spec.vars, name));
+  const params = { ...finding.params, ...(lost.length > 0 && { removes: lost }) };
+  const hasSecret = resource.marked !== undefined || changed.some((name) => isSecret(spec, name));
+  return refuseNewSecretInPart(resource, spec, { ...finding, params }, hasSecret);
+}
+
+/** Returns the names that an environment file on the node assigns, even if that file is not valid. */
+export function assignedNames(path: string, facts: NodeFacts): readonly string[] {
+  const text = new TextDecoder().decode(facts.texts.get(path) ?? new Uint8Array());
+  // Lines within a quoted value are no assignments, nor is the last line of a base64 value.
+  const assigned = text.replace(/=(["']).*?\1/gs, "=_").matchAll(/^(?:export +)?([A-Za-z_]\w*)=[^=\n]/gm);
+  return [...new Set(Array.from(assigned, ([, name = ""]) => name))];
 }
 
 /**

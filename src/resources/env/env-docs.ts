@@ -1,3 +1,4 @@
+import { EXPOSED_SECRET_REASON } from "../file/exposed-secret.ts";
 import {
   ATTRIBUTE_REASONS,
   ATTRIBUTE_VERBS,
@@ -24,6 +25,7 @@ export const ENV_DOCS: ResourceDocs = {
       params: {
         ...MODE_AND_OWNER_PARAMS,
         vars: "names of the variables that differ; never a value",
+        removes: "names of the variables that only the node's file has",
         secrets: "secrets missing in this run; a run that has them writes the file",
       },
     },
@@ -48,6 +50,7 @@ export const ENV_DOCS: ResourceDocs = {
       means: "this run lacks a secret and does not change the file; `drift` if more than the secret differs",
     },
     { codes: ["secret-unfit"], severity: "error", means: "a secret has a value that an environment file cannot hold" },
+    EXPOSED_SECRET_REASON,
     ...PATH_OBSTACLES,
     PATH_IS_DIRECTORY_REASON,
     NOT_OBSERVED,

@@ -9,7 +9,9 @@ import { commonKeys } from "../common-keys.ts";
 import type { DeclaredResource, ResourceBinding, ResourceType } from "../contract.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
+import { withPartAttributes } from "../paths/part-attributes.ts";
 import { ownerKeys, type PathSpec, pathOwnerHooks } from "../paths/path-owner.ts";
+import { omitPreservedParams } from "../paths/preserved-attributes.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { compareEnv, observeEnv } from "./env-comparison.ts";
@@ -78,12 +80,19 @@ export const env: ResourceType<EnvSpec> = {
   }),
   observe: observeEnv,
   compare: (resource, facts, context) =>
-    rejectUnsafePath(resource.spec.path, facts, context, compareEnv(resource, facts, context)),
+    rejectUnsafePath(
+      resource.spec.path,
+      facts,
+      context,
+      omitPreservedParams(compareEnv(resource, facts, context), withPartAttributes(resource.spec, facts)),
+    ),
   // If a secret is missing, nothing is written, and the role waits for a run that has the secret.
   actions: ({ spec, content }, finding, facts) =>
     singleAction(
       finding.verb,
-      finding.params.secrets === undefined ? fileOperations(spec, content, finding, facts) : [],
+      finding.params.secrets === undefined
+        ? fileOperations(withPartAttributes(spec, facts), content, finding, facts)
+        : [],
     ),
 };
 

@@ -1,3 +1,4 @@
+import { CORRECTED_MODE_REASON } from "../paths/part-attributes.ts";
 import {
   ATTRIBUTE_REASONS,
   ATTRIBUTE_VERBS,
@@ -46,6 +47,7 @@ export const FILE_DOCS: ResourceDocs = {
     PATH_IS_DIRECTORY_REASON,
     { codes: ["unreadable"], severity: "error", means: "the content could not be read" },
     EXPOSED_SECRET_REASON,
+    CORRECTED_MODE_REASON,
     WRONG_KIND_REASON,
     SSHD_REASON,
     IN_USE,

@@ -19,6 +19,7 @@ import type {
 } from "../contract.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
+import { deferCorrectedMode, withPartAttributes } from "../paths/part-attributes.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import {
   attributeFinding,
@@ -43,7 +44,7 @@ import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { validateKeySchema, validationRuns } from "../validate-key.ts";
-import { refuseExposedSecret } from "./exposed-secret.ts";
+import { refuseExposedSecret, refuseNewSecretInPart } from "./exposed-secret.ts";
 import { attributeOperations, compareAttributes, isAttributesOnly } from "./file-attributes.ts";
 import { FILE_DOCS } from "./file-docs.ts";
 import { fileProblems } from "./file-problems.ts";
@@ -142,7 +143,10 @@ export const file: ResourceType<FileSpec> = {
       resource.spec.path,
       facts,
       context,
-      omitPreservedParams(compare(resource, facts, context), resource.spec),
+      omitPreservedParams(
+        deferCorrectedMode(compare(resource, facts, context), resource.spec, facts, context),
+        withPartAttributes(resource.spec, facts),
+      ),
     ),
   actions: ({ spec, content }, finding, facts) =>
     singleAction(
@@ -167,7 +171,11 @@ function bind(resource: DeclaredResource<FileSpec>, { scope }: ResourceBinding):
 
 /** Returns the declaration with the attributes that the file must have on this node. */
 function effective(spec: FileSpec, facts: NodeFacts): FileSpec & OwnedPath {
-  return withPreserved(withAttributeDefaults(spec, "0644"), facts.paths.get(spec.path)?.found, "file");
+  return withPreserved(
+    withAttributeDefaults(withPartAttributes(spec, facts), "0644"),
+    facts.paths.get(spec.path)?.found,
+    "file",
+  );
 }
 
 function observe(spec: FileSpec, facts: NodeFacts): ObservedResourceState | null {
@@ -205,7 +213,7 @@ function compare(
   if (spec.create_only && fact.found.type !== "directory" && fact.found.type !== "other") return null;
   return (
     refuseExposedSecret(resource, { ...fact.found, mode: spec.mode, owner: spec.owner, group: spec.group }) ??
-    comparePresent(spec, content, fact.found) ??
+    refuseNewSecretInPart(resource, spec, comparePresent(spec, content, fact.found)) ??
     sshdSettingFinding(resource, facts, context, ({ section }) => section === null)
   );
 }

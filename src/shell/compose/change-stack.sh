@@ -14,7 +14,8 @@ $(grep -E '^(service|hash|hashed|source|storage) ' "$rc_st_record" 2>/dev/null)"
 }
 
 rc_st_commit() {
-  [ "$rc_st_record" = "${rc_st_record%.adopting}" ] || mv -f -- "$rc_st_record" "${rc_st_record%.adopting}" || rc_fail write-failed
+  [ "$rc_st_record" != "${rc_st_record%.adopting}" ] || return 0
+  mv -f -- "$rc_st_record" "${rc_st_record%.adopting}" || rc_fail write-failed
 }
 
 # SERVICE FIRST_DIGEST SECRETS IMAGE DIGESTS: records what the service's containers were just created from.

@@ -1,4 +1,16 @@
 # shellcheck disable=SC2046 # The fields of records and of containers contain no spaces.
+# LINES: a project that was not taken over after all has no record, so its rollback uses a temporary one.
+rc_st_assume_record() {
+  rc_st_record=$rc_st_record.adopting
+  rc_store "${rc_st_record##*/}" "$1" || rc_fail write-failed
+}
+
+# SERVICE WAS_RUNNING: starting a service with its earlier files also restores the number of its containers.
+rc_st_review_scale() {
+  rc_st_pin_image "$1" || :
+  [ "$2" = no ] || rc_st_starts="$rc_st_starts $1"
+}
+
 # SERVICE INVOCATION IS_JOB WAS_RUNNING HOLDS_DATA: sorts a changed service by what its rollback needs. The record and the files are
 # those from before the change again.
 rc_st_review() {
@@ -34,6 +46,7 @@ rc_st_restore() {
   [ -z "$rc_st_stops" ] || rc_st_compose stop $rc_st_stops || rc_st_refused || return 1
   [ -z "$rc_st_creates" ] || rc_st_create --force-recreate $rc_st_creates || return 1
   [ -n "$rc_st_starts" ] || return 0
+  rc_st_note_restarts $rc_st_starts
   rc_st_start $rc_st_starts || return 1
   rc_st_settle 0 '' $rc_st_starts || rc_code='' rc_detail=''
 }

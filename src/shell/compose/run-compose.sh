@@ -42,6 +42,11 @@ rc_st_containers() {
 rc_st_pin_image() {
   set -- $(awk -v name="$1" "$rc_st_service_fields"' kind == "service" && service == name { print image, image_id, served }' "$rc_st_record" 2>/dev/null)
   [ $# = 3 ] || return 1
+  rc_st_point_tag "$1" "$2"
+}
+
+# IMAGE ID
+rc_st_point_tag() {
   case $1 in *@*) return 0 ;; esac
   rc_ct tag "$2" "$1" 2>/dev/null
 }
@@ -89,10 +94,15 @@ rc_st_explain() {
 $(rc_st_log "$1" | rc_tail 1500)"
 }
 
+# SERVICE...: notes how often their running containers have crashed so far, which `rc_st_settle` must not blame on the change.
+rc_st_note_restarts() {
+  rc_st_earlier_restarts=$(rc_st_containers "$@" | rc_st_containers_awk 'status == "running" { print id, restarts }')
+}
+
 # GRACE JOBS SERVICE...: waits until the jobs have succeeded, and the other services run and are healthy. For GRACE
 # seconds a service may crash and be restarted, because another one that it needs may still be starting.
 rc_st_settle() {
-  rc_st_lenient=$1 rc_st_jobs=" $2 " rc_st_began=$(date +%s) rc_st_seen='' rc_st_calm=0
+  rc_st_lenient=$1 rc_st_jobs=" $2 " rc_st_began=$(date +%s) rc_st_seen=${rc_st_earlier_restarts-} rc_st_calm=0
   shift 2
   while :; do
     rc_st_own=$(rc_st_containers "$@") || rc_fail no-compose "the container engine stopped answering" || return 1

@@ -1,21 +1,31 @@
+import { groupBy } from "../../kit/group-by.ts";
 import type {
   ImagePull,
+  ServiceBefore,
   ServiceChange,
   ServiceGrants,
   StackChange,
+  StackFileList,
   StackHashes,
   StackPlace,
   StackRestart,
   StackRollback,
   StackValidation,
 } from "../../model/node/stack-change.ts";
-import { encodeTarget, START_GRACE_SECONDS, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
+import {
+  encodeTarget,
+  START_GRACE_SECONDS,
+  shippedListPath,
+  stackRecordHeader,
+  stackRecordPath,
+} from "../../model/node/stack-facts.ts";
 import * as simulated from "../../simulation/stacks/stack-operations.ts";
 import { defineOperation, type OperationRollback, restoreFile } from "../operations/contract.ts";
 import { quote, quoteWords } from "../text.ts";
 import changeStackScript from "./change-stack.sh";
 import checkGrantsScript from "./check-grants.sh";
 import keepStorageScript from "./keep-storage.sh";
+import listFilesScript from "./list-files.sh";
 import noteHashesScript from "./note-hashes.sh";
 import prepareStackScript from "./prepare-stack.sh";
 import readStorageScript from "./read-storage.sh";
@@ -155,21 +165,46 @@ function changeGroup(services: readonly ServiceChange[], sources: readonly strin
   ];
   const created = having("create", "adopt");
   const jobs = services.filter(({ isJob }) => isJob);
-  const started = services.filter(({ isJob, isReturning }) => !(isJob && isReturning));
+  const started = services.filter(({ isJob, isReturning, action }) => !isJob || !(isReturning || action === "adopt"));
   return [
     ...created.flatMap(({ name, keepsImage }) => (keepsImage ? `{ rc_st_pin_image ${quote(name)} || :; }` : [])),
     ...created.flatMap(({ name, containerName }) =>
       containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
     ),
-    ...call("rc_st_create --force-recreate", having("create")),
-    ...call("rc_st_create", having("adopt")),
+    ...call(
+      "rc_st_create --force-recreate",
+      having("create").filter(({ foundImageId }) => foundImageId === undefined),
+    ),
+    ...roundsOf(created.filter(({ action, foundImageId }) => action === "adopt" || foundImageId !== undefined)).flatMap(
+      (round) => [
+        ...round.flatMap(({ image, foundImageId }) =>
+          foundImageId === undefined ? [] : `rc_st_point_tag ${quoteWords(image, foundImageId)}`,
+        ),
+        ...call(
+          "rc_st_create --force-recreate",
+          round.filter(({ action }) => action === "create"),
+        ),
+        ...call(
+          "rc_st_create",
+          round.filter(({ action }) => action === "adopt"),
+        ),
+      ],
+    ),
     ...note(created.filter(({ isJob }) => !isJob)),
     ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
+    ...call("rc_st_note_restarts", having("adopt", "start")),
     ...call("rc_st_start", started),
     ...services.flatMap(noteStorage),
     ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, started),
     ...note(jobs),
   ];
+}
+
+/** A tag names one image at a time, so services that run different images under one tag are handled in turn. */
+function roundsOf(services: readonly ServiceChange[]): readonly (readonly ServiceChange[])[] {
+  const roundOf = ({ image, foundImageId }: ServiceChange): number =>
+    [...new Set(services.flatMap((one) => (one.image === image ? [one.foundImageId] : [])))].indexOf(foundImageId);
+  return [...groupBy(services, roundOf).values()];
 }
 
 /** Services of one image rarely wait for each other, so a crash of theirs fails the change at once. */
@@ -178,7 +213,7 @@ function graceOf(services: readonly { readonly image: string; readonly isJob?: b
 }
 
 /** The record is restored like a file, and then tells the node which images to return to. */
-function rollbackOfChange({ stack, irreversible, previous, before, groups }: StackChange): OperationRollback {
+function rollbackOfChange({ stack, adopts, irreversible, previous, before, groups }: StackChange): OperationRollback {
   if (irreversible !== null) return irreversible;
   const movesNames = groups.flat().some(({ containerName }) => containerName !== null);
   return [
@@ -186,20 +221,26 @@ function rollbackOfChange({ stack, irreversible, previous, before, groups }: Sta
     restoreFile(`${stackRecordPath(stack.name)}.earlier`),
     previous === null
       ? { phase: "stop", operation: withdrawStack({ name: stack.name }) }
-      : { phase: "service", operation: restoreStack({ stack: previous, services: before, movesNames }) },
+      : {
+          phase: "service",
+          operation: restoreStack({ stack: previous, services: before, movesNames, wasAdopted: adopts }),
+        },
   ];
 }
 
 const restoreStack = defineOperation<StackRollback>("restore-stack", {
-  shell: ({ stack, services, movesNames }) =>
+  shell: ({ stack, services, movesNames, wasAdopted }) =>
     inTurn([
       open(stack),
+      ...(wasAdopted ? [`rc_st_assume_record ${quote(foundLines(services))}`] : []),
       "rc_st_stops='' rc_st_creates='' rc_st_starts='' rc_st_lost=''",
-      ...services.map(
-        ({ name, invocation, isJob, wasRunning, holdsData }) =>
-          `rc_st_review ${quoteWords(name, invocation ?? "", yesOrNo(isJob), yesOrNo(wasRunning), yesOrNo(holdsData))}`,
+      ...services.map(({ name, invocation, isJob, wasRunning, holdsData, formerReplicas }) =>
+        formerReplicas !== undefined
+          ? `rc_st_review_scale ${quoteWords(name, yesOrNo(wasRunning))}`
+          : `rc_st_review ${quoteWords(name, invocation ?? "", yesOrNo(isJob), yesOrNo(wasRunning), yesOrNo(holdsData))}`,
       ),
       `rc_st_restore ${yesOrNo(movesNames)}`,
+      ...(wasAdopted ? ['rm -f -- "$rc_st_record"'] : []),
       '{ [ -z "$rc_st_lost" ] || rc_fail container-failed "$rc_st_lost"; }',
     ]),
   functions: [...COMPOSE, ...STORAGE, restoreStackScript],
@@ -207,6 +248,23 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
   inverse: () => [],
   runsProgram: true,
   mayStartServices: true,
+});
+
+/** Renders what a takeover found as the lines of a record. */
+function foundLines(services: readonly ServiceBefore[]): string {
+  return services
+    .flatMap(({ name, found }) =>
+      found === undefined ? [] : `service ${name} - - ${found.image} ${found.imageId} - -`,
+    )
+    .join("\n");
+}
+
+export const listFiles = defineOperation<StackFileList>("list-stack-files", {
+  shell: ({ stack, paths }) => `rc_st_list_files ${quoteWords(stack, paths.join("\n"))}`,
+  functions: [listFilesScript],
+  simulate: simulated.simulateFileList,
+  inverse: ({ stack }) => [restoreFile(shippedListPath(stack))],
+  flush: "itself",
 });
 
 interface Named {

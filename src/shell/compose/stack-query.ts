@@ -12,6 +12,8 @@ import { cleanLogLine } from "../services/service-logs.ts";
 import { latin1ToText, quoteWords } from "../text.ts";
 import askCompose from "./ask-compose.sh";
 import inspectStacks from "./inspect-stacks.sh";
+import { parseOrigins, parseShippedLists } from "./parse-source.ts";
+import readSource from "./read-source.sh";
 import readStacks from "./read-stacks.sh";
 import readStorage from "./read-storage.sh";
 import watchStacks from "./watch-stacks.sh";
@@ -21,15 +23,22 @@ rc_st_grace=${START_GRACE_SECONDS}
 ${inspectStacks}
 ${askCompose}`;
 
+type StackQueries = Pick<NodeQueries, "stacks" | "stackFiles" | "stackStorage" | "stackLists">;
+
 /** Renders the query for these stacks, which calls the engine twice however many containers there are, and once for each volume with data. Compose reads only files that have changed since the last deployment. */
-export function renderStackQuery(
-  stacks: readonly string[],
-  files: NodeQueries["stackFiles"] = {},
-  storage: NodeQueries["stackStorage"] = {},
-): string {
-  const rereads = Object.entries(files).map(([name, own]) => `\nrc_st_print_reread ${quoteWords(name, ...own)}`);
-  const stored = Object.entries(storage).map(([name, own]) => `\nrc_st_print_storage ${quoteWords(name, ...own)}`);
-  return `${STACK_INSPECTION}\n${readStacks}\n${readStorage}\nrc_st_read ${quoteWords(...stacks)}${[...rereads, ...stored].join("")}`;
+export function renderStackQuery({
+  stacks = [],
+  stackFiles = {},
+  stackStorage = {},
+  stackLists = {},
+}: StackQueries): string {
+  const calls = [
+    `rc_st_read ${quoteWords(...stacks)}`,
+    ...Object.entries(stackLists).map(([name, digest]) => `rc_st_print_source ${quoteWords(name, digest)}`),
+    ...Object.entries(stackFiles).map(([name, own]) => `rc_st_print_reread ${quoteWords(name, ...own)}`),
+    ...Object.entries(stackStorage).map(([name, own]) => `rc_st_print_storage ${quoteWords(name, ...own)}`),
+  ];
+  return [STACK_INSPECTION, readStacks, readSource, readStorage, ...calls].join("\n");
 }
 
 /** Renders the part of a health wait that notes which containers run. */
@@ -61,7 +70,14 @@ export function parseStacks(section: string): StackFacts {
   const listed = lines.filter((line) => line.startsWith("container "));
   const containers = listed.flatMap((line) => parseContainer(line, Number(now) * 1000, logs) ?? []);
   if (containers.length < listed.length) return { engine: "unreachable", containers: [], records, storage: new Map() };
-  return { engine: engine as StackFacts["engine"], containers, records, storage: new Map(lines.flatMap(parseStorage)) };
+  return {
+    engine: engine as StackFacts["engine"],
+    containers,
+    records,
+    storage: new Map(lines.flatMap(parseStorage)),
+    origins: parseOrigins(lines),
+    shipped: parseShippedLists(lines),
+  };
 }
 
 function parseStorage(line: string): readonly [source: string, fact: StorageFact][] {

@@ -32,7 +32,7 @@ rc_cut_assignment() {
     # The last line of a base64 value ends in equals signs, and must not be read as an assignment.
     *=*[A-Za-z0-9]* | *=\"\") rc_shown=${rc_line%%=*}= ;;
   esac
-  case $rc_shown in *[!A-Za-z0-9_=\#]*) rc_shown='' ;; esac
+  case ${rc_shown#export } in *[!A-Za-z0-9_=\#]*) rc_shown='' ;; esac
 }
 
 # FILE...: hashes all the files with one process, for rc_is_whole.

@@ -54,8 +54,7 @@ export function renderQueries(queries: NodeQueries): string {
     ask(UNITS, unitsQueryBlock.render(queries.units));
     ask(LOGS, READ_LOGS);
   }
-  if (queries.stacks !== undefined)
-    ask(STACKS, renderStackQuery(queries.stacks, queries.stackFiles, queries.stackStorage));
+  if (queries.stacks !== undefined) ask(STACKS, renderStackQuery(queries));
   const { secretTexts = [] } = queries;
   const plain = queries.texts.filter((path) => !secretTexts.some((one) => one.path === path));
   if (plain.length > 0) ask(TEXTS, textsQueryBlock.render(plain));

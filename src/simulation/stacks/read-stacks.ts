@@ -1,7 +1,10 @@
 import {
   type ContainerFact,
   parseStackRecord,
+  type ShippedList,
   type StackFacts,
+  shippedListDigest,
+  shippedListPath,
   stackRecordPath,
 } from "../../model/node/stack-facts.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
@@ -19,11 +22,27 @@ export function readStacks(node: MemoryNode): StackFacts {
     engine: state,
     containers: state === "running" ? containers.map((container) => containerFact(node, container)) : [],
     records: new Map(records),
+    origins: new Map([...node.engine.origins].filter(([name]) => !names.includes(name))),
+    shipped: new Map(names.map((name) => [name, shippedList(node, name)])),
+  };
+}
+
+/** Nobody edits files on a simulated node. */
+function shippedList(node: MemoryNode, stack: string): ShippedList {
+  const paths = linesOf(node, shippedListPath(stack));
+  const present = paths.filter((path) => node.files.get(path)?.type === "file");
+  return {
+    digest: paths.length === 0 ? null : shippedListDigest(paths),
+    edited: new Map(present.map((path) => [path, false])),
   };
 }
 
 export function recordLines(node: MemoryNode, stack: string): readonly string[] {
-  const file = node.files.get(stackRecordPath(stack));
+  return linesOf(node, stackRecordPath(stack));
+}
+
+function linesOf(node: MemoryNode, path: string): readonly string[] {
+  const file = node.files.get(path);
   return file?.type === "file" ? new TextDecoder().decode(file.content.bytes()).trim().split("\n") : [];
 }
 

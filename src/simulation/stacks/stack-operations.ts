@@ -4,11 +4,12 @@ import type {
   ImagePull,
   ServiceChange,
   StackChange,
+  StackFileList,
   StackPlace,
   StackRestart,
   StackRollback,
 } from "../../model/node/stack-change.ts";
-import { stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
+import { shippedListPath, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
 import { putFile, removeFile } from "../files/file-operations.ts";
 import type { MemoryNode, OperationResult } from "../memory-node.ts";
 import { type StackContainer, simulatedImageId } from "./memory-engine.ts";
@@ -71,7 +72,10 @@ function changeGroup(
   for (const service of created) if (!service.isJob) note(service);
   for (const service of services) {
     if (service.action === "restart") stop(node, stack.name, service.name);
-    const failure = service.isJob && service.isReturning ? null : start(node, stack.name, service.name, service.isJob);
+    const failure =
+      service.isJob && (service.isReturning || service.action === "adopt")
+        ? null
+        : start(node, stack.name, service.name, service.isJob);
     if (failure !== null) return failure;
     if (service.isJob) note(service);
   }
@@ -79,26 +83,33 @@ function changeGroup(
 }
 
 function createService(node: MemoryNode, stack: StackPlace, service: ServiceChange): void {
-  const { name, image, keepsImage, digest, secrets, replicas, writableMounts } = service;
+  const { name, action, image, foundImageId, keepsImage, digest, secrets, replicas, writableMounts } = service;
   const { tags, configurations } = node.engine;
   const recorded = keepsImage ? recordedService(node, stack.name, name) : null;
-  if (recorded !== null) tags.set(image, recorded.imageId);
+  const pinned = foundImageId ?? recorded?.imageId;
+  if (pinned !== undefined) tags.set(image, pinned);
   const configuration = `${digest}/${secrets}`;
   configurations.set(configuration, { replicas, mounts: writableMounts });
-  create(node, stack, name, { imageId: tags.get(image) ?? simulatedImageId(image), configuration });
+  const wanted = { imageId: tags.get(image) ?? simulatedImageId(image), configuration };
+  const matching = containersOf(node, stack.name, name).filter(
+    (one) => one.imageId === wanted.imageId && one.configuration === configuration,
+  );
+  create(node, stack, name, wanted, replicas, action === "adopt" ? matching : []);
 }
 
 export function restoreStack(node: MemoryNode, { stack, services }: StackRollback): OperationResult {
-  for (const { name, invocation, isJob, wasRunning } of services) {
+  for (const { name, invocation, isJob, wasRunning, formerReplicas, found } of services) {
     const own = containersOf(node, stack.name, name);
-    const recorded = recordedService(node, stack.name, name);
+    const recorded = found ? { ...found, configuration: "found" } : recordedService(node, stack.name, name);
     if (recorded === null && invocation === null) remove(node, (one) => own.includes(one));
     if (recorded === null || isJob) continue;
-    if (own.some((one) => one.isRunning && containerFact(node, one).invocation === invocation)) continue;
-    if (own.some(({ id }) => invocation?.startsWith(`${id}@`))) stop(node, stack.name, name);
+    const isUntouched = own.some((one) => one.isRunning && containerFact(node, one).invocation === invocation);
+    if (formerReplicas !== undefined) create(node, stack, name, recorded, formerReplicas, own);
+    else if (isUntouched) continue;
+    else if (own.some(({ id }) => invocation?.startsWith(`${id}@`))) stop(node, stack.name, name);
     else {
       node.engine.tags.set(recorded.image, recorded.imageId);
-      create(node, stack, name, recorded);
+      create(node, stack, name, recorded, node.engine.configurations.get(recorded.configuration)?.replicas ?? 1, []);
     }
     if (wasRunning) start(node, stack.name, name, false);
   }
@@ -112,7 +123,12 @@ export function withdrawStack(node: MemoryNode, { name }: { readonly name: strin
 
 export function simulateStackRemoval(node: MemoryNode, { name }: { readonly name: string }): OperationResult {
   remove(node, ({ stack }) => stack === name);
-  return removeFile(node, stackRecordPath(name));
+  return removeFile(node, shippedListPath(name)) ?? removeFile(node, stackRecordPath(name));
+}
+
+export function simulateFileList(node: MemoryNode, { stack, paths }: StackFileList): OperationResult {
+  putFile(node, shippedListPath(stack), `${paths.join("\n")}\n`);
+  return null;
 }
 
 export function simulateStackRestart(node: MemoryNode, { stack, services }: StackRestart): OperationResult {
@@ -133,10 +149,13 @@ function create(
   { name: stack, directory }: StackPlace,
   service: string,
   { imageId, configuration }: Pick<StackContainer, "imageId" | "configuration">,
+  replicas: number,
+  matching: readonly StackContainer[],
 ): void {
-  remove(node, (one) => one.stack === stack && one.service === service);
+  const kept = matching.slice(0, replicas);
+  remove(node, (one) => one.stack === stack && one.service === service && !kept.includes(one));
   const { engine } = node;
-  const created = Array.from({ length: engine.configurations.get(configuration)?.replicas ?? 1 }, () => {
+  const created = Array.from({ length: replicas - kept.length }, () => {
     const id = (++node.starts).toString(16).padStart(12, "0");
     return { id, stack, service, directory, imageId, configuration, isRunning: false, startedMs: node.nowMs, start: 0 };
   });

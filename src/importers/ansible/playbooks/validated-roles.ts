@@ -77,7 +77,9 @@ export function validatedRoles(
         ...draft,
         nodes,
         roles: draft.roles.filter(({ stem }) => relevant.has(stem)),
-      }).diagnostics.filter(({ severity, code }) => severity === "error" || code === AMBIGUOUS_VALUE);
+      }).diagnostics.filter(
+        ({ severity, code }) => severity === "error" || code === AMBIGUOUS_VALUE || code === "compose-unsupported",
+      );
       // A role with an error declares nothing, so errors about references to its systemd units are handled last.
       const changed =
         repair(

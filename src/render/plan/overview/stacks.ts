@@ -1,5 +1,6 @@
 import {
   ADOPTION_NOTE,
+  dataWarning,
   groupContainers,
   plannedContainers,
   untouchedServices,
@@ -18,6 +19,7 @@ export interface StackLine {
   readonly untouched: Phrase;
   readonly hasNewImage: boolean;
   readonly isInstall: boolean;
+  readonly dataWarning: string | null;
   readonly nodes: readonly string[];
 }
 
@@ -42,6 +44,7 @@ export function stackLines(effects: readonly Effect[]): readonly StackLine[] {
       untouched: untouched.length === 0 ? [] : phrase` · ${list(untouched)} untouched`,
       hasNewImage: changesImage(item),
       isInstall: item.verb === "install",
+      dataWarning: dataWarning(item),
       nodes: nodesOf(those),
     };
   });
@@ -51,7 +54,8 @@ export function changesImage(item: Effect["item"]): boolean {
   return plannedContainers(item).some(({ from, to }) => from !== undefined && to !== undefined);
 }
 
-export function stackNotice({ stack, changes, untouched, nodes, isInstall }: StackLine): Notice {
-  const note = isInstall ? phrase`; ${ADOPTION_NOTE}` : [];
+export function stackNotice({ stack, changes, untouched, nodes, isInstall, dataWarning }: StackLine): Notice {
+  const remark = isInstall ? ADOPTION_NOTE : dataWarning;
+  const note = remark === null ? [] : phrase`; ${remark}`;
   return { label: "Containers", text: phrase`${stack} on ${nodeNames(nodes)}: ${changes}${untouched}${note}` };
 }

@@ -84,6 +84,11 @@ rc_st_check_grants real "$1"`;
   return stdout + stderr;
 }
 
+/** Compose runs the same containers, however their number is written. */
+function settingsOf({ scale, deploy, ...rest }): string {
+  return stableJson([rest, deploy && { ...deploy, replicas: undefined }, scale ?? deploy?.replicas ?? 1]);
+}
+
 /** Compares each stack with the one before, and returns how many edits have changed the service. */
 function compareEdits(stacks: readonly Stack[]): number {
   let [before, changes] = [null as ReturnType<typeof read>, 0];
@@ -99,8 +104,9 @@ function compareEdits(stacks: readonly Stack[]): number {
     expect(checkOnNode(now.json, ["image app:1"]) !== "", context).toBe(
       expectedTrust(now.real).length > 0 || (now.real.volumes ?? []).some(({ type }) => type === "bind"),
     );
-    if (before !== null && stableJson(before.real) !== stableJson(now.real)) {
-      expect(now.model.digest, `${context}\nwas ${stableJson(before.real)}`).not.toBe(before.model.digest);
+    if (before !== null && settingsOf(before.real) !== settingsOf(now.real)) {
+      const planned = ({ model }) => `${model.digest} ${model.replicas}`;
+      expect(planned(now), `${context}\nwas ${stableJson(before.real)}`).not.toBe(planned(before));
       changes++;
     }
     before = now;

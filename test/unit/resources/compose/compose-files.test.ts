@@ -77,7 +77,14 @@ services:
 });
 
 it.each<[string, Partial<StackText>, string]>([
-  ["build", { files: app({ build: "." }) }, "compose.yaml:5 images are not built on nodes"],
+  [
+    "build without an image",
+    { files: app({ image: undefined, build: "." }) },
+    "compose.yaml:4 images are not built on nodes",
+  ],
+  ["pull_policy: build", { files: app({ pull_policy: "build" }) }, "compose.yaml:5 images are not built on nodes"],
+  ["a mode for a file that source lacks", { stack: { modes: { other: "0600" } } }, "source has no other"],
+  ["an owner without a group", { stack: { owners: { ".env": "admin" } } }, "must be USER:GROUP"],
   ["a misspelled key", { files: app({ privilegd: true }) }, "compose.yaml:5 privilegd is not a key"],
   ["a variable that is not set", { files: app({ user: "${WHO}" }) }, "compose.yaml:5 WHO is not set"],
   ["a variable of the caller", { files: app({ user: "${HOME}" }) }, "compose.yaml:5 HOME depends on who runs"],
@@ -112,6 +119,46 @@ it.each<[string, Partial<StackText>, string]>([
   expect(errors.map(({ file, line, message }) => `${file}:${line} ${message}`)).toEqual([
     expect.stringContaining(expected),
   ]);
+});
+
+it.each<[string, Partial<StackText>, readonly string[]]>([
+  ["an application's own COMPOSE_ variable", { stack: { env: { COMPOSE_PORT_HTTP: "9000" } } }, []],
+  ["the project's name as a variable", { stack: { env: { COMPOSE_PROJECT_NAME: "shop" } } }, []],
+  ["modes and owners of .env and the directory", { stack: { modes: { ".": "0750" }, owners: { ".env": "a:b" } } }, []],
+  [
+    "build in an inactive profile",
+    { files: { "compose.yaml": { services: { app: service("app:1"), dev: { build: ".", profiles: ["dev"] } } } } },
+    [],
+  ],
+  ["build beside an image", { files: app({ build: "." }) }, ["not built on nodes, so app:1 is pulled"]],
+  ["restart: on-failure", { files: app({ restart: "on-failure:3" }) }, ["app is restarted only after a failure"]],
+  [
+    "a plain secret in an env_file",
+    { files: { ...app({ env_file: "app.env" }), "app.env": "A=1\nDB_PASSWORD=correct-horse\nAPI_TOKEN=${T:-}\n" } },
+    ["app.env:2 DB_PASSWORD looks like a secret"],
+  ],
+  [
+    "a database that holds_data leaves out",
+    { files: app({ image: "postgres:17", volumes: ["/data:/data"] }), stack: { holds_data: [] } },
+    ["app looks like a database, and holds_data leaves it out"],
+  ],
+])("%s loads", (_what, text, expected) => {
+  const { state, diagnostics } = loadDesired(stackFiles({ files: app({}), ...text }));
+  expect(diagnostics.map(({ file, line, message }) => `${file}:${line} ${message}`)).toEqual(
+    expected.map((one) => expect.stringContaining(one)),
+  );
+  expect(state).not.toBeNull();
+});
+
+it.each([
+  ["zulip/zulip-postgresql:14", [], true],
+  ["mongodb/mongodb-community-server:7", [], true],
+  ["confluentinc/cp-kafka:7.6.1", [], true],
+  ["example/own:1", ["/srv/db:/var/lib/postgresql/data"], true],
+  ["example/own:1", ["/srv/db:/var/lib/mysql:ro"], false],
+  ["example/own:1", ["/srv/db:/var/lib/mysql-files"], false],
+])("%s with the mounts %j is taken for a database: %s", (image, volumes, holdsData) => {
+  expect(servicesOf({ files: app({ image, volumes }) }).app).toMatchObject({ holdsData });
 });
 
 it.each([{}, { syntax: "jinja" }])("an error about a variable points at its key in a role with %j", (role) => {

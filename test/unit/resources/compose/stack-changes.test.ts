@@ -6,75 +6,8 @@ import { renderOperation } from "../../../../src/shell/operations/index.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
 import { readStacks, recordLines } from "../../../../src/simulation/stacks/read-stacks.ts";
-import { World } from "../../engine/run/reconcile-world.ts";
-import { PASSWORD, type StackText, service, stackFleet } from "./stack-fleet.ts";
-
-interface Settings extends Partial<Omit<StackText, "files">> {
-  readonly env?: object;
-  readonly services?: object;
-  readonly conf?: string;
-}
-
-/** A fleet in memory on which each call of `change` merges a new version of one stack. */
-class Shop {
-  readonly world: World;
-  #version = 0;
-  #settings: Settings;
-
-  constructor(settings: Settings = {}) {
-    this.world = new World(settings.nodes ?? ["n1"], { "env:PASSWORD": "a-long-password" });
-    this.#settings = settings;
-  }
-
-  get engine() {
-    return this.world.node("n1").engine;
-  }
-
-  /** Returns the outcomes, and the services whose containers were created, started or removed on n1. */
-  async change(settings: Settings = {}) {
-    this.#settings = { ...this.#settings, ...settings };
-    const { env, services, conf = "one", stack, role, ...rest } = this.#settings;
-    const compose = {
-      services: {
-        db: service("postgres:${POSTGRES:-17}", { volumes: ["data:/data"] }),
-        app: service("app:${TAG:-1}", { environment: ["KEY"], depends_on: ["db"] }),
-        proxy: service("proxy:1", { volumes: ["./conf:/conf:ro", "/etc/proxy.key:/key:ro"] }),
-        ...services,
-      },
-      volumes: { data: null },
-    };
-    const before = this.engine.containers;
-    const { result } = await this.world.reconcile(
-      stackFleet({
-        ...rest,
-        files: { "compose.yaml": compose, "conf/site": conf },
-        stack: { env: { KEY: PASSWORD, ...env }, ...stack },
-        role: { version: ++this.#version, ...role },
-      }),
-    );
-    const after = this.engine.containers;
-    const touched = [...before, ...after].filter((one) => before.includes(one) !== after.includes(one));
-    return {
-      ...result.outcomes[0],
-      outcomes: result.outcomes,
-      touched: [...new Set(touched.map((one) => one.service))].sort(),
-    };
-  }
-
-  crashes(image: string, afterMs = 0): void {
-    this.engine.crashing.set(simulatedImageId(image), { afterMs, says: "fatal: no a-long-password" });
-  }
-
-  imageOf(name: string): string | undefined {
-    return this.engine.containers.find((one) => one.service === name)?.imageId;
-  }
-}
-
-async function installed(settings?: Settings): Promise<Shop> {
-  const shop = new Shop(settings);
-  expect(await shop.change()).toMatchObject({ outcome: "converged" });
-  return shop;
-}
+import { installed, type Settings, Shop } from "./memory-shop.ts";
+import { service } from "./stack-fleet.ts";
 
 const file = (path: string, content: string, more: object = {}) => ({ type: "file", path, content, ...more });
 const MIGRATE = { services: { migrate: { image: "app:${TAG:-1}", depends_on: ["db"] } }, stack: { jobs: ["migrate"] } };

@@ -13,9 +13,11 @@ export interface StackText {
   /** The resources above the stack. */
   readonly above?: readonly object[];
   readonly nodes?: readonly string[];
+  /** The files that git stores as executable. */
+  readonly executable?: readonly string[];
 }
 
-export function stackFiles({ files, stack, role, above = [], nodes = ["n1"] }: StackText) {
+export function stackFiles({ files, stack, role, above = [], nodes = ["n1"], executable = [] }: StackText) {
   const resources = [...above, { type: "compose", name: "shop", source: "shop", ...stack }];
   const node = (name: string, index: number) => ({
     name,
@@ -33,7 +35,10 @@ export function stackFiles({ files, stack, role, above = [], nodes = ["n1"] }: S
     path,
     typeof one === "string" || one instanceof Uint8Array ? one : stringify(one, { aliasDuplicateObjects: false }),
   ]);
-  return textFiles(Object.fromEntries(texts));
+  const result = textFiles(Object.fromEntries(texts));
+  for (const name of executable)
+    Object.assign(result.read(`host-roles/shop/files/shop/${name}`), { isExecutable: true });
+  return result;
 }
 
 export function stackFleet(text: StackText): DesiredState {

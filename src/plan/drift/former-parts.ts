@@ -1,0 +1,44 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { OwnedResource } from "../../model/node/owned-resource.ts";
+import { resourceType } from "../../resources/index.ts";
+import type { ApplicableUnit } from "../../units/contract.ts";
+import { classifyOwnedResources, type OwnedClassification, type OwnedEntry } from "./released.ts";
+
+/**
+ * Releases the files that have left the source of a stack in one of the `changing` roles. They are removed with that
+ * change, even if rollcall found them on the node, unless they were edited there.
+ */
+export function withFormerParts(
+  reading: OwnedClassification,
+  changing: readonly ApplicableUnit[],
+  everyRole: readonly ApplicableUnit[],
+  facts: NodeFacts,
+): OwnedClassification {
+  const parts = changing
+    .flatMap(({ resources }) => resources)
+    .flatMap((one) =>
+      (resourceType(one.spec.type).formerParts?.(one, facts) ?? []).map((part) => ({ ...part, role: one.role })),
+    );
+  if (parts.length === 0) return reading;
+  const listed = new Set(facts.owned.resources.map(({ removal }) => removal?.path));
+  const unlisted = parts
+    .filter(({ path }) => !listed.has(path))
+    .map(
+      ({ role, path }): OwnedResource => ({
+        role,
+        type: "file",
+        id: `file:${path}`,
+        removal: { path, state: "absent" },
+        on_release: "keep",
+      }),
+    );
+  const found = classifyOwnedResources(unlisted, everyRole).released.map(
+    (entry): OwnedEntry => ({ ...entry, isUnlisted: true }),
+  );
+  const released = [...reading.released, ...found].map((entry): OwnedEntry => {
+    const part = parts.find(({ path }) => path === entry.owned.removal?.path);
+    if (part === undefined || entry.isPurged) return entry;
+    return part.isEdited ? { ...entry, leftSource: "edited" } : { ...entry, leftSource: "unchanged", isPurged: true };
+  });
+  return { ...reading, released };
+}

@@ -1,0 +1,106 @@
+import { cached } from "../../kit/cached.ts";
+import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
+import type { OwnedFact } from "../../model/node/owned-resource.ts";
+import type { CompareContext, ResourceFinding, ResourceSpec } from "../contract.ts";
+import { warningFinding } from "../not-in-force.ts";
+import type { ReasonDoc } from "../resource-docs.ts";
+import { type FileAttribute, type PreservingSpec, preservedAttributes } from "./preserved-attributes.ts";
+
+/**
+ * How a file or directory of a stack gets the attributes that the stack does not state. It is the part's `derived`, so
+ * that it is in no digest.
+ */
+export interface PartAttributes {
+  /** The attributes that a path keeps if rollcall has not created it. */
+  readonly unstated: readonly FileAttribute[];
+  /** Whether git stores the file as executable. */
+  readonly isExecutable: boolean;
+  /**
+   * For a file of variables, the stack's first Compose file. If rollcall has not created that, its owner runs Compose
+   * by hand, and has to be able to read the variables too.
+   */
+  readonly readWith: string | null;
+  readonly isPrivate: boolean;
+}
+
+type Part = ResourceSpec & PreservingSpec & { readonly path: string };
+type Found = NonNullable<PathFact["found"]>;
+
+export const CORRECTED_MODE_REASON: ReasonDoc = {
+  codes: ["corrected-mode"],
+  severity: "warn",
+  means: "a stack's file is executable in git, or has variables, and gets its mode with the next change of its role",
+};
+
+export function partAttributesOf({ derived }: ResourceSpec): PartAttributes | null {
+  return typeof derived === "object" && derived !== null && "unstated" in derived ? (derived as PartAttributes) : null;
+}
+
+/** Returns the attributes that a path may have with any value. */
+export function unmanagedAttributes(spec: ResourceSpec): readonly FileAttribute[] {
+  return partAttributesOf(spec)?.unstated ?? preservedAttributes(spec);
+}
+
+const createdPaths = new WeakMap<OwnedFact, ReadonlySet<string | undefined>>();
+
+/** Returns what is at a path if it was there before rollcall declared it. */
+function foundBefore(path: string | null, { owned, paths }: NodeFacts): Found | null {
+  const created = cached(createdPaths, owned, () => new Set(owned.resources.map(({ removal }) => removal?.path)));
+  return path === null || created.has(path) ? null : (paths.get(path)?.found ?? null);
+}
+
+/** Returns the declaration of a part with what it keeps on this node, and any other declaration unchanged. */
+export function withPartAttributes<R extends Part>(spec: R, facts: NodeFacts): R {
+  const part = partAttributesOf(spec);
+  if (part === null) return spec;
+  const { unstated, isExecutable, isPrivate, readWith } = part;
+  const model = foundBefore(readWith, facts);
+  const own = model === null ? foundBefore(spec.path, facts) : (facts.paths.get(spec.path)?.found ?? null);
+  const found = own?.type === (spec.type === "directory" ? "directory" : "file") ? own : null;
+  const source = found ?? model;
+  const modeFrom = (mode: string): string => (isExecutable ? executable(mode) : mode);
+  const defaultMode = isPrivate ? masked(model?.mode ?? "0600", 0o660) : (model?.mode ?? spec.mode ?? "0644");
+  const values = {
+    owner: source?.owner ?? spec.owner,
+    group: source?.group ?? spec.group,
+    mode: modeFrom(found?.mode ?? defaultMode),
+  };
+  const kept = found === null ? [] : unstated.filter((key) => values[key] === found[key]);
+  return {
+    ...spec,
+    ...Object.fromEntries(unstated.map((key) => [key, values[key]])),
+    preserve: kept.length === 0 ? undefined : kept,
+  };
+}
+
+/** Lets those run a file who can read it, unless its owner can run it already. */
+function executable(mode: string): string {
+  const bits = Number.parseInt(mode, 8);
+  return (bits & 0o100) === 0 ? octal(bits | ((bits & 0o444) >> 2)) : mode;
+}
+
+function masked(mode: string, mask: number): string {
+  return octal(Number.parseInt(mode, 8) & mask);
+}
+
+function octal(bits: number): string {
+  return bits.toString(8).padStart(4, "0");
+}
+
+/** Version 0.4.0 gave every file of a stack its declared mode. Such a file keeps that until its role changes. */
+export function deferCorrectedMode(
+  finding: ResourceFinding | null,
+  spec: Part,
+  facts: NodeFacts,
+  { isApplied }: CompareContext,
+): ResourceFinding | null {
+  const isCorrection =
+    finding?.verb === "chmod" &&
+    partAttributesOf(spec) !== null &&
+    facts.paths.get(spec.path)?.found?.mode === spec.mode;
+  if (!isCorrection || isApplied !== true || finding.reasons.includes("acl")) return finding;
+  return warningFinding(
+    "corrected-mode",
+    `${spec.mode} → ${finding.params.mode} with the role's next change; state it under the stack's modes to apply it now`,
+  );
+}
