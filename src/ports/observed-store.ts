@@ -55,11 +55,16 @@ export interface WriteOptions {
   /** The commit subject, in Conventional Commits style. */
   readonly message: string;
   readonly lock: HeldLock | null;
+  /**
+   * Offers to end the run in the same push, as `publish` would with this edit and the lock. A store may do so only if the
+   * observed branch is still at the commit `after`, since what others have written may give the run more to do.
+   */
+  readonly ending?: { readonly after: string | null; readonly edit: (live: ObservedFiles) => ObservedWrites };
 }
 
 export type WriteResult =
-  /** The write succeeded. `files` is the new state, including changes by other writers. */
-  | { readonly kind: "recorded"; readonly files: ObservedFiles }
+  /** The write succeeded. `files` is the new state, including changes by other writers. `live` is set if it ended the run. */
+  | { readonly kind: "recorded"; readonly files: ObservedFiles; readonly live?: ObservedFiles }
   | { readonly kind: "unchanged"; readonly files: ObservedFiles }
   /** Another run now holds the lock, and nothing was written. */
   | { readonly kind: "lock-lost"; readonly by: string }

@@ -12,6 +12,7 @@ import type {
   ObservedFiles,
   ObservedStore,
   ObservedWrites,
+  WriteOptions,
   WriteResult,
 } from "../../ports/observed-store.ts";
 import { newestCommitBefore, oldestCommitOf } from "../git/git-history.ts";
@@ -46,6 +47,7 @@ interface BranchWrite {
   readonly lock: HeldLock | null;
   /** True to create a root commit, which discards the branch's history. */
   readonly root: boolean;
+  readonly ending?: WriteOptions["ending"];
 }
 
 /**
@@ -64,9 +66,9 @@ export function gitObservedStore(
   const write = (branchWrite: BranchWrite) => ports.alone(() => writeBranch(ports, branchWrite));
   return {
     read: (then) => ports.alone(() => (then === undefined ? readBoth(ports) : readAtTime(ports, then))),
-    record: (edit, { message, lock }) => write({ target: "observed", edit, message, lock, root: false }),
-    publish: (edit, ending = null) =>
-      write({ target: "live", edit, message: "observe: heartbeats", lock: ending, root: true }),
+    record: (edit, { message, lock, ending }) =>
+      write({ target: "observed", edit, message, lock, ending, root: false }),
+    publish: (edit, ending = null) => write(liveWrite(edit, ending)),
     lock: (request) => ports.alone(() => takeLock(ports, request)),
     objection: () => signed.objection(),
     reroot: (edit, { message, lock }) => write({ target: "observed", edit, message, lock, root: true }),
@@ -80,6 +82,10 @@ interface StorePorts extends LockPorts {
 }
 
 type Branch = "observed" | "live";
+
+function liveWrite(edit: BranchWrite["edit"], lock: HeldLock | null): BranchWrite {
+  return { target: "live", edit, message: "observe: heartbeats", lock, root: true };
+}
 
 async function readBoth(ports: StorePorts): ReturnType<ObservedStore["read"]> {
   const fetched = await ports.refs.fetch();
@@ -146,38 +152,89 @@ async function tryToWrite(
   branchWrite: BranchWrite,
   known: RefTips | null,
 ): Promise<WriteResult | ConcurrentRefUpdate> {
-  const { directory, refs, clock, parts, signed } = ports;
-  const fetched = known === null ? await refs.fetch() : { kind: "fetched" as const, tips: known };
+  const fetched = known === null ? await ports.refs.fetch() : { kind: "fetched" as const, tips: known };
   if (fetched.kind === "failed") return fetched;
   const { tips } = fetched;
   const isLast = branchWrite.target === "live";
-  const own = branchWrite.lock === null ? null : await renewalOf(branchWrite.lock, tips.lock, isLast);
+  const own = branchWrite.lock === null ? null : await renewalOf(branchWrite.lock, tips.lock);
   const isLost = own !== null && "lost" in own;
   if (isLost && !isLast) return { kind: "lock-lost", by: own.lost };
+  const change = await prepareChange(ports, branchWrite, tips);
+  if (change.kind === "failed") return change;
+  const { files, writes } = change;
+  if (change.kind === "unchanged")
+    return known === null ? { kind: "unchanged", files } : tryToWrite(ports, branchWrite, null);
+  const lock = isLost ? null : withFormat(own, branchFormat(files, writes));
+  const { ending } = branchWrite;
+  const live =
+    ending?.after === files.commit ? await prepareChange(ports, liveWrite(ending.edit, branchWrite.lock), tips) : null;
+  if (live?.kind === "changed") {
+    const both = await pushChanges(ports, [change, live], lock && released(lock), tips);
+    // A remote that refuses only the live branch must not lose the run's results.
+    if (both.kind !== "failed" || both.code === "remote-unreachable") return both;
+  }
+  return pushChanges(ports, [change], lock && isLast ? released(lock) : lock, tips);
+}
+
+/** The writes to one branch, and the trusted files to which they apply. */
+interface BranchChange {
+  readonly kind: "changed" | "unchanged";
+  readonly branchWrite: BranchWrite;
+  readonly files: ObservedFiles;
+  readonly writes: ObservedWrites;
+}
+
+async function prepareChange(
+  ports: StorePorts,
+  branchWrite: BranchWrite,
+  tips: RefTips,
+): Promise<BranchChange | Extract<WriteResult, { kind: "failed" }>> {
   const files = await readTrustedFiles(ports, branchWrite.target, tips);
   const writes = writesOf(branchWrite, files);
   const newer = describeNewerFormatFile(files, writes.keys());
   if (newer !== null) return { kind: "failed", code: "record-newer", message: newer, hint: UPDATE_HINT };
-  const lock = isLost ? null : withFormat(own, branchFormat(files, writes));
-  const isOutdone = (files.foreign ?? []).length > 0;
-  const isDue = isOutdone || (await signed.wantsSignature(files.commit));
-  if (writes.size === 0 && !isDue && !(await losesHistory(directory, branchWrite, files.commit)))
-    return known === null ? { kind: "unchanged", files } : tryToWrite(ports, branchWrite, null);
+  const isDue =
+    isOutdone(files) ||
+    (await ports.signed.wantsSignature(files.commit)) ||
+    writes.size > 0 ||
+    (await losesHistory(ports.directory, branchWrite, files.commit));
+  return { kind: isDue ? "changed" : "unchanged", branchWrite, files, writes };
+}
+
+function isOutdone({ foreign = [] }: ObservedFiles): boolean {
+  return foreign.length > 0;
+}
+
+/** Moves the branches and the lock in one atomic push. */
+async function pushChanges(
+  ports: StorePorts,
+  changes: readonly BranchChange[],
+  lock: Renewal | null,
+  tips: RefTips,
+): Promise<WriteResult | ConcurrentRefUpdate> {
+  const { directory, refs, clock, parts, signed } = ports;
   const at = clock.now();
-  const base = { files, parent: isOutdone ? tips[branchWrite.target] : files.commit };
-  const commits = [await commitFor(ports, branchWrite, base, writes, at)];
-  if (lock !== null) commits.push(lockCommit(lock.record, at));
-  const built = await buildCommits(directory, commits);
+  const commits: NewCommit[] = [];
+  for (const { branchWrite, files, writes } of changes) {
+    const parent = isOutdone(files) ? tips[branchWrite.target] : files.commit;
+    commits.push(await commitFor(ports, branchWrite, { files, parent }, writes, at));
+  }
+  const built = await buildCommits(directory, lock === null ? commits : [...commits, lockCommit(lock.record, at)]);
   if (built.kind === "failed") return built;
-  const [unsigned = "", renewal = ""] = built.ids;
-  const commit = await signed.signed(unsigned);
-  if (typeof commit !== "string") return commit;
-  const changes: RefChange[] = [{ ref: branchWrite.target, from: tips[branchWrite.target], to: commit }];
-  if (lock !== null) changes.push({ ref: "lock", from: tips.lock, to: renewal });
-  const answer = await refs.swap(changes);
+  const moves: RefChange[] = [];
+  for (const [index, { branchWrite }] of changes.entries()) {
+    const commit = await signed.signed(built.ids[index] ?? "");
+    if (typeof commit !== "string") return commit;
+    moves.push({ ref: branchWrite.target, from: tips[branchWrite.target], to: commit });
+  }
+  const renewal = built.ids.at(-1) ?? "";
+  const answer = await refs.swap(lock === null ? moves : [...moves, { ref: "lock", from: tips.lock, to: renewal }]);
   if (answer.kind !== "swapped") return answer;
   lock?.held.landed(lock.record, renewal);
-  return { kind: "recorded", files: parts[branchWrite.target].advance(files.commit, commit, writes) };
+  const [files = NO_FILES, live] = changes.map(({ branchWrite, files: base, writes }, index) =>
+    parts[branchWrite.target].advance(base.commit, moves[index]?.to ?? "", writes),
+  );
+  return { kind: "recorded", files, ...(live && { live }) };
 }
 
 function writesOf({ target, edit }: BranchWrite, files: ObservedFiles): ObservedWrites {
@@ -197,14 +254,14 @@ function withFormat(renewal: Renewal | null, format: number): Renewal | null {
   return renewal === null ? null : { ...renewal, record: { ...renewal.record, v: Math.max(renewal.record.v, format) } };
 }
 
-async function renewalOf(
-  lock: HeldLock,
-  tip: string | null,
-  isLast: boolean,
-): Promise<Renewal | { readonly lost: string }> {
+async function renewalOf(lock: HeldLock, tip: string | null): Promise<Renewal | { readonly lost: string }> {
   if (!(lock instanceof GitHeldLock)) throw new Error("the lock is not of this store");
   const own = await lock.renewal(tip);
-  return "lost" in own ? own : { held: lock, record: isLast ? releasedLockRecord(own.record) : own.record };
+  return "lost" in own ? own : { held: lock, record: own.record };
+}
+
+function released({ held, record }: Renewal): Renewal {
+  return { held, record: releasedLockRecord(record) };
 }
 
 /** Returns true if the write would discard history, which makes it necessary even when no file changes. */

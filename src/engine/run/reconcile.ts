@@ -21,6 +21,7 @@ import type { DrainContext, FinishedVisit, RolloutRun } from "./rollout-run.ts";
 import { RunDrains } from "./run-drains.ts";
 import { logRunEnd, logRunStart } from "./run-log.ts";
 import { RunPlans } from "./run-plans.ts";
+import type { FlushPlace } from "./run-recorder.ts";
 import { StopCheck } from "./stop-check.ts";
 import { endSupersededRollouts } from "./superseded.ts";
 import { WaveCompanions } from "./wave-companions.ts";
@@ -52,15 +53,14 @@ class Reconciliation {
   }
 
   async run(): Promise<ReconcileResult> {
-    const { recorder, done, shards, visits } = this.#request;
+    const { recorder, done, visits } = this.#request;
     this.#request = { ...this.#request, state: withUpgradePaths(this.#request.state, recorder.observedState) };
     visits.checks.followUpgradePaths(recorder.observedState);
     await deleteAbandonedRollbacks(this.#request, this.#run);
     const isRecorded = await this.#recordStart();
     if (isRecorded && done === undefined) await this.#applyEverythingDue();
     else await this.#recordEnd(false);
-    // The lock is released with this push, unless the jobs of a sharded wave may still need it.
-    const published = await recorder.publish(shards === undefined);
+    const published = await recorder.publish(!this.#isLockNeeded);
     const end = { runId: this.#run.runId, stopped: this.#stopCheck.stop, published };
     return reconcileResult(this.#request, this.#history, this.#plans, end);
   }
@@ -106,15 +106,21 @@ class Reconciliation {
     const { state, visits } = this.#request;
     const { stop } = this.#stopCheck;
     logRunEnd(this.#request, this.#plans, this.#history.startedUnits, !isFinished || stop !== null);
+    const place = this.#isLockNeeded ? "any" : "last";
     await Promise.all([
       // After the lock is lost, observed state belongs to another run.
-      stop?.reason !== "lock-lost" && this.#push(`chore(reconcile): generation ${state.fleet.generation} ends`),
+      stop?.reason !== "lock-lost" && this.#push(`chore(reconcile): generation ${state.fleet.generation} ends`, place),
       visits.forgetRollbacks(this.#run),
     ]);
   }
 
-  async #push(message: string): Promise<boolean> {
-    return this.#stopCheck.recorded(await this.#request.recorder.flush(message));
+  /** The jobs of a sharded wave may still need the lock after this process. */
+  get #isLockNeeded(): boolean {
+    return this.#request.shards !== undefined;
+  }
+
+  async #push(message: string, place?: FlushPlace): Promise<boolean> {
+    return this.#stopCheck.recorded(await this.#request.recorder.flush(message, place));
   }
 
   get #signalCount(): number {

@@ -64,6 +64,12 @@ const ALL_NODES = { has: () => true };
 /** Rendering the pages plans the whole fleet, which would dominate a run of many short waves. */
 const PAGES_EVERY_MS = 30_000;
 
+/**
+ * Another flush is certain to follow an `interim` one, so recent pages may stay as they are. The `last` one may also
+ * publish and release the lock, unless somebody else has written.
+ */
+export type FlushPlace = "interim" | "last" | "any";
+
 interface OwnLog {
   readonly unit: string;
   readonly digest: string;
@@ -94,6 +100,8 @@ export class RunRecorder {
   #flushedAt: Date;
   #pagesAtMs = Number.NEGATIVE_INFINITY;
   #arePagesOutdated = false;
+  /** Set once the last flush has also published, and released the lock. */
+  #ended: WriteResult | null = null;
   #revision = 0;
   #flushing: Promise<void> | null = null;
 
@@ -261,12 +269,11 @@ export class RunRecorder {
   }
 
   /**
-   * Commits all pending changes, if any, with `message` as the subject, and loads what others have written. With
-   * `isInterim`, another flush is certain to follow, so recent pages may stay as they are.
+   * Commits all pending changes, if any, with `message` as the subject, and loads what others have written.
    */
-  flush(message: string, isInterim = false): Promise<WriteResult> {
+  flush(message: string, place: FlushPlace = "any"): Promise<WriteResult> {
     // Visits to several nodes may flush at the same time, and each flush takes the changes that it has pushed.
-    const flushed = this.#flushing?.then(() => this.#flush(message, isInterim)) ?? this.#flush(message, isInterim);
+    const flushed = this.#flushing?.then(() => this.#flush(message, place)) ?? this.#flush(message, place);
     const settled = flushed
       .catch(() => {})
       .then(() => {
@@ -276,17 +283,18 @@ export class RunRecorder {
     return flushed;
   }
 
-  async #flush(message: string, isInterim: boolean): Promise<WriteResult> {
+  async #flush(message: string, place: FlushPlace): Promise<WriteResult> {
     const nowMs = this.#context.clock.now().getTime();
-    const hasPages = !isInterim || nowMs - this.#pagesAtMs >= PAGES_EVERY_MS;
+    const hasPages = place !== "interim" || nowMs - this.#pagesAtMs >= PAGES_EVERY_MS;
     let taken = { changes: 0, found: 0 };
+    const ending = { after: this.#known.commit, edit: (live: ObservedFiles) => this.#liveWrites(live) };
     const answer = await this.#store.record(
       (files) => {
         taken = { changes: this.#changes.length, found: this.#found.length };
         const writes = this.#writes(files);
         return hasPages ? this.#withPages(files, writes) : writes;
       },
-      { message, lock: this.#context.lock },
+      { message, lock: this.#context.lock, ...(place === "last" && { ending }) },
     );
     if (answer.kind === "recorded" || answer.kind === "unchanged") {
       this.#arePagesOutdated = !hasPages;
@@ -294,6 +302,7 @@ export class RunRecorder {
       this.#refresh(answer.files, taken);
       this.#notify();
     }
+    if (answer.kind === "recorded" && answer.live !== undefined) this.#ended = { kind: "recorded", files: answer.live };
     return answer;
   }
 
@@ -312,10 +321,14 @@ export class RunRecorder {
    * afterwards.
    */
   async publish(isLast = false): Promise<WriteResult> {
-    const writes = (files: ObservedFiles) => this.#live.writes(files, this.#context.clock.now());
-    const answer = await this.#store.publish(writes, isLast ? this.#context.lock : null);
+    const lock = isLast ? this.#context.lock : null;
+    const answer = this.#ended ?? (await this.#store.publish((files) => this.#liveWrites(files), lock));
     if (answer.kind === "recorded" || answer.kind === "unchanged") this.#liveFiles = answer.files;
     return answer;
+  }
+
+  #liveWrites(files: ObservedFiles): ObservedWrites {
+    return this.#live.writes(files, this.#context.clock.now());
   }
 
   #change(change: RecordedChange): void {

@@ -316,7 +316,7 @@ export class RunningWave {
     while (this.#push !== null) await this.#push;
     const flushed = recorder.flush(
       `chore(rollout): ${rolloutId(this.unit.id, this.unit.digest)}: wave ${this.#announced.number}${others} ${what}`,
-      what !== "ends",
+      what === "ends" ? "any" : "interim",
     );
     this.#push = flushed.then((answer) => stopCheck.recorded(answer));
     try {

@@ -111,7 +111,9 @@ export class MergeReport implements MergeHooks {
       objection: () => store.objection(),
       record: async (edit, options) => {
         const answer = await store.record(edit, options);
-        if (answer.kind === "recorded") this.#recorded(answer.files);
+        if (answer.kind !== "recorded") return answer;
+        this.#live = answer.live ?? this.#live;
+        this.#recorded(answer.files);
         return answer;
       },
     };

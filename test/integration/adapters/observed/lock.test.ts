@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { checkLockStatus } from "../../../../src/adapters/observed/remote-refs.ts";
@@ -54,6 +54,47 @@ describe("the run lock in git", () => {
     // Heartbeats can be published whoever holds the lock.
     expect(await one.publish(put({ "heartbeats.json": "2" }), lock)).toMatchObject({ kind: "recorded" });
     expect(await next.confirm()).toBe(true);
+  });
+
+  describe("at the end of a run", () => {
+    async function end(meanwhile = async (_: ReturnType<typeof twoControllers>) => {}) {
+      const controllers = twoControllers();
+      const { one, remote } = controllers;
+      const lock = await held(one, "r1");
+      await one.record(put({ "a.txt": "1" }), { message: "starts", lock });
+      const ending = { after: (await one.read()).observed.commit, edit: put({ "heartbeats.json": "1" }) };
+      await meanwhile(controllers);
+      let answer = null;
+      const commands = await countGit(async () => {
+        answer = await one.record(put({ "a.txt": "2" }), { message: "ends", lock, ending });
+      });
+      expect(remote.git("show", "observed:a.txt")).toBe("2");
+      return {
+        pushes: commands.filter((command) => command === "push").length,
+        isPublished: [answer.live !== undefined, remote.git("branch", "--list", "observed-live") !== ""],
+        isHeld: lockIn(remote.path).holder !== null,
+      };
+    }
+
+    it("is released in one push with the results and the heartbeats", async () => {
+      expect(await end()).toEqual({ pushes: 1, isPublished: [true, true], isHeld: false });
+    });
+
+    it("stays held if somebody else has written, which may be a signal", async () => {
+      const ended = await end(async ({ two }) => {
+        await two.record(put({ "signal.txt": "1" }), { message: "signal", lock: null });
+      });
+      expect(ended).toMatchObject({ isPublished: [false, false], isHeld: true });
+    });
+
+    it("stays held, and the results are stored, if the remote refuses the heartbeats", async () => {
+      const ended = await end(async ({ remote }) => {
+        await mkdir(join(remote.path, "hooks"), { recursive: true });
+        const hook = `#!/bin/sh\n[ "$1" != refs/heads/observed-live ]\n`;
+        await writeFile(join(remote.path, "hooks/update"), hook, { mode: 0o755 });
+      });
+      expect(ended).toMatchObject({ isPublished: [false, false], isHeld: true });
+    });
   });
 
   it("stays reserved for the same run id after leave(), until the reservation expires", async () => {
