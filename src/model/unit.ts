@@ -20,15 +20,15 @@ export function ownerOf(unit: string): string {
 
 /** Converts an owner name back to a unit id. It is the inverse of {@link ownerOf}. */
 export function unitOfOwner(owner: string): UnitId {
-  const parts = parseUnit(owner);
-  return parts === undefined ? unitId("role", owner) : unitId(parts.kind, parts.name);
+  return parseUnit(owner) === undefined ? unitId("role", owner) : (owner as UnitId);
 }
 
 /** Splits a unit id such as `role:edge` into its kind and name, or returns undefined if it is invalid. */
 export function parseUnit(unit: string): { readonly kind: UnitKindName; readonly name: string } | undefined {
-  const [, word, name] = /^([a-z]+):(.+)$/s.exec(unit) ?? [];
-  const kind = UNIT_KINDS.find((known) => known === word);
-  return kind === undefined || name === undefined ? undefined : { kind, name };
+  const kind = UNIT_KINDS.find((known) => unit[known.length] === ":" && unit.startsWith(known));
+  return kind === undefined || unit.length === kind.length + 1
+    ? undefined
+    : { kind, name: unit.slice(kind.length + 1) };
 }
 
 /** Returns a rollout's id: the unit id, `@`, and the first 12 digits of the digest. */

@@ -1,6 +1,5 @@
-import { stableJson } from "../kit/stable-json.ts";
 import type { NodeReport } from "../model/observed/node-record.ts";
-import { itemKey, type RecordedItem, recordedItems, rotatedSecrets, unitOfItem } from "./recorded-items.ts";
+import { itemKey, meaningOf, type RecordedItem, recordedItems, rotatedSecrets, unitOfItem } from "./recorded-items.ts";
 
 /** A report from one check of a node, with a predicate for the units that the check covered. */
 export interface NewReport {
@@ -38,11 +37,7 @@ function withFirstSight(item: RecordedItem, before: RecordedItem | undefined): R
   if (before?.discovered_at === undefined || before.discovered_at === item.discovered_at) return item;
   const [old, now] = [rotatedSecrets([before]).join(), rotatedSecrets([item]).join()];
   // A new value of a secret is one finding, whichever version of the resource it is compared with.
-  return old === now && (now !== "" || meaning(before) === meaning(item))
+  return old === now && (now !== "" || meaningOf(before) === meaningOf(item))
     ? { ...item, discovered_at: before.discovered_at }
     : item;
-}
-
-function meaning({ declared, observed, action_to_apply }: RecordedItem): string {
-  return stableJson([declared, observed, action_to_apply.verb]);
 }

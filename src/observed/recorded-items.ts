@@ -1,4 +1,5 @@
 import { compareText } from "../kit/compare-text.ts";
+import { stableJson } from "../kit/stable-json.ts";
 import type { DriftItem } from "../model/node/drift-item.ts";
 import type { NodeReport } from "../model/observed/node-record.ts";
 import { STALE_SECRET } from "../model/secret/managed-secret.ts";
@@ -20,6 +21,18 @@ export function recordedItems(items: readonly (DriftItem | RecordedItem)[]): Rec
 /** Returns a key that identifies a drift item within a node, since each resource has at most one. */
 export function itemKey({ role, resource }: Pick<RecordedItem, "role" | "resource">): string {
   return JSON.stringify([role, resource.type, resource.id]);
+}
+
+/** Copies of an item share its action, and a run compares each with several reports. */
+const meanings = new WeakMap<object, Pick<RecordedItem, "declared" | "observed"> & { readonly text: string }>();
+
+/** Returns a text that is equal for the same difference, whenever it was found. */
+export function meaningOf({ declared, observed, action_to_apply: action }: RecordedItem): string {
+  const known = meanings.get(action);
+  if (known !== undefined && known.declared === declared && known.observed === observed) return known.text;
+  const text = stableJson([declared, observed, action.verb]);
+  meanings.set(action, { declared, observed, text });
+  return text;
 }
 
 /** Returns the id of the unit that a drift item belongs to. */

@@ -14,6 +14,9 @@ export class CommitFiles {
   #ids: ReadonlyMap<string, string> = new Map();
   #contents: ReadonlyMap<string, FileContent> = new Map();
 
+  /** The blob that this process last wrote to each path. */
+  readonly #written = new Map<string, string>();
+
   constructor(directory: string) {
     this.#directory = directory;
   }
@@ -36,6 +39,7 @@ export class CommitFiles {
         const bytes = Buffer.from(text);
         const id = blobId(bytes, commit.length);
         ids.set(path, id);
+        this.#written.set(path, id);
         contents.set(
           id,
           lazyFileContent(bytes.length, () => bytes),
@@ -43,6 +47,11 @@ export class CommitFiles {
       }
     }
     return this.#keep(commit, ids, contents);
+  }
+
+  /** Returns whether a file of the commit that was read last is one that this process wrote. */
+  isOwn(path: string): boolean {
+    return this.#written.has(path) && this.#written.get(path) === this.#ids.get(path);
   }
 
   async #load(commit: string): Promise<ObservedFiles> {

@@ -191,7 +191,10 @@ async function prepareChange(
 ): Promise<BranchChange | Extract<WriteResult, { kind: "failed" }>> {
   const files = await readTrustedFiles(ports, branchWrite.target, tips);
   const writes = writesOf(branchWrite, files);
-  const newer = describeNewerFormatFile(files, writes.keys());
+  const newer = describeNewerFormatFile(
+    files,
+    [...writes.keys()].filter((path) => !ports.parts[branchWrite.target].isOwn(path)),
+  );
   if (newer !== null) return { kind: "failed", code: "record-newer", message: newer, hint: UPDATE_HINT };
   const isDue =
     isOutdone(files) ||

@@ -3,12 +3,13 @@ import { addressesOf } from "../../desired/node-address.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import type { ReconciledRevision, UnreviewedHold } from "../../model/observed/node-record.ts";
+import type { NodeReport, ReconciledRevision, UnreviewedHold } from "../../model/observed/node-record.ts";
 import { rolloutDirectory, segmentPath } from "../../model/observed/observed-layout.ts";
 import type { NewRolloutEvent, RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import { driftEventWrites, type FoundDrift, findDriftChanges } from "../../observed/found-drift.ts";
+import { isImpliedByMarkers } from "../../observed/implied-report.ts";
 import { LiveBranchUpdates } from "../../observed/live-branch.ts";
 import { mergedReport, type NewReport } from "../../observed/merge-report.ts";
 import { type ObservedState, type RenamedNode, renamedNodes } from "../../observed/observed-state.ts";
@@ -20,6 +21,7 @@ import {
   changedFiles,
   findUnreliableMarkers,
   loadAffectedState,
+  type MutableObservedParts,
   type RecordedChange,
   type WorkingState,
   workingCopy,
@@ -96,6 +98,8 @@ export class RunRecorder {
   readonly #deletedLogs: string[] = [];
   #changes: RecordedChange[] = [];
   #found: FoundDrift[] = [];
+  /** The reports that the markers imply. They are stored with the next pages. */
+  readonly #postponed = new Map<string, NewReport>();
   #known: WorkingState;
   #flushedAt: Date;
   #pagesAtMs = Number.NEGATIVE_INFINITY;
@@ -194,12 +198,37 @@ export class RunRecorder {
     const held = withMarkerIds(withRecordedDrift(newReport, this.#known), this.#known);
     const { reports, states } = this.#known;
     const at = this.#context.clock.now().toISOString();
-    const seen = mergedReport(reports.get(node), held);
-    this.#found.push(...findDriftChanges(reports.get(node), seen, states.get(node)?.markers ?? [], at));
-    this.#change({ kind: "looked", node, newReport: held });
-    this.#live.report(node, held);
+    const [before, markers] = [reports.get(node), states.get(node)?.markers ?? []];
+    const seen = mergedReport(before, held);
+    if (before !== undefined && isImpliedByMarkers(before, seen, markers, this.#context.runId))
+      this.#postpone(seen, held.isCompared);
+    else {
+      this.#found.push(...findDriftChanges(before, seen, markers, at));
+      this.#queuePostponed([node]);
+      this.#change({ kind: "looked", node, newReport: held });
+      this.#live.report(node, held);
+    }
     const address = this.#addresses.get(node) ?? "";
     for (const unit of new Set(newReport.report.items.map(unitOfItem))) this.#castDoubt(node, { unit, address });
+  }
+
+  /** A report lists every due parcel, so storing it after each of them would take quadratic time. */
+  #postpone(report: NodeReport, isCompared: NewReport["isCompared"]): void {
+    const earlier = this.#postponed.get(report.node)?.isCompared;
+    const units = new Set(Object.keys(report.digests).filter((unit) => earlier?.(unit) || isCompared(unit)));
+    this.#postponed.set(report.node, { report, isCompared: (unit) => units.has(unit) });
+    this.#known.reports.set(report.node, report);
+    this.#revision += 1;
+  }
+
+  #queuePostponed(nodes: readonly string[] = [...this.#postponed.keys()]): void {
+    for (const node of nodes) {
+      const newReport = this.#postponed.get(node);
+      if (newReport === undefined) continue;
+      this.#postponed.delete(node);
+      this.#change({ kind: "looked", node, newReport });
+      this.#live.report(node, newReport);
+    }
   }
 
   /** Records the report and the heartbeat from one check of a node. */
@@ -286,12 +315,15 @@ export class RunRecorder {
   async #flush(message: string, place: FlushPlace): Promise<WriteResult> {
     const nowMs = this.#context.clock.now().getTime();
     const hasPages = place !== "interim" || nowMs - this.#pagesAtMs >= PAGES_EVERY_MS;
+    if (hasPages) this.#queuePostponed();
     let taken = { changes: 0, found: 0 };
+    let isKnown = false;
     const ending = { after: this.#known.commit, edit: (live: ObservedFiles) => this.#liveWrites(live) };
     const answer = await this.#store.record(
       (files) => {
         taken = { changes: this.#changes.length, found: this.#found.length };
-        const writes = this.#writes(files);
+        isKnown = !hasPages && this.#knowsResultOfWriting(files);
+        const writes = this.#writes(files, isKnown);
         return hasPages ? this.#withPages(files, writes) : writes;
       },
       { message, lock: this.#context.lock, ...(place === "last" && { ending }) },
@@ -299,7 +331,7 @@ export class RunRecorder {
     if (answer.kind === "recorded" || answer.kind === "unchanged") {
       this.#arePagesOutdated = !hasPages;
       if (hasPages) this.#pagesAtMs = nowMs;
-      this.#refresh(answer.files, taken);
+      this.#refresh(answer.files, taken, isKnown);
       this.#notify();
     }
     if (answer.kind === "recorded" && answer.live !== undefined) this.#ended = { kind: "recorded", files: answer.live };
@@ -328,6 +360,7 @@ export class RunRecorder {
   }
 
   #liveWrites(files: ObservedFiles): ObservedWrites {
+    this.#queuePostponed();
     return this.#live.writes(files, this.#context.clock.now());
   }
 
@@ -337,10 +370,25 @@ export class RunRecorder {
     applyChange(this.#known, change);
   }
 
-  #writes(files: ObservedFiles): ObservedWrites {
+  /** If nobody else has written, and only markers and events are pending, no file has to be parsed before or after. */
+  #knowsResultOfWriting({ commit }: ObservedFiles): boolean {
+    const hasOnlyMarkers = this.#found.length === 0 && this.#changes.every(({ kind }) => kind === "marker");
+    return hasOnlyMarkers && commit !== null && commit === this.#known.commit;
+  }
+
+  #affectedState(files: ObservedFiles, isKnown: boolean): MutableObservedParts {
+    if (isKnown) {
+      const nodes = new Set(this.#changes.flatMap((change) => ("node" in change ? change.node : [])));
+      const states = new Map([...this.#known.states].filter(([node]) => nodes.has(node)));
+      return { states, reports: new Map(), reconciled: null };
+    }
     const affected = loadAffectedState(files, this.#changes);
     for (const change of this.#changes) applyChange(affected, change);
-    const writes = new Map<string, string | null>(changedFiles(affected));
+    return affected;
+  }
+
+  #writes(files: ObservedFiles, isKnown: boolean): ObservedWrites {
+    const writes = new Map<string, string | null>(changedFiles(this.#affectedState(files, isKnown)));
     for (const { unit, digest, events } of this.#logs.values()) {
       const missing = events.slice(linesIn(files, segmentPath(unit, digest, this.#context.runId)));
       for (const [path, text] of appendEvents(files, unit, digest, this.#context.runId, missing))
@@ -374,10 +422,11 @@ export class RunRecorder {
     ]);
   }
 
-  #refresh(files: ObservedFiles, taken: { readonly changes: number; readonly found: number }): void {
+  #refresh(files: ObservedFiles, taken: { readonly changes: number; readonly found: number }, isKnown: boolean): void {
     this.#changes = this.#changes.slice(taken.changes);
     this.#found = this.#found.slice(taken.found);
     this.#flushedAt = this.#context.clock.now();
+    if (isKnown) this.#known = { ...this.#known, commit: files.commit };
     const own = this.#known;
     // The commit is unchanged, so reloading would give the same state.
     if (files.commit !== null && files.commit === own.commit) return;
@@ -386,6 +435,7 @@ export class RunRecorder {
     for (const [node, heartbeat] of own.heartbeats) this.#known.heartbeats.set(node, heartbeat);
     this.#restoreOwnReports(own);
     for (const change of this.#changes) applyChange(this.#known, change);
+    for (const [node, newReport] of this.#postponed) applyChange(this.#known, { kind: "looked", node, newReport });
     for (const [id, { unit, digest, events }] of this.#logs) {
       const recorded = linesIn(files, segmentPath(unit, digest, this.#context.runId));
       for (const event of events.slice(recorded)) placeEvent(this.#known, id, event);

@@ -65,8 +65,8 @@ export class CheckCache {
    */
   readonly #visited = new Map<string, ReadonlySet<string>>();
   readonly #assignments = new Map<string, readonly Assignment[]>();
-  /** Which of a node's units each whole work covers. */
-  readonly #askedFor = new WeakMap<NodeWork, string>();
+  /** Building a node's work binds and queries every resource, so it is reused while it covers the same units. */
+  readonly #works = new Map<string, { readonly asked: string; readonly work: NodeWork }>();
 
   constructor({ state, secrets, observedState, now }: CheckedFleet) {
     this.now = now;
@@ -87,6 +87,7 @@ export class CheckCache {
     if (state === before) return [];
     this.#state = state;
     this.#assignments.clear();
+    this.#works.clear();
     const keyOf = ({ upgradePaths }: DesiredState, name: string): string =>
       JSON.stringify(
         (upgradePaths?.nodes.get(name) ?? []).flatMap(({ steps, previous, install }) =>
@@ -236,20 +237,18 @@ export class CheckCache {
   #work(name: string, only: ReadonlySet<string> | null): NodeWork {
     const node = this.#nodes.get(name);
     if (node === undefined) throw new Error(`${name} is not a node of this fleet`);
-    const markers = this.#observedState.states.get(name)?.markers;
+    const proofs = new Map(this.#observedState.states.get(name)?.markers.map(({ unit, proved }) => [unit, proved]));
     const isAsked = (one: Assignment) => {
       if (this.#visited.get(one.unit)?.has(name)) return true;
-      const proved = markers?.find(({ unit }) => unit === one.unit)?.proved ?? null;
+      const proved = proofs.get(one.unit) ?? null;
       return proved?.digest !== one.digest || isWithinRecheckPeriod(one, proved.at, this.now);
     };
     const assignments = this.#assignments.get(name) ?? assignmentsOf(node, this.#state);
     this.#assignments.set(name, assignments);
     const asked = assignments.map(isAsked).join();
-    // Building the work binds and queries every resource, so that of the last check is reused.
-    const last = this.#checks.get(name)?.observation;
-    const isCurrent = last?.kind === "observed" && this.#askedFor.get(last.observed.work) === asked;
-    const whole = isCurrent ? last.observed.work : this.#wholeWork(node, isAsked);
-    this.#askedFor.set(whole, asked);
+    const last = this.#works.get(name);
+    const whole = last?.asked === asked ? last.work : this.#wholeWork(node, isAsked);
+    this.#works.set(name, { asked, work: whole });
     return only === null ? whole : narrowToRoles(whole, only);
   }
 

@@ -35,7 +35,7 @@ function schemaOf(path: string): z.ZodType | null {
 export function branchFormat(files: Files, writes: Writes): number {
   let format = declaredFormat(parseJson(files.read(FLEET_STATE_FILE)));
   for (const [path, text] of writes) {
-    if (text === null || !/"v": ?(?!1\b)/.test(text)) continue;
+    if (text === null || !/"v":(?! ?1\b)/.test(text)) continue;
     for (const document of path.endsWith(".jsonl") ? text.split("\n") : [text])
       format = Math.max(format, declaredFormat(parseJson(document)));
   }
