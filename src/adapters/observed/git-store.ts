@@ -191,10 +191,11 @@ async function prepareChange(
 ): Promise<BranchChange | Extract<WriteResult, { kind: "failed" }>> {
   const files = await readTrustedFiles(ports, branchWrite.target, tips);
   const writes = writesOf(branchWrite, files);
-  const newer = describeNewerFormatFile(
-    files,
-    [...writes.keys()].filter((path) => !ports.parts[branchWrite.target].isOwn(path)),
+  // A run rewrites the nodes' states with every wave, and need not validate its own again.
+  const unknown = [...writes.keys()].filter(
+    (path) => branchWrite.target === "live" || !ports.parts.observed.isOwn(path),
   );
+  const newer = describeNewerFormatFile(files, unknown);
   if (newer !== null) return { kind: "failed", code: "record-newer", message: newer, hint: UPDATE_HINT };
   const isDue =
     isOutdone(files) ||
