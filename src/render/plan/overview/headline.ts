@@ -1,7 +1,8 @@
+import { parseJson } from "../../../kit/parse-json.ts";
 import { plural } from "../../../kit/text.ts";
 import { affectedNodes } from "../../../model/document/affected-nodes.ts";
 import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
-import { isAccessChange } from "../../../model/document/trust-change.ts";
+import { isAccessChange, type TrustChange } from "../../../model/document/trust-change.ts";
 import { removedServices } from "../../../model/node/planned-container.ts";
 import { restartKindOf, serviceNameOfItem } from "../../../plan/document/blast-radius.ts";
 import { isPurging } from "../../../plan/document/planned-item.ts";
@@ -55,6 +56,7 @@ export function headlineOf(
   const clauses = [
     ...removalClauses(effects),
     ...unitClauses(active),
+    ...accessClauses(others, active),
     ...imageClauses(stacks),
     ...valueClauses(causes),
     ...upgradeClauses(edits),
@@ -153,6 +155,24 @@ function removalClauses(effects: readonly Effect[]): readonly Clause[] {
   );
   const object = names.length === 1 ? list(names) : phrase`${names.length} resources`;
   return those.length === 0 ? [] : [{ verb: "removes", object, nodes: nodesOf(those) }];
+}
+
+/** Names what a list with `access: true` gains, such as a port of a firewall. */
+function accessClauses(changes: readonly TrustChange[], units: readonly PlannedUnit[]): readonly Clause[] {
+  if (units.some(isNewUnit)) return [];
+  const itemsOf = (text: string | null): readonly string[] => {
+    const value = parseJson(text ?? "[]");
+    return Array.isArray(value) && value.every((item) => typeof item !== "object") ? value.map(String) : [];
+  };
+  const gains = changes.flatMap(({ code: kind, subject, from, to, nodes }) => {
+    const items = kind === "variable" ? itemsOf(to).filter((item) => !itemsOf(from).includes(item)) : [];
+    return items.length === 0 ? [] : { name: subject.replace(/ .*/, ""), items, nodes };
+  });
+  return groupAlike(gains, ({ name }) => name).map((those) => ({
+    verb: "adds",
+    object: phrase`${list(distinct(those.flatMap(({ items }) => items)).map(code), 3)} to ${code(those[0].name)}`,
+    nodes: nodesOf(those),
+  }));
 }
 
 function valueClauses({ reach }: Causes): readonly Clause[] {

@@ -38,3 +38,15 @@ it("the headline of a removed account does not say that no access changes", asyn
   const plan = team.plan(await team.open(people("state: absent")));
   expect(headline(plan)).toBe("### Removes `user:dev2` on 3 nodes · ⚠️ irreversible");
 });
+
+it("the headline of a port that a firewall's variable opens names the port", async () => {
+  const group = (ports: string) => ({
+    "roster/groups/all.yaml": `match: [all]\nvars: { firewall_tcp_ports: [${ports}] }\n`,
+  });
+  const schema = "{ firewall_tcp_ports: { type: array, access: true } }";
+  const more = `    template: true\nsyntax: jinja\nvars_schema: ${schema}\n`;
+  const team = await shop({ files: all(role("mail", { limit: "{{ firewall_tcp_ports }}", more }), group("443")) });
+  expect(headline(team.plan(await team.open(group("443, 5432"))))).toMatch(
+    /^### Adds `5432` to `firewall_tcp_ports` on 3 nodes · ⚠️ changes access/,
+  );
+});
