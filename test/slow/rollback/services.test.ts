@@ -1,5 +1,9 @@
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { sshOptions } from "../../bench/tools/script.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
+import { runProcess } from "../../fleet/run-process.ts";
 import { isDeep } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { pageOf } from "../compose/support/shop.ts";
@@ -82,4 +86,69 @@ if (isDeep)
     await offline.heal();
     expect((await web.answersDuring(() => web.run(1, "reconcile"))).sort()).toEqual(["bad", "fixed"]);
     expect(await web.pages()).toEqual(["fixed", "fixed"]);
+  });
+
+if (isDeep)
+  it("administrators whom the release removed stay out, and the audit names them while that release waits", async () => {
+    // The fleet's own key opens every account of a test node.
+    const keyFile = `${fleet.keyFile}.people`;
+    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
+    const key = readFileSync(`${keyFile}.pub`, "utf8").trim();
+    const account = (name: string, keys: object) => ({ type: "user", name, shell: "/bin/sh", ...keys });
+    const sudoers = (...names: string[]) => ({
+      type: "file",
+      path: "/etc/sudoers.d/people",
+      mode: "0440",
+      content: names.map((name) => `${name} ALL=(ALL) NOPASSWD: ALL\n`).join(""),
+    });
+    const admitted = { authorized_keys: [key] };
+    const access = () =>
+      Promise.all(
+        ["ana", "bo", "cy"].map(async (user) => {
+          const [{ address, port }] = web.servers;
+          const words = [
+            ...sshOptions({ ...fleet, keyFile }),
+            "-o",
+            "BatchMode=yes",
+            "-o",
+            "IdentitiesOnly=yes",
+            "-p",
+            String(port),
+          ];
+          return (
+            await runProcess("ssh", [...words, `${user}@${address}`, "echo login; sudo -n echo root"], {
+              timeoutMs: 60_000,
+            })
+          ).stdout.trim();
+        }),
+      );
+    await release(
+      site("open", ...["ana", "bo", "cy"].map((name) => account(name, admitted)), sudoers("ana", "bo", "cy")),
+    );
+    await web.run(0, "freeze", "--reason", "holidays");
+    web.merge(
+      site(
+        "closed",
+        account("ana", { state: "absent" }),
+        account("bo", { authorized_keys: [] }),
+        account("cy", admitted),
+        sudoers("bo"),
+      ),
+    );
+    const revoked = JSON.parse(await web.run(1, "audit", "--json")).revoked_access;
+    expect(revoked.flatMap(({ node, detail }) => (node === "n1" ? detail.split(" ")[0] : [])).sort()).toEqual([
+      "file:/etc/sudoers.d/people",
+      "user:ana",
+      "user:bo",
+    ]);
+    expect(await access()).toEqual(Array(3).fill("login\nroot"));
+    await web.run(0, "unfreeze");
+    await web.run(0, "reconcile");
+
+    expect(await web.run(0, ...ROLLBACK)).toContain("user:ana is not restored");
+    await web.repository.rollcall("apply", "n1");
+    expect([await web.pages(), await access()]).toEqual([
+      ["open", "open"],
+      ["", "", "login"],
+    ]);
   });

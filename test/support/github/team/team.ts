@@ -36,6 +36,8 @@ export interface RunOptions {
   /** Cancels the job as soon as this returns true. */
   readonly isCanceled?: () => boolean;
   readonly forge?: Forge | null;
+  /** Is awaited after each change of a node, before the job continues. */
+  readonly afterChange?: () => Promise<void>;
 }
 
 export interface Ran extends Pick<CommandResult, "exitCode" | "document"> {
@@ -183,7 +185,7 @@ export class Team {
   }
 
   /** Returns the ports of one job. The clock moves between jobs, and stands still during each. */
-  job(event: string, payload: object, checkout = this.git.main, { faults = [] }: RunOptions = {}) {
+  job(event: string, payload: object, checkout = this.git.main, { faults = [], afterChange }: RunOptions = {}) {
     const { git, world } = this;
     world.now += 2000;
     const clock = { now: () => new Date(world.now) };
@@ -193,9 +195,12 @@ export class Team {
       const name = /^roster\/nodes\/(.*)\.yaml$/.exec(path)?.[1];
       if (name !== undefined && !this.nodes.has(name)) this.nodes.set(name, debianNode({ name }));
     }
+    const transport = new MemoryTransport(this.nodes, faults);
+    const change = transport.change.bind(transport);
+    if (afterChange) transport.change = (...request) => change(...request).finally(afterChange);
     const context = {
       runId: `run-${++this.#runs}`,
-      transport: new MemoryTransport(this.nodes, faults),
+      transport,
       secrets: givenSecrets({ ...this.secrets }),
       clock,
       progress: { event: () => {}, end: () => {} },

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
 import {
   all,
   failsOn,
@@ -9,12 +10,21 @@ import {
   role,
   STAGING,
   shop,
+  valuesOn,
 } from "../../../support/github/team/shop.ts";
 import { MINUTE, type Ran, type RunOptions, type Team } from "../../../support/github/team/team.ts";
 
 type Role = (typeof ROLES)[number];
 
 const ACTIONS = ["open", "edit", "merge", "merge two", "revert", "rollback", "promote", "follow", "run"] as const;
+const ROLLBACKS = ["afterwards", "killed", "during a run"] as const;
+const KILL = {
+  node: PRODUCTION[0],
+  on: { kind: "change" },
+  fault: "controller-killed",
+  at: "end",
+  orphan: "dies",
+} as const;
 const STEP = fc.record({
   action: fc.constantFrom(...ACTIONS, "merge", "follow", "follow"),
   roles: fc.subarray([...ROLES], { minLength: 1 }),
@@ -165,24 +175,41 @@ class Engineers {
     if (isReplanned) await team.replan();
   }
 
-  /** Releases a merge, and then rolls it back. */
+  /** Releases a merge and rolls it back: afterwards, with a job that is killed halfway, or during the release. */
   async #rollBack(number: number | undefined, step: Step): Promise<void> {
     if (number === undefined) return;
-    await this.#command(number, "/rollcall promote", step);
-    await this.check();
-    const { place = 0 } = this.#merged.get(number) ?? {};
-    const files = [STAGING, ...PRODUCTION].flatMap((node) =>
-      ROLES.map((name) => ({ node, name, was: this.#on(node, name) })),
-    );
-    await this.#team.command(number, '/rollcall rollback --reason "outage"');
-    for (const { node, name } of files.filter((one) => this.#on(one.node, one.name) !== one.was))
-      expect(
-        this.#versions.slice(0, place).map((version) => version[name]),
-        `${name} on ${node}`,
-      ).toContain(this.#on(node, name));
+    const team = this.#team;
+    const { place = 0, roles = [] } = this.#merged.get(number) ?? {};
+    const read = () =>
+      [STAGING, ...PRODUCTION].flatMap((node) => ROLES.map((name) => ({ node, name, was: this.#on(node, name) })));
+    let files: ReturnType<typeof read> | undefined;
+    const ask = async (options: RunOptions = {}): Promise<void> => {
+      files = read();
+      await team.command(number, '/rollcall rollback --reason "outage"', options);
+    };
+    const variant = ROLLBACKS[step.choice % ROLLBACKS.length];
+    const afterChange = async (): Promise<void> => (files === undefined ? ask() : undefined);
+    await this.#command(number, "/rollcall promote", step, variant === "during a run" ? { afterChange } : {});
+    if (files === undefined) {
+      await this.check();
+      await ask(variant === "killed" ? { faults: [KILL] } : {}).catch(async (error) => {
+        expect(error).toBeInstanceOf(ControllerKilled);
+        team.record.dead.add(team.record.lock.run_id);
+        await team.reconcile({ isScheduled: true });
+      });
+    }
+    const earlier = (name: Role) => this.#versions.slice(0, place).map((version) => version[name]);
+    const isLatest = place === this.#versions.length - 1;
+    // In the other variants an ordinary run follows, which may release other roles.
+    for (const { node, name, was } of files.filter((one) => variant === "afterwards" || roles.includes(one.name)))
+      if (
+        this.#on(node, name) !== was ||
+        (isLatest && was === this.#declared()[name] && team.status(number).includes("rolled back"))
+      )
+        expect(earlier(name), `${name} on ${node}`).toContain(this.#on(node, name));
   }
 
-  async #command(number: number, command: string, step: Step): Promise<void> {
+  async #command(number: number, command: string, step: Step, more: RunOptions = {}): Promise<void> {
     const team = this.#team;
     const before = team.world.dispatches.length;
     const { exitCode } = await team.comment(number, command, "hubot");
@@ -192,10 +219,10 @@ class Engineers {
       this.#approve(command.includes("--all") ? ROLES : own);
     }
     const inputs = team.world.dispatches[before]?.inputs as Record<string, string> | undefined;
-    if (team.world.dispatches.length > before) await this.#run(step, inputs?.accept_escalation);
+    if (team.world.dispatches.length > before) await this.#run(step, { ...more, accept: inputs?.accept_escalation });
   }
 
-  async #run({ trouble }: Step, accept?: string): Promise<void> {
+  async #run({ trouble }: Step, more: RunOptions = {}): Promise<void> {
     const team = this.#team;
     const files = (): string =>
       [STAGING, ...PRODUCTION].map((node) => ROLES.map((name) => this.#on(node, name))).join();
@@ -204,7 +231,7 @@ class Engineers {
       trouble === "cancel"
         ? { isCanceled: () => files() !== before }
         : { faults: trouble === null ? [] : [failsOn(trouble)] };
-    const ran = await team.reconcile({ ...options, accept });
+    const ran = await team.reconcile({ ...options, ...more });
     const isUnfinished = [...this.#merged.keys()].some((number) => team.status(number).includes("| in progress |"));
     if (hasNewFailure(ran, trouble) || (options.isCanceled?.() && isUnfinished))
       expect(team.world.comments.size, ran.text).toBeGreaterThan(comments);
@@ -266,3 +293,14 @@ it.each(
   },
   180_000,
 );
+
+it.each(ROLLBACKS)("GitHub tells the truth about a rollback (%s)", async (variant) => {
+  const team = await shop({ fleet: { github: { allow_comments: ["rollback"] } } });
+  const engineers = new Engineers(team);
+  const step = { roles: ["api", "cart"], key: "limit", choice: ROLLBACKS.indexOf(variant), trouble: null };
+  for (const action of ["merge", "rollback", "run"]) {
+    await engineers.play({ ...step, action });
+    await engineers.check();
+  }
+  expect(PRODUCTION.flatMap((node) => valuesOn(team, node, "limit"))).toEqual(Array(6).fill("1"));
+});

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { closeServers } from "../../../../support/github/forge-fixture.ts";
+import { countGit } from "../../../adapters/git/count-git.ts";
 import { fleet, MergeTrial, node, role, site } from "./merge-trial.ts";
 
 closeServers();
@@ -28,6 +29,12 @@ const broken = {
 } as const;
 
 describe("ci reconcile", () => {
+  it("pushes for the lock, before each wave, and once at its end", async () => {
+    const world = await first();
+    const commands = await countGit(async () => void (await world.reconcile()));
+    expect(commands.filter((command) => command === "push")).toHaveLength(4);
+  });
+
   // upgrade-rollout/15.progress
   it("opens a tracking issue for each rollout, and closes it when the rollout finishes", async () => {
     const world = await first();
