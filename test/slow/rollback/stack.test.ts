@@ -104,3 +104,40 @@ it("a stack goes back without its registry, keeps a rotated secret, runs no job 
   expect(await web.pages()).toEqual(Array(2).fill(page("1", "zq-second")));
   expect(await web.onServers("cat /srv/jobs/runs")).toEqual(["1\n2", "1\n2"]);
 });
+
+it("a database keeps running while its application goes back, and gets its earlier image only when asked", async () => {
+  const [earlier, later] = [await fleet.registry.pushPostgres("17.1"), await fleet.registry.pushPostgres("17.2")];
+  await Promise.all(["3", "4", "5"].map((tag) => fleet.registry.pushApp(tag)));
+  const version = (app: string, postgres: string) => ({
+    app: service(app, SERVER),
+    db: {
+      image: `${REGISTRY}/postgres:${postgres}`,
+      restart: "always",
+      environment: { POSTGRES_PASSWORD: "$TOKEN" },
+      healthcheck: { test: "pg_isready -h 127.0.0.1", interval: "1s", start_period: "60s" },
+      volumes: ["/srv/invoices:/var/lib/postgresql/data"],
+    },
+  });
+  const query = (sql: string) => web.onServers(`docker exec shop-db-1 psql -U postgres -Atqc '${sql}'`);
+  const databases = () => web.onServers("docker inspect -f '{{.Image}} {{.State.StartedAt}}' shop-db-1");
+  web.repository.pipe("zq-second", "secret", "set", "token");
+  await release(version("3", "17.1"));
+  await release(version("4", "17.1"));
+  await query("create table invoices as select 7 as id");
+  const running = await databases();
+  await web.run(0, ...ROLLBACK);
+  expect([await web.pages(), await databases()]).toEqual([Array(2).fill(page("3", "zq-second")), running]);
+
+  await release(version("5", "17.2"));
+  const upgraded = await databases();
+  expect(upgraded[0]).toContain(later.id);
+  const refused = await web.repository.rollcall(...ROLLBACK);
+  expect([refused.code, refused.stdout + refused.stderr]).toEqual([2, expect.stringContaining("--allow-irreversible")]);
+  await web.run(0, "reconcile");
+  expect([await web.pages(), await databases()]).toEqual([Array(2).fill(page("5", "zq-second")), upgraded]);
+
+  await stopRegistry();
+  await web.run(0, ...ROLLBACK, "--allow-irreversible");
+  expect(await databases()).toEqual(Array(2).fill(expect.stringContaining(earlier.id)));
+  expect(await query("select id from invoices")).toEqual(["7", "7"]);
+});
