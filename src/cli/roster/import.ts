@@ -1,7 +1,9 @@
 import type { Command } from "commander";
+import { originalEnvironment } from "../../adapters/system/environment.ts";
 import { EXIT, refused } from "../../commands/result.ts";
 import { collectOption, GENERATION_OPTION } from "../options.ts";
 import type { ActionWrapper } from "../output.ts";
+import { openScanner, SCAN_OPTION } from "./sync.ts";
 
 interface ImportFlags {
   readonly ansible?: string;
@@ -13,6 +15,8 @@ interface ImportFlags {
   readonly user?: string;
   readonly become?: string;
   readonly jump?: string;
+  readonly scan: boolean;
+  readonly stacks: boolean;
   readonly generation?: number | null;
 }
 
@@ -31,6 +35,8 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
     .option("--user <user>", "SSH user")
     .option("--become <how>", "how to become root: sudo or none")
     .option("--jump <node>", "jump host, another node of the roster")
+    .option(...SCAN_OPTION)
+    .option("--stacks", "also import each running Compose project as an enforced role", false)
     .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, address: string | undefined, flags: ImportFlags) => {
@@ -38,6 +44,10 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
         if ((address === undefined) === (ansible === undefined)) {
           const hint = "rollcall node import ADDRESS, or rollcall node import --ansible INVENTORY";
           return refused({ code: "usage", message: "specify an address or an inventory", hint }, EXIT.usage);
+        }
+        if (ansible !== undefined && (flags.scan || flags.stacks)) {
+          const hint = "rollcall node import ADDRESS --scan --stacks";
+          return refused({ code: "usage", message: "--scan and --stacks need an address", hint }, EXIT.usage);
         }
         if (ansible !== undefined) {
           const { readInventoryFiles } = await import("../../adapters/files/inventory-files.ts");
@@ -51,8 +61,23 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
         const { runImportNode } = await import("../../commands/roster/import-node.ts");
         const { name = null, role = null, port = null, user = null, become = null, jump = null } = flags;
         const way = { address: address ?? "", port, user, become, jump };
-        const wanted = { ...way, name, role, class: classes.at(-1) ?? null, generation };
-        return fleet.overNodes((open) => runImportNode({ ...fleet, open }, wanted));
+        const wanted = { ...way, name, role, class: classes.at(-1) ?? null, stacks: flags.stacks, generation };
+        return runImportNode(
+          {
+            ...fleet,
+            connect: (knownHosts, work) => fleet.overNodes(work, { knownHosts }),
+            scanner: flags.scan ? await openScanner() : null,
+            cipher: await fleet.openCipher(),
+            publicKeys,
+          },
+          wanted,
+        );
       }),
     );
+}
+
+async function publicKeys(): Promise<readonly string[]> {
+  const { controllerPublicKeys } = await import("../../adapters/ssh/keys/private-keys.ts");
+  const keys = await controllerPublicKeys(originalEnvironment());
+  return "message" in keys ? [] : keys;
 }

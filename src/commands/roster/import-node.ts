@@ -1,30 +1,53 @@
+import type { Node } from "../../desired/desired-state.ts";
+import { type EditRequest, NO_CHANGE } from "../../desired/edit/guarded-edit.ts";
+import { readNodes } from "../../desired/edit/node-edits.ts";
 import { withFacts } from "../../desired/edit/node-facts.ts";
-import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { nodeFile, roleManifestPath } from "../../desired/layout.ts";
-import { type NodeWork, nodeWork } from "../../engine/node/node-work.ts";
-import { observeNode } from "../../engine/node/observe-node.ts";
+import { fileDiagnostic } from "../../desired/problem-at.ts";
+import { knownHostsText } from "../../desired/sync/key-fingerprints.ts";
 import { type MachineSurveyResult, surveyMachine } from "../../engine/node/read-machine.ts";
+import { type ProjectReadings, readProjects } from "../../engine/node/read-projects.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
-import { secretValues } from "../../engine/node/secret-values.ts";
 import { importedNodeYaml, toValidName } from "../../importers/machine/node-text.ts";
+import { findSecrets } from "../../importers/machine/projects/find-secrets.ts";
+import { isObstacle } from "../../importers/machine/projects/project-obstacle.ts";
+import { findRunningProjects } from "../../importers/machine/projects/running-project.ts";
 import {
-  type OmittedMachineItem,
-  type ProposedResource,
+  type ProjectParts,
   type ProposedRole,
   proposedRole,
   roleWrites,
 } from "../../importers/machine/proposed-role.ts";
+import { type MachineContext, reportWorkloads } from "../../importers/machine/reported-workloads.ts";
+import type { NodeTarget } from "../../model/node/node.ts";
 import { authorityStatus } from "../../plan/status/authority.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { renderImportedNode } from "../../render/repository/imported-node.ts";
+import type { HostKeyScanner } from "../../ports/host-key-scanner.ts";
+import type { SecretCipher } from "../../ports/secret-cipher.ts";
+import type { NodeFailure } from "../../ports/transport.ts";
+import { createAccountHint } from "../../render/repository/create-account.ts";
+import { type ImportedNodeAnswer, renderImportedNode } from "../../render/repository/imported-node.ts";
+import type { NodeScan } from "../../render/repository/scanned-keys.ts";
+import { findStack } from "../../resources/compose/find-stack.ts";
 import { machineFacts } from "../../shell/machine-facts.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { loadState } from "../load-state.ts";
-import type { Ports } from "../ports.ts";
+import type { Ports, RunFactory } from "../ports.ts";
 import { validationResult } from "../repository/validate.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
+import {
+  checkDraft,
+  draftFiles,
+  type ImportDraft,
+  type LoadedDraft,
+  loadDraft,
+  unread,
+  withWrites,
+} from "./import-draft.ts";
+import { importProjects } from "./import-projects.ts";
+import { scanJson, scanMissingKeys, withScannedKeys } from "./scan-keys.ts";
 
 export interface ImportedMachine {
   readonly address: string;
@@ -37,28 +60,145 @@ export interface ImportedMachine {
   readonly user: string | null;
   readonly become: string | null;
   readonly jump: string | null;
+  /** Whether to import the running Compose projects. */
+  readonly stacks: boolean;
   readonly generation: number | null;
 }
 
+export interface ImportPorts extends Pick<Ports, "repository" | "editor"> {
+  /** Runs `work` with connections that trust these host keys. */
+  readonly connect: (knownHosts: string, work: (open: RunFactory) => Promise<CommandResult>) => Promise<CommandResult>;
+  /** Null unless a missing host key may be trusted on first use. */
+  readonly scanner: HostKeyScanner | null;
+  readonly cipher: SecretCipher;
+  /** Returns the public halves of the controller's key files. */
+  readonly publicKeys: () => Promise<readonly string[]>;
+}
+
 /**
- * Runs `node import ADDRESS`, which reads a machine and writes a node and an observe-only role. The role is checked
- * against the machine first, so that it shows no drift. An existing role is only compared.
+ * Runs `node import ADDRESS`, which reads a machine and writes a node, an observe-only role, and with `--stacks` a role
+ * for each Compose project. It writes all of these or nothing. A node of the roster only gains the projects.
  */
-export async function runImportNode(
-  { repository, editor, open }: Pick<Ports, "repository" | "editor" | "open">,
-  wanted: ImportedMachine,
-): Promise<CommandResult> {
-  const files = await repository.workingTree();
-  const run = open(1);
+export async function runImportNode(ports: ImportPorts, wanted: ImportedMachine): Promise<CommandResult> {
+  const files = await ports.repository.workingTree();
+  const known = wanted.stacks ? findNode(files, wanted) : undefined;
   // A placeholder name is used until the machine has reported its host name.
-  const unnamed = wanted.name ?? UNNAMED;
-  const first = await workOf(files, [nodeWrite(wanted, unnamed, null)], { name: unnamed, role: unnamed }, run);
+  const node = known?.name ?? wanted.name ?? UNNAMED;
+  const writes = known === undefined ? [nodeWrite(wanted, node, null, null)] : [];
+  const draft: ImportDraft = { files, node, writes, secrets: new Map() };
+  const state = loadState(draftFiles(draft));
+  if ("exitCode" in state) return state;
+  const scans = ports.scanner === null ? [] : await scanMissingKeys(ports.scanner, draftFiles(draft), [node]);
+  const [scan] = scans;
+  if (scan !== undefined && "error" in scan)
+    return unread("scan-failed", `${wanted.address} was not scanned: ${scan.error}`);
+  const trusting = withWrites(draft, withScannedKeys(files, [], scans));
+  return ports.connect(knownHostsText(draftFiles(trusting)), async (open) => {
+    const imported = await importMachine(trusting, wanted, known !== undefined, open(1), ports);
+    if ("exitCode" in imported) return imported;
+    const named = scans.map((one) => ({ ...one, node: imported.draft.node }));
+    return writeImport(imported, named, wanted, ports);
+  });
+}
+
+const UNNAMED = "new-node";
+const NO_GROUP = "server";
+const MAX_PROJECTS = 100;
+
+function findNode(files: DesiredFiles, { address, port, name }: ImportedMachine): Node | undefined {
+  return readNodes(files).find(
+    (node) =>
+      [node.address, node.name].includes(address) &&
+      (port === null || node.port === Number(port)) &&
+      (name === null || node.name === name),
+  );
+}
+
+interface FinishedImport {
+  readonly draft: ImportDraft;
+  readonly answer: Omit<ImportedNodeAnswer, "generation" | "changed" | "scans">;
+}
+
+async function importMachine(
+  start: ImportDraft,
+  wanted: ImportedMachine,
+  isKnown: boolean,
+  run: RunContext,
+  { cipher, publicKeys }: ImportPorts,
+): Promise<FinishedImport | CommandResult> {
+  const first = await loadValidDraft(start, run);
   if ("exitCode" in first) return first;
+  const { target, fleet } = first.work;
   run.progress.event({ kind: "begin", task: "ask", nodes: [wanted.address] });
-  const machine = await surveyMachine(first.target, run.transport);
-  if (machine.kind === "failure") return unread(machine.outcome, machine.message);
+  const machine = await surveyMachine(target, run.transport);
+  if (machine.kind === "failure") return loginFailure(machine, target, await publicKeys());
+  const running = findRunningProjects(machine.workloads.containers ?? []);
+  const isManaged = (name: string): boolean => first.work.roles.some(({ resources }) => findStack(resources, name));
+  const chosen = wanted.stacks ? running.filter(({ name }) => !isManaged(name)).slice(0, MAX_PROJECTS) : [];
+  const readings = await readProjects(chosen, target, run.transport);
+  if (readings.kind === "failure") return unread(readings.outcome, readings.message);
+  const parts = {
+    paths: running.flatMap(({ directory, files }) => [directory, ...files]),
+    secrets: secretsOf(readings),
+  };
+  for (const value of parts.secrets) run.secrets.maskAlso?.(value);
+
+  const names = chosen.map(({ name }) => name);
+  const own = isKnown ? null : await addMachine(start, wanted, machine, { ...parts, names }, run);
+  if (own !== null && "exitCode" in own) return own;
+  const before = own === null ? first : await loadValidDraft(own.draft, run);
+  if ("exitCode" in before) return before;
+  const projects = await importProjects(own?.draft ?? start, before, readings, { run, cipher });
+  if ("exitCode" in projects) return projects;
+  const context = { address: wanted.address, user: target.user, declared: declaredIds(before, own?.role.name) };
+  const answer = {
+    name: projects.draft.node,
+    role: own?.role ?? null,
+    isForeign: authorityStatus(first.work.node, fleet, machine.facts.authority) === "foreign",
+    workloads: reportWorkloads(machine.workloads, projects.reports, context),
+  };
+  return { draft: projects.draft, answer };
+}
+
+function loginFailure({ outcome, message }: NodeFailure, target: NodeTarget, keys: readonly string[]): CommandResult {
+  if (outcome === "sudo-refused") return unread(outcome, message, createAccountHint(target, keys));
+  if (outcome === "auth-failed") return unread(outcome, message, "Nothing was written. Name your account with --user.");
+  if (outcome === "host-key-unknown") return unread(outcome, message, "Nothing was written. --scan adds that key.");
+  return unread(outcome, message);
+}
+
+async function loadValidDraft(draft: ImportDraft, run: RunContext): Promise<LoadedDraft | CommandResult> {
+  const loaded = await loadDraft(draft, run);
+  return "work" in loaded ? loaded : validationResult(null, loaded.diagnostics);
+}
+
+function secretsOf({ projects }: ProjectReadings): readonly string[] {
+  return projects.flatMap(({ project }) => {
+    const found = isObstacle(project) ? project : findSecrets(project);
+    return isObstacle(found) ? [] : found.values;
+  });
+}
+
+function declaredIds({ work }: LoadedDraft, imported: string | undefined): MachineContext["declared"] {
+  return new Map(
+    work.roles.flatMap(({ name: role, resources }) =>
+      resources.map(({ spec }) => [spec.id, { role, status: role === imported ? "observed" : "managed" }] as const),
+    ),
+  );
+}
+
+/** Adds the node and its own role, which is checked against the machine so that it shows no drift. */
+async function addMachine(
+  start: ImportDraft,
+  wanted: ImportedMachine,
+  machine: MachineSurveyResult,
+  projects: ProjectParts & { readonly names: readonly string[] },
+  run: RunContext,
+): Promise<{ readonly draft: ImportDraft; readonly role: NonNullable<ImportedNodeAnswer["role"]> } | CommandResult> {
+  const { files } = start;
   const name = wanted.name ?? toValidName(machine.survey.hostname.split(".")[0] ?? "");
-  const role = wanted.role ?? name;
+  // A server is often named after its application, whose role then gets that name.
+  const role = wanted.role ?? (projects.names.includes(name) ? `${name}-machine` : name);
   const isShared = wanted.role !== null && files.read(roleManifestPath(role)) !== undefined;
   const taken = [nodeFile(name), ...(isShared ? [] : [roleManifestPath(role)])].find(
     (path) => files.read(path) !== undefined,
@@ -67,47 +207,35 @@ export async function runImportNode(
     const message = `${taken} exists already`;
     return refused({ code: "node-exists", message, hint: "choose another name with --name" }, EXIT.failed);
   }
-  const proposal = isShared ? NOTHING : proposedRole(machine.survey, machine.facts);
-  const writesOf = (resources: readonly ProposedResource[]) => [
-    nodeWrite(wanted, name, machine),
-    ...(isShared ? [] : roleWrites(role, machine.survey.hostname, resources)),
-  ];
-  const differing = await stillDiffering(files, writesOf(proposal.resources), { name, role }, run);
-  if ("exitCode" in differing) return differing;
-  const resources = proposal.resources.filter(({ id }) => !differing.some(({ what }) => what === id));
-  const missed = [...proposal.missed, ...differing];
-  const { authority } = machine.facts;
-  const isForeign = authorityStatus({ adopt: null }, first.fleet, authority) === "foreign";
-  const guard = { generation: wanted.generation };
-  return runEdit(
-    editor,
-    guard,
-    () => ({ writes: writesOf(resources) }),
-    ({ ok, generation, writes, diagnostics }) => {
-      if (!ok) return validationResult(generation, diagnostics);
-      const changed = writes.map(({ path }) => path);
-      return {
-        exitCode: EXIT.ok,
-        document: {
-          ok,
-          generation,
-          changed,
-          node: name,
-          resources: resources.map(({ id }) => id),
-          left_out: missed.map((entry) => pickJsonFields(entry, "what", "reason", "detail")),
-        },
-        text: (paint) =>
-          renderImportedNode({ name, role, isShared, isForeign, generation, changed, resources, missed }, paint),
-      };
-    },
+  const proposal: ProposedRole = isShared
+    ? { resources: [], missed: [] }
+    : proposedRole(machine.survey, machine.facts, projects);
+  const named = { ...start, node: name, writes: start.writes.filter(({ path }) => path !== nodeFile(start.node)) };
+  const draftWith = (resources: ProposedRole["resources"]): ImportDraft =>
+    withWrites(named, [
+      nodeWrite(wanted, name, machine, role),
+      ...(isShared ? [] : roleWrites(role, machine.survey.hostname, resources)),
+    ]);
+  const loaded = await loadValidDraft(draftWith(proposal.resources), run);
+  const entries = "exitCode" in loaded ? loaded : await checkDraft(loaded, [role], run);
+  if ("exitCode" in entries) return entries;
+  const differing = entries.map(
+    ({ resource, finding }) =>
+      ({ what: resource.spec.id, reason: "differs", detail: finding.reasons.join(", ") }) as const,
   );
+  const resources = proposal.resources.filter(({ id }) => !differing.some(({ what }) => what === id));
+  return {
+    draft: draftWith(resources),
+    role: { name: role, isShared, resources, missed: [...proposal.missed, ...differing] },
+  };
 }
 
-const NOTHING: ProposedRole = { resources: [], missed: [] };
-const UNNAMED = "new-node";
-const NO_GROUP = "server";
-
-function nodeWrite(wanted: ImportedMachine, name: string, machine: MachineSurveyResult | null): FileWrite {
+function nodeWrite(
+  wanted: ImportedMachine,
+  name: string,
+  machine: MachineSurveyResult | null,
+  role: string | null,
+): FileWrite {
   const { address, port, user, jump } = wanted;
   const { id = "", version = "" } = machine?.survey.release ?? {};
   const text = importedNodeYaml({
@@ -119,53 +247,43 @@ function nodeWrite(wanted: ImportedMachine, name: string, machine: MachineSurvey
     os: null,
     class: wanted.class ?? NO_GROUP,
     become: wanted.become ?? (user === "root" ? "none" : null),
-    roles: machine === null ? [] : [wanted.role ?? name],
+    roles: role === null ? [] : [role],
     labels: new Map(id === "" || version === "" ? [] : [[id, version]]),
     vars: new Map(),
   });
   return { path: nodeFile(name), text: machine === null ? text : withFacts(text, machineFacts(machine.facts)) };
 }
 
-interface NodeAndRole {
-  readonly name: string;
-  readonly role: string;
-}
-
-/** Loads the node as a run would see it after `writes` are applied. */
-async function workOf(
-  files: DesiredFiles,
-  writes: readonly FileWrite[],
-  { name, role }: NodeAndRole,
-  run: RunContext,
-): Promise<NodeWork | CommandResult> {
-  const state = loadState(overlayWrites(files, writes));
-  if ("exitCode" in state) return state;
-  const node = state.nodes.find((one) => one.name === name);
-  if (node === undefined) throw new Error(`the node ${name} was written and is not there`);
-  const secrets = await secretValues(state, run.secrets);
-  return "kind" in secrets ? refused(secrets, EXIT.failed) : nodeWork(state, node, new Set([role]), secrets);
-}
-
-/** Returns the resources that a check would report as different if the role were written. */
-async function stillDiffering(
-  files: DesiredFiles,
-  writes: readonly FileWrite[],
-  names: NodeAndRole,
-  run: RunContext,
-): Promise<readonly OmittedMachineItem[] | CommandResult> {
-  const work = await workOf(files, writes, names, run);
-  if ("exitCode" in work) return work;
-  // Pretend to adopt the node, because another fleet may manage it and reading it is harmless.
-  const adopt = { reason: "", by: "", at: run.clock.now().toISOString() };
-  const observation = await observeNode({ ...work, node: { ...work.node, adopt } }, run);
-  if (observation.kind === "left") return unread(observation.outcome.outcome, observation.outcome.message);
-  return observation.observed.entries.map(({ resource, finding }) => ({
-    what: resource.spec.id,
-    reason: "differs",
-    detail: finding.reasons.join(", "),
-  }));
-}
-
-function unread(code: string, message: string): CommandResult {
-  return refused({ code, message, hint: "nothing was written" }, EXIT.notObserved);
+function writeImport(
+  { draft, answer }: FinishedImport,
+  scans: readonly NodeScan[],
+  { generation: expected }: ImportedMachine,
+  { editor }: ImportPorts,
+): Promise<CommandResult> {
+  const edit = (files: DesiredFiles): EditRequest => {
+    const edited = draft.writes.find(({ path }) => files.read(path)?.sha256 !== draft.files.read(path)?.sha256);
+    if (edited === undefined) return draft.writes.length === 0 ? NO_CHANGE : { writes: draft.writes };
+    const problem = { code: "changed-meanwhile", message: "it changed during the import", hint: "Run it again." };
+    return { diagnostics: [fileDiagnostic(edited.path, problem)] };
+  };
+  return runEdit(editor, { generation: expected }, edit, ({ ok, generation, writes, diagnostics }) => {
+    if (!ok) return validationResult(generation, diagnostics);
+    const changed = writes.map(({ path }) => path);
+    return {
+      exitCode: EXIT.ok,
+      document: {
+        ok,
+        generation,
+        changed,
+        node: answer.name,
+        resources: (answer.role?.resources ?? []).map(({ id }) => id),
+        left_out: (answer.role?.missed ?? []).map((entry) => pickJsonFields(entry, "what", "reason", "detail")),
+        workloads: answer.workloads.map((entry) =>
+          pickJsonFields(entry, "kind", "name", "status", "role", "reason", "detail", "notes", "next"),
+        ),
+        scanned: scans.map(scanJson),
+      },
+      text: (paint) => renderImportedNode({ ...answer, generation, changed, scans }, paint),
+    };
+  });
 }

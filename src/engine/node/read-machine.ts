@@ -5,12 +5,15 @@ import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
+import type { Workloads } from "../../model/node/workloads.ts";
 import type { NodeFailure, Transport } from "../../ports/transport.ts";
 import { MACHINE_FACTS } from "../../shell/machine-facts.ts";
+import { parseWorkloads, WORKLOADS } from "../../shell/queries/workloads.ts";
 
 export interface MachineSurveyResult {
   readonly kind: "read";
   readonly survey: MachineSurvey;
+  readonly workloads: Workloads;
   readonly facts: NodeFacts;
 }
 
@@ -25,7 +28,7 @@ export async function surveyMachine(
   target: NodeTarget,
   transport: Transport,
 ): Promise<MachineSurveyResult | NodeFailure> {
-  const first = await transport.observe(target, { ...NO_QUERIES, survey: true });
+  const first = await transport.observe(target, { ...NO_QUERIES, survey: true, probes: [WORKLOADS] });
   if (first.kind === "failure") return first;
   const { survey } = first.facts;
   if (survey === undefined) throw new Error("the transport left a question out");
@@ -38,5 +41,7 @@ export async function surveyMachine(
     unread = findMentionedPaths({ texts }).filter((path) => !texts.has(path));
   }
   const all = await transport.observe(target, mergeQueries([machineQueries(survey, { texts }), MACHINE_FACTS]));
-  return all.kind === "failure" ? all : { kind: "read", survey, facts: all.facts };
+  return all.kind === "failure"
+    ? all
+    : { kind: "read", survey, workloads: parseWorkloads(first.facts), facts: all.facts };
 }

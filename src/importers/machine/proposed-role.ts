@@ -1,15 +1,14 @@
 import { formatYamlString } from "../../desired/edit/yaml-text.ts";
 import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
-import { directoryOf } from "../../kit/paths.ts";
+import { directoryOf, isWithin } from "../../kit/paths.ts";
 import { type Account, accountOf } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
-import { secretInText } from "../../model/secret/secret-in-text.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import { escapeJinjaTags } from "../ansible/inventory/ansible-yaml.ts";
 import { pathsReadByUnit } from "./named-paths.ts";
-import { findSuspectedSecretLine, isSecretName } from "./suspected-secrets.ts";
+import { findSecretInFile } from "./suspected-secrets.ts";
 
 /** A stable code for why something found on a machine was left out of the imported role. */
 export type OmittedItemReason = "secret" | "private" | "local" | "unreadable" | "failing" | "differs" | "no-dpkg";
@@ -40,23 +39,37 @@ const EVERYWHERE = new Set([
   ...["/opt", "/srv", "/usr/local/bin", "/usr/local/sbin", "/usr/local/lib"],
 ]);
 
+/** What belongs to the machine's Compose projects. */
+export interface ProjectParts {
+  /** Their directories and Compose files. A directory that the system shares, such as /opt, does not count. */
+  readonly paths: readonly string[];
+  /** The values of their secrets. */
+  readonly secrets: readonly string[];
+}
+
 /**
  * Describes a surveyed machine as a role, with resources in dependency order. Files that may contain secrets are left
- * out.
+ * out, and so are those of Compose projects.
  */
-export function proposedRole(survey: MachineSurvey, facts: NodeFacts): ProposedRole {
+export function proposedRole(
+  survey: MachineSurvey,
+  facts: NodeFacts,
+  projects: ProjectParts = { paths: [], secrets: [] },
+): ProposedRole {
+  const isOwn = (path: string): boolean =>
+    !projects.paths.some((part) => !EVERYWHERE.has(part) && isWithin(path, part));
   const hasPackageList = facts.identity.has.has("dpkg") || survey.packages.length > 0;
   const missed: OmittedMachineItem[] = hasPackageList ? [] : [{ what: "packages", reason: "no-dpkg", detail: "" }];
   const packages = survey.packages.map((name) => resource("package", "name", name, []));
   const paths = [...facts.texts.keys()].filter((path) => facts.paths.get(path)?.found?.type === "file");
-  const files = paths.flatMap((path) => {
-    const file = fileResource(path, facts);
+  const files = paths.filter(isOwn).flatMap((path) => {
+    const file = fileResource(path, facts, projects.secrets);
     if ("id" in file) return file;
     missed.push(file);
     return [];
   });
   for (const what of survey.localFiles ?? [])
-    if (!paths.includes(what)) missed.push({ what, reason: "local", detail: "" });
+    if (!paths.includes(what) && isOwn(what)) missed.push({ what, reason: "local", detail: "" });
   const shipped = new Set(survey.conffiles);
   const dirs = files.flatMap(({ id }) => {
     const path = id.slice("file:".length);
@@ -72,9 +85,9 @@ export function proposedRole(survey: MachineSurvey, facts: NodeFacts): ProposedR
   const homes = serviceHomeDirectories(survey.unitFiles, facts).filter(
     (path) => facts.paths.get(path)?.found?.type === "directory",
   );
-  const directories = [...new Set([...dirs, ...homes])].map((path) =>
-    resource("directory", "path", path, ownership(path, facts, "0755")),
-  );
+  const directories = [...new Set([...dirs, ...homes])]
+    .filter(isOwn)
+    .map((path) => resource("directory", "path", path, ownership(path, facts, "0755")));
   const accounts = serviceAccounts(survey.unitFiles, facts).map(accountResource);
   return { resources: [...packages, ...accounts, ...directories, ...files, ...services], missed };
 }
@@ -121,15 +134,16 @@ function resource(type: string, key: string, name: string, more: Keys, bytes: Ui
   return { id: `${type}:${name}`, keys, bytes };
 }
 
-function fileResource(path: string, facts: NodeFacts): ProposedResource | OmittedMachineItem {
+function fileResource(
+  path: string,
+  facts: NodeFacts,
+  secrets: readonly string[],
+): ProposedResource | OmittedMachineItem {
   const bytes = facts.texts.get(path) ?? null;
   if (bytes === null) return { what: path, reason: "unreadable", detail: "" };
-  const secret = secretInText(new TextDecoder().decode(bytes));
-  if (secret !== null) return { what: path, reason: "secret", detail: `line ${secret.line}: ${secret.reason}` };
-  const line = findSuspectedSecretLine(new TextDecoder().decode(bytes));
-  if (line !== null) return { what: path, reason: "secret", detail: `line ${line}` };
-  if (isSecretName(path.slice(path.lastIndexOf("/") + 1)))
-    return { what: path, reason: "secret", detail: "by its name" };
+  const text = new TextDecoder().decode(bytes);
+  const secret = secrets.some((value) => text.includes(value)) ? "of a Compose project" : findSecretInFile(path, text);
+  if (secret !== null) return { what: path, reason: "secret", detail: secret };
   if (!isWorldReadable(path, facts)) return { what: path, reason: "private", detail: "" };
   return resource("file", "path", path, [["source", path.slice(1)], ...ownership(path, facts, "0644")], bytes);
 }

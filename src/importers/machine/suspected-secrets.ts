@@ -32,7 +32,7 @@ export function isSecretName(name: string): boolean {
   return SECRET_WORD.test(normalized(name)) && !DESCRIPTION.test(normalized(name));
 }
 
-function mayNameSecret(name: string): boolean {
+export function mayNameSecret(name: string): boolean {
   const words = normalized(name);
   return POSSIBLE_WORD.test(words) && !PUBLIC_WORD.test(words) && !DESCRIPTION.test(words);
 }
@@ -70,6 +70,15 @@ export function isSuspectedSecret(name: string, written: string): boolean {
 export function findSuspectedSecretLine(text: string): number | null {
   const index = text.split("\n").findIndex((line) => isSuspectedLine(withoutJinja(line.slice(0, 4096))));
   return index === -1 ? null : index + 1;
+}
+
+/** Returns where a file seems to hold a secret, or null. */
+export function findSecretInFile(path: string, text: string): string | null {
+  const secret = secretInText(text);
+  if (secret !== null) return `line ${secret.line}: ${secret.reason}`;
+  const line = findSuspectedSecretLine(text);
+  if (line !== null) return `line ${line}`;
+  return isSecretName(path.slice(path.lastIndexOf("/") + 1)) ? "by its name" : null;
 }
 
 const SETTINGS = [

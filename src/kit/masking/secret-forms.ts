@@ -22,6 +22,8 @@ function spellings(text: string): string[] {
   const json = jsonString(text);
   return [
     text,
+    // A secret in a Compose file is written with `$$`, and reaches its container with `$`.
+    text.replaceAll("$$", "$"),
     text.replaceAll("'", "'\\''"),
     text.replaceAll("'", `'"'"'`),
     text.replace(/["\\$`]/g, "\\$&"),

@@ -1,23 +1,33 @@
 import { roleManifestPath } from "../../desired/layout.ts";
-import type { OmittedItemReason, OmittedMachineItem, ProposedResource } from "../../importers/machine/proposed-role.ts";
+import type { OmittedItemReason, ProposedRole } from "../../importers/machine/proposed-role.ts";
+import type { ReportedWorkload } from "../../importers/machine/reported-workloads.ts";
 import { groupBy } from "../../kit/group-by.ts";
+import { abbreviateList, plural } from "../../kit/text.ts";
 import { formatStep } from "../../model/next-step.ts";
+import { SECRETS_DIRECTORY } from "../../model/secret/managed-secret.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 import { fittedColumns } from "../text/wrap.ts";
+import { workloadSections } from "./imported-workloads.ts";
+import { type NodeScan, scannedKeyLines } from "./scanned-keys.ts";
 
-interface ImportedNodeAnswer {
-  readonly generation: number | null;
+interface MachineRole extends ProposedRole {
   readonly name: string;
-  readonly role: string;
   /** True if the role already existed and the machine was only compared with it. */
   readonly isShared: boolean;
+}
+
+export interface ImportedNodeAnswer {
+  readonly generation: number | null;
+  readonly name: string;
+  /** Null if the node was in the roster already. */
+  readonly role: MachineRole | null;
   /** True if another fleet manages the machine. */
   readonly isForeign: boolean;
   readonly changed: readonly string[];
-  readonly resources: readonly ProposedResource[];
-  readonly missed: readonly OmittedMachineItem[];
+  readonly workloads: readonly ReportedWorkload[];
+  readonly scans: readonly NodeScan[];
 }
 
 const WHY: Readonly<Record<OmittedItemReason, string>> = {
@@ -39,43 +49,83 @@ const NAMES: Readonly<Record<string, string>> = {
   user: "accounts",
 };
 
-/** Renders the result of `node import`: what was written and what could not be imported. */
+const MAX_LOCAL_FILES = 12;
+
+/** Renders the result of `node import`: what the machine runs, what was written and what could not be imported. */
 export function renderImportedNode(answer: ImportedNodeAnswer, paint: Paint): string {
-  const { generation, role, isShared, changed, missed } = answer;
-  const rows = missed.map(({ what, reason, detail }) => {
-    const why = isShared ? [] : [WHY[reason]];
-    return [what, [...why, ...(detail === "" ? [] : [isShared ? detail : `(${detail})`])].join(" ")].map(
-      escapeUnprintable,
-    );
-  });
-  const heading = isShared ? `differs from the role ${role}, which stays as it is:` : "not taken over:";
-  const told = isShared && rows.length === 0 ? [`It is as the role ${role} says.`] : isShared ? [] : taken(answer);
-  return [
-    `generation ${paint.bold(String(generation))}`,
-    ...changed.map((path) => `  ${paint.green("wrote")} ${path}`),
-    "",
-    ...told,
-    ...(rows.length === 0 ? [] : [...(told.length === 0 ? [] : [""]), heading, ...fittedColumns(rows, "  ").flat()]),
-    "",
-    ...nextSteps(stepsFor(answer), paint),
-    "",
-  ].join("\n");
+  const { generation, role, changed, workloads, scans } = answer;
+  const sections = [
+    ...workloadSections(workloads, paint),
+    ...(role === null ? [] : role.isShared ? [sharedRoleLines(role)] : ownRoleSections(role)),
+    changed.length === 0
+      ? ["Nothing was written."]
+      : [`generation ${paint.bold(String(generation))}`, ...writtenLines(changed, paint)],
+    scannedKeyLines(scans, paint),
+    nextSteps(stepsFor(answer), paint),
+  ];
+  return sections.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join("\n")}\n`)).join("\n");
 }
 
-function taken({ role, resources }: ImportedNodeAnswer): readonly string[] {
+function writtenLines(changed: readonly string[], paint: Paint): readonly string[] {
+  const directoryOf = (path: string): string =>
+    path.startsWith(SECRETS_DIRECTORY) ? SECRETS_DIRECTORY : (/^host-roles\/[^/]+\/files\//.exec(path)?.[0] ?? path);
+  return [...groupBy(changed, directoryOf)].map(([directory, paths]) => {
+    const what = paths.length === 1 ? paths.join() : `${directory} (${plural(paths.length, "file")})`;
+    return `  ${paint.green("wrote")} ${escapeUnprintable(what)}`;
+  });
+}
+
+function tableLines(rows: readonly (readonly string[])[]): readonly string[] {
+  const printable = rows.map((row) => row.map(escapeUnprintable));
+  return fittedColumns(printable, "  ").flat();
+}
+
+function sharedRoleLines({ name, missed }: MachineRole): readonly string[] {
+  if (missed.length === 0) return [`It is as the role ${name} says.`];
+  const rows = missed.map(({ what, detail }) => [what, detail]);
+  return [`differs from the role ${name}, which stays as it is:`, ...tableLines(rows)];
+}
+
+function ownRoleSections({ name, resources, missed }: MachineRole): readonly (readonly string[])[] {
   const types = groupBy(resources, ({ id }) => id.slice(0, id.indexOf(":")));
   const counted = [...types].map(([type, of]) => `${NAMES[type] ?? type}: ${of.length}`).join(" · ");
-  const observes = `The role ${role} only observes: nothing on the machine is changed.`;
-  return [counted === "" ? "nothing was made by hand there" : counted, observes];
+  const local = missed.flatMap(({ what, reason }) => (reason === "local" ? what : []));
+  const rows = [
+    ...missed.flatMap(({ what, reason, detail }) =>
+      reason === "local" ? [] : [[what, `${WHY[reason]}${detail && ` (${detail})`}`]],
+    ),
+    ...(local.length === 0
+      ? []
+      : [
+          [
+            plural(local.length, "other file"),
+            `${WHY.local} (--json lists all): ${abbreviateList(local, MAX_LOCAL_FILES)}`,
+          ],
+        ]),
+  ];
+  return [
+    [
+      `The rest of the machine is in role:${name}, which only observes.`,
+      `  ${counted || "nothing was made by hand there"}`,
+    ],
+    rows.length === 0 ? [] : ["not taken over:", ...tableLines(rows)],
+  ];
 }
 
-function stepsFor({ name, role, isForeign }: ImportedNodeAnswer): readonly string[] {
+function stepsFor({ name, role, isForeign, workloads, changed }: ImportedNodeAnswer): readonly string[] {
+  const adopt = `${formatStep({ do: "adopt", node: name })}   # another fleet manages it: the next run takes it over`;
+  const hasStacks = workloads.some(({ status }) => status === "imported" || status === "shared");
+  const forStacks = [
+    `git add -A && git commit -m "Import ${name}"   # read the files first`,
+    "rollcall reconcile   # takes over the imported projects, and restarts nothing",
+  ];
+  const forRole = (own: string): readonly string[] => [
+    `rollcall node import ADDRESS --role ${own}   # another machine of this kind: what differs from this one`,
+    `rollcall plan   # mode: enforce in ${roleManifestPath(own)} when it says what you mean`,
+  ];
   return [
-    ...(isForeign
-      ? [`${formatStep({ do: "adopt", node: name })}   # another fleet manages it: the next run takes it over`]
-      : []),
-    `rollcall check ${name} --diff`,
-    `rollcall node import ADDRESS --role ${role}   # another machine of this kind: what differs from this one`,
-    `rollcall plan   # mode: enforce in ${roleManifestPath(role)} when it says what you mean`,
+    ...(isForeign ? [adopt] : []),
+    ...(changed.length === 0 ? [] : [`rollcall check ${name} --diff`]),
+    ...(hasStacks ? forStacks : role === null ? [] : forRole(role.name)),
   ];
 }

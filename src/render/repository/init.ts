@@ -6,6 +6,8 @@ const FIRST_NODE = [
   "export ROLLCALL_SSH_KEY_FILE=~/.ssh/id_ed25519         # the key that the account deploy accepts",
 ];
 
+const IMPORT = "rollcall node import ADDRESS --user USER --scan --stacks";
+
 const EXAMPLE_NODES = [
   "rollcall node set NAME address=ADDRESS                 # for each node in roster/nodes/",
   "ssh-keyscan -t ed25519 ADDRESS >> roster/known_hosts   # then compare it with the machine's console",
@@ -32,6 +34,7 @@ export function renderInit(directory: string, created: readonly string[], exampl
     "",
     "next:",
     ...steps.map((step) => `  ${paint.cyan(step)}`),
+    `for a server that is in use, instead of node add: ${paint.cyan(IMPORT)}`,
     `for a machine that does not exist yet, after node add: ${paint.cyan(fresh)}   # cloud-init's part; no ssh-keyscan`,
     "",
   ].join("\n");

@@ -19,7 +19,7 @@ export interface ComposeDocument {
 const AMBIENT_VARIABLE = /^(PATH|HOME|DOCKER_HOST)$/;
 
 /** Scalars, merge keys and duplicate keys are left to `decodeDocument`. */
-const PARSER_OPTIONS = {
+export const PARSER_OPTIONS = {
   schema: "failsafe",
   resolveKnownTags: false,
   merge: false,

@@ -128,7 +128,7 @@ function isMergeKey(key: Node | null): boolean {
 }
 
 /** The library's own lookup walks the whole document for each alias. */
-function aliasTargets(document: Document): ReadonlyMap<Node, Node | undefined> {
+export function aliasTargets(document: Document): ReadonlyMap<Node, Node | undefined> {
   const anchors = new Map<string, Node>();
   const targets = new Map<Node, Node | undefined>();
   visit(document, {

@@ -38,7 +38,7 @@ interface Reference {
 }
 
 /** Reads what starts at a dollar sign, or returns null if it is malformed. */
-function readReference(text: string, dollar: number): Reference | null {
+export function readReference(text: string, dollar: number): Reference | null {
   if (text[dollar + 1] !== "{") {
     const name = matchAt(NAME, text, dollar + 1);
     return { name, operator: "", operand: "", end: dollar + 1 + (text[dollar + 1] === "$" ? 1 : name.length) };

@@ -30,8 +30,8 @@ import { EMPTY_STACK, type ServiceDigest, type ServiceModel, type StackModel } f
 import { plainSecretProblems, variableFileProblems } from "./text-problems.ts";
 
 /** The names that Compose looks for, in its order of preference. It prefers the override files in another order. */
-const MAIN_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
-const OVERRIDE_FILES = MAIN_FILES.map((name) => name.replace(".", ".override."));
+export const MAIN_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+export const OVERRIDE_FILES = MAIN_FILES.map((name) => name.replace(".", ".override."));
 
 interface ReadStack {
   readonly model: StackModel;

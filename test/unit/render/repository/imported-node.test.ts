@@ -6,7 +6,8 @@ it("node import escapes control characters in paths from the machine", () => {
   const missed = [
     { what: "/etc/x\r\u009b2Jnext: rollcall node remove web-01", reason: "unreadable", detail: "" },
   ] as const;
-  const answer = { name: "web-01", role: "web-01", isShared: false, isForeign: false, resources: [], changed: [] };
-  const text = renderImportedNode({ ...answer, generation: 2, missed }, PLAIN);
+  const answer = { name: "web-01", isForeign: false, changed: [], workloads: [], scans: [] };
+  const role = { name: "web-01", isShared: false, resources: [], missed };
+  const text = renderImportedNode({ ...answer, generation: 2, role }, PLAIN);
   expect(text).toContain("/etc/x\\r\\x9b2Jnext");
 });

@@ -1,0 +1,230 @@
+import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
+import type { ProjectReading, ProjectReadings } from "../../engine/node/read-projects.ts";
+import type { RunContext } from "../../engine/node/run-context.ts";
+import { toValidName } from "../../importers/machine/node-text.ts";
+import { compareProject } from "../../importers/machine/projects/compare-project.ts";
+import { findSecrets } from "../../importers/machine/projects/find-secrets.ts";
+import type { NodeFiles } from "../../importers/machine/projects/node-files.ts";
+import {
+  findDifferingContainers,
+  listNames,
+  stackNotes,
+  summarizeStack,
+} from "../../importers/machine/projects/project-notes.ts";
+import { isObstacle, type ProjectObstacle } from "../../importers/machine/projects/project-obstacle.ts";
+import { type ProposedStack, proposeStack } from "../../importers/machine/projects/proposed-stack.ts";
+import type { ReadProject } from "../../importers/machine/projects/read-project.ts";
+import { type StackFindings, stackRoleWrites, toStackFindings } from "../../importers/machine/projects/stack-role.ts";
+import type { ReportedWorkload } from "../../importers/machine/reported-workloads.ts";
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { secretFile } from "../../model/secret/managed-secret.ts";
+import type { SecretCipher } from "../../ports/secret-cipher.ts";
+import { modelOf } from "../../resources/compose/compose-spec.ts";
+import { findStack } from "../../resources/compose/find-stack.ts";
+import type { ServiceModel } from "../../resources/compose/stack-model.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { declarationsOf } from "../../units/index.ts";
+import type { CommandResult } from "../result.ts";
+import { recipientsOf } from "../secrets/secret.ts";
+import {
+  checkDraft,
+  draftFiles,
+  type ImportDraft,
+  type LoadedDraft,
+  loadDraft,
+  withRole,
+  withWrites,
+} from "./import-draft.ts";
+
+interface ImportContext {
+  readonly run: RunContext;
+  readonly cipher: SecretCipher;
+  readonly node: NodeFiles;
+  /** The fleet before any project is added. */
+  readonly before: LoadedDraft;
+}
+
+interface ProjectOutcome {
+  readonly report: ReportedWorkload;
+  /** The draft with this project, and what it loads as. They are missing if the project adds nothing. */
+  readonly added?: { readonly draft: ImportDraft; readonly loaded: LoadedDraft };
+  /** Set for a new role. */
+  readonly written?: { readonly stack: ProposedStack; readonly findings: StackFindings };
+}
+
+/** Adds a role for each project to the draft. A project that cannot be imported leaves the others unaffected. */
+export async function importProjects(
+  start: ImportDraft,
+  before: LoadedDraft,
+  { node, projects }: ProjectReadings,
+  { run, cipher }: Pick<ImportContext, "run" | "cipher">,
+): Promise<{ readonly draft: ImportDraft; readonly reports: readonly ReportedWorkload[] } | CommandResult> {
+  const outcomes: ProjectOutcome[] = [];
+  let [draft, loaded] = [start, before];
+  for (const reading of projects) {
+    const outcome = await importProject(reading, draft, { run, cipher, node, before });
+    ({ draft, loaded } = outcome.added ?? { draft, loaded });
+    outcomes.push(outcome);
+  }
+  const enforced = outcomes.flatMap(
+    ({ report, written }) => (report.status === "imported" && written?.stack.role) || [],
+  );
+  const entries = enforced.length === 0 ? [] : await checkDraft(loaded, enforced, run);
+  if ("exitCode" in entries) return entries;
+  const reports = outcomes.map(({ report, written }) => {
+    const error = entries.find(({ role, finding }) => role.name === report.role && finding.severity === "error");
+    if (error === undefined || written === undefined) return report;
+    draft = withWrites(draft, stackRoleWrites(written.stack, { ...written.findings, mode: "observe" }));
+    return observed(report, {
+      reason: "blocked",
+      detail: `${error.resource.spec.id} could not be applied: ${error.finding.reasons.join(", ")}`,
+      next: `rollcall check ${draft.node} --diff   # correct that, then write mode: enforce in the role`,
+    });
+  });
+  return { draft, reports };
+}
+
+async function importProject(
+  { running: { name }, project, preview }: ProjectReading,
+  draft: ImportDraft,
+  context: ImportContext,
+): Promise<ProjectOutcome> {
+  if (isObstacle(project)) return left(name, project);
+  const notes: string[] = [];
+  for (const role of rolesWithStack(name, context.before)) {
+    const match = await compareWithRole(project, role, draft, context);
+    if (isObstacle(match)) return left(name, match);
+    if ("differences" in match)
+      notes.push(`Not shared with role:${role}, which differs in ${listNames(match.differences)}.`);
+    else if (findDifferingContainers(project.running, match.services, preview) === null)
+      return { report: report(name, "shared", role, "it equals this role's stack"), added: match };
+  }
+  const outcome = await writeRole(project, preview, draft, context);
+  return { ...outcome, report: { ...outcome.report, notes: [...notes, ...outcome.report.notes] } };
+}
+
+function rolesWithStack(name: string, { state }: LoadedDraft): readonly string[] {
+  return [...declarationsOf(state).values()].flatMap((unit) =>
+    state.roles.has(unit.name) && findStack(unit.resources, name) !== undefined ? unit.name : [],
+  );
+}
+
+type RoleMatch =
+  | { readonly draft: ImportDraft; readonly loaded: LoadedDraft; readonly services: readonly ServiceModel[] }
+  | { readonly differences: readonly string[] };
+
+async function compareWithRole(
+  project: ReadProject,
+  role: string,
+  start: ImportDraft,
+  { run, node }: ImportContext,
+): Promise<RoleMatch | ProjectObstacle> {
+  const draft = withRole(start, role);
+  const loaded = await loadDraft(draft, run);
+  return "work" in loaded ? matchLoadedRole(project, role, draft, loaded, node) : { differences: ["its variables"] };
+}
+
+function matchLoadedRole(
+  project: ReadProject,
+  role: string,
+  draft: ImportDraft,
+  loaded: LoadedDraft,
+  node: NodeFiles,
+): RoleMatch | ProjectObstacle {
+  const resources = loaded.work.roles.find(({ name }) => name === role)?.resources ?? [];
+  const stack = findStack(resources, project.running.name);
+  if (stack === undefined) return { differences: ["the nodes that get its stack"] };
+  if (resources.flatMap(secretRefsOf).some((reference) => loaded.secrets.valueOf(reference) === null))
+    return {
+      reason: "no-key",
+      detail: `it cannot be compared with role:${role} without that role's secrets`,
+      next: "Set ROLLCALL_AGE_KEY_FILE. Then import again.",
+    };
+  const differences = compareProject(project, node, stack, resources, loaded.secrets);
+  return differences.length > 0 ? { differences } : { draft, loaded, services: modelOf(stack).services };
+}
+
+async function writeRole(
+  project: ReadProject,
+  preview: readonly string[] | null,
+  start: ImportDraft,
+  { run, cipher, node, before }: ImportContext,
+): Promise<ProjectOutcome> {
+  const { name } = project.running;
+  const found = findSecrets(project);
+  if (isObstacle(found)) return left(name, found);
+  const files = draftFiles(start);
+  const isFree = (role: string): boolean =>
+    !files.paths.some((path) => path === roleManifestPath(role) || path.startsWith(roleFilesDirectory(role)));
+  const role = [name, `${name}-${start.node}`].map(toValidName).find(isFree);
+  if (role === undefined) {
+    const detail = `the roles ${name} and ${name}-${start.node} exist already`;
+    return left(name, { reason: "invalid", detail, next: "Rename or delete one. Then import again." });
+  }
+  const stack = proposeStack(project, found, role, node, (secret) => files.read(secretFile(secret)) !== undefined);
+  const unchecked = { mode: "enforce", databases: [], otherStorage: [] } as const;
+  const draft = withRole(withWrites(await withSecrets(start, stack, cipher), stackRoleWrites(stack, unchecked)), role);
+  const loaded = await loadDraft(draft, run);
+  const own = loaded.diagnostics.filter((one) => !before.diagnostics.some((old) => isSameDiagnostic(old, one)));
+  const error = own.find(({ severity }) => severity === "error") ?? own.find(({ isErrorIfNew }) => isErrorIfNew);
+  if (error !== undefined || !("work" in loaded)) return left(name, invalidStackObstacle(stack, error));
+  const match = matchLoadedRole(project, role, draft, loaded, node);
+  if (!("services" in match)) return left(name, isObstacle(match) ? match : unfaithfulObstacle(match.differences));
+
+  const differing = findDifferingContainers(project.running, match.services, preview);
+  const findings = toStackFindings(match.services, differing === null ? "enforce" : "observe");
+  const warnings = own.flatMap(({ code, message }) => (code === "compose-unsupported" ? `Warning: ${message}.` : []));
+  const notes = [...stackNotes(stack, findings, found.guessable), ...warnings];
+  const imported = { ...report(name, "imported", role, summarizeStack(stack)), notes };
+  return {
+    report: differing === null ? imported : observed(imported, differing),
+    added: { draft: withWrites(draft, stackRoleWrites(stack, findings)), loaded },
+    written: { stack, findings },
+  };
+}
+
+async function withSecrets(draft: ImportDraft, { secrets }: ProposedStack, cipher: SecretCipher): Promise<ImportDraft> {
+  const recipients = secrets.size === 0 ? [] : recipientsOf(draft.files);
+  const writes = await Promise.all(
+    [...secrets].map(async ([name, value]) => ({
+      path: secretFile(name),
+      text: await cipher.encrypt(value, recipients),
+    })),
+  );
+  return { ...withWrites(draft, writes), secrets: new Map([...draft.secrets, ...secrets]) };
+}
+
+function isSameDiagnostic(one: Diagnostic, other: Diagnostic): boolean {
+  return one.code === other.code && one.file === other.file && one.message === other.message;
+}
+
+/** Points at the file on the node, since the one in the repository is not written. */
+function invalidStackObstacle({ role, name, directory }: ProposedStack, error?: Diagnostic): ProjectObstacle {
+  if (error === undefined) throw new Error(`the role ${role} is invalid without an error`);
+  const source = `${roleFilesDirectory(role)}${name}`;
+  const place = error.file.startsWith(`${source}/`) ? `${directory}${error.file.slice(source.length)}: ` : "";
+  const key = place !== "" && error.key !== "" ? `${error.key}: ` : "";
+  return { reason: "invalid", detail: `${place}${key}${error.message}`, next: `${error.hint} Then import again.` };
+}
+
+function unfaithfulObstacle(differences: readonly string[]): ProjectObstacle {
+  const detail = `a role would not reproduce ${listNames(differences)}`;
+  return { reason: "invalid", detail, next: "Write its role by hand: docs/guides/compose.md" };
+}
+
+function report(
+  name: string,
+  status: ReportedWorkload["status"],
+  role: string | null,
+  detail: string,
+): ReportedWorkload {
+  return { kind: "project", name, status, role, reason: null, detail, notes: [], next: "" };
+}
+
+function left(name: string, { reason, detail, next }: ProjectObstacle): ProjectOutcome {
+  return { report: { ...report(name, "left", null, detail), reason, next } };
+}
+
+function observed(imported: ReportedWorkload, { reason, detail, next }: ProjectObstacle): ReportedWorkload {
+  return { ...imported, status: "observed", reason, detail, notes: [imported.detail, ...imported.notes], next };
+}

@@ -1,0 +1,60 @@
+import { NodeFiles } from "../../importers/machine/projects/node-files.ts";
+import { isObstacle, type ProjectObstacle } from "../../importers/machine/projects/project-obstacle.ts";
+import { nameWithin, type ReadProject, readProject } from "../../importers/machine/projects/read-project.ts";
+import type { RunningProject } from "../../importers/machine/projects/running-project.ts";
+import type { NodeTarget } from "../../model/node/node.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
+import type { ProbeQuery } from "../../model/node/probe.ts";
+import type { NodeFailure, Transport } from "../../ports/transport.ts";
+import { parsePreview, previewQuery } from "../../shell/compose/preview-project.ts";
+
+export interface ProjectReading {
+  readonly running: RunningProject;
+  readonly project: ReadProject | ProjectObstacle;
+  /** The containers that Compose would create, replace or remove, or null if it could not tell. */
+  readonly preview: readonly string[] | null;
+}
+
+export interface ProjectReadings {
+  readonly kind: "read";
+  readonly node: NodeFiles;
+  readonly projects: readonly ProjectReading[];
+}
+
+/** Each level of `include` takes two round trips, and the mounts take four. */
+const MAX_ROUNDS = 30;
+
+/** Reads the files of Compose projects without changing anything. All projects share each round trip. */
+export async function readProjects(
+  running: readonly RunningProject[],
+  target: NodeTarget,
+  transport: Transport,
+): Promise<ProjectReadings | NodeFailure> {
+  const node = new NodeFiles();
+  const readAll = () => running.map((one) => ({ running: one, project: readProject(one, node) }));
+  let results = readAll();
+  for (let round = 0; round < MAX_ROUNDS; round++) {
+    const queries = node.takeQueries();
+    if (queries === null) break;
+    const answer = await transport.observe(target, queries);
+    if (answer.kind === "failure") return answer;
+    node.add(queries, answer.facts);
+    results = readAll();
+  }
+  const previews = results.map(({ project }) => (isObstacle(project) ? null : previewOf(project)));
+  const probes = previews.flatMap((query) => query ?? []);
+  const answer = probes.length === 0 ? null : await transport.observe(target, { ...NO_QUERIES, probes });
+  if (answer?.kind === "failure") return answer;
+  const projects = results.map((result, index) => {
+    const query = previews[index] ?? null;
+    return { ...result, preview: query && answer && parsePreview(query, answer.facts) };
+  });
+  return { kind: "read", node, projects };
+}
+
+/** Returns null for names that a shell would split. Validation refuses those later. */
+function previewOf({ running: { name, directory, files }, profiles }: ReadProject): ProbeQuery | null {
+  const names = files.map((path) => nameWithin(path, directory));
+  const isPlain = [name, ...names, ...profiles].every((word) => /^\w[\w./-]*$/.test(word));
+  return isPlain ? previewQuery({ name, directory, files: names }, profiles) : null;
+}

@@ -1,0 +1,89 @@
+import { groupBy } from "../../../kit/group-by.ts";
+import { abbreviateList, plural } from "../../../kit/text.ts";
+import type { ServiceModel } from "../../../resources/compose/stack-model.ts";
+import type { MountObstacle } from "./mounted-paths.ts";
+import { MAX_DIRECTORY_ENTRIES } from "./node-files.ts";
+import type { ProjectObstacle } from "./project-obstacle.ts";
+import type { ProposedStack } from "./proposed-stack.ts";
+import { nameWithin } from "./read-project.ts";
+import { isRunning, type RunningProject } from "./running-project.ts";
+import type { StackFindings } from "./stack-role.ts";
+
+const MAX_NAMES = 8;
+
+export function listNames(names: readonly string[]): string {
+  return abbreviateList(names, MAX_NAMES);
+}
+
+const WHY_LEFT: Readonly<Record<MountObstacle, string>> = {
+  writable: "it may be data. Back it up yourself; to manage a file of settings, add it to source",
+  outside: "it is outside the project. To manage it, declare it above the stack",
+  link: "it is or holds a link, which is not followed. To manage it, add the real files to source",
+  missing: "it is empty or missing",
+  private: "it is not world-readable, so it may hold a secret. To manage it, add it to source and templates",
+  secret: "it seems to hold a secret. To manage it, add it to source and templates, with a secret_ref",
+  certificate: "it holds a certificate, which something else may renew",
+  "not-text": "it is not all text. To manage it, add it to source",
+  "odd-name": "it has a name that cannot be committed",
+  "too-large": `it exceeds 256 KiB in a file, 1 MiB or ${MAX_DIRECTORY_ENTRIES} entries. To manage it, add it to source or to the image`,
+  limit: "it could not be read, or exceeds what one import reads. To manage it, add it to source",
+};
+
+export function summarizeStack({ directory, source, secrets }: ProposedStack): string {
+  return `${directory}: ${plural(source.size, "file")}, ${plural(secrets.size, "encrypted value")}`;
+}
+
+/** Describes what the owner of an imported project should know. `guessable` are the names of weak passwords. */
+export function stackNotes(stack: ProposedStack, findings: StackFindings, guessable: readonly string[]): string[] {
+  const shown = (path: string): string =>
+    nameWithin(path, stack.directory) === path ? path : `.${path.slice(stack.directory.length)}`;
+  const note = (names: readonly string[], text: string): string[] =>
+    names.length === 0 ? [] : [text.replace("%", () => listNames(names))];
+  return [
+    ...[...groupBy([...stack.left], ([, reason]) => reason)].flatMap(([reason, mounts]) =>
+      note(
+        mounts.map(([path]) => shown(path)),
+        `Stays on the node: %, because ${WHY_LEFT[reason]}.`,
+      ),
+    ),
+    ...note(
+      findings.otherStorage,
+      "Decide holds_data in the role: a bad image of % is rolled back, even after a migration.",
+    ),
+    ...note(stack.jobs, "Listed under jobs, because it has ended: %."),
+    ...note(stack.rewritten, "Written out in the files, because .env does not set it: %."),
+    ...note(guessable, "Change the password in %: it equals a name that is committed as plain text."),
+  ];
+}
+
+/** Returns why a takeover would change containers. `preview` is what Compose itself would replace, if it could tell. */
+export function findDifferingContainers(
+  { containers, directory }: RunningProject,
+  services: readonly ServiceModel[],
+  preview: readonly string[] | null,
+): ProjectObstacle | null {
+  const serviceOf = (container: string): string =>
+    containers.find(({ name }) => name === container)?.origin?.service ?? container;
+  const [changed, stopped, unknown] = [new Set((preview ?? []).map(serviceOf)), new Set<string>(), new Set<string>()];
+  for (const container of containers) {
+    const name = container.origin?.service ?? "";
+    const service = services.find((one) => one.name === name);
+    if (service === undefined && isRunning(container)) unknown.add(name);
+    const hasEnded = service?.isJob === true && container.exitCode === 0;
+    if (service !== undefined && container.status !== "running" && !hasEnded) stopped.add(name);
+  }
+  const findings = [
+    ["Compose would create or replace", changed],
+    ["not running", stopped],
+    ["running, but not in the files", unknown],
+  ] as const;
+  const details = findings.flatMap(([what, names]) => (names.size === 0 ? [] : `${what}: ${listNames([...names])}`));
+  const enforce = "Then write mode: enforce in the role.";
+  if (details.length > 0) {
+    const next = `Make the role say what should run, or run docker compose up -d in ${directory}. ${enforce}`;
+    return { reason: "differs", detail: details.join("; "), next };
+  }
+  if (preview !== null) return null;
+  const next = `See why docker compose up --dry-run fails in ${directory}; it needs Compose 2.18. ${enforce}`;
+  return { reason: "not-compared", detail: "Compose could not compare the containers with their files", next };
+}

@@ -1,0 +1,146 @@
+import { cached } from "../../../kit/cached.ts";
+import { isWithin } from "../../../kit/paths.ts";
+import { asText, composeMap } from "../../../resources/compose/compose-value.ts";
+import { MAIN_FILES, OVERRIDE_FILES } from "../../../resources/compose/read-stack.ts";
+import { ancestorsOf } from "../proposed-role.ts";
+import type { ProjectSecrets } from "./find-secrets.ts";
+import type { MountObstacle, MountsRead } from "./mounted-paths.ts";
+import type { FoundPath, NodeFiles } from "./node-files.ts";
+import { nameWithin, type ReadProject } from "./read-project.ts";
+import { toStackSource } from "./stack-source.ts";
+
+/** A role with one `compose` resource. Paths are relative to `directory`. */
+export interface ProposedStack {
+  readonly role: string;
+  readonly name: string;
+  readonly directory: string;
+  /** Null if Compose finds them by their names. */
+  readonly files: readonly string[] | null;
+  readonly profiles: readonly string[];
+  /** Whether rollcall would add variables to `.env`, from where they could reach a container. */
+  readonly addsVariables: boolean;
+  readonly jobs: readonly string[];
+  readonly env: ReadonlyMap<string, string | { readonly secret: string }>;
+  readonly source: ReadonlyMap<string, string>;
+  readonly templates: readonly string[];
+  /** The secret of each variable that the templates use. */
+  readonly templateSecrets: ReadonlyMap<string, string>;
+  readonly modes: ReadonlyMap<string, string>;
+  readonly owners: ReadonlyMap<string, string>;
+  /** The plain value of each new secret, by its name. */
+  readonly secrets: ReadonlyMap<string, string>;
+  /** The mounts that stay the node's own, by their absolute paths. */
+  readonly left: ReadonlyMap<string, MountObstacle>;
+  /** The variables whose references were rewritten. */
+  readonly rewritten: readonly string[];
+}
+
+/** Describes a project as the role `role`. `isTaken` tells whether the fleet has a secret of that name. */
+export function proposeStack(
+  project: ReadProject,
+  found: ProjectSecrets,
+  role: string,
+  node: NodeFiles,
+  isTaken: (secret: string) => boolean,
+): ProposedStack {
+  const { name, directory } = project.running;
+  const secretOf = new Map<string, string>();
+  const secretFor = (variable: string, value: string): string =>
+    cached(secretOf, value, () => newSecretName(role, variable, [...secretOf.values()], isTaken));
+  const env = [...project.variables].map(
+    ([key, value]) => [key, found.variables.has(key) ? { secret: secretFor(key, value) } : value] as const,
+  );
+  const templateSecrets = new Map<string, string>();
+  const variableFor = (variable: string, value: string): string => {
+    const secret = secretFor(variable, value);
+    templateSecrets.set(secret, secret);
+    return secret;
+  };
+  const sources = [...project.sources].map(([path, file]) => ({
+    name: nameWithin(path, directory),
+    ...toStackSource(file, found.spans.get(path) ?? [], project, variableFor),
+  }));
+  const { copied, left } = withoutKnownSecrets(project.mounts, found.values);
+  const mounted = [...copied.values()].flatMap((texts) => [...texts]);
+  const source = new Map([
+    ...sources.map((one) => [one.name, one.text] as const),
+    ...mounted.map(([path, text]) => [nameWithin(path, directory), text] as const),
+  ]);
+  const names = project.running.files.map((path) => nameWithin(path, directory));
+  const usual = [MAIN_FILES, OVERRIDE_FILES].flatMap((files) => files.filter((file) => source.has(file)));
+  const files = names.join() === usual.join() && MAIN_FILES.includes(names[0] ?? "") ? null : names;
+  const attributes = [...attributesOf(project, [...source.keys()], node)];
+  const isImplied = {
+    COMPOSE_PROJECT_NAME: directory.endsWith(`/${name}`),
+    COMPOSE_FILE: files === null,
+    COMPOSE_PROFILES: project.profiles.length === 0,
+  };
+  return {
+    role,
+    name,
+    directory,
+    files,
+    profiles: project.profiles,
+    addsVariables: Object.entries(isImplied).some(([key, implied]) => !implied && !project.variables.has(key)),
+    jobs: findJobs(project),
+    env: new Map(env),
+    source,
+    templates: sources.flatMap((one) => (one.isTemplate ? one.name : [])),
+    templateSecrets,
+    modes: new Map(attributes.map(([path, { mode }]) => [path, mode])),
+    owners: new Map(attributes.map(([path, { owner, group }]) => [path, `${owner}:${group}`])),
+    secrets: new Map([...secretOf].map(([value, secret]) => [secret, value])),
+    left,
+    rewritten: [...new Set(sources.flatMap(({ rewritten }) => rewritten))],
+  };
+}
+
+/** The name is also that of a Jinja variable, which the role's name keeps apart from the fleet's own. */
+function newSecretName(
+  role: string,
+  variable: string,
+  own: readonly string[],
+  isTaken: (secret: string) => boolean,
+): string {
+  const base = `${role}_${variable.toLowerCase().replace(`${role}_`, "")}`
+    .replace(/[\W_]+/g, "_")
+    .replace(/^\d/, "stack_$&")
+    .slice(0, 90);
+  let name = base;
+  for (let number = 2; own.includes(name) || isTaken(name); number++) name = `${base}_${number}`;
+  return name;
+}
+
+function withoutKnownSecrets({ copied, left }: MountsRead, values: readonly string[]): MountsRead {
+  const holdsSecret = (text: string): boolean => values.some((value) => text.includes(value));
+  const secret = [...copied].flatMap(([mount, texts]) => ([...texts.values()].some(holdsSecret) ? mount : []));
+  return {
+    copied: new Map([...copied].filter(([mount]) => !secret.includes(mount))),
+    left: new Map([...left, ...secret.map((mount) => [mount, "secret"] as const)]),
+  };
+}
+
+/** A `.env` that the node lacks gets the attributes of the Compose file, because Compose fails if it cannot read one. */
+function attributesOf(
+  { running: { directory, files } }: ReadProject,
+  names: readonly string[],
+  node: NodeFiles,
+): ReadonlyMap<string, FoundPath> {
+  const paths = [".env", ...names].map((name) => `${directory}/${name}`);
+  const all = [...new Set([...paths.flatMap(ancestorsOf), ...paths])].filter((path) => isWithin(path, directory));
+  const entries = all.sort().flatMap((path) => {
+    const own = node.stat(path, directory);
+    const found = own === "missing" ? node.stat(files[0] ?? "", directory) : own;
+    return typeof found === "string" ? [] : [[nameWithin(path, directory), found] as const];
+  });
+  return new Map(entries);
+}
+
+/** Returns the services that have ended successfully, and that nothing would start again. */
+function findJobs({ running, value }: ReadProject): readonly string[] {
+  return Object.entries(composeMap(value.services)).flatMap(([name, service]) => {
+    const own = running.containers.filter(({ origin }) => origin?.service === name);
+    const hasEnded = own.length > 0 && own.every(({ status, exitCode }) => status === "exited" && exitCode === 0);
+    return hasEnded && !/^(always|unless-stopped)$/.test(asText(composeMap(service).restart)) ? name : [];
+  });
+}

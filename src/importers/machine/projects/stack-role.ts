@@ -1,0 +1,103 @@
+import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
+import { roleFilesDirectory, roleManifestPath } from "../../../desired/layout.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import { isSystemPath } from "../../../resources/compose/moved-data.ts";
+import type { ServiceModel } from "../../../resources/compose/stack-model.ts";
+import { escapeJinjaTags } from "../../ansible/inventory/ansible-yaml.ts";
+import type { ProposedStack } from "./proposed-stack.ts";
+
+/** What is only known once the role has been loaded and compared with the node. */
+export interface StackFindings {
+  readonly mode: "enforce" | "observe";
+  /** The services with a well-known database image. */
+  readonly databases: readonly string[];
+  /** The other services that can write to a mount. */
+  readonly otherStorage: readonly string[];
+}
+
+export function toStackFindings(services: readonly ServiceModel[], mode: StackFindings["mode"]): StackFindings {
+  const canWrite = ({ mounts }: ServiceModel): boolean =>
+    mounts.some(({ kind, source, isWritable }) => isWritable && kind !== "shipped" && !isSystemPath(source));
+  return {
+    mode,
+    databases: services.flatMap(({ name, holdsData }) => (holdsData ? name : [])),
+    otherStorage: services.flatMap((one) => (!one.holdsData && !one.isJob && canWrite(one) ? one.name : [])),
+  };
+}
+
+/** Returns the manifest and the files of a stack's role. */
+export function stackRoleWrites(stack: ProposedStack, findings: StackFindings): readonly FileWrite[] {
+  const { role, name } = stack;
+  const files = [...stack.source].map(([path, text]) => ({
+    path: `${roleFilesDirectory(role)}${name}/${path}`,
+    text,
+    isExecutable: (Number.parseInt(stack.modes.get(path) ?? "0", 8) & 0o100) !== 0,
+  }));
+  const lines = [
+    `role: ${formatYamlString(role)}`,
+    "version: 1",
+    `description: The Compose project ${name}.`,
+    ...(findings.mode === "observe"
+      ? ["# A takeover would have changed something, as the import reported. Once that is settled, write: enforce"]
+      : []),
+    ...(findings.mode === "observe" ? ["mode: observe"] : []),
+    "syntax: jinja",
+    ...mapLines("", "vars", stack.templateSecrets, secretReference),
+    "resources:",
+    "  - type: compose",
+    ...stackLines(stack, findings),
+  ];
+  return [{ path: roleManifestPath(role), text: `${lines.join("\n")}\n` }, ...files];
+}
+
+const INDENT = "    ";
+
+function stackLines(stack: ProposedStack, findings: StackFindings): readonly string[] {
+  const variable = (value: string | { readonly secret: string }): string =>
+    typeof value === "string" ? literal(value) : secretReference(value.secret);
+  return [
+    `${INDENT}name: ${literal(stack.name)}`,
+    `${INDENT}path: ${literal(stack.directory)}`,
+    `${INDENT}source: ${literal(stack.name)}`,
+    ...listLines("files", stack.files ?? []),
+    ...listLines("profiles", stack.profiles),
+    ...(stack.addsVariables ? [`${INDENT}project_vars: false`] : []),
+    ...listLines("templates", stack.templates),
+    ...listLines("jobs", stack.jobs),
+    ...dataLines(findings),
+    ...mapLines(INDENT, "env", stack.env, variable),
+    ...mapLines(INDENT, "modes", stack.modes, literal),
+    ...mapLines(INDENT, "owners", stack.owners, literal),
+  ];
+}
+
+/** Listing an application would end the rollback of its bad tags, and leaving it out would call its data disposable. */
+function dataLines({ databases, otherStorage }: StackFindings): readonly string[] {
+  if (otherStorage.length === 0) return listLines("holds_data", databases);
+  return [
+    `${INDENT}# Keep the databases, and the services whose new versions migrate their data. These are never downgraded.`,
+    `${INDENT}# holds_data: [${[...databases, ...otherStorage].map(literal).join(", ")}]`,
+  ];
+}
+
+function literal(text: string): string {
+  return formatYamlString(escapeJinjaTags(text));
+}
+
+function secretReference(name: string): string {
+  return `{ secret_ref: "age:${name}" }`;
+}
+
+function listLines(key: string, items: readonly string[]): readonly string[] {
+  return items.length === 0 ? [] : [`${INDENT}${key}: [${items.map(literal).join(", ")}]`];
+}
+
+function mapLines<Value>(
+  indent: string,
+  key: string,
+  map: ReadonlyMap<string, Value>,
+  format: (value: Value) => string,
+): readonly string[] {
+  const entries = [...map].map(([name, value]) => `${indent}  ${formatYamlString(name)}: ${format(value)}`);
+  return entries.length === 0 ? [] : [`${indent}${key}:`, ...entries];
+}
