@@ -74,6 +74,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "unit/render/repository/resource-pages",
     "unit/resources/compose/everyday-edits",
     "unit/resources/compose/stack-changes",
+    "unit/resources/compose/start-first",
     "unit/shell-analysis/damaged-steps",
     "unit/templates/jinja",
     "unit/units/parcel-safety",

@@ -21,6 +21,8 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "kernel-path": "The path is on a virtual file system, where nothing persists.",
   "database-unlisted":
     "A stack's `holds_data` leaves out a service that looks like a database. A rollback may then give it an older image, and it may start without its storage.",
+  "start-first":
+    "A service cannot be under a stack's `start_first`, because a second container could not serve in its place. As a warning: a Compose file asks for that order, which has no effect without the key.",
   "mount-missing":
     "A stack mounts a path in its directory that nothing provides. The engine would create an empty directory.",
   "missing-checksum": "A download needs its SHA-256, so that it cannot be tampered with.",

@@ -9,6 +9,10 @@ export interface PlannedContainer {
   /** The image before and after. They are equal if only a pull may bring a new one. */
   readonly from?: string;
   readonly to?: string;
+  /** Set if a temporary container serves its ports meanwhile. */
+  readonly start_first?: true;
+  /** Why a service under `start_first` may lose requests all the same. */
+  readonly interruption?: string;
   /** For `scale`, the number of containers before and after. */
   readonly replicas?: readonly [from: number, to: number];
 }
@@ -53,7 +57,14 @@ const PAST_TENSE: Readonly<Record<PlannedContainer["action"], string>> = {
 };
 
 /** Says what happens to a container without naming it, as in `1.4 → 1.5` or `restarted`. */
-function describeContainerChange({ action, from, to, replicas }: PlannedContainer): string {
+function describeContainerChange(container: PlannedContainer): string {
+  const what = describeAction(container);
+  if (container.interruption !== undefined) return `${what} with an interruption, because ${container.interruption}`;
+  return container.start_first ? `${what} without interruption` : what;
+}
+
+function describeAction({ action, reason, from, to, replicas }: PlannedContainer): string {
+  if (reason === "leftover") return "takes over from its temporary container";
   if (replicas !== undefined) return `${PAST_TENSE[action]} from ${replicas[0]} to ${replicas[1]}`;
   if (to === undefined) return PAST_TENSE[action];
   if (from === undefined) return `${PAST_TENSE[action]} from ${to}`;

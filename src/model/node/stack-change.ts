@@ -1,3 +1,5 @@
+import type { PublishedPort } from "./stack-facts.ts";
+
 /** A stack's name, and where its Compose files are on the node. */
 export interface StackPlace {
   readonly name: string;
@@ -26,6 +28,21 @@ export interface StackHashes {
   readonly stack: string;
   /** The paths of the files that Compose reads. */
   readonly sources: readonly string[];
+}
+
+/** A TCP port of 127.0.0.1 that a temporary container serves while the service's own one is replaced. */
+export type SwitchedPort = Pick<PublishedPort, "published" | "target">;
+
+/** The input of the operation that tests whether a node can start these services first. */
+export interface SwitchCheck {
+  readonly stack: StackPlace;
+  readonly services: readonly {
+    readonly name: string;
+    readonly image: string;
+    /** The paths in its containers at which something is mounted. */
+    readonly targets: readonly string[];
+    readonly switched?: readonly SwitchedPort[] | undefined;
+  }[];
 }
 
 /** The input of the operation that records which files a stack ships. */
@@ -68,6 +85,8 @@ export interface StackChange {
   /** The stack or project as it was before the change, or null if this is its first install. */
   readonly previous: StackPlace | null;
   readonly before: readonly ServiceBefore[];
+  /** The services whose switch an earlier run has not ended. */
+  readonly leftovers: readonly string[];
 }
 
 export interface ServiceChange extends ServiceGrants {
@@ -95,6 +114,9 @@ export interface ServiceChange extends ServiceGrants {
   readonly releaseDigest: string;
   readonly secrets: string;
   readonly replicas: number;
+  readonly ports: readonly PublishedPort[];
+  /** Set if it starts first. It is then alone in its group. */
+  readonly switched?: readonly SwitchedPort[] | undefined;
   readonly writableMounts: readonly { readonly source: string; readonly target: string }[];
 }
 
@@ -106,6 +128,8 @@ export interface ServiceBefore {
   /** The invocation of one of its containers, or null if it had none. */
   readonly invocation: string | null;
   readonly wasRunning: boolean;
+  /** Its earlier ports, if it starts first. */
+  readonly switched?: readonly SwitchedPort[];
   /** The number of its containers, if only that changes. */
   readonly formerReplicas?: number;
   /** In a takeover, the image that it ran, of which there is no record. */
@@ -118,9 +142,15 @@ export interface StackRollback {
   /** Whether the change may have given the name of one container to another. */
   readonly movesNames: boolean;
   readonly wasAdopted: boolean;
+  readonly leftovers: readonly string[];
 }
 
 export interface StackRestart {
   readonly stack: StackPlace;
-  readonly services: readonly { readonly name: string; readonly image: string; readonly holdsData: boolean }[];
+  readonly services: readonly {
+    readonly name: string;
+    readonly image: string;
+    readonly holdsData: boolean;
+    readonly switched?: readonly SwitchedPort[] | undefined;
+  }[];
 }

@@ -10,10 +10,26 @@ export interface StackFacts {
   readonly records: ReadonlyMap<string, StackRecord>;
   /** The volumes and paths of deployed services that hold data. A simulated node does not know them. */
   readonly storage?: ReadonlyMap<string, StorageFact>;
+  /** The services whose temporary container or redirect may still exist. */
+  readonly leftovers?: readonly Leftover[];
   /** What the projects that rollcall has not recorded were created from, by name. */
   readonly origins?: ReadonlyMap<string, ProjectOrigin>;
   /** The files that recorded stacks have shipped, by name. */
   readonly shipped?: ReadonlyMap<string, ShippedList>;
+}
+
+export interface Leftover {
+  readonly stack: string;
+  readonly service: string;
+}
+
+export interface PublishedPort {
+  /** Empty for all addresses of the node. */
+  readonly address: string;
+  /** A port or range of the node, or nothing if the engine chooses one. */
+  readonly published: string;
+  readonly target: string;
+  readonly protocol: string;
 }
 
 export interface ProjectOrigin {
@@ -69,6 +85,7 @@ export interface ContainerFact {
   /** Whether it has the recorded configuration. The node compares that, because Compose's hash covers secrets. */
   readonly hasRecordedConfiguration: boolean;
   readonly writableMounts: readonly MountFact[];
+  readonly ports: readonly PublishedPort[];
   /** Whether it was restarted while it was watched. */
   readonly replaced: boolean;
   /** The last lines that it logged, if something is wrong with it. Secrets in them are not masked yet. */

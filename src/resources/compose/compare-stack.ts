@@ -21,6 +21,7 @@ import {
   stackOnNode,
 } from "./stack-state.ts";
 import { dueRestarts } from "./stack-triggers.ts";
+import { withStartFirst } from "./start-first.ts";
 import { refuseTakeover } from "./takeover.ts";
 
 /** The parameters of a finding that changes containers. */
@@ -100,7 +101,7 @@ function changeFinding(
   const refusal = refuseDataLoss(spec, planned, facts, context);
   if (refusal !== null) return refusal;
   // A stopped engine lists no containers, and starts them again by itself.
-  const containers = planned.map((one) =>
+  const containers = withStartFirst(spec, stack, planned).map((one) =>
     facts.stacks?.engine !== "running" && one.reason === "container-missing"
       ? ({ ...one, action: "start", reason: "stopped" } as const)
       : one,

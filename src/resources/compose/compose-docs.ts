@@ -3,7 +3,7 @@ import type { ResourceDocs } from "../resource-docs.ts";
 const PARAMS = {
   service: "the stack's name",
   containers:
-    "for each service that changes: `service`, `action`, `reason`, the images `from` and `to`, and for a new scale `replicas`",
+    "for each service that changes: `service`, `action`, `reason`, the images `from` and `to`, for a new scale `replicas`, and `start_first` or the cause of an `interruption`",
   untouched: "the services whose containers stay as they are",
   restart: "true if a running container stops",
   data_warning: "set if a service that may hold data gets a new image, and the stack has no `holds_data`",
@@ -82,6 +82,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       codes: ["file-list"],
       severity: "drift",
       means: "a file was added to the source or has left it, which the node records",
+    },
+    {
+      codes: ["leftover"],
+      severity: "drift",
+      means: "an interrupted change has left the temporary container or the redirect of a service under `start_first`",
     },
     { codes: ["adopted"], severity: "drift", means: "the project already runs, and rollcall did not create it" },
     {

@@ -32,6 +32,7 @@ export interface ComposeSpec extends ResourceSpec {
     | undefined;
   readonly jobs?: readonly string[] | undefined;
   readonly holds_data?: readonly string[] | undefined;
+  readonly start_first?: readonly string[] | undefined;
   readonly start_empty?: readonly string[] | undefined;
   readonly rollback_after_jobs: boolean;
   readonly timeout?: number | undefined;
@@ -99,6 +100,9 @@ export const composeSchema = z
     ),
     holds_data: names.describe(
       "Services whose new image cannot be rolled back, and that never start without their storage. Default: those with a well-known database image.",
+    ),
+    start_first: names.describe(
+      "Services that are replaced and restarted without interruption, behind a proxy on the node. Each needs a health check, and fixed TCP ports on 127.0.0.1.",
     ),
     start_empty: z
       .array(

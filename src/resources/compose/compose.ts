@@ -1,7 +1,7 @@
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { describeContainers } from "../../model/node/planned-container.ts";
 import { shippedListDigest, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
-import { restartStack } from "../../shell/compose/stack-operations.ts";
+import { checkSwitches, restartStack } from "../../shell/compose/stack-operations.ts";
 import { putFile } from "../../simulation/files/file-operations.ts";
 import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.ts";
 import type { DeclaredResource, ResourceProblem, ResourceType } from "../contract.ts";
@@ -17,9 +17,11 @@ import { whyReleaseIsIrreversible } from "./irreversible-release.ts";
 import { missingMountProblems } from "./mounted-files.ts";
 import { stackActions } from "./stack-actions.ts";
 import { stackImages } from "./stack-images.ts";
+import type { ServiceModel } from "./stack-model.ts";
 import { completeStack, expandStack } from "./stack-parts.ts";
 import { existsOnNode, observeStack, stackOnNode, stackState } from "./stack-state.ts";
 import { triggeredServices, triggerProblems } from "./stack-triggers.ts";
+import { startsFirst, switchCheck } from "./start-first.ts";
 
 /** The `compose` resource type, which runs a Compose project from the repository's files. */
 export const compose: ResourceType<ComposeSpec> = {
@@ -120,7 +122,19 @@ function stackService(spec: ComposeSpec): Service {
     isStarted: spec.state === "present",
     runsCode: true,
     state: (facts) => stackState(spec, facts),
-    restart: () => ({ validation: [], operations: [restartStack({ stack: placeOf(spec), services })] }),
+    restart: () => stackRestart(spec, services),
     stack: { name: spec.name, services: modelOf(spec).services },
+  };
+}
+
+function stackRestart(spec: ComposeSpec, services: readonly ServiceModel[]): ReturnType<Service["restart"]> {
+  const switched = services.filter((one) => startsFirst(spec, one));
+  const restarted = services.map((one) => {
+    const { name, image, holdsData, ports } = one;
+    return { name, image, holdsData, switched: switched.includes(one) ? ports : undefined };
+  });
+  return {
+    validation: switched.length === 0 ? [] : [checkSwitches(switchCheck(spec, switched, switched))],
+    operations: [restartStack({ stack: placeOf(spec), services: restarted })],
   };
 }

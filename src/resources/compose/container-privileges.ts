@@ -1,4 +1,5 @@
 import { stableJson } from "../../kit/stable-json.ts";
+import type { PublishedPort } from "../../model/node/stack-facts.ts";
 import {
   asText,
   type ComposeMap,
@@ -67,6 +68,28 @@ export function grantsOf(service: ComposeMap, project: ComposeMap, mounts: reado
       return [`${grant} read-only`, ...(isWritable ? [grant] : [])];
     }),
   ];
+}
+
+export function publishedPorts({ ports }: ComposeMap): readonly PublishedPort[] {
+  return composeList(ports).map((port) => {
+    if (isComposeMap(port)) {
+      const [address = "", published = "", target = "", protocol] = [
+        port.host_ip,
+        port.published,
+        port.target,
+        port.protocol,
+      ].map(asText);
+      return { address, published, target, protocol: protocol?.toLowerCase() || "tcp" };
+    }
+    const [numbers = "", protocol = "tcp"] = asText(port).split("/");
+    const parts = numbers.split(":");
+    return {
+      address: parts.slice(0, -2).join(":"),
+      published: parts.at(-2) ?? "",
+      target: parts.at(-1) ?? "",
+      protocol: protocol.toLowerCase(),
+    };
+  });
 }
 
 /** Returns a port or range of the node, or 0 if the engine chooses one. */

@@ -7,7 +7,7 @@ import type { ResourceProblem } from "../contract.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import type { ComposeSpec } from "./compose-spec.ts";
 import { asText, type ComposeMap, composeList, composeMap, isTrue, REFUSED_IF_NEW } from "./compose-value.ts";
-import { grantsOf, privilegesOf } from "./container-privileges.ts";
+import { grantsOf, privilegesOf, publishedPorts } from "./container-privileges.ts";
 import { isDatabase, unlistedDatabaseProblems } from "./data-services.ts";
 import { firstReading } from "./first-reading.ts";
 import type { VariableLookup } from "./interpolate.ts";
@@ -27,6 +27,7 @@ import {
 import { serviceProblems } from "./service-problems.ts";
 import type { StackFiles } from "./stack-files.ts";
 import { EMPTY_STACK, type ServiceDigest, type ServiceModel, type StackModel } from "./stack-model.ts";
+import { startFirstProblems } from "./start-first-problems.ts";
 import { plainSecretProblems, variableFileProblems } from "./text-problems.ts";
 
 /** The names that Compose looks for, in its order of preference. It prefers the override files in another order. */
@@ -142,7 +143,12 @@ function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loa
   const own = distinctProblems([...loader.problems, ...found]);
   const problems = own.some(isError)
     ? own
-    : [...own, ...selectionProblems(spec, value, services), ...unlistedDatabaseProblems(services)];
+    : [
+        ...own,
+        ...selectionProblems(spec, value, services),
+        ...unlistedDatabaseProblems(services),
+        ...startFirstProblems(spec, services, value, loader),
+      ];
   return { services, objects: objectsOf(active, project, first), problems };
 }
 
@@ -269,6 +275,11 @@ function modelOfService(
     sharesWith,
     joins,
     restartsWith: awaited.flatMap(([other, { restart }]) => (isTrue(restart) ? other : [])),
+    ports: publishedPorts(service),
+    targets: [
+      ...Object.keys(composeMap(service.volumes)),
+      ...composeList(service.tmpfs).map((one) => asText(one).split(":")[0] ?? ""),
+    ],
     mounts,
     storage: mounts.filter((mount) => isStorage(mount, project.files)),
     privileges: privilegesOf(service, project.value),
@@ -313,7 +324,7 @@ function selectionProblems(
   const services = composeMap(project.services);
   const profiles = Object.values(services).flatMap((one) => composeList(composeMap(one).profiles).map(asText));
   const unknown = (
-    key: "jobs" | "holds_data" | "profiles",
+    key: "jobs" | "holds_data" | "start_first" | "profiles",
     what: string,
     known: readonly string[],
   ): ResourceProblem[] =>
@@ -332,6 +343,7 @@ function selectionProblems(
   return [
     ...unknown("jobs", "service", Object.keys(services)),
     ...unknown("holds_data", "service", Object.keys(services)),
+    ...unknown("start_first", "service", Object.keys(services)),
     ...unknown("profiles", "profile", profiles),
     ...(active.length === 0 ? [empty] : []),
   ];

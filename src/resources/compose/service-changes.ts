@@ -50,7 +50,7 @@ export function planContainers(
   reread: readonly string[],
 ): readonly PlannedContainer[] {
   const { services } = modelOf(resource.spec);
-  const { record, containers } = stack;
+  const { record, containers, leftovers = [] } = stack;
   const planned = new Map<string, PlannedContainer>();
   const plan = (service: ServiceModel, change: Change | null): void => {
     if (change === null) return;
@@ -62,12 +62,11 @@ export function planContainers(
       before?.reason === "adopted" ? { ...before, action } : withImages({ ...change, action }, service, deployed),
     );
   };
-  for (const service of services) {
-    const adopted = isTakeover(stack) ? planTakeover(service, services, stack, restarts.has(service.name)) : null;
-    if (adopted !== null) {
-      planned.set(service.name, adopted);
-      continue;
-    }
+  for (const service of isTakeover(stack) ? services : []) {
+    const adopted = planTakeover(service, services, stack, restarts.has(service.name));
+    if (adopted !== null) planned.set(service.name, adopted);
+  }
+  for (const service of services.filter(({ name }) => !planned.has(name))) {
     const own = containers.filter((one) => one.service === service.name);
     const deployed = record?.services.get(service.name);
     const secrets = secretsHash(resource, deployed?.digest === null ? service.first : service, facts);
@@ -77,13 +76,17 @@ export function planContainers(
       rescale(service, deployed, own, restarts.has(service.name)) ??
       repair(service, deployed, own) ??
       rejoin(service, containers);
-    const isRestarted = restarts.has(service.name) && (change === null || change.action === "start");
-    plan(service, isRestarted ? { action: "restart", reason: change?.reason ?? "restart-due" } : change);
+    const leftover = leftovers.includes(service.name) ? LEFTOVER : null;
+    plan(service, restarts.has(service.name) ? withRestart(change) : (change ?? leftover));
   }
   // Each round adds the services that follow those found so far.
   for (let round = 0; round < services.length; round++)
     for (const service of services) plan(service, followingChange(service, planned));
-  const known = new Set([...(record?.services.keys() ?? []), ...containers.map(({ service }) => service)]);
+  const known = new Set([
+    ...(record?.services.keys() ?? []),
+    ...containers.map(({ service }) => service),
+    ...leftovers,
+  ]);
   const removed = [...known].filter((name) => !services.some((service) => service.name === name));
   return [
     ...services.flatMap(({ name }) => planned.get(name) ?? []),
@@ -101,13 +104,13 @@ export function planContainers(
 /** Plans the repairs that deliver no secret: starting containers that exist, and creating those that have none. */
 export function planRepairsInPlace(
   spec: ComposeSpec,
-  { record, containers }: StackOnNode,
+  { record, containers, leftovers = [] }: StackOnNode,
 ): readonly PlannedContainer[] {
   return modelOf(spec).services.flatMap((service) => {
     const own = containers.filter((one) => one.service === service.name);
     const deployed = record?.services.get(service.name);
     const change = deployed === undefined ? null : repair(service, deployed, own);
-    if (change === null) return [];
+    if (change === null) return leftovers.includes(service.name) ? { service: service.name, ...LEFTOVER } : [];
     const exists = change.reason === "stopped" || change.reason === "unhealthy";
     const isAsRecorded = service.secrets.length === 0 && record?.reread?.includes(service.name) !== true;
     return exists || isAsRecorded ? { service: service.name, ...change } : [];
@@ -116,6 +119,7 @@ export function planRepairsInPlace(
 
 type Change = Pick<PlannedContainer, "action" | "reason" | "replicas">;
 
+const LEFTOVER: Change = { action: "start", reason: "leftover" };
 const REREAD: Change = { action: "recreate", reason: "compose-differs" };
 
 /** The reasons that come from a change in git or in a secret. Only these pull a tag again, or run a job. */
@@ -126,6 +130,12 @@ function withImages(change: Change, service: ServiceModel, deployed: DeployedSer
   const isPulled = pullPolicy === "always" && DECLARED_REASONS.has(change.reason);
   const images = deployed?.image !== image || isPulled ? { ...(deployed && { from: deployed.image }), to: image } : {};
   return { service: name, ...change, ...images };
+}
+
+function withRestart(change: Change | null): Change {
+  return change === null || change.action === "start"
+    ? { action: "restart", reason: change?.reason ?? "restart-due" }
+    : change;
 }
 
 function declaredChange(

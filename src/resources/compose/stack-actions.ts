@@ -2,8 +2,9 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { PlannedContainer } from "../../model/node/planned-container.ts";
 import type { ImagePull, ServiceChange, StackChange } from "../../model/node/stack-change.ts";
+import { changeStack } from "../../shell/compose/change-stack.ts";
 import {
-  changeStack,
+  checkSwitches,
   listFiles,
   noteHashes,
   pullImages,
@@ -22,6 +23,7 @@ import { neededStorage } from "./needed-storage.ts";
 import { isCreating, secretsHash } from "./service-changes.ts";
 import type { ServiceModel } from "./stack-model.ts";
 import { isStopped, type StackOnNode, stackOnNode } from "./stack-state.ts";
+import { dependenciesOf, splitAtSwitches, startsFirst, switchCheck } from "./start-first.ts";
 import { foundImage, foundPlace, isTakeover } from "./takeover.ts";
 
 type Stack = DeclaredResource<ComposeSpec>;
@@ -50,11 +52,19 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
   const { record } = onNode;
   const pulled = created.filter((one) => runningImageId(one, onNode) === undefined);
   const readsFiles = created.length > 0 || finding.reasons.includes("unverified") || awaits_files;
+  const checked = planned.filter(
+    ({ service, change }) => change.start_first || (startsFirst(spec, service) && change.reason === "new-service"),
+  );
+  const servicesOf = (those: readonly Planned[]): readonly ServiceModel[] => those.map(({ service }) => service);
+  const switched = servicesOf(checked.filter(({ change }) => change.start_first));
   const preparations = [
-    action("validate", [validation(resource, created)]),
+    ...(readsFiles ? [action("validate", [validation(resource, created)])] : []),
     ...(pulled.length === 0
       ? []
       : [action("pull", [pullImages({ stack: spec.name, images: imagesOf(resource, pulled) })])]),
+    ...(checked.length === 0
+      ? []
+      : [action("check", [checkSwitches(switchCheck(spec, servicesOf(checked), switched))])]),
   ].map((one): Action => (awaits_engine ? one : { ...one, isPreparation: true }));
   // This needs the old files and no engine, so it is a preparation in any case.
   const noting: Action[] =
@@ -70,7 +80,8 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
   const mayBePending =
     finding.reasons.includes("unverified") || finding.params.because !== undefined || facts.pending.has(unit.name);
   return [
-    ...(readsFiles ? [...noting, ...preparations] : []),
+    ...(readsFiles ? noting : []),
+    ...preparations,
     action("start", [
       ...(containers.length === 0 ? [] : [changeStack(changeOf(resource, finding, planned, facts))]),
       ...(isListOutdated(spec, facts) ? [listFiles({ stack: spec.name, paths: modelOf(spec).shipped })] : []),
@@ -121,7 +132,9 @@ function changeOf(
       ? foundPlace(spec.name, onNode)
       : { name: spec.name, directory: record.directory, files: record.files };
   const first = servicesOfJobs(planned, modelOf(spec).services);
-  const groups = [true, false].map((isFirst) => planned.filter(({ service }) => first.has(service.name) === isFirst));
+  const groups = [true, false]
+    .map((isFirst) => planned.filter(({ service }) => first.has(service.name) === isFirst))
+    .flatMap((group) => splitAtSwitches(group, modelOf(spec).services));
   return {
     stack: placeOf(spec),
     sources: modelOf(spec).sources,
@@ -136,13 +149,15 @@ function changeOf(
         ? "takes over containers whose Compose files are not on the node"
         : whyIrreversible(spec, planned),
     previous,
-    before: containers.map(({ service: name, action, replicas }) => ({
+    leftovers: onNode.leftovers ?? [],
+    before: containers.map(({ service: name, action, replicas, start_first }) => ({
       name,
       isJob: planned.some(({ service }) => service.name === name && service.isJob),
       holdsData: planned.some(({ service }) => service.name === name && service.holdsData),
       invocation: containersOf(name)[0]?.invocation ?? null,
       // An engine that is down lists no containers, and would have started them.
       wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((one) => !isStopped(one)),
+      ...(start_first && containersOf(name)[0] && { switched: containersOf(name)[0]?.ports ?? [] }),
       ...(replicas && { formerReplicas: replicas[0] }),
       ...(action !== "remove" && { found: foundImage(name, onNode) }),
     })),
@@ -151,12 +166,10 @@ function changeOf(
 
 /** Returns the jobs that run and all that they depend on. The other services keep running until those have succeeded. */
 function servicesOfJobs(planned: readonly Planned[], services: readonly ServiceModel[]): ReadonlySet<string> {
-  const names = new Set(
-    planned.flatMap(({ service, change }) => (service.isJob && change.action !== "adopt" ? service.name : [])),
+  const jobs = planned.flatMap(({ service, change }) =>
+    service.isJob && change.action !== "adopt" ? service.name : [],
   );
-  for (const name of names)
-    for (const other of services.find((one) => one.name === name)?.dependsOn ?? []) names.add(other);
-  return names;
+  return dependenciesOf(jobs, services);
 }
 
 function serviceChange({ service, change }: Planned, resource: Stack, facts: NodeFacts): ServiceChange {
@@ -184,6 +197,8 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     releaseDigest: service.releaseDigest,
     secrets: secretsHash(resource, service, facts),
     replicas,
+    ports: service.ports,
+    switched: change.start_first && service.ports,
     writableMounts: mounts.filter(({ isWritable, kind }) => isWritable && kind !== "anonymous"),
   };
 }

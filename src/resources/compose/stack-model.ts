@@ -1,4 +1,5 @@
 import type { EngineObject } from "../../model/node/stack-change.ts";
+import type { PublishedPort } from "../../model/node/stack-facts.ts";
 import type { ResourceProblem } from "../contract.ts";
 
 /** What the controller reads from a stack's Compose files. */
@@ -54,6 +55,9 @@ export interface ServiceModel extends ServiceDigest {
   readonly joins: readonly string[];
   /** The services after whose change it restarts, because its `depends_on` says so. */
   readonly restartsWith: readonly string[];
+  readonly ports: readonly PublishedPort[];
+  /** The paths in its containers that have a mount of any kind. */
+  readonly targets: readonly string[];
   readonly mounts: readonly Mount[];
   /** The named volumes and directories among them in which it can keep data. */
   readonly storage: readonly Mount[];

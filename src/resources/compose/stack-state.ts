@@ -13,6 +13,8 @@ import { type ComposeSpec, modelOf } from "./compose-spec.ts";
 export interface StackOnNode {
   readonly record: StackRecord | null;
   readonly containers: readonly ContainerFact[];
+  /** The services whose switch was interrupted. */
+  readonly leftovers?: readonly string[] | undefined;
   readonly origin?: ProjectOrigin | undefined;
 }
 
@@ -20,12 +22,13 @@ export function stackOnNode(name: string, { stacks }: NodeFacts): StackOnNode {
   return {
     record: stacks?.records.get(name) ?? null,
     containers: stacks?.containers.filter(({ stack }) => stack === name) ?? [],
+    leftovers: stacks?.leftovers?.flatMap(({ stack, service }) => (stack === name ? service : [])),
     origin: stacks?.origins?.get(name),
   };
 }
 
-export function existsOnNode({ record, containers }: StackOnNode): boolean {
-  return record !== null || containers.length > 0;
+export function existsOnNode({ record, containers, leftovers = [] }: StackOnNode): boolean {
+  return record !== null || containers.length > 0 || leftovers.length > 0;
 }
 
 /** A container that the engine is about to restart is not stopped. */

@@ -5,10 +5,10 @@ rc_st_template='{{$l := .Config.Labels}}{{$hash := index $l "com.docker.compose.
 container {{printf "%.12s" .ID}} {{urlquery (or (index $l "com.docker.compose.project") "-")}} {{urlquery (or (index $l "com.docker.compose.service") "-")}}
 {{- " "}}{{.State.Status}} {{with .State.Health}}{{or .Status "-"}}{{else}}-{{end}} {{.RestartCount}} {{.State.ExitCode}} {{json .State.StartedAt}} {{.Image}}
 {{- " "}}{{urlquery (or (index $l "com.docker.compose.project.working_dir") "-")}} {{urlquery $hash}}/{{.HostConfig.RestartPolicy.Name}}/{{.HostConfig.Memory}}
-{{- range .Mounts}}{{if .RW}} {{urlquery (or .Name .Source "-")}}:{{urlquery .Destination}}{{end}}{{end}}{{end}}'
+{{- range .Mounts}}{{if .RW}} {{urlquery (or .Name .Source "-")}}:{{urlquery .Destination}}{{end}}{{end}} @{{urlquery (json .HostConfig.PortBindings)}}{{end}}'
 
 # [STACK]: prints one line for each container of a Compose project, or of all projects:
-# container ID STACK SERVICE STATUS HEALTH RESTARTS EXIT STARTED IMAGE DIRECTORY CONFIGURATION SOURCE:TARGET...
+# container ID STACK SERVICE STATUS HEALTH RESTARTS EXIT STARTED IMAGE DIRECTORY CONFIGURATION SOURCE:TARGET... @PORTS
 rc_st_inspect() {
   rc_st_ids=$(rc_ct ps -aq --filter "label=com.docker.compose.project${1:+=$1}") || return 1
   [ -n "$rc_st_ids" ] || return 0

@@ -6,7 +6,11 @@ rc_st_read() {
   [ "$rc_st_engine" != running ] || rc_st_found=$(rc_st_inspect 2>/dev/null) || rc_st_engine=unreachable
   set --
   for rc_st_file in "$rc_state"/stack-*; do
-    case ${rc_st_file##*/} in *.*) ;; *) [ ! -f "$rc_st_file" ] || set -- "$@" "$rc_st_file" ;; esac
+    case ${rc_st_file##*/} in
+      *.switch-*) echo "switch ${rc_st_file##*/stack-}" ;;
+      *.*) ;;
+      *) [ ! -f "$rc_st_file" ] || set -- "$@" "$rc_st_file" ;;
+    esac
   done
   printf '%s\n' "$rc_st_found" | awk '
     FILENAME !~ /\/stack-[^\/]*$/ { is_container = 1 }

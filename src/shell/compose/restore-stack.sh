@@ -26,7 +26,7 @@ rc_st_review() {
   case $rc_st_invocations in *" $2 running "*) return 0 ;; esac
   # Even a container that is only created would get a new volume. The other services are still restored.
   if [ "$5" = yes ] && ! rc_st_need_recorded_storage "$1"; then
-    [ "$4" = no ] || rc_st_lost=$rc_detail
+    [ "$4" = no ] || rc_st_defer_failure
     rc_code='' rc_detail=''
     return 0
   fi
@@ -49,4 +49,14 @@ rc_st_restore() {
   rc_st_note_restarts $rc_st_starts
   rc_st_start $rc_st_starts || return 1
   rc_st_settle 0 '' $rc_st_starts || rc_code='' rc_detail=''
+}
+
+# Keeps the first failure for `rc_st_report_failure`, so that the other services are still restored.
+rc_st_defer_failure() {
+  [ -n "$rc_st_lost" ] || rc_st_lost="${rc_code:-container-failed} $rc_detail"
+  rc_code='' rc_detail=''
+}
+
+rc_st_report_failure() {
+  [ -z "$rc_st_lost" ] || rc_fail "${rc_st_lost%% *}" "${rc_st_lost#* }"
 }

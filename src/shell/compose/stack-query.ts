@@ -1,7 +1,10 @@
 import { addToGroup } from "../../kit/group-by.ts";
+import { parseJson } from "../../kit/parse-json.ts";
 import type { NodeQueries } from "../../model/node/node-query.ts";
 import {
   type ContainerFact,
+  type Leftover,
+  type PublishedPort,
   parseStackRecord,
   START_GRACE_SECONDS,
   type StackFacts,
@@ -75,9 +78,25 @@ export function parseStacks(section: string): StackFacts {
     containers,
     records,
     storage: new Map(lines.flatMap(parseStorage)),
+    leftovers: lines.flatMap(parseLeftover),
     origins: parseOrigins(lines),
     shipped: parseShippedLists(lines),
   };
+}
+
+function parseLeftover(line: string): readonly Leftover[] {
+  const [, stack, service] = /^switch ([\w-]+)\.switch-(\w[\w.-]*)$/.exec(line) ?? [];
+  return stack === undefined || service === undefined ? [] : [{ stack, service }];
+}
+
+/** Parses the engine's port bindings. They are sent as JSON, because the types of their fields differ between versions. */
+function parsePorts(word: string): readonly PublishedPort[] {
+  return Object.entries(parseJson(decoded(word.slice(1))) ?? {}).flatMap(([inside, all]) => {
+    const [target = "", protocol = "tcp"] = inside.split("/");
+    const bindings: readonly (Readonly<Record<string, unknown>> | null)[] = Array.isArray(all) ? all : [];
+    const text = (value: unknown): string => (typeof value === "string" ? value : "");
+    return bindings.map((one) => ({ address: text(one?.HostIp), published: text(one?.HostPort), target, protocol }));
+  });
 }
 
 function parseStorage(line: string): readonly [source: string, fact: StorageFact][] {
@@ -89,7 +108,8 @@ function parseContainer(line: string, nowMs: number, logs: ReadonlyMap<string, s
   const match = CONTAINER.exec(line);
   if (match === null) return null;
   const [, id = "", stack = "", service = "", status = "", health = "", restarts, exit, started = "", ...rest] = match;
-  const [imageId = "", directory = "", configuration, mounts] = rest;
+  const [imageId = "", directory = "", configuration, more] = rest;
+  const words = more?.split(" ") ?? [];
   return {
     id,
     stack: decoded(stack),
@@ -103,10 +123,13 @@ function parseContainer(line: string, nowMs: number, logs: ReadonlyMap<string, s
     invocation: `${id}@${started}`,
     imageId,
     hasRecordedConfiguration: configuration === "same",
-    writableMounts: (mounts?.split(" ") ?? []).map((mount) => {
-      const [source = "", target = ""] = mount.split(":");
-      return { source: decoded(source), target: decoded(target) };
-    }),
+    writableMounts: words
+      .filter((word) => !word.startsWith("@"))
+      .map((mount) => {
+        const [source = "", target = ""] = mount.split(":");
+        return { source: decoded(source), target: decoded(target) };
+      }),
+    ports: words.filter((word) => word.startsWith("@")).flatMap(parsePorts),
     replaced: false,
     said: logs.get(id)?.slice(-8) ?? [],
   };

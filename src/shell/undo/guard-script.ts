@@ -49,7 +49,8 @@ export function armGuard(unit: string, { waitMs, until }: RollbackGuard): string
   return `cat >"$rc_stack/guard.new" <<'RC_GUARD' && sync "$rc_stack/guard.new" && mv -f -- "$rc_stack/guard.new" "$rc_stack/guard" || return 1
 ${guardScript(name, Math.ceil(waitMs / 1000), until)}
 RC_GUARD
-rc_guard=${name}
+rc_guard=${name} rc_guard_does='Takes back what rollcall changed unless it is confirmed'
+rc_store "undo/\${rc_stack##*/}/state" "armed $rc_run" || return 1
 ${startGuard}`;
 }
 

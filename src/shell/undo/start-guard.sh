@@ -1,11 +1,10 @@
 # Starts $rc_stack/guard now, and installs it as the service $rc_guard for the next boot. This file is part of a
 # function body.
-rc_store "undo/${rc_stack##*/}/state" "armed $rc_run" || return 1
 if [ -d /run/systemd/system ]; then
   mkdir -p /etc/systemd/system/multi-user.target.wants
   cat >/etc/systemd/system/"$rc_guard".new <<RC_UNIT || return 1
 [Unit]
-Description=Takes back what rollcall changed unless it is confirmed
+Description=$rc_guard_does
 RequiresMountsFor=$rc_state
 After=docker.service
 [Service]

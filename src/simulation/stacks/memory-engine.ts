@@ -1,5 +1,5 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import type { MountFact, ProjectOrigin, StackFacts } from "../../model/node/stack-facts.ts";
+import type { Leftover, MountFact, ProjectOrigin, PublishedPort, StackFacts } from "../../model/node/stack-facts.ts";
 
 /** The container engine of a simulated node. */
 export class MemoryEngine {
@@ -13,12 +13,17 @@ export class MemoryEngine {
   readonly crashing = new Map<string, { readonly afterMs: number; readonly says: string }>();
   /** The message with which Compose refuses every stack, or null if it accepts them. */
   refusal: string | null = null;
+  /** The switches that were interrupted. */
+  leftovers: readonly Leftover[] = [];
   /** What the projects that someone started by hand were created from. */
   readonly origins = new Map<string, ProjectOrigin>();
   /** The jobs that have run, as `STACK/SERVICE`, in order. */
   readonly jobRuns: string[] = [];
   /** What each configuration that a container has had consists of, so that a rollback can create it again. */
-  readonly configurations = new Map<string, { readonly replicas: number; readonly mounts: readonly MountFact[] }>();
+  readonly configurations = new Map<
+    string,
+    { readonly replicas: number; readonly mounts: readonly MountFact[]; readonly ports: readonly PublishedPort[] }
+  >();
 }
 
 export interface StackContainer {

@@ -22,6 +22,7 @@ export function readStacks(node: MemoryNode): StackFacts {
     engine: state,
     containers: state === "running" ? containers.map((container) => containerFact(node, container)) : [],
     records: new Map(records),
+    leftovers: node.engine.leftovers,
     origins: new Map([...node.engine.origins].filter(([name]) => !names.includes(name))),
     shipped: new Map(names.map((name) => [name, shippedList(node, name)])),
   };
@@ -77,6 +78,7 @@ export function containerFact(node: MemoryNode, container: StackContainer): Cont
     imageId,
     hasRecordedConfiguration: recordedService(node, stack, service)?.configuration === configuration,
     writableMounts: node.engine.configurations.get(configuration)?.mounts ?? [],
+    ports: node.engine.configurations.get(configuration)?.ports ?? [],
     replaced: false,
     said: crash !== undefined && (restarts > 0 || crash.afterMs === 0) ? [crash.says] : [],
   };

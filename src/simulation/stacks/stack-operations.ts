@@ -55,6 +55,7 @@ export function simulateStackChange(
     const failure = changeGroup(node, stack, services, note);
     if (failure !== null) return failure;
   }
+  endSwitches(node, name);
   remove(node, ({ id }) => leaving.includes(id));
   for (const { service } of removals) if (!groups.flat().some((one) => one.name === service)) lines.delete(service);
   store();
@@ -68,6 +69,8 @@ function changeGroup(
   note: (service: ServiceChange) => void,
 ): OperationResult {
   const created = services.filter(({ action }) => action === "create" || action === "adopt");
+  const refusal = startTemporary(node, created);
+  if (refusal !== null) return refusal;
   for (const service of created) createService(node, stack, service);
   for (const service of created) if (!service.isJob) note(service);
   for (const service of services) {
@@ -82,6 +85,12 @@ function changeGroup(
   return null;
 }
 
+/** A temporary container fails before the service's own one is touched. */
+function startTemporary(node: MemoryNode, created: readonly ServiceChange[]): OperationResult {
+  const service = created.find(({ switched, keepsImage }) => switched !== undefined && !keepsImage);
+  return service === undefined ? null : crashOf(node, service.name, node.engine.tags.get(service.image), false);
+}
+
 function createService(node: MemoryNode, stack: StackPlace, service: ServiceChange): void {
   const { name, action, image, foundImageId, keepsImage, digest, secrets, replicas, writableMounts } = service;
   const { tags, configurations } = node.engine;
@@ -89,7 +98,7 @@ function createService(node: MemoryNode, stack: StackPlace, service: ServiceChan
   const pinned = foundImageId ?? recorded?.imageId;
   if (pinned !== undefined) tags.set(image, pinned);
   const configuration = `${digest}/${secrets}`;
-  configurations.set(configuration, { replicas, mounts: writableMounts });
+  configurations.set(configuration, { replicas, mounts: writableMounts, ports: service.ports });
   const wanted = { imageId: tags.get(image) ?? simulatedImageId(image), configuration };
   const matching = containersOf(node, stack.name, name).filter(
     (one) => one.imageId === wanted.imageId && one.configuration === configuration,
@@ -122,6 +131,7 @@ export function withdrawStack(node: MemoryNode, { name }: { readonly name: strin
 }
 
 export function simulateStackRemoval(node: MemoryNode, { name }: { readonly name: string }): OperationResult {
+  endSwitches(node, name);
   remove(node, ({ stack }) => stack === name);
   return removeFile(node, shippedListPath(name)) ?? removeFile(node, stackRecordPath(name));
 }
@@ -138,6 +148,10 @@ export function simulateStackRestart(node: MemoryNode, { stack, services }: Stac
     if (failure !== null) return failure;
   }
   return null;
+}
+
+function endSwitches({ engine }: MemoryNode, name: string): void {
+  engine.leftovers = engine.leftovers.filter(({ stack }) => stack !== name);
 }
 
 function containersOf({ engine }: MemoryNode, stack: string, service: string): readonly StackContainer[] {
@@ -167,7 +181,16 @@ function start(node: MemoryNode, stack: string, service: string, isJob: boolean)
   const started = { isRunning: !isJob, startedMs: node.nowMs, start: ++node.starts };
   update(node, (one) => own.includes(one) && !one.isRunning, started);
   if (isJob) node.engine.jobRuns.push(`${stack}/${service}`);
-  const crash = node.engine.crashing.get(own[0]?.imageId ?? "");
+  return crashOf(node, service, own[0]?.imageId, isJob);
+}
+
+function crashOf(
+  { engine }: MemoryNode,
+  service: string,
+  imageId: string | undefined,
+  isJob: boolean,
+): OperationResult {
+  const crash = engine.crashing.get(imageId ?? "");
   if (crash?.afterMs !== 0) return null;
   return {
     code: "container-failed",

@@ -32,7 +32,7 @@ it.each([
   ["src/shell/compose/run-compose.sh", "rc_st_calm=0", "rc_st_clam=0", "$rc_st_clam is never read"],
   ["src/shell/compose/run-compose.sh", "(rc_st_tries - 1)", "(rc_st_trys - 1)", "$rc_st_trys is never assigned"],
   ["src/shell/change-script.ts", '-z "$rc_missing"', '-z "$rs_missing"', "$rs_missing is never assigned"],
-  ["src/shell/compose/stack-operations.ts", "rc_st_commit", "rc_st_comit", "rc_st_comit is never defined"],
+  ["src/shell/compose/change-stack.ts", "rc_st_commit", "rc_st_comit", "rc_st_comit is never defined"],
 ])("in %s, %s mistyped as %s is found", (file, right, wrong, message) => {
   const mistyped = sources.map((one) =>
     one.file === file ? { file, text: one.text.replace(right, () => wrong) } : one,

@@ -57,7 +57,9 @@ function renameRole(world: World, role: string): boolean {
 export function unavailabilityCausedBy(world: World, host: string, { steps }): string[] {
   // A stack is read and validated, and its images are pulled, before the drain, which interrupts nothing.
   const isHarmless = ({ operations }) =>
-    operations.every(({ name }) => ["note-stack-hashes", "validate-stack", "pull-images"].includes(name));
+    operations.every(({ name }) =>
+      ["note-stack-hashes", "validate-stack", "pull-images", "check-start-first"].includes(name),
+    );
   if (!hasDrains(world.declared) || steps.length === 0) return [];
   if (steps.every((step) => step.operations.length > 0 && isHarmless(step))) return [];
   const [, node, direction, version] = DRAIN_COMMAND.exec(steps[0].operations[0]?.run ?? "") ?? [];

@@ -1,10 +1,11 @@
-# A role with a stack whose image has the version as its tag, and whose database never changes.
+# A role with a stack whose images have the version as their tag, and whose database never changes. One service starts first.
 unit: role:NAME
 always:
   roster/nodes/NODE.yaml: { roles: [NAME] }
   host-roles/NAME/files/stack/compose.yaml:
     services:
       app: { image: "app:TEXT", restart: always, env_file: .env }
+      web: { image: "app:TEXT", restart: always, ports: ["127.0.0.1:3001:8000"], healthcheck: { test: check } }
       db: { image: "postgres:17", restart: always }
   host-roles/NAME.yaml:
     role: NAME
@@ -12,7 +13,7 @@ always:
     description: A stack.
     resources:
       - { type: file, path: /srv/NAME, content: TEXT }
-      - { type: compose, name: NAME, path: /opt/NAME, source: stack }
+      - { type: compose, name: NAME, path: /opt/NAME, source: stack, start_first: [web] }
 remove: { host-roles/NAME.yaml: { on_release: remove } }
 dies: {}
 runs: { host-roles/NAME.yaml: { resources: [{ type: command, run: RUN, creates: /srv/NAME-TEXT }] } }

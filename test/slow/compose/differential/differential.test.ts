@@ -7,7 +7,7 @@ import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { stableJson } from "../../../../src/kit/stable-json.ts";
 import { containerFacts } from "../../../../src/plan/trust/container-facts.ts";
 import type { ComposeSpec } from "../../../../src/resources/compose/compose-spec.ts";
-import { grantLines } from "../../../../src/shell/compose/stack-operations.ts";
+import { grantLines } from "../../../../src/shell/compose/stack-script.ts";
 import { isDeep } from "../../../tiers.ts";
 import { stackFiles } from "../../../unit/resources/compose/stack-fleet.ts";
 import { installCondaPackages } from "../../conda-packages.ts";

@@ -1,12 +1,14 @@
 #!/bin/sh
 # The application of the test images. VERSION and MODE come from the image.
-#   app [serve]   serves HTTP on port 8000
+#   app [serve]   serves HTTP on port 8000 after START_SECONDS, and takes three seconds to answer ?slow
 #   app worker    runs without a port
 #   app job       adds a row to the table `orders` if DB_HOST is set, and exits
 
 sql() { PGPASSWORD=$DB_PASSWORD PGCONNECT_TIMEOUT=2 psql -h "$DB_HOST" -U "${DB_USER:-postgres}" -d postgres -Atc "$1"; }
 
 if [ -n "$GATEWAY_INTERFACE" ]; then
+  [ -z "$CONTENT_LENGTH" ] || head -c "$CONTENT_LENGTH" >/dev/null
+  [ "$QUERY_STRING" != slow ] || sleep 3
   if [ "$MODE" = sick ] || { [ -n "$DB_HOST" ] && ! rows=$(sql 'select count(*) from orders'); }; then
     printf 'HTTP/1.0 500 Failed\r\n\r\nunhealthy\n'
   else
@@ -25,7 +27,7 @@ trap 'exit 0' TERM INT
 echo "starting version $VERSION"
 [ "$MODE" != crash ] || fail "cannot load module payments"
 case ${1:-serve} in
-  serve) httpd -p 8000 -h /www ;;
+  serve) sleep "${START_SECONDS:-0}" && httpd -p 8000 -h /www ;;
   job)
     [ -z "$DB_HOST" ] || sql 'insert into orders default values'
     exit

@@ -1,0 +1,96 @@
+import type { PlannedContainer } from "../../model/node/planned-container.ts";
+import type { SwitchCheck } from "../../model/node/stack-change.ts";
+import type { PublishedPort } from "../../model/node/stack-facts.ts";
+import { type ComposeSpec, modelOf, placeOf } from "./compose-spec.ts";
+import type { ServiceModel } from "./stack-model.ts";
+import type { StackOnNode } from "./stack-state.ts";
+
+export function startsFirst({ start_first }: ComposeSpec, { name }: ServiceModel): boolean {
+  return start_first?.includes(name) === true;
+}
+
+/** Says of each service under `start_first` that is replaced or restarted whether that happens without interruption. */
+export function withStartFirst(
+  spec: ComposeSpec,
+  { containers, leftovers = [] }: StackOnNode,
+  planned: readonly PlannedContainer[],
+): readonly PlannedContainer[] {
+  const { services } = modelOf(spec);
+  const isStopping = ({ action }: PlannedContainer): boolean => action === "recreate" || action === "restart";
+  const stopping = services.filter(
+    (one) =>
+      !one.isJob &&
+      !startsFirst(spec, one) &&
+      planned.some((change) => change.service === one.name && isStopping(change)),
+  );
+  return planned.map((change) => {
+    const service = services.find(({ name }) => name === change.service);
+    if (service === undefined || !startsFirst(spec, service) || !(isStopping(change) || change.action === "create"))
+      return change;
+    const own = containers.filter((one) => one.service === service.name);
+    if (!own.some(({ status }) => status === "running") && !leftovers.includes(service.name)) return change;
+    if (own.some(({ ports }) => portsOnNode(ports) !== portsOnNode(service.ports)))
+      return { ...change, interruption: "its published ports change" };
+    const needed = dependenciesOf([service.name], services);
+    const cause = stopping.find(({ name, holdsData }) => holdsData || needed.has(name));
+    return { ...change, start_first: true, ...(cause && { interruption: `${cause.name} stops too` }) };
+  });
+}
+
+function portsOnNode(ports: readonly PublishedPort[]): string {
+  return [...new Set(ports.map(({ address, published, protocol }) => `${address}:${published}/${protocol}`))]
+    .sort()
+    .join();
+}
+
+/** Returns these services and all that they depend on. */
+export function dependenciesOf(roots: readonly string[], services: readonly ServiceModel[]): ReadonlySet<string> {
+  const names = new Set(roots);
+  for (const name of names)
+    for (const other of services.find((one) => one.name === name)?.dependsOn ?? []) names.add(other);
+  return names;
+}
+
+/**
+ * Gives each service that starts first a group of its own, after what it depends on. The others come last, so that a
+ * release that never becomes healthy has not touched them.
+ */
+export function splitAtSwitches<Change extends { readonly change: PlannedContainer }>(
+  group: readonly Change[],
+  services: readonly ServiceModel[],
+): readonly (readonly Change[])[] {
+  const neededBy = ({ change }: Change): ReadonlySet<string> => dependenciesOf([change.service], services);
+  const [first] = group
+    .filter(({ change }) => change.start_first)
+    .toSorted((a, b) => neededBy(a).size - neededBy(b).size);
+  if (first === undefined) return [group];
+  const others = group.filter((one) => one !== first);
+  const isEarlier = ({ change }: Change): boolean =>
+    !change.start_first &&
+    (neededBy(first).has(change.service) || services.some((one) => one.name === change.service && one.holdsData));
+  return [
+    others.filter(isEarlier),
+    [first],
+    ...splitAtSwitches(
+      others.filter((one) => !isEarlier(one)),
+      services,
+    ),
+  ];
+}
+
+/** Returns what the node has to test before these services start first, or are installed with that key. */
+export function switchCheck(
+  spec: ComposeSpec,
+  services: readonly ServiceModel[],
+  switched: readonly ServiceModel[],
+): SwitchCheck {
+  return {
+    stack: placeOf(spec),
+    services: services.map((one) => ({
+      name: one.name,
+      image: one.image,
+      targets: one.targets,
+      switched: switched.includes(one) ? one.ports : undefined,
+    })),
+  };
+}

@@ -1,0 +1,136 @@
+import { groupBy } from "../../kit/group-by.ts";
+import type { ServiceChange, StackChange } from "../../model/node/stack-change.ts";
+import { encodeTarget, stackRecordHeader } from "../../model/node/stack-facts.ts";
+import { simulateStackChange } from "../../simulation/stacks/stack-operations.ts";
+import { defineOperation } from "../operations/contract.ts";
+import { quote, quoteWords } from "../text.ts";
+import changeStackScript from "./change-stack.sh";
+import checkGrantsScript from "./check-grants.sh";
+import noteHashesScript from "./note-hashes.sh";
+import { rollbackOfChange } from "./restore-stack.ts";
+import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE, yesOrNo } from "./stack-script.ts";
+import { cover, START_FIRST_FUNCTIONS } from "./start-first.ts";
+
+/** Removed containers stop first, because a new one may need their port, and go last, when nothing has failed. */
+export const changeStack = defineOperation<StackChange>("change-stack", {
+  shell: ({ stack, sources, role, adopts, groups, removals, leftovers }) => {
+    const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
+    const changed = new Set(groups.flat().map(({ name }) => name));
+    const created = groups.flat().filter(({ action }) => action === "create" || action === "adopt");
+    return inTurn([
+      open(stack),
+      ...(leftovers.length > 0 || groups.flat().some(({ switched }) => switched) ? ["rc_sw_lock"] : []),
+      ...(created.length === 0 ? [] : [`rc_st_check_grants real ${quote(grantLines(created))}`]),
+      ...groups
+        .flat()
+        .flatMap(({ name, neededFiles }) => neededFiles.map((path) => `rc_st_need ${quoteWords(name, path)}`)),
+      ...groups.flat().flatMap(needStorage),
+      ...created.flatMap(({ name, firstDigest, releaseDigest, image, isReturning, keepsImage }) =>
+        isReturning && !keepsImage ? `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest, image)}` : [],
+      ),
+      `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
+      ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
+      ...groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group, sources, leftovers)))),
+      ...leftovers.flatMap((name) => (changed.has(name) ? [] : `rc_sw_uncover ${quote(name)}`)),
+      ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
+      ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
+      "rc_st_commit",
+    ]);
+  },
+  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, checkGrantsScript, noteHashesScript, changeStackScript],
+  simulate: simulateStackChange,
+  inverse: rollbackOfChange,
+  runsProgram: true,
+  mayStartServices: true,
+});
+
+function needStorage({ name, neededStorage }: ServiceChange): readonly string[] {
+  return neededStorage.map(
+    ({ source, identity, override }) => `rc_st_need_storage ${quoteWords(name, source, identity, override)}`,
+  );
+}
+
+function noteStorage({ name, storage }: ServiceChange): readonly string[] {
+  const words = storage?.flatMap(({ source, target }) => [encodeTarget(target), source]);
+  return words === undefined ? [] : [`rc_st_note_storage ${quoteWords(name, ...words)}`];
+}
+
+/** A failure is reported, and so rolled back, only when the new databases have had time to initialize. */
+function sparing(services: readonly ServiceChange[], commands: string): string {
+  const names = services.flatMap(({ name, initializes }) => (initializes ? name : []));
+  return names.length === 0
+    ? commands
+    : `{ ${commands} || { rc_st_await_first_start ${quoteWords(...names)}; false; }; }`;
+}
+
+/** Compose is always given the services by name and `--no-deps`, because it would otherwise start finished jobs again. */
+function changeGroup(
+  services: readonly ServiceChange[],
+  sources: readonly string[],
+  leftovers: readonly string[],
+): readonly string[] {
+  const having = (...actions: ServiceChange["action"][]): readonly ServiceChange[] =>
+    services.filter(({ action }) => actions.includes(action));
+  const note = (those: readonly ServiceChange[]): readonly string[] => [
+    ...(those.length === 0
+      ? []
+      : [`rc_st_note_hashes ${quoteWords(those.map(({ name }) => name).join(" "), ...sources)}`]),
+    ...those.map(
+      (one) =>
+        `rc_st_note ${quoteWords(one.name, one.firstDigest, one.secrets, one.image, `${one.digest} ${one.releaseDigest}`)}`,
+    ),
+  ];
+  const created = having("create", "adopt");
+  const jobs = services.filter(({ isJob }) => isJob);
+  const started = services.filter(({ isJob, isReturning, action }) => !isJob || !(isReturning || action === "adopt"));
+  return [
+    ...services.flatMap((one) =>
+      one.keepsImage && (created.includes(one) || one.switched) ? `{ rc_st_pin_image ${quote(one.name)} || :; }` : [],
+    ),
+    ...services.flatMap((one) => (one.switched ? [...pointTag(one), cover(one.name, one.switched)] : [])),
+    ...created.flatMap(({ name, containerName }) =>
+      containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
+    ),
+    ...createAll(created),
+    ...note(created.filter(({ isJob }) => !isJob)),
+    ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
+    ...call("rc_st_note_restarts", having("adopt", "start")),
+    ...call("rc_st_start", started),
+    ...services.flatMap(noteStorage),
+    ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, started),
+    ...note(jobs),
+    ...call(
+      "rc_sw_uncover",
+      services.filter(({ name, switched }) => switched || leftovers.includes(name)),
+    ),
+  ];
+}
+
+function call(command: string, services: readonly ServiceChange[], rest = ""): readonly string[] {
+  return services.length === 0 ? [] : [`{ ${command} ${quoteWords(...services.map(({ name }) => name))}${rest}; }`];
+}
+
+function pointTag({ image, foundImageId }: ServiceChange): readonly string[] {
+  return foundImageId === undefined ? [] : [`rc_st_point_tag ${quoteWords(image, foundImageId)}`];
+}
+
+function createAll(services: readonly ServiceChange[]): readonly string[] {
+  return roundsOf(services).flatMap((round) => [
+    ...round.flatMap(pointTag),
+    ...call(
+      "rc_st_create --force-recreate",
+      round.filter(({ action }) => action === "create"),
+    ),
+    ...call(
+      "rc_st_create",
+      round.filter(({ action }) => action === "adopt"),
+    ),
+  ]);
+}
+
+/** A tag names one image at a time, so services that run different images under one tag are handled in turn. */
+function roundsOf(services: readonly ServiceChange[]): readonly (readonly ServiceChange[])[] {
+  const roundOf = ({ image, foundImageId }: ServiceChange): number =>
+    [...new Set(services.flatMap((one) => (one.image === image ? [one.foundImageId] : [])))].indexOf(foundImageId);
+  return [...groupBy(services, roundOf).values()];
+}

@@ -1,0 +1,34 @@
+import type { ServiceGrants, StackPlace } from "../../model/node/stack-change.ts";
+import { START_GRACE_SECONDS } from "../../model/node/stack-facts.ts";
+import { quoteWords } from "../text.ts";
+import keepStorageScript from "./keep-storage.sh";
+import readStorageScript from "./read-storage.sh";
+import runComposeScript from "./run-compose.sh";
+import { STACK_INSPECTION } from "./stack-query.ts";
+
+export const COMPOSE = [STACK_INSPECTION, runComposeScript];
+export const STORAGE = [readStorageScript, keepStorageScript];
+
+export function inTurn(commands: readonly string[]): string {
+  return commands.join(" &&\n");
+}
+
+export function open({ name, directory, files }: StackPlace): string {
+  return `rc_st_open ${quoteWords(name, directory, ...files)}`;
+}
+
+export function yesOrNo(value: boolean): string {
+  return value ? "yes" : "no";
+}
+
+/** Renders the argument of `rc_st_check_grants`. Values are escaped as in JSON, so that each is one line. */
+export function grantLines(services: readonly ServiceGrants[]): string {
+  return services
+    .flatMap(({ name, grants }) => grants.map((one) => `${name} ${JSON.stringify(one).slice(1, -1)}`))
+    .join("\n");
+}
+
+/** Services of one image rarely wait for each other, so a crash of theirs fails the change at once. */
+export function graceOf(services: readonly { readonly image: string; readonly isJob?: boolean }[]): number {
+  return new Set(services.flatMap(({ image, isJob }) => (isJob ? [] : image))).size > 1 ? START_GRACE_SECONDS : 0;
+}

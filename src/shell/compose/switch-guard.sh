@@ -1,0 +1,13 @@
+# Watches the switch whose record is $2 until it has ended. While a change holds the stack's lock, this only keeps the
+# redirect from outliving its target.
+rc_state=$1 rc_sw_listed=${2##*/stack-}
+rc_sw_select "${rc_sw_listed%%.*}" "${rc_sw_listed#*.switch-}"
+exec 5>>"$rc_state/stack-$rc_sw_stack.lock"
+while [ -d "$rc_sw_record" ]; do
+  rc_sw_clear_dead_rules
+  if flock -n 5; then
+    [ ! -d "$rc_sw_record" ] || rc_sw_recover
+    flock -u 5
+  fi
+  sleep 0.5
+done

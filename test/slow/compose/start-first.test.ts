@@ -1,0 +1,158 @@
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { isDeep } from "../../tiers.ts";
+import { sh, useCompose } from "./support/docker-node.ts";
+import { REGISTRY } from "./support/registry.ts";
+import { ask, underLoad } from "./support/requests.ts";
+import { touchedBy } from "./support/shop.ts";
+import { Site, webService } from "./support/site.ts";
+
+let site: Site;
+
+beforeAll(async () => {
+  site = await Site.start("start-first");
+  site.commit({
+    services: { worker: webService(0, { ports: [], command: ["app", "worker"], healthcheck: undefined }) },
+  });
+  await site.run(0, "reconcile");
+});
+afterAll(() => site?.stop());
+
+/** Expects that no request fails and nothing is left, and returns the versions that have answered. */
+async function losingNothing(act: () => Promise<unknown>, paths?: string[]): Promise<string[]> {
+  const { failures, bodies, count } = await underLoad(site.node.address, act, paths);
+  expect(failures).toEqual([]);
+  expect(count).toBeGreaterThan(3);
+  await site.expectClean();
+  return [...new Set(bodies.map((body) => /^version=(\S+)/.exec(body)?.[1]))];
+}
+
+const version = async () => /^version=(\S+)/.exec(await ask(site.node.address))?.[1];
+
+it("a good release loses no request, as its plan says", async () => {
+  const tag = await site.commitRelease();
+  expect(await site.run(0, "plan", "--base", "HEAD~1")).toContain(`app 1 → ${tag} without interruption`);
+  expect(await losingNothing(() => site.run(0, "reconcile"))).toEqual(["1", tag]);
+});
+
+it("a release that never becomes healthy gets no request, and touches no container", async () => {
+  const before = await version();
+  await site.commitRelease({}, { mode: "sick" });
+  const failed = async () => expect(await site.run(1, "reconcile")).toMatch(/app is unhealthy.*starting version/);
+  expect(await touchedBy(site.node, () => losingNothing(failed))).toEqual([]);
+  expect(await version()).toBe(before);
+});
+
+if (isDeep) {
+  it("a release that fails the role's health check is rolled back without a lost request", async () => {
+    const before = await version();
+    const tag = await site.commitRelease({
+      role: { health: [`curl -s 127.0.0.1:3001 | grep -q 'version=${before} '`] },
+    });
+    expect(await losingNothing(() => site.run(1, "reconcile"))).toEqual([before, tag]);
+    expect(await version()).toBe(before);
+  });
+
+  it("rollback, restart and the rotation of a secret lose no request", async () => {
+    const before = await version();
+    await site.commitRelease({ role: {} });
+    await site.run(0, "reconcile");
+    await losingNothing(() => site.run(0, "rollback", "role:shop", "--reason", "wrong prices"));
+    expect(await version()).toBe(before);
+    await site.commitRelease();
+    await site.run(0, "reconcile");
+    const restart = () => losingNothing(() => site.run(0, "restart", "role:shop", "--reason", "a leak"));
+    expect(await touchedBy(site.node, restart)).toEqual(["app", "worker"]);
+    site.secrets.GREETING = "second-greeting";
+    await losingNothing(() => site.run(0, "reconcile"));
+    expect(await ask(site.node.address)).toContain("greeting=second-greeting");
+  });
+
+  it("a tag that is always pulled is released after the job, with the stack's own login", async () => {
+    await site.fleet.registry.pushApp("latest", { version: "newest" });
+    await sh(site.node, "mv /root/.docker /root/.docker.off");
+    site.secrets.LOGIN = "test-login";
+    const registries = { [REGISTRY]: { user: "ci", password: { secret_ref: "env:LOGIN" } } };
+    const migrate = { image: `${REGISTRY}/app:latest`, command: ["app", "job"] };
+    site.commit({
+      tag: "latest",
+      app: { pull_policy: "always", container_name: "shop" },
+      services: { migrate },
+      stack: { registries, jobs: ["migrate"] },
+    });
+    const { failures } = await underLoad(site.node.address, () => site.run(0, "reconcile"));
+    expect([failures, await version(), await site.leftovers()]).toEqual([[], "newest", ""]);
+    const started = await sh(site.node, "docker inspect -f '{{.State.StartedAt}}' shop-migrate-1 shop");
+    expect(started.split("\n").sort().join("\n")).toBe(started);
+    await sh(site.node, "mv /root/.docker.off /root/.docker");
+  });
+
+  it("two services are released beside ufw, which is reloaded meanwhile", async () => {
+    await site.commitRelease({ app: {}, services: { api: webService(3002) }, stack: { start_first: ["app", "api"] } });
+    await site.run(0, "reconcile");
+    await sh(site.node, "ufw allow 22/tcp; ufw allow 443/tcp; ufw --force enable");
+    const tag = await site.commitRelease();
+    const reload = "until iptables -t nat -S OUTPUT | grep -q REDIRECT; do sleep 0.2; done; ufw reload";
+    await losingNothing(() => Promise.all([site.run(0, "reconcile"), sh(site.node, reload)]), ["", "/api"]);
+    expect(await ask(site.node.address, "/api")).toContain(`version=${tag} `);
+    await sh(site.node, "ufw disable");
+  });
+
+  it("a release works beside the library's firewall, and with Compose 5", async () => {
+    await site.run(0, "vendor", "add", "--role", "firewall");
+    site.repository.writeFleet({}, () => ({
+      roles: ["firewall", "shop"],
+      vars: { firewall_tcp_ports: [22, 443], firewall_close_unlisted: true },
+    }));
+    site.commit({ services: {}, stack: {} });
+    await site.run(0, "reconcile");
+    expect(await sh(site.node, "nft list ruleset")).toContain("policy drop");
+    await useCompose(site.node, "5.5.1");
+    const tag = await site.commitRelease();
+    const reload = "until iptables -t nat -S OUTPUT | grep -q REDIRECT; do sleep 0.2; done; systemctl reload firewall";
+    expect(await losingNothing(() => Promise.all([site.run(0, "reconcile"), sh(site.node, reload)]))).toContain(tag);
+  });
+
+  it("a changed port is replaced with an interruption, as the plan says", async () => {
+    site.commit({ app: { ports: ["127.0.0.1:3001:8000", "127.0.0.1:3003:8000"] } });
+    expect(await site.run(0, "plan", "--base", "HEAD~1")).toContain(
+      "with an interruption, because its published ports change",
+    );
+    await site.run(0, "reconcile");
+    await site.commitRelease();
+    await losingNothing(() => site.run(0, "reconcile"));
+  });
+
+  it.each([
+    [
+      "an image with a volume",
+      { image: `${REGISTRY}/postgres:own` },
+      ":",
+      ":",
+      "anonymous volume /var/lib/postgresql/data",
+    ],
+    [
+      "a node without iptables",
+      {},
+      "ln -s /bin/false /usr/local/sbin/iptables",
+      "rm /usr/local/sbin/iptables",
+      "needs iptables",
+    ],
+    [
+      "an engine without docker-proxy",
+      {},
+      `sed -i 's/^{/{"userland-proxy": false, /' /etc/docker/daemon.json; systemctl restart docker; until docker ps | grep -q '(healthy)'; do sleep 1; done`,
+      ":",
+      "needs docker-proxy on port 3001",
+    ],
+  ])("%s is refused before any change", async (_what, app, before, after, expected) => {
+    await site.fleet.registry.pushPostgres("own");
+    await sh(site.node, before);
+    const files = await sh(site.node, "cat /srv/shop/.env /srv/shop/compose.yaml");
+    const ports = ["127.0.0.1:3001:8000", "127.0.0.1:3003:8000"];
+    await site.commitRelease({ app: { ports, ...app }, stack: { holds_data: [] } });
+    expect(await touchedBy(site.node, async () => expect(await site.run(1, "reconcile")).toContain(expected))).toEqual(
+      [],
+    );
+    expect(await sh(site.node, `${after}; cat /srv/shop/.env /srv/shop/compose.yaml`)).toBe(files);
+  });
+}

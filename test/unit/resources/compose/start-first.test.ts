@@ -1,0 +1,112 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
+import { expect, it } from "vitest";
+import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { installed, type Settings } from "./memory-shop.ts";
+import { service, stackFiles } from "./stack-fleet.ts";
+
+const web = (more: object = {}) =>
+  service("app:${TAG:-1}", { ports: ["127.0.0.1:3001:8000"], healthcheck: { test: "check" }, ...more });
+
+function problemsOf(app: object, stack: object = {}, others: object = {}): string[] {
+  const files = {
+    "compose.yaml": { services: { app: web(app), ...others }, volumes: { data: null }, networks: { own: null } },
+  };
+  const { diagnostics } = loadDesired(stackFiles({ files, stack: { start_first: ["app"], ...stack } }));
+  return diagnostics.map(
+    ({ severity, file, message, hint }) => `${severity} ${file.split("/").at(-1)}: ${message}. ${hint}`,
+  );
+}
+
+it.each<[object, object, object, string]>([
+  [{ healthcheck: undefined }, {}, {}, "compose.yaml: app cannot start first, because it has no health check. Give it"],
+  [{ healthcheck: { disable: true } }, {}, {}, "it has no health check"],
+  [{ healthcheck: { test: ["NONE"] } }, {}, {}, "it has no health check"],
+  [{ ports: undefined }, {}, {}, "it publishes no port"],
+  ...[
+    "3001:8000",
+    "8000",
+    "127.0.0.1::8000",
+    "127.0.0.1:3001:8000/udp",
+    "127.0.0.1:3001-3002:8000",
+    "[::1]:3001:8000",
+  ].map((port): [object, object, object, string] => [
+    { ports: ["127.0.0.1:3005:80", port] },
+    {},
+    {},
+    "fixed TCP ports on 127.0.0.1",
+  ]),
+  [{ scale: 2 }, {}, {}, "it has 2 containers"],
+  [{ network_mode: "host" }, {}, {}, "it has a network_mode"],
+  [{ networks: { own: { ipv4_address: "10.1.0.2" } } }, {}, {}, "its fixed address"],
+  [{ mac_address: "02:00:00:00:00:01" }, {}, {}, "its fixed address"],
+  [
+    {},
+    {},
+    { vpn: service("vpn:1", { network_mode: "service:app" }) },
+    "shop.yaml: app cannot start first, because vpn shares",
+  ],
+  [{ restart: undefined }, { jobs: ["app"] }, {}, "it is a job"],
+  [{}, { holds_data: ["app"] }, {}, "it holds data"],
+  [{ volumes: ["/cache"] }, { holds_data: [] }, {}, "would get an empty /cache"],
+  [{ volumes: ["data:/up"] }, {}, { db: service("postgres:17") }, "it may hold data in /up. Write holds_data: [db] if"],
+  [{}, { start_first: ["ap"] }, {}, "the stack has no service ap"],
+])("start_first is refused with %j, %j and %j", (app, stack, others, expected) => {
+  const problems = problemsOf(app, stack, others);
+  expect(problems).toEqual([expect.stringContaining(expected)]);
+  expect(problems[0]).toMatch(/^error /);
+});
+
+it.each<[object, object]>([
+  [{ ports: [{ host_ip: "127.0.0.1", published: 3001, target: 8000 }, "127.0.0.1:3002:9000/tcp"] }, {}],
+  [{ volumes: ["data:/up"], container_name: "shop" }, { holds_data: [] }],
+  [{ healthcheck: { interval: "2s" }, deploy: { update_config: { order: "start-first" } } }, {}],
+])("start_first is accepted with %j and %j", (app, stack) => expect(problemsOf(app, stack)).toEqual([]));
+
+it("Compose's own key only gets a hint", () => {
+  expect(
+    problemsOf({ ports: ["80:80"], deploy: { update_config: { order: "start-first" } } }, { start_first: undefined }),
+  ).toEqual([expect.stringMatching(/^warning compose.yaml: Compose ignores order: start-first.*start_first: \[app\]/)]);
+});
+
+const STARTS_FIRST: Settings = { services: { app: web({ depends_on: ["db"] }) }, stack: { start_first: ["app"] } };
+const restarting = (name: string) => ({ above: [{ type: "file", path: "/etc/x", content: "x", restarts: [name] }] });
+
+it.each<[Settings, string]>([
+  [{ env: { TAG: "2" } }, "app 1 → 2 without interruption; db, proxy untouched"],
+  [restarting("compose:shop/app"), "app restarted without interruption; db, proxy untouched"],
+  [restarting("compose:shop"), "db, proxy restarted; app restarted with an interruption, because db stops too"],
+  [
+    { services: { app: web({ ports: ["127.0.0.1:3002:8000"] }) } },
+    "app recreated with an interruption, because its published ports change; db, proxy untouched",
+  ],
+  [
+    { services: { app: web({ ports: ["127.0.0.1:3001:9000"] }) } },
+    "app recreated without interruption; db, proxy untouched",
+  ],
+])("the plan of %j says: %s", async (settings, expected) => {
+  const { plan, outcome } = await (await installed(STARTS_FIRST)).planned(settings);
+  expect([outcome, plan.at(-1)]).toEqual(["converged", `start compose:shop ${expected}`]);
+});
+
+it("adding the key touches no container", async () => {
+  const shop = await installed({ ...STARTS_FIRST, stack: {} });
+  expect(await shop.change(STARTS_FIRST)).toMatchObject({ outcome: "converged", touched: [] });
+});
+
+it("a release that never starts touches neither the service nor others with its image, and jobs run before it", async () => {
+  const services = { worker: service("app:${TAG:-1}"), app: web(), migrate: { image: "job:${TAG:-1}" } };
+  const shop = await installed({
+    services,
+    stack: { start_first: ["app"], jobs: ["migrate"], rollback_after_jobs: true },
+  });
+  shop.crashes("app:2");
+  expect(await shop.change({ env: { TAG: "2" } })).toMatchObject({ outcome: "rolled-back", touched: ["migrate"] });
+  expect(shop.engine.jobRuns).toHaveLength(2);
+});
+
+it.each(["app", "gone"])("a leftover of %s is cleared without touching a container", async (name) => {
+  const shop = await installed(STARTS_FIRST);
+  shop.engine.leftovers = [{ stack: "shop", service: name }];
+  expect(await shop.change({ env: { OTHER: "1" } })).toMatchObject({ outcome: "converged", touched: [] });
+  expect(shop.engine.leftovers).toEqual([]);
+});
