@@ -351,3 +351,17 @@
   file: src/plan/waves/holds.ts
   find: this.#rolledBack(work),
   replace: ""
+
+# Stacks
+- name: changed-port-starts-first
+  test: test/unit/resources/compose/start-first.test.ts
+  title: because its published ports change
+  file: src/resources/compose/start-first.ts
+  find: portsOnNode(ports) !== portsOnNode(service.ports)
+  replace: "false"
+- name: takeover-resets-modes
+  test: test/unit/resources/compose/everyday-edits.test.ts
+  title: keeps containers, modes and owners
+  file: src/resources/paths/part-attributes.ts
+  find: path === null || created.has(path)
+  replace: path === null || true

@@ -11,6 +11,9 @@ faults/broken-role-is-not-restored:
 faults/changed-archive-is-no-drift:
   detail: a directory that holds another archive is compared with the download
   outcome: caught
+faults/changed-port-starts-first:
+  detail: 'the plan of {"services":{"app":{"image":"app:${TAG:-1}","restart":"always","ports":["127.0.0.1:3002:8000"],"healthcheck":{"test":"check"}}}} says: app recreated with an interruption, because its published ports change; db, proxy untouched'
+  outcome: caught
 faults/companion-stays-after-failure:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'two roles that share a secret'"
   outcome: caught
@@ -112,6 +115,9 @@ faults/skipped-command-prevents-rollback:
   outcome: caught
 faults/started-service-is-not-flushed:
   detail: on ext4 a change is not applied while a disk fails to flush, and the next run flushes it
+  outcome: caught
+faults/takeover-resets-modes:
+  detail: a takeover keeps containers, modes and owners, and runs no job
   outcome: caught
 faults/waiting-node-is-not-repaired:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"

@@ -45,6 +45,10 @@ it("a stack is installed, changed and rolled back on Podman's socket", async () 
   await shop.change(0, {});
   expect(await sh(node, "podman ps -q | wc -l")).toBe("3");
   await expectChangeAndRollback(shop, node);
+  const services = `  web: { <<: *app, ports: ["127.0.0.1:3001:8000"], healthcheck: { test: "true" } }\n`;
+  const refused = async () =>
+    expect(await shop.change(1, { services, stack: "start_first: [web]" })).toContain("does not work with Podman");
+  expect(await touchedBy(node, refused)).toEqual([]);
 });
 
 describe("with Compose 5", () => {
