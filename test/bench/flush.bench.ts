@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { startFleet } from "../fleet/fleet.ts";
 import { serviceResources } from "../fleet/resources/two-services.ts";
 import { BENCH_TIMEOUT_MS, median, RUNS } from "./measured-fleet.ts";
-import { rollcallTools } from "./tools/rollcall.ts";
+import { rollcallWithoutWaits } from "./tools/rollcall.ts";
 
 const NODES = Number(process.env.BENCH_NODES ?? 10);
 const SERVICES = ["app1", "app2"];
@@ -27,8 +27,7 @@ const ROWS = [
 
 test("time of a first apply with and without flushing", { timeout: BENCH_TIMEOUT_MS }, async () => {
   const fleet = await startFleet({ id: "flush-bench", nodes: NODES, disk: "ext4" });
-  const tools = rollcallTools(fleet);
-  const tool = tools.find(({ name }) => name.includes("without canary"));
+  const tool = rollcallWithoutWaits(fleet);
   const everywhere = (command) => Promise.all(fleet.nodes.map(async (node) => (await node.exec(command)).stdout));
   try {
     const times = ROWS.map(() => []);
@@ -50,7 +49,7 @@ test("time of a first apply with and without flushing", { timeout: BENCH_TIMEOUT
     await tool.check();
     expect((await everywhere("cat /run/flushes")).join(""), "a check flushes nothing").toBe("");
   } finally {
-    for (const one of tools) one.remove();
+    tool.remove();
     await fleet.stop();
   }
 });

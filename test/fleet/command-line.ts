@@ -35,6 +35,8 @@ export interface Running {
 /** A fleet repository in a temporary directory, in which the built `rollcall` is run as a user would run it. */
 export class FleetRepository {
   readonly directory = mkdtempSync(join(tmpdir(), "rollcall-repository-"));
+  /** The entry point that `start` runs. */
+  main = MAIN;
   readonly #fleet: Fleet;
   readonly #environment: Readonly<Record<string, string>>;
 
@@ -95,7 +97,7 @@ export class FleetRepository {
   /** Starts rollcall without waiting for it to end. Its PID is written to `pidFile` before it does any work. */
   start(pidFile: string, ...words: string[]): Running {
     const line = 'echo "$$" >"$0"; exec "$@"';
-    const args = ["-c", line, pidFile, process.execPath, MAIN, "-C", this.directory, ...words];
+    const args = ["-c", line, pidFile, process.execPath, this.main, "-C", this.directory, ...words];
     const child = spawn("/bin/sh", args, { env: this.#env(), stdio: ["ignore", "pipe", "pipe"] });
     const said = { stdout: "", stderr: "" };
     for (const name of ["stdout", "stderr"] as const)

@@ -1,18 +1,22 @@
 import { expect } from "vitest";
-import { FleetRepository } from "../../fleet/command-line.ts";
+import { FleetRepository, MAIN } from "../../fleet/command-line.ts";
 
 /** Returns rollcall with its default settings, and without the canary and waits that the other tools lack. */
 export function rollcallTools(fleet) {
-  return [
-    rollcallTool(fleet, "rollcall", {}),
-    rollcallTool(fleet, "rollcall without canary and waits", { risk: "safe", rollout: { health_wait: "0s" } }),
-  ];
+  return [rollcallTool(fleet, "rollcall", {}, MAIN), rollcallWithoutWaits(fleet)];
+}
+
+/** `main` is the entry point of the build to measure. */
+export function rollcallWithoutWaits(fleet, main: string = MAIN) {
+  const roleKeys = { risk: "safe", rollout: { health_wait: "0s" } };
+  return rollcallTool(fleet, "rollcall without canary and waits", roleKeys, main);
 }
 
 /** Runs rollcall with all nodes in one class, and a new process for each run. Every role gets `roleKeys`. */
-function rollcallTool(fleet, name: string, roleKeys: object) {
+function rollcallTool(fleet, name: string, roleKeys: object, main: string) {
   let repository = new FleetRepository(fleet);
   const run = async (command) => {
+    repository.main = main;
     const { code, stdout, stderr } = await repository.start("/dev/null", command).ended;
     expect(code, stdout + stderr).toBe(0);
   };
