@@ -56,6 +56,9 @@ faults/failed-put-back-stops-nothing:
 faults/freeze-holds-no-restart:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'freezes'"
   outcome: caught
+faults/killed-run-forgets-the-baseline:
+  detail: a change that runs `stop shop` is rolled back by the run after a killed one, also during a freeze
+  outcome: caught
 faults/killed-run-keeps-broken-change:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'health checks in interrupted runs'"
   outcome: caught

@@ -124,10 +124,10 @@ describe("a node that missed upgrades", () => {
     expect([other.exit, flat(other.text)]).toEqual([1, expect.stringContaining("not on this node's path")]);
   });
 
-  it("fails the audit and the apply if no path leads on from its version", async () => {
+  it("fails the audit, reconcile and apply if no path leads on from its version", async () => {
     const story = await UpgradeStory.start();
     await story.apply("3.0.0", { source_version: ["2.0.0"] });
-    expect((await story.desk.audit()).exit).toBe(1);
+    expect([(await story.desk.audit()).exit, (await story.desk.reconcile()).exit]).toEqual([1, 1]);
     const run = await story.desk.apply({ nodes: ["n1"] });
     expect([run.exit, flat(run.text)]).toEqual([1, expect.stringContaining("does not start from its version")]);
   });

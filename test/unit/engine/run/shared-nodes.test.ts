@@ -47,6 +47,21 @@ describe("a role that restarts Docker", () => {
   });
 });
 
+it("a patch that stops an undeclared Docker ends at the canary, and says how to bring the stack back", async () => {
+  const fleet = unstaged();
+  await fleet.stage(stack(fleet, { app: { image: "app:1", restart: "always" } }));
+  const isPatched = (name) => operations(fleet, name).some((one) => one.do === "patch-packages");
+  for (const [name, { engine }] of fleet.desk.nodes)
+    Object.defineProperty(engine, "state", { get: () => (isPatched(name) ? "stopped" : "running") });
+  const targets = ["p1", "p2", "s"];
+  const { exit, text } = await fleet.stage({
+    "parcels/fix/parcel.yaml": JSON.stringify({ id: "fix", title: "Updates", kind: "patch", targets }),
+    "parcels/fix/registration.yaml": JSON.stringify({ generation: "2", by: "octocat", at: "2026-01-01", targets }),
+  });
+  expect(flat(text)).toContain("start it, or declare `docker.service` as started");
+  expect([exit, targets.filter(isPatched)]).toEqual([1, ["p1"]]);
+});
+
 it("a stack's containers are repaired with the old secret while its rotation waits", async () => {
   const fleet = new Staged();
   fleet.desk.secrets = { "env:PW": "first-value" };

@@ -167,3 +167,53 @@ it("a service of another role that fails on the canary during the next wave fail
   expect(flat(text)).toContain("failed soon after: it broke systemd_unit:shop.service");
   expect(fleet.states()[0]).toBe("one one true");
 });
+
+describe("a directory with purge", () => {
+  const PURGED = { type: "directory", path: "/etc/sites", purge: "true" };
+  const [SITE, OTHER] = [file("/etc/sites/one", "one"), file("/etc/sites/two", "two")];
+  const sites = (fleet) =>
+    NAMES.map((name) => ["one", "two"].map((site) => fleet.text(name, `/etc/sites/${site}`)).join());
+
+  async function holdChangeOfShop(fleet, resources) {
+    expect(await fleet.desk.freeze("audit", { except: ["role:base"] })).toMatchObject({ exit: 0 });
+    await fleet.stage(fleet.declare("shop", resources));
+  }
+
+  it("loses a file that another role's failed command has put there, and keeps its own", async () => {
+    const fleet = await start({}, [PURGED, SITE]);
+    const { exit, text } = await fleet.stage(fleet.base(command("write /etc/sites/two")));
+    expect(flat(text)).toContain("it broke directory:/etc/sites of role:shop");
+    expect([exit, sites(fleet), reached(fleet)]).toEqual([1, NAMES.map(() => "one,"), new Set(["p1"])]);
+  });
+
+  it("accepts a file that another role declares, also while its own change waits", async () => {
+    const fleet = await start({}, [PURGED, SITE]);
+    await holdChangeOfShop(fleet, [PURGED]);
+    const { text } = await fleet.stage(fleet.base(OTHER));
+    expect(sites(fleet), text).toEqual(NAMES.map(() => "one,two"));
+  });
+
+  it("is not broken by a file that another role stops declaring", async () => {
+    const fleet = await start({}, [PURGED, SITE]);
+    await fleet.stage(fleet.base(OTHER));
+    const { text } = await fleet.stage(fleet.base());
+    expect(flat(text)).not.toContain("it broke");
+    await fleet.desk.apply({});
+    expect(sites(fleet), text).toEqual(NAMES.map(() => "one,"));
+  });
+
+  it("does not take a file away from the deployed version of a role whose change waits", async () => {
+    const fleet = await start({}, [SITE], [{ type: "directory", path: "/etc/sites" }]);
+    await holdChangeOfShop(fleet, [OTHER]);
+    const { text } = await fleet.stage(fleet.base(PURGED));
+    expect(flat(text)).toContain("it broke file:/etc/sites/one of role:shop (missing)");
+    expect(sites(fleet), text).toEqual(NAMES.map(() => "one,"));
+  });
+
+  it("keeps a file that was added by hand when a broken file beside it is restored", async () => {
+    const fleet = await start({}, [PURGED, SITE]);
+    fleet.edit("p1", "/etc/sites/two");
+    await fleet.stage(fleet.base(command("write /etc/sites/one")));
+    expect(sites(fleet)).toEqual(["one,by hand", "one,", "one,"]);
+  });
+});
