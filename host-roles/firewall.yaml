@@ -88,6 +88,7 @@ resources:
     env: { RULES: "{{ firewall_rule_lines }}", CLOSE_UNLISTED: "{{ firewall_close_unlisted | to_json }}" }
     source: can-apply.sh
   - { type: assert, name: no other firewall, severity: warn, source: is-only-firewall.sh }
+  - { type: assert, name: no blocked containers, severity: warn, source: admits-containers.sh }
   - { type: package, name: nftables }
   - type: file
     path: /etc/firewall.nft
@@ -104,7 +105,7 @@ resources:
   - type: command
     id: rules-loaded
     unless: |
-      nft --stateless list table inet firewall | cmp -s - /run/firewall/loaded &&
+      nft --stateless --terse list table inet firewall | cmp -s - /run/firewall/loaded &&
         test -z "$(find /etc/firewall.nft -newer /run/firewall/loaded)" ||
         { echo 'the loaded rules are not those of /etc/firewall.nft'; exit 1; }
     explain: true

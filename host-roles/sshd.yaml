@@ -9,6 +9,12 @@ vars:
     PermitRootLogin: prohibit-password
     X11Forwarding: "no"
   sshd_all_settings: "{{ sshd_defaults | combine(sshd_settings) }}"
+  sshd_lines: |
+    {% for key, values in sshd_all_settings | items %}
+    {% for value in [values] | flatten %}
+    {{ key }} {{ value | ternary('yes', 'no') if value is boolean else value }}
+    {% endfor %}
+    {% endfor %}
 vars_schema:
   sshd_settings:
     description: Settings of sshd_config, which are added to `sshd_defaults`. A list gives one line for each item
@@ -32,6 +38,7 @@ resources:
   - type: assert
     name: keeps logins
     env:
+      SETTINGS: "{{ sshd_lines }}"
       DECLARED_KEYS: "{{ sshd_settings | list | join(' ') }}"
       DEFAULTS: "{% for key, value in sshd_defaults | items if key not in sshd_settings %} {{ key }}={{ value }} {% endfor %}"
     source: can-apply.sh
@@ -40,12 +47,7 @@ resources:
   - type: file
     path: /etc/ssh/sshd_config.d/00-rollcall.conf
     template: true
-    content: |
-      {% for key, values in sshd_all_settings | items %}
-      {% for value in [values] | flatten %}
-      {{ key }} {{ value | ternary('yes', 'no') if value is boolean else value }}
-      {% endfor %}
-      {% endfor %}
+    content: "{{ sshd_lines }}"
   # Where ssh.socket is in use, systemd listens instead of sshd.
   - { type: directory, path: /etc/systemd/system/ssh.socket.d }
   - { type: file, path: /etc/systemd/system/ssh.socket.d/rollcall.conf, source: socket.conf.j2, template: true }

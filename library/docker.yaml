@@ -4,7 +4,9 @@ syntax: jinja
 vars:
   docker_packages: [docker.io, docker-cli, docker-compose]
   docker_settings: {}
-  docker_all_settings: "{{ {'log-driver': 'local', 'live-restore': true} | combine(docker_settings) }}"
+  docker_all_settings: >-
+    {{ {'log-driver': 'local', 'live-restore': true} | combine(docker_settings)
+    | dict2items | rejectattr('value', 'none') | list | items2dict }}
 vars_schema:
   docker_packages:
     description: The packages of the engine and of Compose. The default fits Debian 13, and the example Ubuntu 24.04
@@ -13,17 +15,17 @@ vars_schema:
     minItems: 1
     items: { type: string }
   docker_settings:
-    description: "The content of daemon.json, besides `log-driver: local` and `live-restore: true`. A change restarts the engine, and containers keep running unless live restore is turned off"
+    description: "The content of daemon.json, besides `log-driver: local` and `live-restore: true`. The value `\"{{ none }}\"` leaves a key out. A change restarts the engine, and containers keep running unless live restore is turned off"
     examples: [{ data-root: /data/docker }]
     access: true
     type: object
     propertyNames: { pattern: "^[a-z0-9-]+$" }
     properties:
-      data-root: { type: string, pattern: "^/" }
-      features: { type: object, additionalProperties: { type: boolean } }
-      live-restore: { type: boolean }
-      log-driver: { type: string }
-      log-opts: { type: object, additionalProperties: { type: string } }
+      data-root: { type: [string, "null"], pattern: "^/" }
+      features: { type: [object, "null"], additionalProperties: { type: boolean } }
+      live-restore: { type: [boolean, "null"] }
+      log-driver: { type: [string, "null"] }
+      log-opts: { type: [object, "null"], additionalProperties: { type: string } }
 health:
   - docker version --format '{% raw %}{{ .Server.Version }}{% endraw %}' | grep -q .
   - docker compose version | grep -q 'Compose version'
@@ -33,11 +35,12 @@ resources:
     env:
       PACKAGES: "{{ docker_packages | join(' ') }}"
       DECLARED_KEYS: "{{ docker_settings | list | join(' ') }}"
-      DATA_ROOT: "{{ docker_settings['data-root'] | default('/var/lib/docker') }}"
-      STORAGE_DRIVER: "{{ docker_settings['storage-driver'] | default('') }}"
-      SNAPSHOTTER: "{{ docker_settings.get('features', {}).get('containerd-snapshotter') | to_json }}"
-      USERNS_REMAP: "{{ docker_settings['userns-remap'] | default('') }}"
-      LIVE_RESTORE: "{{ docker_all_settings['live-restore'] | to_json }}"
+      WRITTEN_KEYS: "{{ docker_all_settings | list | join(' ') }}"
+      DATA_ROOT: "{{ docker_all_settings['data-root'] | default('/var/lib/docker') }}"
+      STORAGE_DRIVER: "{{ docker_all_settings['storage-driver'] | default('') }}"
+      SNAPSHOTTER: "{{ docker_all_settings.get('features', {}).get('containerd-snapshotter') | to_json }}"
+      USERNS_REMAP: "{{ docker_all_settings['userns-remap'] | default('') }}"
+      LIVE_RESTORE: "{{ docker_all_settings['live-restore'] | default(false) | to_json }}"
     source: can-apply.sh
     template: false
   - { type: package, names: "{{ docker_packages }}" }

@@ -56,7 +56,7 @@ vars_schema:
           pattern: &source "^[A-Za-z0-9.:-]+(/[0-9]+)?$"
           items: { type: string, pattern: *source }
   postgresql_settings:
-    description: Settings that override those of postgresql.conf. A change restarts the server
+    description: Settings that override those of postgresql.conf. The server is reloaded, and restarted only for a setting that needs it
     examples: [{ work_mem: 8MB }]
     access: true
     type: object
@@ -101,7 +101,7 @@ resources:
       {{ key }} = '{{ escaped }}'
       {% endfor %}
     validate: /usr/lib/postgresql/{{ postgresql_version }}/bin/postgres -C port -D {{ postgresql_directory | quote }} -c config_file=%s
-    restarts: ["{{ postgresql_service }}"]
+    reloads: ["{{ postgresql_service }}"]
   - type: block
     name: access
     path: "{{ postgresql_directory }}/pg_hba.conf"
@@ -118,6 +118,20 @@ resources:
   # postgresql.service only groups the clusters, and stays active without them.
   - { type: systemd_unit, name: "{{ postgresql_service }}", state: started, enabled: true }
   - { type: systemd_unit, name: postgresql.service, state: started, enabled: true }
+  # Its undo runs after the files are restored, so it cannot use a script that the role installs.
+  - type: command
+    id: restart-if-settings-need-it
+    env: { UNIT: "{{ postgresql_service }}", PGCLUSTER: "{{ postgresql_version }}/{{ postgresql_cluster }}" }
+    run_on: ["file:{{ postgresql_directory }}/conf.d/rollcall.conf"]
+    run: &restart-if-needed |
+      # Restarts PostgreSQL if a setting needs that.
+      systemctl -q is-active "$UNIT" || exit 0
+      systemctl reload "$UNIT" && sleep 1
+      # This also fails if the files name another port than the server has.
+      runuser -u postgres -- psql -XwAt -c 'select bool_or(pending_restart) from pg_settings' postgres | grep -qx f && exit 0
+      systemctl reset-failed "$UNIT"
+      systemctl restart "$UNIT" || { journalctl -qu "$UNIT" -n 30 -o cat | grep FATAL | tail -n 1 >&2; exit 1; }
+    undo: *restart-if-needed
   - { type: file, path: /usr/local/bin/postgresql-settings, source: postgresql-settings, mode: "0755" }
   - { type: file, path: /usr/local/bin/postgresql-ensure, source: postgresql-ensure, template: true, mode: "0755" }
   - type: command
@@ -143,3 +157,15 @@ resources:
     unless: postgresql-ensure has-database
     run: postgresql-ensure database
     undo: postgresql-ensure earlier-owner
+  - type: assert
+    for_each: "{{ postgresql_users }}"
+    name: "a standby has got the user {{ item.name }} from its primary"
+    severity: warn
+    env: { NAME: "{{ item.name }}", PGPASSWORD: "{{ item.password }}", PGPORT: "{{ postgresql_port }}", KIND: user }
+    source: is-replicated.sh
+  - type: assert
+    for_each: "{{ postgresql_databases }}"
+    name: "a standby has got the database {{ item.name }} from its primary"
+    severity: warn
+    env: { NAME: "{{ item.name }}", OWNER: "{{ item.owner | default('') }}", PGPORT: "{{ postgresql_port }}", KIND: database }
+    source: is-replicated.sh

@@ -79,6 +79,12 @@ resources:
     template: true
     confirm: true
     reloads: ["wg-quick@{{ wireguard_interface }}.service"]
+  - { type: directory, path: "/etc/systemd/system/wg-quick@{{ wireguard_interface }}.service.d" }
+  # This matters only for the next start, so a reload replaces the restart that a drop-in implies.
+  - type: file
+    path: "/etc/systemd/system/wg-quick@{{ wireguard_interface }}.service.d/take-over.conf"
+    source: take-over.conf
+    reloads: ["wg-quick@{{ wireguard_interface }}.service"]
   - { type: systemd_unit, name: "wg-quick@{{ wireguard_interface }}.service", state: started, enabled: true }
   - { type: file, path: /usr/local/bin/wireguard-settings, source: wireguard-settings, mode: "0755" }
   - type: command

@@ -4,12 +4,12 @@ roles:
   docker:
     source: library
     ref: 0.4.0
-    sha256: babdbafe53b3fa9a8092801bded89fa11574d7daf380a1aa795bf73a4b7c8cbc
+    sha256: 2e3023c15e85cccfbce86fd42f2b26ccaf8da681d403e4211c262efc1a706a8e
   firewall:
     source: library
     ref: 0.4.0
-    sha256: 58d0e77232fec3032321b7dd59b5e1e695959a5f19f12a751d83a67be8079b60
+    sha256: 1735d72669bda7bc4aa1ffa242edf7274cc8a37f0136ec1b7a9b043bb56c54e2
   sshd:
     source: library
     ref: 0.4.0
-    sha256: 7966d9b396b964fc4b2b63a9712887dee26ff22cd5fc45ce7e33b371d77983e3
+    sha256: 221d1390b188950ebcf4ea456517f442475142d526227498ddafe876c3d62799

@@ -78,15 +78,34 @@ END
 store=$root
 root=$(echo "$store" | sed -E 's|/[0-9]{4,}\.[0-9]{4,}$||')
 
-for key in log-driver live-restore config-file $DECLARED_KEYS; do
-  case $key in hosts) flag='-H|--host' ;; *ies) flag="--${key%ies}y" ;; *) flag="--${key%s}s?" ;; esac
-  if echo "$flags" | sed 's| --config-file /etc/docker/daemon.json | |' | grep -qE -- " ($flag) "; then
-    refuse "dockerd gets $key on its command line, which conflicts with daemon.json. Remove that option from docker.service, and restart it"
-  fi
+has_flag() { echo "$flags" | grep -qE -- " ($1) "; }
+if has_flag --config-file && ! has_flag '--config-file /etc/docker/daemon.json'; then
+  refuse 'dockerd reads another file than /etc/docker/daemon.json. Move its settings there, and remove --config-file from docker.service'
+fi
+# Two braces in a row would be taken for a template in this script.
+none=$(printf '"{%s}"' '{ none }')
+conflicts=''
+for key in $WRITTEN_KEYS; do
+  case $key in
+    bridge) flag='-b|--bridge' ;;
+    debug) flag='-D|--debug' ;;
+    group) flag='-G|--group' ;;
+    hosts) flag='-H|--host' ;;
+    log-level) flag='-l|--log-level' ;;
+    runtimes) flag=--add-runtime ;;
+    storage-driver) flag='-s|--storage-driver' ;;
+    *ies) flag="--${key%ies}y" ;;
+    *) flag="--${key%s}s?" ;;
+  esac
+  if has_flag "$flag"; then conflicts="${conflicts:+$conflicts, }$key: $none"; fi
 done
+[ -z "$conflicts" ] ||
+  refuse 'dockerd does not start with a setting both on its command line and in daemon.json. Removing the option from docker.service takes a restart,' \
+    "which stops all containers unless live restore is on. To keep the option, add to the variables: { docker_settings: { $conflicts } }"
+if has_flag --live-restore && ! has_flag '--live-restore false'; then LIVE_RESTORE=true; fi
 [ "$swarm" = inactive ] || [ "$LIVE_RESTORE" = false ] ||
   refuse 'A swarm cannot have live restore. To let containers restart with the engine, add to the variables: { docker_settings: { live-restore: false } }'
-if [ "$root" != "$(readlink -m "$DATA_ROOT")" ] && has_data "$store" && ! echo "$flags" | grep -q ' --data-root '; then
+if [ "$root" != "$(readlink -m "$DATA_ROOT")" ] && has_data "$store" && ! has_flag --data-root; then
   [ "$running" = 0 ] && has_data "$DATA_ROOT${store#"$root"}" ||
     refuse "Docker's containers and volumes are in $root. To move them, stop Docker and copy them to $DATA_ROOT." \
       "To leave them, add to the variables: { docker_settings: { data-root: \"$root\" } }"

@@ -1,4 +1,7 @@
-# Fails if the role's defaults would lock someone out, or if the role would open what the server has closed.
+# Fails if the role would lock someone out, or open what the server has closed.
+own=/etc/ssh/sshd_config.d/00-rollcall.conf
+login=${SUDO_USER:-root}
+
 refuse() {
   printf '%s\n' "$*"
   exit 1
@@ -7,12 +10,24 @@ keep() { refuse "$1 To keep that, add to the variables: { sshd_settings: { $2 } 
 is_default() { echo "$DEFAULTS" | grep -qF " $1 "; }
 is_declared() { echo " $DECLARED_KEYS " | grep -qF " $1 "; }
 
+values_of() { awk -v keyword="$1" 'tolower($1) == tolower(keyword) { $1 = ""; print substr($0, 2) }'; }
+
 # KEYWORD OPTION...
 setting() {
   keyword=$1
   shift
-  sshd -T "$@" | awk -v keyword="$keyword" 'tolower($1) == keyword { $1 = ""; print substr($0, 2) }'
+  sshd -T "$@" | values_of "$keyword"
 }
+
+# Prints what sshd would use for rollcall's account, once the role's file has $SETTINGS.
+new_settings() {
+  others=$(for file in /etc/ssh/sshd_config.d/*.conf; do [ "$file" = $own ] || printf '%s ' "$file"; done)
+  {
+    printf '%s\n' "$SETTINGS"
+    sed "s|/etc/ssh/sshd_config\.d/\*\.conf|${others:-/dev/null}|" /etc/ssh/sshd_config
+  } | sshd -T -f /dev/stdin -C "user=$login"
+}
+new_setting() { printf '%s\n' "$new" | values_of "$1"; }
 
 # USER HOME
 has_key() {
@@ -35,6 +50,37 @@ users_who_need_passwords() {
     done
 }
 
+# useradd writes "!" for an account without a password. One that has a password after it was locked on purpose.
+users_who_need_pam() {
+  awk -F : 'FILENAME ~ /shadow/ { looks_locked[$1] = $2 ~ /^![!*]?$/; next }
+    looks_locked[$1] && ($3 >= 1000 || $7 !~ /(nologin|false)$/) { print $1, $6 }' /etc/shadow /etc/passwd |
+    while read -r user home; do
+      if has_key "$user" "$home"; then printf ' %s' "$user"; fi
+    done
+}
+
+# PATTERNS NAMES
+matches() (
+  set -f
+  for pattern in $1; do
+    for name in $2; do
+      # shellcheck disable=SC2254
+      case $name in $pattern) exit 0 ;; esac
+    done
+  done
+  exit 1
+)
+
+# KEYWORD: the client's address is unknown here, so USER@HOST never excludes the user. The lockout guard covers that.
+admits_login() {
+  patterns=$(new_setting "$1")
+  case $1 in *Users) names=$login ;; *) names=$(id -Gn "$login") ;; esac
+  case $1 in
+    Allow*) [ -z "$patterns" ] || matches "$(echo "$patterns" | sed 's/@[^@]*$//')" "$names" ;;
+    Deny*) ! matches "$patterns" "$names" ;;
+  esac
+}
+
 grep -qiE '^\s*Include\s.*sshd_config\.d/' /etc/ssh/sshd_config ||
   refuse "sshd does not read sshd_config.d. Run on the node: \`sed -i '1i Include /etc/ssh/sshd_config.d/*.conf' /etc/ssh/sshd_config\`"
 
@@ -50,7 +96,24 @@ if systemctl -q is-active ssh.socket && ! grep -qs ^ListenStream /etc/systemd/sy
   fi
 fi
 
-[ ! -e /etc/ssh/sshd_config.d/00-rollcall.conf ] || exit 0
+# Settings that sshd cannot read are reported when they are written.
+if [ "$(cat $own 2>/dev/null)" != "$(printf %s "$SETTINGS")" ] && new=$(new_settings 2>/dev/null); then
+  for keyword in AllowUsers AllowGroups DenyUsers DenyGroups; do
+    admits_login $keyword ||
+      refuse "$keyword would lock out $login, as which rollcall logs in, and whose groups are: $(id -Gn "$login")." \
+        'Correct sshd_settings. If another role adds a group, retry when that is applied'
+  done
+  if [ "$login" = root ] && new_setting PermitRootLogin | grep -qxE 'no|forced-commands-only'; then
+    refuse 'PermitRootLogin would lock out root, as which rollcall logs in. Give the node a user with sudo first'
+  fi
+  if [ "$(new_setting UsePAM)" = no ] && [ "$(setting UsePAM)" = yes ]; then
+    users=$(users_who_need_pam)
+    [ -z "$users" ] || refuse 'Without PAM, sshd refuses the key of an account that never had a password.' \
+      "Leave UsePAM on, or run on the node: \`for user in$users; do usermod -p '*' \$user; done\`"
+  fi
+fi
+
+[ ! -e $own ] || exit 0
 root_login=$(setting permitrootlogin)
 if is_default PermitRootLogin=prohibit-password && echo "$root_login" | grep -qxE 'no|forced-commands-only'; then
   keep 'The server restricts logins of root more than this role does.' "PermitRootLogin: \"$root_login\""

@@ -29,6 +29,8 @@ listeners() {
     # DHCP, NTP and name resolution listen as clients, and so do most programs on ephemeral UDP ports.
     port ~ /^(68|123|546|5353|5355)$/ || ($1 == "udp" && port + 0 >= ephemeral && /users:/ && !/wireguard/) { next }
     { print "listening", $1, port, "any any" }' | sort -k 3n
+  # Protocols without ports, such as VRRP and OSPF, use raw sockets. ICMP always passes, and the others here are for sending or watching.
+  ss -Hanw | awk '{ sub(/.*:/, "", $4) } $4 ~ /^[0-9]+$/ && $4 !~ /^(1|6|17|58|255)$/ { print "listening", $4, "any any any" }'
 }
 
 unit=/etc/systemd/system/firewall.service
@@ -62,15 +64,16 @@ problem=$({
     return a[5] + 0 <= b[5] + 0 && network(a, a[5]) == network(b, a[5])
   }
   function has_port(rule, other, port) {
-    return (protocol[rule] == "any" || protocol[rule] == protocol[other]) && low[rule] <= port && port <= high[rule]
+    return (protocol[rule] == "any" || id[rule] == id[other]) && low[rule] <= port && port <= high[rule]
   }
   function covers(rule, other, port) {
     return has_port(rule, other, port) && contains(source[rule], source[other]) && (device[rule] == "any" || device[rule] == device[other])
   }
-  # A rule that limits a public port to some clients is a decision about that port.
+  # A rule that limits a public port, or a protocol without ports, to some clients is a decision about it.
+  function names_service(rule, found) { return ports[rule] != "any" || (ports[found] == "any" && protocol[rule] != "any") }
   function is_declared(found, port,    i) {
     for (i = 1; kind[i] == "declared"; i++)
-      if (covers(i, found, port) || (source[found] device[found] == "anyany" && ports[i] != "any" && has_port(i, found, port))) return 1
+      if (covers(i, found, port) || (source[found] device[found] == "anyany" && names_service(i, found) && has_port(i, found, port))) return 1
   }
   function passes_ufw(rule, port,    i) {
     for (i = 1; i <= count; i++) if (kind[i] != "declared" && covers(i, rule, port)) return kind[i] == "allowed"
@@ -87,8 +90,11 @@ problem=$({
     sub(/-/, ":", range)
     blocked = blocked "; ufw allow in" option(" on ", device[i]) " from " source[i] " to any" option(" port ", range) option(" proto ", protocol[i])
   }
+  BEGIN {
+    while ((getline <"/etc/protocols") > 0) if ($1 !~ /^(tcp|udp)$/) number[$1] = $2
+  }
   !seen[$0]++ {
-    kind[++count] = $1; protocol[count] = $2; ports[count] = $3; source[count] = $4; device[count] = $5
+    kind[++count] = $1; protocol[count] = $2; id[count] = $2 in number ? number[$2] : $2; ports[count] = $3; source[count] = $4; device[count] = $5
     last = split($3 == "any" ? "1-65535" : $3, ends, "-")
     low[count] = ends[1] + 0; high[count] = ends[last] + 0
   }

@@ -12,7 +12,7 @@ type Variables = Record<string, unknown>;
 const FLEET_FILE = `version: 2
 generation: 1
 counters: derived
-defaults: { user: ops, confirm_wait: 90s }
+defaults: { confirm_wait: 90s }
 rollout: { health_wait: 300ms, health_timeout: 10s }
 secrets: { env: [RIGHT, WRONG, ODD] }
 `;
@@ -30,10 +30,12 @@ export class AdoptedServer {
   repository: FleetRepository;
   roles: string[] = [];
   vars: Variables = {};
+  /** The account as which rollcall logs in. */
+  user = "ops";
 
-  constructor(id: string, parts?: readonly Part[]) {
+  constructor(id: string, parts?: readonly Part[], packages?: readonly string[]) {
     beforeAll(async () => {
-      this.fleet = await startServersInUse({ id, parts });
+      this.fleet = await startServersInUse({ id, parts, packages });
       [this.node] = this.fleet.nodes;
       this.repository = new FleetRepository(this.fleet, SECRETS);
       cpSync("library", `${this.repository.directory}/host-roles`, { recursive: true });
@@ -56,7 +58,7 @@ export class AdoptedServer {
   /** Commits the roles and variables, and applies them. */
   apply(vars: Variables = {}): Promise<Said> {
     this.vars = { ...this.vars, ...vars };
-    const node = { roles: this.roles, vars: this.vars, facts: { codename: "trixie" } };
+    const node = { user: this.user, roles: this.roles, vars: this.vars, facts: { codename: "trixie" } };
     this.repository.writeFleet({ host: "role: host\ndescription: Base.\nresources: []\n" }, () => node);
     this.repository.write({ "roster/fleet.yaml": FLEET_FILE });
     if (this.repository.git("status", "--porcelain") !== "") this.repository.commit();
@@ -69,8 +71,19 @@ export class AdoptedServer {
     return text;
   }
 
+  /** Takes the roles off and deletes the files that they leave, so that the next apply is a first one again. */
+  async forget(paths = ""): Promise<void> {
+    const { roles } = this;
+    [this.roles, this.vars] = [[], {}];
+    await this.applies();
+    await this.sh(`rm -rf ${paths}`);
+    this.roles = roles;
+  }
+
   /** Expects a refusal before any change. Then adds the variables that it prints, or runs its command. */
   async followsRefusal(message: string, vars: Variables = {}): Promise<void> {
+    // The lockout guard of an earlier change removes its unit a moment after that run has ended.
+    await this.sh("while ls /etc/systemd/system/rollcall-undo-*.service; do sleep 0.2; done 2>/dev/null");
     const before = await this.sh(FINGERPRINT);
     const { code, text } = await this.apply(vars);
     expect(text, text).toContain(message);

@@ -259,7 +259,8 @@ if (isDeep) {
       "docker_settings: {",
       "firewall_ssh_ports: [2222]\n  docker_settings: { metrics-addr: none-such,",
     );
-    edit("roster/groups/db.yaml", "vars:", "vars:\n  sshd_settings: { AllowUsers: nobody }");
+    // The role refuses a list without rollcall's account, but cannot judge an address.
+    edit("roster/groups/db.yaml", "vars:", "vars:\n  sshd_settings: { AllowUsers: deploy@192.0.2.1 }");
     edit("roster/groups/db.yaml", '"{{ db_password }}"', '{ secret_ref: "age:registry" }');
     edit(
       "roster/groups/db.yaml",

@@ -41,12 +41,20 @@ export interface ServerOptions {
   readonly servers?: number;
   /** The default is all parts. Those that they need are added. */
   readonly parts?: readonly Part[];
+  /** Further packages, which need an image of their own. */
+  readonly packages?: readonly string[];
 }
 
 /** Boots Debian 13 servers that were set up without rollcall, and one client. */
-export async function startServersInUse({ id, servers = 1, parts = PARTS }: ServerOptions): Promise<ServersInUse> {
+export async function startServersInUse(options: ServerOptions): Promise<ServersInUse> {
+  const { id, servers = 1, parts = PARTS, packages = [] } = options;
   const chosen = PARTS.filter((part) => parts.some((one) => one === part || NEEDS[one]?.includes(part)));
-  const fleet = await startFleet({ id, nodes: servers + 1, suite: "trixie", extraPackages: PACKAGES });
+  const fleet = await startFleet({
+    id,
+    nodes: servers + 1,
+    suite: "trixie",
+    extraPackages: [...PACKAGES, ...packages],
+  });
   const [nodes, client] = [fleet.nodes.slice(0, servers), fleet.nodes[servers]];
   const addresses = new Map<FleetNode, string>();
   try {

@@ -70,7 +70,7 @@ it.each([
     /^error: firewall_allow\[0\].interface must match/,
   ],
   ["firewall", [{ firewall_allow: [{ port: [80, 443] }] }], /tcp dport 80 accept\n +tcp dport 443 accept/],
-  ["firewall", [{ firewall_allow: [{ port: 80, from: [] }] }], /tcp dport 22 accept\n +}/],
+  ["firewall", [{ firewall_allow: [{ port: 80, from: [] }] }], /tcp dport 22 accept\n(?!.*accept)/s],
   ["sshd", [{ sshd_settings: { Banner: "none\nPermitRootLogin yes" } }], /^error: sshd_settings.Banner must match/],
   ["docker", [{ docker_settings: { "live-restore": "no" } }], /^error: docker_settings.live-restore must be a boolean/],
   ["postgresql", [{ postgresql_databases: [{ name: "a", ower: "b" }] }], /^error: the key .*ower is unknown/],
@@ -86,6 +86,8 @@ it.each([
     /^error: .*10.0.0.0\/33, which is no address/,
   ],
   ["postgresql", [{ codename: "resolute" }], /^listen_addresses/],
+  // Ubuntu 22.04 has psql 14, which lacks \getenv.
+  ["postgresql", [{ codename: "jammy" }], /^listen_addresses(?!.*\n[^#\n]*\\getenv)/s],
   ["postgresql", [{ codename: "unknown" }], /^error: set postgresql_version/],
   ["postgresql", [{ codename: "unknown", postgresql_version: 19 }], /^listen_addresses/],
   ["wireguard", [peer(1, { wireguard_address: "10.9.0.1/24" })], /^error: wireguard_address must be a valid ipv4/],
@@ -95,6 +97,11 @@ it.each([
     /X11Forwarding yes\nPort 22\nPort 2222\n#.*\nListenStream=\nListenStream=22\nListenStream=2222\n/s,
   ],
   ["docker", [{ docker_settings: { "live-restore": false } }], /"live-restore": false,\s+"log-driver": "local"/],
+  [
+    "docker",
+    [{ docker_settings: { "log-driver": "{{ none }}", debug: "{{ none }}" } }],
+    /^{\s+"live-restore": true\s+}/,
+  ],
   ["postgresql", [{}], /^listen_addresses = 'localhost'\n/],
   ["postgresql", [{ postgresql_settings: { log_line_prefix: "it's" } }], /log_line_prefix = 'it''s'/],
   [
@@ -115,12 +122,6 @@ it.each([
 it("only the firewall and the mesh are uninstalled when a node loses them", () => {
   const removed = Object.keys(LIBRARY).filter((path) => /^on_release: remove$/m.test(LIBRARY[path]));
   expect(removed.sort()).toEqual(["host-roles/firewall.yaml", "host-roles/wireguard.yaml"]);
-});
-
-it("the example fleet has the current versions of the library's roles", () => {
-  const used = Object.entries(LIBRARY).filter(([path]) => /^host-roles\/(docker|firewall|sshd)\b/.test(path));
-  expect(used).toHaveLength(15);
-  for (const [path, text] of used) expect(readFileSync(path, "utf8"), "run rollcall vendor update").toBe(text);
 });
 
 it("the example fleet has the current version of each role that it takes from the library", () => {

@@ -14,6 +14,20 @@ it("packages that would replace the engine are refused", async () => {
   delete server.vars.docker_packages;
 });
 
+it("options on dockerd's command line are kept, with the containers that run", async () => {
+  const state = "docker info -f '{{.LoggingDriver}} {{.Debug}}'; docker inspect -f '{{.State.StartedAt}}' wiki";
+  await server.sh(`cp -a ${FILE} /etc/default/docker /root
+echo 'DOCKER_OPTS="--log-driver=json-file --live-restore -D"' >>/etc/default/docker; systemctl restart docker; docker start wiki`);
+  const before = await server.sh(state);
+  await server.followsRefusal("would be lost", { docker_settings: { debug: false } });
+  await server.followsRefusal('live-restore: "{{ none }}", debug: "{{ none }}" }');
+  await server.applies();
+  expect(await server.sh(state)).toBe(before);
+  await server.forget("/usr/local/bin/docker-settings /etc/systemd/system/docker.service.d");
+  await server.sh(`docker stop wiki; cp -a /root/daemon.json ${FILE}; cp -a /root/docker /etc/default
+systemctl daemon-reload; systemctl reset-failed docker; systemctl restart docker; docker start wiki`);
+});
+
 it("a password in daemon.json is not printed, and a log tag is carried over as text", async () => {
   await server.sh(`sed -i '1a "proxies": { "http-proxy": "http://me:hunter2@localhost" },' ${FILE}`);
   const { text } = await server.apply();
@@ -45,7 +59,7 @@ it.each([
   [{ "storage-driver": "vfs" }, "would hide all containers"],
   [{ features: { "containerd-snapshotter": true } }, "Another image store"],
   [{ "userns-remap": "default" }, "Another userns-remap"],
-  [{ hosts: ["unix:///run/other.sock"] }, "gets hosts on its command line"],
+  [{ hosts: ["unix:///run/other.sock"] }, '{ hosts: "{{ none }}" }'],
 ])("the later change %o is refused", (settings, message) => server.followsRefusal(message, withSettings(settings)));
 
 it("an engine that has loaded other settings is repaired without restarting containers", async () => {

@@ -1,9 +1,11 @@
 // The tests depend on their order.
 
 import { expect, it } from "vitest";
+import { sh } from "../../compose/support/docker-node.ts";
 import { AdoptedServer, loadEdited } from "../adopted-server.ts";
 
-const server = new AdoptedServer("lib-firewall", ["nginx", "postgresql", "container"]);
+const PACKAGES = ["fail2ban", "python3-systemd", "nftables", "keepalived"];
+const server = new AdoptedServer("lib-firewall", ["nginx", "postgresql", "container"], PACKAGES);
 server.roles = ["firewall"];
 const closed = async () => (await server.fleet.startTraffic().stop()).down;
 
@@ -18,10 +20,49 @@ it("the printed rules let containers still reach a published port through the no
   await server.applies();
   const request = `timeout 5 wget -qO- http://${server.fleet.addressOf(server.node)}:8081/`;
   expect(await server.sh(`docker exec wiki ${request}`)).toContain("file=pages");
-  server.roles = [];
-  await server.applies();
-  server.roles = ["firewall"];
-  server.vars = {};
+});
+
+it("check names a later port that containers cannot reach, and its rule lets them through", async () => {
+  const request = (port: number) =>
+    server.node.exec(`docker exec later timeout 2 wget -qO- http://${server.fleet.addressOf(server.node)}:${port}/`);
+  await server.sh("docker network create later; docker run -d --name later --network later -p 8082:8000 app:1.0");
+  expect(await server.rollcall("check")).toEqual({ code: 0, text: expect.not.stringContaining("has blocked") });
+  for (const port of [8082, 9999]) expect((await request(port)).code).not.toBe(0);
+  const { code, text } = await server.rollcall("check");
+  expect(text, text).toContain("{ firewall_allow: [{ port: 8082, protocol: tcp, interface: br-* }] }");
+  expect(code).toBe(0);
+  const rules = [...(server.vars.firewall_allow as object[]), { port: 8082, protocol: "tcp", interface: "br-*" }];
+  await server.applies({ firewall_allow: rules });
+  expect(await request(8082)).toMatchObject({ code: 0 });
+  expect((await server.rollcall("check")).text).not.toContain("has blocked");
+  await server.sh("docker rm -f later");
+  await server.forget();
+});
+
+it("keepalived's backup still hears its master, and fail2ban keeps its bans", async () => {
+  const keepalived = (priority: number) => `cat >/etc/keepalived/keepalived.conf <<END
+vrrp_instance shared {
+  interface eth0
+  virtual_router_id 7
+  priority ${priority}
+  advert_int 0.5
+  virtual_ipaddress {
+    10.97.0.1/32
+  }
+}
+END
+systemctl restart keepalived`;
+  await sh(server.fleet.client, `${keepalived(200)}; until ip address | grep 10.97.0.1; do sleep 0.2; done`);
+  await server.sh(`${keepalived(100)}; fail2ban-client set sshd banip 192.0.2.9`);
+  const others = { firewall_tcp_ports: [80, 5432, 8081] };
+  await server.followsRefusal("{ firewall_allow: [{ protocol: 112 }] }", others);
+  const rule = { protocol: "vrrp", from: server.fleet.addressOf(server.fleet.client) };
+  expect(await server.applies({ firewall_allow: [rule] })).not.toContain("another firewall");
+  // A backup takes the address over after three advertisements that it has missed.
+  await server.sh("systemctl restart firewall; sleep 3");
+  expect(await server.sh("journalctl -u keepalived -o cat")).not.toContain("MASTER STATE");
+  await server.forget();
+  expect(await server.sh("systemctl stop keepalived; nft list table inet f2b-table")).toContain("192.0.2.9");
 });
 
 it("ports in use are printed, and are closed only on request", async () => {

@@ -18,7 +18,18 @@ const settings = {
   "app.text": "it's \\1 \\n\n#",
 };
 const sql = (query: string): string => `runuser -u postgres -- psql -Atc "${query}"`;
+const STARTED = sql("select pg_postmaster_start_time()");
 const user = (name: string, secret: string) => ({ name, password: { secret_ref: `env:${secret}` } });
+
+it("a first apply that is rolled back leaves the server on its port", async () => {
+  const { text } = await server.apply({
+    postgresql_settings: { listen_addresses: "*", port: 5440 },
+    postgresql_databases: [{ name: "new", owner: "nobody" }],
+  });
+  expect(text, text).toContain("rolled-back");
+  expect((await server.fleet.startTraffic().stop()).down).toEqual([]);
+  server.vars = {};
+});
 
 it("another version, a missing address, ALTER SYSTEM and another password are each refused", async () => {
   await server.followsRefusal("cluster is not 16/main", { postgresql_version: 16 });
@@ -63,7 +74,7 @@ it.each([
 ])("%s is reported and repaired", (_what, script, message, query) => server.repairs(script, message, query));
 
 it("an override, an earlier rule and a misspelled setting are named without a restart", async () => {
-  const started = await server.sh(sql("select pg_postmaster_start_time()"));
+  const started = await server.sh(STARTED);
   await server.namesCause(
     `${sql("alter system set work_mem = '1MB'")}; ${RELOAD}`,
     "ALTER SYSTEM RESET work_mem",
@@ -77,7 +88,33 @@ it("an override, an earlier rule and a misspelled setting are named without a re
   );
   const { text } = await server.apply({ postgresql_settings: { ...settings, wrok_mem: "1MB" } });
   expect(text, text).toContain('unrecognized configuration parameter "wrok_mem"');
-  expect(await server.sh(sql("select pg_postmaster_start_time()"))).toBe(started);
+  expect(await server.sh(STARTED)).toBe(started);
+});
+
+it("only a setting that needs it restarts the server, also when it is deleted", async () => {
+  const started = await server.sh(STARTED);
+  await server.applies({ postgresql_settings: { ...settings, work_mem: "9MB" } });
+  expect(await server.sh(`${sql("show work_mem")}; ${STARTED}`)).toBe(`9MB\n${started}`);
+  await server.applies({ postgresql_settings: { ...settings, max_connections: undefined, max_wal_senders: 5 } });
+  expect(await server.sh(sql("show max_connections; show max_wal_senders"))).toBe("60\n5");
+  await server.applies({ postgresql_settings: { ...settings, max_connections: undefined } });
+  expect(await server.sh(sql("show max_wal_senders"))).toBe("10");
+  await server.applies({ postgresql_settings: settings });
+});
+
+it.each([
+  ["a later step fails", { max_connections: 70 }, "nobody", 'role "nobody" does not exist'],
+  ["the server does not start", { shared_preload_libraries: "none-such" }, 'my "user"', "none-such"],
+])("if %s after a restart, the rollback brings the earlier settings into force", async (_what, more, owner, cause) => {
+  const before = server.vars;
+  const { text } = await server.apply({
+    postgresql_settings: { ...settings, ...more },
+    postgresql_databases: [{ name: "my shop", owner }],
+  });
+  server.vars = before;
+  expect(text, text).toContain("n1 rolled-back");
+  expect(text, text).toContain(cause);
+  expect(await server.sh(`${sql("show max_connections")}; ${LOG_IN}`)).toBe("50\n1");
 });
 
 it("after a boot, the server listens on an address that the network adds late", async () => {
@@ -103,4 +140,21 @@ it("another data_directory is refused until the server is stopped, and so is a r
   await server.applies(moved);
   expect(await server.sh(`${sql("show data_directory")}; ${sql("table customers")} crm`)).toBe("/srv/moved\nfirst");
   await server.followsRefusal("data is in /srv/moved", { postgresql_settings: settings });
+});
+
+it("a standby gets a new password and database from its primary, and warns until then", async () => {
+  await server.sh(`pg_createcluster 17 standby -p 5433; rm -r /var/lib/postgresql/17/standby
+runuser -u postgres -- pg_basebackup -c fast -R -D /var/lib/postgresql/17/standby; systemctl start postgresql@17-standby`);
+  await server.forget();
+  const standby = { postgresql_cluster: "standby", postgresql_settings: { port: 5433 } };
+  expect(await server.applies({ ...standby, postgresql_users: [user("crm", "RIGHT")] })).not.toContain("its primary");
+  expect(await server.applies({ postgresql_databases: [{ name: "reports" }] })).toContain(
+    "The database reports is not as declared on this standby",
+  );
+  expect(await server.applies({ postgresql_users: [user("crm", "WRONG")] })).toContain(
+    "warn noop assert:a standby has got the user crm from its primary",
+  );
+  await server.sh(`${sql(`alter role crm password '${SECRETS.WRONG}'`)}; ${sql("create database reports")}
+until ${sql("select 1")} -p 5433 reports; do sleep 0.2; done`);
+  expect(await server.rollcall("check")).toEqual({ code: 0, text: expect.not.stringContaining("its primary") });
 });

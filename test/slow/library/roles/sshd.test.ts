@@ -33,6 +33,41 @@ echo 'HostKey /etc/ssh/ssh_host_ed25519_key' >/etc/ssh/sshd_config.d/fleet.conf`
   );
 });
 
+it.each([
+  [{ AllowGroups: "docker" }, "AllowGroups would lock out ops"],
+  [{ AllowUsers: ["admin", "deploy@*"] }, "AllowUsers would lock out ops"],
+  [{ DenyUsers: "o?s" }, "DenyUsers would lock out ops"],
+  [{ DenyGroups: "games ops" }, "DenyGroups would lock out ops"],
+])("%j is refused", (settings, message) => server.followsRefusal(message, { sshd_settings: settings }));
+
+it("lists that admit rollcall's account apply, also if another file has that entry", async () => {
+  const other = "/etc/ssh/sshd_config.d/groups.conf";
+  await server.sh(`echo AllowGroups ops >${other}`);
+  await server.applies({ sshd_settings: { AllowUsers: "admin op*@*", AllowGroups: "docker", DenyUsers: "ops@::2" } });
+  await server.followsRefusal("AllowUsers would lock out ops", { sshd_settings: { AllowUsers: "admin" } });
+  await server.sh(`rm ${other}`);
+  await server.applies({ sshd_settings: {} });
+});
+
+it("logins of root are not turned off while rollcall uses them", async () => {
+  await server.sh("install -D -m 644 /etc/ssh/fleet_authorized_keys /root/.ssh/authorized_keys");
+  server.user = "root";
+  await server.followsRefusal("would lock out root", { sshd_settings: { PermitRootLogin: false } });
+  server.user = "ops";
+  await server.applies();
+});
+
+it("PAM is turned off only when the keys of accounts without a password keep working", async () => {
+  await server.sh(`ssh-keygen -q -t ed25519 -N '' -f /root/key
+install -D -m 644 /root/key.pub /home/admin/.ssh/authorized_keys; usermod -L uploads`);
+  await server.followsRefusal("never had a password", { sshd_settings: { UsePAM: false } });
+  await server.applies();
+  const login = "ssh -i /root/key -o BatchMode=yes -o StrictHostKeyChecking=no admin@127.0.0.1 whoami";
+  expect(await server.sh(`sshd -T | grep usepam; ${login}; grep -c '^uploads:![$]' /etc/shadow`)).toBe(
+    "usepam no\nadmin\n1",
+  );
+});
+
 it("the socket follows ListenAddress, and returns to its own port without it", async () => {
   const before = await server.sh(LISTENING);
   await server.applies({ sshd_settings: { ListenAddress: ["0.0.0.0", "127.0.0.1:2200", "::1"] } });

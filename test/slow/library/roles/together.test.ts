@@ -20,11 +20,14 @@ it("docker refuses to drop settings, and with the printed ones no container rest
 });
 
 it("postgresql refuses to stop listening, and keeps remote clients, settings and owners", async () => {
+  const started = "runuser -u postgres -- psql -Atc 'select pg_postmaster_start_time()'";
+  const before = await server.sh(started);
   const traffic = server.fleet.startTraffic();
   server.roles.push("postgresql");
   await server.followsRefusal("listens elsewhere", { postgresql_databases: [{ name: "crm" }] });
   await server.applies();
-  expect((await traffic.stop()).down).toEqual([]);
+  expect(await traffic.stop()).toEqual(UNDISTURBED);
+  expect(await server.sh(started)).toBe(before);
   const query = "select datdba::regrole, current_setting('max_connections') from pg_database where datname = 'crm'";
   expect(await server.sh(`runuser -u postgres -- psql -Atc "${query}"`)).toBe("crm|60");
 });

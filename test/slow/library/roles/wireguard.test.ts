@@ -53,6 +53,11 @@ it.each([
   ["ip route del 10.99.0.0/24", "is not the route to 10.99.0.2"],
 ])("`%s` is reported and repaired", (script, message) => server.repairs(script, message, STATE));
 
+it("a tunnel that was brought up by hand is taken over by its unit", async () => {
+  const script = "systemctl stop wg-quick@wg1; wg-quick up wg1 </dev/null >/dev/null 2>&1";
+  await server.repairs(script, "wg-quick@wg1.service", `${STATE}; systemctl is-active wg-quick@wg1`);
+});
+
 it("a renamed interface replaces the old one, although the node had the package before", async () => {
   await server.applies({ wireguard_interface: "mesh" });
   expect((await server.sh("wg show interfaces")).split(" ").sort()).toEqual(["mesh", "wg0"]);
