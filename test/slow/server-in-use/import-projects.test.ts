@@ -10,7 +10,7 @@ import { sh, useCompose } from "../compose/support/docker-node.ts";
 import { type ServersInUse, startServersInUse } from "./server-in-use.ts";
 
 const CONTAINERS = "docker inspect -f '{{.Name}} {{.Id}} {{.State.StartedAt}}' $(docker ps -aq)";
-const FILES = "find /srv /opt /etc /root /var/lib/rollcall -printf '%p %m %u %T@\\n' 2>&1 | sort | sha256sum";
+const FILES = "find /srv /opt /etc /root /var/lib/rollcall -printf '%p %m %u %T@\\n' 2>&1 | sort";
 
 const PROJECTS = readFileSync(new URL("awkward-projects.sh", import.meta.url), "utf8");
 
