@@ -56,5 +56,5 @@ export async function readProjects(
 function previewOf({ running: { name, directory, files }, profiles }: ReadProject): ProbeQuery | null {
   const names = files.map((path) => nameWithin(path, directory));
   const isPlain = [name, ...names, ...profiles].every((word) => /^\w[\w./-]*$/.test(word));
-  return isPlain ? previewQuery({ name, directory, files: names }, profiles) : null;
+  return isPlain ? previewQuery({ name, directory, files: names, profiles }) : null;
 }

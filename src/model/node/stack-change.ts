@@ -5,6 +5,8 @@ export interface StackPlace {
   readonly name: string;
   readonly directory: string;
   readonly files: readonly string[];
+  /** The active profiles, if `.env` need not name them. */
+  readonly profiles?: readonly string[];
 }
 
 /** The input of the operation that lets the node's Compose read a stack's files before they are in place. */

@@ -150,10 +150,10 @@ export function stackRecordHeader({
   role,
   directory,
   files,
-}: Pick<StackRecord, "role" | "directory" | "files">): string {
-  return [`stack ${STACK_RECORD_VERSION} ${role}`, `path ${directory}`, ...files.map((file) => `file ${file}`)].join(
-    "\n",
-  );
+  profiles = [],
+}: Pick<StackRecord, "role" | "directory" | "files"> & { readonly profiles?: readonly string[] }): string {
+  const lists = [...files.map((file) => `file ${file}`), ...profiles.map((profile) => `profile ${profile}`)];
+  return [`stack ${STACK_RECORD_VERSION} ${role}`, `path ${directory}`, ...lists].join("\n");
 }
 
 /** Parses the lines of a record, or returns null if they are not one. Other words of a service's line stay on the node. */

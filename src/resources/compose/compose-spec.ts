@@ -138,7 +138,8 @@ export function modelOf({ derived }: ComposeSpec): StackModel {
 }
 
 export function placeOf(spec: ComposeSpec): StackPlace {
-  return { name: spec.name, directory: spec.directory, files: modelOf(spec).files };
+  const { name, directory, profiles, project_vars } = spec;
+  return { name, directory, files: modelOf(spec).files, ...(project_vars === false && profiles && { profiles }) };
 }
 
 /** The variables that make `docker compose` in the stack's directory address the same project as rollcall does. */

@@ -127,10 +127,11 @@ function changeOf(
     onNode.containers.filter(({ service }) => service === name);
   const removed = containers.filter(({ action }) => action === "remove");
   const adopts = isTakeover(onNode);
-  const previous =
+  const earlier =
     record === null
       ? foundPlace(spec.name, onNode)
       : { name: spec.name, directory: record.directory, files: record.files };
+  const previous = earlier && { ...placeOf(spec), ...earlier };
   const first = servicesOfJobs(planned, modelOf(spec).services);
   const groups = [true, false]
     .map((isFirst) => planned.filter(({ service }) => first.has(service.name) === isFirst))

@@ -11,7 +11,7 @@ rc_st_run_compose() {
   rc_st_timer=$1
   shift
   $rc_st_timer env -i "PATH=$PATH" HOME=/root ${DOCKER_HOST:+"DOCKER_HOST=$DOCKER_HOST"} \
-    $rc_st_program --ansi never -p "$rc_st_name" --project-directory "$rc_st_directory" $rc_st_files "$@"
+    $rc_st_program --ansi never -p "$rc_st_name" --project-directory "$rc_st_directory" $rc_st_files ${rc_st_profiles-} "$@"
 }
 
 # ARGUMENT...: prints Compose's answer, which may contain secrets.
@@ -21,12 +21,13 @@ rc_st_ask_compose() {
 
 # STACK: selects the stack as its record describes it, and fails without a record.
 rc_st_select() {
-  rc_st_name=$1 rc_st_record=$rc_state/stack-$1 rc_st_directory='' rc_st_files='' rc_st_hashed_sum='' rc_st_hashed_by=''
+  rc_st_name=$1 rc_st_record=$rc_state/stack-$1 rc_st_directory='' rc_st_files='' rc_st_profiles='' rc_st_hashed_sum='' rc_st_hashed_by=''
   [ -f "$rc_st_record" ] || return 1
   while read -r rc_st_kind rc_st_rest; do
     case $rc_st_kind in
       path) rc_st_directory=$rc_st_rest ;;
       file) rc_st_files="$rc_st_files -f $rc_st_rest" ;;
+      profile) rc_st_profiles="$rc_st_profiles --profile=$rc_st_rest" ;;
       hashed) rc_st_hashed_sum=${rc_st_rest%% *} rc_st_hashed_by=${rc_st_rest#* } ;;
     esac
   done <"$rc_st_record"

@@ -9,7 +9,7 @@ const PROBE: Probe = { name: "preview", script };
  * Asks Compose what `up` would do with a project's own files. `config --hash` cannot tell, because it leaves out the
  * variables of an `env_file`.
  */
-export function previewQuery({ name, directory, files }: StackPlace, profiles: readonly string[]): ProbeQuery {
+export function previewQuery({ name, directory, files, profiles = [] }: StackPlace): ProbeQuery {
   return { probe: PROBE, key: `${name} ,${profiles.join(",")} ,${files.join(",")} ${directory}` };
 }
 

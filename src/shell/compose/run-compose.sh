@@ -1,9 +1,14 @@
 # shellcheck disable=SC2046 # The fields of records and of containers contain no spaces.
-# STACK DIRECTORY FILE...: selects the stack for the other functions, and finds Compose.
+# STACK DIRECTORY FILE... [--profile=NAME]...: selects the stack for the other functions, and finds Compose.
 rc_st_open() {
-  rc_st_name=$1 rc_st_directory=$2 rc_st_record=$rc_state/stack-$1 rc_st_files=''
+  rc_st_name=$1 rc_st_directory=$2 rc_st_record=$rc_state/stack-$1 rc_st_files='' rc_st_profiles=''
   shift 2
-  for rc_st_file; do rc_st_files="$rc_st_files -f $rc_st_file"; done
+  for rc_st_file; do
+    case $rc_st_file in
+      --profile=*) rc_st_profiles="$rc_st_profiles $rc_st_file" ;;
+      *) rc_st_files="$rc_st_files -f $rc_st_file" ;;
+    esac
+  done
   rc_st_await_engine || return 1
   rc_st_find_compose
   case $rc_st_version in

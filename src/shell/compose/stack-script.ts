@@ -13,8 +13,8 @@ export function inTurn(commands: readonly string[]): string {
   return commands.join(" &&\n");
 }
 
-export function open({ name, directory, files }: StackPlace): string {
-  return `rc_st_open ${quoteWords(name, directory, ...files)}`;
+export function open({ name, directory, files, profiles = [] }: StackPlace): string {
+  return `rc_st_open ${quoteWords(name, directory, ...files, ...profiles.map((one) => `--profile=${one}`))}`;
 }
 
 export function yesOrNo(value: boolean): string {
