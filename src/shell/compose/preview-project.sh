@@ -5,7 +5,7 @@ $1
 RC_ALL
   # shellcheck disable=SC2046,SC2086 # The names of the files contain no spaces.
   rc_st_said=$(cd -- "$rc_st_directory" && timeout -k 5 30 env -i "PATH=$PATH" HOME=/root "PWD=$rc_st_directory" \
-    "COMPOSE_PROFILES=${rc_st_profiles#,}" ${DOCKER_HOST:+"DOCKER_HOST=$DOCKER_HOST"} \
+    "COMPOSE_PROFILES=${rc_st_profiles#,}" "BUILDX_CONFIG=$rc_st_scratch" ${DOCKER_HOST:+"DOCKER_HOST=$DOCKER_HOST"} \
     $rc_st_program --ansi never --dry-run -p "$rc_st_name" --project-directory "$rc_st_directory" \
     $(printf %s "$rc_st_files" | sed 's/,/ -f /g') up --no-start --no-build --pull never 2>&1 </dev/null) &&
     rc_answer "$1" compared
@@ -15,6 +15,8 @@ RC_ALL
 
 rc_st_program='docker compose'
 docker compose version >/dev/null 2>&1 || rc_st_program=docker-compose
+# Even a dry run would write to ~/.docker/buildx.
+rc_st_scratch=$(mktemp -d) || return
 # Compose mostly waits here, and four at a time fit into a small server's memory.
 (
   for rc_st_asked; do
@@ -23,3 +25,4 @@ docker compose version >/dev/null 2>&1 || rc_st_program=docker-compose
     [ $(($# % 4)) != 0 ] || wait
   done
 )
+rm -rf -- "$rc_st_scratch"
