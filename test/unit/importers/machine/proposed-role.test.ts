@@ -135,3 +135,16 @@ it("a role proposed from a machine includes the files that a service's scripts r
   const own = ["/opt/shop/run.sh", "/opt/shop/common.sh", "/etc/x.conf", "/etc/limits.d/shop"];
   expect(restartOn).toEqual(own.map((file) => `file:${file}`));
 });
+
+it("the machine's role leaves out the files of Compose projects, and files that repeat their secrets", () => {
+  const texts = {
+    "/opt/shop/start.sh": "true",
+    "/opt/compose.yaml": "",
+    "/opt/tool": "",
+    "/etc/shop.conf": "opensesame",
+  };
+  const projects = { paths: ["/opt/shop", "/opt", "/opt/compose.yaml"], secrets: ["opensesame"] };
+  const { resources, missed } = proposedRole(parseSurvey(""), facts(texts), projects);
+  expect(resources.map(({ id }) => id)).toEqual(["file:/opt/tool"]);
+  expect(missed).toEqual([{ what: "/etc/shop.conf", reason: "secret", detail: "of a Compose project" }]);
+});

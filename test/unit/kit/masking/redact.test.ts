@@ -189,3 +189,7 @@ describe("secret redaction", () => {
     });
   });
 });
+
+it("a secret that is written for a Compose file is also masked as its container gets it", () => {
+  expect(redactor(["open$$sesame"])("login with open$sesame failed")).not.toContain("sesame");
+});
