@@ -1,32 +1,19 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { EngineObject } from "../../model/node/stack-change.ts";
-import { withoutRevisions } from "../../model/secret/managed-secret.ts";
-import { secretReferences } from "../../templates/jinja/secret-marks.ts";
 import type { ResourceProblem } from "../contract.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import type { ComposeSpec } from "./compose-spec.ts";
 import { asText, type ComposeMap, composeList, composeMap, isTrue, REFUSED_IF_NEW } from "./compose-value.ts";
-import { grantsOf, privilegesOf, publishedPorts } from "./container-privileges.ts";
-import { isDatabase, unlistedDatabaseProblems } from "./data-services.ts";
+import { unlistedDatabaseProblems } from "./data-services.ts";
 import { firstReading } from "./first-reading.ts";
 import type { VariableLookup } from "./interpolate.ts";
 import { ProjectLoader } from "./load-project.ts";
-import { isStorage } from "./mounted-files.ts";
-import {
-  engineName,
-  firstInputsOf,
-  inputsOf,
-  mountsOf,
-  type Project,
-  type ServiceInputs,
-  usedObjects,
-  variableFilesOf,
-  variablesNamedBy,
-} from "./service-inputs.ts";
+import { engineName, type Project, usedObjects, variableFilesOf, variablesNamedBy } from "./service-inputs.ts";
+import { isAwaitedAsJob, modelOfService, replicasOf } from "./service-model.ts";
 import { serviceProblems } from "./service-problems.ts";
 import type { StackFiles } from "./stack-files.ts";
-import { EMPTY_STACK, type ServiceDigest, type ServiceModel, type StackModel } from "./stack-model.ts";
+import { EMPTY_STACK, type ServiceModel, type StackModel } from "./stack-model.ts";
 import { startFirstProblems } from "./start-first-problems.ts";
 import { plainSecretProblems, variableFileProblems } from "./text-problems.ts";
 
@@ -195,103 +182,6 @@ function activeServices(project: ComposeMap, profiles: readonly string[]): Servi
     const own = composeList(service.profiles).map(asText);
     return replicasOf(service) > 0 && (own.length === 0 || own.some((one) => profiles.includes(one)));
   });
-}
-
-function replicasOf({ scale, deploy }: ComposeMap): number {
-  const count = Number(scale ?? composeMap(deploy).replicas ?? 1);
-  return Number.isInteger(count) ? Math.min(count, 1000) : 1;
-}
-
-/**
- * Returns the definition without its scale, and with each way of writing this one. Compose's hash leaves the scale out,
- * but not whether there is a `deploy`.
- */
-function withScale({ scale: _scale, ...service }: ComposeMap, count: number | null): readonly ComposeMap[] {
-  const { replicas: _replicas, ...deploy } = composeMap(service.deploy);
-  const bare = service.deploy === undefined ? service : { ...service, deploy };
-  if (count === null) return [bare];
-  const replicated =
-    service.deploy === undefined ? [] : [{ ...service, deploy: { ...deploy, replicas: String(count) } }];
-  return [...(count === 1 ? [bare] : []), { ...bare, scale: String(count) }, ...replicated];
-}
-
-/** Returns the digest of a service's inputs, and the secrets in them and in the templates that it reads. */
-function digestOf({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): ServiceDigest {
-  const inputs = stableJson(settings);
-  const templates = paths.filter((path) => spec.templates?.includes(path.slice(spec.directory.length + 1)));
-  const texts = templates.map((path) => new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array()));
-  return {
-    digest: sha256Hex(inputs).slice(0, 16),
-    secrets: secretReferences([inputs, ...texts].join()).map((reference) => ({ secret_ref: reference })),
-  };
-}
-
-function digestWithoutRevisions({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): string {
-  const rendered = [".env", ...(spec.templates ?? [])].map((name) => `${spec.directory}/${name}`);
-  const contents = paths.map((path) => {
-    const content = files.get(path)?.content;
-    return [path, content && rendered.includes(path) ? new TextDecoder().decode(content.bytes()) : content?.sha256];
-  });
-  return sha256Hex(withoutRevisions(stableJson({ ...settings, files: Object.fromEntries(contents) }))).slice(0, 16);
-}
-
-function modelOfService(
-  name: string,
-  service: ComposeMap,
-  project: Project,
-  first: Project,
-  spec: ComposeSpec,
-): ServiceModel {
-  const image = asText(service.image);
-  const mounts = mountsOf(service, project);
-  const awaited = Object.entries(composeMap(service.depends_on)).map(
-    ([other, how]) => [other, composeMap(how)] as const,
-  );
-  const joins = ["network_mode", "pid", "ipc"].flatMap((key) => /^service:(.*)/.exec(asText(service[key]))?.[1] ?? []);
-  const sharesWith = [
-    ...joins,
-    ...composeList(service.volumes_from).flatMap((one) => /^(?!container:)[^:]+/.exec(asText(one))?.[0] ?? []),
-  ];
-  const { pull_policy: policy } = service;
-  const inputs = inputsOf(withScale(service, null)[0] ?? service, project);
-  const firstService = composeMap(composeMap(first.value.services)[name]);
-  const firstDigestOf = (definition: ComposeMap): ServiceDigest =>
-    digestOf(firstInputsOf(definition, first), first, spec);
-  return {
-    name,
-    image,
-    containerName: asText(service.container_name) || null,
-    pullPolicy: policy === "always" || policy === "never" ? policy : "missing",
-    platform: asText(service.platform) || null,
-    replicas: replicasOf(service),
-    isJob: spec.jobs?.includes(name) === true || isAwaitedAsJob(name, project.value),
-    holdsData: spec.holds_data?.includes(name) ?? isDatabase(image, mounts),
-    isDatabase: isDatabase(image, mounts),
-    ...digestOf(inputs, project, spec),
-    releaseDigest: digestWithoutRevisions(inputs, project, spec),
-    first: firstDigestOf(firstService),
-    firstDigestsAt: (replicas) => withScale(firstService, replicas).map((one) => firstDigestOf(one).digest),
-    dependsOn: [...awaited.flatMap(([other, { required = "true" }]) => (isTrue(required) ? other : [])), ...sharesWith],
-    sharesWith,
-    joins,
-    restartsWith: awaited.flatMap(([other, { restart }]) => (isTrue(restart) ? other : [])),
-    ports: publishedPorts(service),
-    targets: [
-      ...Object.keys(composeMap(service.volumes)),
-      ...composeList(service.tmpfs).map((one) => asText(one).split(":")[0] ?? ""),
-    ],
-    mounts,
-    storage: mounts.filter((mount) => isStorage(mount, project.files)),
-    privileges: privilegesOf(service, project.value),
-    grants: grantsOf(service, project.value, mounts),
-  };
-}
-
-function isAwaitedAsJob(name: string, project: ComposeMap): boolean {
-  return Object.values(composeMap(project.services)).some(
-    (other) =>
-      composeMap(composeMap(composeMap(other).depends_on)[name]).condition === "service_completed_successfully",
-  );
 }
 
 /** Returns the volumes and networks that Compose creates for these services. Nodes have digests of the first reading. */
