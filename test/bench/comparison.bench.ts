@@ -1,13 +1,13 @@
 // Wall time of the same work with several tools on the same real nodes. docs/benchmarks.md has the method.
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startFleet } from "../fleet/fleet.ts";
 import { serviceResources } from "../fleet/resources/two-services.ts";
 import { withLatency } from "./latency.ts";
-import { median, RUNS } from "./measured-fleet.ts";
+import { LOGIN, median, RUNS } from "./measured-fleet.ts";
 import { ansibleTools } from "./tools/ansible.ts";
 import { pyinfraTools } from "./tools/pyinfra.ts";
 import { rollcallTools } from "./tools/rollcall.ts";
@@ -26,15 +26,34 @@ function workload(ports) {
   return Object.fromEntries(SERVICES.map((name) => [name, resourcesOf(name)]));
 }
 
-async function seconds(work) {
-  const start = performance.now();
-  await work();
-  return (performance.now() - start) / 1000;
+function cpuOfChildren() {
+  // proc(5): the 16th and 17th field are the hundredths that finished children took.
+  const [user, system] = readFileSync("/proc/self/stat", "utf8")
+    .replace(/^.*\) /, "")
+    .split(" ")
+    .slice(13, 15);
+  return (Number(user) + Number(system)) / 100;
 }
+
+async function cpuOfNodes(nodes) {
+  const stats = await Promise.all(nodes.map((node) => node.exec("cat /sys/fs/cgroup/cpu.stat")));
+  return stats.reduce((sum, { stdout }) => sum + Number(/usage_usec (\d+)/.exec(stdout)[1]), 0) / 1e6;
+}
+
+/** Returns the seconds of each of `MEASURES`. */
+async function secondsOn(nodes, work) {
+  const [onNodes, here, start] = [await cpuOfNodes(nodes), cpuOfChildren(), performance.now()];
+  await work();
+  return [(performance.now() - start) / 1000, cpuOfChildren() - here, (await cpuOfNodes(nodes)) - onNodes];
+}
+
+const MEASURES = ["wall", "controller's CPU", "nodes' CPU"];
+const medians = (rows) => rows[0].map((_, column) => median(rows.map((row) => row[column])));
 
 /** Times the three runs, and checks on the nodes after each one that the tool did the work. */
 async function measure(tool, nodes) {
   const everywhere = (command) => Promise.all(nodes.map(async (node) => (await node.exec(command)).stdout));
+  const seconds = (work) => secondsOn(nodes, work);
   const processes = () => everywhere("systemctl show -p MainPID app1");
   const paths = SERVICES.flatMap(serviceResources).flatMap(({ path }) => path ?? []);
   await everywhere(
@@ -53,9 +72,9 @@ async function measure(tool, nodes) {
   expect(restarted.filter((process, index) => process === started[index])).toEqual([]);
 
   const checks = [await seconds(tool.check)];
-  while (checks[0] < 5 && checks.length < 5) checks.push(await seconds(tool.check));
+  while (checks[0][0] < 5 && checks.length < 5) checks.push(await seconds(tool.check));
   expect(await processes()).toEqual(restarted);
-  return [first, change, median(checks)];
+  return [first, change, medians(checks)].flat();
 }
 
 test("time of rollcall, pyinfra, Ansible and a shell script for a first apply, a change and a check", {
@@ -72,14 +91,16 @@ test("time of rollcall, pyinfra, Ansible and a shell script for a first apply, a
   ];
   try {
     console.log(
-      `| ${NODES} nodes, ${SERVICES.length} roles, ${LATENCY_MS} ms | First apply | Change with restart | No change |`,
+      `| ${NODES} nodes, ${SERVICES.length} roles, ${LATENCY_MS} ms, as ${LOGIN} | First apply | Change with restart | No change |`,
     );
-    for (const tool of tools.filter(({ name }) => TOOLS.test(name))) {
-      const runs = [];
-      for (let run = 0; run < RUNS; run++) runs.push(await measure(tool, direct.nodes));
-      const times = runs[0].map((_, column) => median(runs.map((one) => one[column])));
-      console.log(`| ${tool.name} | ${times.map((time) => `${time.toFixed(2)} s`).join(" | ")} |`);
-    }
+    const runs = new Map(tools.filter(({ name }) => TOOLS.test(name)).map((tool) => [tool, []]));
+    // The tools take turns, so that other work on the machine slows them alike.
+    for (let run = 0; run < RUNS; run++) for (const [tool, own] of runs) own.push(await measure(tool, direct.nodes));
+    for (const [index, what] of MEASURES.entries())
+      for (const [{ name }, own] of runs) {
+        const times = medians(own).filter((_, column) => column % MEASURES.length === index);
+        console.log(`| ${name}, ${what} | ${times.map((time) => `${time.toFixed(2)} s`).join(" | ")} |`);
+      }
   } finally {
     for (const tool of tools) tool.remove?.();
     await fleet.stop();

@@ -10,6 +10,9 @@ export const BENCH_TIMEOUT_MS = 7_200_000;
 /** How often each command is measured. */
 export const RUNS = Number(process.env.BENCH_RUNS ?? 3);
 
+/** The account with which the compared tools log in. Any other than root uses sudo. */
+export const LOGIN = process.env.BENCH_LOGIN ?? "ops";
+
 /**
  * A hook with which the process reports its own resource usage on exit. It reads the path early, because rollcall
  * clears its environment.

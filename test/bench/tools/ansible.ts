@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { runProcess } from "../../fleet/run-process.ts";
+import { LOGIN } from "../measured-fleet.ts";
 import { contentOf, sshOptions } from "./script.ts";
 
 function taskOf(resource, service) {
@@ -25,7 +26,7 @@ function playbookOf(services, serial) {
     serial === undefined ? [] : [{ command: "sleep 10" }, { command: `systemctl is-active ${names.join(" ")}` }];
   const tasks = names.flatMap((name) => services[name].map((resource) => taskOf(resource, name)));
   const handlers = [...restarts, ...gate].map((handler) => ({ ...handler, listen: "changed" }));
-  return [{ hosts: "all", become: true, gather_facts: false, serial, tasks, handlers }];
+  return [{ hosts: "all", become: LOGIN !== "root", gather_facts: false, serial, tasks, handlers }];
 }
 
 function ansibleTool(name, directory, env, hasCanary) {
@@ -59,7 +60,7 @@ export function ansibleTools(fleet, directory) {
     ANSIBLE_FORKS: "50",
     ANSIBLE_PIPELINING: "1",
     ANSIBLE_PYTHON_INTERPRETER: "/usr/bin/python3",
-    ANSIBLE_REMOTE_USER: "ops",
+    ANSIBLE_REMOTE_USER: LOGIN,
     ANSIBLE_PRIVATE_KEY_FILE: fleet.keyFile,
     ANSIBLE_SSH_ARGS: `${sshOptions(fleet).join(" ")} -o ControlMaster=auto -o ControlPersist=60s`,
   };

@@ -1,5 +1,6 @@
 import { expect } from "vitest";
 import { FleetRepository, MAIN } from "../../fleet/command-line.ts";
+import { LOGIN } from "../measured-fleet.ts";
 
 /** Returns rollcall with its default settings, and without the canary and waits that the other tools lack. */
 export function rollcallTools(fleet) {
@@ -38,7 +39,9 @@ function rollcallTool(fleet, name: string, roleKeys: object, main: string) {
       ]);
       generation += 1;
       repository.writeFleet(Object.fromEntries(roles));
-      repository.write({ "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\ndefaults: { user: ops }\n` });
+      repository.write({
+        "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\ndefaults: { user: ${LOGIN} }\n`,
+      });
       repository.commit();
       return () => run("reconcile");
     },

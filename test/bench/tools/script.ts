@@ -1,5 +1,6 @@
 import { expect } from "vitest";
 import { runProcess } from "../../fleet/run-process.ts";
+import { LOGIN } from "../measured-fleet.ts";
 
 /** OpenSSH's default key exchange costs several times the CPU of the one that rollcall uses. */
 export function sshOptions({ keyFile, knownHostsFile }) {
@@ -28,10 +29,14 @@ function install(resource) {
 export function scriptTool(fleet) {
   const everywhere = async (lines) => {
     const runs = fleet.nodes.map(({ address, port }) =>
-      runProcess("ssh", [...sshOptions(fleet), "-p", String(port), `ops@${address}`, "sudo sh -es"], {
-        stdin: lines.join("\n"),
-        timeoutMs: 120_000,
-      }),
+      runProcess(
+        "ssh",
+        [...sshOptions(fleet), "-p", String(port), `${LOGIN}@${address}`, LOGIN === "root" ? "sh -es" : "sudo sh -es"],
+        {
+          stdin: lines.join("\n"),
+          timeoutMs: 120_000,
+        },
+      ),
     );
     for (const { code, stderr } of await Promise.all(runs)) expect(code, stderr).toBe(0);
   };
