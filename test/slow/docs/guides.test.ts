@@ -62,13 +62,14 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     page: "guides/shared-roles",
+    // The firewall would refuse to close the port that an earlier example has left open.
+    before: `for node in "$WEB1" "$WEB2"; do on "$node" 'sudo rm -f /etc/nginx/conf.d/shop.conf; sudo systemctl restart nginx'; done`,
     after: `on "$WEB1" sudo nft list ruleset`,
     prints: /tcp dport 8080 accept.*192\.0\.2\.7 tcp dport 5432.*udp dport 514/s,
   },
   { page: "guides/restarts", after: "rollcall history reboot:nodes", prints: /new kernel/ },
   { page: "guides/ssh", prints: /1 as declared/ },
   { page: "guides/rollouts", prints: /paused → completed/ },
-  { page: "guides/incidents", prints: /site is down/ },
   { page: "guides/history", prints: /"rollcall\.rollout\.completed"/ },
   { page: "guides/freeze", after: "rollcall history", prints: /database incident/ },
   {
@@ -77,6 +78,8 @@ const EXAMPLES: readonly Example[] = [
       "export FLEET_URL=~/remote.git BRANCH=change; git clone -q --bare . $FLEET_URL; git push -q $FLEET_URL HEAD:change",
     prints: /2 as declared/,
   },
+  // This comes last, because its rollback holds the tutorial's role.
+  { page: "guides/incidents", prints: /site is down/ },
 ];
 
 const END_OF_EXAMPLE = "--- end of example ---";
