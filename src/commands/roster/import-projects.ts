@@ -201,6 +201,10 @@ function isSameDiagnostic(one: Diagnostic, other: Diagnostic): boolean {
 /** Points at the file on the node, since the one in the repository is not written. */
 function invalidStackObstacle({ role, name, directory }: ProposedStack, error?: Diagnostic): ProjectObstacle {
   if (error === undefined) throw new Error(`the role ${role} is invalid without an error`);
+  if (error.code === "conflicting-resources") {
+    const next = `Move this one to a directory of its own, with its data, and start it there with -p ${name}. Then import again.`;
+    return { reason: "invalid", detail: `another project or role uses ${directory} too: ${error.message}`, next };
+  }
   const source = `${roleFilesDirectory(role)}${name}`;
   const place = error.file.startsWith(`${source}/`) ? `${directory}${error.file.slice(source.length)}: ` : "";
   const key = place !== "" && error.key !== "" ? `${error.key}: ` : "";

@@ -64,6 +64,11 @@ export function refuseTakeover(spec: ComposeSpec, stack: StackOnNode, facts: Nod
       `the project runs ${abbreviateList(undeclared)}, and the stack does not; add the service or its profile, or stop it on the node`,
     );
   const path = `${spec.directory}/.env`;
+  if (/^export /m.test(new TextDecoder().decode(facts.texts.get(path) ?? new Uint8Array())))
+    return unsatisfiableFinding(
+      "variables-differ",
+      `${path} has export, which rollcall does not write; remove that word on the node, and let scripts that source the file run set -a first`,
+    );
   const isPassedOn = variableFiles.includes(path);
   const onNode = assignedNames(path, facts);
   const lost = onNode.filter((name) => !variables.includes(name) && (isPassedOn || readVariables.includes(name)));

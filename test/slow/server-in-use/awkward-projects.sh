@@ -13,7 +13,7 @@ enter() { mkdir "/srv/$1"; cd "/srv/$1"; }
 echo A=outsidesesame >/etc/outside
 
 enter awkward
-printf '%s\n' 'A=open$sesame' "export B='two\$sesame # words'" 'C="line\nsesame \"\$x"' 'D=${A}sesame # note' >.env
+printf '%s\n' 'A=open$sesame' "B='two\$sesame # words'" 'C="line\nsesame \"\$x"' 'D=${A}sesame # note' >.env
 printf '%s\r\n' 'E=file$sesame' 'F="${A}{{ sesame }}"' '# OLD_PASSWORD=oldsesame' >app.env
 mkdir conf data; echo setting >conf/a.conf; echo privatesesame >key; chmod 600 key
 file=prod.yaml start 'profiles: [web], env_file: [.env, app.env], environment: { G: "in$$sesame", H: "${UNSET}" },

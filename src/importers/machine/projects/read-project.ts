@@ -74,6 +74,8 @@ export function ambientVariable(name: string, directory: string): string | undef
   return name === "PWD" ? directory : name === "HOME" ? "/root" : undefined;
 }
 
+const USES_HOME = /(?<![$\\])\$\{?HOME\b/;
+
 function readVariables(directory: string, node: NodeFiles): ReadonlyMap<string, string> | ProjectObstacle {
   const path = `${directory}/.env`;
   const read = node.read(path, directory);
@@ -82,7 +84,15 @@ function readVariables(directory: string, node: NodeFiles): ReadonlyMap<string, 
   const text = withoutByteOrderMark(read.text);
   const parsed = parseDotenv(text);
   if (typeof parsed === "number") return syntaxObstacle(path, parsed);
-  return evaluateDotenv(text, parsed, (name) => ambientVariable(name, directory));
+  const personal = parsed.entries.find(
+    ({ quote, start, end }) => quote !== "'" && USES_HOME.test(text.slice(start, end)),
+  );
+  if (personal === undefined) return evaluateDotenv(text, parsed, (name) => ambientVariable(name, directory));
+  return {
+    reason: "invalid",
+    detail: `${personal.name} in ${path} uses HOME, which depends on who reads that file`,
+    next: "Write the directory out. Then import again.",
+  };
 }
 
 function withoutByteOrderMark(text: string): string {

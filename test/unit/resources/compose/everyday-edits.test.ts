@@ -136,6 +136,12 @@ describe("a takeover", () => {
     expect(shop.world.node("n1").files.get("/srv/shop/.env")).toBe(before);
   });
 
+  it("is refused if a script may depend on export in .env", async () => {
+    const shop = await startedByHand();
+    putFile(shop.world.node("n1"), "/srv/shop/.env", "export KEY=a-long-password\n");
+    expect(await shop.change()).toMatchObject({ touched: [], message: expect.stringContaining("run set -a first") });
+  });
+
   it("puts no new secret into a .env that everyone can read, unless its mode is stated", async () => {
     const shop = await startedByHand();
     setAttributes(shop, ".env", { mode: "0644" });

@@ -29,6 +29,7 @@ describe("a project that cannot be imported", () => {
     ["broken YAML", withService("a: [}"), "line 5 of /opt/shop/compose.yaml"],
     ["a broken .env", withService("", { files: { ".env": "A=1\nB='\n" } }), "line 2 of /opt/shop/.env"],
     ["--env-file", withService("", { containers: [{ service: "app", variableFile: "/etc/outside" }] }), "Copy that"],
+    ["a home in .env", withService("", { files: { ".env": "TO=$HOME/b\n" } }), "TO in /opt/shop/.env uses HOME"],
     ["the home of whoever started it", withService("volumes: ['${HOME}/a:/a']"), "HOME depends on who runs Compose"],
   ];
 
@@ -44,6 +45,19 @@ describe("a project that cannot be imported", () => {
     expect(Object.entries(after).join()).not.toContain("shop");
     expect(read.filter((path) => path.includes("outside"))).toEqual([]);
   });
+});
+
+it("the second project in one directory is told to get its own", async () => {
+  const containers = ["alpha", "beta"].map((project) => ({
+    service: "app",
+    project,
+    directory: "/opt/shop",
+    files: [`${project}.yaml`],
+  }));
+  const files = { "alpha.yaml": composeFile(), "beta.yaml": composeFile(), ".env": "KEY=a-long-shared-value\n" };
+  const { projects } = await importMachine({ files, containers });
+  expect(projects.map(({ status }) => status)).toEqual(["imported", "left"]);
+  expect(projects[1].next).toContain("Move this one to a directory of its own");
 });
 
 describe("a mount", () => {
