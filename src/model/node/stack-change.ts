@@ -37,7 +37,7 @@ export type SwitchedPort = Pick<PublishedPort, "published" | "target">;
 
 /** The input of the operation that tests whether a node can start these services first. */
 export interface SwitchCheck {
-  readonly stack: StackPlace;
+  readonly stack: string;
   readonly services: readonly {
     readonly name: string;
     readonly image: string;

@@ -118,10 +118,10 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "a service would start without its data, so nothing of the role is changed",
     },
     {
-      codes: ["undeclared-service", "variables-differ"],
+      codes: ["undeclared-service", "undeclared-file", "variables-differ"],
       severity: "error",
       means:
-        "a takeover would remove a running service, or change the variables of one, so nothing of the role is changed",
+        "a takeover would remove a running service, drop one of the project's Compose files, or change its variables, so nothing of the role is changed",
     },
     {
       codes: ["data-missing"],

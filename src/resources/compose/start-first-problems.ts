@@ -29,7 +29,7 @@ export function startFirstProblems(
       ? [{ key: null, why: "it is a job", wayOut: null }]
       : [
           ...dataObstacles(service, spec, services),
-          ...healthObstacles(definition),
+          ...healthObstacles(service, definition),
           ...networkObstacles(service, definition, services),
         ];
     return obstacles.map(({ key, why, wayOut }) => {
@@ -72,20 +72,28 @@ function dataObstacles(
   return [{ key: null, why: `it may hold data in ${writable[0].target}`, wayOut }];
 }
 
-function healthObstacles({ healthcheck }: ComposeMap): readonly Obstacle[] {
+function healthObstacles(
+  { name, containerName }: ServiceModel,
+  { healthcheck, hostname }: ComposeMap,
+): readonly Obstacle[] {
   const { test, disable } = composeMap(healthcheck);
-  const isOff =
-    healthcheck === undefined || healthcheck === null || isTrue(disable) || asText(composeList(test)[0]) === "NONE";
-  return isOff
-    ? [
-        {
-          key: "healthcheck",
-          why: "it has no health check",
-          wayOut: "Give it a healthcheck that passes once it can answer",
-        },
-      ]
-    : [];
+  const words = composeList(test).map(asText);
+  if (healthcheck === undefined || healthcheck === null || isTrue(disable) || words[0] === "NONE")
+    return [
+      {
+        key: "healthcheck",
+        why: "it has no health check",
+        wayOut: "Give it a healthcheck that passes once it can answer",
+      },
+    ];
+  const hosts = Array.from(words.join(" ").matchAll(HOST), ([, ...found]) => found.find(Boolean));
+  const own = [name, containerName].find((one) => one !== hostname && hosts.some((host) => host === one));
+  const why = `its health check calls ${own}, which is the name of the old container`;
+  return own === undefined ? [] : [{ key: "healthcheck", why, wayOut: "Call 127.0.0.1 there" }];
 }
+
+/** A host in a command: in a URL, before a port, or after an option. */
+const HOST = /\/\/([\w.-]+)|(?<![\w./-])([\w.-]+):\d|(?:-h|-z|--host)[ =]([\w.-]+)/g;
 
 function networkObstacles(
   service: ServiceModel,

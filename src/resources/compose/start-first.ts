@@ -1,7 +1,7 @@
 import type { PlannedContainer } from "../../model/node/planned-container.ts";
 import type { SwitchCheck } from "../../model/node/stack-change.ts";
 import type { PublishedPort } from "../../model/node/stack-facts.ts";
-import { type ComposeSpec, modelOf, placeOf } from "./compose-spec.ts";
+import { type ComposeSpec, modelOf } from "./compose-spec.ts";
 import type { ServiceModel } from "./stack-model.ts";
 import type { StackOnNode } from "./stack-state.ts";
 
@@ -18,10 +18,7 @@ export function withStartFirst(
   const { services } = modelOf(spec);
   const isStopping = ({ action }: PlannedContainer): boolean => action === "recreate" || action === "restart";
   const stopping = services.filter(
-    (one) =>
-      !one.isJob &&
-      !startsFirst(spec, one) &&
-      planned.some((change) => change.service === one.name && isStopping(change)),
+    (one) => !one.isJob && planned.some((change) => change.service === one.name && isStopping(change)),
   );
   return planned.map((change) => {
     const service = services.find(({ name }) => name === change.service);
@@ -32,7 +29,7 @@ export function withStartFirst(
     if (own.some(({ ports }) => portsOnNode(ports) !== portsOnNode(service.ports)))
       return { ...change, interruption: "its published ports change" };
     const needed = dependenciesOf([service.name], services);
-    const cause = stopping.find(({ name, holdsData }) => holdsData || needed.has(name));
+    const cause = stopping.find(({ name, holdsData }) => name !== service.name && (holdsData || needed.has(name)));
     return { ...change, start_first: true, ...(cause && { interruption: `${cause.name} stops too` }) };
   });
 }
@@ -85,7 +82,7 @@ export function switchCheck(
   switched: readonly ServiceModel[],
 ): SwitchCheck {
   return {
-    stack: placeOf(spec),
+    stack: spec.name,
     services: services.map((one) => ({
       name: one.name,
       image: one.image,

@@ -55,13 +55,19 @@ export function foundPlace(name: string, { origin, containers }: StackOnNode): S
 /** Refuses a takeover that would take something away from the running project without the plan having said so. */
 export function refuseTakeover(spec: ComposeSpec, stack: StackOnNode, facts: NodeFacts): ResourceFinding | null {
   if (!isTakeover(stack)) return null;
-  const { services, variables, readVariables, variableFiles } = modelOf(spec);
+  const { files, services, variables, readVariables, variableFiles } = modelOf(spec);
   const running = new Set(stack.containers.flatMap((one) => (isStopped(one) ? [] : one.service)));
   const undeclared = [...running].filter((name) => !services.some((one) => one.name === name));
   if (undeclared.length > 0)
     return unsatisfiableFinding(
       "undeclared-service",
       `the project runs ${abbreviateList(undeclared)}, and the stack does not; add the service or its profile, or stop it on the node`,
+    );
+  const unused = findUnusedFiles(stack, files);
+  if (unused.length > 0)
+    return unsatisfiableFinding(
+      "undeclared-file",
+      `the project was started with ${abbreviateList(unused)}, and the stack does not use that; add it to source, or delete it on the node if source has its content`,
     );
   const path = `${spec.directory}/.env`;
   if (/^export /m.test(new TextDecoder().decode(facts.texts.get(path) ?? new Uint8Array())))
@@ -86,4 +92,12 @@ export function refuseTakeover(spec: ComposeSpec, stack: StackOnNode, facts: Nod
         "variables-differ",
         `rollcall would add ${added.join(", ")} to ${path}, which containers read; give the stack project_vars: false`,
       );
+}
+
+/** A stack may give a Compose file another name, but one file fewer usually is a forgotten override. */
+function findUnusedFiles({ origin }: StackOnNode, declared: readonly string[]): readonly string[] {
+  const found = origin?.files ?? [];
+  return found.length > declared.length
+    ? found.filter((path) => !declared.some((name) => path.endsWith(`/${name}`)))
+    : [];
 }

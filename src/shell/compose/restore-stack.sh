@@ -23,7 +23,13 @@ rc_st_review() {
   [ "$3" = no ] || return 0
   # A container that has lost its name gets it back by being created again.
   [ -z "$2" ] || ! rc_st_is_aside "${2%@*}" || rc_st_invocations=''
-  case $rc_st_invocations in *" $2 running "*) return 0 ;; esac
+  # A recreation that was cut off has left the replacement unstarted, and the engine may still be stopping the old container.
+  rc_st_unstarted=$(printf '%s\n' "$rc_st_own" | rc_st_containers_awk 'status == "created" && id != old { print id }' old="${2%@*}")
+  case $rc_st_invocations in *" $2 running "*)
+    [ -n "$rc_st_unstarted" ] || return 0
+    rc_st_remove_containers $rc_st_unstarted || return 1
+    ;;
+  esac
   # Even a container that is only created would get a new volume. The other services are still restored.
   if [ "$5" = yes ] && ! rc_st_need_recorded_storage "$1"; then
     [ "$4" = no ] || rc_st_defer_failure

@@ -31,7 +31,9 @@ rc_st_await_engine() {
 rc_st_compose() {
   cd -- "$rc_st_directory" || return 1
   rc_st_run_compose rc_timed "$@" >"$rc_st_record.log" 2>&1
-  set -- $?
+  set -- $? "$1"
+  [ "$1 $rc_code" != '124 step-timeout' ] ||
+    rc_detail="docker compose $2 is still running after $rc_timeout seconds; give the stack a timeout that is longer than its services need to stop and to start"
   rc_st_said=$(grep -v '^$' "$rc_st_record.log" | tail -n 1)
   rm -f -- "$rc_st_record.log"
   cd / && return "$1"
@@ -125,7 +127,7 @@ RC_ALL
     [ -n "$rc_st_waiting" ] || { [ "$rc_st_lenient" != 0 ] && [ "$rc_st_calm" -lt 2 ]; } || return 0
     [ "$rc_st_age" -lt "$rc_timeout" ] || [ -z "$rc_st_waiting" ] || { rc_st_late $rc_st_waiting; return 1; }
     rc_st_seen=$rc_st_counts
-    sleep 1
+    if [ "$rc_st_lenient" = 0 ] && [ "$rc_st_age" -lt "$rc_st_grace" ]; then sleep 0.3; else sleep 1; fi
   done
 }
 

@@ -65,7 +65,7 @@ export const pullImages = defineOperation<ImagePull>("pull-images", {
 export const checkSwitches = defineOperation<SwitchCheck>("check-start-first", {
   shell: ({ stack, services }) =>
     inTurn([
-      open(stack),
+      `rc_st_name=${quote(stack)}`,
       "rc_sw_check_node",
       ...services.flatMap(({ name, image, targets, switched = [] }) => [
         `rc_sw_check_volumes ${quoteWords(name, image, ...targets)}`,

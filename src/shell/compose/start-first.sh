@@ -20,7 +20,7 @@ rc_sw_cover() {
   rc_sw_end_switch || return 1
   case $rc_sw_state in missing | stopped) return 0 ;; esac
   rc_sw_arm || rc_fail write-failed "the guard of $rc_sw_service could not be started" || return 1
-  rc_sw_start_temporary "$@" && rc_sw_await_temporary && rc_sw_redirect "$@" && rc_sw_drain_own "$@" &&
+  rc_sw_start_temporary "$@" && rc_sw_await_temporary && rc_sw_await_listener "$@" && rc_sw_redirect "$@" && rc_sw_drain_own "$@" &&
     rc_sw_await_temporary && return 0
   rc_sw_finish
   return 1
@@ -60,6 +60,21 @@ rc_sw_await_temporary() {
     sleep 0.2
   done
   rc_st_explain "$rc_sw_name" "$rc_sw_service" "$@"
+}
+
+# PUBLISHED:TARGET...: a health check runs inside the container, and passes for a program that nothing outside can reach.
+# One open port is enough, because others may be for debugging. A sandboxed runtime does not show its sockets.
+rc_sw_await_listener() {
+  rc_sw_listed=$(for rc_sw_pair; do printf '%04X\n' "${rc_sw_pair#*:}"; done | paste -sd '|' -)
+  set -- "${1#*:}" $(rc_ct_ask "$rc_sw_name" '{{.State.Pid}} {{.HostConfig.Runtime}}' 2>/dev/null)
+  case ${3-} in runc | crun) ;; *) return 0 ;; esac
+  rc_sw_end=$(($(date +%s) + rc_st_grace))
+  until grep -hsE "^ *[0-9]+: [0-9A-F]+:($rc_sw_listed) [^ ]+ 0A " "/proc/$2/net/tcp" "/proc/$2/net/tcp6" |
+    grep -qvE '^ *[0-9]+: ([0-9A-F]*(0100007F|7F000001)|0{24}01000000|0{31}1):'; do
+    [ "$(date +%s)" -lt "$rc_sw_end" ] ||
+      rc_fail container-failed "$rc_sw_service is healthy, but its port $1 cannot be reached from outside its container; let it listen there on 0.0.0.0" || return 1
+    sleep 0.2
+  done
 }
 
 # PUBLISHED:TARGET...: only the first packet of a connection is redirected, so that open ones stay where they are.

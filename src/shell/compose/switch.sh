@@ -38,9 +38,9 @@ rc_sw_clear_dead_rules() {
 }
 
 # CONTAINER PORT...: waits until these ports have no connection that is being opened, used or answered, but no longer
-# than the container's stop_grace_period.
+# than the stop_grace_period of that container or of the temporary one, whichever is longer.
 rc_sw_drain() {
-  rc_sw_grace=$(rc_ct_ask "$1" '{{json .Config.StopTimeout}}' 2>/dev/null)
+  rc_sw_grace=$(rc_ct container inspect -f '{{json .Config.StopTimeout}}' "$1" "$rc_sw_name" 2>/dev/null | sed 's/null/10/' | sort -n | tail -n 1)
   shift
   case $rc_sw_grace in '' | *[!0-9]*) rc_sw_grace=10 ;; esac
   rc_sw_end=$(($(date +%s) + rc_sw_grace))

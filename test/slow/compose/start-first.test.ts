@@ -67,6 +67,32 @@ if (isDeep) {
     expect(await ask(site.node.address)).toContain("greeting=second-greeting");
   });
 
+  it("a release that listens only on its container's loopback address gets no request", async () => {
+    await site.commitRelease({ app: { command: "httpd -f -p 127.0.0.1:8000 -h /www", init: true } });
+    const failed = async () => expect(await site.run(1, "reconcile")).toContain("let it listen there on 0.0.0.0");
+    expect(await touchedBy(site.node, () => losingNothing(failed))).toEqual([]);
+  });
+
+  it("a longer stop_grace_period protects the requests of the release that brings it", async () => {
+    await site.commitRelease({ app: { stop_grace_period: "30s" } });
+    const release = site.run(0, "reconcile");
+    await sh(site.node, "until docker ps | grep -q temporary; do sleep 0.2; done");
+    expect(await ask(site.node.address, "", { method: "GET", query: "?slower" })).toContain("version=");
+    await release;
+  });
+
+  it("a release that times out while the old container ignores SIGTERM returns to the old version", async () => {
+    const app = { command: "httpd -f -p 8000 -h /www", stop_grace_period: "25s" };
+    const before = await site.commitRelease({ app });
+    await site.run(0, "reconcile");
+    await site.commitRelease({ stack: { timeout: "15s" } });
+    const failed = async () => expect(await site.run(1, "reconcile")).toMatch(/rolled back.*give the stack a timeout/);
+    await losingNothing(failed);
+    expect(await version()).toBe(before);
+    await site.commitRelease({ app: {}, stack: {} });
+    await site.run(0, "reconcile");
+  });
+
   it("a tag that is always pulled is released after the job, with the stack's own login", async () => {
     await site.fleet.registry.pushApp("latest", { version: "newest" });
     await sh(site.node, "mv /root/.docker /root/.docker.off");

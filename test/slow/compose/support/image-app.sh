@@ -1,6 +1,6 @@
 #!/bin/sh
 # The application of the test images. VERSION and MODE come from the image.
-#   app [serve]   serves HTTP on port 8000 after START_SECONDS, and takes three seconds to answer ?slow
+#   app [serve]   serves HTTP on port 8000 after START_SECONDS, and answers ?slow after 3 seconds and ?slower after 25
 #   app worker    runs without a port
 #   app job       adds a row to the table `orders` if DB_HOST is set, and exits
 
@@ -8,7 +8,7 @@ sql() { PGPASSWORD=$DB_PASSWORD PGCONNECT_TIMEOUT=2 psql -h "$DB_HOST" -U "${DB_
 
 if [ -n "$GATEWAY_INTERFACE" ]; then
   [ -z "$CONTENT_LENGTH" ] || head -c "$CONTENT_LENGTH" >/dev/null
-  [ "$QUERY_STRING" != slow ] || sleep 3
+  case $QUERY_STRING in slow) sleep 3 ;; slower) sleep 25 ;; esac
   if [ "$MODE" = sick ] || { [ -n "$DB_HOST" ] && ! rows=$(sql 'select count(*) from orders'); }; then
     printf 'HTTP/1.0 500 Failed\r\n\r\nunhealthy\n'
   else

@@ -17,7 +17,7 @@ const KINDS = [
 /** Sends one request to a node's nginx, whose certificate is self-signed. Throws unless it gets a whole answer with status 200. */
 export function ask(address: string, path = "", { method, query } = KINDS[0]): Promise<string> {
   return new Promise((resolve, reject) => {
-    const options = { method, agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(20_000) };
+    const options = { method, agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(40_000) };
     const sent = request(`https://${address}${path}/cgi-bin/index.cgi${query}`, options, async (answer) => {
       const body = await answer.toArray().then((chunks) => chunks.join("").trim(), String);
       if (answer.statusCode === 200 && body.startsWith("version=")) resolve(body);

@@ -136,6 +136,13 @@ describe("a takeover", () => {
     expect(shop.world.node("n1").files.get("/srv/shop/.env")).toBe(before);
   });
 
+  it("is refused if the project has an override file that the stack lacks", async () => {
+    const shop = await startedByHand();
+    const files = ["compose.yaml", "compose.override.yaml"].map((name) => `/srv/shop/${name}`);
+    shop.engine.origins.set("shop", { ...shop.engine.origins.get("shop"), files });
+    expect((await shop.change()).message).toContain("started with /srv/shop/compose.override.yaml, and");
+  });
+
   it("is refused if a script may depend on export in .env", async () => {
     const shop = await startedByHand();
     putFile(shop.world.node("n1"), "/srv/shop/.env", "export KEY=a-long-password\n");

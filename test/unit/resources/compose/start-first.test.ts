@@ -21,6 +21,13 @@ it.each<[object, object, object, string]>([
   [{ healthcheck: undefined }, {}, {}, "compose.yaml: app cannot start first, because it has no health check. Give it"],
   [{ healthcheck: { disable: true } }, {}, {}, "it has no health check"],
   [{ healthcheck: { test: ["NONE"] } }, {}, {}, "it has no health check"],
+  [
+    { healthcheck: { test: "wget -qO- http://app:8000/" } },
+    {},
+    {},
+    "calls app, which is the name of the old container",
+  ],
+  [{ container_name: "shop", healthcheck: { test: ["CMD", "nc", "-z", "shop", "80"] } }, {}, {}, "calls shop"],
   [{ ports: undefined }, {}, {}, "it publishes no port"],
   ...[
     "3001:8000",
@@ -58,6 +65,8 @@ it.each<[object, object, object, string]>([
 
 it.each<[object, object]>([
   [{ ports: [{ host_ip: "127.0.0.1", published: 3001, target: 8000 }, "127.0.0.1:3002:9000/tcp"] }, {}],
+  [{ healthcheck: { test: ["CMD", "/bin/app", "health", "http://localhost:8000/app"] } }, {}],
+  [{ hostname: "app", healthcheck: { test: "curl app:8000" } }, {}],
   [{ volumes: ["data:/up"], container_name: "shop" }, { holds_data: [] }],
   [{ healthcheck: { interval: "2s" }, deploy: { update_config: { order: "start-first" } } }, {}],
 ])("start_first is accepted with %j and %j", (app, stack) => expect(problemsOf(app, stack)).toEqual([]));
@@ -86,6 +95,14 @@ it.each<[Settings, string]>([
 ])("the plan of %j says: %s", async (settings, expected) => {
   const { plan, outcome } = await (await installed(STARTS_FIRST)).planned(settings);
   expect([outcome, plan.at(-1)]).toEqual(["converged", `start compose:shop ${expected}`]);
+});
+
+it("the plan names a dependency that is replaced too, even if that starts first", async () => {
+  const services = { app: web({ depends_on: ["api"] }), api: web({ ports: ["127.0.0.1:3002:8000"] }) };
+  const shop = await installed({ services, stack: { start_first: ["app", "api"] } });
+  expect((await shop.planned({ env: { TAG: "2" } })).plan.at(-1)).toContain(
+    "app 1 → 2 with an interruption, because api stops too; api 1 → 2 without interruption",
+  );
 });
 
 it("adding the key touches no container", async () => {
