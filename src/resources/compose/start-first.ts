@@ -25,6 +25,15 @@ export function withStartFirst(
     if (service === undefined || !startsFirst(spec, service) || !(isStopping(change) || change.action === "create"))
       return change;
     const own = containers.filter((one) => one.service === service.name);
+    const holder = containers.find(
+      (one) =>
+        !own.includes(one) &&
+        one.status === "running" &&
+        one.ports.some((port) =>
+          service.ports.some(({ published }) => published === port.published && port.protocol === "tcp"),
+        ),
+    );
+    if (holder !== undefined) return { ...change, interruption: `it takes the port of ${holder.service}` };
     if (!own.some(({ status }) => status === "running") && !leftovers.includes(service.name)) return change;
     if (own.some(({ ports }) => portsOnNode(ports) !== portsOnNode(service.ports)))
       return { ...change, interruption: "its published ports change" };

@@ -39,11 +39,19 @@ rc_st_review() {
   case $rc_st_invocations in
     *" ${2%@*}@"*) rc_st_stops="$rc_st_stops $1" ;;
     *)
+      rc_st_fetch_recorded "$1"
       rc_st_pin_image "$1" || rc_fail backup-missing "the image that $1 ran is no longer on the node" || return 1
       rc_st_creates="$rc_st_creates $1"
       ;;
   esac
   [ "$4" = no ] || rc_st_starts="$rc_st_starts $1"
+}
+
+# SERVICE: a prune may have removed the image since its container went. Only root's own logins are at hand here.
+rc_st_fetch_recorded() {
+  set -- $(awk -v name="$1" "$rc_st_service_fields"' kind == "service" && service == name { sub(/@.*/, "", image); sub(/:[^:\/]*$/, "", image); print image, image_id, served }' "$rc_st_record")
+  [ "${3:--}" != - ] && ! rc_ct image inspect "$2" >/dev/null 2>&1 || return 0
+  rc_timed docker pull -q "$1@${3%%,*}" >/dev/null 2>&1 || rc_code='' rc_detail=''
 }
 
 # MOVES_NAMES: whether the services are healthy again is judged afterwards, together with the role's health checks.

@@ -91,7 +91,7 @@ rc_st_start() {
 rc_st_explain() {
   case "$3 $4 $5" in
     'running unhealthy '*) rc_st_said='is unhealthy' ;;
-    'running starting '*) rc_st_said='did not become healthy in time' ;;
+    'running starting '*) rc_st_said="did not become healthy in time; compare the interval and start_period of its healthcheck with the stack's timeout" ;;
     'running '* | 'restarting '*) rc_st_said='keeps crashing' ;;
     'exited '*' 0') rc_st_said='exited with status 0; if it is meant to end, list it under jobs' ;;
     'exited '*) rc_st_said="exited with status $5" ;;

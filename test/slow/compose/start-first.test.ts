@@ -52,6 +52,15 @@ if (isDeep) {
     expect(await version()).toBe(before);
   });
 
+  it("a rollback pulls the old image again if it was pruned during the release", async () => {
+    const before = await version();
+    await site.commitRelease({ role: { health: [`curl -s 127.0.0.1:3001 | grep -q 'version=${before} '`] } });
+    const prune = `while docker ps -a | grep -q 'app:${before} '; do sleep 0.2; done; docker image prune -af`;
+    const [, pruned] = await Promise.all([site.run(1, "reconcile"), sh(site.node, prune)]);
+    expect(pruned).toContain(`app:${before}`);
+    expect(await version()).toBe(before);
+  });
+
   it("rollback, restart and the rotation of a secret lose no request", async () => {
     const before = await version();
     await site.commitRelease({ role: {} });

@@ -82,6 +82,10 @@ const restarting = (name: string) => ({ above: [{ type: "file", path: "/etc/x", 
 
 it.each<[Settings, string]>([
   [{ env: { TAG: "2" } }, "app 1 → 2 without interruption; db, proxy untouched"],
+  [
+    { services: { app: undefined, web: web() }, stack: { start_first: ["web"] } },
+    "web created from app:1 with an interruption, because it takes the port of app; app removed; db, proxy untouched",
+  ],
   [restarting("compose:shop/app"), "app restarted without interruption; db, proxy untouched"],
   [restarting("compose:shop"), "db, proxy restarted; app restarted with an interruption, because db stops too"],
   [
