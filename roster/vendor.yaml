@@ -8,7 +8,7 @@ roles:
   firewall:
     source: library
     ref: 0.4.0
-    sha256: 1735d72669bda7bc4aa1ffa242edf7274cc8a37f0136ec1b7a9b043bb56c54e2
+    sha256: 6b24c8c098e305180eee6c4d250726100cdce3dbd5ff34c058e91d8303db5456
   sshd:
     source: library
     ref: 0.4.0

@@ -31,6 +31,15 @@ listeners() {
     { print "listening", $1, port, "any any" }' | sort -k 3n
   # Protocols without ports, such as VRRP and OSPF, use raw sockets. ICMP always passes, and the others here are for sending or watching.
   ss -Hanw | awk '{ sub(/.*:/, "", $4) } $4 ~ /^[0-9]+$/ && $4 !~ /^(1|6|17|58|255)$/ { print "listening", $4, "any any any" }'
+  tunnel_protocols | sed 's/.*/listening & any any any/'
+}
+
+# The kernel receives for tunnels and IPsec without a socket.
+tunnel_protocols() {
+  for tunnel in ipip:4 sit:41 ip6tnl:4 ip6tnl:41 gre:47 gretap:47 ip6gre:47 ip6gretap:47; do
+    if ip -o link show type "${tunnel%:*}" | grep -q '[<,]UP[,>]'; then echo "${tunnel#*:}"; fi
+  done
+  ip xfrm policy 2>/dev/null | awk '$1 == "proto" && $2 == "esp" { print 50 } $1 == "proto" && $2 == "ah" { print 51 }'
 }
 
 unit=/etc/systemd/system/firewall.service

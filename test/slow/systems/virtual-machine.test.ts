@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ParcelFleet } from "../../fleet/parcels/parcel-fleet.ts";
@@ -89,6 +90,16 @@ it("a role makes SELinux enforcing, and logins still work", { timeout: HOUR }, a
   fleet.change(baseRole("2", [...BASE, ...SELINUX]));
   await succeeds("reconcile");
   expect(await sh("getenforce")).toBe("Enforcing");
+});
+
+it("the library's firewall names the protocols of the tunnels that are up", { timeout: HOUR }, async () => {
+  const check = readFileSync(new URL("../../../library/firewall/files/can-apply.sh", import.meta.url), "base64");
+  const script = `for mode in ipip gre sit; do ip tunnel add to-$mode mode $mode remote 192.0.2.1; done
+ip link set to-ipip up; ip link set to-gre up
+echo ${check} | base64 -d | RULES= CLOSE_UNLISTED=false sh || echo refused`;
+  expect(await sh(`unshare --net sh -ec '${script}'`)).toMatch(
+    /\{ firewall_allow: \[\{ protocol: 4 }, \{ protocol: 47 }] }\nrefused$/,
+  );
 });
 
 it("the library's roles apply under SELinux, and label their files without a denial", { timeout: HOUR }, async () => {

@@ -65,6 +65,16 @@ systemctl restart keepalived`;
   expect(await server.sh("systemctl stop keepalived; nft list table inet f2b-table")).toContain("192.0.2.9");
 });
 
+it("IPsec, which listens on no socket, is not cut off", async () => {
+  const policy = "src 10.98.0.0/24 dst 10.99.0.0/24 dir in";
+  await server.sh(`ip xfrm policy add ${policy} tmpl src 192.0.2.1 dst 192.0.2.2 proto esp mode tunnel`);
+  await server.followsRefusal("{ firewall_allow: [{ protocol: 50 }] }", { firewall_tcp_ports: [80, 5432, 8081] });
+  await server.applies();
+  expect(await server.sh("nft -n list chain inet firewall input")).toContain("meta l4proto 50 accept");
+  await server.forget();
+  await server.sh(`ip xfrm policy delete ${policy}`);
+});
+
 it("ports in use are printed, and are closed only on request", async () => {
   await server.followsRefusal("{ firewall_tcp_ports: [80, 5432], firewall_allow", {
     firewall_allow: [{ interface: "wg0" }],
