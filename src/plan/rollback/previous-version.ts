@@ -28,7 +28,13 @@ export function getsPreviousVersion(
   );
 }
 
-function digestAfterRemovals(unit: string, name: string, current: Proof, { state }: PlanContext): string | null {
+/** Returns the digest of main's version without its leading removals of what `current` has, or null if it has none. */
+export function digestAfterRemovals(
+  unit: string,
+  name: string,
+  current: Proof,
+  { state }: Pick<PlanContext, "state">,
+): string | null {
   const [declared, node] = [state.roles.get(ownerOf(unit)), nodeIn(state, name)];
   if (declared === undefined || node === undefined) return null;
   const role = roleOnNode(declared, node, state);

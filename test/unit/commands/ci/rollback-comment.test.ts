@@ -73,6 +73,41 @@ describe("one comment restores production, and releases nothing else", () => {
   });
 });
 
+describe("a revert with removals that was merged before the rollback", () => {
+  async function reverted() {
+    const { team, bad } = await badRelease(cart("2", ADDED));
+    const { branch } = await team.command(bad, "/rollcall revert");
+    team.merge(await team.openBranch(team.git.branches.get(branch)));
+    await team.reconcile();
+    expect(limits(team)).toEqual(["121", "121"]);
+    return { team, bad };
+  }
+
+  it("leaves no hold, and needs no second revert", async () => {
+    const { team, bad } = await reverted();
+    expect((await rollBack(team, bad)).reply).not.toMatch(/held|revert/);
+    expect([limits(team), team.read("web-01", "/etc/limit.conf")]).toEqual([["111", "111"], undefined]);
+    expect(await team.reconcile({ isScheduled: true })).toMatchObject({ exitCode: 0 });
+  });
+
+  it("also if a node is offline and follows later", async () => {
+    const { team, bad } = await reverted();
+    const options = { faults: [{ node: "web-01", fault: "unreachable" }] };
+    await rollBack(team, bad, ROLLBACK, options, 1);
+    expect((await rollBack(team, bad, `${ROLLBACK} --without web-01`, options, 4)).reply).not.toContain("held");
+    expect(await team.reconcile({ isScheduled: true })).toMatchObject({ exitCode: 0 });
+    expect([limits(team), team.read("web-01", "/etc/limit.conf")]).toEqual([["111", "111"], undefined]);
+  });
+});
+
+it("a waiting merge that removes the release's file but keeps its other change is held", async () => {
+  const { team, bad } = await badRelease(cart("2", ADDED));
+  const removal = "resources:\n  - { type: file, path: /etc/limit.conf, state: absent }\n";
+  const path = "host-roles/cart.yaml";
+  await team.land({ [path]: cart("2")[path].replace("resources:\n", removal) });
+  expect((await rollBack(team, bad)).reply).toContain("held until a merge corrects the release");
+});
+
 it("the roles of a pull request go back in reverse order", async () => {
   const { team, bad } = await badRelease(all(cart("2"), role("api", { limit: "2" })));
   await rollBack(team, bad, ROLLBACK, { faults: [failsOn("web-02")] }, 1);
