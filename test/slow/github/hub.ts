@@ -51,6 +51,7 @@ export class Hub {
   /** If set, the next job is canceled as soon as this returns true. */
   cancelWhen: (() => Promise<boolean>) | null = null;
   readonly #directory: string;
+  readonly #hourLimit = this.world.hourLimit;
   #api: GitHubServer | null = null;
   #sshd: SshGitServer | null = null;
   readonly #clock = setInterval(() => Object.assign(this.world, { now: Date.now() }), 200);
@@ -83,6 +84,11 @@ export class Hub {
 
   get apiUrl(): string {
     return this.#api?.url ?? "";
+  }
+
+  /** Grants a whole hour's requests again, as if that hour had passed. */
+  renewRequestLimit(): void {
+    this.world.hourLimit = this.#hourLimit + (this.#api?.requests.length ?? 0);
   }
 
   git(...words: string[]): string {

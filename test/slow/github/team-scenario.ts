@@ -297,6 +297,8 @@ try {
     keepManualEdit,
     parcelFromBrowser,
   ]) {
+    // A team takes days for these steps. In one hour, their jobs would use up the requests that plans may take.
+    hub.renewRequestLimit();
     await step();
     process.stdout.write(`passed: ${step.name}\n`);
     if (step.name === process.argv[2]) break;
