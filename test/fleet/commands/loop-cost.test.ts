@@ -1,3 +1,4 @@
+// biome-ignore lint/correctness/noUnresolvedImports: the types of this CommonJS package lack its default export
 import ssh2 from "ssh2";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import type { Transport } from "../../../src/ports/transport.ts";

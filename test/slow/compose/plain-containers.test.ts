@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { FleetRepository, fleetFile } from "../../fleet/command-line.ts";
 import { type ComposeFleet, startComposeFleet } from "./support/compose-fleet.ts";
-import { sh, useCompose5 } from "./support/docker-node.ts";
+import { sh, useCompose } from "./support/docker-node.ts";
 import { logIn, REGISTRY } from "./support/registry.ts";
 
 const ONE_LINE = [
@@ -69,7 +69,7 @@ it("Compose 2 and 5, Docker and Podman give a container exactly the values of an
   for (const engine of ["docker", "podman"])
     await expectValues(`${engine} run --network none --env-file raw ${service.image}`, raw);
   for (const name of ["file", "text"]) await expectValues(`docker compose run -T ${name}`, compose);
-  await useCompose5(fleet.nodes[0]);
+  await useCompose(fleet.nodes[0], "5.5.1");
   for (const name of ["file", "text"]) await expectValues(`docker compose run -T ${name}`, compose);
 });
 

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server as NetServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+// biome-ignore lint/correctness/noUnresolvedImports: the types of this CommonJS package lack its default export
 import ssh2, { type Connection, type ServerChannel, type Session } from "ssh2";
 import { sshTransport } from "../../../../src/adapters/ssh/transport.ts";
 import type { NodeTarget, NodeTransport } from "../../../../src/model/node/node.ts";
