@@ -102,7 +102,7 @@ export const SEARCHES: readonly NamedSearch[] = [
     "a night passes, reconcile",
     search("a window in killed runs", "n1 n2 | a | recurring windowed drained", "runs killed clock", 2, 10),
   ),
-  after("a night passes", search("rounds in killed runs", "n1 n2 | a | recurring", "runs killed", 2, 10)),
+  after("a night passes", search("rounds in killed runs", "n1 n2 | a | recurring", "runs killed", 3, 10)),
   after(
     "a night passes",
     search("rounds in a changing fleet", "n1 n2 | a | recurring", "runs clock power roster hands", 2, 20),
