@@ -16,9 +16,9 @@ exec /usr/bin/docker "$@"
 END
 chmod +x /usr/local/sbin/docker`;
 
-/** Kills the trapped call and its ancestors below the SSH server. */
+/** Kills the trapped call and its ancestors below the SSH server, whose process may be ending with the controller. */
 const KILL_SCRIPT = `pid=$(cat /run/trapped) all=''
-while [ "$pid" != 1 ] && ! grep -q '^sshd' /proc/$pid/comm; do all="$pid $all" pid=$(awk '/^PPid/ { print $2 }' /proc/$pid/status); done
+while [ "$pid" != 1 ] && grep -qsv '^sshd' /proc/$pid/comm; do all="$pid $all" pid=$(awk '/^PPid/ { print $2 }' /proc/$pid/status); done
 kill -9 $all`;
 
 const STEPS = {
