@@ -8,6 +8,8 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "A safe role goes everywhere at once, so a canary has no effect. Remove it, or make the role risky.",
   "canary-recommended": "An upgrade that cannot be rolled back should try one node first.",
   "content-missing": "The file has neither content: nor source:.",
+  "compose-ambiguous":
+    "Merged Compose files set a variable, label or mount back to an earlier value. Compose 2 and 5 read that differently.",
   "compose-invalid": "A Compose file has a mistake. The message says which.",
   "compose-outside":
     "A Compose file reads a file that is not in the stack's source, so a plan could not show its changes. Add it there.",

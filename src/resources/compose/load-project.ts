@@ -11,10 +11,12 @@ import {
   type FileProblem,
   isComposeMap,
   type KeyPath,
+  REFUSED_IF_NEW,
   resolvePath,
 } from "./compose-value.ts";
 import type { VariableLookup } from "./interpolate.ts";
 import { mergeMaps, withoutKey } from "./merge-services.ts";
+import { ambiguousEntries, withoutReplacedEntries } from "./named-entries.ts";
 import { normalizeService, resolveComposePath, withAbsolutePaths, withListsAsMaps } from "./normalize-service.ts";
 import type { StackFiles } from "./stack-files.ts";
 import { composeTextProblems } from "./text-problems.ts";
@@ -201,7 +203,17 @@ function sectionsOf({ value }: ComposeDocument, directory: string): ComposeMap {
 
 function mergeDocument(project: ComposeMap, sections: ComposeMap, document: ComposeDocument): ComposeMap {
   const merged = mergeMaps(withoutReplaced(project, document, []), sections, []);
-  return { ...merged, services: mapMembers(merged.services, withListsAsMaps) };
+  const services = mapMembers(merged.services, (service, name) => {
+    for (const entry of ambiguousEntries(service))
+      document.report(["services", name, entry.key], {
+        code: "compose-ambiguous",
+        ...REFUSED_IF_NEW,
+        message: `${entry.name} in the ${entry.key} of ${name} is overridden and then set back, which some versions of Compose ignore`,
+        hint: "Remove the entry in between and the repeated one, or extend the service that already has this value.",
+      });
+    return withListsAsMaps(withoutReplacedEntries(service));
+  });
+  return { ...merged, services };
 }
 
 /** Adds an included project to a document's own sections, which win over it and over later includes. */

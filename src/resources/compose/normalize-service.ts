@@ -9,6 +9,7 @@ import {
   resolvePath,
 } from "./compose-value.ts";
 import { dependenciesAsMap, networksAsMap } from "./merge-services.ts";
+import { SPELLING } from "./named-entries.ts";
 
 type Converters = Readonly<Record<string, (value: ComposeValue) => ComposeValue>>;
 
@@ -74,7 +75,14 @@ function normalizeVolume(value: ComposeValue, directory: string): ComposeMap {
   const volume = isComposeMap(value) ? value : parseShortVolume(asText(value));
   const target = resolvePath(asText(volume.target), "/");
   const source = volume.type === "bind" ? resolveComposePath(asText(volume.source), directory) : asText(volume.source);
-  return { ...volume, source, target, read_only: String(isTrue(volume.read_only)) };
+  const read_only = String(isTrue(volume.read_only));
+  return {
+    ...volume,
+    source,
+    target,
+    read_only,
+    ...(volume.target !== target && { [SPELLING]: asText(volume.target) }),
+  };
 }
 
 /** `options` is always set, because the short form has other defaults than the long one. */

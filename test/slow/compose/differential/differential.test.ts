@@ -20,10 +20,15 @@ const EDITS = 8;
 const directory = mkdtempSync(join(tmpdir(), "rollcall-compose-"));
 let compose: string;
 
+async function installCompose(version: string): Promise<string> {
+  const prefix = await installCondaPackages([`docker-compose=${version}`]);
+  if (prefix === null)
+    throw new Error(`could not install Compose ${version} from conda-forge with micromamba or conda`);
+  return `${prefix}/bin/docker-compose`;
+}
+
 beforeAll(async () => {
-  const prefix = await installCondaPackages(["docker-compose=5.5.1"]);
-  if (prefix === null) throw new Error("could not install Compose 5 from conda-forge with micromamba or conda");
-  compose = `${prefix}/bin/docker-compose`;
+  compose = await installCompose("5.5.1");
   mkdirSync(`${directory}/more`);
   writeFileSync(
     `${directory}/.env`,
@@ -34,14 +39,24 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
+function askCompose(program: string, stack: Stack): string | null {
+  for (const [name, text] of Object.entries(filesOf(stack))) writeFileSync(join(directory, name), text);
+  const options = { cwd: directory, env: { HOME: "/root" }, encoding: "utf8" } as const;
+  const { status, stdout } = spawnSync(program, ["-p", "shop", "config", "--format", "json"], options);
+  return status === 0 ? stdout : null;
+}
+
+const load = (stack: Stack) =>
+  loadDesired(stackFiles({ files: filesOf(stack), stack: { path: directory, env: VARIABLES } }));
+const isAmbiguous = ({ diagnostics }) =>
+  diagnostics.some(({ code, isErrorIfNew }) => code === "compose-ambiguous" && isErrorIfNew);
+
 /** Returns what Compose and rollcall read of the service `app`, or null if one of them refuses the files. */
 function read(stack: Stack) {
-  const files = filesOf(stack);
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
-  const options = { cwd: directory, env: { HOME: "/root" }, encoding: "utf8" } as const;
-  const { status, stdout: json } = spawnSync(compose, ["-p", "shop", "config", "--format", "json"], options);
-  if (status !== 0) return null;
-  const { state, diagnostics } = loadDesired(stackFiles({ files, stack: { path: directory, env: VARIABLES } }));
+  const json = askCompose(compose, stack);
+  if (json === null) return null;
+  const { state, diagnostics } = load(stack);
+  if (isAmbiguous({ diagnostics })) return null;
   expect(
     diagnostics.filter(({ severity, isErrorIfNew }) => severity === "error" || isErrorIfNew),
     stableJson(stack),
@@ -133,6 +148,11 @@ it.each<[string, Partial<Stack>, Partial<Stack>]>([
   ["the first of two strings", { main: { tmpfs: "/a" }, override: { tmpfs: "/b" } }, { main: { tmpfs: "/c" } }],
   ["rw after ro", { main: { volumes: '["/etc:/a:ro"]' } }, { main: { volumes: '["/etc:/a:ro,rw"]' } }],
   [
+    "a mount between two whose target is spelled otherwise",
+    { extended: { volumes: '["/srv:/a"]' }, sibling: { volumes: '["data:/a/"]' }, main: { volumes: '["./x:/a"]' } },
+    { sibling: { volumes: '["/etc:/a/"]' } },
+  ],
+  [
     "a variable that !reset cannot reach in a list",
     { main: { environment: "[A=1]" }, override: { environment: "{ A: !reset null }" } },
     { main: { environment: "[A=2]" } },
@@ -140,6 +160,23 @@ it.each<[string, Partial<Stack>, Partial<Stack>]>([
 ])("%s changes the service for Compose and for the plan", (_what, first, edit) => {
   const before = { ...emptyStack(), ...first };
   expect(compareEdits([before, { ...before, ...edit }])).toBe(1);
+});
+
+it.each([
+  ["environment", true, { extended: "{ A: one }", sibling: "{ A: two }", main: "{ A: one }" }],
+  ["labels", true, { extended: "[a=1]", sibling: "[a=2]", main: "[a=1]" }],
+  ["sysctls", true, { main: "[kernel.sem=1]", override: "[kernel.sem=2, kernel.sem=1]" }],
+  ["volumes", true, { sibling: '["/srv:/a"]', main: '["/etc:/a", "/srv:/a"]' }],
+  ["environment", false, { sibling: "{ A: one }", main: "{ A: two }", override: "{ A: one }" }],
+  ["volumes", false, { extended: '["/srv:/a"]', sibling: '["/etc:/a/"]', main: '["/opt:/a"]' }],
+])("Compose 2 and 5 differ about %s, and the stack is refused: %s", async (key, differ, places) => {
+  const written = Object.entries(places).map(([place, value]) => [place, { [key]: value }]);
+  const stack = { ...emptyStack(), ...Object.fromEntries(written) };
+  const [older, newer] = [await installCompose("2.26.1"), compose].map((program) => {
+    const value = JSON.parse(askCompose(program, stack) ?? "").services.app[key];
+    return stableJson(value[0]?.source ?? value);
+  });
+  expect([older !== newer, isAmbiguous(load(stack))], `${older} ${newer}`).toEqual([differ, differ]);
 });
 
 it("the plan shows every privilege and every change that Compose reads in generated files", {
