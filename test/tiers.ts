@@ -110,6 +110,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "fleet/rollout/github-loop",
     "fleet/rollout/two-fleets",
     "fleet/ssh/large-files",
+    "fleet/ssh/slow-login",
     "fleet/ssh/transport-cost",
     "slow/ansible/bridge",
     "slow/ansible/modules",

@@ -4,6 +4,7 @@ import type { KnownHosts } from "../../kit/ssh/known-hosts.ts";
 import { lookUpHostIdentity, parseKnownHosts } from "../../kit/ssh/known-hosts.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { ConnectionPool } from "./connection-pool.ts";
+import { KEEPALIVE_INTERVAL_MS } from "./keepalive.ts";
 import { type PrivateKeys, readPrivateKeys, type SshKeyProblem } from "./keys/private-keys.ts";
 import { type Dial, ssh2Connections } from "./ssh2/connect.ts";
 
@@ -14,7 +15,7 @@ export interface ConnectionOptions {
   readonly knownHosts?: string;
   /** The environment that provides SSH_AUTH_SOCK and the ROLLCALL_SSH_* variables. */
   readonly environment: NodeJS.ProcessEnv;
-  /** The SSH keepalive interval, 5,000 ms by default. A connection counts as dead after about seven intervals. */
+  /** The SSH keepalive interval, 5,000 ms by default. */
   readonly keepaliveIntervalMs?: number;
   /** Replaces this machine's network. The OpenSSH client cannot use it, and is then never started. */
   readonly dial?: Dial;
@@ -28,7 +29,7 @@ export interface SshConnections {
 
 /** Creates a connection pool that picks the ssh2 library or the OpenSSH client for each target. */
 export async function openConnections(options: ConnectionOptions): Promise<SshConnections | SshKeyProblem> {
-  const { environment, keepaliveIntervalMs = 5000 } = options;
+  const { environment, keepaliveIntervalMs = KEEPALIVE_INTERVAL_MS } = options;
   const keys = await readPrivateKeys(environment);
   if (keys.kind === "trouble") return keys;
   const given = options.knownHosts;

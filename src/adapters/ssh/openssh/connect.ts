@@ -9,6 +9,7 @@ import { gitFileStatus } from "../../secrets/git-file-status.ts";
 import { type ConnectAttempt, withConnectRetries } from "../connect.ts";
 import { connectFailure, isConnectFailure } from "../connect-failure.ts";
 import { type ConnectionPool, connectionPool } from "../connection-pool.ts";
+import { keepaliveCount } from "../keepalive.ts";
 import type { PrivateKeys } from "../keys/private-keys.ts";
 import { startAgent } from "./agent.ts";
 import { type OpensshLink, opensshLink } from "./link.ts";
@@ -41,6 +42,7 @@ export function opensshConnections(setting: OpensshConnectOptions): ConnectionPo
     const words = [
       ...place.words,
       ...sshOption("ControlPath", socket),
+      ...sshOption("ServerAliveCountMax", String(keepaliveCount(target))),
       ...(certificate === null ? [] : sshOption("CertificateFile", `${socket}-cert.pub`)),
       ...wordsFor(target, bastion),
     ];
@@ -92,7 +94,6 @@ async function prepare({
     RemoteCommand: "none",
     PermitLocalCommand: "no",
     ServerAliveInterval: String(Math.max(1, Math.round(keepaliveIntervalMs / 1000))),
-    ServerAliveCountMax: "6",
     IdentityFile: "none",
   };
   return {

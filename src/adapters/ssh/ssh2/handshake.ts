@@ -13,6 +13,7 @@ import {
   formatHostPort,
 } from "../connect-failure.ts";
 import { hostKeyFailure } from "../host-key-failure.ts";
+import { keepaliveCount } from "../keepalive.ts";
 import { keysRejectedFailure } from "../keys/keys-refused.ts";
 import type { PrivateKeys } from "../keys/private-keys.ts";
 
@@ -22,9 +23,6 @@ export interface HandshakeOptions {
   readonly timeoutMs: number;
   readonly keepaliveIntervalMs: number;
 }
-
-/** The number of unanswered keepalives after which a connection counts as dead. */
-const KEEPALIVE_COUNT = 6;
 
 /** Performs the SSH handshake and login over a stream. The returned client owns the stream. */
 export function handshake(
@@ -68,7 +66,7 @@ export function handshake(
       username: target.user,
       readyTimeout: 0,
       keepaliveInterval: setting.keepaliveIntervalMs,
-      keepaliveCountMax: KEEPALIVE_COUNT,
+      keepaliveCountMax: keepaliveCount(target),
       algorithms: { ...ALGORITHMS, serverHostKey: hostKeyAlgorithms(setting.identity) },
       hostVerifier: (wire: Buffer) => {
         const presented = parseWirePublicKey(wire);
