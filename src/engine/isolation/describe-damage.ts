@@ -4,6 +4,7 @@ import { describeUnitConflict } from "../../model/observed/failure-cause.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { WITHHELD } from "../../plan/drift/withheld.ts";
+import { isInCrashLoop } from "../../plan/isolation/faults.ts";
 import { declaredService, isServiceType } from "../../resources/declared-services.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -35,7 +36,9 @@ export function withDamage(
 
 function failureOf(unit: Unit, broken: readonly DriftEntry[], after: ObservedNode, { secrets }: RunContext): Failure {
   const redact = outputFilter(after, (text) => secrets.redact(text));
-  const crashed = broken.find(({ resource }) => declaredService(resource.spec)?.state(after.facts)?.crashed);
+  const crashed = broken.find(
+    (entry) => isInCrashLoop(entry) || declaredService(entry.resource.spec)?.state(after.facts)?.crashed,
+  );
   const summary = crashed === undefined ? "" : serviceLogSummary(crashed, { after, redact });
   const log = summary === "" ? "" : `: ${summary}`;
   if (unit.repeats || unit.restart)

@@ -6,7 +6,7 @@ import { isSecretChange } from "../../observed/recorded-items.ts";
 import { compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
 import { noteLostResources, wasLost } from "../../plan/drift/lost-resources.ts";
 import { baselineName, faultsNotedAs, planBaseline, REVOKES_ACCESS } from "../../plan/isolation/baseline-notes.ts";
-import { earlierFaultsOf, faultsOf } from "../../plan/isolation/faults.ts";
+import { earlierFaultsOf, faultsAfterParcel, faultsOf } from "../../plan/isolation/faults.ts";
 import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
 import type { DriftIgnoreMatcher } from "../../plan/status/ignored-drift.ts";
 import { assetsOf } from "../../resources/assets.ts";
@@ -124,8 +124,9 @@ export class Isolation {
 
   /** Returns the resources that have a fault which they did not have before. */
   findBroken(after: ObservedNode): readonly DriftEntry[] {
+    const faults = this.unit.repeats || this.unit.restart ? faultsOf : faultsAfterParcel;
     return this.compare(after).filter(
-      (entry) => faultsOf(entry, after.facts).some((fault) => !this.#tolerated.has(fault)) && !this.#isPlanned(entry),
+      (entry) => faults(entry, after.facts).some((fault) => !this.#tolerated.has(fault)) && !this.#isPlanned(entry),
     );
   }
 

@@ -34,8 +34,17 @@ export function faultsOf(entry: DriftEntry, facts: NodeFacts): readonly string[]
   if (isDown(entry, facts)) return outagesOf(entry, facts);
   if (severity === "warn" && !reasons.includes(WITHHELD)) return [];
   // A service that has stayed up while it was watched has recovered, however often it was restarted before.
-  const isWorking = reasons.includes("crash-loop") || reasons.every((reason) => PENDING_REASONS.has(reason));
+  const isWorking = isInCrashLoop(entry) || reasons.every((reason) => PENDING_REASONS.has(reason));
   return service !== null && isWorking ? [] : [faultKey(entry, DIFFERS)];
+}
+
+/** Parcels have a stricter rule: a service in a crash loop counts until it is stable, even if it runs at the moment. */
+export function faultsAfterParcel(entry: DriftEntry, facts: NodeFacts): readonly string[] {
+  return [...faultsOf(entry, facts), ...(isInCrashLoop(entry) ? [faultKey(entry, DIFFERS)] : [])];
+}
+
+export function isInCrashLoop({ finding }: DriftEntry): boolean {
+  return finding.reasons.includes("crash-loop");
 }
 
 /** Returns whether the resource is a service that should run, and does not. */

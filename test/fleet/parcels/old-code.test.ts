@@ -215,11 +215,12 @@ it("an update that crashes a declared service gets the advice that starts it aga
 it("an update that leaves a declared service in a crash loop is quoted with the service's log", async () => {
   await ask(`mkdir -p /run/systemd/system/app.service.d
 printf '[Unit]\\nStartLimitIntervalSec=0\\n[Service]\\nRestart=always\\nExecStartPre=sh -c "echo cannot open the queue; sleep 0.2"\\n' >/run/systemd/system/app.service.d/loop.conf
-printf 'for turn in 1 2 3; do systemctl kill -s KILL app; sleep 1; until systemctl -q is-active app; do sleep 0.1; done; done' >/run/crash
+printf 'for turn in 1 2 3; do systemctl kill -s KILL app; sleep 1; until systemctl -q is-active app; do sleep 0.1; done; done\\n' >/run/crash
+echo 'systemd-run -q --unit killer sh -c "while sleep 8; do systemctl kill -s KILL app; done"' >>/run/crash
 systemctl daemon-reload; release main tool 6 '' 'echo sh /run/crash >>DEBIAN/postinst'`);
   const run = await patch("looping");
   await ask(
-    "rm -r /run/systemd/system/app.service.d; systemctl daemon-reload; systemctl reset-failed app; systemctl restart app",
+    "systemctl stop killer; rm -r /run/systemd/system/app.service.d; systemctl daemon-reload; systemctl reset-failed app; systemctl restart app",
   );
   expect(run).toMatchObject({
     code: 1,

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
-import { startUnit, stopUnit } from "../../../../src/simulation/units/unit-operations.ts";
+import { advanceTime } from "../../../../src/simulation/passing-time.ts";
+import { restartUnit, startUnit, stopUnit } from "../../../../src/simulation/units/unit-operations.ts";
+import { parcelFiles } from "../../../support/units/parcel-files.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
 import { file, Staged } from "../run/staged-fleet.ts";
 
@@ -122,6 +124,27 @@ it("a service that comes back by itself within health_timeout does not fail a ch
   fleet.desk.afterVisit = () => startUnit(fleet.desk.nodes.get("p1"), unit("shop"));
   await fleet.stage(fleet.base(command("stop shop")));
   expect(fleet.states()[0]).toBe("two one true");
+});
+
+it("a parcel ends at the canary if it leaves a service in a crash loop, although that runs at the moment", async () => {
+  const [unitFile, started] = service("shop");
+  const fleet = await start({ signatures: "off" }, [
+    { ...unitFile, content: `${unitFile.content}Restart=always\n` },
+    started,
+  ]);
+  const canary = fleet.desk.nodes.get("p1");
+  const write = canary.passing.add.bind(canary.passing);
+  // A simulated parcel runs no program, and only notes that its verify step passes.
+  canary.passing.add = (key) => {
+    canary.crashing.set("shop.service", { afterMs: 40_000, says: "no queue" });
+    restartUnit(canary, unit("shop"));
+    advanceTime(canary, 90_000);
+    return write(key);
+  };
+  const { "roster/fleet.yaml": _settings, ...parcel } = parcelFiles({ targets: NAMES });
+  const { exit, text } = await fleet.stage(parcel);
+  expect(flat(text)).toContain("systemd_unit:shop.service of role:shop crashed: no queue");
+  expect([exit, NAMES.filter((name) => fleet.desk.nodes.get(name).passing.has("procedure:tz"))]).toEqual([1, ["p1"]]);
 });
 
 it("a service that cannot be started again makes the rollback a failed one", async () => {
