@@ -94,8 +94,10 @@ export function isCertificate(spec: ResourceSpec): spec is CertificateSpec {
 /** The files that services read. Each is a link through `current`. */
 export const SERVED_FILES = ["fullchain.pem", "privkey.pem", "combined.pem", "cert.pem", "chain.pem"] as const;
 
+export const SERVED_ROOT = "/etc/ssl/rollcall";
+
 export function servedDirectory(name: string): string {
-  return `/etc/ssl/rollcall/${name}`;
+  return `${SERVED_ROOT}/${name}`;
 }
 
 export function currentLink(name: string): string {

@@ -2,7 +2,7 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { DIRECTORY_FUNCTIONS } from "../../shell/functions/directories.ts";
 import { defineOperation, restoreFile } from "../../shell/operations/contract.ts";
 import { quote, quoteWords } from "../../shell/text.ts";
-import { currentLink, servedDirectory } from "./certificate-spec.ts";
+import { currentLink, SERVED_ROOT, servedDirectory } from "./certificate-spec.ts";
 import { certificateState } from "./certificate-state.ts";
 import COPIES from "./copies.sh";
 import LINEAGE from "./lineage.sh";
@@ -27,20 +27,28 @@ rc_my_cert_place ${quoteWords(name, group, ...domains)}`,
     simulate: (node, { name }) => placeSimulated(node, name),
     inverse: ({ name }, facts) =>
       facts.paths.get(servedDirectory(name))?.found === null
-        ? [{ phase: "gone", operation: discardCopies({ name }) }]
+        ? [
+            {
+              phase: "gone",
+              operation: discardCopies({ name, withParent: facts.paths.get(SERVED_ROOT)?.found === null }),
+            },
+          ]
         : [restoreFile(currentLink(name))],
   },
 );
 
-const discardCopies = defineOperation<{ readonly name: string }>("discard-certificate-copies", {
-  shell: ({ name }) =>
-    `rm -rf -- ${quote(servedDirectory(name))} || return 1\nrmdir /etc/ssl/rollcall 2>/dev/null || :`,
-  simulate: (node, { name }) => {
-    for (const [path] of node.files.subtree(servedDirectory(name))) node.files.remove(path);
-    return null;
+const discardCopies = defineOperation<{ readonly name: string; readonly withParent: boolean }>(
+  "discard-certificate-copies",
+  {
+    shell: ({ name, withParent }) =>
+      `rm -rf -- ${quote(servedDirectory(name))} || return 1${withParent ? `\nrmdir ${SERVED_ROOT} 2>/dev/null || :` : ""}`,
+    simulate: (node, { name }) => {
+      for (const [path] of node.files.subtree(servedDirectory(name))) node.files.remove(path);
+      return null;
+    },
+    inverse: () => [],
   },
-  inverse: () => [],
-});
+);
 
 export const setKeyReaders: (input: Readers) => NodeOperation = defineOperation<Readers>("set-key-readers", {
   shell: ({ name, group }) => `rc_my_cert_set_readers ${quoteWords(name, group)}`,
