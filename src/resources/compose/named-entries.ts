@@ -3,8 +3,11 @@ import { stableJson } from "../../kit/stable-json.ts";
 import { asText, type ComposeMap, type ComposeValue, composeMap, isComposeMap } from "./compose-value.ts";
 import { withoutKey } from "./merge-services.ts";
 
-/** Until its file is merged, a mount has its target under this key too, if that is written in another way, such as `/data/`. */
-export const SPELLING = "x-spelling";
+/**
+ * Until its file is merged, a mount has its target under this key too, if that is written in another way, such as
+ * `/data/`. Compose refuses the key, so no valid file has it.
+ */
+export const SPELLING = "written target";
 
 const assignedName = (entry: ComposeValue): string => asText(entry).replace(/=.*/s, "");
 
