@@ -1,7 +1,7 @@
 // One node runs real certbot and nginx against Pebble and bind9. The tests depend on their order.
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { AUTHORITY, DNS_KEY, startAuthority, startShortLivedAuthority } from "../authority.ts";
-import { RoleFleet } from "../role-fleet.ts";
+import { FAILING, RoleFleet } from "../role-fleet.ts";
 
 let host: RoleFleet;
 
@@ -89,6 +89,15 @@ async function expectNoDrift(): Promise<void> {
   const { code, text } = await host.rollcall("audit");
   expect(code, text).toBe(0);
 }
+
+step("a rollback of the first certificate removes the certificates' directory only if it was new", async () => {
+  await host.fails(site(ONE, FAILING), "rolled-back");
+  expect(await host.sh("find /etc/ssl -path '*/rollcall*'")).toBe("");
+  await host.sh("mkdir /etc/ssl/rollcall");
+  await host.fails(site(ONE, FAILING), "rolled-back");
+  expect(await host.sh("find /etc/ssl -path '*/rollcall*'")).toBe("/etc/ssl/rollcall");
+  await host.sh("rmdir /etc/ssl/rollcall");
+});
 
 step("a fresh node serves an issued certificate after one run, and a second run orders nothing", async () => {
   await host.applies(site(ONE));
