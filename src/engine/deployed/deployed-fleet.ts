@@ -123,8 +123,10 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
     const { node, proof, verifiedOn } = version;
     if (!names.has(node)) return [then.of(node)].find((one) => isRenderedAnew(version) || one?.digest === proof.digest);
     const own = now?.of(node);
-    // The waiting change is in the node's own file, so only a node that main declares alike shows what came before.
-    if (own?.digest === newest.get(node) && newest.get(verifiedOn) === newest.get(node)) return then.of(verifiedOn);
+    // If the waiting change is in the node's own file, only another node that main declares alike shows what came before.
+    const hasWaitingChange = own?.digest === newest.get(node) && own?.digest !== proof.digest;
+    const isPeerAlike = verifiedOn !== node && newest.get(verifiedOn) === newest.get(node);
+    if (hasWaitingChange && isPeerAlike) return then.of(verifiedOn);
     return own?.unitDigest === declared.digest ? own : undefined;
   };
   const found = versions.flatMap((version) => {

@@ -327,6 +327,59 @@ describe("a rollback", () => {
   });
 });
 
+describe("while the revert is merged and waits for approval, a rollback", () => {
+  const unreleased = () => new Staged({ stages: [{ name: "production", approval: "manual" }] });
+  const join = (fleet, name) => {
+    fleet.install(name);
+    return fleet.stage(fleet.nodeFiles({ roles: ["web"] }, [name]));
+  };
+
+  it("takes along a node that joined during the release, and a later one gets the earlier version", async () => {
+    const fleet = await released(undefined, {}, unreleased());
+    await join(fleet, "a");
+    await fleet.stage(fleet.role(site("good")));
+    expect(sites(fleet)).toBe("bad bad bad bad");
+    await rollBack(fleet);
+    expect(sites(fleet)).toBe("good good good good");
+    await join(fleet, "b");
+    fleet.edit("a", "/etc/site");
+    await fleet.desk.audit();
+    expect(await fleet.desk.reconcile()).toMatchObject({ exit: 0 });
+    expect(sites(fleet)).toBe("good good good good good");
+  });
+
+  it.each([
+    ["moved", "p2", { address: "new.example.org" }, "good p2 new.example.org"],
+    ["renamed", "p3", { address: "p2.example.org", aliases: ["p2"] }, "good p3 p2.example.org"],
+  ])("gives a node that was %s its present name and address", async (_, name, keys, expected) => {
+    const version = (text) => [file("/etc/site", `${text} {{ node.name }} {{ node.address }}`, TEMPLATE)];
+    const fleet = await released([version("good")], {}, unreleased());
+    const machine = fleet.desk.nodes.get("p2");
+    fleet.desk.nodes.delete("p2");
+    fleet.desk.nodes.set(name, machine);
+    delete fleet.desk.files["roster/nodes/p2.yaml"];
+    await fleet.release({ ...fleet.nodeFiles({ roles: ["web"], ...keys }, [name]), ...fleet.role(version("bad")) });
+    await fleet.stage(fleet.role(version("good")));
+    await rollBack(fleet);
+    expect([fleet.text("p1", "/etc/site"), fleet.text(name, "/etc/site")]).toEqual([
+      "good p1 p1.example.org",
+      expected,
+    ]);
+    expect(await fleet.desk.reconcile()).toMatchObject({ exit: 0 });
+  });
+});
+
+it("a node that joined with a released variable in its own file does not stop the rollback of the others", async () => {
+  const fleet = new Staged({ stages: undefined }, { roles: ["web"], vars: { tag: "1" } });
+  await fleet.stage(fleet.role([file("/etc/site", "{{ tag }}", TEMPLATE)], { syntax: "jinja" }));
+  await fleet.stage(fleet.nodeFiles({ roles: ["web"], vars: { tag: "2" } }));
+  fleet.install("p3");
+  await fleet.stage(fleet.nodeFiles({ roles: ["web"], vars: { tag: "2" } }, ["p3"]));
+  await rollBack(fleet);
+  expect((await fleet.desk.reconcile()).text).toContain("held until a merge changes file:/etc/site");
+  expect(sites(fleet)).toBe("1 1 1 2");
+});
+
 it("compaction keeps the version that production would return to", async () => {
   const fleet = await released([site("old"), site("good")]);
   const logs = () => readObservedState(snapshotBranch(fleet.desk.refs.observed), NO_FILES).rollouts;
