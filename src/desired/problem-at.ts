@@ -1,14 +1,13 @@
-import type { Diagnostic } from "../kit/diagnostic.ts";
+import type { Diagnostic, RefusalIfNew } from "../kit/diagnostic.ts";
 import type { YamlPath } from "./yaml/place.ts";
 import type { YamlSource } from "./yaml/read-yaml.ts";
 
-export interface ProblemText {
+export interface ProblemText extends RefusalIfNew {
   readonly code: string;
   /** The severity, which defaults to `error`. */
   readonly severity?: Diagnostic["severity"];
   readonly message: string;
   readonly hint: string;
-  readonly isErrorIfNew?: true;
 }
 
 /** Creates a diagnostic located at a key or value of a YAML file. */

@@ -1,4 +1,5 @@
 import type { Diagnostic } from "../kit/diagnostic.ts";
+import { groupBy } from "../kit/group-by.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { DesiredState } from "./desired-state.ts";
 import { readDraft } from "./draft.ts";
@@ -19,12 +20,28 @@ export function refuseNewWarnings(
 
 function refuseMarkedWarnings(base: DesiredFiles, diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   if (!diagnostics.some(({ isErrorIfNew }) => isErrorIfNew)) return diagnostics;
-  // Lines move and lists of nodes grow without making a problem new.
-  const identify = ({ code, file, hint }: Diagnostic): string => `${code} ${file} ${hint}`;
-  const known = new Set(loadDesired(base).diagnostics.map(identify));
-  return diagnostics.map((one) =>
-    one.isErrorIfNew && !known.has(identify(one)) ? { ...one, severity: "error" } : one,
-  );
+  const known = loadDesired(base).diagnostics;
+  // Lines move and the lists of nodes in messages grow without making a problem new.
+  const identify = ({ code, file, hint, about = "" }: Diagnostic): string => `${code} ${file} ${hint} ${about}`;
+  const identifyWithMessage = (one: Diagnostic): string => `${identify(one)} ${one.message}`;
+  const grown = moreFrequent(known, diagnostics, identify);
+  // The message picks out the added problem. If it is the same too, all that could be the added one are refused.
+  const added = moreFrequent(known, diagnostics, identifyWithMessage);
+  const isNew = (one: Diagnostic): boolean => grown.has(identify(one)) && added.has(identifyWithMessage(one));
+  return diagnostics.map((one) => (one.isErrorIfNew && isNew(one) ? { ...one, severity: "error" } : one));
+}
+
+/** Returns the identities that occur more often in `now` than in `before`. */
+function moreFrequent(
+  before: readonly Diagnostic[],
+  now: readonly Diagnostic[],
+  identify: (diagnostic: Diagnostic) => string,
+): ReadonlySet<string> {
+  const count = (group: readonly Diagnostic[] = []): number =>
+    group.reduce((sum, { occurrences = 1 }) => sum + occurrences, 0);
+  const known = groupBy(before, identify);
+  const grown = [...groupBy(now, identify)].filter(([identity, group]) => count(group) > count(known.get(identity)));
+  return new Set(grown.map(([identity]) => identity));
 }
 
 function refuseNewUses(

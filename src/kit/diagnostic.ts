@@ -1,8 +1,19 @@
 import { compareText } from "./compare-text.ts";
+
+/** Marks a warning that earlier releases did not report, and tells it apart from those that are merged already. */
+export interface RefusalIfNew {
+  /** Set on a warning that is an error in a change that introduces it. */
+  readonly isErrorIfNew?: true;
+  /** What the warning is about, if its hint does not say. It must not depend on a line or a list of nodes. */
+  readonly about?: string;
+  /** How many places in the file the warning stands for. The default is 1. */
+  readonly occurrences?: number;
+}
+
 /**
  * A problem in a file that a user wrote. Diagnostics are collected instead of thrown, so that all are reported at once.
  */
-export interface Diagnostic {
+export interface Diagnostic extends RefusalIfNew {
   /** A stable kebab-case code. Tests and tools match on the code, never on the message. */
   readonly code: string;
   readonly severity: "error" | "warning";
@@ -16,8 +27,6 @@ export interface Diagnostic {
   readonly message: string;
   /** The suggested fix. */
   readonly hint: string;
-  /** Set on a warning that earlier releases did not report. It is an error in a change that introduces it. */
-  readonly isErrorIfNew?: true;
 }
 
 export function hasErrors(diagnostics: readonly Diagnostic[]): boolean {

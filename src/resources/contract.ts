@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import type { RefusalIfNew } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { DriftAction, ResourceTypeName, Severity } from "../model/node/drift-item.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
@@ -148,14 +149,12 @@ export interface ResourceDependency {
 export type Interruption = "restart" | "reload" | "stop";
 
 /** A validation problem that a resource's schema cannot express. `key` is relative to the resource, or to `place`. */
-export interface ResourceProblem {
+export interface ResourceProblem extends RefusalIfNew {
   readonly code: string;
   readonly severity: "error" | "warning";
   readonly key: string;
   readonly message: string;
   readonly hint: string;
-  /** Set on a warning that is an error in a change that introduces it. */
-  readonly isErrorIfNew?: true;
   /** Set if the problem is in one of the role's files, and not in its manifest. */
   readonly place?: { readonly file: string; readonly line: number; readonly column: number };
 }

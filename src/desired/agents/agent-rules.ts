@@ -41,6 +41,7 @@ function checkSystem(node: DraftEntry<NodeFile>, { name }: Agent, index: number)
       code: "unsupported-os",
       severity: "warning",
       isErrorIfNew: true,
+      about: name,
       message: `the agent ${name} cannot run on ${node.value.os}, because agents need Linux with systemd`,
       hint: "Move it to a Linux node, or remove it.",
     }),

@@ -149,7 +149,7 @@ function ownershipConflict(spec: ResourceSpec, file: string, whose: string, plac
   if (resourceType(spec.type).edits && Reflect.get(spec, "path") === file) {
     const hint = `${place}, remove ${spec.id}, and put its text into the upgrade's template.`;
     const message = `${file} is edited by ${whose}, and each would undo the other`;
-    return { code: "two-owners", severity: "warning", isErrorIfNew: true, message, hint };
+    return { code: "two-owners", severity: "warning", isErrorIfNew: true, about: file, message, hint };
   }
   const isBroughtOnce = "create_only" in spec && spec.create_only === true;
   if (isBroughtOnce || !resourceType(spec.type).assets(spec).includes(`path:${file}`)) return null;

@@ -103,7 +103,8 @@ export function checkRules(
   const [plain = [], ...expanded] = views.map((view) =>
     RESOURCE_RULES.flatMap((rule) => (omitted.includes(rule) ? [] : rule(view))),
   );
-  const placeOf = ({ file, key, code, hint }: Diagnostic): string => `${file} ${key} ${code} ${hint}`;
+  const placeOf = ({ file, key, code, hint, about = "" }: Diagnostic): string =>
+    `${file} ${key} ${code} ${hint} ${about}`;
   const further = new Map(expanded.flat().map((diagnostic) => [placeOf(diagnostic), diagnostic]));
   for (const diagnostic of plain) further.delete(placeOf(diagnostic));
   return [

@@ -42,7 +42,7 @@ function checkHours(entry: DraftEntry<unknown>, hours: TimeWindow | null): reado
 }
 
 function diagnose(entry: DraftEntry<unknown>, path: YamlPath, { message, hint, isMistake }: ScheduleSlip): Diagnostic {
-  const refusal = isMistake ? ({ isErrorIfNew: true } as const) : {};
+  const refusal = isMistake ? ({ isErrorIfNew: true, about: `${path.join(".")} ${message}` } as const) : {};
   return diagnosticAtEntry(entry, path, {
     code: "misleading-schedule",
     severity: "warning",

@@ -52,7 +52,7 @@ export function readComposeFile(
       return [];
     }
     const { value, replaced, problems: found } = decodeDocument(document);
-    problems.push(...found.map(({ offset, problem }) => placeAt(offset, [], problem)));
+    for (const { offset, problem } of found) problems.push(placeAt(offset, [], problem));
     if (found.some(({ problem }) => problem.severity === undefined)) return [];
     return [{ value: composeMap(withVariables(value, [], lookUp, report)), replaced, place, report }];
   });

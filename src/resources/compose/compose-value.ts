@@ -1,3 +1,4 @@
+import type { RefusalIfNew } from "../../kit/diagnostic.ts";
 import type { ResourceProblem } from "../contract.ts";
 
 /** A value of a Compose file. Scalars are text, as Compose converts them by key. */
@@ -11,7 +12,7 @@ export interface ComposeMap {
 export type KeyPath = readonly (string | number)[];
 
 /** A problem in a Compose file, which is an error unless it says otherwise. */
-export type FileProblem = Pick<ResourceProblem, "code" | "message" | "hint" | "isErrorIfNew"> & {
+export type FileProblem = Pick<ResourceProblem, "code" | "message" | "hint" | keyof RefusalIfNew> & {
   readonly severity?: "warning";
 };
 

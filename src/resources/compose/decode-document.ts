@@ -47,8 +47,10 @@ export function decodeDocument(document: Document): DecodedDocument {
 
   function report(node: unknown, message: string, hint: string, more: Partial<FileProblem> = {}): null {
     const offset = (isNode(node) && node.range?.[0]) || 0;
-    if (!problems.has(hint) && !isTooLarge)
-      problems.set(hint, { offset, problem: { code: "compose-invalid", message, hint, ...more } });
+    // One error of a kind is enough, but a merged warning must not hide a new one.
+    const kind = more.isErrorIfNew ? `${offset} ${hint}` : hint;
+    if (!problems.has(kind) && !isTooLarge)
+      problems.set(kind, { offset, problem: { code: "compose-invalid", message, hint, ...more } });
     return null;
   }
 
@@ -73,7 +75,12 @@ export function decodeDocument(document: Document): DecodedDocument {
     const { tag = "!" } = node;
     if (!SUPPORTED_TAG.test(tag)) {
       const message = `the tag ${tag.replace(STANDARD_TAG, "!!")} is not supported`;
-      report(node, message, "Remove it, or quote the value.", { code: "compose-unsupported", ...REFUSED_IF_NEW });
+      const about = `${tag} ${path?.join(".").replace(/\.\[\d+\]/g, "") ?? key}`;
+      report(node, message, "Remove it, or quote the value.", {
+        code: "compose-unsupported",
+        ...REFUSED_IF_NEW,
+        about,
+      });
     }
     const isReplacing = path !== null && (tag === "!reset" || tag === "!override");
     if (isReplacing && path.length > 0) replaced.push(path);

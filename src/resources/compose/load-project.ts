@@ -1,6 +1,7 @@
 import { cached } from "../../kit/cached.ts";
 import { directoryOf } from "../../kit/paths.ts";
 import type { ResourceProblem } from "../contract.ts";
+import { type Ambiguity, findAmbiguities, isSettled } from "./ambiguities.ts";
 import { type ComposeDocument, readComposeFile } from "./compose-file.ts";
 import { checkComposeKeys } from "./compose-keys.ts";
 import {
@@ -11,12 +12,11 @@ import {
   type FileProblem,
   isComposeMap,
   type KeyPath,
-  REFUSED_IF_NEW,
   resolvePath,
 } from "./compose-value.ts";
 import type { VariableLookup } from "./interpolate.ts";
 import { mergeMaps, withoutKey } from "./merge-services.ts";
-import { ambiguousEntries, withoutReplacedEntries } from "./named-entries.ts";
+import { withoutReplacedEntries } from "./named-entries.ts";
 import { normalizeService, resolveComposePath, withAbsolutePaths, withListsAsMaps } from "./normalize-service.ts";
 import type { StackFiles } from "./stack-files.ts";
 import { composeTextProblems } from "./text-problems.ts";
@@ -35,6 +35,13 @@ interface Scope {
   readonly document: ComposeDocument;
 }
 
+interface Merged {
+  readonly project: ComposeMap;
+  readonly ambiguities: readonly Ambiguity[];
+}
+
+const NOTHING_MERGED: Merged = { project: {}, ambiguities: [] };
+
 /** The Compose files of a stack, merged into one project. It reads nothing outside the stack's source. */
 export class ProjectLoader {
   readonly problems: ResourceProblem[] = [];
@@ -44,6 +51,7 @@ export class ProjectLoader {
   readonly #lookUp: VariableLookup;
   readonly #documents = new Map<string, readonly ComposeDocument[]>();
   #includesLeft = MAX_INCLUDES;
+  #ambiguities: readonly Ambiguity[] = [];
 
   constructor(files: StackFiles, lookUp: VariableLookup) {
     this.#files = files;
@@ -60,8 +68,14 @@ export class ProjectLoader {
 
   /** Merges these files, whose relative paths start in the directory of the first. */
   load(paths: readonly string[]): ComposeMap {
-    const project = this.#merge(paths, []);
+    const { project, ambiguities } = this.#merge(paths, []);
+    this.#ambiguities = ambiguities;
     return { ...project, services: mapMembers(project.services, normalizeService) };
+  }
+
+  /** Returns the problems of a loaded service that matter only if it runs. */
+  ambiguitiesOf(name: string): readonly ResourceProblem[] {
+    return this.#ambiguities.filter(({ service }) => service === name).map(({ problem }) => problem);
   }
 
   /** Places a problem in the last file that has the key, or else in the last one that has its parent. */
@@ -88,9 +102,9 @@ export class ProjectLoader {
   }
 
   /** Takes Compose's steps in its order. `including` are the files whose `include` has led here. */
-  #merge(paths: readonly string[], including: readonly string[]): ComposeMap {
+  #merge(paths: readonly string[], including: readonly string[]): Merged {
     const directory = directoryOf(paths[0] ?? "");
-    let project: ComposeMap = {};
+    let merged = NOTHING_MERGED;
     for (const path of paths)
       for (const document of this.#read(path)) {
         const own = this.#includes(document, directory, [...including, path]).reduce(
@@ -99,8 +113,14 @@ export class ProjectLoader {
         );
         const scope = { path, directory, document, services: composeMap(own.services) };
         const services = mapMembers(own.services, (_service, name) => this.#extend(name, scope, []));
-        project = mergeDocument(project, { ...own, services }, document);
+        merged = mergeDocument(merged, { ...own, services }, document);
       }
+    return merged;
+  }
+
+  /** Reports all ambiguities of an included or extended project, since a service that runs may inherit any of them. */
+  #import({ project, ambiguities }: Merged): ComposeMap {
+    for (const { problem } of ambiguities) this.problems.push(problem);
     return project;
   }
 
@@ -129,7 +149,7 @@ export class ProjectLoader {
           hint: "Give only its path, and move its variables to the stack's env.",
         });
       const again = paths.find((one) => including.includes(one));
-      if (again === undefined && this.#includesLeft-- > 0) return [this.#merge(paths, including)];
+      if (again === undefined && this.#includesLeft-- > 0) return [this.#import(this.#merge(paths, including))];
       // One such error is enough, and files that all include each other have very many cycles.
       this.#includesLeft = -1;
       const message =
@@ -167,9 +187,8 @@ export class ProjectLoader {
   #scopeOf(path: string): Scope | null {
     const directory = directoryOf(path);
     const documents = this.#read(path);
-    const { services } = documents.reduce<ComposeMap>(
-      (all, one) => mergeDocument(all, sectionsOf(one, directory), one),
-      {},
+    const { services } = this.#import(
+      documents.reduce((all, one) => mergeDocument(all, sectionsOf(one, directory), one), NOTHING_MERGED),
     );
     const document = documents.at(-1);
     return document === undefined ? null : { path, directory, document, services: composeMap(services) };
@@ -201,19 +220,12 @@ function sectionsOf({ value }: ComposeDocument, directory: string): ComposeMap {
   };
 }
 
-function mergeDocument(project: ComposeMap, sections: ComposeMap, document: ComposeDocument): ComposeMap {
-  const merged = mergeMaps(withoutReplaced(project, document, []), sections, []);
-  const services = mapMembers(merged.services, (service, name) => {
-    for (const entry of ambiguousEntries(service))
-      document.report(["services", name, entry.key], {
-        code: "compose-ambiguous",
-        ...REFUSED_IF_NEW,
-        message: `${entry.name} in the ${entry.key} of ${name} is overridden and then set back, which some versions of Compose ignore`,
-        hint: "Remove the entry in between and the repeated one, or extend the service that already has this value.",
-      });
-    return withListsAsMaps(withoutReplacedEntries(service));
-  });
-  return { ...merged, services };
+function mergeDocument(earlier: Merged, sections: ComposeMap, document: ComposeDocument): Merged {
+  const kept = withoutReplaced(earlier.project, document, []);
+  const merged = mergeMaps(kept, sections, []);
+  const services = mapMembers(merged.services, (service) => withListsAsMaps(withoutReplacedEntries(service)));
+  const unsettled = earlier.ambiguities.filter((one) => !isSettled(one, kept, merged));
+  return { project: { ...merged, services }, ambiguities: [...unsettled, ...findAmbiguities(merged, document)] };
 }
 
 /** Adds an included project to a document's own sections, which win over it and over later includes. */

@@ -61,3 +61,8 @@ export function ambiguousEntries(service: ComposeMap): readonly NamedEntries[] {
     return texts.slice(texts.indexOf(last)).some((text) => text !== last);
   });
 }
+
+export function countEntries(service: ComposeMap, key: string, name: string): number {
+  const list = service[key];
+  return Array.isArray(list) ? list.filter((entry) => NAMES[key]?.(entry) === name).length : 0;
+}

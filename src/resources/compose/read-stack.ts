@@ -101,21 +101,22 @@ function chooseReading(spec: ComposeSpec, project: Project, first: Project, load
       ([name, one]) => `${name} ${replicasOf(one)} ${isAwaitedAsJob(name, value)}`,
     );
   const [now, before] = [shapeOf(project), shapeOf(first)];
-  const differing = [...now, ...before].find((one) => now.includes(one) !== before.includes(one))?.split(" ")[0];
-  if (differing === undefined && !exact.problems.some(isError)) return exact;
+  const shapes = [...now, ...before].filter((one) => now.includes(one) !== before.includes(one));
+  const differing = [...new Set(shapes.map((one) => one.replace(/ .*/, "")))];
+  if (differing.length === 0 && !exact.problems.some(isError)) return exact;
   const former = modelOfProject(spec, first, first, loader);
   if (former.problems.some(isError)) return exact;
-  const problems = exact.problems.some(isError)
-    ? exact.problems
-    : [
-        ...exact.problems,
-        loader.place(["services", differing ?? ""], {
-          code: "compose-unsupported",
-          message: `whether and how often ${differing} runs depends on a rare rule of merging`,
-          hint: `Write profiles, scale and depends_on of ${differing} in one place, without an empty value or a tag in an anchor.`,
-        }),
-      ];
-  return { ...former, problems: problems.map((one) => (isError(one) ? { ...one, ...REFUSED_IF_NEW } : one)) };
+  const problems = [
+    ...exact.problems,
+    ...differing.map((name) =>
+      loader.place(["services", name], {
+        code: "compose-unsupported",
+        message: `whether and how often ${name} runs depends on a rare rule of merging`,
+        hint: `Write profiles, scale and depends_on of ${name} in one place, without an empty value or a tag in an anchor.`,
+      }),
+    ),
+  ].map((one) => (isError(one) ? { ...one, ...REFUSED_IF_NEW, about: one.message } : one));
+  return { ...former, problems };
 }
 
 function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loader: ProjectLoader): Reading {
@@ -127,7 +128,8 @@ function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loa
       loader.place(["services", model.name, ...keys], problem),
     ),
   );
-  const own = distinctProblems([...loader.problems, ...found]);
+  const ambiguous = services.flatMap(({ name }) => loader.ambiguitiesOf(name));
+  const own = distinctProblems([...loader.problems, ...ambiguous, ...found]);
   const problems = own.some(isError)
     ? own
     : [
@@ -200,8 +202,8 @@ function objectsOf(services: Services, project: Project, first: Project): readon
 
 /** An anchor repeats its problems wherever it is used. */
 function distinctProblems(problems: readonly ResourceProblem[]): readonly ResourceProblem[] {
-  const keyOf = ({ code, message, place }: ResourceProblem): string =>
-    [place?.file, message, code === "compose-variable" ? "" : place?.line].join();
+  const keyOf = ({ code, message, about, place }: ResourceProblem): string =>
+    [place?.file, message, about, code === "compose-variable" ? "" : place?.line].join();
   return [...new Map(problems.toReversed().map((problem) => [keyOf(problem), problem])).values()].reverse();
 }
 

@@ -25,7 +25,12 @@ export function variableFileProblems(file: StackFile): readonly ResourceProblem[
     findEnvironmentProblems(new Map([[name.replace(/./g, "_"), double ?? single ?? bare]]))
       .filter(({ code }) => code === "too-long")
       .map(({ message, hint }) =>
-        problemAt(file, text.slice(0, index), { code: "invalid-value", message: `${name}: ${message}`, hint }),
+        problemAt(file, text.slice(0, index), {
+          code: "invalid-value",
+          about: name,
+          message: `${name}: ${message}`,
+          hint,
+        }),
       ),
   );
 }
@@ -66,7 +71,9 @@ function textProblems(file: StackFile, lineBreak: RegExp): readonly ResourceProb
   if (at === -1) return [];
   const character = text[at] === "\r" ? "a CR without LF" : codePointName(text.charCodeAt(at));
   const message = `the file has ${character}, which only some programs read as the end of a line`;
-  return [problemAt(file, text.slice(0, at), { code: "carriage-return", message, hint: "Save it with LF line ends." })];
+  const hint = "Save it with LF line ends.";
+  const occurrences = text.split(lineBreak).length - 1;
+  return [problemAt(file, text.slice(0, at), { code: "carriage-return", message, hint, occurrences })];
 }
 
 function problemAt(file: StackFile, before: string, problem: FileProblem): ResourceProblem {

@@ -162,13 +162,25 @@ it.each<[string, Partial<Stack>, Partial<Stack>]>([
   expect(compareEdits([before, { ...before, ...edit }])).toBe(1);
 });
 
+const SET_BACK = { extended: "{ A: one }", sibling: "{ A: two }", main: "{ A: one }" };
+
 it.each([
-  ["environment", true, { extended: "{ A: one }", sibling: "{ A: two }", main: "{ A: one }" }],
+  ["environment", true, SET_BACK],
+  ["environment", false, { extended: "[A=one]", sibling: "[A=two, A=one]", main: "!override [A=one]" }],
   ["labels", true, { extended: "[a=1]", sibling: "[a=2]", main: "[a=1]" }],
   ["sysctls", true, { main: "[kernel.sem=1]", override: "[kernel.sem=2, kernel.sem=1]" }],
   ["volumes", true, { sibling: '["/srv:/a"]', main: '["/etc:/a", "/srv:/a"]' }],
   ["environment", false, { sibling: "{ A: one }", main: "{ A: two }", override: "{ A: one }" }],
   ["volumes", false, { extended: '["/srv:/a"]', sibling: '["/etc:/a/"]', main: '["/opt:/a"]' }],
+  ["environment", false, { ...SET_BACK, override: "{ A: one }" }],
+  ["environment", false, { ...SET_BACK, override: "!override { B: one }" }],
+  ["environment", true, { ...SET_BACK, override: "{ B: one }" }],
+  ["environment", true, { ...SET_BACK, override: "[A=three, A=two]" }],
+  ["environment", false, { ...SET_BACK, main: "!override { A: one }" }],
+  ["labels", false, { ...SET_BACK, main: "!override { A: one }" }],
+  ["volumes", false, { sibling: '["/srv:/a", "/etc:/a"]', main: '!override ["/srv:/a"]' }],
+  ["volumes", false, { sibling: '["/srv:/a", "/etc:/a"]', main: '["/srv:/a"]', override: '["/opt:/a"]' }],
+  ["volumes", true, { sibling: '["/srv:/a", "/srv:/a/"]', main: '["/srv:/a"]', override: '["/opt:/a"]' }],
 ])("Compose 2 and 5 differ about %s, and the stack is refused: %s", async (key, differ, places) => {
   const written = Object.entries(places).map(([place, value]) => [place, { [key]: value }]);
   const stack = { ...emptyStack(), ...Object.fromEntries(written) };

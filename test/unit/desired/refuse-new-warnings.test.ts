@@ -1,0 +1,138 @@
+import { describe, expect, it } from "vitest";
+import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { refuseNewWarnings } from "../../../src/desired/refuse-new-warnings.ts";
+import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
+import { FLEET, textFiles } from "../../support/desired/text-files.ts";
+import { upgradeFiles } from "../../support/units/upgrade-files.ts";
+import { stackFiles } from "../resources/compose/stack-fleet.ts";
+
+/** Returns a fleet in which one file has a problem for each of these names. */
+type FleetWith = (names: readonly string[]) => DesiredFiles;
+
+function severitiesOf(base: DesiredFiles, head: DesiredFiles): string[] {
+  const { state, diagnostics } = loadDesired(head);
+  expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+  return refuseNewWarnings(base, state, diagnostics).flatMap((one) => (one.isErrorIfNew ? one.severity : []));
+}
+
+const yaml = (value: object): string => JSON.stringify(value, null, 1);
+const node = (name: string, more: object = {}) => ({
+  [`roster/nodes/${name}.yaml`]: yaml({ name, class: "web", address: `${name}.example.org`, roles: ["api"], ...more }),
+});
+const fleet = (resources: readonly object[], files: object = {}, role: object = {}): DesiredFiles =>
+  textFiles({
+    "roster/fleet.yaml": FLEET,
+    "host-roles/api.yaml": yaml({ role: "api", version: 1, description: "Test.", resources, ...role }),
+    ...node("n1"),
+    ...files,
+  });
+
+const APP = "image: app:1, restart: always";
+const services = (names: readonly string[], text: (name: string) => string): string =>
+  `services:\n${names.map((name) => `  ${text(name)}\n`).join("")}`;
+const stack = (main: string, files: object = {}, role: object = {}): DesiredFiles =>
+  stackFiles({ files: { "compose.yaml": main, ...files }, role });
+const setBack = (name: string): string => `${name}=1, ${name}=2, ${name}=1`;
+const certificate = (name: string): object => ({
+  type: "certificate",
+  name,
+  domains: [`${name}.example.org`],
+  dns: { plugin: "route53", wait: "60s" },
+});
+const upgrade = (paths: readonly string[]): object =>
+  upgradeFiles({
+    more: { config_changes: paths.map((path) => ({ path, template: "config" })) },
+    templates: { config: "" },
+  });
+
+const NAMED: Record<string, FleetWith> = {
+  "a Compose service that sets a variable back": (names) =>
+    stack(services(names, (name) => `${name}: { ${APP}, environment: [${setBack("A")}] }`)),
+  "a variable that a Jinja role's service sets back": (names) =>
+    stack(`services: { app: { ${APP}, environment: [${names.map(setBack)}] } }`, {}, { syntax: "jinja" }),
+  "an unsupported tag": (names) => stack(services(names, (name) => `${name}: { ${APP}, user: !!binary YQ== }`)),
+  "an overlong variable in an env_file": (names) =>
+    stack(`services: { app: { ${APP}, env_file: vars } }`, {
+      vars: names.map((name) => `${name}=${"x".repeat(1 << 17)}\n`).join(""),
+    }),
+  "a service that only a tag in an anchor activates": (names) =>
+    stack(`${services(names, (name) => `${name}: { ${APP}, profiles: [debug] }`)}  app: { ${APP} }`, {
+      "compose.override.yaml": `x-on: &on { profiles: !reset [] }\n${services(names, (name) => `${name}: { <<: *on }`)}`,
+    }),
+  "an agent on macOS": (names) =>
+    fleet([], node("n1", { os: "macos", agents: names.map((name) => ({ name, launch: { command: "sleep 9" } })) })),
+};
+
+describe.each(Object.entries(NAMED))("%s", (_what, fleetWith) => {
+  it("is refused beside a merged one, which stays a warning", () => {
+    expect(severitiesOf(fleetWith(["a"]), fleetWith(["b", "a"])).sort()).toEqual(["error", "warning"]);
+  });
+
+  it("is refused in place of a merged one", () => {
+    expect(severitiesOf(fleetWith(["a"]), fleetWith(["b"]))).toEqual(["error"]);
+  });
+
+  it("stays a warning when it moves, or another one is fixed", () => {
+    expect(severitiesOf(fleetWith(["a", "b", "c"]), fleetWith(["c", "a"]))).toEqual(["warning", "warning"]);
+  });
+});
+
+const COUNTED: Record<string, FleetWith> = {
+  "a wait for route53": (names) => fleet(names.map(certificate)),
+  "an overlong variable of a cron job": (names) =>
+    fleet(
+      names.map((name) => ({ type: "cron", name, schedule: "0 4 * * *", run: "date", env: { A: "x".repeat(2000) } })),
+    ),
+  "an enabled quadlet": (names) =>
+    fleet(
+      names.flatMap((name) => [
+        { type: "file", path: `/etc/containers/systemd/${name}.container`, content: "[Container]\n" },
+        { type: "systemd_unit", name: `${name}.service`, enabled: true },
+      ]),
+    ),
+  "an edit of a generated file": (names) =>
+    fleet([
+      { type: "cron", name: "job", schedule: "0 4 * * *", run: "date" },
+      ...names.map((name) => ({ type: "block", name, path: "/etc/cron.d/rollcall-job", content: "A=1" })),
+    ]),
+  "a line separator in a Compose file": (names) =>
+    stack(`${names.map((name) => `# ${name}\u2028\n`).join("")}services: { app: { ${APP} } }`),
+  "deep nesting in a Compose file": (names) =>
+    stack(
+      `${names.map((name) => `x-${name}: ${"[".repeat(70)}${"]".repeat(70)}\n`).join("")}services: { app: { ${APP} } }`,
+    ),
+};
+
+describe.each(Object.entries(COUNTED))("%s", (_what, fleetWith) => {
+  it("is refused beside a merged one", () => {
+    expect(severitiesOf(fleetWith(["a"]), fleetWith(["b", "a"]))[0]).toBe("error");
+  });
+
+  it("stays a warning when it moves, or another one is fixed", () => {
+    expect(new Set(severitiesOf(fleetWith(["a", "b", "c"]), fleetWith(["c", "a"])))).toEqual(new Set(["warning"]));
+  });
+});
+
+it("a merged problem stays a warning beside a new one that differs only in its message", () => {
+  const fleetWith = COUNTED["an enabled quadlet"];
+  expect(severitiesOf(fleetWith(["a"]), fleetWith(["b", "a"]))).toEqual(["error", "warning"]);
+});
+
+it("an ambiguous time zone is refused in place of another", () => {
+  const inZone = (zone: string) => fleet([], {}, { rollout: { hours: `Mon 08:00-17:00 ${zone}` } });
+  expect(severitiesOf(inZone("BST"), inZone("EST"))).toEqual(["error"]);
+});
+
+it("a merged problem in a resource that is named after its node stays a warning when a node is added", () => {
+  const withNodes = (files: object) => fleet([certificate("{{ node.name }}")], files, { syntax: "jinja" });
+  expect(severitiesOf(withNodes({}), withNodes(node("n2")))).toEqual(["warning"]);
+});
+
+it("a merged conflict with an upgrade stays a warning when its message names another node", () => {
+  const withNodes = (...names: string[]) =>
+    fleet([{ type: "line", path: "/etc/api/a", line: "a" }], {
+      ...upgrade(["/etc/api/a"]),
+      ...Object.assign({}, ...names.map((name) => node(name, { profiles: ["api"] }))),
+    });
+  expect(severitiesOf(withNodes("n1"), withNodes("n1", "n2"))).toEqual(["warning"]);
+});
