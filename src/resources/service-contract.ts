@@ -43,6 +43,8 @@ export interface ServiceState {
   readonly isInactive: boolean;
   /** Whether it keeps being restarted. */
   readonly isCrashLooping: boolean;
+  /** How often it was restarted automatically. */
+  readonly restarts: number;
   /** Whether it runs once and ends, as a migration does. Restarting it would repeat its work. */
   readonly isJob: boolean;
   /** An id that changes with every start, or an empty string if it never started. */

@@ -1,6 +1,7 @@
 import type { ClosedAddress } from "../../model/node/baseline.ts";
+import { STABLE_AFTER_MS } from "../../model/node/node-facts.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { isDown } from "../../plan/isolation/faults.ts";
+import { isDown, isRecovering } from "../../plan/isolation/faults.ts";
 import { compareWithFacts, type ObservedNode, withoutChanges } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { applySteps } from "../visit/converge-node.ts";
@@ -17,6 +18,8 @@ export interface Damage {
 /** The pause between two readings doubles up to the maximum. */
 const FIRST_PAUSE_MS = 1000;
 const MAX_PAUSE_MS = 10_000;
+/** The pause between two readings of a service that has to stay up. */
+const RECOVERY_PAUSE_MS = 5000;
 
 type Filter = (entry: DriftEntry) => boolean;
 
@@ -35,6 +38,12 @@ export async function confirmDamage(
   counts?: Filter,
 ): Promise<Damage> {
   const startedMs = run.clock.now().getTime();
+  const readAfter = async (waitMs: number, { after }: Damage): Promise<Damage | null> => {
+    const waited = await applySteps(withoutChanges(after), [], run, waitFor(waitMs));
+    if (waited.kind === "failure") return null;
+    const { facts, startedAt, finishedAt } = waited.after;
+    return findDamage(isolation, compareWithFacts(first.work, facts, startedAt, finishedAt), counts);
+  };
   let damage = findDamage(isolation, first, counts);
   let waitedMs = 0;
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
@@ -44,13 +53,30 @@ export async function confirmDamage(
     const concerned = closed.length > 0 ? isolation.guarded : rolesOf(broken);
     const timeoutMs = Math.max(0, ...concerned.map(({ healthTimeoutMs }) => healthTimeoutMs ?? FIRST_PAUSE_MS));
     const leftMs = timeoutMs - Math.max(waitedMs, run.clock.now().getTime() - startedMs);
-    if (leftMs <= 0) return damage;
+    if (leftMs <= 0) return awaitRecovery(damage, first, readAfter);
     const down = rolesOf(broken.filter((entry) => isDown(entry, after.facts)));
     const waitMs = Math.max(Math.min(pauseMs, leftMs), ...down.map(({ healthWaitMs }) => healthWaitMs));
-    const waited = await applySteps(withoutChanges(after), [], run, waitFor(waitMs));
-    if (waited.kind === "failure") return damage;
-    const { facts, startedAt, finishedAt } = waited.after;
-    damage = findDamage(isolation, compareWithFacts(first.work, facts, startedAt, finishedAt), counts);
+    const next = await readAfter(waitMs, damage);
+    if (next === null) return damage;
+    damage = next;
     waitedMs += waitMs;
   }
+}
+
+/** A crash counts until the service is stable, which may take longer than `health_timeout`. Another crash ends the wait. */
+async function awaitRecovery(
+  found: Damage,
+  first: ObservedNode,
+  readAfter: (waitMs: number, last: Damage) => Promise<Damage | null>,
+): Promise<Damage> {
+  let damage = found;
+  for (let waitedMs = 0; waitedMs <= STABLE_AFTER_MS; waitedMs += RECOVERY_PAUSE_MS) {
+    const { after, broken, closed } = damage;
+    const mayRecover = broken.every((entry) => isRecovering(entry, first.facts, after.facts));
+    if (broken.length === 0 || closed.length > 0 || !mayRecover) return damage;
+    const next = await readAfter(RECOVERY_PAUSE_MS, damage);
+    if (next === null) return damage;
+    damage = next;
+  }
+  return damage;
 }

@@ -47,6 +47,16 @@ export function isInCrashLoop({ finding }: DriftEntry): boolean {
   return finding.reasons.includes("crash-loop");
 }
 
+/** Returns whether a service runs again after a crash, and is not stable yet, but has not crashed a second time since `first`. */
+export function isRecovering(entry: DriftEntry, first: NodeFacts, now: NodeFacts): boolean {
+  const service = declaredService(entry.resource.spec);
+  const [before, state] = [service?.state(first), service?.state(now)];
+  if (!before || !state || !isInCrashLoop(entry) || isDown(entry, now)) return false;
+  // The restart that follows the first crash may still have been to come.
+  const hadRestarted = before.isCrashLooping && before.isUp;
+  return state.restarts <= before.restarts + (hadRestarted ? 0 : 1);
+}
+
 /** Returns whether the resource is a service that should run, and does not. */
 export function isDown({ resource }: Pick<DriftEntry, "resource">, facts: NodeFacts): boolean {
   const service = declaredService(resource.spec);

@@ -79,6 +79,7 @@ export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | 
     isUp: containers.length > 0 && expected.every(hasContainer) && !containers.some(isStopped),
     isInactive: facts.stacks.engine !== "unreachable" && all.every(isStopped),
     isCrashLooping: looping !== undefined,
+    restarts: containers.reduce((sum, { restarts }) => sum + restarts, 0),
     isJob: services.length > 0 && services.every((one) => one.isJob),
     // A container that crashes between two runs must not make an interrupted restart look finished.
     instance: containers.map(({ invocation }) => invocation).sort()[0] ?? "",

@@ -44,6 +44,7 @@ function stateOf(unit: UnitName, { units }: NodeFacts): ServiceState | null {
     isUp: isUnitActive(own),
     isInactive: own.activeState === "inactive",
     isCrashLooping: isCrashLooping(own),
+    restarts: own.restarts,
     isJob: own.type === "oneshot" && !own.remainAfterExit,
     instance: own.invocation,
     crashed: crashed === undefined ? null : { name: crashed.id, log: crashed.said },

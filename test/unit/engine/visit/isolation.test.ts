@@ -126,25 +126,68 @@ it("a service that comes back by itself within health_timeout does not fail a ch
   expect(fleet.states()[0]).toBe("two one true");
 });
 
+/** A simulated parcel runs no program, and only notes that its verify step passes. `effect` stands in for it on the canary. */
+function applyParcel(fleet, effect) {
+  const canary = fleet.desk.nodes.get("p1");
+  const write = canary.passing.add.bind(canary.passing);
+  canary.passing.add = (key) => {
+    effect(canary);
+    return write(key);
+  };
+  const { "roster/fleet.yaml": _settings, ...parcel } = parcelFiles({ targets: NAMES });
+  return fleet.stage(parcel);
+}
+
+const nodesWithParcel = ({ desk }) => NAMES.filter((name) => desk.nodes.get(name).passing.has("procedure:tz"));
+
 it("a parcel ends at the canary if it leaves a service in a crash loop, although that runs at the moment", async () => {
   const [unitFile, started] = service("shop");
   const fleet = await start({ signatures: "off" }, [
     { ...unitFile, content: `${unitFile.content}Restart=always\n` },
     started,
   ]);
-  const canary = fleet.desk.nodes.get("p1");
-  const write = canary.passing.add.bind(canary.passing);
-  // A simulated parcel runs no program, and only notes that its verify step passes.
-  canary.passing.add = (key) => {
+  const { exit, text } = await applyParcel(fleet, (canary) => {
     canary.crashing.set("shop.service", { afterMs: 40_000, says: "no queue" });
     restartUnit(canary, unit("shop"));
     advanceTime(canary, 90_000);
-    return write(key);
-  };
-  const { "roster/fleet.yaml": _settings, ...parcel } = parcelFiles({ targets: NAMES });
-  const { exit, text } = await fleet.stage(parcel);
+  });
   expect(flat(text)).toContain("systemd_unit:shop.service of role:shop crashed: no queue");
-  expect([exit, NAMES.filter((name) => fleet.desk.nodes.get(name).passing.has("procedure:tz"))]).toEqual([1, ["p1"]]);
+  expect([exit, nodesWithParcel(fleet)]).toEqual([1, ["p1"]]);
+});
+
+describe("with a health_timeout of 20 s, a parcel after which a container has crashed", () => {
+  /** Returns the result, and for how many simulated seconds the canary was watched. */
+  async function crashEvery(afterMs) {
+    const fleet = await start({ rollout: { health_wait: "10s", health_timeout: "20s" } });
+    await fleet.stage({
+      ...fleet.declare("shop", [{ type: "compose", name: "shop", source: "shop", path: "/opt/shop" }]),
+      "host-roles/shop/files/shop/compose.yaml": "services:\n  app: { image: app:1, restart: always }\n",
+    });
+    let crashedAtMs = 0;
+    const { exit, text } = await applyParcel(fleet, (canary) => {
+      const [container] = canary.engine.containers;
+      canary.engine.crashing.set(container.imageId, { afterMs, says: "no queue" });
+      advanceTime(canary, container.startedMs + afterMs - canary.nowMs);
+      crashedAtMs = canary.nowMs;
+      // This cancels the minute that each connection to a simulated node takes.
+      canary.delayMs = -60_000;
+    });
+    const seconds = (fleet.desk.nodes.get("p1").nowMs - crashedAtMs) / 1000;
+    return { exit, text: flat(text), reached: nodesWithParcel(fleet), seconds };
+  }
+
+  it("succeeds if the container then stays up for a minute", async () => {
+    expect(await crashEvery(3_600_000)).toMatchObject({ exit: 0, reached: NAMES });
+  });
+
+  it.each([
+    ["after health_wait and the timeout if it has crashed again by then", 8000, 30],
+    ["at its next crash within that minute", 40_000, 45],
+  ])("fails %s", async (_, afterMs, maxSeconds) => {
+    const result = await crashEvery(afterMs);
+    expect(result).toMatchObject({ exit: 1, reached: ["p1"], text: expect.stringContaining("no queue") });
+    expect(result.seconds).toBeLessThanOrEqual(maxSeconds);
+  });
 });
 
 it("a service that cannot be started again makes the rollback a failed one", async () => {
