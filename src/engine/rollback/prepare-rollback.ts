@@ -1,14 +1,12 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import { changesOnlyRules, type DeclaredHashes, type RollbackPin } from "../../model/observed/rollback-events.ts";
+import { changesOnlyRules, type RollbackPin } from "../../model/observed/rollback-events.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { markerOf } from "../../plan/fleet/plan-context.ts";
-import { hashDeclared } from "../../plan/rollback/changed-resources.ts";
-import { digestAfterRemovals } from "../../plan/rollback/previous-version.ts";
 import { describeRoleRollback, type RoleRollback, roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { rulesKey } from "../../plan/waves/role-versions.ts";
 import type { Unit } from "../../units/contract.ts";
+import { hashUncorrected } from "./hash-uncorrected.ts";
 import { type ReviewedMoves, reviewMoves } from "./review-moves.ts";
 import type { RollbackAsked, RollbackFleet, RollbackRefusal } from "./rollback-request.ts";
 import { type SelectedMoves, selectMoves } from "./select-moves.ts";
@@ -66,27 +64,6 @@ export async function prepareRollback(
       irreversible: withEarlier("irreversible", reviewed.irreversible),
     },
   };
-}
-
-/**
- * Hashes the version that a merge has to change to end the hold. That is main's, unless main has already reverted the
- * release. A revert without removals needs no hashes, because it has the pinned digest.
- */
-async function hashUncorrected(
-  unit: string,
-  pins: readonly RollbackPin[],
-  changed: readonly string[],
-  fleet: RollbackFleet,
-): Promise<DeclaredHashes> {
-  const targets = new Map(pins.flatMap(({ node, from, to }) => (from === null ? [] : [[node, to.digest] as const])));
-  const hashes: DeclaredHashes = [];
-  for (const node of fleet.state.nodes.filter(({ name }) => targets.has(name))) {
-    const proof = markerOf(unit, node.name, fleet)?.proved;
-    const isReverted = proof && digestAfterRemovals(unit, node.name, proof, fleet) === targets.get(node.name);
-    const released = isReverted && proof.commit ? await fleet.commits.load(proof.commit, unit) : null;
-    hashes.push(...hashDeclared(released ?? fleet.state, unit, [node], changed));
-  }
-  return hashes;
 }
 
 /** Returns the pins of the last request, unless it is over. They name the latest visits, so that failed nodes are tried again. */

@@ -8,6 +8,7 @@ import type { UnitTarget } from "../../units/contract.ts";
 import { roleNodeDigest } from "../../units/node-digest.ts";
 import { roleOnNode } from "../../units/role.ts";
 import { markerOf, type PlanContext } from "../fleet/plan-context.ts";
+import { isRemoval } from "./merged-revert.ts";
 import { newestFirst, versionHistory } from "./version-history.ts";
 
 const histories = new WeakMap<PlanContext, Map<string, ReturnType<typeof versionHistory>>>();
@@ -29,7 +30,7 @@ export function getsPreviousVersion(
 }
 
 /** Returns the digest of main's version without its leading removals of what `current` has, or null if it has none. */
-export function digestAfterRemovals(
+function digestAfterRemovals(
   unit: string,
   name: string,
   current: Proof,
@@ -44,8 +45,9 @@ export function digestAfterRemovals(
   return last < 0 ? null : roleNodeDigest({ ...role, resources: role.resources.slice(last + 1) }, node);
 }
 
-function removesPartOf({ resources }: Proof, { spec }: DeclaredResource): boolean {
-  if (!("state" in spec) || (spec.state !== "absent" && spec.state !== "stopped")) return false;
+function removesPartOf({ resources }: Proof, resource: DeclaredResource): boolean {
+  if (!isRemoval(resource)) return false;
+  const { spec } = resource;
   const subject = "path" in spec ? spec.path : "name" in spec ? spec.name : null;
   return resources.some(({ removal }) => removal !== null && (removal.path ?? removal.name) === subject);
 }

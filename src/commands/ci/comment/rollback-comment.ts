@@ -1,4 +1,6 @@
+import { abbreviateList } from "../../../kit/text.ts";
 import { parseUnit } from "../../../model/unit.ts";
+import type { RoleRollback } from "../../../plan/rollback/role-rollback.ts";
 import { markdownCode } from "../../../render/text/markdown-text.ts";
 import type { MainRunPorts } from "../../main-run.ts";
 import { loadMergedState } from "../../merged-state.ts";
@@ -119,7 +121,8 @@ export async function followUpRollback(
 ): Promise<readonly string[]> {
   const { forge } = ports;
   await refreshMergeStatuses(ports, units);
-  const rollback = (await readRollouts(ports)).plans?.find(({ unit }) => units.includes(unit.id))?.rollback;
+  const plan = (await readRollouts(ports)).plans?.find(({ unit }) => units.includes(unit.id));
+  const rollback = plan?.rollback;
   if (forge === null || origin === null || !rollback?.isHolding || rollback.request.pull_request !== origin.number)
     return [];
   const revert = await prepareRevert(
@@ -128,6 +131,20 @@ export async function followUpRollback(
     { kind: "revert", what: null, reason: rollback.request.reason },
   ).catch((error: unknown) => printedOutcome("", resultFromError(error)));
   if (revert.result.exitCode === EXIT.ok)
-    return [`To end the hold, merge the revert. ${revert.headline}`, ...revert.after];
+    return [
+      `To end the hold, merge the revert. ${revert.headline}`,
+      ...revert.after,
+      ...adviseOnLaterEdits(rollback, plan?.unit.digest),
+    ];
   return [`The revert could not be prepared. ${markdownCode("/rollcall revert")} says why.`];
+}
+
+/** The revert may undo what others have merged since the release, so it is then not the only way to end the hold. */
+function adviseOnLaterEdits({ unit, request }: RoleRollback, roleDigest: string | undefined): readonly string[] {
+  if (request.pins.every(({ from }) => from === null || from.unit_digest === roleDigest)) return [];
+  const changed = markdownCode(abbreviateList(request.changed));
+  const start = markdownCode(`/rollcall start ${unit}`);
+  return [
+    `The role was edited after the release. To keep later edits, merge a correction of ${changed} instead. If main is already correct, comment ${start}.`,
+  ];
 }

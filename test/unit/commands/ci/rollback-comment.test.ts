@@ -7,6 +7,14 @@ const SERVICE = `  - { type: file, path: /etc/systemd/system/cart.service, conte
   - { type: systemd_unit, name: cart.service, state: started, restart_on: ["file:/etc/cart"] }
 `;
 const ADDED = "  - { type: file, path: /etc/limit.conf, content: none }\n";
+const OTHER = "  - { type: file, path: /etc/other, content: other }\n";
+const WORKER = `  - { type: file, id: unit, path: /etc/systemd/system/worker.service, content: "[Service]\\nExecStart=/bin/w\\n" }
+  - { type: systemd_unit, name: worker.service, state: started }
+`;
+const STACK = "  - { type: compose, name: shop, source: shop, path: /opt/shop }\n";
+const COMPOSE = {
+  "host-roles/cart/files/shop/compose.yaml": "services:\n  app: { image: app:1, restart: always }\n",
+};
 const cart = (limit, added = "") => role("cart", { limit, more: `${added}${SERVICE}${ORDER}` });
 const limits = (team, nodes = PRODUCTION) => nodes.map((name) => valuesOn(team, name, "limit").join(""));
 
@@ -59,7 +67,8 @@ describe("one comment restores production, and releases nothing else", () => {
 
   it("if the release added a file, and the prepared revert then changes no node", async () => {
     const { team, bad } = await badRelease(cart("2", ADDED));
-    const { branch } = await rollBack(team, bad);
+    const { branch, reply } = await rollBack(team, bad);
+    expect(reply).not.toContain("later edits");
     expect([limits(team), team.read("web-01", "/etc/limit.conf")]).toEqual([["111", "111"], undefined]);
     await team.reconcile({ isScheduled: true });
     await team.audit();
@@ -74,8 +83,8 @@ describe("one comment restores production, and releases nothing else", () => {
 });
 
 describe("a revert with removals that was merged before the rollback", () => {
-  async function reverted() {
-    const { team, bad } = await badRelease(cart("2", ADDED));
+  async function reverted(edits = cart("2", ADDED)) {
+    const { team, bad } = await badRelease(edits);
     const { branch } = await team.command(bad, "/rollcall revert");
     team.merge(await team.openBranch(team.git.branches.get(branch)));
     await team.reconcile();
@@ -88,6 +97,37 @@ describe("a revert with removals that was merged before the rollback", () => {
     expect((await rollBack(team, bad)).reply).not.toMatch(/held|revert/);
     expect([limits(team), team.read("web-01", "/etc/limit.conf")]).toEqual([["111", "111"], undefined]);
     expect(await team.reconcile({ isScheduled: true })).toMatchObject({ exitCode: 0 });
+  });
+
+  it("also if it removes a service and a stack", async () => {
+    const { team, bad } = await reverted(all(cart("2", WORKER + STACK), COMPOSE));
+    expect((await rollBack(team, bad)).reply).not.toMatch(/held|revert/);
+  });
+
+  it("also if a node has joined since", async () => {
+    const { team, bad } = await reverted();
+    await team.land(node("web-03"));
+    expect(limits(team, ["web-03"])).toEqual(["121"]);
+    expect((await rollBack(team, bad)).reply).not.toMatch(/held|revert/);
+    expect(await team.reconcile({ isScheduled: true })).toMatchObject({ exitCode: 0 });
+    expect([limits(team, ["web-03"]), team.read("web-03", "/etc/limit.conf")]).toEqual([["111"], undefined]);
+  });
+
+  it("also if an unrelated edit follows, which still waits for its approval", async () => {
+    const { team, bad } = await reverted();
+    const edit = await team.land(cart("1", OTHER));
+    expect((await rollBack(team, bad)).reply).not.toMatch(/held|revert/);
+    expect(await team.reconcile({ isScheduled: true })).toMatchObject({ exitCode: 0 });
+    const files = () => ["/etc/limit.conf", "/etc/other"].map((path) => team.read("web-01", path));
+    expect([limits(team), files()]).toEqual([
+      ["111", "111"],
+      [undefined, undefined],
+    ]);
+    await team.command(edit, "/rollcall promote");
+    expect([limits(team), files()]).toEqual([
+      ["111", "111"],
+      [undefined, "other"],
+    ]);
   });
 
   it("also if a node is offline and follows later", async () => {
@@ -106,6 +146,14 @@ it("a waiting merge that removes the release's file but keeps its other change i
   const path = "host-roles/cart.yaml";
   await team.land({ [path]: cart("2")[path].replace("resources:\n", removal) });
   expect((await rollBack(team, bad)).reply).toContain("held until a merge corrects the release");
+});
+
+it("the reply says how to keep a later edit that the prepared revert would undo", async () => {
+  const { team, bad } = await badRelease();
+  await team.land(cart("2", OTHER));
+  const { reply } = await rollBack(team, bad);
+  expect(reply).toContain("To keep later edits, merge a correction of `file:/etc/cart` instead.");
+  expect(reply).toContain("If main is already correct, comment `/rollcall start role:cart`.");
 });
 
 it("the roles of a pull request go back in reverse order", async () => {
@@ -143,14 +191,6 @@ describe("while a change of an earlier role waits", () => {
     await team.command(await team.land(cart(limit)), '/rollcall promote --reason "outage"');
     expect(limits(team)).toEqual([expected, expected]);
   });
-
-  const WORKER = `  - { type: file, id: unit, path: /etc/systemd/system/worker.service, content: "[Service]\\nExecStart=/bin/w\\n" }
-  - { type: systemd_unit, name: worker.service, state: started }
-`;
-  const STACK = "  - { type: compose, name: shop, source: shop, path: /opt/shop }\n";
-  const COMPOSE = {
-    "host-roles/cart/files/shop/compose.yaml": "services:\n  app: { image: app:1, restart: always }\n",
-  };
 
   it.each([
     ["file", cart("2", ADDED)],
