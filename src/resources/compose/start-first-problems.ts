@@ -29,7 +29,7 @@ export function startFirstProblems(
       ? [{ key: null, why: "it is a job", wayOut: null }]
       : [
           ...dataObstacles(service, spec, services),
-          ...healthObstacles(service, definition),
+          ...healthObstacles(spec.name, service, definition),
           ...networkObstacles(service, definition, services),
         ];
     return obstacles.map(({ key, why, wayOut }) => {
@@ -73,8 +73,9 @@ function dataObstacles(
 }
 
 function healthObstacles(
+  stack: string,
   { name, containerName }: ServiceModel,
-  { healthcheck, hostname }: ComposeMap,
+  { healthcheck, hostname, networks }: ComposeMap,
 ): readonly Obstacle[] {
   const { test, disable } = composeMap(healthcheck);
   const words = composeList(test).map(asText);
@@ -87,7 +88,11 @@ function healthObstacles(
       },
     ];
   const hosts = Array.from(words.join(" ").matchAll(HOST), ([, ...found]) => found.find(Boolean));
-  const own = [name, containerName].find((one) => one !== hostname && hosts.some((host) => host === one));
+  const aliases = Object.values(composeMap(networks)).flatMap((one) =>
+    composeList(composeMap(one).aliases).map(asText),
+  );
+  const names = [name, containerName ?? `${stack}-${name}-1`, ...aliases];
+  const own = names.find((one) => one !== hostname && hosts.some((host) => host?.toLowerCase() === one.toLowerCase()));
   const why = `its health check calls ${own}, which is the name of the old container`;
   return own === undefined ? [] : [{ key: "healthcheck", why, wayOut: "Call 127.0.0.1 there" }];
 }
