@@ -3,7 +3,7 @@ import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
-import { plannedContainers } from "../../model/node/planned-container.ts";
+import { plannedContainers, withInterruption } from "../../model/node/planned-container.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
@@ -55,9 +55,10 @@ function summarizeRole(plan: UnitPlan, ran: ReconcileResult, preview: PreviewLog
 function describeChanges(item: DriftItem): readonly string[] {
   const { verb, params } = item.action_to_apply;
   if (verb === "noop") return [];
-  const containers = plannedContainers({ params }).map(({ action, service, to }) => {
+  const containers = plannedContainers({ params }).map((container) => {
+    const { action, service, to } = container;
     const image = to === undefined ? "" : ` from ${to}`;
-    return `${action} ${itemName(item)}/${service}${image}`;
+    return withInterruption(`${action} ${itemName(item)}/${service}${image}`, container);
   });
   if (containers.length > 0) return containers;
   const reasons = Array.isArray(params.reasons) ? params.reasons.map(String) : [];

@@ -58,9 +58,13 @@ const PAST_TENSE: Readonly<Record<PlannedContainer["action"], string>> = {
 
 /** Says what happens to a container without naming it, as in `1.4 → 1.5` or `restarted`. */
 function describeContainerChange(container: PlannedContainer): string {
-  const what = describeAction(container);
-  if (container.interruption !== undefined) return `${what} with an interruption, because ${container.interruption}`;
-  return container.start_first ? `${what} without interruption` : what;
+  return withInterruption(describeAction(container), container);
+}
+
+/** Adds whether a service under `start_first` is interrupted to the description of its change. */
+export function withInterruption(what: string, { interruption, start_first }: PlannedContainer): string {
+  if (interruption !== undefined) return `${what} with an interruption, because ${interruption}`;
+  return start_first ? `${what} without interruption` : what;
 }
 
 function describeAction({ action, reason, from, to, replicas }: PlannedContainer): string {
