@@ -24,9 +24,10 @@ rc_st_review() {
   # A container that has lost its name gets it back by being created again.
   [ -z "$2" ] || ! rc_st_is_aside "${2%@*}" || rc_st_invocations=''
   # A recreation that was cut off has left the replacement unstarted, and the engine may still be stopping the old container.
+  # A switch notes that itself, which covers a restart too.
   rc_st_unstarted=$(printf '%s\n' "$rc_st_own" | rc_st_containers_awk 'status == "created" && id != old { print id }' old="${2%@*}")
   case $rc_st_invocations in *" $2 running "*)
-    [ -n "$rc_st_unstarted" ] || return 0
+    [ -n "$rc_st_unstarted" ] || [ -s "$rc_state/stack-$rc_st_name.switch-$1/stopping" ] || return 0
     rc_st_remove_containers $rc_st_unstarted || return 1
     ;;
   esac

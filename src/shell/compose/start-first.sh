@@ -5,23 +5,25 @@ rc_sw_lock() {
   rc_timed flock 5
 }
 
-# SERVICE PUBLISHED:TARGET...: sends new connections to a healthy temporary container, and waits for the open ones to
-# end. One from an earlier attempt keeps serving. A service that does not run has nothing to protect.
+# SERVICE IS_RELEASE PUBLISHED:TARGET...: sends new connections to a healthy temporary container, and waits for the open
+# ones to end. One from an earlier attempt keeps serving. A service that does not run has nothing to protect.
 rc_sw_cover() {
   rc_sw_select "$rc_st_name" "$1"
-  shift
+  rc_sw_is_release=$2
+  shift 2
   rc_sw_clear_dead_rules
   rc_sw_find_own || rc_fail no-compose "the container engine stopped answering" || return 1
   if rc_sw_is_covered "$@"; then
     rc_sw_arm || rc_fail write-failed "the guard of $rc_sw_service could not be started" || return 1
     rc_sw_drain_own "$@"
+    rc_sw_note_stop
     return
   fi
   rc_sw_end_switch || return 1
   case $rc_sw_state in missing | stopped) return 0 ;; esac
   rc_sw_arm || rc_fail write-failed "the guard of $rc_sw_service could not be started" || return 1
   rc_sw_start_temporary "$@" && rc_sw_await_temporary && rc_sw_await_listener "$@" && rc_sw_redirect "$@" && rc_sw_drain_own "$@" &&
-    rc_sw_await_temporary && return 0
+    rc_sw_await_temporary && rc_sw_note_stop && return 0
   rc_sw_finish
   return 1
 }
@@ -34,6 +36,10 @@ rc_sw_is_covered() {
 
 rc_sw_drain_own() {
   rc_sw_drain "$rc_sw_id" $(printf '%s\n' "$@" | cut -d : -f 1)
+}
+
+rc_sw_note_stop() {
+  rc_sw_own_start >"$rc_sw_record/stopping" || :
 }
 
 # The image is already on the node, and its tag points at the right one. Older versions of `run` have no --pull.
@@ -62,21 +68,6 @@ rc_sw_await_temporary() {
   rc_st_explain "$rc_sw_name" "$rc_sw_service" "$@"
 }
 
-# PUBLISHED:TARGET...: a health check runs inside the container, and passes for a program that nothing outside can reach.
-# One open port is enough, because others may be for debugging. A sandboxed runtime does not show its sockets.
-rc_sw_await_listener() {
-  rc_sw_listed=$(for rc_sw_pair; do printf '%04X\n' "${rc_sw_pair#*:}"; done | paste -sd '|' -)
-  set -- "${1#*:}" $(rc_ct_ask "$rc_sw_name" '{{.State.Pid}} {{.HostConfig.Runtime}}' 2>/dev/null)
-  case ${3-} in runc | crun) ;; *) return 0 ;; esac
-  rc_sw_end=$(($(date +%s) + rc_st_grace))
-  until grep -hsE "^ *[0-9]+: [0-9A-F]+:($rc_sw_listed) [^ ]+ 0A " "/proc/$2/net/tcp" "/proc/$2/net/tcp6" |
-    grep -qvE '^ *[0-9]+: ([0-9A-F]*(0100007F|7F000001)|0{24}01000000|0{31}1):'; do
-    [ "$(date +%s)" -lt "$rc_sw_end" ] ||
-      rc_fail container-failed "$rc_sw_service is healthy, but its port $1 cannot be reached from outside its container; let it listen there on 0.0.0.0" || return 1
-    sleep 0.2
-  done
-}
-
 # PUBLISHED:TARGET...: only the first packet of a connection is redirected, so that open ones stay where they are.
 rc_sw_redirect() {
   for rc_sw_pair; do
@@ -102,7 +93,7 @@ rc_sw_uncover() {
 rc_sw_uncover_ready() {
   for rc_sw_each; do
     rc_sw_select "$rc_st_name" "$rc_sw_each"
-    [ ! -d "$rc_sw_record" ] || rc_sw_recover || :
+    [ ! -d "$rc_sw_record" ] || rc_sw_recover "$(date +%s)" || :
   done
 }
 

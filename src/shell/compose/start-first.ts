@@ -2,9 +2,11 @@ import type { SwitchedPort } from "../../model/node/stack-change.ts";
 import { DOCKER_FUNCTIONS } from "../functions/containers.ts";
 import { quoteWords } from "../text.ts";
 import startGuard from "../undo/start-guard.sh";
+import { yesOrNo } from "./stack-script.ts";
 import startFirstScript from "./start-first.sh";
 import switchScript from "./switch.sh";
 import switchGuard from "./switch-guard.sh";
+import switchPorts from "./switch-ports.sh";
 
 const GUARD = `{ main() {
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
@@ -31,9 +33,13 @@ sync "$rc_stack" "$rc_state" || return 1
 ${startGuard}
 ) }`;
 
-export const START_FIRST_FUNCTIONS: readonly string[] = [switchScript, startFirstScript, ARM];
+export const START_FIRST_FUNCTIONS: readonly string[] = [switchScript, switchPorts, startFirstScript, ARM];
 
-/** Renders the call that lets a temporary container serve a service's ports. */
-export function cover(service: string, ports: readonly SwitchedPort[]): string {
-  return `rc_sw_cover ${quoteWords(service, ...ports.map(({ published, target }) => `${published}:${target}`))}`;
+/**
+ * Renders the call that lets a temporary container serve a service's ports. Only a release must serve all that the old
+ * container does, so that nothing blocks a rollback.
+ */
+export function cover(service: string, ports: readonly SwitchedPort[], isRelease = false): string {
+  const pairs = ports.map(({ published, target }) => `${published}:${target}`);
+  return `rc_sw_cover ${quoteWords(service, yesOrNo(isRelease), ...pairs)}`;
 }

@@ -3,11 +3,14 @@
 rc_state=$1 rc_sw_listed=${2##*/stack-}
 rc_sw_select "${rc_sw_listed%%.*}" "${rc_sw_listed#*.switch-}"
 exec 5>>"$rc_state/stack-$rc_sw_stack.lock"
+rc_sw_free_since=$(date +%s)
 while [ -d "$rc_sw_record" ]; do
   rc_sw_clear_dead_rules
   if flock -n 5; then
-    [ ! -d "$rc_sw_record" ] || rc_sw_recover
+    [ ! -d "$rc_sw_record" ] || rc_sw_recover "$rc_sw_free_since"
     flock -u 5
+  else
+    rc_sw_free_since=$(date +%s)
   fi
   sleep 0.5
 done

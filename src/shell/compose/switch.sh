@@ -37,12 +37,16 @@ rc_sw_clear_dead_rules() {
   done
 }
 
-# CONTAINER PORT...: waits until these ports have no connection that is being opened, used or answered, but no longer
-# than the stop_grace_period of that container or of the temporary one, whichever is longer.
-rc_sw_drain() {
+# CONTAINER: sets rc_sw_grace to the stop_grace_period of that container or of the temporary one, whichever is longer.
+rc_sw_read_grace() {
   rc_sw_grace=$(rc_ct container inspect -f '{{json .Config.StopTimeout}}' "$1" "$rc_sw_name" 2>/dev/null | sed 's/null/10/' | sort -n | tail -n 1)
-  shift
   case $rc_sw_grace in '' | *[!0-9]*) rc_sw_grace=10 ;; esac
+}
+
+# CONTAINER PORT...: waits until these ports have no connection that is being opened, used or answered, or the grace period ends.
+rc_sw_drain() {
+  rc_sw_read_grace "$1"
+  shift
   rc_sw_end=$(($(date +%s) + rc_sw_grace))
   while rc_sw_has_socket '01|03|08' "$@" && [ "$(date +%s)" -le "$rc_sw_end" ]; do sleep 0.2; done
 }
@@ -62,6 +66,16 @@ rc_sw_find_own() {
   esac
 }
 
+rc_sw_own_start() { rc_ct_ask "$rc_sw_id" '{{.State.StartedAt}}' 2>/dev/null; }
+
+# FREE_SINCE: the engine finishes a stop even if its client is gone, and the container looks healthy until it exits. So
+# the one that a step was about to stop is trusted only after a whole grace period without a step.
+rc_sw_may_be_stopping() {
+  [ -s "$rc_sw_record/stopping" ] && [ "$(cat -- "$rc_sw_record/stopping")" = "$(rc_sw_own_start)" ] || return 1
+  rc_sw_read_grace "$rc_sw_id"
+  [ "$(date +%s)" -le $(($1 + rc_sw_grace + 3)) ]
+}
+
 # Ends the switch: new connections reach the service's own container, and the temporary one goes after its last answer.
 rc_sw_finish() {
   [ -d "$rc_sw_record" ] || return 0
@@ -73,12 +87,13 @@ rc_sw_finish() {
   rm -rf -- "$rc_sw_record"
 }
 
-# Takes one step towards the end of a switch that nobody continues. The temporary container keeps serving for as long
-# as the service's own one is not healthy.
+# FREE_SINCE: takes one step towards the end of a switch that nobody has continued since that time. The temporary
+# container keeps serving for as long as the service's own one is not healthy.
 rc_sw_recover() {
   rc_sw_clear_dead_rules
   rc_sw_find_own || return 1
   [ "$rc_sw_state" != stopped ] || { rc_ct start "$rc_sw_id" >/dev/null 2>&1 && rc_sw_find_own; } || return 1
   [ "$rc_sw_state" = ready ] || ! rc_sw_is_redirected || return 1
+  ! rc_sw_may_be_stopping "$1" || return 1
   rc_sw_finish
 }

@@ -135,6 +135,28 @@ if (isDeep) {
     await site.expectClean();
   });
 
+  it("if the script is killed while the old container takes its time to stop, no request is lost", async () => {
+    const command = ["sh", "-c", "trap 'touch /stopping' TERM; httpd -p 8000 -h /www; while :; do sleep 0.2; done"];
+    await site.commitRelease({ app: { command, stop_grace_period: "15s" } });
+    await site.run(0, "reconcile");
+    let tag: string;
+    const { failures } = await underLoad(site.node.address, async () => {
+      const release = await releaseUntil("the redirect is in place", { app: {} });
+      tag = release.tag;
+      release.running.process.kill("SIGKILL");
+      await sh(
+        site.node,
+        `touch /run/go; until docker exec shop-app-1 test -e /stopping; do sleep 0.2; done
+compose=$(pgrep -P "$(cat /run/trapped)")
+${KILL_SCRIPT} $compose`,
+      );
+      await eventually(async () => expect(await site.leftovers()).toBe(""));
+      await eventually(() => sh(site.node, "! docker ps | grep -q 'trap '"));
+    });
+    expect(failures).toEqual([]);
+    await expectNextRunFinishes(tag);
+  });
+
   it("the removal of a stack clears its leftovers", async () => {
     const { running } = await releaseUntil("the redirect is in place", { app: {} });
     running.process.kill("SIGKILL");
