@@ -82,6 +82,8 @@ export interface StackChange {
   readonly groups: readonly (readonly ServiceChange[])[];
   /** The services that the stack no longer has, and the containers that it does not declare. */
   readonly removals: readonly { readonly service: string; readonly containers: readonly string[] }[];
+  /** The number of groups that change while the removed services still run, because an old container may need them. */
+  readonly groupsBeforeRemovals: number;
   /** Why the change cannot be rolled back, or null if it can. */
   readonly irreversible: string | null;
   /** The stack or project as it was before the change, or null if this is its first install. */
@@ -132,6 +134,8 @@ export interface ServiceBefore {
   readonly wasRunning: boolean;
   /** Its earlier ports, if it starts first. */
   readonly switched?: readonly SwitchedPort[];
+  /** Set if it is new, and a rollback removes it only after the switches, because a new container needs it. */
+  readonly outlastsSwitches?: true;
   /** The number of its containers, if only that changes. */
   readonly formerReplicas?: number;
   /** In a takeover, the image that it ran, of which there is no record. */

@@ -21,9 +21,10 @@ import { whyChangeIsIrreversible } from "./irreversible-release.ts";
 import { isUnshippedFile } from "./mounted-files.ts";
 import { neededStorage } from "./needed-storage.ts";
 import { isCreating, secretsHash } from "./service-changes.ts";
-import type { ServiceModel } from "./stack-model.ts";
+import { dependenciesOf, type ServiceModel } from "./stack-model.ts";
 import { isStopped, type StackOnNode, stackOnNode } from "./stack-state.ts";
-import { dependenciesOf, splitAtSwitches, startsFirst, switchCheck } from "./start-first.ts";
+import { splitAtSwitches, startsFirst, switchCheck } from "./start-first.ts";
+import { displacedService, lingeringServices } from "./switch-neighbors.ts";
 import { foundImage, foundPlace, isTakeover } from "./takeover.ts";
 
 type Stack = DeclaredResource<ComposeSpec>;
@@ -135,16 +136,19 @@ function changeOf(
   const first = servicesOfJobs(planned, modelOf(spec).services);
   const groups = [true, false]
     .map((isFirst) => planned.filter(({ service }) => first.has(service.name) === isFirst))
-    .flatMap((group) => splitAtSwitches(group, modelOf(spec).services));
+    .flatMap((group) => splitAtSwitches(group, modelOf(spec).services))
+    .filter((group) => group.length > 0);
+  const whole = { planned: containers, services: modelOf(spec).services, containers: onNode.containers };
+  const lastSwitch = groups.findLastIndex((group) => group.some(({ change }) => change.start_first));
+  const lingering = lingeringServices(whole);
   return {
     stack: placeOf(spec),
     sources: modelOf(spec).sources,
     role,
     adopts,
-    groups: groups
-      .filter((group) => group.length > 0)
-      .map((group) => group.map((one) => serviceChange(one, resource, facts))),
+    groups: groups.map((group) => group.map((one) => serviceChange(one, resource, facts))),
     removals: removed.map(({ service }) => ({ service, containers: containersOf(service).map(({ id }) => id) })),
+    groupsBeforeRemovals: displacedService(whole) === undefined ? lastSwitch + 1 : 0,
     irreversible:
       adopts && previous === null
         ? "takes over containers whose Compose files are not on the node"
@@ -159,6 +163,7 @@ function changeOf(
       // An engine that is down lists no containers, and would have started them.
       wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((one) => !isStopped(one)),
       ...(start_first && containersOf(name)[0] && { switched: containersOf(name)[0]?.ports ?? [] }),
+      ...(lingering.includes(name) && { outlastsSwitches: true }),
       ...(replicas && { formerReplicas: replicas[0] }),
       ...(action !== "remove" && { found: foundImage(name, onNode) }),
     })),

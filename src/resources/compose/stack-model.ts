@@ -87,3 +87,11 @@ export const EMPTY_STACK: StackModel = {
   objects: [],
   problems: [],
 };
+
+/** Returns these services and all that they depend on. */
+export function dependenciesOf(roots: readonly string[], services: readonly ServiceModel[]): ReadonlySet<string> {
+  const names = new Set(roots);
+  for (const name of names)
+    for (const other of services.find((one) => one.name === name)?.dependsOn ?? []) names.add(other);
+  return names;
+}

@@ -2,8 +2,9 @@ import type { PlannedContainer } from "../../model/node/planned-container.ts";
 import type { SwitchCheck } from "../../model/node/stack-change.ts";
 import type { PublishedPort } from "../../model/node/stack-facts.ts";
 import { type ComposeSpec, modelOf } from "./compose-spec.ts";
-import type { ServiceModel } from "./stack-model.ts";
+import { dependenciesOf, type ServiceModel } from "./stack-model.ts";
 import type { StackOnNode } from "./stack-state.ts";
+import { displacedService } from "./switch-neighbors.ts";
 
 export function startsFirst({ start_first }: ComposeSpec, { name }: ServiceModel): boolean {
   return start_first?.includes(name) === true;
@@ -20,7 +21,7 @@ export function withStartFirst(
   const stopping = services.filter(
     (one) => !one.isJob && planned.some((change) => change.service === one.name && isStopping(change)),
   );
-  return planned.map((change) => {
+  const marked = planned.map((change): PlannedContainer => {
     const service = services.find(({ name }) => name === change.service);
     if (service === undefined || !startsFirst(spec, service) || !(isStopping(change) || change.action === "create"))
       return change;
@@ -41,20 +42,16 @@ export function withStartFirst(
     const cause = stopping.find(({ name, holdsData }) => name !== service.name && (holdsData || needed.has(name)));
     return { ...change, start_first: true, ...(cause && { interruption: `${cause.name} stops too` }) };
   });
+  const displaced = displacedService({ planned: marked, services, containers });
+  return marked.map((one) =>
+    one.start_first && displaced !== undefined ? { interruption: `${displaced} stops too`, ...one } : one,
+  );
 }
 
 function portsOnNode(ports: readonly PublishedPort[]): string {
   return [...new Set(ports.map(({ address, published, protocol }) => `${address}:${published}/${protocol}`))]
     .sort()
     .join();
-}
-
-/** Returns these services and all that they depend on. */
-export function dependenciesOf(roots: readonly string[], services: readonly ServiceModel[]): ReadonlySet<string> {
-  const names = new Set(roots);
-  for (const name of names)
-    for (const other of services.find((one) => one.name === name)?.dependsOn ?? []) names.add(other);
-  return names;
 }
 
 /**

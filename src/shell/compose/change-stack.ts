@@ -11,12 +11,13 @@ import { rollbackOfChange } from "./restore-stack.ts";
 import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE, yesOrNo } from "./stack-script.ts";
 import { cover, START_FIRST_FUNCTIONS } from "./start-first.ts";
 
-/** Removed containers stop first, because a new one may need their port, and go last, when nothing has failed. */
+/** Removed containers stop early, because a new one may need their port, and go last, when nothing has failed. */
 export const changeStack = defineOperation<StackChange>("change-stack", {
-  shell: ({ stack, sources, role, adopts, groups, removals, leftovers }) => {
+  shell: ({ stack, sources, role, adopts, groups, removals, groupsBeforeRemovals, leftovers }) => {
     const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
     const changed = new Set(groups.flat().map(({ name }) => name));
     const created = groups.flat().filter(({ action }) => action === "create" || action === "adopt");
+    const steps = groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group, sources, leftovers))));
     return inTurn([
       open(stack),
       ...(leftovers.length > 0 || groups.flat().some(({ switched }) => switched) ? ["rc_sw_lock"] : []),
@@ -29,8 +30,9 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
         isReturning && !keepsImage ? `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest, image)}` : [],
       ),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
+      ...steps.slice(0, groupsBeforeRemovals),
       ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
-      ...groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group, sources, leftovers)))),
+      ...steps.slice(groupsBeforeRemovals),
       ...leftovers.flatMap((name) => (changed.has(name) ? [] : `rc_sw_uncover ${quote(name)}`)),
       ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
       ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
@@ -87,7 +89,9 @@ function changeGroup(
     ...services.flatMap((one) =>
       one.keepsImage && (created.includes(one) || one.switched) ? `{ rc_st_pin_image ${quote(one.name)} || :; }` : [],
     ),
-    ...services.flatMap((one) => (one.switched ? [...pointTag(one), cover(one.name, one.switched)] : [])),
+    ...services.flatMap((one) =>
+      one.switched ? [...pointTag(one), cover(one.name, one.switched, !one.isReturning)] : [],
+    ),
     ...created.flatMap(({ name, containerName }) =>
       containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
     ),

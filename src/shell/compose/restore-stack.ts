@@ -36,15 +36,21 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
   shell: ({ stack, services, movesNames, wasAdopted, leftovers }) => {
     const switched = services.filter((one) => one.switched !== undefined);
     const covered = [...new Set([...switched.map(({ name }) => name), ...leftovers])];
-    const groups = [services.filter((one) => !switched.includes(one)), ...switched.map((one) => [one])];
+    const last = services.filter(({ outlastsSwitches }) => outlastsSwitches);
+    const first = services.filter((one) => !switched.includes(one) && !last.includes(one));
+    const restoreAll = [
+      "rc_st_lost=''",
+      ...[first, ...switched.map((one) => [one]), last].flatMap((group) =>
+        group.length === 0 ? [] : `{ ${inTurn(restoreGroup(group, movesNames))} || rc_st_defer_failure; }`,
+      ),
+    ];
     return inTurn([
       open(stack),
       ...(covered.length === 0 ? [] : ["rc_sw_lock"]),
       ...(wasAdopted ? [`rc_st_assume_record ${quote(foundLines(services))}`] : []),
-      "rc_st_lost=''",
-      ...groups.flatMap((group) =>
-        group.length === 0 ? [] : `{ ${inTurn(restoreGroup(group, movesNames))} || rc_st_defer_failure; }`,
-      ),
+      ...restoreAll,
+      // A service that went last may have held a port, name or address that an earlier one needs back.
+      ...(last.length === 0 ? [] : [`{ [ -z "$rc_st_lost" ] || { ${inTurn(restoreAll)}; }; }`]),
       ...(covered.length === 0 ? [] : [`rc_sw_uncover_ready ${quoteWords(...covered)}`, "exec 5>&-"]),
       ...(wasAdopted ? ['rm -f -- "$rc_st_record"'] : []),
       "rc_st_report_failure",

@@ -33,7 +33,7 @@ export function simulateImagePull({ engine, freeBytes }: MemoryNode, { images }:
 
 export function simulateStackChange(
   node: MemoryNode,
-  { stack, role, adopts, groups, removals }: StackChange,
+  { stack, role, adopts, groups, removals, groupsBeforeRemovals }: StackChange,
 ): OperationResult {
   const { name } = stack;
   const kept = adopts ? [] : recordLines(node, name).filter((line) => line.startsWith("service "));
@@ -50,8 +50,8 @@ export function simulateStackChange(
   };
   if (!adopts) store();
   const leaving = removals.flatMap(({ containers }) => containers);
-  update(node, ({ id }) => leaving.includes(id), { isRunning: false });
-  for (const services of groups) {
+  for (const [index, services] of groups.entries()) {
+    if (index === groupsBeforeRemovals) update(node, ({ id }) => leaving.includes(id), { isRunning: false });
     const failure = changeGroup(node, stack, services, note);
     if (failure !== null) return failure;
   }

@@ -48,6 +48,7 @@ esac`;
     adopts: false,
     groups: [[db]],
     removals: [],
+    groupsBeforeRemovals: 0,
     leftovers: [],
     irreversible: null,
     previous: null,

@@ -65,6 +65,7 @@ if (isDeep) {
     const before = await version();
     await site.commitRelease({ role: {} });
     await site.run(0, "reconcile");
+    expect(await site.run(0, "rollback", "role:shop", "--dry-run")).toContain(`app:${before} without interruption`);
     await losingNothing(() => site.run(0, "rollback", "role:shop", "--reason", "wrong prices"));
     expect(await version()).toBe(before);
     await site.commitRelease();
@@ -147,6 +148,42 @@ if (isDeep) {
     expect(await losingNothing(() => Promise.all([site.run(0, "reconcile"), sh(site.node, reload)]))).toContain(tag);
   });
 
+  it("a dependency outlasts the container that needs it, in a release and in its rollback", async () => {
+    const pool = { image: `${REGISTRY}/app:1`, restart: "unless-stopped" };
+    // The application answers only while it can reach its dependency.
+    const page = "printf '%s\\n' '#!/bin/sh' 'wget -T 2 -qO /dev/null pool:8000 && exec app' >/www/cgi-bin/index.cgi";
+    const command = ["sh", "-c", `rm /www/cgi-bin/index.cgi; ${page}; chmod +x /www/cgi-bin/index.cgi; exec app`];
+    const pooled = { app: { depends_on: ["pool"], entrypoint: command }, services: { pool } };
+    const direct = { app: {}, services: {}, role: {} };
+    const pools = () => sh(site.node, "docker ps -a --format '{{.Names}}' --filter name=pool");
+    await site.commitRelease({ ...pooled, role: { health: ["! docker ps | grep -q pool"] } });
+    expect(await losingNothing(() => site.run(1, "reconcile"))).toHaveLength(2);
+    expect(await pools()).toBe("");
+    await site.commitRelease({ ...pooled, role: {} });
+    await site.run(0, "reconcile");
+    await site.commitRelease(direct, { mode: "sick" });
+    expect(await touchedBy(site.node, () => losingNothing(() => site.run(1, "reconcile")))).toEqual([]);
+    await site.commitRelease(direct);
+    await losingNothing(() => site.run(0, "reconcile"));
+    expect(await pools()).toBe("");
+  });
+
+  it("a rollback returns a port that a new dependency has taken", async () => {
+    const plain = { image: `${REGISTRY}/app:1`, restart: "unless-stopped" };
+    const published = { ...plain, ports: ["127.0.0.1:3002:8000"] };
+    site.commit({ services: { api: published } });
+    await site.run(0, "reconcile");
+    await site.commitRelease({
+      app: { depends_on: ["api", "pool"] },
+      services: { api: plain, pool: published },
+      role: { health: ["! docker ps | grep -q pool"] },
+    });
+    expect(await site.run(1, "reconcile")).toContain("[rolled-back]");
+    expect(await sh(site.node, "docker ps -a --format '{{.Names}}' --filter publish=3002")).toBe("shop-api-1");
+    await site.commitRelease({ app: {}, services: {}, role: {} });
+    await site.run(0, "reconcile");
+  });
+
   it("a changed port is replaced with an interruption, as the plan says", async () => {
     site.commit({ app: { ports: ["127.0.0.1:3001:8000", "127.0.0.1:3003:8000"] } });
     expect(await site.run(0, "plan", "--base", "HEAD~1")).toContain(
@@ -155,6 +192,34 @@ if (isDeep) {
     await site.run(0, "reconcile");
     await site.commitRelease();
     await losingNothing(() => site.run(0, "reconcile"));
+  });
+
+  const listening = (...addresses: string[]) => ({
+    ports: ["127.0.0.1:3001:8000", "127.0.0.1:3003:9100"],
+    command: ["sh", "-c", `${addresses.map((one) => `httpd -p ${one} -h /www`).join("; ")}; exec app worker`],
+    healthcheck: { test: "true", interval: "1s" },
+  });
+
+  it.each([
+    ["moves to the loopback address", ["127.0.0.1:8000", "9100"]],
+    ["closes", ["9100"]],
+  ])("a release in which the site's port %s gets no request, although another is open", async (_what, addresses) => {
+    await site.commitRelease({ app: listening("8000", "9100") });
+    await site.run(0, "reconcile");
+    await site.commitRelease({ app: listening(...addresses) });
+    const failed = async () => expect(await site.run(1, "reconcile")).toContain("its port 8000 cannot be reached");
+    expect(await touchedBy(site.node, () => losingNothing(failed))).toEqual([]);
+  });
+
+  it("a release may close a port that nobody uses, and a rollback any", async () => {
+    await site.commitRelease({ app: listening("8000") });
+    await losingNothing(() => site.run(0, "reconcile"));
+    await site.commitRelease({ app: listening("8000", "9100") });
+    await site.run(0, "reconcile");
+    await sh(site.node, "curl -fs 127.0.0.1:3003/cgi-bin/index.cgi");
+    await losingNothing(() => site.run(0, "rollback", "role:shop", "--reason", "wrong metrics"));
+    await site.commitRelease({ app: { ports: ["127.0.0.1:3001:8000", "127.0.0.1:3003:8000"] } });
+    await site.run(0, "reconcile");
   });
 
   it.each([

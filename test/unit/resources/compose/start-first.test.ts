@@ -28,6 +28,8 @@ it.each<[object, object, object, string]>([
     "calls app, which is the name of the old container",
   ],
   [{ container_name: "shop", healthcheck: { test: ["CMD", "nc", "-z", "shop", "80"] } }, {}, {}, "calls shop"],
+  [{ healthcheck: { test: "curl http://shop-app-1/" } }, {}, {}, "calls shop-app-1"],
+  [{ networks: { own: { aliases: ["backend"] } }, healthcheck: { test: "curl Backend:80" } }, {}, {}, "calls backend"],
   [{ ports: undefined }, {}, {}, "it publishes no port"],
   ...[
     "3001:8000",
@@ -107,6 +109,30 @@ it("the plan names a dependency that is replaced too, even if that starts first"
   expect((await shop.planned({ env: { TAG: "2" } })).plan.at(-1)).toContain(
     "app 1 → 2 with an interruption, because api stops too; api 1 → 2 without interruption",
   );
+});
+
+const POOLED: Settings = {
+  services: { app: web({ depends_on: ["pool"] }), pool: service("pool:1", { volumes: ["/srv/pool:/data"] }) },
+  stack: { start_first: ["app"], holds_data: ["db"] },
+};
+
+it("a removed service runs on while a release has not become healthy", async () => {
+  const shop = await installed(POOLED);
+  shop.crashes("app:2");
+  const { outcome, touched, plan } = await shop.planned({ env: { TAG: "2" }, services: { app: web() } });
+  expect([outcome, touched]).toEqual(["rolled-back", []]);
+  expect(plan.at(-1)).toContain("app 1 → 2 without interruption; pool removed");
+});
+
+it.each([
+  ["a new dependency", { app: web({ depends_on: ["bouncer"] }), bouncer: service("bouncer:1") }],
+  ["the service itself", { app: web({ volumes: ["/srv/pool/state:/data"] }) }],
+])("a removed service stops first, as the plan says, if %s may replace it", async (_what, services) => {
+  const shop = await installed(POOLED);
+  shop.crashes("app:2");
+  const { touched, plan } = await shop.planned({ env: { TAG: "2" }, services });
+  expect(touched).toEqual(["pool"]);
+  expect(plan.at(-1)).toContain("app 1 → 2 with an interruption, because pool stops too");
 });
 
 it("adding the key touches no container", async () => {
