@@ -60,6 +60,8 @@ export interface ServiceState {
   readonly isUp: boolean;
   /** Whether nothing of it runs or has failed, so that starting it interrupts nothing. */
   readonly isInactive: boolean;
+  /** Whether it is up without a process. An init script stays so when its daemon dies, but some never have one. */
+  readonly lacksDaemon?: boolean;
   /** Whether it keeps being restarted. */
   readonly isCrashLooping: boolean;
   /** How often it was restarted automatically. */

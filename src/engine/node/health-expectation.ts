@@ -30,8 +30,8 @@ export function withHealthExpectation(observed: ObservedNode, earlier?: Marker, 
   return { ...observed, work: { ...work, health } };
 }
 
-export function isSteady({ isUp, isCrashLooping, crashed }: ServiceState): boolean {
-  return isUp && !isCrashLooping && crashed === null;
+export function isSteady({ isUp, lacksDaemon, isCrashLooping, crashed }: ServiceState): boolean {
+  return isUp && !lacksDaemon && !isCrashLooping && crashed === null;
 }
 
 /** Adds what a stored rollback notes about the node's health before its change. */

@@ -31,6 +31,7 @@ import {
   describeBrokenDependent,
   describeEndedWait,
   describeFailedHealthCheck,
+  describeLostDaemon,
   errorSummary,
   lastMessage,
 } from "./service-failures.ts";
@@ -79,6 +80,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
   const ran = [...(earlier?.steps ?? []), ...results.flatMap(({ index }) => steps[index] ?? [])];
   const unhealthy = describeFailedHealthCheck(after, redact);
   const broken =
+    describeLostDaemon((earlier ?? before).facts, after) ??
     describeBrokenDependent(ran, (earlier ?? before).facts, after, redact) ??
     (unhealthy && [describeEndedWait(after, redact) ?? [], unhealthy].flat().join("; "));
   if (broken !== null) return outcome(after, "not-converged", broken, blocked);

@@ -14,7 +14,7 @@ export function describeLostHealth(after: ObservedNode, { secrets }: RunContext)
   const redact = outputFilter(after, (text) => secrets.redact(text));
   for (const service of work.everyRole.flatMap(declaredServices)) {
     const state = running.has(service.key) ? service.state(facts) : null;
-    if (state === null || (state.isUp && state.crashed === null)) continue;
+    if (state === null || (state.isUp && !state.lacksDaemon && state.crashed === null)) continue;
     const log = errorSummary(state.crashed?.log ?? state.log, redact);
     return `${state.crashed?.name ?? service.name.name} did not stay up${log === "" ? "" : `: ${log}`}`;
   }

@@ -1,11 +1,11 @@
 import { type NodeFacts, UNIT_RESULT_PREFIX, type UnitFact } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
-import { declaredServices } from "../../resources/declared-services.ts";
+import { declaredServices, startedServices } from "../../resources/declared-services.ts";
 import { hasCrashed } from "../../resources/systemd-unit/unit-state.ts";
 import { CAUSE_LINE } from "../../shell/failures/excerpt.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";
-import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts";
+import { healthCheckIds, healthCheckPasses, isSteady } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 
 type Redact = (text: string) => string;
@@ -77,6 +77,16 @@ export function describeFailedHealthCheck({ work, facts }: ObservedNode, redact:
     return `${role.unit} is unhealthy: ${id} failed: ${cause}`;
   }
   return null;
+}
+
+/** Describes the first service of the changed roles that had a daemon before and has none now, or returns null. */
+export function describeLostDaemon(before: NodeFacts, { work, facts }: ObservedNode): string | null {
+  const lost = work.roles.flatMap(startedServices).find(({ key, state }) => {
+    const earlier = state(before);
+    const hasRun = work.health?.running?.has(key) || (earlier !== null && isSteady(earlier));
+    return hasRun && state(facts)?.lacksDaemon;
+  });
+  return lost === undefined ? null : `${lost.name.name} did not stay up: it is still active, but its daemon has exited`;
 }
 
 /** Describes the service of another role whose failure has ended the health wait, or returns null. */

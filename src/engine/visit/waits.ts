@@ -1,5 +1,7 @@
 import { watchAfterRollback } from "../../model/node/crash-watch.ts";
-import type { ChangeRequest, HealthWait } from "../../model/node/node-operation.ts";
+import type { ChangeRequest, HealthWait, Step } from "../../model/node/node-operation.ts";
+import { type UnitName, unitKey } from "../../model/node/node-query.ts";
+import { provesItsReload } from "../../model/node/proven-reloads.ts";
 import { runningInvocations } from "../../model/node/watched-processes.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import type { NodeWork } from "../node/node-work.ts";
@@ -25,16 +27,22 @@ export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }:
     alwaysWaits: own.length > 0,
   };
   const { crashWatch: watch, deferral, inheritedWait } = work;
+  const reloaded = unprovenReloads(steps).map((unit) => facts.units.get(unitKey(unit))?.invocation);
   return {
     healthWait: {
       ms: Math.max(inheritedWait?.ms ?? 0, ...roles.map(({ healthWaitMs }) => healthWaitMs)),
-      known: inheritedWait?.known ?? runningInvocations(facts),
+      known: (inheritedWait?.known ?? runningInvocations(facts)).filter((one) => !reloaded.includes(one)),
       ...(steps.length > pass.steps.length || inheritedWait ? { continues: true } : {}),
       ...(checks.onSuccess.length === 0 ? {} : { checks }),
       ...(watch && { watch }),
       ...(deferral && { deferral }),
     },
   };
+}
+
+function unprovenReloads(steps: readonly Step[]): readonly UnitName[] {
+  const operations = steps.flatMap((step) => step.operations);
+  return operations.flatMap((one) => (one.do === "reload-unit" && !provesItsReload(one.unit.name) ? one.unit : []));
 }
 
 /** Returns the wait that follows a rollback. The services that it restarts are watched as long as after a change. */

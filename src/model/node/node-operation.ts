@@ -230,11 +230,11 @@ export interface ChangeRequest {
 
 /**
  * A wait before newly started services are read, because a successful start does not prove that a service stays up.
- * Services that were only reloaded or left alone cause no wait.
+ * Services that were left alone, or have proved their reload, cause no wait.
  */
 export interface HealthWait {
   readonly ms: number;
-  /** The invocation ids of services that were running when the steps were planned. Any other id means a new start. */
+  /** The invocation ids of running services that need no wait. Any other id counts as a new start. */
   readonly known: readonly string[];
   /** Set if an earlier pass of the same change may have started services. */
   readonly continues?: true;

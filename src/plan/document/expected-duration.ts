@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { PlannedGroup } from "../../model/document/plan-document.ts";
+import { provesItsReload } from "../../model/node/proven-reloads.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -37,9 +38,7 @@ export function expectedDuration(
   const first = state.nodes.find(({ name }) => name === waves[0]?.[0]);
   const assignment = first && assignmentsOf(first, state).find((one) => one.unit === unit.id);
   const hasChecks = assignment?.resources.some(({ spec }) => isHealthCheck(spec));
-  const waits = groups.some(
-    ({ items }) => hasChecks || items.some(({ verb, params }) => verb === "start" && params.reload !== true),
-  );
+  const waits = groups.some(({ items }) => hasChecks || items.some(isWatched));
   const waitMs = waits ? (assignment?.healthWaitMs ?? 0) : 0;
   const isOpaque = assignment?.resources.some(({ spec }) => resourceType(spec.type).hasUnknownEffects);
   if (perNode === undefined && (waitMs === 0 || isOpaque)) return null;
@@ -58,6 +57,10 @@ export function expectedDuration(
     ),
   );
   return turns.reduce((sum, count) => sum + Math.ceil(count), 0) * Math.max(perNode ?? 0, waitMs);
+}
+
+function isWatched({ verb, params, resource }: PlannedGroup["items"][number]): boolean {
+  return verb === "start" && (params.reload !== true || !provesItsReload(resource.replace(/^.*[:/]/, "")));
 }
 
 function durationsIn(events: readonly RolloutEvent[]): number[] {

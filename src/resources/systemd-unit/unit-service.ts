@@ -43,6 +43,7 @@ function stateOf(unit: UnitName, { units }: NodeFacts): ServiceState | null {
   return {
     isUp: isUnitActive(own),
     isInactive: own.activeState === "inactive",
+    lacksDaemon: own.type === "forking" && own.subState === "exited",
     isCrashLooping: isCrashLooping(own),
     restarts: own.restarts,
     isJob: own.type === "oneshot" && !own.remainAfterExit,

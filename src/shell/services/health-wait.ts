@@ -65,10 +65,7 @@ export function renderHealthWait(request: ChangeRequest): string {
   const { ms, known, checks } = wait;
   const { units, stacks } = marksRestarts || watch.services.length > 0 ? request.queries : NO_QUERIES;
   const awaited = (keys: readonly string[] = []): string =>
-    awaitChecks(
-      request.queries.checks.filter(({ key }) => keys.includes(key)),
-      checks?.timeoutMs ?? 0,
-    );
+    awaitChecks(request.queries.checks.filter(({ key }) => keys.includes(key)));
   return `${LIST_SERVICES}
 ${WATCH_SERVICES}
 ${stacks === undefined ? "" : WATCH_STACKS}
@@ -86,6 +83,7 @@ rc_begin_watch
 if [ -z "$rc_has_failed" ] && ${renderDeferral(request)}; then
 rc_section ${DEFERRED}
 elif ${skipsAfterFailure ? `[ -z "$rc_has_failed" ] || printf '%s\\n' "$rc_results" | grep -q '^undo '` : ":"}; then
+${checks?.timeoutMs ? `rc_deadline=$(($(date +%s) + ${Math.ceil(checks.timeoutMs / 1000)}))` : "rc_deadline=0"}
 ${stacks !== undefined && marksRestarts ? "rc_st_await_calm" : ""}
 if [ -n "$rc_has_failed" ]; then
 ${awaited(checks?.onFailure)}

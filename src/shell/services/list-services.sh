@@ -24,11 +24,15 @@ rc_list_units() {
       SubState=auto-restart*) state=restarting ;;
       SubState=failed) state=failed ;;
       SubState=dead) state=ended ;;
+      SubState=exited) state=exited ;;
       Type=*) type=${line#*=} ;;
       InvocationID=*) invocation=${line#*=} ;;
       NRestarts=*) restarts=${line#*=} ;;
       '')
-        [ "$type $state" != 'oneshot ended' ] || state=''
+        case "$type $state" in
+          'forking exited') ;;
+          'oneshot ended' | *' exited') state='' ;;
+        esac
         case $id in *.service) rc_add_to_list "$id" "$id" "${state:--}" "${invocation:--}" "${restarts:-0}" ;; esac
         id='' type='' state='' invocation='' restarts=''
         ;;

@@ -1,7 +1,8 @@
 # shellcheck shell=sh disable=SC2154,SC2034,SC2046
 # The health wait. `rc_list_services` sets rc_list to `ID SERVICE STATE INVOCATION RESTARTS [IMAGE]` for each unit and container.
-# STATE is up, warming, restarting, failed, ended or -. rc_watched has the lines `SERVICE own|other RESTARTS_BEFORE`, with - for a
-# service that did not run steadily. rc_culprit is set to the service whose failure ends the wait.
+# STATE is up, warming, restarting, failed, ended, exited (an init script without a daemon) or -.
+# rc_watched has the lines `SERVICE own|other RESTARTS_BEFORE`, with - for a service that did not run steadily.
+# rc_culprit is set to the service whose failure ends the wait.
 rc_begin_watch() {
   rc_list_services
   rc_first_list=$rc_list rc_verdict='' rc_culprit='' rc_started='' rc_recovered='' rc_last_woken=0
@@ -58,7 +59,8 @@ rc_look() {
     service in owner {
       is_own = owner[service] == "own"
       has_run = first[id] ~ /^(up|warming|restarting)$/ || (was_steady && id == service)
-      if (state == "failed" || (is_own && state == "ended" && has_run)) ended = service
+      has_ended = (state == "ended" && has_run) || (state == "exited" && was_steady)
+      if (state == "failed" || (is_own && has_ended)) ended = service
       if (state != "restarting" && crashes <= earlier[id]) next
       if (was_steady && crashes >= most_crashes && has_had_time) { looping = service; looping_program = program }
       if (is_own) { crashed = service; crashed_program = program }
@@ -114,7 +116,7 @@ rc_stay_up() {
 
 rc_has_time_to_start() {
   local is_starting="$1"
-  [ -n "$is_starting" ] && [ "$(date +%s)" -lt "${rc_deadline:-0}" ]
+  [ -n "$is_starting" ] && [ "$(date +%s)" -lt "$rc_deadline" ]
 }
 
 # Notes what runs, and sets rc_centiseconds to the end of the wait. A service that has crashed must last a little longer.

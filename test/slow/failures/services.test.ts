@@ -97,6 +97,52 @@ if (isDeep) {
       expect(await host.followLogs(result)).toContain("/var/log/shop.log | KeyError: 'SESSION_KEY is not set");
     });
 
+    test("seconds after a reload is found without a health check", async () => {
+      const script = 'trap "grep -q good /etc/worker.conf || { sleep 3; echo Worker failed to boot; exit 3; }" HUP';
+      await host.sh(`echo '${script}; while :; do sleep 0.2; done' >/srv/worker.sh`);
+      const content = "[Service]\nExecStart=/bin/sh /srv/worker.sh\nExecReload=/bin/kill -HUP $MAINPID\n";
+      const worker = (setting: string) => ({
+        rollout: { health_wait: "10s" },
+        resources: [
+          { type: "file", path: "/etc/systemd/system/worker.service", content },
+          { type: "file", path: "/etc/worker.conf", content: setting, reloads: ["worker.service"] },
+          { type: "systemd_unit", name: "worker.service", state: "started" },
+        ],
+      });
+      host.merge({ worker: worker("good") });
+      await host.run(0, "reconcile");
+      host.merge({ worker: worker("wrong") });
+      expect(await host.run(1, "reconcile")).toMatch(/rolled-back.*Worker failed to boot/);
+      expect(await host.sh("systemctl is-active worker; cat /etc/worker.conf")).toBe("active\ngood");
+      host.merge({ worker: worker("good") });
+    });
+
+    test("of an init script's daemon is found, although the script stays active", async () => {
+      const start = '. /etc/default/legacy; sh -c "$DAEMON" &';
+      await host.sh(`printf '%s\\n' '#!/bin/sh' 'case $1 in start) ${start} ;; stop) pkill -f "sleep 7777" ;; esac; :' \\
+        >/etc/init.d/legacy; chmod +x /etc/init.d/legacy; systemctl daemon-reload`);
+      const legacy = (DAEMON: string, rollout = {}) => ({
+        rollout,
+        resources: [
+          { type: "env", path: "/etc/default/legacy", vars: { DAEMON }, restarts: ["legacy.service"] },
+          { type: "systemd_unit", name: "legacy.service", state: "started" },
+        ],
+      });
+      // A script that has no daemon is no failure.
+      for (const daemon of ["true", ":", "exec sleep 7777"]) {
+        host.merge({ legacy: legacy(daemon) });
+        await host.run(0, "reconcile");
+      }
+      for (const delay of [0, 2]) {
+        host.merge({ legacy: legacy(`sleep ${delay}; echo no such pool`, { health_wait: "8s" }) });
+        const result = await host.run(1, "reconcile");
+        expect(result).toMatch(/rolled-back.*legacy.service did not stay up: it is still active, but its daemon/);
+        expect(await host.sh("systemctl show --value -p SubState legacy")).toBe("running");
+        expect(await host.followLogs(result)).toContain("no such pool");
+      }
+      host.merge({ legacy: legacy("exec sleep 7777") });
+    });
+
     test("of a required unit is quoted", async () => {
       const prepare = "[Service]\\nType=oneshot\\nExecStart=/bin/ls /srv/no-volume\\n";
       await host.sh(`printf '${prepare}' >/etc/systemd/system/prepare.service`);
