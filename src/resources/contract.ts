@@ -319,7 +319,7 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   /** Compares the resource with the node's facts. Returns null if the node matches the declaration. */
   compare(resource: DeclaredResource<R>, facts: NodeFacts, context: CompareContext): ResourceFinding | null;
   /** Returns what a repair can still do with what is on the node, if the resource's own finding is withheld. */
-  compareInPlace?(resource: DeclaredResource<R>, facts: NodeFacts): ResourceFinding | null;
+  compareInPlace?(resource: DeclaredResource<R>, facts: NodeFacts, context: CompareContext): ResourceFinding | null;
   /** If true, the resource installs the node's self-check, whose records runs and audits refresh. */
   readonly isSelfCheck?: true;
   /**

@@ -105,7 +105,7 @@ export function compareNode(
           resource,
           facts,
         );
-      const finding = withheldFromRepair(found, resource, role, facts);
+      const finding = withheldFromRepair(found, resource, role, facts, context);
       if (finding === null) continue;
       const observed = type.observe(resource, facts);
       entries.push({

@@ -1,6 +1,6 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { managedSecret } from "../../model/secret/managed-secret.ts";
-import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { unsatisfiableFinding } from "../../resources/unsatisfiable.ts";
@@ -18,6 +18,7 @@ export function withheldFromRepair(
   resource: DeclaredResource,
   { isPinned, returnsFrom = [] }: ApplicableUnit,
   facts: NodeFacts,
+  context: CompareContext,
 ): ResourceFinding | null {
   if (finding === null || isPinned !== true) return finding;
   const absent = secretRefsOf(resource).filter((reference) => resource.secrets?.valueOf(reference) === null);
@@ -34,7 +35,7 @@ export function withheldFromRepair(
       : unsatisfiableFinding("secret-absent", "going back needs the values of its secrets that the node has");
   }
   const inPlace =
-    finding.severity === "error" ? null : resourceType(resource.spec.type).compareInPlace?.(resource, facts);
+    finding.severity === "error" ? null : resourceType(resource.spec.type).compareInPlace?.(resource, facts, context);
   if (inPlace) return inPlace;
   return {
     verb: "noop",

@@ -24,7 +24,7 @@ import {
   stackOnNode,
 } from "./stack-state.ts";
 import { dueRestarts } from "./stack-triggers.ts";
-import { withStartFirst } from "./start-first.ts";
+import { withReloads, withStartFirst } from "./start-first.ts";
 import { refuseTakeover } from "./takeover.ts";
 
 /** The parameters of a finding that changes containers. */
@@ -76,8 +76,13 @@ export function compareStack(
 }
 
 /** Compares a stack whose secrets must stay as they are on the node. */
-export function compareStackInPlace({ spec }: DeclaredResource<ComposeSpec>, facts: NodeFacts): ResourceFinding | null {
-  const containers = facts.stacks?.engine === "running" ? planRepairsInPlace(spec, stackOnNode(spec.name, facts)) : [];
+export function compareStackInPlace(
+  { spec }: DeclaredResource<ComposeSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const repairs = facts.stacks?.engine === "running" ? planRepairsInPlace(spec, stackOnNode(spec.name, facts)) : [];
+  const containers = repairs.map((one) => withReloads(spec, one, surroundingsOf(facts, context)));
   if (containers.length === 0) return null;
   const lost = neededStorage(spec, containers, facts).filter((need) => isStorageLost(need, facts));
   if (lost.length > 0) return unsatisfiableFinding("data-missing", describeLostStorage(lost, facts));
@@ -87,6 +92,13 @@ export function compareStackInPlace({ spec }: DeclaredResource<ComposeSpec>, fac
     untouched: [],
     restart: containers.some(({ action }) => action === "restart" || action === "recreate") || undefined,
   });
+}
+
+function surroundingsOf(facts: NodeFacts, context: CompareContext): Surroundings {
+  return {
+    resources: context.everyResource ?? context.siblings,
+    isDue: (other) => dueRestarts(other.stack, facts, context).has(other.service.name),
+  };
 }
 
 function changeFinding(
@@ -107,12 +119,8 @@ function changeFinding(
   const isUnverified = awaitsFiles || (replacesSources && stack.record?.reread === null);
   const refusal = refuseDataLoss(spec, planned, facts, context);
   if (refusal !== null) return refusal;
-  const around: Surroundings = {
-    resources: context.everyResource ?? context.siblings,
-    isDue: (other) => dueRestarts(other.stack, facts, context).has(other.service.name),
-  };
   // A stopped engine lists no containers, and starts them again by itself.
-  const containers = withStartFirst(spec, stack, planned, around).map((one) =>
+  const containers = withStartFirst(spec, stack, planned, surroundingsOf(facts, context)).map((one) =>
     facts.stacks?.engine !== "running" && one.reason === "container-missing"
       ? ({ ...one, action: "start", reason: "stopped" } as const)
       : one,

@@ -59,7 +59,8 @@ export function withStartFirst(
   });
 }
 
-function withReloads(spec: ComposeSpec, change: PlannedContainer, around: Surroundings): PlannedContainer {
+/** Adds the proxies that must be reloaded after a service has started. */
+export function withReloads(spec: ComposeSpec, change: PlannedContainer, around: Surroundings): PlannedContainer {
   const service = modelOf(spec).services.find(({ name }) => name === change.service);
   if (service === undefined || change.action === "adopt" || change.action === "reload") return change;
   const reloads = neededReloads(spec, service, around);

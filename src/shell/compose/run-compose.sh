@@ -131,6 +131,8 @@ rc_st_start() {
   local failed
   rc_st_up "$@" && return 0
   rc_st_recreate_stranded "$@" && rc_st_up "$@" && return 0
+  # A container that the engine refuses to start still has the status of its last run.
+  case $rc_st_said in *'Error response from daemon'*) rc_st_is_about_owner "$rc_st_said" || rc_st_refused || return ;; esac
   failed=$(rc_st_containers "$@" | rc_st_containers_awk '
     status == "restarting" || health == "unhealthy" || (status == "exited" && exit_status != 0) {
       print id, service, status, health, exit_status
@@ -144,10 +146,15 @@ rc_st_start() {
 # Compose's error says, this prints the arguments of `rc_st_explain` for it.
 rc_st_crashed_owner() {
   local error="$1" named
-  case $error in *'is restarting'* | *'non running container'* | *namespace* | */ns/*) ;; *) return 0 ;; esac
+  rc_st_is_about_owner "$error" || return 0
   named=$(printf '%s\n' "$error" | grep -oE '[0-9a-f]{64}' | tail -n 1 | cut -c1-12)
   rc_st_inspect "$rc_st_name" | rc_st_containers_awk '
     restarts > 0 && (named == "" || id == named) { print id, service, "restarting", health, exit_status; exit }' named="$named"
+}
+
+rc_st_is_about_owner() {
+  local error="$1"
+  case $error in *'is restarting'* | *'non running container'* | *namespace* | */ns/*) ;; *) return 1 ;; esac
 }
 
 # Fails with the state of a container and the end of its log.

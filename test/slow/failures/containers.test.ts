@@ -59,6 +59,14 @@ if (isDeep)
     await release(0, "shop", PORT, CHECKED);
   });
 
+test("the engine's refusal to start a stopped container is quoted, and not that container's last exit", async () => {
+  await release(0, "shop", PORT, CHECKED);
+  await host.sh(`docker kill shop-app-1; docker run -d --name other -p 127.0.0.1:8000:8000 ${REGISTRY}/app:1`);
+  expect(await host.run(1, "apply", "n1", "--role", "shop")).toContain("port is already allocated");
+  await host.sh("docker rm -f other");
+  await host.run(0, "apply", "n1", "--role", "shop");
+});
+
 test("a failed job's log is saved", async () => {
   const services = { migrate: { image: `${REGISTRY}/app:1`, ...crashing(0) } };
   const result = await release(1, "shop", PORT, { ...CHECKED, services, keys: { jobs: ["migrate"] } });

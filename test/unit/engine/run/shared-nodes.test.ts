@@ -90,6 +90,26 @@ it("a stack's containers are repaired with the old secret while its rotation wai
   expect(fleet.text("p1", "/srv/shop/.env")).toContain("first-value");
 });
 
+it("such a repair also reloads a proxy that remembers the container's address", async () => {
+  const fleet = new Staged();
+  fleet.desk.secrets = { "env:PW": "first-value" };
+  const services = {
+    app: { image: "app:1", restart: "always", environment: ["PW"] },
+    edge: { image: "nginx:1", restart: "always" },
+  };
+  const keys = { env: { PW: { secret_ref: "env:PW" } }, reload_with: { edge: { run: "nginx -s reload" } } };
+  await fleet.release(stack(fleet, services, keys));
+  fleet.desk.secrets = { "env:PW": "second-value" };
+  await fleet.desk.reconcile();
+  const { engine } = fleet.desk.nodes.get("p1");
+  engine.containers = engine.containers.map((one) => ({ ...one, isRunning: one.service !== "app" }));
+  fleet.desk.sent.length = 0;
+  await fleet.desk.apply({ nodes: ["p1"] });
+  expect(operations(fleet, "p1").find((one) => one.name === "change-stack").input.groups).toMatchObject([
+    [{ name: "app", reloads: [{ service: "edge" }] }],
+  ]);
+});
+
 it.each([false, true])(
   "a removed site reloads a server that no role declares any more (killed first: %s)",
   async (isKilled) => {
