@@ -1,5 +1,6 @@
 import { type Command, Option } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
+import { formatCommand } from "../model/next-step.ts";
 import { collectOption } from "./options.ts";
 
 /** The options of a command that has moved. Its former spelling works as before, but no help or completion offers it. */
@@ -8,8 +9,8 @@ export const FORMER_SPELLING = { hidden: true } as const;
 /** Adds the hidden, deprecated flags of `node add` and `node set` from the first release. */
 export function addDeprecatedNodeFlags(command: Command): void {
   const flags: readonly (readonly [option: Option, instead: string])[] = [
-    [new Option("--enabled <boolean>"), 'rollcall node down NODE --reason "…"'],
-    [new Option("--state <state>"), "rollcall node remove NODE"],
+    [new Option("--enabled <boolean>"), formatCommand("node down", "NODE", "--reason", "…")],
+    [new Option("--state <state>"), formatCommand("node remove", "NODE")],
     [new Option("--profile <profile>").argParser(collectOption), "profiles+=NAME"],
   ];
   for (const [option, instead] of flags)

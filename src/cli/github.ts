@@ -5,6 +5,7 @@ import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { AgeKey } from "../commands/repository/setup-secrets.ts";
 import { EXIT, type Refusal, refused } from "../commands/result.ts";
 import { RefusedError } from "../kit/expected-error.ts";
+import { recommendCommand } from "../model/next-step.ts";
 import type { FleetContext } from "./fleet.ts";
 import type { ActionWrapper } from "./output.ts";
 import { directoryWriter } from "./repository.ts";
@@ -150,7 +151,13 @@ async function readSshKey(file: string): Promise<string | Refusal> {
 
 async function readAgeKey(file: string): Promise<AgeKey | Refusal> {
   const { readAgeKeyFile } = await import("../adapters/secrets/age-cipher.ts");
-  const hint = "specify a file that rollcall secret keygen or age-keygen wrote, without a passphrase";
+  const hint = [
+    {
+      ...recommendCommand("secret keygen"),
+      before: "specify a file that ",
+      after: " or age-keygen wrote, without a passphrase",
+    },
+  ];
   return (await readAgeKeyFile(file)) ?? { code: "key", message: `${file} is not a readable age key`, hint };
 }
 

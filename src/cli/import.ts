@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Command } from "commander";
 import { type CommandResult, EXIT, refused } from "../commands/result.ts";
+import { recommendCommand } from "../model/next-step.ts";
 import { collectOption, GENERATION_OPTION } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 
@@ -84,6 +85,9 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
 }
 
 function usage(message: string): CommandResult {
-  const hint = "rollcall import ansible PLAYBOOK -i INVENTORY, or rollcall import ansible --role DIR";
+  const hint = [
+    recommendCommand("import ansible", "PLAYBOOK", "-i", "INVENTORY"),
+    recommendCommand("import ansible", "--role", "DIR"),
+  ];
   return refused({ code: "usage", message, hint }, EXIT.usage);
 }

@@ -3,6 +3,7 @@ import { type Command, Option } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { RegisterFlags } from "../commands/parcels/register-flags.ts";
 import { EXIT, refused } from "../commands/result.ts";
+import { recommendCommand } from "../model/next-step.ts";
 import { STEP_GATES } from "../registration/index.ts";
 import type { AnalysedStep } from "../shell-analysis/analyze-shell-step.ts";
 import { FORMER_SPELLING } from "./deprecated.ts";
@@ -139,5 +140,5 @@ function defineProof(proof: Command, run: ActionWrapper): void {
 const NO_STEP = {
   code: "usage",
   message: "a step is missing",
-  hint: "rollcall parcel proof -- 'systemctl is-active nginx'",
+  hint: [recommendCommand("parcel proof", "--", "systemctl is-active nginx")],
 };

@@ -20,6 +20,7 @@ import { missingEngineRefusal, refuseUnsafeHost } from "../commands/rehearse/ref
 import { type RehearsalCommandResult, runRehearse } from "../commands/rehearse/rehearse.ts";
 import { type CommandResult, EXIT, refused } from "../commands/result.ts";
 import { plural } from "../kit/text.ts";
+import { recommendCommand } from "../model/next-step.ts";
 import type { FleetContext } from "./fleet.ts";
 
 export interface RehearseFlags {
@@ -90,7 +91,10 @@ export async function openShell(
   if (machine === undefined) {
     const others = machines.length === 0 ? "" : `, only for ${machines.map(({ names }) => names[0]).join(", ")}`;
     const message = `no machine is kept for ${node}${others}`;
-    return refused({ code: "machine-not-kept", message, hint: `rollcall rehearse --keep --node ${node}` }, EXIT.usage);
+    return refused(
+      { code: "machine-not-kept", message, hint: [recommendCommand("rehearse", "--keep", "--node", node)] },
+      EXIT.usage,
+    );
   }
   const terminal = process.stdin.isTTY && process.stdout.isTTY ? ["--tty"] : [];
   const words = command.length === 0 ? ["sh", "-c", "cd && exec $(command -v bash || echo sh) -l"] : command;

@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { CommandResult } from "../commands/result.ts";
 import type { SessionPorts } from "../commands/sessions/session-nodes.ts";
+import { formatCommand } from "../model/next-step.ts";
 import type { Freeze } from "../observed/freeze.ts";
 import type { StackService } from "../shell/session.ts";
 import type { FleetContext } from "./fleet.ts";
@@ -118,7 +119,7 @@ function addSsh(program: Command, run: ActionWrapper): void {
         const { actor: operator } = await fleet.caller();
         // Before `--`, rollcall would take the command's options for its own.
         if (words.length !== wordsAfterDashes(program).length)
-          command.error("write the command after --, as in rollcall ssh NODE -- df -h");
+          command.error(`write the command after --, as in ${formatCommand("ssh", "NODE", "--", "df", "-h")}`);
         const request = {
           node,
           command: words,

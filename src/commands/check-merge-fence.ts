@@ -4,7 +4,7 @@ import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
 import { refuseNewWarnings } from "../desired/refuse-new-warnings.ts";
 import { checkRoleVersions } from "../desired/roles/role-versions.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
-import { type Advice, formatAdvice } from "../model/next-step.ts";
+import { type Advice, formatAdvice, formatCommand } from "../model/next-step.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
 import {
   type DerivedEnds,
@@ -56,7 +56,7 @@ function refusalOf({ code, message, hint }: Diagnostic, { reconciled }: Observed
 }
 
 function bumpSince(commit: string): Advice {
-  return [{ do: "bump", command: `rollcall generation bump --base ${commit.slice(0, 12)}` }];
+  return [{ do: "bump", command: formatCommand("generation bump", "--base", commit.slice(0, 12)) }];
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Fleet } from "../desired/desired-state.ts";
+import { recommendCommand } from "../model/next-step.ts";
 import { isHomeRemote } from "../model/remote-name.ts";
 import type { Repository } from "../ports/repository.ts";
 import type { Refusal } from "./result.ts";
@@ -19,6 +20,12 @@ export async function refuseCopiedFleet(
   return {
     code: "copied-fleet",
     message: `fleet.home is ${home}, but this repository's remote is ${remote}: no node was contacted`,
-    hint: `for a copy with nodes of its own: rollcall fleet identity --new; for a repository that was renamed, or a home that names an SSH alias: set home to ${remote} in roster/fleet.yaml, by pull request`,
+    hint: [
+      {
+        ...recommendCommand("fleet identity", "--new"),
+        before: "for a copy with nodes of its own: ",
+        after: `; for a repository that was renamed, or a home that names an SSH alias: set home to ${remote} in roster/fleet.yaml, by pull request`,
+      },
+    ],
   };
 }

@@ -1,3 +1,4 @@
+import { formatCommand } from "../model/next-step.ts";
 import { unitId } from "../model/unit.ts";
 import { parseCommentCommand } from "./ci/comment/comment-command.ts";
 
@@ -10,15 +11,15 @@ export interface TypedCommand {
   readonly options: ReadonlyMap<string, readonly string[]>;
 }
 
-const ADMINISTRATORS = "an administrator can run it after rollcall github setup --admin-push --apply";
+const ADMINISTRATORS = `an administrator can run it after ${formatCommand("github setup", "--admin-push", "--apply")}`;
 
 /** Returns the next step for someone whose push of observed state a ruleset has refused. */
 export function protectedPushHint(command: TypedCommand): string {
   const name = command.path.join(" ");
   if (command.path[0] === "ci")
-    return "the job must push with the deploy key in ROLLCALL_PUSH_KEY; run rollcall github setup --apply";
+    return `the job must push with the deploy key in ROLLCALL_PUSH_KEY; run ${formatCommand("github setup", "--apply")}`;
   if (name === "observed compact")
-    return 'as an administrator, disable the ruleset "rollcall: history of …" under Settings → Rules, compact, and run rollcall github setup --admin-push --apply';
+    return `as an administrator, disable the ruleset "rollcall: history of …" under Settings → Rules, compact, and run ${formatCommand("github setup", "--admin-push", "--apply")}`;
   const comment = equivalentComment(command);
   if (comment === null) return `no comment does the same; ${ADMINISTRATORS}`;
   return `comment on any issue or pull request instead: ${comment}`;

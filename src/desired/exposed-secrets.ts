@@ -1,4 +1,5 @@
 import { firstBytesOf } from "../model/file-content.ts";
+import { formatCommand } from "../model/next-step.ts";
 import { MAX_TEXT_BYTES } from "../model/node/node-query.ts";
 import { withoutPrivateKeys } from "../model/secret/private-keys.ts";
 import { secretReason } from "../model/secret/secret.ts";
@@ -37,7 +38,7 @@ export function findPlaintextSecrets({ fleet, roles, groups, nodes }: FleetDraft
 const WARNING = {
   code: "inline-secret",
   severity: "warning",
-  hint: 'Store it with rollcall secret set NAME and write { secret_ref: "age:NAME" }. Rotate it if it was pushed.',
+  hint: `Store it with ${formatCommand("secret set", "NAME")} and write { secret_ref: "age:NAME" }. Rotate it if it was pushed.`,
 } as const;
 
 export const checkPlaintextSecrets: ValidationRule = (draft) => {

@@ -1,5 +1,6 @@
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
+import { formatCommand } from "../model/next-step.ts";
 import { positiveInteger } from "../model/scalar.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { FLEET_FILE } from "./layout.ts";
@@ -34,8 +35,8 @@ export function checkGenerationIncremented(base: DesiredFiles, head: DesiredFile
 
 /** Returns the command line that fixes a stale generation. */
 export function generationBumpCommand(current: number, above: number): string {
-  const floor = above > current ? ` --above ${above}` : "";
-  return `rollcall generation bump --generation ${current}${floor}`;
+  const floor = above > current ? ["--above", above] : [];
+  return formatCommand("generation bump", "--generation", current, ...floor);
 }
 
 /** Caches the last comparison with each base, because several checks need the changed paths. */

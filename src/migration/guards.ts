@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { CommitFiles } from "../adapters/observed/commit-files.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { RefusedError } from "../kit/expected-error.ts";
+import { formatCommand } from "../model/next-step.ts";
 import type { ObservedCompaction } from "../ports/observed-compaction.ts";
 import type { ObservedFiles, ObservedStore, ObservedWrites } from "../ports/observed-store.ts";
 import type { Repository } from "../ports/repository.ts";
@@ -37,7 +38,7 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
     if (files.paths.includes(MIGRATION_RECORD) && migratedFleetFile(directory) === null)
       throw needsMigration(
         "the observed state is migrated, but these files are not",
-        "pull the commit of the migration, or run: rollcall migrate",
+        `pull the commit of the migration, or run: ${formatCommand("migrate")}`,
       );
   };
   const checked =
@@ -71,7 +72,7 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
 
 function refuseLegacy(files: ObservedFiles): void {
   if (isLegacyState(files))
-    throw needsMigration("the observed state was written by the first release of rollcall", "rollcall migrate");
+    throw needsMigration("the observed state was written by the first release of rollcall", formatCommand("migrate"));
 }
 
 function needsMigration(message: string, hint: string): RefusedError {

@@ -21,6 +21,7 @@ import { observedRefs } from "../adapters/observed/remote-refs.ts";
 import type { SignedBranches } from "../adapters/observed/signed-branches.ts";
 import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
 import { stableJson } from "../kit/stable-json.ts";
+import { formatCommand } from "../model/next-step.ts";
 import { withBranchFormat } from "../model/observed/format-guard.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import type { ObservedBranches } from "./convert-state.ts";
@@ -65,7 +66,11 @@ export function requireIdle({ current, legacy }: StoredState, now: Date): void {
     if (lock.kind !== "record" || lock.record.holder === null || isKnownDead(lock.record.process)) continue;
     if (Date.parse(lock.record.expires_at) <= now.getTime()) continue;
     const message = `${describeLockHolder(lock)} holds the fleet lock until ${lock.record.expires_at}`;
-    throw new RefusedError({ code: "locked", message, hint: "wait for that run to end, then run: rollcall migrate" });
+    throw new RefusedError({
+      code: "locked",
+      message,
+      hint: `wait for that run to end, then run: ${formatCommand("migrate")}`,
+    });
   }
 }
 
@@ -139,10 +144,10 @@ async function move({ refs, tips }: RefSet, to: RefTips): Promise<void> {
     throw new RefusedError({
       code: "race-lost",
       message: "another run wrote observed state during the migration",
-      hint: "rollcall migrate",
+      hint: formatCommand("migrate"),
     });
 }
 
 function trouble({ code, message, hint }: GitRefusal): ExpectedError {
-  return new ExpectedError(message, { code, hint: `${hint}; then run: rollcall migrate` });
+  return new ExpectedError(message, { code, hint: `${hint}; then run: ${formatCommand("migrate")}` });
 }

@@ -11,6 +11,7 @@ import { guardedEdit } from "../desired/edit/guarded-edit.ts";
 import { overlayWrites } from "../desired/edit/overlay.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { RefusedError } from "../kit/expected-error.ts";
+import { formatCommand } from "../model/next-step.ts";
 import { describeNewerFormatFile } from "../model/observed/format-guard.ts";
 import { UPDATE_HINT } from "../model/observed/stored-format.ts";
 import type { DesiredEditor, FileWrite } from "../ports/desired-editor.ts";
@@ -52,7 +53,10 @@ export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<
   const writes = files === null ? [] : writesOf(files);
   const current = loadState(files?.files ?? tree);
   if ("exitCode" in current)
-    return { ...current, aside: () => "Nothing was converted. Fix these errors by hand, then run: rollcall migrate\n" };
+    return {
+      ...current,
+      aside: () => `Nothing was converted. Fix these errors by hand, then run: ${formatCommand("migrate")}\n`,
+    };
   const state = legacy && (await convertHistory(legacy, current, ports));
   const write = await prepareWrites({ tree, current, writes, stored, state }, ports, now);
   if (!dryRun) await write();
@@ -101,7 +105,7 @@ async function requireUpToDate({ repository }: MigratePorts): Promise<void> {
   throw new RefusedError({
     code: "behind-main",
     message: "main has changes that this working tree lacks",
-    hint: "git pull && rollcall migrate",
+    hint: `git pull && ${formatCommand("migrate")}`,
   });
 }
 
@@ -116,7 +120,7 @@ async function convertHistory(
   throw new RefusedError({
     code: "shallow-clone",
     message: "this clone lacks commits that were rolled out",
-    hint: "git fetch --unshallow && rollcall migrate",
+    hint: `git fetch --unshallow && ${formatCommand("migrate")}`,
   });
 }
 
@@ -133,7 +137,7 @@ function writesOf({ files, writes, changes }: ConvertedFiles): readonly FileWrit
   throw new RefusedError({
     code: "edit-not-possible",
     message,
-    hint: "write them with one key on each line, then run: rollcall migrate",
+    hint: `write them with one key on each line, then run: ${formatCommand("migrate")}`,
   });
 }
 

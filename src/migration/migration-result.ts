@@ -1,6 +1,7 @@
 import { type CommandResult, EXIT } from "../commands/result.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { plural } from "../kit/text.ts";
+import { formatCommand, formatStep } from "../model/next-step.ts";
 import type { Paint } from "../render/text/colour.ts";
 import { nextSteps } from "../render/text/next-steps.ts";
 import { escapeUnprintable } from "../render/text/printable.ts";
@@ -25,8 +26,8 @@ export function migrationResult({ dryRun, changes, state }: Migration): CommandR
     ...(changes === null
       ? []
       : [`git add ${directories} && git commit -m "Migrate to the current rollcall"   # then merge it`]),
-    "rollcall workflows --write   # if the fleet runs on GitHub Actions",
-    "rollcall board",
+    `${formatCommand("workflows", "--write")}   # if the fleet runs on GitHub Actions`,
+    formatCommand("board"),
   ];
   return {
     exitCode: EXIT.ok,
@@ -51,7 +52,7 @@ export function migrationResult({ dryRun, changes, state }: Migration): CommandR
           : "Migrated. No node was contacted.",
         ...files.map(({ file, change }) => escapeUnprintable(`  ${file}: ${change}`)),
         ...(state === null ? [] : stateLines(state, paint)),
-        ...nextSteps(dryRun ? ["rollcall migrate"] : next, paint),
+        ...nextSteps(dryRun ? [formatCommand("migrate")] : next, paint),
         "",
       ].join("\n");
     },
@@ -62,11 +63,12 @@ function stateLines({ nodes, rollouts, paused, missingCommits }: ConvertedState,
   return [
     `  observed state: convert ${plural(nodes, "node")} and ${plural(rollouts, "rollout")}, and keep the old refs in ${BACKUP_PREFIX}/`,
     ...paused.map(
-      (unit) => `  observed state: pause ${unit}, which was stopped; to continue: rollcall rollout resume ${unit}`,
+      (unit) =>
+        `  observed state: pause ${unit}, which was stopped; to continue: ${formatStep({ do: "resume", unit })}`,
     ),
     ...missingCommits.map(
       (commit) =>
-        `${paint.yellow("warning")} commit ${commit.slice(0, 12)} is gone, so its rollouts count as older versions; check with: rollcall plan`,
+        `${paint.yellow("warning")} commit ${commit.slice(0, 12)} is gone, so its rollouts count as older versions; check with: ${formatCommand("plan")}`,
     ),
   ];
 }

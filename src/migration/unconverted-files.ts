@@ -7,6 +7,7 @@ import { readFleet } from "../desired/draft.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
+import { formatCommand } from "../model/next-step.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { convertFiles, yamlSourceOf } from "./convert-files.ts";
 import { MIGRATION_RECORD } from "./legacy-format.ts";
@@ -64,7 +65,7 @@ export async function withMigrationAdvice(
   );
 }
 
-const ADVICE = "To convert a fleet of the first release, run: rollcall migrate";
+const ADVICE = `To convert a fleet of the first release, run: ${formatCommand("migrate")}`;
 
 function nameOf({ code, file, key }: Diagnostic): string {
   return [code, file, key].join("\n");

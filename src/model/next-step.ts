@@ -1,3 +1,4 @@
+import { quote } from "../kit/quote.ts";
 import { parseUnit } from "./unit.ts";
 
 /** The commands below `rollcall rollout` that act on a rollout. */
@@ -90,6 +91,27 @@ export type Hint = Advice | string;
 export const RECONCILE: NextStep = { do: "reconcile" };
 
 export const REASON_FLAG = '--reason "…"';
+
+/** Returns the step for a command that has no variant above, because a comment on GitHub cannot replace it. */
+export function recommendCommand(name: string, ...words: readonly (string | number)[]): NextStep {
+  return { do: "run", command: formatCommand(name, ...words) };
+}
+
+/**
+ * Formats a command for a message that is only text, such as a diagnostic. Each word is one argument, and `…` stands for
+ * the reader's own text. The architecture test parses each call with the real command line.
+ */
+export function formatCommand(name: string, ...words: readonly (string | number)[]): string {
+  return command(name, ...words.map(String).map(quoteArgument));
+}
+
+function quoteArgument(word: string): string {
+  if (word === "…") return '"…"';
+  // Inside an argument, = and # mean nothing to the shell.
+  if (/^\w[\w./:@%+,=#-]*$/.test(word)) return word;
+  // The word may come from an invalid file, and a NUL cannot be quoted.
+  return quote(word.replaceAll("\0", "\\0"));
+}
 
 export function adviceOf(hint: Hint): Advice {
   if (typeof hint !== "string") return hint;

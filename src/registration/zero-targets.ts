@@ -1,3 +1,4 @@
+import { formatCommand } from "../model/next-step.ts";
 import type { RegistrationGate, TargetFacts } from "./contract.ts";
 
 export const zeroTargets: RegistrationGate<TargetFacts> = {
@@ -7,8 +8,7 @@ export const zeroTargets: RegistrationGate<TargetFacts> = {
   check({ selectors, targets }) {
     if (targets.length > 0 || selectors.some(({ problem }) => problem !== null)) return [];
     const written = selectors.map((selector) => selector.written).join(", ");
-    const hint =
-      "Name a node, or a selector that fits one. To give a node a label: rollcall node set NODE labels.KEY=VALUE.";
+    const hint = `Name a node, or a selector that fits one. To give a node a label: ${formatCommand("node set", "NODE", "labels.KEY=VALUE")}.`;
     return [{ at: ["targets"], message: `no node fits ${written}`, hint }];
   },
 };

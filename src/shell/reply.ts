@@ -1,3 +1,4 @@
+import { formatCommand } from "../model/next-step.ts";
 import type { NodeTarget } from "../model/node/node.ts";
 import type { OutcomeCode } from "../model/node/node-outcome.ts";
 import { type Frame, LOGIN_SHELL_MARKER } from "./framing.ts";
@@ -45,7 +46,7 @@ export function replyFailure(
   if (reply.frame.status !== null) return undefined;
   const consequence = changing
     ? "; the next reconcile or apply reads the result from the node"
-    : "; run rollcall check again";
+    : `; run ${formatCommand("check")} again`;
   switch (reply.end) {
     case "overflow":
       return { outcome: "unknown", message: `the node sent more output than the limit allows${consequence}` };

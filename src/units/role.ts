@@ -8,6 +8,7 @@ import { resourceAppliesToNode } from "../desired/selectors.ts";
 import { withRestoredRecords } from "../desired/vendor/vendor-edits.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { addToGroup } from "../kit/group-by.ts";
+import { formatCommand, recommendCommand } from "../model/next-step.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import { isServiceType } from "../resources/declared-services.ts";
@@ -40,7 +41,7 @@ const EARLIER_ROLE: UnitReverter = {
     const retired = findDeletedRoles(name, then, now);
     const alsoDue = had.flatMap(({ stem, value }) => {
       const roles = retired.filter((one) => value.roles.includes(one)).map((one) => `roles+=${one}`);
-      return roles.length === 0 ? [] : [`rollcall node set ${stem} ${roles.join(" ")}`];
+      return roles.length === 0 ? [] : [formatCommand("node set", stem, ...roles)];
     });
     const writes = [...new Set([...retired, name])].flatMap((one) => restoredRole(one, then, now));
     return { kind: "writes", writes: withRestoredRecords(writes, then, now), alsoDue };
@@ -123,7 +124,7 @@ function targetOf(role: Role, node: Node): UnitTarget {
     cohort,
     ...(blockedBy === null
       ? {}
-      : { blocked: { detail: blockedBy, advice: [{ do: "run", command: "rollcall node facts --write" }] } }),
+      : { blocked: { detail: blockedBy, advice: [recommendCommand("node facts", "--write")] } }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import type { ParcelSigner, SignatureProblem } from "../../ports/parcel-signatures.ts";
 import { signStatement } from "./sign.ts";
 
@@ -16,7 +17,7 @@ export function commentSigner({ ROLLCALL_PARCEL_KEY: key = "" }: NodeJS.ProcessE
 const NO_COMMENT_KEY: SignatureProblem = {
   kind: "problem",
   detail: "the parcel must be signed, and comments have no signing key",
-  hint: "Register it in a clone with your own key. An administrator can let everyone with write access sign in comments: rollcall workflows --write, and rollcall github setup --comment-signing",
+  hint: `Register it in a clone with your own key. An administrator can let everyone with write access sign in comments: ${formatCommand("workflows", "--write")}, and ${formatCommand("github setup", "--comment-signing")}`,
 };
 
 const NO_KEY: SignatureProblem = {

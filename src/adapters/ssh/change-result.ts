@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import type { NodeFacts, NodeFence, StepResult } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
@@ -51,7 +52,7 @@ export function changeResult(
     default:
       return failure(
         "unknown",
-        "the node did not report the result of the steps; run rollcall check, then apply again",
+        `the node did not report the result of the steps; run ${formatCommand("check")}, then apply again`,
       );
   }
 }

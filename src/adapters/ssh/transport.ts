@@ -3,6 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { haveCommonHostKey, lookUpHostIdentity } from "../../kit/ssh/known-hosts.ts";
 import type { FileContent } from "../../model/file-content.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
@@ -340,8 +341,7 @@ function newBoundary(): string {
   return randomBytes(16).toString("hex");
 }
 
-const IN_WORKFLOWS =
-  "in a workflow it is the secret ROLLCALL_SSH_KEY; rollcall doctor --repo tells whether it is there";
+const IN_WORKFLOWS = `in a workflow it is the secret ROLLCALL_SSH_KEY; ${formatCommand("doctor", "--repo")} tells whether it is there`;
 
 function withoutKeys(message: string): Transport {
   const end = () => Promise.reject(new ExpectedError(message, { code: "ssh-key-unusable", hint: IN_WORKFLOWS }));

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { originalEnvironment } from "../../adapters/system/environment.ts";
 import { EXIT, refused } from "../../commands/result.ts";
+import { recommendCommand } from "../../model/next-step.ts";
 import { collectOption, GENERATION_OPTION } from "../options.ts";
 import type { ActionWrapper } from "../output.ts";
 import { openScanner, SCAN_OPTION } from "./sync.ts";
@@ -42,11 +43,14 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
       run(async (fleet, address: string | undefined, flags: ImportFlags) => {
         const { ansible, class: classes = [], generation = null } = flags;
         if ((address === undefined) === (ansible === undefined)) {
-          const hint = "rollcall node import ADDRESS, or rollcall node import --ansible INVENTORY";
+          const hint = [
+            recommendCommand("node import", "ADDRESS"),
+            recommendCommand("node import", "--ansible", "INVENTORY"),
+          ];
           return refused({ code: "usage", message: "specify an address or an inventory", hint }, EXIT.usage);
         }
         if (ansible !== undefined && (flags.scan || flags.stacks)) {
-          const hint = "rollcall node import ADDRESS --scan --stacks";
+          const hint = [recommendCommand("node import", "ADDRESS", "--scan", "--stacks")];
           return refused({ code: "usage", message: "--scan and --stacks need an address", hint }, EXIT.usage);
         }
         if (ansible !== undefined) {

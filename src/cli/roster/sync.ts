@@ -2,6 +2,7 @@ import { buffer } from "node:stream/consumers";
 import type { Command } from "commander";
 import { originalEnvironment } from "../../adapters/system/environment.ts";
 import { type CommandResult, EXIT, refused } from "../../commands/result.ts";
+import { recommendCommand } from "../../model/next-step.ts";
 import type { HostKeyScanner } from "../../ports/host-key-scanner.ts";
 import { collectOption, GENERATION_OPTION } from "../options.ts";
 import type { ActionWrapper } from "../output.ts";
@@ -49,6 +50,8 @@ export function addNodeSyncCommand(node: Command, run: ActionWrapper): void {
 }
 
 function usage(message: string): CommandResult {
-  const hint = "Example: tofu output -json nodes | rollcall node sync --source cloud";
+  const hint = [
+    { ...recommendCommand("node sync", "--source", "cloud"), before: "Example: tofu output -json nodes | " },
+  ];
   return refused({ code: "usage", message, hint }, EXIT.usage);
 }

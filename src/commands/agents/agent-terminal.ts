@@ -1,5 +1,6 @@
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import { OutputTail } from "../../kit/output-tail.ts";
+import { recommendCommand } from "../../model/next-step.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import {
   AS_TERMINALS_USER,
@@ -18,7 +19,7 @@ const MAX_LOG_BYTES = 1_000_000;
 /** Runs `agent attach`, which connects to an agent's terminal until the user detaches. */
 export async function runAgentAttach(ports: SessionPorts, which: string, watch: boolean): Promise<CommandResult> {
   if (!ports.io.isInteractive) {
-    const hint = `run it in a terminal; what it printed: rollcall agent logs ${which}`;
+    const hint = [{ ...recommendCommand("agent logs", which), before: "run it in a terminal; what it printed: " }];
     return refused({ code: "no-terminal", message: "this command needs an interactive terminal", hint }, EXIT.usage);
   }
   const found = await findAgent(ports, which);
@@ -34,7 +35,10 @@ export async function runAgentAttach(ports: SessionPorts, which: string, watch: 
   if (typeof ended !== "number") return unreachable(ended);
   if (ended === 0) return { exitCode: EXIT.ok, document: { ok: true }, text: () => "" };
   const message = `${which} shows no terminal: it does not run, or the connection was lost`;
-  return refused({ code: "not-attached", message, hint: `rollcall agent doctor ${found.target.name}` }, EXIT.failed);
+  return refused(
+    { code: "not-attached", message, hint: [recommendCommand("agent doctor", found.target.name)] },
+    EXIT.failed,
+  );
 }
 
 /** Runs `agent logs`, which shows the systemd journal of a terminal agent. */
@@ -77,7 +81,7 @@ async function findAgent(
   if (found?.node.inactive !== undefined) {
     const { name, inactive } = found.node;
     const message = `${name} is ${inactive} in its node file, so rollcall does not connect to it`;
-    const hint = `rollcall node set ${name} ${inactive === "retired" ? "state" : "enabled"}=`;
+    const hint = [recommendCommand("node set", name, `${inactive === "retired" ? "state" : "enabled"}=`)];
     return refused({ code: "disabled", message, hint }, EXIT.refused);
   }
   if (found !== undefined) return { target: nodeTarget(state, found.node), agent: found.name };
@@ -88,6 +92,10 @@ async function findAgent(
 }
 
 function unreachable({ outcome, message }: NodeFailure): CommandResult {
-  const refusal: Refusal = { code: outcome, message, hint: "rollcall agent status shows which nodes answer" };
+  const refusal: Refusal = {
+    code: outcome,
+    message,
+    hint: [{ ...recommendCommand("agent status"), after: " shows which nodes answer" }],
+  };
   return refused(refusal, EXIT.failed);
 }

@@ -1,4 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
+import { recommendCommand } from "../../model/next-step.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import { type CommandResult, didYouMeanHint, EXIT, refused } from "../result.ts";
 import { FILE_CODE_EXPLANATIONS } from "./file-codes.ts";
@@ -50,7 +51,7 @@ export function explain(code: string): CommandResult {
   const hint = didYouMeanHint(
     code,
     [...CODE_EXPLANATIONS.keys()],
-    "codes appear in errors, on the board and in rollcall history",
+    [{ ...recommendCommand("history"), before: "codes appear in errors, on the board and in " }],
   );
   return refused({ code: "unknown-code", message: `there is no explanation of ${code}`, hint }, EXIT.usage);
 }

@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import type { FreezeEvent } from "../../model/observed/freeze-event.ts";
 import { describeFreezeTerms } from "../../observed/freeze.ts";
 import type { Notification } from "../../plan/rollout/notifications.ts";
@@ -18,7 +19,11 @@ export function freezeLogLine(event: FreezeEvent): LogLine {
 export function freezeNotifications(freezes: readonly FreezeEvent[]): readonly Notification[] {
   return freezes.map((event, index) => {
     const type = event.event === "freeze" ? "rollcall.fleet.frozen" : "rollcall.fleet.unfrozen";
-    const terms = event.event === "freeze" && { until: event.until, except: event.except, next: "rollcall unfreeze" };
+    const terms = event.event === "freeze" && {
+      until: event.until,
+      except: event.except,
+      next: formatCommand("unfreeze"),
+    };
     return {
       id: `${SUBJECT}/${index + 1}/${type}`,
       type,

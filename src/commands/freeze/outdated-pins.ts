@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import type { WorkflowFile } from "../repository/workflow-findings.ts";
 
 /** The first version that reads the state format of a freeze. */
@@ -15,7 +16,7 @@ export function describeOutdatedPins(workflows: readonly WorkflowFile[]): string
     return old === undefined ? [] : `${file} (${old})`;
   });
   if (outdated.length === 0) return null;
-  return `rollcall before ${FIRST_VERSION} refuses this fleet from now on, also after an unfreeze, and main pins it in ${outdated.join(", ")}; run rollcall workflows --write and merge the result`;
+  return `rollcall before ${FIRST_VERSION} refuses this fleet from now on, also after an unfreeze, and main pins it in ${outdated.join(", ")}; run ${formatCommand("workflows", "--write")} and merge the result`;
 }
 
 function isBeforeFirstVersion(version: string): boolean {

@@ -3,7 +3,7 @@ import { type ObservedNode, observeNode } from "../../engine/node/observe-node.t
 import { readEditedFile } from "../../engine/node/read-manual-change.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { withLead } from "../../model/combine-advice.ts";
-import type { Advice } from "../../model/next-step.ts";
+import { type Advice, formatCommand } from "../../model/next-step.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { parseUnit } from "../../model/unit.ts";
@@ -169,7 +169,7 @@ export function writeKeptEdit(
     (outcome) => {
       const result = editCommandResult(outcome, [
         "git diff   # the change comes from a node, so review it",
-        "rollcall plan",
+        formatCommand("plan"),
       ]);
       if (!outcome.ok) return result;
       const reach =

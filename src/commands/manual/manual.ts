@@ -1,4 +1,5 @@
 import { findClosestName } from "../../desired/schema/nearest.ts";
+import { formatCommand, type Hint, recommendCommand } from "../../model/next-step.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { type Match, searchManual } from "./search-manual.ts";
@@ -26,7 +27,9 @@ export function runManual(files: Pages, words: readonly string[]): CommandResult
   const near = nearPages(nameOf(path), pages);
   return unknownPage(
     isPath ? `the manual has no page ${path}` : `the manual has no page or section with: ${query}`,
-    near.length > 0 ? `near pages: ${near.join(", ")}` : "try other words, or read the index: rollcall manual",
+    near.length > 0
+      ? `near pages: ${near.join(", ")}`
+      : [{ ...recommendCommand("manual"), before: "try other words, or read the index: " }],
   );
 }
 
@@ -62,7 +65,7 @@ function printPage(name: string, page: string, anchor: string | undefined, other
   }
   const note =
     name === INDEX
-      ? "rollcall manual PAGE prints the target of a link, and rollcall manual WORDS searches all pages."
+      ? `${formatCommand("manual", "PAGE")} prints the target of a link, and ${formatCommand("manual", "WORDS")} searches all pages.`
       : `Other pages of that name: ${others.join(", ")}`;
   return {
     exitCode: EXIT.ok,
@@ -75,7 +78,7 @@ function printMatches(all: readonly Match[]): CommandResult {
   const matches = all.slice(0, MAX_MATCHES);
   const more = all.length > matches.length ? [`and ${all.length - matches.length} more; add a word to narrow it`] : [];
   const linesOf = ({ page, excerpt }: Match, paint: Paint): string =>
-    `${paint.cyan(`rollcall manual ${page}`)}\n  ${excerpt}`;
+    `${paint.cyan(formatCommand("manual", page))}\n  ${excerpt}`;
   return {
     exitCode: EXIT.ok,
     document: { ok: true, page: null, text: null, matches },
@@ -83,6 +86,6 @@ function printMatches(all: readonly Match[]): CommandResult {
   };
 }
 
-function unknownPage(message: string, hint: string): CommandResult {
+function unknownPage(message: string, hint: Hint): CommandResult {
   return refused({ code: "unknown-page", message, hint }, EXIT.usage);
 }

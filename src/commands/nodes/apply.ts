@@ -2,7 +2,7 @@ import { isActive } from "../../engine/node/node-work.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { withTrail } from "../../model/combine-advice.ts";
-import { REASON_FLAG } from "../../model/next-step.ts";
+import { REASON_FLAG, recommendCommand } from "../../model/next-step.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
@@ -114,7 +114,7 @@ const reasonMissing = (flag: string): Refusal => ({
 const DIFF_OF_APPLY: Refusal = {
   code: "diff-of-apply",
   message: "--diff works only with --dry-run",
-  hint: "run rollcall apply --dry-run --diff, or rollcall check --diff",
+  hint: [{ ...recommendCommand("apply", "--dry-run", "--diff"), before: "run " }, recommendCommand("check", "--diff")],
 };
 
 /** Returns a refusal unless the working tree is clean and HEAD is merged and up to date with main. */

@@ -2,6 +2,7 @@ import { KNOWN_HOSTS } from "../../desired/layout.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { applyUnrecordedSteps } from "../../engine/visit/apply-unrecorded-steps.ts";
+import { type Hint, recommendCommand } from "../../model/next-step.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { loadState } from "../load-state.ts";
@@ -30,7 +31,7 @@ export async function findFormerNode(
   const declared = merged.state.nodes.find((node) => node.name === name || node.aliases.includes(name));
   if (declared !== undefined) {
     const message = `${name} is still in the roster on main${declared.name === name ? "" : `, as ${declared.name}`}`;
-    const hint = `rollcall node remove ${declared.name}, and merge that first`;
+    const hint = [{ ...recommendCommand("node remove", declared.name), after: ", and merge that first" }];
     return refused({ code: "still-declared", message, hint }, EXIT.refused);
   }
   const removal = await history.newestChange([`roster/nodes/${name}.yaml`]);
@@ -77,10 +78,12 @@ async function removeOwnFiles(target: NodeTarget, run: RunContext): Promise<Refu
   if (seen.kind === "failure") return unreachable(seen.message);
   const { texts, undone } = seen.facts;
   if (texts.get(AGENTS) !== null)
-    return needed(
-      "agents still run there",
-      `give it back to the roster, and remove them: rollcall node agent remove ${target.name} NAME`,
-    );
+    return needed("agents still run there", [
+      {
+        ...recommendCommand("node agent remove", target.name, "NAME"),
+        before: "give it back to the roster, and remove them: ",
+      },
+    ]);
   if ([...undone.values()].some(({ state }) => state === "armed" || state === "undoing"))
     return needed("a change there is still being rolled back", "try again in a few minutes");
   const result = await applyUnrecordedSteps(target, seen.facts, { steps: [], leaves: true }, run);
@@ -92,6 +95,6 @@ function unreachable(message: string): Refusal {
   return { code: "not-answering", message, hint: "nothing is known to be removed; run the same command again" };
 }
 
-function needed(message: string, hint: string): Refusal {
+function needed(message: string, hint: Hint): Refusal {
   return { code: "still-needed", message, hint };
 }

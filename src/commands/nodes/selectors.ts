@@ -1,6 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { isNamePattern, namePattern } from "../../kit/name-pattern.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { recommendCommand } from "../../model/next-step.ts";
 import { ownerOf, parseUnit, unitOfOwner } from "../../model/unit.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
 import { PARCEL_KIND } from "../../units/parcel.ts";
@@ -134,7 +135,12 @@ function byRole(state: DesiredState, name: string, asked: string): ResolvedSelec
       message: `${name} has no targets`,
       hint: [{ do: "show-board", after: " lists the units that have some" }],
     };
-  const hint = `add it to a node: rollcall node set NAME roles+=${name} --generation ${state.fleet.generation}`;
+  const hint = [
+    {
+      ...recommendCommand("node set", "NAME", `roles+=${name}`, "--generation", state.fleet.generation),
+      before: "add it to a node: ",
+    },
+  ];
   return { code: "unused-role", message: `no node has the role ${name}`, hint };
 }
 

@@ -4,6 +4,7 @@ import { gateFacts } from "../../desired/parcels/gate-facts.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { STEP_GATES } from "../../registration/index.ts";
 import { runRegistrationChecks } from "./registration-checks.ts";
@@ -29,7 +30,11 @@ export function validateNewRegistrations(base: DesiredFiles, draft: FleetDraft):
     const message = `the parcel ${stem} is registered for ${abbreviateList(others, 5)}, which its targets do not select`;
     return [
       ...findings,
-      fileDiagnostic(file, { code: "registration-targets", message, hint: `Run: rollcall parcel register ${stem}` }),
+      fileDiagnostic(file, {
+        code: "registration-targets",
+        message,
+        hint: `Run: ${formatCommand("parcel register", stem)}`,
+      }),
     ];
   });
 }

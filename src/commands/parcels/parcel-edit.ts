@@ -2,6 +2,7 @@ import type { Authorship } from "../../desired/edit/node-statements.ts";
 import { type DraftKind, newParcel, withdrawParcel } from "../../desired/edit/parcel-edits.ts";
 import type { ForeignManifest } from "../../desired/parcels/convert-manifest.ts";
 import { convertManifest } from "../../desired/parcels/convert-manifest.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { editCommandResult, runEdit } from "../roster/edit-result.ts";
@@ -16,7 +17,7 @@ export async function runParcelNew(
   editor: DesiredEditor,
   { id, generation, draft }: ParcelEdit & { readonly draft: DraftKind },
 ): Promise<CommandResult> {
-  const next = [`rollcall parcel register ${id}   # once its parcel.yaml says what you mean`];
+  const next = [`${formatCommand("parcel register", id)}   # once its parcel.yaml says what you mean`];
   return runEdit(editor, { generation }, newParcel(id, draft), (outcome) => editCommandResult(outcome, next));
 }
 

@@ -14,6 +14,7 @@ import { checkParcelsImmutable } from "../../desired/parcels/parcel-fence.ts";
 import { needsSignature, parcelTextToSign } from "../../desired/parcels/statement.ts";
 import { fileDiagnostic, type ProblemText } from "../../desired/problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ParcelSigner, SignatureVerifier } from "../../ports/parcel-signatures.ts";
@@ -221,7 +222,7 @@ function signAgain(
   if (changed.length > 0) return { diagnostics: changed };
   if (canary !== null || concurrent !== null || risk !== null || allowed.length > 0) {
     const message = `the parcel ${id} is registered in ${main.origin} and never changes`;
-    const hint = "Create a new parcel: `rollcall parcel new ID`. To sign this parcel again, pass no flag except --key.";
+    const hint = `Create a new parcel: \`${formatCommand("parcel new", "ID")}\`. To sign this parcel again, pass no flag except --key.`;
     return { diagnostics: [fileDiagnostic(parcelManifestPath(id), { code: "parcel-immutable", message, hint })] };
   }
   const { state, diagnostics } = loadDesired(files);

@@ -1,6 +1,6 @@
 import { simulateReconcile } from "../../engine/predict/simulate.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
-import { formatAdvice } from "../../model/next-step.ts";
+import { formatAdvice, formatCommand } from "../../model/next-step.ts";
 import { FLEET_STATE_FILE } from "../../model/observed/observed-layout.ts";
 import { isExceptedFromFreeze } from "../../observed/freeze.ts";
 import { FAULT_HINT, parseFaults } from "../../plan/document/simulated-faults.ts";
@@ -37,7 +37,7 @@ function nextStep(repositoryStatus: RepositoryStatus, { counts, freeze, units }:
   return (
     commitCommand(repositoryStatus) ??
     howToReachMainHint(repositoryStatus) ??
-    (counts.units === 0 ? null : isFrozen ? "rollcall unfreeze" : "rollcall reconcile")
+    (counts.units === 0 ? null : isFrozen ? formatCommand("unfreeze") : formatCommand("reconcile"))
   );
 }
 

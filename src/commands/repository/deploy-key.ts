@@ -1,5 +1,6 @@
 import type { DeployKey, ForgeAnswer, ForgeEnvironment } from "../../model/github/forge.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { Forge } from "../../ports/forge.ts";
 import { GITHUB_ENVIRONMENTS, PUSH_SECRET } from "./environment-findings.ts";
 import { evaluateForgeCondition, ruleFinding } from "./repo-findings.ts";
@@ -66,7 +67,7 @@ export function deployKeyFindings(
   const rule = {
     code: "deploy-key",
     about: "the workflows have a deploy key that can push",
-    change: `run rollcall github setup --apply with a token that will not be revoked; ${ORGANIZATION_SETTING}`,
+    change: `run ${formatCommand("github setup", "--apply")} with a token that will not be revoked; ${ORGANIZATION_SETTING}`,
     // A key that an administrator added under another title may be the one in the secret.
     advice: state?.withoutSecret.length === 0 && state.keys.some(({ isEnabled }) => isEnabled),
   };

@@ -1,6 +1,7 @@
 import { ALLOWED_SIGNERS } from "../../desired/layout.ts";
 import { RefusedError } from "../../kit/expected-error.ts";
 import type { ForgeEnvironment, ForgeResponse, RepositorySettings } from "../../model/github/forge.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Forge } from "../../ports/forge.ts";
 import { PLAIN } from "../../render/text/colour.ts";
@@ -66,7 +67,7 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
     done += 1;
   }
   const heading = steps.length === 0 ? "nothing to change" : options.apply ? "done" : "would";
-  const next = done < steps.length ? "run the same command with --apply" : "rollcall doctor --repo";
+  const next = done < steps.length ? "run the same command with --apply" : formatCommand("doctor", "--repo");
   const changes = steps.map(({ what }) => what);
   const workflow = await ports.mergedWorkflow("reconcile.yml");
   const secrets = { kind: "ok", value: ageKey === null ? stored : [...stored, AGE_SECRET] } as const;
@@ -134,7 +135,7 @@ async function commentSigningSteps(
   if (!(await mergedWorkflow("comment.yml")).includes(PARCEL_SECRET))
     refuseSetup(
       `comment.yml on the default branch does not use ${PARCEL_SECRET}`,
-      "run rollcall workflows --write and merge",
+      `run ${formatCommand("workflows", "--write")} and merge`,
     );
   const pair = newKeyPair();
   async function listKey(): ForgeResponse<null> {

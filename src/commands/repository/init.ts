@@ -1,6 +1,7 @@
 import { ASSISTANT_NOTES, ASSISTANT_NOTES_FILE } from "../../desired/edit/assistant-notes.ts";
 import { newFleetFiles } from "../../desired/edit/new-fleet.ts";
 import { FLEET_FILE } from "../../desired/layout.ts";
+import { recommendCommand } from "../../model/next-step.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { renderInit } from "../../render/repository/init.ts";
@@ -47,6 +48,6 @@ export async function runInit(options: NewRepository): Promise<CommandResult> {
 }
 
 function alreadyAFleet(message: string): CommandResult {
-  const hint = "to make a copy a fleet of its own: rollcall fleet identity --new";
+  const hint = [{ ...recommendCommand("fleet identity", "--new"), before: "to make a copy a fleet of its own: " }];
   return refused({ code: "already-a-fleet", message, hint }, EXIT.failed);
 }

@@ -6,6 +6,7 @@ import type {
   RepositorySettings,
 } from "../../model/github/forge.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
+import { formatCommand } from "../../model/next-step.ts";
 
 /** The name of the job in pull-request.yml that must be a required status check. */
 export const REQUIRED_CHECK = "rollcall";
@@ -126,7 +127,7 @@ export function defaultBranchFindings({
         ({ forcePush, deletion }) => !forcePush && !deletion,
         ({ noForcePush, noDeletion }) => noForcePush && noDeletion,
       ),
-      "it can be overwritten or deleted; rollcall reconcile refuses a rewritten history",
+      `it can be overwritten or deleted; ${formatCommand("reconcile")} refuses a rewritten history`,
     ),
     ruleFinding(
       {
@@ -156,7 +157,7 @@ export function observedBranchFinding({ branch, protection, rules }: EffectiveBr
     {
       code: "record-protected",
       about: `only the bypass list can push to ${branch}`,
-      change: `Settings → Rules → Rulesets → a ruleset for ${branch} with Restrict updates and Restrict deletions, and on its bypass list only deploy keys and administrators; or run rollcall github setup`,
+      change: `Settings → Rules → Rulesets → a ruleset for ${branch} with Restrict updates and Restrict deletions, and on its bypass list only deploy keys and administrators; or run ${formatCommand("github setup")}`,
     },
     holds,
     who,
@@ -169,7 +170,7 @@ export function observedHistoryFinding({ branch, protection, rules }: EffectiveB
     {
       code: "record-history",
       about: `${branch} blocks force pushes`,
-      change: "run rollcall github setup --apply, which also lets administrators roll back and freeze from a clone",
+      change: `run ${formatCommand("github setup", "--apply")}, which also lets administrators roll back and freeze from a clone`,
       advice: true,
     },
     eitherCondition(

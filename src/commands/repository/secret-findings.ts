@@ -1,14 +1,14 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { ForgeAnswer, RepositorySettings } from "../../model/github/forge.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { Forge } from "../../ports/forge.ts";
 import { secretUses } from "../secrets/secret.ts";
 import { eitherCondition, evaluateForgeCondition, ruleFinding, SSH_KEY_ENVIRONMENT } from "./repo-findings.ts";
 
 export const AGE_SECRET = "ROLLCALL_AGE_KEY";
 
-export const AGE_KEY_RECIPE =
-  "make a key for CI with rollcall secret keygen --output FILE and rollcall secret rekey, merge that, and run rollcall github setup --age-key FILE --apply";
+export const AGE_KEY_RECIPE = `make a key for CI with ${formatCommand("secret keygen", "--output", "FILE")} and ${formatCommand("secret rekey")}, merge that, and run ${formatCommand("github setup", "--age-key", "FILE", "--apply")}`;
 
 /** Checks that a run gets the age key and each variable under `secrets.env`. `workflow` is the text of reconcile.yml. */
 export async function secretFindings(
@@ -25,7 +25,7 @@ export async function secretFindings(
     const isAge = name === AGE_SECRET;
     const rule = { code: "fleet-secret", about: `runs get ${name}`, advice: !isAge && !used.includes(`env:${name}`) };
     if (!new RegExp(`\\b${name}\\b`).test(workflow)) {
-      const change = "run rollcall workflows --write, and merge the result";
+      const change = `run ${formatCommand("workflows", "--write")}, and merge the result`;
       findings.push(ruleFinding({ ...rule, change }, false, `reconcile.yml does not pass ${name}`));
     }
     // An edited workflow may take the value from elsewhere.

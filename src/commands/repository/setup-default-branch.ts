@@ -1,5 +1,6 @@
 import { plural } from "../../kit/text.ts";
 import type { EffectiveBranchProtection, OwnRuleset } from "../../model/github/forge.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { Forge } from "../../ports/forge.ts";
 import type { RequiredCheck } from "../../ports/repository-admin.ts";
 import { defaultBranchFindings, RULES_SETTINGS_PATH } from "./repo-findings.ts";
@@ -43,7 +44,7 @@ export async function defaultBranchSteps(
   if ((await mergedWorkflow("pull-request.yml")) === "")
     refuseSetup(
       `${branch} has no workflow for the required check`,
-      "run rollcall workflows --write, then commit and push",
+      `run ${formatCommand("workflows", "--write")}, then commit and push`,
     );
   const restricts = ["deletion", "force-push"] as const;
   return [

@@ -1,4 +1,5 @@
 import type { ForgeEnvironment, OwnRuleset } from "../../model/github/forge.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { Forge } from "../../ports/forge.ts";
 import {
   DEPLOY_KEY_TITLE,
@@ -38,7 +39,7 @@ export async function observedSteps(
     if (!(await mergedWorkflow(file)).includes(PUSH_SECRET))
       refuseSetup(
         `${file} on the default branch does not use ${PUSH_SECRET}, and would be locked out`,
-        `run rollcall workflows --write and merge; in a file that you edited, add ssh-key: \${{ secrets.${PUSH_SECRET} }} to the first checkout`,
+        `run ${formatCommand("workflows", "--write")} and merge; in a file that you edited, add ssh-key: \${{ secrets.${PUSH_SECRET} }} to the first checkout`,
       );
   return [...(deployKeyProblem(key) === null ? [] : deployKeySteps(ports)), ...rules];
 }

@@ -1,6 +1,7 @@
 import { parse } from "yaml";
 import * as z from "zod";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { WorkflowTriggers } from "./actions-findings.ts";
 import { KEY_SECRET, ruleFinding } from "./repo-findings.ts";
 
@@ -17,7 +18,7 @@ const VERBS = ["pull-request", "reconcile", "audit", "comment"] as const;
 /** The `name` of pull-request.yml, by which comment.yml is triggered. */
 const PULL_REQUEST_NAME = "rollcall pull request";
 
-const WRITE = "run rollcall workflows --write";
+const WRITE = `run ${formatCommand("workflows", "--write")}`;
 
 /** The parts of a GitHub workflow that are checked. */
 const workflowSchema = z.object({

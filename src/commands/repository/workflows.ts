@@ -1,5 +1,6 @@
 import { parse } from "yaml";
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { History } from "../../ports/history.ts";
 import { renderWorkflows, type WorkflowChange } from "../../render/repository/workflows.ts";
 import { EVERY_BOT } from "../../render/workflows/comment.ts";
@@ -83,7 +84,7 @@ export async function runWorkflows(
     await writeChanged(changes, write);
   }
   const flags = [...(rehearses ? ["--rehearse"] : []), ...(named === null ? [] : ["--action", named])];
-  const again = ["rollcall workflows --write", ...flags].join(" ");
+  const again = formatCommand("workflows", "--write", ...flags);
   const asked = { write: write !== null, again, inSubdirectory: directory !== "" };
   return {
     exitCode: stuck ? EXIT.failed : EXIT.ok,

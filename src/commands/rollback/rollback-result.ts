@@ -1,6 +1,6 @@
 import type { PreviewLog } from "../../engine/preview/preview-visits.ts";
 import type { ReconcileResult } from "../../engine/run/reconcile-result.ts";
-import type { Advice } from "../../model/next-step.ts";
+import { type Advice, formatCommand } from "../../model/next-step.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import { plannedContainers, withInterruption } from "../../model/node/planned-container.ts";
@@ -72,7 +72,7 @@ function describeChanges(item: DriftItem): readonly string[] {
   return [`${serviceInterruptionOf({ verb, params, reasons }) ?? verb} ${itemName(item)}`];
 }
 
-const NOT_READ = "returned in an earlier run, and was not read again; rollcall audit reads it";
+const NOT_READ = `returned in an earlier run, and was not read again; ${formatCommand("audit")} reads it`;
 
 function stateOf(node: string, plan: UnitPlan, ran: ReconcileResult): Pick<RolledBackNode, "state" | "message"> {
   const outcomes = ran.outcomes.filter((one) => one.node === node && one.unit === plan.unit.id);

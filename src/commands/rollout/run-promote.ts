@@ -1,4 +1,5 @@
 import { ExpectedError } from "../../kit/expected-error.ts";
+import { formatCommand, formatStep } from "../../model/next-step.ts";
 import { type CarriedChange, describeCarried, describeRest } from "../../render/plan/overview/other-changes.ts";
 import { phraseText } from "../../render/plan/overview/phrase.ts";
 import { MergeHistory, type MergeHistoryPorts, WITHOUT_GITHUB } from "../ci/status/merge-history.ts";
@@ -42,11 +43,11 @@ async function findCarriedCommits(ports: PromotePorts, named: string): Promise<r
 function describeWarning(carried: readonly CarriedChange[], commits: readonly string[]): string {
   const [first] = carried;
   if (first === undefined) return "";
-  const reverts = commits.map((commit) => `rollcall revert ${commit.slice(0, 12)}`).join(" and ");
+  const reverts = commits.map((commit) => formatCommand("revert", commit.slice(0, 12))).join(" and ");
   return [
     `warning: this promotion ${phraseText(describeCarried(carried))}`,
     ...describeRest(carried).map((sentence) => `  ${phraseText(sentence)}`),
-    `  to ship the newest commit alone: rollcall rollout pause ${first.unit}, merge the result of ${reverts}, then resume and promote`,
+    `  to ship the newest commit alone: ${formatStep({ do: "pause", unit: first.unit })}, merge the result of ${reverts}, then resume and promote`,
     "",
   ].join("\n");
 }

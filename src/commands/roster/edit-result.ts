@@ -1,5 +1,6 @@
 import { type EditGuard, type EditOutcome, type EditRequest, guardedEdit } from "../../desired/edit/guarded-edit.ts";
 import { readGenerationFromFile } from "../../desired/generation-fence.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { renderEdit } from "../../render/repository/edit.ts";
@@ -37,6 +38,7 @@ export function editCommandResult(
   return {
     exitCode: EXIT.ok,
     document: { ok, generation, changed, diagnostics: diagnostics.map(diagnosticJson) },
-    text: (paint) => renderEdit(generation, writes, paint, next.length === 0 ? ["rollcall plan"] : next, diagnostics),
+    text: (paint) =>
+      renderEdit(generation, writes, paint, next.length === 0 ? [formatCommand("plan")] : next, diagnostics),
   };
 }

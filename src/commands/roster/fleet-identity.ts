@@ -3,6 +3,7 @@ import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { FLEET_FILE } from "../../desired/layout.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { readYaml } from "../../desired/yaml/read-yaml.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
@@ -29,6 +30,6 @@ function renamed(files: DesiredFiles, id: string, home: string | null): EditRequ
   const text = source === null ? null : setFleetIdentity(source.text, id, home);
   if (text !== null) return { writes: [{ path: FLEET_FILE, text }] };
   const message = "the identity is written in a form that rollcall cannot edit";
-  const hint = `Write fleet: { id: ${id} } there and run rollcall generation bump.`;
+  const hint = `Write fleet: { id: ${id} } there and run ${formatCommand("generation bump")}.`;
   return { diagnostics: [fileDiagnostic(FLEET_FILE, { code: "edit-not-possible", message, hint })] };
 }

@@ -13,6 +13,7 @@ import { isObstacle } from "../../importers/machine/projects/project-obstacle.ts
 import { findRunningProjects } from "../../importers/machine/projects/running-project.ts";
 import { type ProposedRole, proposedRole, roleWrites } from "../../importers/machine/proposed-role.ts";
 import { type MachineContext, reportWorkloads } from "../../importers/machine/reported-workloads.ts";
+import { recommendCommand } from "../../model/next-step.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { authorityStatus } from "../../plan/status/authority.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
@@ -82,7 +83,7 @@ export async function runImportNode(ports: ImportPorts, wanted: ImportedMachine)
   const known = findKnownNode(files, wanted);
   if (known !== undefined && (wanted.name ?? known.name) !== known.name) return refuseSecondNode(wanted.address, known);
   if (known !== undefined && !wanted.stacks && wanted.role !== null && !known.roles.includes(wanted.role))
-    return refuseSecondNode(wanted.address, known, `rollcall node set ${known.name} roles+=${wanted.role}`);
+    return refuseSecondNode(wanted.address, known, [recommendCommand("node set", known.name, `roles+=${wanted.role}`)]);
   // A placeholder name is used until the machine has reported its host name.
   const node = known?.name ?? wanted.name ?? UNNAMED;
   const writes = known === undefined ? [nodeWrite(wanted, node, null, null)] : [];

@@ -19,6 +19,7 @@ import { findStackNeeds, NO_NEEDS, networksNamedBy } from "../../importers/machi
 import { type StackFindings, stackRoleWrites, toStackFindings } from "../../importers/machine/projects/stack-role.ts";
 import type { ReportedWorkload } from "../../importers/machine/reported-workloads.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { FoundNetwork } from "../../model/node/rebuild-needs.ts";
 import { secretFile } from "../../model/secret/managed-secret.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
@@ -84,7 +85,7 @@ export async function importProjects(
     return observed(report, {
       reason: "blocked",
       detail: `${error.resource.spec.id} could not be applied: ${error.finding.reasons.join(", ")}`,
-      next: `rollcall check ${draft.node} --diff   # correct that, then write mode: enforce in the role`,
+      next: `${formatCommand("check", draft.node, "--diff")}   # correct that, then write mode: enforce in the role`,
     });
   });
   return { draft, reports };

@@ -3,6 +3,7 @@ import { readDraft } from "../../desired/draft.ts";
 import { readNodes } from "../../desired/edit/node-edits.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import type { MachineSurveyResult } from "../../engine/node/read-machine.ts";
+import { recommendCommand } from "../../model/next-step.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Transport } from "../../ports/transport.ts";
@@ -51,7 +52,7 @@ export async function findSameMachine(
 export function refuseSecondNode(
   address: string,
   { name }: Node,
-  hint = `rollcall node import ${name}`,
+  hint = [recommendCommand("node import", name)],
 ): CommandResult {
   return refused(
     { code: "node-exists", message: `${address} is in the roster already, as ${name}`, hint },

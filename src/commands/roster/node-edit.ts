@@ -3,6 +3,7 @@ import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { previewEdit } from "../../desired/edit/guarded-edit.ts";
 import { parseNodeChanges } from "../../desired/edit/node-change.ts";
 import { addNode, removeNode, renameNode, setNode, withHostKeys } from "../../desired/edit/node-edits.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { HostKeyScanner } from "../../ports/host-key-scanner.ts";
@@ -47,11 +48,11 @@ export async function runNodeAdd(
     const request = add(files);
     return "diagnostics" in request ? request : { writes: withScannedKeys(files, request.writes, scans) };
   };
-  const bootstrap = `   # or, where nothing is installed yet: rollcall bootstrap ${name} > ../user-data.yaml`;
+  const bootstrap = `   # or, where nothing is installed yet: ${formatCommand("bootstrap", name)} > ../user-data.yaml`;
   return runEdit(editor, guard, edit, (outcome) => {
     const result = editCommandResult(outcome, [
-      `rollcall check ${name}${scanner === null ? bootstrap : ""}`,
-      "rollcall plan",
+      `${formatCommand("check", name)}${scanner === null ? bootstrap : ""}`,
+      formatCommand("plan"),
     ]);
     if (scanner === null || !outcome.ok) return result;
     const kept = ["roster/known_hosts already identifies this address, so nothing was scanned."];
@@ -76,8 +77,8 @@ export async function runNodeRemove(
   { name, generation }: Omit<NodeEdit, "words">,
 ): Promise<CommandResult> {
   const next = [
-    "rollcall plan",
-    `rollcall node leave ${name}   # after the merge: what was applied stays, rollcall's own files go`,
+    formatCommand("plan"),
+    `${formatCommand("node leave", name)}   # after the merge: what was applied stays, rollcall's own files go`,
   ];
   return runEdit(editor, { generation }, withHostKeys(removeNode(name)), (outcome) => editCommandResult(outcome, next));
 }
@@ -88,7 +89,7 @@ export async function runNodeRename(
   { from, to, generation }: { readonly from: string; readonly to: string; readonly generation: number | null },
 ): Promise<CommandResult> {
   const next = [
-    `rollcall plan   # its units are verified again under the new name; what is as declared is not touched`,
+    `${formatCommand("plan")}   # its units are verified again under the new name; what is as declared is not touched`,
   ];
   return runEdit(editor, { generation }, renameNode(from, to), (outcome) => editCommandResult(outcome, next));
 }

@@ -6,6 +6,7 @@ import { validateObservation } from "../../engine/node/observe-node.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { FactName, Facts } from "../../model/node/declared-facts.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -62,7 +63,7 @@ export async function runNodeFacts(
   const lines = nodes.map(textOfReading).join("");
   const outdated = nodes.filter(({ changed }) => Object.keys(changed).length > 0);
   if (!write || outdated.length === 0) {
-    const next = outdated.length === 0 ? "" : `next: ${["rollcall node facts", ...names, "--write"].join(" ")}\n`;
+    const next = outdated.length === 0 ? "" : `next: ${formatCommand("node facts", ...names, "--write")}\n`;
     return { exitCode, document: { nodes: readings, changed: [] }, text: () => lines + next };
   }
   const edit = (files: DesiredFiles): { writes: FileWrite[] } => ({

@@ -9,7 +9,7 @@ import { fileKind, registrationFile } from "../../desired/layout.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { withLead } from "../../model/combine-advice.ts";
-import { formatAdvice } from "../../model/next-step.ts";
+import { formatAdvice, formatCommand } from "../../model/next-step.ts";
 import { parseUnit, rolloutId, unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
@@ -428,9 +428,9 @@ function describeLostChanges({ overwritten = [], returning, rollbacks }: Planned
 
 function nextCommands({ commit: id, subject }: Source, hasRemote: boolean): readonly string[] {
   const commit = ["git add -A roster host-roles", `git commit -m "revert: ${subject}"`];
-  if (!hasRemote) return ["rollcall validate", ...commit, "rollcall reconcile"];
+  if (!hasRemote) return [formatCommand("validate"), ...commit, formatCommand("reconcile")];
   return [
-    "rollcall validate",
+    formatCommand("validate"),
     `git switch -c revert-${id.slice(0, 12)}`,
     ...commit,
     "git push -u origin HEAD   # then open a pull request: it is reviewed and rolled out like every other change",

@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { EditGuard } from "../../desired/edit/guarded-edit.ts";
 import { RefusedError } from "../../kit/expected-error.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import {
   managedSecret,
   RECIPIENTS_FILE,
@@ -39,8 +40,8 @@ export async function runSecretKeygen(
   const { file, recipient } = await cipher.generateKey(output);
   const hasSecrets = secretNames(await repository.workingTree()).length > 0;
   const next = hasSecrets
-    ? ["rollcall secret rekey, with a key that can already read the secrets"]
-    : [`export ROLLCALL_AGE_KEY_FILE=${quote(file)}`, "rollcall secret set NAME"];
+    ? [`${formatCommand("secret rekey")}, with a key that can already read the secrets`]
+    : [`export ROLLCALL_AGE_KEY_FILE=${quote(file)}`, formatCommand("secret set", "NAME")];
   const result = await runEdit(
     editor,
     guard,
@@ -154,7 +155,7 @@ export function recipientsOf(files: DesiredFiles): readonly string[] {
     throw new RefusedError({
       code: "no-key",
       message: `${RECIPIENTS_FILE} has no public key`,
-      hint: "rollcall secret keygen",
+      hint: formatCommand("secret keygen"),
     });
   return recipients;
 }

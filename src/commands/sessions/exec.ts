@@ -4,6 +4,7 @@ import { loadRoster } from "../../desired/load-roster.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { OutputTail } from "../../kit/output-tail.ts";
+import { formatCommand, type Hint, recommendCommand } from "../../model/next-step.ts";
 import { describeFreeze, type Freeze } from "../../observed/freeze.ts";
 import type { NodeFailure } from "../../ports/transport.ts";
 import { type ExecResult, ExecResultGroups, renderExecSummary } from "../../render/sessions/exec-results.ts";
@@ -77,7 +78,7 @@ export async function runExec(ports: ExecPorts, request: ExecRequest): Promise<C
   await print();
   if (paint !== null) await io.out(renderExecSummary(ran, request.command));
   if (overflow.signal.aborted)
-    await io.err(`the input exceeds ${MAX_INPUT_MIB} MiB; send it to each node with rollcall ssh NODE\n`);
+    await io.err(`the input exceeds ${MAX_INPUT_MIB} MiB; send it to each node with ${formatCommand("ssh", "NODE")}\n`);
   const isOk = ran.length > 0 && ran.every(({ outcome }) => outcome === "succeeded");
   return {
     exitCode: isOk ? EXIT.ok : EXIT.failed,
@@ -87,9 +88,11 @@ export async function runExec(ports: ExecPorts, request: ExecRequest): Promise<C
 }
 
 function usageMistake({ command, selection, isAll }: ExecRequest): Refusal | null {
-  const usage = (message: string, hint: string): Refusal => ({ code: "usage", message, hint });
+  const usage = (message: string, hint: Hint): Refusal => ({ code: "usage", message, hint });
   if (command.length === 0)
-    return usage("no command is given", "write it after --, as in rollcall exec --all -- uptime");
+    return usage("no command is given", [
+      { ...recommendCommand("exec", "--all", "--", "uptime"), before: "write it after --, as in " },
+    ]);
   const { unit, ...lists } = selection;
   const isSelected = unit !== null || Object.values(lists).some((list) => list.length > 0);
   if (isSelected !== isAll) return null;

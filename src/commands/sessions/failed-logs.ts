@@ -2,6 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { fleetSecretReferences, secretValues } from "../../engine/node/secret-values.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { managedSecret, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { renderLogLines } from "../../render/sessions/log-lines.ts";
@@ -59,7 +60,7 @@ export async function runFailedLogs(ports: LogsPorts, request: FailedLogsRequest
     ...(failures.length > 0
       ? []
       : [
-          `no node has saved a failure of ${unit}, and a full disk saves none; rollcall history ${unit} says what happened`,
+          `no node has saved a failure of ${unit}, and a full disk saves none; ${formatCommand("history", unit)} says what happened`,
         ]),
   ];
   const entriesOf = ({ node, entries }: (typeof failures)[number]) =>

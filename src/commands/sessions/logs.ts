@@ -1,6 +1,7 @@
 import type { DesiredState, Role } from "../../desired/desired-state.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { formatCommand, recommendCommand } from "../../model/next-step.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import { renderLogLines } from "../../render/sessions/log-lines.ts";
@@ -95,13 +96,23 @@ function findRole({ roles }: DesiredState, written: string): Role | Refusal {
   const role = roles.get(parsed?.kind === "role" ? parsed.name : written);
   if (role !== undefined) return role;
   const names = [...roles.keys()].map(unitOfOwner);
-  const others = `roles here: ${abbreviateList(names, 12) || "none yet"}; what rollcall did is in rollcall history`;
+  const others = [
+    {
+      ...recommendCommand("history"),
+      before: `roles here: ${abbreviateList(names, 12) || "none yet"}; what rollcall did is in `,
+    },
+  ];
   return { code: "unknown-role", message: `there is no role ${written}`, hint: didYouMeanHint(written, names, others) };
 }
 
 function noServiceRefusal({ name }: Role, unknown: string | undefined, names: readonly string[]): Refusal {
   const unit = unitOfOwner(name);
-  const hint = "read any other log with rollcall exec, as in rollcall exec --all --sudo -- journalctl -n 20";
+  const hint = [
+    {
+      ...recommendCommand("exec", "--all", "--sudo", "--", "journalctl", "-n", "20"),
+      before: `read any other log with ${formatCommand("exec")}, as in `,
+    },
+  ];
   return names.length === 0
     ? { code: "unknown-service", message: `${unit} declares no service or stack on these nodes`, hint }
     : { code: "unknown-service", message: `${unit} has no service ${unknown}`, hint: `it has ${names.join(", ")}` };

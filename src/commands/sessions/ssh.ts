@@ -1,5 +1,6 @@
 import { loadRoster } from "../../desired/load-roster.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
+import { recommendCommand } from "../../model/next-step.ts";
 import { type SessionRequest, sessionLine } from "../../shell/session.ts";
 import { loadState } from "../load-state.ts";
 import { WHOLE_FLEET } from "../nodes/selectors.ts";
@@ -26,7 +27,7 @@ async function openSession(
   request: SshRequest,
 ): Promise<CommandResult> {
   if (paint === null) {
-    const hint = "for results as JSON, use rollcall exec";
+    const hint = [{ ...recommendCommand("exec"), before: "for results as JSON, use " }];
     return refused({ code: "usage", message: "ssh prints only the command's own output", hint }, EXIT.usage);
   }
   const state = loadState(await repository.workingTree(), loadRoster);
@@ -53,5 +54,5 @@ async function openSession(
   if (typeof ended === "number" || signal.aborted)
     return { exitCode: typeof ended === "number" ? ended : NO_CONNECTION, document: null, text: () => "" };
   const refusal = { code: ended.outcome, message: `${node.name}: ${ended.message}` };
-  return refused({ ...refusal, hint: `rollcall explain ${ended.outcome}` }, NO_CONNECTION);
+  return refused({ ...refusal, hint: [recommendCommand("explain", ended.outcome)] }, NO_CONNECTION);
 }

@@ -1,4 +1,5 @@
 import { stableJson } from "../../kit/stable-json.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { EditRequest } from "../edit/guarded-edit.ts";
@@ -84,7 +85,7 @@ function agentsIn(path: string, text: string): string {
 
 function misnamed(node: string, agent: string, verb: AgentEditKind, agents: readonly AgentValue[]): ProblemText {
   if (verb === "add") {
-    const hint = `Change it with rollcall node agent set ${node} ${agent}, or choose another name.`;
+    const hint = `Change it with ${formatCommand("node agent set", node, agent)}, or choose another name.`;
     return { code: "agent-exists", message: `${node} already has an agent ${agent}`, hint };
   }
   const names = agents.map(({ name }) => String(name));

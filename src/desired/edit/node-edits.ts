@@ -1,6 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { knownHostName, renameKnownHosts } from "../../kit/ssh/host-names.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { name as nodeName } from "../../model/scalar.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -29,7 +30,7 @@ export function addNode(name: string, changes: readonly NodeChange[]): (files: D
       });
     }
     if (files.read(path) === undefined) return { writes: [{ path, text: newNodeText(name, changes) }] };
-    const hint = `Change it: rollcall node set ${name} KEY=VALUE. Or choose another name.`;
+    const hint = `Change it: ${formatCommand("node set", name, "KEY=VALUE")}. Or choose another name.`;
     return refuseEdit(path, { code: "node-exists", message: `there is already a node ${name}`, hint });
   };
 }
@@ -59,7 +60,7 @@ export function removeNode(name: string): (files: DesiredFiles) => EditRequest {
     if (files.read(path) === undefined) return refuseEdit(path, unknownNodeProblem(name, files));
     const through = readDraft(files).nodes.filter(({ value }) => value.jump === name);
     if (through.length === 0) return { writes: [{ path, text: null }] };
-    const hint = "Give it another jump host: rollcall node set NODE jump=OTHER. Or remove it too.";
+    const hint = `Give it another jump host: ${formatCommand("node set", "NODE", "jump=OTHER")}. Or remove it too.`;
     return {
       diagnostics: through.map(({ stem, source }) =>
         problemAt(source, ["jump"], "value", {
@@ -131,7 +132,7 @@ export function refuseEdit(path: string, problem: ProblemText): { readonly diagn
 }
 
 export function refuseUneditableFile(path: string) {
-  const hint = `Change ${path} by hand and run rollcall generation bump.`;
+  const hint = `Change ${path} by hand and run ${formatCommand("generation bump")}.`;
   const message = "the file is written in a form that rollcall cannot edit";
   return refuseEdit(path, { code: "edit-not-possible", message, hint });
 }
@@ -140,7 +141,7 @@ export function unknownNodeProblem(name: string, files: DesiredFiles): ProblemTe
   const hint = didYouMean(
     name,
     nodeNamesInPaths(files.paths),
-    `Add it: rollcall node add ${name} --class CLASS --address ADDRESS.`,
+    `Add it: ${formatCommand("node add", name, "--class", "CLASS", "--address", "ADDRESS")}.`,
   );
   return { code: "unknown-node", message: `there is no node ${name}`, hint };
 }

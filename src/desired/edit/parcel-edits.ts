@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../draft.ts";
@@ -86,6 +87,6 @@ export function withdrawParcel(
 
 export function unknownParcelProblem(id: string, files: DesiredFiles): ProblemText {
   const parcels = files.paths.map(fileKind).flatMap((file) => (file.kind === "parcel" ? file.name : []));
-  const hint = didYouMean(id, parcels, `Begin it with: rollcall parcel new ${id}`);
+  const hint = didYouMean(id, parcels, `Begin it with: ${formatCommand("parcel new", id)}`);
   return { code: "unknown-parcel", message: `there is no parcel ${id}`, hint };
 }

@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import type { TemplateValue } from "../../templates/jinja/value.ts";
 
 /** Returns the hint for a missing variable that other nodes have as a generated secret or its public half, or else null. */
@@ -9,8 +10,8 @@ export function nodeSecretHint(
   const model = others.find((vars) => Object.hasOwn(vars, name) && isGenerated(secret, vars[secret]));
   if (model === undefined) return null;
   const half = model[`${secret}_public`];
-  const type = typeof half === "string" ? ` --type ${half.startsWith("ssh-") ? "ssh" : "wireguard"}` : "";
-  return `Each node has its own ${secret}. For a new node, run in a clone: rollcall secret generate ${secret}${type} --per-node NODE`;
+  const type = typeof half === "string" ? ["--type", half.startsWith("ssh-") ? "ssh" : "wireguard"] : [];
+  return `Each node has its own ${secret}. For a new node, run in a clone: ${formatCommand("secret generate", secret, ...type, "--per-node", "NODE")}`;
 }
 
 /** `secret generate --per-node` names each secret after its variable and its node. */

@@ -1,5 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import { groupBy } from "../../kit/group-by.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { FACT_NAMES } from "../../model/node/declared-facts.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import type { TemplateGlobals } from "../../templates/jinja/engine.ts";
@@ -292,7 +293,7 @@ export class VariableScope {
           code: "missing-fact",
           severity: "warning",
           message: `the fact ${subject} is not in the roster, so this role waits`,
-          hint: "Run rollcall node facts --write.",
+          hint: `Run ${formatCommand("node facts", "--write")}.`,
         },
         place,
       );

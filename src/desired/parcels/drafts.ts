@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import { registrationFile } from "../layout.ts";
 import { diagnosticAtEntry, type ValidationRule } from "../rules/rule.ts";
 import { checkParcelReferences } from "./parcel-names.ts";
@@ -17,7 +18,7 @@ export const checkDraftParcels: ValidationRule = (draft) => {
 };
 
 function unregistered(id: string) {
-  const hint = `Run: rollcall parcel register ${id}`;
+  const hint = `Run: ${formatCommand("parcel register", id)}`;
   const message = `the parcel ${id} is a draft: it is not registered, and no run applies it`;
   return { code: "unregistered", severity: "warning", message, hint } as const;
 }

@@ -1,4 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { diagnosticAtEntry } from "../rules/rule.ts";
@@ -26,7 +27,7 @@ function inAnother({ stem }: DraftEntry<Parcel>, upgrade: string, parcels: Fleet
   );
   if (other === undefined) return null;
   const message = `${upgrade} is part of the group ${other.stem} already`;
-  const hint = `Remove the upgrade from this group, or withdraw the other group: rollcall parcel withdraw ${other.stem} --reason "…".`;
+  const hint = `Remove the upgrade from this group, or withdraw the other group: ${formatCommand("parcel withdraw", other.stem, "--reason", "…")}.`;
   return { code: "component-order", message, hint };
 }
 
@@ -42,13 +43,13 @@ function fitProblem(
     return {
       code: "unknown-upgrade",
       message: `there is no upgrade ${upgrade}`,
-      hint: `Create the upgrade first: rollcall parcel new ${upgrade} --kind upgrade.`,
+      hint: `Create the upgrade first: ${formatCommand("parcel new", upgrade, "--kind", "upgrade")}.`,
     };
   if (parcel.registration === null)
     return {
       code: "unregistered-upgrade",
       message: `the upgrade ${upgrade} is not registered`,
-      hint: `Register it first: rollcall parcel register ${upgrade}.`,
+      hint: `Register it first: ${formatCommand("parcel register", upgrade)}.`,
     };
   if (parcel.change.version === version) return null;
   const message = `${upgrade} installs ${parcel.change.version}, but desired_versions has ${name} ${version}`;

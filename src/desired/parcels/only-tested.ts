@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import { diagnosticAtEntry, type ValidationRule } from "../rules/rule.ts";
 import { endedParcels } from "./ended-parcels.ts";
 
@@ -14,7 +15,7 @@ export const checkOnlyTestedParcels: ValidationRule = ({ fleet, parcels }) => {
         hint:
           entry.value.registration === null
             ? "Add stages to roster/fleet.yaml, or remove only_tested."
-            : `Add stages to roster/fleet.yaml, or: rollcall parcel withdraw ${entry.stem} --reason "…"`,
+            : `Add stages to roster/fleet.yaml, or: ${formatCommand("parcel withdraw", entry.stem, "--reason", "…")}`,
       }),
     );
 };

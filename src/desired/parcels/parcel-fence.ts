@@ -1,5 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { FileContent } from "../../model/file-content.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { fileKind, parcelDirectory, parcelManifestPath, registrationFile, signatureFile } from "../layout.ts";
@@ -26,7 +27,7 @@ export function checkParcelsImmutable(base: DesiredFiles, head: DesiredFiles): r
 }
 
 function restored(id: string, origin: string): string {
-  return `Run: ${restoreParcelCommand(id, origin)} && rollcall generation bump`;
+  return `Run: ${restoreParcelCommand(id, origin)} && ${formatCommand("generation bump")}`;
 }
 
 function deleted(id: string, { origin }: DesiredFiles): Diagnostic {

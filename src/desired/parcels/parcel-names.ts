@@ -1,4 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { parseUnit, type UnitId, unitId } from "../../model/unit.ts";
 import { TARGET_GATES } from "../../registration/index.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
@@ -53,7 +54,10 @@ export function checkDraftDependencies(entry: DraftEntry<Parcel>, { parcels }: F
   return entry.value.after.flatMap((unit, index) => {
     const other = parcels.find(({ stem }) => unitId("parcel", stem) === unit);
     if (other === undefined || other.value.registration !== null) return [];
-    const text = { message: `${unit} is a draft`, hint: `Register it first: rollcall parcel register ${other.stem}.` };
+    const text = {
+      message: `${unit} is a draft`,
+      hint: `Register it first: ${formatCommand("parcel register", other.stem)}.`,
+    };
     return [at(entry, ["after", index], { code: "after-draft", ...text })];
   });
 }

@@ -1,4 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { gitPlaceholderProblem } from "../git-pointer.ts";
 import { parcelDirectory, registrationFile } from "../layout.ts";
@@ -54,7 +55,7 @@ function readManifest(source: YamlSource): ValidationResult<ParcelKeys> {
     const problem = {
       code: "unknown-key",
       message: "this upgrade manifest must be converted to a parcel",
-      hint: "Move it out of parcels/, then run: rollcall parcel new --from FILE",
+      hint: `Move it out of parcels/, then run: ${formatCommand("parcel new", "--from", "FILE")}`,
     };
     return { value: null, diagnostics: [problemAt(source, ["upgrade_id"], "key", problem)] };
   }
@@ -230,7 +231,7 @@ function changedFiles(
     const message = `${DIRECTORIES[kind]}/${name} ${what} since the parcel was registered`;
     // Restoring from the registration commit works whether or not the change has been committed.
     const registration = `$(git log -1 --format=%h -- ${registrationFile(id)})`;
-    const hint = `Before the merge: rollcall parcel register ${id}; after it: ${restoreParcelCommand(id, registration)}`;
+    const hint = `Before the merge: ${formatCommand("parcel register", id)}; after it: ${restoreParcelCommand(id, registration)}`;
     return [problemAt(source, ["payload"], "key", { code: "payload-changed", message, hint })];
   });
 }

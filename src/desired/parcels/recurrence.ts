@@ -1,5 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { adviceOf } from "../../model/next-step.ts";
+import { type Advice, formatAdvice } from "../../model/next-step.ts";
+import { unitId } from "../../model/unit.ts";
 import type { GateFinding } from "../../registration/contract.ts";
 import { RECURRING_GATES } from "../../registration/index.ts";
 import type { FleetDraft } from "../draft.ts";
@@ -12,7 +13,7 @@ export function withRecurrence(parcel: Parcel, draft: FleetDraft): Parcel {
   if (parcel.repeat === undefined || parcel.registration === null) return parcel;
   const { targets, findings } = evaluate(parcel, draft);
   const [first] = findings;
-  const obstacle = first === undefined ? null : { detail: first.message, advice: adviceOf(replacementHint(parcel)) };
+  const obstacle = first === undefined ? null : { detail: first.message, advice: replacementAdvice(parcel) };
   return { ...parcel, recurrence: { schedule: parcel.repeat, targets, obstacle, round: null } };
 }
 
@@ -30,7 +31,7 @@ export const checkRecurringParcels: ValidationRule = (draft) => {
             code: "round-blocked",
             severity: "warning",
             message: `no further round of ${entry.stem} starts: ${message}`,
-            hint: `Correct the roster, or ${replacementHint(entry.value)}`,
+            hint: `Correct the roster, or ${formatAdvice(replacementAdvice(entry.value))}`,
           }),
       ),
     );
@@ -48,6 +49,9 @@ function evaluate(
   return { targets: facts.targets.map(({ name }) => name), findings };
 }
 
-function replacementHint({ id }: Parcel): string {
-  return `replace it with a parcel that has \`supersedes: [${id}]\`, or rollcall parcel withdraw ${id} --reason "…"`;
+function replacementAdvice({ id }: Parcel): Advice {
+  return [
+    { do: "follow", text: `replace it with a parcel that has \`supersedes: [${id}]\`` },
+    { do: "withdraw", unit: unitId("parcel", id) },
+  ];
 }

@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import type { SelectorFacts, TargetFacts } from "../../registration/contract.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import { findClosestName } from "../schema/nearest.ts";
@@ -59,7 +60,7 @@ export function resolveNodeSelector(written: string, { nodes, names }: Roster): 
     return answer(fits, names.roles.has(value), `there is no role ${value}`, hint);
   }
   if (kind === "profile" && names.profiles.has(value)) {
-    const hint = `Add the profile to a node: \`rollcall node set NODE profiles+=${value}\`. Install the service itself with a role, using \`create_only: true\`.`;
+    const hint = `Add the profile to a node: \`${formatCommand("node set", "NODE", `profiles+=${value}`)}\`. Install the service itself with a role, using \`create_only: true\`.`;
     return answer(fits, isKnown, `no node runs the profile ${value}`, hint);
   }
   if (kind === "profile") {

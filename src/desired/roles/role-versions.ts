@@ -1,4 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { versionOf } from "../counters/version-of.ts";
 import { readFleet, readRoleEntry } from "../draft.ts";
@@ -31,7 +32,7 @@ export function checkRoleVersions(
     return problemAt(now.source, ["version"], "value", {
       code: "role-version",
       message: `${isSame ? `the version of the role ${role} fell` : `the role ${role} changed, but its version was not incremented`} (base: ${from}, now: ${to})`,
-      hint: `Write version: ${from + 1}, or run: rollcall generation bump`,
+      hint: `Write version: ${from + 1}, or run: ${formatCommand("generation bump")}`,
     });
   });
 }

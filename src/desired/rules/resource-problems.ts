@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
 import { secretRef } from "../../model/secret/secret-ref.ts";
 import type { DeclaredResource, ResourceProblem } from "../../resources/contract.ts";
@@ -75,7 +76,7 @@ export const checkSecretsAreListed: ValidationRule = ({ fleet, nodes, roles, fil
         code: "secret-not-set",
         severity: "warning",
         message: `the secret ${name} has no value yet, so what uses it waits`,
-        hint: `Run rollcall secret set ${name}.`,
+        hint: `Run ${formatCommand("secret set", name)}.`,
       };
     if (scheme === "env" && !env.includes(target))
       return notListed(reference, `Add ${target} to secrets.env in roster/fleet.yaml.`);

@@ -1,4 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { problemAt } from "../problem-at.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { ValidationResult } from "./check.ts";
@@ -36,14 +37,19 @@ export function withNodeDeprecations<Value>(
     warnings.push(warning(source, path, `${what} is deprecated`, hint));
   };
   if ("enabled" in source.value)
-    warn(["enabled"], "enabled", 'It still works. To skip a node for a while: rollcall node down NODE --reason "…"');
-  if ("state" in source.value) warn(["state"], "state", "It still works. To retire a node: rollcall node remove NODE");
+    warn(
+      ["enabled"],
+      "enabled",
+      `It still works. To skip a node for a while: ${formatCommand("node down", "NODE", "--reason", "…")}`,
+    );
+  if ("state" in source.value)
+    warn(["state"], "state", `It still works. To retire a node: ${formatCommand("node remove", "NODE")}`);
   for (const claim of itemPaths(source, "claims"))
     if (yamlValueAtPath(source, [...claim, "digest"]) === undefined)
       warn(
         claim,
         "a claim without a digest",
-        'It covers every version. To claim the current one: rollcall node claim NODE UNIT --note "…"',
+        `It covers every version. To claim the current one: ${formatCommand("node claim", "NODE", "UNIT", "--note", "…")}`,
       );
   for (const agent of itemPaths(source, "agents")) {
     const path = [...agent, "launch", "restart"];

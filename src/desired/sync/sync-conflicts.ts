@@ -1,6 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { knownHostName } from "../../kit/ssh/host-names.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { Node } from "../desired-state.ts";
 import { nodeFile } from "../layout.ts";
 import { fileDiagnostic } from "../problem-at.ts";
@@ -38,7 +39,7 @@ function foreignName(source: string, { name, before, host }: MatchedNode): Diagn
   if (before.source === undefined && knownHostName(before.address, before.port) === host) return null;
   const owner =
     before.source === undefined ? `has no source, and is at ${before.address}` : `belongs to ${before.source}`;
-  const hint = `Give the listed machine another name. If it is this node, run: rollcall node set ${name} source=${source}`;
+  const hint = `Give the listed machine another name. If it is this node, run: ${formatCommand("node set", name, `source=${source}`)}`;
   return conflict(name, `the input lists ${name}, but that node ${owner}`, hint);
 }
 
@@ -46,7 +47,7 @@ function takenAddress(source: string, { name, host }: MatchedNode, holder: Node 
   if (holder === undefined) return null;
   const hint =
     holder.source === source
-      ? `Add --prune, which removes ${holder.name}. If it is the same machine, run: rollcall node rename ${holder.name} ${name}`
-      : `Correct the input, or run: rollcall node remove ${holder.name}`;
+      ? `Add --prune, which removes ${holder.name}. If it is the same machine, run: ${formatCommand("node rename", holder.name, name)}`
+      : `Correct the input, or run: ${formatCommand("node remove", holder.name)}`;
   return conflict(holder.name, `the input puts ${name} at ${host}, the address of ${holder.name}`, hint);
 }

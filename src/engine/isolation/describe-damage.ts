@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { formatStep } from "../../model/next-step.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { describeUnitConflict } from "../../model/observed/failure-cause.ts";
 import { unitOfOwner } from "../../model/unit.ts";
@@ -59,7 +60,7 @@ function withUndoneByReboot(outcome: NodeOutcome, lost: readonly DriftEntry[]): 
   const named = lost.filter(({ resource }) => !hasFailed || !isServiceType(resource.spec.type));
   if (named.length === 0) return outcome;
   const remedy = named.some(isBelowRun) ? " with a file in /etc/tmpfiles.d, because every boot empties /run" : "";
-  const advice = `repair it with rollcall apply ${outcome.node}, and make the role last through a boot${remedy}`;
+  const advice = `repair it with ${formatStep({ do: "apply", nodes: [outcome.node] })}, and make the role last through a boot${remedy}`;
   const message = `${hasFailed ? `${outcome.message}; ` : ""}the reboot undid ${abbreviateList(named.map(nameOf))}; ${advice}`;
   return { ...outcome, outcome: "not-converged", message };
 }

@@ -4,7 +4,7 @@ import { ALLOWED_SIGNERS, signatureFile } from "../../desired/layout.ts";
 import type { Parcel } from "../../desired/parcels/parcel.ts";
 import { needsSignature, parcelTextToSign } from "../../desired/parcels/statement.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
-import { type Advice, adviceOf } from "../../model/next-step.ts";
+import { type Advice, adviceOf, recommendCommand } from "../../model/next-step.ts";
 import { type UnitId, unitId } from "../../model/unit.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
@@ -66,5 +66,5 @@ function unsigned(parcel: Parcel): SignatureFault {
 }
 
 function registerAdvice({ id }: Parcel): Advice {
-  return [{ do: "run", command: `rollcall parcel register ${id}` }];
+  return [recommendCommand("parcel register", id)];
 }

@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { isConverged } from "../../model/node/drift-report.ts";
 import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts";
 import { type Step, stepName } from "../../model/node/node-operation.ts";
@@ -158,7 +159,7 @@ function describeAdoption({ work, facts }: ObservedNode): string {
   if (node.adopt === null) return "";
   if (facts.authority !== null && authorityStatus(node, fleet, facts.authority) === "takeover")
     return `managed by ${fleetName(facts.authority)} until the next run takes it over`;
-  return `the takeover is done; remove its line: rollcall node adopt ${node.name} --remove`;
+  return `the takeover is done; remove its line: ${formatCommand("node adopt", node.name, "--remove")}`;
 }
 
 /** Describes the invalid entries that were ignored in the node's list of managed resources. */

@@ -1,3 +1,4 @@
+import { formatCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
@@ -44,7 +45,7 @@ export async function rebootIfNeeded(
 export function withBootedKernel(outcome: NodeOutcome, booted: ObservedNode): NodeOutcome {
   const kernel = readRunningCode(booted.facts).unbootedKernel;
   if (outcome.outcome !== "converged" || kernel?.isFirstAttempt !== true) return outcome;
-  const message = `${describeUnbootedKernel(kernel)}; correct the boot loader's default entry, then: rollcall reboot ${outcome.node}`;
+  const message = `${describeUnbootedKernel(kernel)}; correct the boot loader's default entry, then: ${formatCommand("reboot", outcome.node)}`;
   return { ...outcome, outcome: "not-converged", message };
 }
 

@@ -1,4 +1,5 @@
 import { plural } from "../../kit/text.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { Workloads } from "../../model/node/workloads.ts";
 import { findRunningProjects, isRunning } from "./projects/running-project.ts";
 
@@ -55,7 +56,7 @@ export function reportWorkloads(
     ...running.map(
       ({ name, directory }) =>
         projects.find((project) => project.name === name) ??
-        entry("project", name, `compose:${name}`, directory, `rollcall node import ${address} --stacks`),
+        entry("project", name, `compose:${name}`, directory, formatCommand("node import", address, "--stacks")),
     ),
     ...(containers ?? [])
       .filter((one) => isRunning(one) && UPDATER_IMAGE.test(one.image))

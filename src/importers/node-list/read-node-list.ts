@@ -2,6 +2,7 @@ import * as z from "zod";
 import type { ListedNode } from "../../desired/sync/listed-node.ts";
 import { readPublicKey } from "../../kit/ssh/public-key.ts";
 import { decodeUtf8 } from "../../kit/text.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { account, hostAddress, name, port, text } from "../../model/scalar.ts";
 import { isAnsibleList, readAnsibleList } from "./ansible-list.ts";
 import { isJsonObject, type ListEntry, type ListProblem } from "./list-entry.ts";
@@ -56,7 +57,7 @@ export function readNodeList(input: Uint8Array, classes: readonly string[]): Nod
   if (read.entries.length === 0)
     return {
       message: "the input lists no nodes",
-      hint: `${CHECK_PRODUCER} To remove the last nodes of a source, run: rollcall node remove NAME`,
+      hint: `${CHECK_PRODUCER} To remove the last nodes of a source, run: ${formatCommand("node remove", "NAME")}`,
     };
   const results = read.entries.map(readEntry);
   const problems = results.flatMap((result) => ("problems" in result ? result.problems : []));

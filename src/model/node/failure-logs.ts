@@ -1,3 +1,4 @@
+import { formatCommand } from "../next-step.ts";
 import type { OutcomeCode } from "./node-outcome.ts";
 import type { UnitName } from "./node-query.ts";
 
@@ -29,7 +30,7 @@ export const LOGGED_FAILURES: ReadonlySet<string> = new Set<OutcomeCode>([
 ]);
 
 export function failedLogsCommand(unit: string, node: string): string {
-  return `rollcall logs ${unit} ${node} --failed`;
+  return formatCommand("logs", unit, node, "--failed");
 }
 
 /** Returns the command that shows the logs of the first of these failures that has any, or null. */

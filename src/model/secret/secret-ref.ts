@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { ENVIRONMENT_NAME } from "../../kit/environment-file/environment-name.ts";
+import { formatCommand } from "../next-step.ts";
 import { managedSecret } from "./managed-secret.ts";
 
 /** A reference to the source of a secret. The repository contains only this reference, not the value. */
@@ -75,7 +76,7 @@ const PROBLEMS: Readonly<Record<SecretScheme, (target: string) => string | null>
       return "must name a file of the repository by a plain path: no leading /, //, ./, ../ or .git";
     return path.endsWith(".age")
       ? null
-      : "must name a secret of `rollcall secret set NAME`, or an encrypted file whose name ends in .age";
+      : `must name a secret of \`${formatCommand("secret set", "NAME")}\`, or an encrypted file whose name ends in .age`;
   },
 };
 

@@ -12,6 +12,7 @@ import type {
   PlannedUnit,
 } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { isRestartUnit, restartedRoleOf } from "../../model/restart-unit.ts";
 import { managedSecret } from "../../model/secret/managed-secret.ts";
 import { activeFreeze } from "../../observed/freeze.ts";
@@ -111,7 +112,7 @@ function loginWarnings({ observedState, state }: PlanSource): readonly PlanFindi
   return unmanagedLogins(removed).map(({ account, text, nodes }) => ({
     code: "login-stays",
     message: `${account} on ${abbreviateList(nodes)}, as last observed: ${text}`,
-    hint: "rollcall audit reads the nodes again.",
+    hint: `${formatCommand("audit")} reads the nodes again.`,
     file: null,
     line: null,
   }));
@@ -136,7 +137,7 @@ function drainWarnings({ observedState, state, now }: PlanSource): readonly Plan
   return new Availability(state, observedState, now).drainedNodes.map(({ node, role, isOut }) => ({
     code: "drained",
     message: `${node} is out of service; the run puts it back with drain.in of role:${role} once it is healthy${isOut ? ", and until then drains no other node of that role" : ""}`,
-    hint: "rollcall board shows why it was taken out.",
+    hint: `${formatCommand("board")} shows why it was taken out.`,
     file: null,
     line: null,
   }));

@@ -1,3 +1,4 @@
+import { formatCommand, REASON_FLAG } from "../../model/next-step.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 
 interface TypedRequest {
@@ -10,7 +11,8 @@ interface TypedRequest {
 
 /** Returns the request as it is typed: as a comment if it came from one, and otherwise for the command line. */
 export function restartCommand({ role, named, services, comment }: TypedRequest): string {
-  const command = role === null ? ["reboot"] : ["restart", unitOfOwner(role)];
-  const words = [...command, ...named, ...services.map((name) => `--service ${name}`)].join(" ");
-  return comment === null ? `rollcall ${words}` : `/rollcall ${words} --reason "…"`;
+  const words = [...named, ...services.flatMap((name) => ["--service", name])];
+  const command =
+    role === null ? formatCommand("reboot", ...words) : formatCommand("restart", unitOfOwner(role), ...words);
+  return comment === null ? command : `/${command} ${REASON_FLAG}`;
 }

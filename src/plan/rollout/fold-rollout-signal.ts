@@ -43,9 +43,7 @@ const GUARDS: Readonly<
   skip: (rollout, { nodes }) => {
     // Roles and agents are fixed in git, so they have no gate for `force` or `skip` to bypass.
     if (isContinuousUnit(rollout.unit))
-      return refuse("parcels-only", "only parcels skip nodes", [
-        { do: "run", command: `rollcall node decline NODE ${rollout.unit}` },
-      ]);
+      return refuse("parcels-only", "only parcels skip nodes", [{ do: "decline", node: "NODE", unit: rollout.unit }]);
     if (nodes.length === 0) return refuse("node-missing", "skip needs node names", nodesHint(rollout));
     const wrong = nodes.find((node) => !rollout.nodes.has(node) && !rollout.failures.has(node));
     if (wrong !== undefined) return refuse("unknown-node", `${wrong} is not in any wave`, nodesHint(rollout));

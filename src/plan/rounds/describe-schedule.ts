@@ -1,3 +1,4 @@
+import { formatStep } from "../../model/next-step.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 
 /** Says when a recurring parcel's next round begins, or why it has not. */
@@ -13,7 +14,7 @@ export function describeSchedule({ unit, nextRound }: Pick<UnitPlan, "unit" | "n
     return `${name} is overdue ${since}: ${obstacle?.detail ?? `it waits for round ${current}`}`;
   }
   if (obstacle !== null) return `${name} cannot begin: ${obstacle.detail}`;
-  if (schedule.fields === null) return `${name} waits for rollcall rollout start ${unit.id}`;
+  if (schedule.fields === null) return `${name} waits for ${formatStep({ do: "start", unit: unit.id })}`;
   return at === null ? "the schedule takes effect with the next run" : `${name} is due at ${withoutFraction(at)}`;
 }
 

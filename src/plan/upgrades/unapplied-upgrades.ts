@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { cached } from "../../kit/cached.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
 import type { BoardCell } from "../status/cell.ts";
@@ -37,7 +38,7 @@ export function unappliedUpgrades(
       return isLeftOut ? { unit: plan.unit.id, why: cell.detail } : [];
     }),
     ...named.flatMap((unit) =>
-      isOnPath(unit, node) ? [] : { unit, why: "it is not on this node's path; see rollcall plan" },
+      isOnPath(unit, node) ? [] : { unit, why: `it is not on this node's path; see ${formatCommand("plan")}` },
     ),
   ];
 }

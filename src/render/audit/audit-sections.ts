@@ -2,7 +2,7 @@ import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import { adviceForNodes, adviceKey, firstAdvice } from "../../model/combine-advice.ts";
-import { type Advice, formatAdvice } from "../../model/next-step.ts";
+import { type Advice, formatAdvice, recommendCommand } from "../../model/next-step.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { describeSecretChange, hasReason, rotatedSecrets } from "../../observed/recorded-items.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
@@ -53,7 +53,7 @@ function problemSections(view: AuditView, suspects: readonly Suspect[], adviceOn
   const { corrective, revoked = [], behind = [], revocationSteps } = view;
   const jobAdvice = ({ unit, node }: FailedJob): Advice => {
     const agent = view.plans.find((plan) => plan.unit.id === unit && plan.unit.kind === "agent");
-    return agent ? rolloutStatus(agent).advice : [{ do: "run", command: `rollcall logs ${unit} ${node}` }];
+    return agent ? rolloutStatus(agent).advice : [recommendCommand("logs", unit, node)];
   };
   const overdue = certificateLines(view.certificates).filter((line) => line.overdue);
   return sectionsOf("problem", {

@@ -2,7 +2,7 @@ import { shortTimestamp } from "../../kit/format-timestamp.ts";
 import { plural } from "../../kit/text.ts";
 import { adviceForNodes, isSameAdvice } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
-import type { Advice } from "../../model/next-step.ts";
+import { type Advice, recommendCommand } from "../../model/next-step.ts";
 import { VERIFICATION_GRADES } from "../../model/observed/marker.ts";
 import { countsOnBoard } from "../../plan/fleet/board.ts";
 import { describePackageList } from "../../plan/stages/package-list.ts";
@@ -199,7 +199,7 @@ function restLine(groups: readonly NodeGroupMessage[]): BoardLine {
   for (const { kind, nodes } of groups) kinds.set(kind, (kinds.get(kind) ?? 0) + nodes.length);
   const all = [...kinds.values()].reduce((sum, count) => sum + count, 0);
   const what = [...kinds].map(([kind, count]) => `${count} ${pendingReasonLabel(kind) || "only observed"}`).join(", ");
-  return { names: "and more", nodes: all, what, advice: [{ do: "run", command: "rollcall board --json" }] };
+  return { names: "and more", nodes: all, what, advice: [recommendCommand("board", "--json")] };
 }
 
 const TELLING: ReadonlySet<BoardUnit["next"]["kind"]> = new Set(["start", "stopped", "waiting", "out-of-hours"]);

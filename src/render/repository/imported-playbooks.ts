@@ -3,6 +3,7 @@ import type { ImportNote, TaskReport } from "../../importers/ansible/playbooks/f
 import type { PlaybookReport } from "../../importers/ansible/playbooks/import-playbooks.ts";
 import type { Requirement } from "../../importers/ansible/playbooks/requirements.ts";
 import { plural } from "../../kit/text.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
@@ -61,7 +62,7 @@ export function renderPlaybookImport(report: PlaybookReport, changed: readonly s
 }
 
 function describeRecorded({ name, source, isCopied }: Requirement): string {
-  const command = `rollcall vendor update ${name}`;
+  const command = formatCommand("vendor update", name);
   return `${name} from ${source}: ${isCopied ? `${command} updates it` : `not copied by this import; ${command} fetches it for the bridge`}`;
 }
 

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { formatCommand } from "../../model/next-step.ts";
 import type { FactName, Facts } from "../../model/node/declared-facts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { MACHINE_FACTS, machineFacts } from "../../shell/machine-facts.ts";
@@ -52,7 +53,7 @@ export const factsType: ResourceType<FactsSpec> = {
     const isWrong = names.some((name) => BINDING.has(name));
     const detail = `the machine has ${Object.entries(found)
       .map((fact) => fact.join(" "))
-      .join(", ")}; update the roster: rollcall node facts --write`;
+      .join(", ")}; update the roster: ${formatCommand("node facts", "--write")}`;
     return {
       verb: "noop",
       severity: isWrong ? "error" : "warn",

@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { abbreviateList } from "../../kit/text.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { describeRunningCode } from "../../model/node/running-code.ts";
@@ -152,7 +153,7 @@ function describeOldCode({ services }: PatchSpec, facts: NodeFacts): readonly st
   const advice =
     services === null
       ? "a patch with `restart: if-needed` restarts declared services"
-      : "a restart of those may be unsafe, so replace them with `rollcall reboot NODE`";
+      : `a restart of those may be unsafe, so replace them with \`${formatCommand("reboot", "NODE")}\``;
   const hasStaleService = [...running.stale, ...running.possiblyStale].some((name) => name.endsWith(".service"));
   return [
     ...(facts.identity.rebootRequired ? ["reboot required"] : []),

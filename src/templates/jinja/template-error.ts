@@ -1,3 +1,5 @@
+import { formatCommand } from "../../model/next-step.ts";
+
 export interface TemplatePlace {
   /** The template's path in the repository, or an empty string for a template inside a YAML value. */
   readonly file: string;
@@ -28,7 +30,10 @@ export function syntaxError(
   return new TemplateError({ code: "template-syntax", message, hint }, place);
 }
 
-export function typeError(message: string, hint = "Check the values with `rollcall vars NODE`."): TemplateError {
+export function typeError(
+  message: string,
+  hint = `Check the values with \`${formatCommand("vars", "NODE")}\`.`,
+): TemplateError {
   return new TemplateError({ code: "template-type", message, hint });
 }
 

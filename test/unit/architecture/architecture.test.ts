@@ -58,7 +58,7 @@ describe("the lint rule against sentences as data", () => {
     'hint.split(", or ")',
     'formatAdvice(advice).endsWith("x")',
     'outcome.message === "busy"',
-    "const next = `rollcall rollout retry $" + "{unit}`;",
+    'const next = formatCommand("rollout retry", unit);',
   ])("flags the code %s", (text) => {
     expect(messageMatches([{ path: "src/plan/a.ts", text }])).toHaveLength(1);
   });

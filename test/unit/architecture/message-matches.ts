@@ -9,7 +9,8 @@ const MATCHES = [
 ];
 
 /** A command that has a variant of `NextStep`, written as text in a layer that decides what to advise. */
-const WRITTEN_ADVICE = /^[^"]*["`]rollcall (rollout|reconcile|apply|check|revert|unfreeze|parcel withdraw)\b/;
+const WRITTEN_ADVICE =
+  /\b(format|recommend)Command\("(rollout|reconcile|apply|check|revert|unfreeze|parcel withdraw)\b/;
 const ADVISING_LAYERS = /^src\/(plan|engine|units|observed)\//;
 
 /** These read the messages of other programs and libraries, which have no codes. */

@@ -1,6 +1,7 @@
 import { copyCountersFromBase } from "../../../desired/edit/increment-versions.ts";
 import { checkGenerationIncremented } from "../../../desired/generation-fence.ts";
 import { checkRoleVersions } from "../../../desired/roles/role-versions.ts";
+import { recommendCommand } from "../../../model/next-step.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT } from "../../result.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
@@ -18,7 +19,7 @@ export async function bumpPullRequest(
   ports: Pick<Ports, "repository" | "history" | "store" | "clock" | "commits" | "branch" | "run">,
   event: CommentEvent,
 ): Promise<{ readonly result: CommandResult; readonly after: readonly string[] }> {
-  const pull = await fetchWritablePullRequest(ports, event, "rollcall generation bump");
+  const pull = await fetchWritablePullRequest(ports, event, [recommendCommand("generation bump")]);
   if ("exitCode" in pull) return { result: pull, after: [] };
   const { headSha, headBranch: branch } = pull;
   const main = await ports.repository.main();

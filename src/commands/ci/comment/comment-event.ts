@@ -1,6 +1,7 @@
 import type { Authorship } from "../../../desired/edit/node-statements.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { mayWrite } from "../../../model/github/forge.ts";
+import type { Hint } from "../../../model/next-step.ts";
 import type { Clock } from "../../../ports/clock.ts";
 import type { Forge } from "../../../ports/forge.ts";
 import type { ParcelSigner } from "../../../ports/parcel-signatures.ts";
@@ -110,7 +111,7 @@ export function nothingToDoResult(why: string): CommandResult {
   return textCommandResult(EXIT.ok, { answered: false, why }, `nothing to do: ${why}`);
 }
 
-export function failedCommentResult(code: string, message: string, hint: string): CommandResult {
+export function failedCommentResult(code: string, message: string, hint: Hint): CommandResult {
   return refused({ code, message, hint }, EXIT.failed);
 }
 
@@ -126,7 +127,7 @@ export function resultFromError(error: unknown): CommandResult {
 export async function trialMergeOf(
   { forge, number }: CommentEvent,
   commits: SubjectPorts["commits"],
-  onMain: string,
+  onMain: Hint,
 ): Promise<PlanSubject | CommandResult> {
   const pull = await forge.pullRequest(number);
   if (pull.kind === "failed") return failedCommentResult(pull.code, pull.message, `${pull.hint}; then comment again`);

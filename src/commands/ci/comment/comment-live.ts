@@ -1,6 +1,7 @@
 import { plural } from "../../../kit/text.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
+import { recommendCommand } from "../../../model/next-step.ts";
 import { COMMENT_PAINT } from "../../../render/github/comment-advice.ts";
 import { renderCommentAnswer } from "../../../render/github/comment-answer.ts";
 import { planComment } from "../../../render/plan/plan-comment.ts";
@@ -55,7 +56,9 @@ interface LivePlan {
 
 async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePlan | CommandResult> {
   try {
-    const change = await trialMergeOf(event, ports.commits, "rollcall plan --live, on main");
+    const change = await trialMergeOf(event, ports.commits, [
+      { ...recommendCommand("plan", "--live"), after: ", on main" },
+    ]);
     if ("exitCode" in change) return change;
     const { merge, base, head } = change;
     const unseen = await refuseUnseenCommit(event, head);

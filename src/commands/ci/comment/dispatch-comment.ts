@@ -1,3 +1,4 @@
+import { recommendCommand } from "../../../model/next-step.ts";
 import { markdownCode } from "../../../render/text/markdown-text.ts";
 import { EXIT } from "../../result.ts";
 import { type CiCommentPorts, type CommentEvent, failedCommentResult, textCommandResult } from "./comment-event.ts";
@@ -33,7 +34,13 @@ export async function dispatchFromComment(
 ): Promise<CommentOutcome> {
   const started = await startWorkflow(ports, forge, workflow, { inputs });
   if (typeof started !== "string") {
-    const hint = `this job needs the permission actions: write, and ${workflow} must accept the request; rollcall workflows --write updates older workflows`;
+    const hint = [
+      {
+        ...recommendCommand("workflows", "--write"),
+        before: `this job needs the permission actions: write, and ${workflow} must accept the request; `,
+        after: " updates older workflows",
+      },
+    ];
     return printedOutcome("Nothing was done.", failedCommentResult("not-started", started.problem, hint));
   }
   // A run that takes the place of the merge run puts its result into the reply.

@@ -1,4 +1,5 @@
 import { ExpectedError } from "../../../kit/expected-error.ts";
+import { formatCommand } from "../../../model/next-step.ts";
 import type { DesiredEditor } from "../../../ports/desired-editor.ts";
 import { markdownCode } from "../../../render/text/markdown-text.ts";
 import type { Ports } from "../../ports.ts";
@@ -25,8 +26,7 @@ export interface RequestedChange {
   readonly origin: { readonly number: number; readonly comment: number } | null;
 }
 
-const PUSH_HINT =
-  "the job needs the permission contents: write, or the secret ROLLCALL_PUSH_KEY in its checkout, and rules must allow branches named rollcall/…; rollcall workflows --write updates older workflows";
+const PUSH_HINT = `the job needs the permission contents: write, or the secret ROLLCALL_PUSH_KEY in its checkout, and rules must allow branches named rollcall/…; ${formatCommand("workflows", "--write")} updates older workflows`;
 
 /**
  * Commits an edit to a new branch from main, and replies with a link that opens its pull request. A person opens it,

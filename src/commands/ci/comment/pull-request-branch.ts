@@ -1,4 +1,6 @@
+import { withLead } from "../../../model/combine-advice.ts";
 import type { PullRequest } from "../../../model/github/forge.ts";
+import type { Hint } from "../../../model/next-step.ts";
 import type { Ports } from "../../ports.ts";
 import type { CommandResult } from "../../result.ts";
 import { storedPlans } from "../plan/stored-plan.ts";
@@ -16,13 +18,13 @@ export function deployKeyNote(wayOut: string): string {
 export async function fetchWritablePullRequest(
   { commits }: Pick<Ports, "commits">,
   { forge, number }: CommentEvent,
-  local: string,
+  local: Hint,
 ): Promise<PullRequest | CommandResult> {
   const pull = await forge.pullRequest(number);
   if (pull.kind === "failed") return failedCommentResult(pull.code, pull.message, pull.hint);
   const { state, fromFork, headSha } = pull.value;
   if (state !== "open") return failedCommentResult("not-open", `it is ${state}`, "open a new one");
-  if (fromFork) return failedCommentResult("fork", "its branch is in a fork", `there: ${local}`);
+  if (fromFork) return failedCommentResult("fork", "its branch is in a fork", withLead("there: ", local));
   if (await commits.fetch(headSha)) return pull.value;
   return failedCommentResult("no-commit", `${headSha.slice(0, 7)} is gone`, "comment again");
 }

@@ -2,6 +2,7 @@ import { copyCountersFromBase } from "../../../desired/edit/increment-versions.t
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { changedPaths } from "../../../desired/generation-fence.ts";
 import { fileKind, parcelDirectory, registrationFile } from "../../../desired/layout.ts";
+import { recommendCommand } from "../../../model/next-step.ts";
 import type { DesiredEditor, FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { COMMENT_PAINT } from "../../../render/github/comment-advice.ts";
@@ -25,7 +26,7 @@ export async function registerParcels(
   event: CommentEvent,
   command: CommandOfKind<"register">,
 ): Promise<CommentOutcome> {
-  const pull = await fetchWritablePullRequest(ports, event, "rollcall parcel register ID");
+  const pull = await fetchWritablePullRequest(ports, event, [recommendCommand("parcel register", "ID")]);
   if ("exitCode" in pull) return printedOutcome(NOT_REGISTERED, pull);
   const { main } = await pinMain(ports);
   const mainFiles = await ports.repository.at(main.commit);

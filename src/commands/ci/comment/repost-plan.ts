@@ -1,3 +1,4 @@
+import { recommendCommand } from "../../../model/next-step.ts";
 import { markdownText } from "../../../render/text/markdown-text.ts";
 import type { PostCommentResult } from "../plan/post-plan.ts";
 import { type PullRequestPorts, planAndReport } from "../plan/pull-request.ts";
@@ -12,7 +13,7 @@ export async function repostPlan(
   event: CommentEvent,
   scheduleMs: number | null,
 ): Promise<CommentOutcome> {
-  const change = await trialMergeOf(event, ports.commits, "rollcall plan, on main");
+  const change = await trialMergeOf(event, ports.commits, [{ ...recommendCommand("plan"), after: ", on main" }]);
   if ("exitCode" in change) return printedOutcome(NO_PLAN, change);
   const result = await planAndReport(ports, change, { fromRun: true, scheduleMs });
   const { comment } = result.document as { readonly comment?: PostCommentResult };

@@ -4,6 +4,7 @@ import { sha256Hex } from "../../../kit/digest.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { PlanDocument, PlanFinding } from "../../../model/document/plan-document.ts";
 import { FORGE_BODY_LIMIT } from "../../../model/github/forge.ts";
+import { formatCommand, recommendCommand } from "../../../model/next-step.ts";
 import type { RehearsalSummary } from "../../../model/rehearsal/summary.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { Forge } from "../../../ports/forge.ts";
@@ -105,7 +106,13 @@ export async function planAndReport(
   const problem = await reportUnattended(ports, subject, document, posting.kind !== "failed");
   if (problem === null) return resultOf(document, posting, request);
   const message = `the commit status could not be set: ${problem}`;
-  const hint = "if the job lacks statuses: write, merge the result of rollcall workflows --write; then run it again";
+  const hint = [
+    {
+      ...recommendCommand("workflows", "--write"),
+      before: "if the job lacks statuses: write, merge the result of ",
+      after: "; then run it again",
+    },
+  ];
   return withErrorAnnotation(run, refused({ code: "not-posted", message, hint }, EXIT.failed), message);
 }
 
@@ -152,7 +159,7 @@ async function generationHint(
   if (number === null)
     return "After the pull requests ahead of it are merged, comment /rollcall bump and queue it again";
   if (base === null || (await lineage(head, base)).descends) return null;
-  return `Run: git fetch && git merge origin/${into} && rollcall generation bump`;
+  return `Run: git fetch && git merge origin/${into} && ${formatCommand("generation bump")}`;
 }
 
 /** Adds conflicts with other open pull requests to the plan, or a note if they could not be listed. */

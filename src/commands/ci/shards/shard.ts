@@ -1,6 +1,7 @@
 import { missingSecrets, secretValues } from "../../../engine/node/secret-values.ts";
 import { applyShard } from "../../../engine/shards/apply-shard.ts";
 import type { Shard } from "../../../engine/shards/sharded-wave.ts";
+import { recommendCommand } from "../../../model/next-step.ts";
 import { unpackFromJson } from "../../../model/packed.ts";
 import { activeFreeze, describeFreeze, type Freeze, isExceptedFromFreeze } from "../../../observed/freeze.ts";
 import { readFreezeLog } from "../../../observed/freeze-log.ts";
@@ -44,7 +45,13 @@ export async function runShard(
   const missing = plan.unit.secrets.filter((reference) => missingSecrets(state, secrets).has(reference));
   if (missing.length > 0) {
     const message = `${plan.unit.id} needs ${missing.join(", ")}, which this job does not have`;
-    const hint = "run rollcall workflows --write: it passes secrets on to every job that reaches nodes";
+    const hint = [
+      {
+        ...recommendCommand("workflows", "--write"),
+        before: "run ",
+        after: ": it passes secrets on to every job that reaches nodes",
+      },
+    ];
     return refused({ code: "secret-missing", message, hint }, EXIT.refused);
   }
   const deadline = new Date(Date.parse(until) - state.fleet.defaults.visitTimeoutMs - MARGIN_MS);

@@ -1,3 +1,4 @@
+import { formatCommand } from "../../../model/next-step.ts";
 import { account, port } from "../../../model/scalar.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { ImportedNode } from "../../machine/node-text.ts";
@@ -84,7 +85,7 @@ function lastSetting(
   project: AnsibleProject,
   uses: readonly { readonly play?: Play; readonly variables: TemplateValueMap }[],
 ): string | undefined {
-  const instead = `Check it, and correct it with: rollcall node set NODE ${key}=VALUE`;
+  const instead = `Check it, and correct it with: ${formatCommand("node set", "NODE", `${key}=VALUE`)}`;
   const values = uses.map(({ play, variables }) => settingOf(key, project, play, variables));
   const isValid = (value: string | undefined): boolean => SCHEMAS[key].safeParse(value).success;
   const chosen = isValid(values.at(-1)) ? values.at(-1) : undefined;

@@ -1,3 +1,4 @@
+import { formatCommand } from "../../../model/next-step.ts";
 import { containsSecret, filterMark, replaceMarks, secretMisuseError } from "../secret-marks.ts";
 import { TemplateError, typeError } from "../template-error.ts";
 import { pythonText, type TemplateValue, type TemplateValueMap } from "../value.ts";
@@ -17,7 +18,7 @@ function undefinedHint(name: string): string {
   if (/^group_names\b/.test(name)) return "Write node.groups.";
   if (/^(groups|hostvars)\b/.test(name)) return 'Read other nodes with nodes("group:NAME").';
   if (/^ansible_(facts|os_family|distribution|architecture|hostname|fqdn|default_ipv|processor|memtotal)/.test(name))
-    return "Write facts.NAME; rollcall node facts lists the names.";
+    return `Write facts.NAME; ${formatCommand("node facts")} lists the names.`;
   return "Define it under vars:, or give it a fallback with | default(…).";
 }
 
@@ -48,7 +49,7 @@ const GUARD_FUNCTIONS: FunctionTable = {
 const FAIL_FUNCTION: FunctionTable = {
   fail: {
     run(message) {
-      const hint = "The role refuses this. Check the values with `rollcall vars NODE`.";
+      const hint = `The role refuses this. Check the values with \`${formatCommand("vars", "NODE")}\`.`;
       throw new TemplateError({ code: "invalid-value", message: pythonText(message), hint });
     },
   },
