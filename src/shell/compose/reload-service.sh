@@ -75,11 +75,13 @@ rc_st_was_reloaded() {
 
 # SERVICE WORD...
 rc_st_reload() {
-  local service="$1" id root workers since
+  local service="$1" id pid root workers since
   shift
   rc_st_find_running "$service" || return
   for id in $rc_st_ids; do
-    root=/proc/$(rc_ct_ask "$id" '{{.State.Pid}}')/root
+    pid=$(rc_ct_ask "$id" '{{.State.Pid}}')
+    root=/proc/$pid/root
+    rc_sw_keep_connections "$pid"
     workers=$(rc_st_nginx_workers "$root")
     since=$(date +%s)
     rc_st_exec container-failed "the reload of $service" "$id" "$@" || return

@@ -175,9 +175,18 @@ rc_sw_reload() {
   local stack="$1" service="$2" id status=0
   shift 2
   for id in $(rc_sw_list_running "$stack" "$service"); do
+    rc_sw_keep_connections "$(rc_ct_ask "$id" '{{.State.Pid}}')"
     rc_ct exec "$id" "$@" || status=1
   done
   return "$status"
+}
+
+# Caddy reloads by opening its ports again, and Linux resets the connections that still wait at the old sockets. Since
+# 5.14, it can pass them to the new ones. The node's own network settings are left alone.
+rc_sw_keep_connections() {
+  local pid="$1"
+  [ "$(readlink "/proc/$pid/ns/net")" != "$(readlink /proc/self/ns/net)" ] || return 0
+  nsenter --net="/proc/$pid/ns/net" sh -c 'echo 1 >/proc/sys/net/ipv4/tcp_migrate_req' 2>/dev/null || :
 }
 
 # Sends the callers back to the service's own container.

@@ -43,7 +43,7 @@ export const PROXIES = {
     file: "Caddyfile",
     text: caddyfile,
     // A reload closes the old listening socket, and the kernel would reset the connections in its queue.
-    service: { volumes: ["./Caddyfile:/etc/caddy/Caddyfile:ro"], sysctls: { "net.ipv4.tcp_migrate_req": 1 } },
+    service: { volumes: ["./Caddyfile:/etc/caddy/Caddyfile:ro"] },
     reload: {
       validate: "caddy validate --config /etc/caddy/Caddyfile",
       run: "caddy reload --force --config /etc/caddy/Caddyfile",

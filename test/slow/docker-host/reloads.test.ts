@@ -36,6 +36,9 @@ describe.each(sampled(["caddy", "nginx"] as const, (name) => name === "caddy"))(
     expect(await host.run(0, "plan", "--base", "HEAD~1")).toContain("proxy reloaded");
     await unnoticed(0, "reconcile");
     expect(await host.edition()).toBe("second");
+    // The race that this setting ends is too rare to show in so few requests.
+    const migrates = "cat /proc/sys/net/ipv4/tcp_migrate_req";
+    expect(await sh(host.node, `docker exec edge-proxy-1 ${migrates}; ${migrates}`)).toBe("1\n0");
     await host.run(0, "check");
   });
 
