@@ -4,6 +4,7 @@ import portableTools from "../../src/shell/portable-tools.sh";
 import { wrapNodeScript } from "../../src/shell/script.ts";
 import { quote } from "../../src/shell/text.ts";
 import { answerOf, inDirectory, newBoundary, pipeInto, SHELLS } from "../support/shell/real-shells.ts";
+import { sampled } from "../tiers.ts";
 
 const BOUNDARY = "00112233445566778899aabbccddeeff";
 
@@ -61,21 +62,30 @@ done`;
   expect(stderr).not.toMatch(/not found/);
 }
 
-describe.each(SHELLS)("a remote script run by %s %s", (...shell) => {
-  it("does nothing when it is truncated at any byte", () =>
-    inDirectory(async (directory) => {
-      const touched = `${directory}/touched`;
-      // Every line, and every prefix of a line, would leave a trace if it ran.
-      const script = wrapNodeScript(`echo first >>${touched}\ncat <<'END' >>${touched}\ndata\nEND\necho >>${touched}`, {
-        boundary: BOUNDARY,
-        stateDirectory: directory,
-      });
-      // Only the final newline is optional.
-      await expectNothingOf(shell, { beginning: script.slice(0, -2), times: script.length - 2, touched });
-      await pipeInto(shell, script);
-      expect(readFileSync(touched, "utf8")).toBe("first\ndata\n\n");
-    }));
+// This starts a shell for each of several thousand bytes.
+describe.each(sampled(SHELLS, (_shell, index) => index === 0))(
+  "a remote script that %s %s receives in part",
+  (...shell) => {
+    it("does nothing when it is truncated at any byte", () =>
+      inDirectory(async (directory) => {
+        const touched = `${directory}/touched`;
+        // Every line, and every prefix of a line, would leave a trace if it ran.
+        const script = wrapNodeScript(
+          `echo first >>${touched}\ncat <<'END' >>${touched}\ndata\nEND\necho >>${touched}`,
+          {
+            boundary: BOUNDARY,
+            stateDirectory: directory,
+          },
+        );
+        // Only the final newline is optional.
+        await expectNothingOf(shell, { beginning: script.slice(0, -2), times: script.length - 2, touched });
+        await pipeInto(shell, script);
+        expect(readFileSync(touched, "utf8")).toBe("first\ndata\n\n");
+      }));
+  },
+);
 
+describe.each(SHELLS)("a remote script run by %s %s", (...shell) => {
   it("is not consumed by a child process that reads stdin", () =>
     inDirectory(async (directory) => {
       const answer = await answerOf(shell, "rc_section a\ncat\n/bin/sh -c cat\nread -r x || echo closed\n", directory);

@@ -113,8 +113,8 @@ groupadd -g 4000 shop; useradd -u 4000 -g shop -c 'The shop' -M shop`);
     await this.everywhere(`set -e
 apt-get update -q; sysctl -p /etc/sysctl.d/zz-*; systemctl daemon-reload; systemctl start app api releases`);
     await this.nodes[0]?.exec("cd /etc/systemd/system && systemctl start rollcall-agent*.service");
-    if (this.hasFormat(4)) await this.onServedNode(`${START_STACK}\n${START_TIMERS}`);
     if (this.hasFormat(5)) await this.onServedNode(START_FRONT);
+    if (this.hasFormat(4)) await this.onServedNode(`${START_STACK}\n${START_TIMERS}`);
     repository.git("fetch", "-q", "--update-head-ok", fixturePath(this.release, "repository.bundle"), "refs/*:refs/*");
     repository.git("reset", "-q", "--hard");
     await this.merge({

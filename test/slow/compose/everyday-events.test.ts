@@ -32,7 +32,8 @@ const imageOf = async (name: string) =>
 
 describe("a change", () => {
   it("installs the stack, and neither a second run nor Compose by hand changes a container", async () => {
-    await shop.change(0, {});
+    // A check in every second would take a tenth of a core for the whole file. Older engines lack start_interval.
+    await shop.change(0, { intervals: "interval: 30s, start_interval: 1s" });
     await inStack(`docker compose exec -T db psql -U postgres -c 'insert into orders default values'`);
     expect(await pageOf(node)).toBe("version=1.0 greeting=hello file=one rows=1");
     const again = async () => [await shop.run(0, "apply", "n1"), await inStack("docker compose up -d")];

@@ -17,13 +17,16 @@ const PACKAGES = [
   ...["wireguard-tools", "wireguard-go"],
 ];
 
-/** Commands for the client, which succeed only if the part on `$SERVER` answers with its data. */
+/**
+ * Commands for the client, which succeed only if the part on `$SERVER` answers with its data. Each runs four times a
+ * second, and curl takes much longer to start than BusyBox.
+ */
 const REQUESTS: Partial<Record<Part, string>> = {
-  container: 'curl -sSm 5 "http://$SERVER:8081/" | grep file=pages',
-  project: "curl -sSm 5 \"http://$SERVER:8080/\" | grep 'file=uploaded rows=[1-9]'",
+  container: 'busybox wget -T 5 -qO- "http://$SERVER:8081/" | grep file=pages',
+  project: "busybox wget -T 5 -qO- \"http://$SERVER:8080/\" | grep 'file=uploaded rows=[1-9]'",
   postgresql:
     '/usr/lib/postgresql/17/bin/psql "postgres://crm:crm-password@$SERVER/crm?connect_timeout=5" -c "table customers" | grep first',
-  nginx: 'curl -sSm 5 "http://$SERVER/" | grep welcome',
+  nginx: 'busybox wget -T 5 -qO- "http://$SERVER/" | grep welcome',
 };
 
 export interface ServersInUse extends Fleet {

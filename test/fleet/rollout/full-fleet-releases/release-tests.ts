@@ -13,6 +13,7 @@ import {
   type ReleaseVersion,
   STORED_FORMATS,
 } from "../../../compatibility/releases/fixture.ts";
+import { sampled } from "../../../tiers.ts";
 import { compareSnapshots, snapshot } from "../../snapshot.ts";
 
 /**
@@ -225,8 +226,15 @@ timeout 60 sh -c 'until systemctl show -p SubState rollcall-agents | grep -q aut
   }, 1_800_000);
 }
 
+/**
+ * CI compares the JSON of the newest release, which was recorded with every call of the earlier ones, and of the oldest,
+ * whose fleet also has errors. Together they have nearly all fields of the releases between them.
+ */
+const VERSIONS = Object.keys(RELEASE_COMMITS);
+const JSON_VERSIONS = sampled(VERSIONS, (_version, index) => index === 0 || index === VERSIONS.length - 1);
+
 /** Each release has a file of its own, so that they run at the same time. */
 export function testRelease(version: ReleaseVersion): void {
   describe(`a fleet last managed by ${version}, using all its features`, () => testStoredFleet(version));
-  describe(`the --json output of ${version}`, () => testJsonOutput(version));
+  if (JSON_VERSIONS.includes(version)) describe(`the --json output of ${version}`, () => testJsonOutput(version));
 }

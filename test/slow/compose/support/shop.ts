@@ -11,6 +11,8 @@ const DEFAULTS = {
   tag: "1.0",
   greeting: "hello",
   message: "one",
+  /** How often the database's health is checked. */
+  intervals: "interval: 1s",
   /** More keys of the service `app`, more services, and more keys of the resource and of the role. */
   app: "",
   services: `  worker: { <<: *app, command: [app, worker], container_name: worker }\n`,
@@ -39,7 +41,7 @@ export class Shop {
   commit(settings: Partial<ShopSettings> = {}): void {
     this.#settings = { ...this.#settings, ...settings };
     this.#version += 1;
-    const { message, app, services } = this.#settings;
+    const { message, intervals, app, services } = this.#settings;
     this.repository.write({
       "roster/fleet.yaml": `version: 2
 generation: ${this.#version}
@@ -58,7 +60,7 @@ services:
     restart: unless-stopped
     environment: { POSTGRES_PASSWORD: "\${DB_PASSWORD}" }
     volumes: [data:/var/lib/postgresql/data, socket:/var/run/postgresql]
-    healthcheck: { test: pg_isready -h 127.0.0.1, interval: 1s, start_period: 60s }
+    healthcheck: { test: pg_isready -h 127.0.0.1, ${intervals}, start_period: 60s }
   app:
     <<: *app
     depends_on: { db: { condition: service_healthy } }
