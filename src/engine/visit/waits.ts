@@ -1,8 +1,8 @@
 import { watchAfterRollback } from "../../model/node/crash-watch.ts";
-import type { ChangeRequest, HealthWait, Step } from "../../model/node/node-operation.ts";
-import { type UnitName, unitKey } from "../../model/node/node-query.ts";
-import { provesItsReload } from "../../model/node/proven-reloads.ts";
+import type { ChangeRequest, HealthWait } from "../../model/node/node-operation.ts";
+import { provesItsReload, RELOAD_TIMEOUT_MS, type Reload } from "../../model/node/reloads.ts";
 import { runningInvocations } from "../../model/node/watched-processes.ts";
+import { reloadsOf } from "../../shell/operations/index.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { affectedRoles } from "../node/node-work.ts";
@@ -20,14 +20,16 @@ export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }:
   const roles = affectedRoles(work).filter(({ name }) => steps.some(({ role }) => role === name));
   const own = [...new Set([...healthCheckIds(roles), ...(work.health?.required ?? [])])];
   const passed = [...(work.health?.passed ?? [])];
+  const reloads = steps.flatMap((step) => step.operations).flatMap((one) => reloadsOf(one, facts));
+  const timeoutMs = healthTimeout(work, [...own, ...passed]);
   const checks = {
     onSuccess: [...own, ...passed],
     onFailure: passed,
-    timeoutMs: healthTimeout(work, [...own, ...passed]),
+    timeoutMs: isInForceAtOnce(work, own, reloads) ? Math.min(timeoutMs, RELOAD_TIMEOUT_MS) : timeoutMs,
     alwaysWaits: own.length > 0,
   };
   const { crashWatch: watch, deferral, inheritedWait } = work;
-  const reloaded = unprovenReloads(steps).map((unit) => facts.units.get(unitKey(unit))?.invocation);
+  const reloaded = reloads.flatMap((one) => (one === null || provesItsReload(one) ? [] : one.invocations));
   return {
     healthWait: {
       ms: Math.max(inheritedWait?.ms ?? 0, ...roles.map(({ healthWaitMs }) => healthWaitMs)),
@@ -40,9 +42,12 @@ export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }:
   };
 }
 
-function unprovenReloads(steps: readonly Step[]): readonly UnitName[] {
-  const operations = steps.flatMap((step) => step.operations);
-  return operations.flatMap((one) => (one.do === "reload-unit" && !provesItsReload(one.unit.name) ? one.unit : []));
+/** Returns whether the change consists of proven reloads, and nothing that its checks ask can still be starting. */
+function isInForceAtOnce(work: NodeWork, own: readonly string[], reloads: readonly (Reload | null)[]): boolean {
+  const { crashWatch, health, inheritedWait, everyRole } = work;
+  if (crashWatch?.isPatient !== false || inheritedWait || everyRole.some((role) => role.hasOwnTimeout)) return false;
+  const hasPassed = own.every((id) => health?.passed.has(id));
+  return hasPassed && reloads.length > 0 && reloads.every((one) => one !== null && provesItsReload(one));
 }
 
 /** Returns the wait that follows a rollback. The services that it restarts are watched as long as after a change. */

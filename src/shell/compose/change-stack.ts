@@ -1,5 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { buildHashOf } from "../../model/node/image-build.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { Reload } from "../../model/node/reloads.ts";
 import { recordedDigests, type ServiceChange, type StackChange } from "../../model/node/stack-change.ts";
 import { encodeTarget, stackRecordHeader } from "../../model/node/stack-facts.ts";
 import { simulateStackChange } from "../../simulation/stacks/stack-operations.ts";
@@ -58,7 +60,18 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
   inverse: rollbackOfChange,
   runsProgram: true,
   mayStartServices: true,
+  onlyReloads,
 });
+
+function onlyReloads({ stack, groups, removals }: StackChange, facts: NodeFacts): readonly Reload[] | null {
+  const services = groups.flat();
+  if (removals.length > 0 || services.some(({ action }) => action !== "reload")) return null;
+  const containers = facts.stacks?.containers.filter((one) => one.stack === stack.name) ?? [];
+  return services.map(({ name, reload }) => ({
+    by: reload?.run.join(" ") ?? "",
+    invocations: containers.flatMap(({ service, invocation }) => (service === name ? invocation : [])),
+  }));
+}
 
 function keepsRunning({ isJob, replicas }: ServiceChange): boolean {
   return !isJob && replicas > 0;

@@ -1,5 +1,6 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, UndoOperation } from "../../model/node/node-operation.ts";
+import type { Reload } from "../../model/node/reloads.ts";
 import type { Overwrite } from "../../model/node/saved-copy.ts";
 import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
 
@@ -72,6 +73,8 @@ export interface OperationDefinition<Input> {
   readonly runsProgram?: true;
   /** If true, services are monitored for `health_wait` after the operation. */
   readonly mayStartServices?: true;
+  /** Returns the reloads of such an operation, or null if it also starts something. */
+  readonly onlyReloads?: (input: Input, facts: NodeFacts) => readonly Reload[] | null;
 }
 
 export type OperationDefinitions = {

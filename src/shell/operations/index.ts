@@ -1,5 +1,6 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
+import type { Reload } from "../../model/node/reloads.ts";
 import type { Overwrite } from "../../model/node/saved-copy.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
@@ -82,4 +83,9 @@ export function runsProgram(operation: NodeOperation): boolean {
 
 export function mayStartServices(operation: NodeOperation): boolean {
   return operationOf(operation).mayStartServices === true;
+}
+
+/** Returns the reloads of an operation, or null if it may start a service. */
+export function reloadsOf(operation: NodeOperation, facts: NodeFacts): readonly Reload[] | null {
+  return mayStartServices(operation) ? (operationOf(operation).onlyReloads?.(inputOf(operation), facts) ?? null) : [];
 }

@@ -159,6 +159,10 @@ export const UNIT_OPERATIONS = {
     shell: reloadUnit,
     functions: [UNIT_FUNCTIONS, proveReloadScript],
     simulate: (node, { unit }) => simulatedUnits.loadChangedFiles(node, unit) ?? simulatedUnits.reloadUnit(node, unit),
+    onlyReloads: ({ unit }, facts) => {
+      const fact = facts.units.get(unitKey(unit));
+      return fact?.subState === "running" ? [{ by: unit.name, invocations: [fact.invocation] }] : null;
+    },
     inverse: activityBefore,
     runsProgram: true,
     mayStartServices: true,
