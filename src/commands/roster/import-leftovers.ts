@@ -4,6 +4,7 @@ import type { OmittedMachineItem, ProposedRole } from "../../importers/machine/p
 import { findRebuildGaps, type RebuildGap } from "../../importers/machine/rebuild-gaps.ts";
 import type { ReportedWorkload } from "../../importers/machine/reported-workloads.ts";
 import { presentStack } from "../../resources/compose/find-stack.ts";
+import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { LoadedDraft } from "./import-draft.ts";
 
@@ -34,6 +35,9 @@ export function findLeftovers(
     workloads,
     leftOut: undeclared,
     declaredPaths,
+    filledPaths: resources.flatMap((one) =>
+      resourceType(one.spec.type).provides === "directory" ? [] : (declaredPath(one) ?? []),
+    ),
     observedRoles: roles.flatMap((role) => (role.mode === "observe" && role.resources.length > 0 ? role.name : [])),
     stacks,
     missingNetworks: findMissingNetworks(stacks),

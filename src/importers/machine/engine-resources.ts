@@ -3,7 +3,7 @@ import type { ProposedResource } from "./proposed-role.ts";
 export const DAEMON_SETTINGS = "/etc/docker/daemon.json";
 
 const ENGINE_IDS = [
-  /^package:(docker([.-].+)?|containerd(\.io)?|moby-.+)$/,
+  /^package:(docker(?!-registry)([.-].+)?|containerd(\.io)?|moby-.+)$/,
   /^(file|directory):\/etc\/(docker|default\/docker|systemd\/system\/docker\.service\.d)(\/|$)/,
   /^systemd_unit:(docker|containerd)\.service$/,
 ];

@@ -80,7 +80,7 @@ export function proposedRole(
     if (unit.activeState === "failed") missed.push({ what: unit.id, reason: "failing", detail: unit.result });
     const read = pathsReadByUnit(unit.fragmentPath, facts);
     const own = files.map(({ id }) => id).filter((id) => isConfigurationOf(unit.id, id) || read.has(id.slice(5)));
-    return unitResource(unit, own, new Set(survey.unitFiles)) ?? [];
+    return unitResource(unit, own, survey) ?? [];
   });
   const homes = serviceHomeDirectories(survey.unitFiles, facts).filter(
     (path) => facts.paths.get(path)?.found?.type === "directory",
@@ -170,24 +170,50 @@ function ownership(path: string, facts: NodeFacts, mode: string): Keys {
 }
 
 /**
- * Returns the resource for a custom or running systemd unit in its current state. `own` lists the files whose changes
- * restart it.
+ * Returns the resource for a systemd unit that is custom, running or turned off, in its current state. `own` lists the
+ * files that it reads.
  */
-function unitResource(unit: UnitFact, own: readonly string[], unitFiles: ReadonlySet<string>): ProposedResource | null {
+function unitResource(unit: UnitFact, own: readonly string[], survey: MachineSurvey): ProposedResource | null {
   if (!unit.reachable || unit.loadState !== "loaded") return null;
   const isUp = unit.activeState === "active";
-  if (!isUp && !unitFiles.has(unit.fragmentPath)) return null;
   const isEnabled = unit.unitFileState === "enabled";
   // A unit that a timer or socket starts is often inactive, which does not mean that it should be stopped.
   const isOff = unit.activeState === "inactive" && unit.unitFileState === "disabled" && !unit.referenced;
+  // A package would start its service again on a rebuilt machine.
+  const wasTurnedOff = isOff && survey.packages.includes(unit.id.replace(/\.service$/, ""));
+  if (!isUp && !wasTurnedOff && !survey.unitFiles.includes(unit.fragmentPath)) return null;
   const state = isUp ? "started" : isOff ? "stopped" : null;
   const keys: Keys = [
     ...(state === null ? [] : [["state", state] as const]),
     ...(isEnabled || unit.unitFileState === "disabled" ? [["enabled", isEnabled] as const] : []),
-    ...(isUp && own.length > 0 && unit.id.endsWith(".service") ? [["restart_on", own] as const] : []),
+    ...(isUp && unit.id.endsWith(".service") ? triggerKeys(unit.id, own) : []),
   ];
   return keys.length === 0 ? null : resource("systemd_unit", "name", unit.id, keys);
 }
+
+/** The servers that load their configuration without a restart, with the command that checks it first. */
+const WEB_SERVERS: ReadonlyMap<string, string> = new Map([
+  ["nginx.service", "nginx -t"],
+  ["apache2.service", "apache2ctl configtest"],
+  ["httpd.service", "httpd -t"],
+  ["haproxy.service", "haproxy -c -f /etc/haproxy/haproxy.cfg"],
+]);
+
+function triggerKeys(unit: string, own: readonly string[]): Keys {
+  const validate = WEB_SERVERS.get(unit);
+  const reloading = validate === undefined ? [] : own.filter((id) => isConfigurationOf(unit, id));
+  const restarting = own.filter((id) => !reloading.includes(id));
+  return [
+    ...(validate === undefined ? [] : [["validate", validate] as const]),
+    ...(reloading.length === 0 ? [] : [["reload_on", reloading] as const]),
+    ...(restarting.length === 0 ? [] : [["restart_on", restarting] as const]),
+  ];
+}
+
+const HEALTH_ADVICE = [
+  "# Without a health check, a change that leaves the site running but broken counts as applied.",
+  '# health: [{ http_ok: "http://127.0.0.1/" }]',
+];
 
 /** Returns the writes for an imported role: its manifest, with `mode: observe`, and its files. */
 export function roleWrites(
@@ -203,6 +229,7 @@ export function roleWrites(
     "# It is compared, never changed. When it says what you mean: enforce",
     "mode: observe",
     "syntax: jinja",
+    ...(resources.some(({ id }) => WEB_SERVERS.has(id.replace("systemd_unit:", ""))) ? HEALTH_ADVICE : []),
     ...(lines.length === 0 ? ["resources: []"] : ["resources:", ...lines]),
     "",
   ].join("\n");

@@ -11,6 +11,7 @@ import type { ReportedWorkload } from "./reported-workloads.ts";
 /** The most important come first: what cannot be made again, what keeps a site down, and then what is less visible. */
 export const GAP_KINDS = [
   "data",
+  "directory",
   "role",
   "engine",
   "container",
@@ -41,6 +42,8 @@ export interface ImportedState {
   readonly leftOut: readonly OmittedMachineItem[];
   /** The paths that the node's roles declare. */
   readonly declaredPaths: ReadonlySet<string>;
+  /** Those of them whose content is declared too. */
+  readonly filledPaths: readonly string[];
   readonly observedRoles: readonly string[];
   readonly stacks: readonly ComposeSpec[];
   /** The external networks that the stacks join, and that no role creates. */
@@ -54,6 +57,7 @@ export function findRebuildGaps(state: ImportedState): readonly RebuildGap[] {
   const gaps = [
     ...named("data", needs.databases),
     ...needs.mounts.flatMap((mount) => mountGap(mount, state) ?? []),
+    ...named("directory", undeclaredDirectories(state)),
     ...named("role", state.observedRoles),
     ...named("engine", needs.hasDockerSnap ? ["docker"] : []),
     ...named("network", state.missingNetworks),
@@ -71,6 +75,21 @@ export function findRebuildGaps(state: ImportedState): readonly RebuildGap[] {
 
 function named(kind: RebuildGap["kind"], names: readonly string[]): readonly RebuildGap[] {
   return names.map((name) => ({ kind, name, detail: "" }));
+}
+
+/** Returns the directories with a file that no role declares, and that no other entry of the list covers. */
+function undeclaredDirectories({ needs, filledPaths, stacks }: ImportedState): readonly string[] {
+  const mounted = needs.mounts.flatMap(({ source }) => (OWN_PATH.test(source) ? [] : source));
+  const covered = [
+    ...filledPaths,
+    ...stacks.map(({ directory }) => directory),
+    ...needs.checkouts,
+    ...needs.databases,
+    ...mounted,
+  ];
+  const left = needs.contents.filter((path) => !covered.some((one) => isWithin(path, one)));
+  const found = needs.directories.filter((directory) => left.some((path) => isWithin(path, directory)));
+  return found.filter((directory) => !found.some((other) => other !== directory && isWithin(directory, other)));
 }
 
 /** Every machine has these. */

@@ -12,6 +12,9 @@ export interface RebuildNeeds {
   /** The data directories of database servers that run outside containers. */
   readonly databases: readonly string[];
   readonly checkouts: readonly string[];
+  /** The unpackaged directories in which services usually keep code and data, and a sample of the files in them. */
+  readonly directories: readonly string[];
+  readonly contents: readonly string[];
   readonly hasDockerSnap: boolean;
 }
 

@@ -60,9 +60,34 @@ rc_need_paths() {
     sed 's|/\.git$||; s/^/checkout /'
 }
 
+# Prints the directories in which hand-made services usually keep their code and data.
+rc_need_directories() {
+  printf '%s\n' /opt/* /srv/* /var/www/*
+  sed -nE 's,^WorkingDirectory=-?(/(opt|srv|home|var|usr/local)/.+),\1,p; s,^StateDirectory=([^ :]+).*,/var/lib/\1,p' /etc/systemd/system/*.service
+}
+
+# The web root belongs to a package, but its content does not.
+rc_need_is_packaged() {
+  local directory="$1"
+  [ "$directory" != /var/www/html ] || return 1
+  grep -qsxF -- "$directory" /var/lib/dpkg/info/*.list || rpm -qf -- "$directory" >/dev/null
+}
+
+rc_need_contents() {
+  local directory
+  rc_need_directories | sed 's,/*$,,' | sort -u | head -n 100 | while IFS= read -r directory; do
+    [ -d "$directory" ] || continue
+    ! rc_need_is_packaged "$directory" || continue
+    printf 'directory %s\n' "$directory"
+    timeout 20 find "$directory/" -xdev -name .git -prune -o -type f ! -name index.nginx-debian.html -print |
+      head -n 50 | sed 's,//*,/,g; s/^/content /'
+  done
+}
+
 {
   rc_need_logins
   rc_need_updaters
   rc_need_paths
   rc_need_engine
+  rc_need_contents
 } | cut -c1-2000 | head -c 400000 | while IFS= read -r rc_line; do rc_answer all "$rc_line"; done

@@ -19,6 +19,8 @@ export function parseRebuildNeeds(facts: Pick<NodeFacts, "probes">): RebuildNeed
     programs: valuesFor("program"),
     databases: valuesFor("database"),
     checkouts: valuesFor("checkout"),
+    directories: valuesFor("directory"),
+    contents: valuesFor("content"),
     hasDockerSnap: valuesFor("snap").length > 0,
   };
 }

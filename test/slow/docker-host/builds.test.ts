@@ -84,10 +84,11 @@ if (isDeep) {
       ".dockerignore": "*.md\n!keep.md\n/tmp\n**/*.log\nDockerfile\n",
       Dockerfile: `${FROM}ARG WORD\nCOPY . /context\nRUN echo "$WORD" >/etc/motd\n`,
     });
-    chmodSync(`${host.repository.directory}/host-roles/edge/files/edge/image/run.sh`, 0o755);
     const files = edgeProject("nginx", { build: { context: "image", args: { WORD: "$$it's" } } });
     const registries = { [REGISTRY]: { user: LOGIN.user, password: { secret_ref: "env:TOKEN" } } };
     host.commit({ edge: { files: { "compose.yaml": files["compose.yaml"] }, stack: { registries } } });
+    chmodSync(`${host.repository.directory}/host-roles/edge/files/edge/image/run.sh`, 0o755);
+    host.repository.commit();
     await host.run(0, "reconcile");
     expect(await motd()).toBe("$it's");
     const list = "find /context -type f -exec stat -c '%n %a %s' {} + | sort";

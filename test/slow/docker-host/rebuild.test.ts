@@ -23,6 +23,8 @@ beforeAll(async () => {
     host.node,
     `${psql("create table kept as select 42")}
 printf '#!/bin/sh\\ncd /srv/wiki && docker compose pull\\n' >/usr/local/bin/update-wiki
+mkdir -p /opt/notes /home/ops/bot; touch /opt/notes/app.py /home/ops/bot/main.js
+printf '[Service]\\nWorkingDirectory=/home/ops/bot/\\nExecStart=/bin/true\\n' >/etc/systemd/system/bot.service
 mkdir -p /etc/cron.d /srv/portal/.git; echo '0 4 * * * root /usr/local/bin/update-wiki' >/etc/cron.d/wiki`,
   );
   const defaults = "{ user: ops, connect_timeout: 10s, step_timeout: 120s }";
@@ -67,7 +69,15 @@ it("the import declares the network, the build and the order, and names the rest
   const { workloads, lacks } = await importHost(address, "--port", `${port}`, "--scan", "--stacks");
   const projects = ["edge", "shop", "wiki"].map((name) => `project ${name} imported`);
   expect(workloads.slice(0, 4)).toEqual([...projects, "updater /etc/cron.d/wiki left"]);
-  expect(lacks.slice(0, 4)).toEqual(["data volume shop_data", "role n1", "role docker-engine", `login ${REGISTRY}`]);
+  expect(lacks.slice(0, 7)).toEqual([
+    "data volume shop_data",
+    "directory /home/ops/bot",
+    "directory /opt/notes",
+    "directory /srv/apt",
+    "role n1",
+    "role docker-engine",
+    `login ${REGISTRY}`,
+  ]);
   expect(lacks).toEqual(
     expect.arrayContaining(["checkout /srv/portal", "service /etc/cron.d/wiki", "program /usr/local/bin/update-wiki"]),
   );

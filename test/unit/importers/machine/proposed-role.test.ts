@@ -148,3 +148,24 @@ it("the machine's role leaves out the files of Compose projects, and files that 
   expect(resources.map(({ id }) => id)).toEqual(["file:/opt/tool"]);
   expect(missed).toEqual([{ what: "/etc/shop.conf", reason: "secret", detail: "of a Compose project" }]);
 });
+
+it("a proposed role validates and reloads a web server, and advises a health check", () => {
+  const machine = facts({ "/etc/nginx/nginx.conf": "events {}\n" }, [{ id: "nginx.service", activeState: "active" }]);
+  const { resources } = proposedRole(parseSurvey(SURVEY), machine);
+  expect(resources.at(-1)?.keys.slice(-2)).toEqual([
+    ["validate", "nginx -t"],
+    ["reload_on", ["file:/etc/nginx/nginx.conf"]],
+  ]);
+  const writes = roleWrites("web", "web", resources);
+  expect(writes[0].text).toContain("# health: [");
+  expect(loadDesired(overlayWrites(textFiles({ "roster/fleet.yaml": FLEET }), writes)).diagnostics).toEqual([]);
+});
+
+it("the service of an imported package stays off if it was turned off", () => {
+  const machine = facts({}, [{ id: "caddy.service", activeState: "inactive", unitFileState: "disabled" }]);
+  expect(Object.fromEntries(proposedRole(parseSurvey(SURVEY), machine).resources.at(-1).keys)).toMatchObject({
+    name: "caddy.service",
+    state: "stopped",
+    enabled: false,
+  });
+});

@@ -65,6 +65,8 @@ it("the report says what a rebuild would lack, most important first", async () =
       "login unused.example.org",
       "snap docker",
       "database /var/lib/mysql",
+      ...["/opt/notes", "/opt/notes/app", "/opt/shop", "/srv/portal", "/srv/empty"].map((path) => `directory ${path}`),
+      ...["/opt/notes/app/main.py", "/opt/shop/a.conf", "/srv/portal/index.php"].map((path) => `content ${path}`),
       line("mount", "/shop-app-1", "volume", "shop_data", "/var/lib/docker/volumes/shop_data/_data", "/data", true),
       line("mount", "/shop-app-1", "bind", "", "/opt/shop/a.conf", "/a", false),
       line("mount", "/shop-app-1", "bind", "", "/opt/shop/key", "/key", false),
@@ -75,6 +77,7 @@ it("the report says what a rebuild would lack, most important first", async () =
   expect(document.rebuild_lacks.map(({ kind, name }) => `${kind} ${name}`)).toEqual([
     "data /var/lib/mysql",
     "data volume shop_data",
+    "directory /opt/notes",
     "engine docker",
     "container gone",
     "login registry.example.org",
@@ -90,7 +93,9 @@ it("the report says what a rebuild would lack, most important first", async () =
   1. Data. Back it up, and restore it before the first run.
      /var/lib/mysql
      volume shop_data: /data of shop-app-1
-  2. Docker, which is a snap`);
+  2. Code or data that no role declares. Declare it, or back it up.
+     /opt/notes
+  3. Docker, which is a snap`);
 });
 
 it("an image that came from no registry is named", async () => {
