@@ -115,6 +115,7 @@ const NEWLY_DETECTED: ReadonlySet<unknown> = new Set([
   "source-not-loaded",
   "part-failed",
   "oneshot-stopped",
+  "init-script",
 ]);
 
 /**

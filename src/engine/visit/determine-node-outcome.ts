@@ -33,6 +33,7 @@ import {
   describeEndedWait,
   describeFailedHealthCheck,
   describeLostDaemon,
+  describeUnwatchedScript,
   errorSummary,
   lastMessage,
 } from "./service-failures.ts";
@@ -95,6 +96,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       ...rotatedSecrets(before.entries.map(({ item }) => item)).map(describeSecretChange),
       describeClaim(after),
       ran.length === 0 ? "" : describeEmptyStarts(after.work, (earlier ?? before).facts),
+      describeUnwatchedScript((earlier ?? before).facts, after),
       ...remarksOf(after).map((text) => given.redact(text)),
       describeNodeWarnings(after),
     ]

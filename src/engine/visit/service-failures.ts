@@ -89,6 +89,24 @@ export function describeLostDaemon(before: NodeFacts, { work, facts }: ObservedN
   return lost === undefined ? null : `${lost.name.name} did not stay up: it is still active, but its daemon has exited`;
 }
 
+/** Says of a restarted init script in a role without checks that nothing proves that its daemon runs. */
+export function describeUnwatchedScript(before: NodeFacts, { work, facts }: ObservedNode): string {
+  const script = work.roles
+    .flatMap((role) => (healthCheckIds([role]).length === 0 ? startedServices(role) : []))
+    .find(({ key }) => {
+      const { type, remainAfterExit, subState, invocation } = facts.units.get(key) ?? {};
+      return (
+        type === "forking" &&
+        remainAfterExit &&
+        subState === "running" &&
+        invocation !== before.units.get(key)?.invocation
+      );
+    });
+  return script === undefined
+    ? ""
+    : `${script.name.name} has a process, but systemd cannot tell whether that is its daemon, so give its role a health check`;
+}
+
 /** Describes the service of another role whose failure has ended the health wait, or returns null. */
 export function describeEndedWait({ work, facts }: ObservedNode, redact: Redact): string | null {
   const { endedWait } = facts;

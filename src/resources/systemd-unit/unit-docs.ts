@@ -29,6 +29,7 @@ const STATE_REASONS: readonly ReasonDoc[] = [
     severity: "drift",
     means: "how it failed; next to an error, its cause",
   },
+  { codes: ["init-script"], severity: "drift", means: "the links of its init script in /etc/rc?.d differ" },
   { codes: ["oneshot-stopped"], severity: "drift", means: "a oneshot unit with RemainAfterExit=yes was stopped" },
   {
     codes: ["condition-not-met"],

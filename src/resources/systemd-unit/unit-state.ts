@@ -94,11 +94,15 @@ export function reasonsNotStopped(fact: UnitFact): readonly string[] {
  */
 export function reasonsNotEnabled(fact: UnitFact): readonly string[] {
   if (fact.unitFileState === "enabled") return [];
-  return [fact.unitFileState === "" ? "not-found" : fact.unitFileState];
+  return fact.unitFileState === "" ? ["not-found"] : wrongEnablement(fact);
 }
 
 export function reasonsNotDisabled(fact: UnitFact): readonly string[] {
-  return fact.unitFileState === "enabled" || fact.unitFileState === "enabled-runtime" ? [fact.unitFileState] : [];
+  return fact.unitFileState === "enabled" || fact.unitFileState === "enabled-runtime" ? wrongEnablement(fact) : [];
+}
+
+function wrongEnablement({ unitFileState, sourcePath }: UnitFact): readonly string[] {
+  return sourcePath?.includes("/init.d/") ? [unitFileState, "init-script"] : [unitFileState];
 }
 
 /** Returns whether enabling a unit can have no effect, because it has no [Install] section or no file. */

@@ -5,7 +5,7 @@ rc_units() {
   rc_shown=$($rc_manager show --no-pager -p "$rc_properties" -- "$@" 2>/dev/null)
   { read -r rc_uptime rc_rest </proc/uptime; } 2>/dev/null
   printf 'manager %s %s\n%s\n' "$rc_index" "$rc_uptime" "$rc_shown"
-  rc_number=0 rc_unit_lines='' rc_files='' rc_numbers='' rc_true=''
+  rc_number=0 rc_unit_lines='' rc_files='' rc_numbers='' rc_true='' rc_scripts='' rc_script_states=''
   IFS='
 '
   set -f
@@ -18,6 +18,7 @@ rc_units() {
     rc_read_unit $rc_unit_lines
     rc_unit_lines='' rc_number=$((rc_number + 1))
     rc_note_if_failed "$rc_invocation"
+    case $rc_source in /etc/init.d/* | /etc/rc.d/init.d/*) rc_note_init_script "$rc_number" "${rc_source##*/}" ;; esac
     # is-enabled stops at a unit whose file is gone, and runs init scripts for generated ones.
     case $rc_file in '' | /run/systemd/generator*) continue ;; esac
     [ -e "$rc_file" ] || continue
@@ -30,14 +31,27 @@ rc_units() {
   set +f
   unset IFS
   printf 'shown%s\n' "$rc_true"
-  [ -n "$rc_files" ] || return 0
-  printf 'enabled%s\n' "$rc_numbers"
-  eval "$rc_manager is-enabled -- $rc_files" 2>/dev/null
+  [ -n "$rc_scripts$rc_numbers" ] || return 0
+  printf 'enabled%s\n%s' "$rc_scripts$rc_numbers" "$rc_script_states"
+  [ -z "$rc_files" ] || eval "$rc_manager is-enabled -- $rc_files" 2>/dev/null
+}
+
+# systemd calls the unit of an init script "generated". It starts at boot if a multi-user runlevel links to the script.
+rc_note_init_script() {
+  local number="$1" name="$2" state=disabled link
+  set +f
+  for link in /etc/rc[234].d/S[0-9][0-9]"$name" /etc/rc.d/rc[234].d/S[0-9][0-9]"$name"; do
+    [ ! -L "$link" ] || state=enabled
+  done
+  set -f
+  rc_scripts="$rc_scripts $number"
+  rc_script_states="$rc_script_states$state
+"
 }
 
 # PROPERTY=VALUE...: parses the properties of one unit into variables.
 rc_read_unit() {
-  rc_id='' rc_active=/ rc_restarts='' rc_up='' rc_invocation='' rc_file='' rc_file_state='' rc_outdated=''
+  rc_id='' rc_active=/ rc_restarts='' rc_up='' rc_invocation='' rc_file='' rc_file_state='' rc_outdated='' rc_source=''
   for rc_line in "$@"; do
     case $rc_line in
       Id=*) rc_id=${rc_line#*=} ;;
@@ -47,6 +61,7 @@ rc_read_unit() {
       ActiveEnterTimestampMonotonic=*) rc_up=${rc_line#*=} ;;
       InvocationID=*) rc_invocation=${rc_line#*=} ;;
       FragmentPath=*) rc_file=${rc_line#*=} ;;
+      SourcePath=*) rc_source=${rc_line#*=} ;;
       UnitFileState=*) rc_file_state=${rc_line#*=} ;;
       NeedDaemonReload=*) rc_outdated=${rc_line#*=} ;;
       *.service*) case ,$rc_relations, in *",${rc_line%%=*},"*) rc_related="$rc_related ${rc_line#*=}" ;; esac ;;

@@ -131,7 +131,9 @@ if (isDeep) {
       // A script that has no daemon is no failure.
       for (const daemon of ["true", ":", "exec sleep 7777"]) {
         host.merge({ legacy: legacy(daemon) });
-        await host.run(0, "reconcile");
+        expect((await host.run(0, "reconcile")).includes("give its role a health check")).toBe(
+          daemon.includes("sleep"),
+        );
       }
       for (const delay of [0, 2]) {
         host.merge({ legacy: legacy(`sleep ${delay}; echo no such pool`, { health_wait: "8s" }) });
@@ -141,6 +143,28 @@ if (isDeep) {
         expect(await host.followLogs(result)).toContain("no such pool");
       }
       host.merge({ legacy: legacy("exec sleep 7777") });
+    });
+
+    test("takes back the boot links of a new init script, which a good change keeps", async () => {
+      const header =
+        "### BEGIN INIT INFO\n# Provides: ticker\n# Required-Start:\n# Required-Stop:\n# Default-Start: 2 3 4 5\n# Default-Stop: 0 1 6\n### END INIT INFO";
+      const ticker = (edition: number, enabled: boolean, health: string[] = []) => ({
+        health,
+        rollout: { health_timeout: "1s" },
+        resources: [
+          { type: "file", path: "/etc/init.d/ticker", mode: "0755", content: `#!/bin/sh\n${header}\n# ${edition}\n` },
+          { type: "systemd_unit", name: "ticker.service", state: "started", enabled },
+        ],
+      });
+      const links = () => host.sh("find /etc/rc3.d -name '*ticker' -printf %f");
+      host.merge({ ticker: ticker(1, true, ["test -e /nowhere"]) });
+      expect(await host.run(1, "reconcile")).toContain("rolled-back");
+      expect(await links()).not.toMatch(/^S/);
+      for (const [edition, enabled] of [true, true, false].entries()) {
+        host.merge({ ticker: ticker(edition, enabled) });
+        await host.run(0, "reconcile");
+        expect(await links()).toMatch(enabled ? /^S/ : /^K/);
+      }
     });
 
     test("of a required unit is quoted", async () => {
