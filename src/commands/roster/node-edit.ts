@@ -1,8 +1,10 @@
 import { isMissingNodeSecret } from "../../desired/edit/generated-secrets.ts";
 import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
-import { previewEdit } from "../../desired/edit/guarded-edit.ts";
+import { isUndefinedVariable, previewEdit } from "../../desired/edit/guarded-edit.ts";
 import { parseNodeChanges } from "../../desired/edit/node-change.ts";
 import { addNode, removeNode, renameNode, setNode, withHostKeys } from "../../desired/edit/node-edits.ts";
+import { loadDesired } from "../../desired/load-desired.ts";
+import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -68,7 +70,14 @@ export async function runNodeAdd(
 export async function runNodeSet(editor: DesiredEditor, { name, words, generation }: NodeEdit): Promise<CommandResult> {
   const changes = parseNodeChanges(words);
   if ("code" in changes) return refused(changes, EXIT.usage);
-  return runEdit(editor, { generation, tolerates: isMissingNodeSecret }, withHostKeys(setNode(name, changes)));
+  const tolerates = (error: Diagnostic, before: DesiredFiles): boolean =>
+    isMissingNodeSecret(error, before) || (isUndefinedVariable(error) && lacksVariables(before));
+  return runEdit(editor, { generation, tolerates }, withHostKeys(setNode(name, changes)));
+}
+
+/** Only the first node that lacks a variable is reported, so the next one's error looks new. */
+function lacksVariables(files: DesiredFiles): boolean {
+  return loadDesired(files).diagnostics.some(isUndefinedVariable);
 }
 
 /** Runs `node remove`, which deletes the node's file unless another node uses it as a jump host. */

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { parse } from "yaml";
+import { parse, stringify } from "yaml";
 
 const directory = mkdtempSync(join(tmpdir(), "rollcall-new-fleet-"));
 const trace = join(directory, "git-trace");
@@ -176,4 +176,19 @@ it("init --example copies the example's roles into a valid fleet with its own id
   });
   expect(rollcall("example", "node", "set", "core", "address=192.0.2.1").status).toBe(0);
   expect(rollcall("example", "secret", "list").text).toContain("staging_db_password");
+});
+
+it("node set gives two nodes a missing variable, one after the other", () => {
+  rollcall(".", "init", "lacking");
+  const write = (path: string, value: object): void => {
+    mkdirSync(join(directory, "lacking", path, ".."), { recursive: true });
+    writeFileSync(join(directory, "lacking", path), stringify(value));
+  };
+  const resources = [{ type: "file", path: "/etc/color", content: "{{ color }}", template: true }];
+  write("host-roles/paint.yaml", { role: "paint", description: "Paint.", syntax: "jinja", resources });
+  for (const name of ["a", "b"])
+    write(`roster/nodes/${name}.yaml`, { name, class: "server", address: `${name}.example.org`, roles: ["paint"] });
+  expect(rollcall("lacking", "validate").text).toContain("undefined-variable");
+  for (const name of ["a", "b"]) expect(rollcall("lacking", "node", "set", name, "vars.color=red").status).toBe(0);
+  expect(rollcall("lacking", "validate").status).toBe(0);
 });
