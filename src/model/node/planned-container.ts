@@ -79,7 +79,7 @@ export function networkNote({ params: { networks } }: Pick<Change, "params">): s
   return Array.isArray(networks) ? `creates the network ${networks.join(" and ")} if it is missing` : null;
 }
 
-/** Returns the warning about a new image whose automatic rollback may harm data, or null. */
+/** Returns the warning about what a change or its rollback does to a service that holds data, or null. */
 export function dataWarning({ params: { data_warning } }: Pick<Change, "params">): string | null {
   return typeof data_warning === "string" ? data_warning : null;
 }

@@ -128,6 +128,8 @@ export interface DeployedService {
   readonly digest: string | null;
   /** The digest that version 0.4.0 computes. */
   readonly firstDigest: string;
+  /** The digest that the rotation of an encrypted secret does not change, if it was recorded. */
+  readonly releaseDigest?: string | undefined;
   /** A salted hash of its secret values, which must stay out of reports. */
   readonly secrets: string;
   readonly image: string;
@@ -177,10 +179,10 @@ export function parseStackRecord(lines: readonly string[]): StackRecord | null {
   const services = valuesOf("service").map((line) => {
     const [name = "", firstDigest = "", secrets = "", image = "", imageId = "", imageDigest = "-", ...later] =
       line.split(" ");
-    const [, digest = null, , baseDigest = "-", baseSecrets = "-", labels = "-"] = later;
+    const [, digest = null, releaseDigest, baseDigest = "-", baseSecrets = "-", labels = "-"] = later;
     const routing = labels === "-" ? null : labels;
     const base = baseDigest === "-" ? null : { digest: baseDigest, secrets: baseSecrets };
-    return [name, { digest, firstDigest, secrets, image, imageId, imageDigest, base, routing }] as const;
+    return [name, { digest, firstDigest, releaseDigest, secrets, image, imageId, imageDigest, base, routing }] as const;
   });
   const [directory = ""] = valuesOf("path");
   const reread = lines.includes("compared") ? valuesOf("reread") : null;

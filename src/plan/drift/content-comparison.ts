@@ -37,7 +37,7 @@ export function compareContents(
   if (before === BINARY || after === BINARY) {
     return { status: "binary", from_bytes: onNode?.length ?? null, to_bytes: declared?.length ?? null };
   }
-  const secret = hidden ?? (labels.isSimulated ? null : secretOnNode(before));
+  const secret = hidden ?? (labels.isSimulated ? null : secretOnNode(before, after));
   if (secret !== null && after === null) return { status: "withheld", message: secret };
   const side =
     secret === null
@@ -64,8 +64,13 @@ function textOf(bytes: Uint8Array | null): string | null | typeof BINARY {
   }
 }
 
-function secretOnNode(text: string | null): string | null {
-  const found = text === null ? null : secretInText(text);
+/** A line that git has too is no secret, unless a value may follow it on the next line. */
+function secretOnNode(text: string | null, declared: string | null): string | null {
+  const known = new Set(declared?.split("\n"));
+  const lines = text?.split("\n") ?? [];
+  const isKnown = (line = ""): boolean => line === "" || known.has(line);
+  const own = lines.map((line, index) => (isKnown(line) && isKnown(lines[index + 1]) ? "" : line));
+  const found = secretInText(own.join("\n"));
   return found === null ? null : `its line ${found.line} looks like a secret: ${found.reason}`;
 }
 

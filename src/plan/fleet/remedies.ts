@@ -54,10 +54,10 @@ export function suggestRemedies(
   // Reverting cannot help a unit that has no file of its own, is unchanged since it last worked, or is new and required
   // by others.
   if (rollback !== null || (isUnchanged(unit, observedState) ?? (hasWorked || isRequired()))) return [retry];
+  // If the version has worked before, a repair or a new machine has failed, and a revert would only undo good changes.
+  if (hasWorked) return [retry];
   const revert: NextStep = { do: "revert", unit: id };
-  if (failed.every(({ isOwn }) => isOwn)) return [retry, revert];
-  // If the version has worked before, only new nodes failed, and a revert would take a working version from the others.
-  return hasWorked ? [retry] : [revert, retry];
+  return failed.every(({ isOwn }) => isOwn) ? [retry, revert] : [revert, retry];
 }
 
 /** Returns whether all other verified versions required the same of their nodes, or null if there are none. */

@@ -46,15 +46,19 @@ export function rolledBackChanges({ span, history }: RoleRollback): readonly Rol
   return history.flatMap((one) => (one.span.target === span.target ? one.span.changes : []));
 }
 
-/** Names changes for people, as in `#5, #6` or `commit 0123456789ab`. */
+/** Names changes for people, as in `#5, #6`, `commit 0123456789ab` or `5 commits up to 0123456789ab`. The newest is last. */
 export function nameChanges(changes: readonly RoleChange[]): string {
   const names = changes.map(({ commit, pull_request: number }) =>
     number === null ? `commit ${commit.slice(0, 12)}` : `#${number}`,
   );
-  return abbreviateList([...new Set(names)], MAX_NAMED);
+  const distinct = [...new Set(names)];
+  if (distinct.length > MAX_COMMITS && changes.every(({ pull_request }) => pull_request === null))
+    return `${distinct.length} commits up to ${changes.at(-1)?.commit.slice(0, 12)}`;
+  return abbreviateList(distinct, MAX_NAMED);
 }
 
 const MAX_NAMED = 12;
+const MAX_COMMITS = 3;
 
 export function describeRoleRollback({ request: { actor, reason, pull_request } }: LoggedRollback): string {
   return `${pull_request === null ? "" : `#${pull_request} was `}rolled back by ${actor}: ${reason}`;

@@ -8,7 +8,7 @@ import { isDeclaredPresent } from "../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import type { Surroundings } from "./callers.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "./compose-spec.ts";
-import { describeDowngradeRisk } from "./data-services.ts";
+import { describeDowngradeRisk, describeIgnoredPassword } from "./data-services.ts";
 import { describeDifferingNetwork, missingNetworks } from "./ensured-networks.ts";
 import { isListDue } from "./former-files.ts";
 import { describeMovedData } from "./moved-data.ts";
@@ -133,7 +133,9 @@ function changeFinding(
   return driftFinding(existsOnNode(stack) ? "start" : "install", [...new Set(reasons)], {
     service: spec.name,
     ...containerParams(spec, containers, facts),
-    data_warning: resource.returning ? undefined : describeDowngradeRisk(spec, containers),
+    data_warning: resource.returning
+      ? undefined
+      : (describeDowngradeRisk(spec, containers) ?? describeIgnoredPassword(spec, containers, stack)),
     because: because.length === 0 ? undefined : because,
     awaits_engine: mayChangeEngine(context) || undefined,
     needs_repair: (reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0) || undefined,

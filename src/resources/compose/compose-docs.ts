@@ -8,7 +8,8 @@ const PARAMS = {
   networks: "the networks under `ensure_networks` that are created if they are missing",
   restart: "true if a running container stops",
   reload: "true if a service under `reload_with` is reloaded",
-  data_warning: "set if a service that may hold data gets a new image, and the stack has no `holds_data`",
+  data_warning:
+    "set if a service that may hold data gets a new image, and the stack has no `holds_data`, or if a database would ignore its rotated password",
   because: "the resources whose change restarts a service",
   awaits_engine: "true if an earlier resource may change the engine, so that images are pulled only after the drain",
   secrets: "the secrets that this run lacks; nothing is changed without them",

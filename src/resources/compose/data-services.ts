@@ -2,6 +2,7 @@ import type { PlannedContainer } from "../../model/node/planned-container.ts";
 import type { ResourceProblem } from "../contract.ts";
 import { type ComposeSpec, modelOf } from "./compose-spec.ts";
 import type { Mount, ServiceModel } from "./stack-model.ts";
+import type { StackOnNode } from "./stack-state.ts";
 
 /** The images that convert their data when a newer version starts, and that an older one may then be unable to read. */
 const DATABASE_IMAGE =
@@ -36,6 +37,32 @@ export function describeDowngradeRisk(spec: ComposeSpec, planned: readonly Plann
   const known = services.filter(({ holdsData }) => holdsData);
   const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
   return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then: set holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it is safe`;
+}
+
+/** The images that take their password from a variable only while their data directory is empty. */
+const SETS_PASSWORD_ONCE = /postgres|postgis|pgvect|pgauto|timescale|mysql|mariadb|percona|mssql|mongo|rabbitmq/;
+
+/** Warns that a database ignores its rotated password, unless a job of the change tells it. */
+export function describeIgnoredPassword(
+  spec: ComposeSpec,
+  planned: readonly PlannedContainer[],
+  { record }: StackOnNode,
+): string | undefined {
+  if (planned.some(({ action }) => action === "run")) return undefined;
+  const isRotated = ({ name, releaseDigest }: ServiceModel): boolean => {
+    const reason = planned.find(({ service }) => service === name)?.reason;
+    return (
+      reason === "secret-rotated" ||
+      (reason === "definition" && record?.services.get(name)?.releaseDigest === releaseDigest)
+    );
+  };
+  const database = modelOf(spec).services.find(
+    (one) => one.isDatabase && one.storage.length > 0 && SETS_PASSWORD_ONCE.test(one.image) && isRotated(one),
+  );
+  return (
+    database &&
+    `${database.name} keeps its old password, because its image reads one only into an empty volume: change it in the database too, or add a job that does (rollcall manual guides/compose)`
+  );
 }
 
 /** `holds_data` replaces the recognized databases, so that it is easy to lose one by accident. */

@@ -57,8 +57,17 @@ rc_st_compose() {
 rc_st_refused() {
   case $rc_st_said in
     *'no space left'*) rc_fail disk-full "$rc_st_said" ;;
+    *'address already in use'*) rc_fail container-failed "$rc_st_said$(rc_st_name_listener "$rc_st_said")" ;;
     *) rc_fail container-failed "$rc_st_said" ;;
   esac
+}
+
+# Prints which program has the port that an error of the engine names.
+rc_st_name_listener() {
+  local error="$1" port program
+  port=$(printf '%s\n' "$error" | grep -oE '[]0-9]:[0-9]+[:/]' | head -n 1 | cut -c3- | tr -d :/)
+  program=$(ss -Hltunp "sport = :$port" 2>/dev/null | sed -n '1s/.*(("\([^"]*\)",pid=\([0-9]*\).*/\1 (process \2)/p')
+  [ -z "$program" ] || printf '; stop %s, which has port %s' "$program" "$port"
 }
 
 # SERVICE...: prints the lines of `rc_st_inspect` for these services.
@@ -165,6 +174,7 @@ rc_st_explain() {
     'running starting '*) problem="did not become healthy in time; compare the interval and start_period of its healthcheck with the stack's timeout" ;;
     'running '* | 'restarting '*) problem='keeps crashing' ;;
     'exited '*' 0') problem='exited with status 0; if it is meant to end, list it under jobs' ;;
+    'exited '*' 137') problem='was killed with status 137, perhaps for lack of memory' ;;
     'exited '*) problem="exited with status $exit_status" ;;
     *) problem="is $status" ;;
   esac

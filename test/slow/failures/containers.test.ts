@@ -63,7 +63,13 @@ test("the engine's refusal to start a stopped container is quoted, and not that 
   await release(0, "shop", PORT, CHECKED);
   await host.sh(`docker kill shop-app-1; docker run -d --name other -p 127.0.0.1:8000:8000 ${REGISTRY}/app:1`);
   expect(await host.run(1, "apply", "n1", "--role", "shop")).toContain("port is already allocated");
-  await host.sh("docker rm -f other");
+  await host.sh(
+    "docker rm -f other; systemd-socket-activate -a -l 127.0.0.1:8000 true >/dev/null 2>&1 & echo $! >/run/other",
+  );
+  const result = await host.run(1, "apply", "n1", "--role", "shop");
+  expect(result).toMatch(/stop systemd-socket.* \(process \d+\), which has port 8000/);
+  expect(result).not.toContain("rollcall revert");
+  await host.sh("kill $(cat /run/other)");
   await host.run(0, "apply", "n1", "--role", "shop");
 });
 
@@ -96,6 +102,17 @@ sleep 2; docker tag ${REGISTRY}/app:2 ${REGISTRY}/app:1; cd /srv/wiki; docker co
     await host.sh("curl -fsS --retry 20 --retry-all-errors --retry-delay 1 http://127.0.0.1:8001/cgi-bin/index.cgi"),
   ).toContain("version=2");
   expect(await host.run(1, "check")).toContain("compose:wiki");
+});
+
+test("the plan of a rotation says that a database keeps its old password", async () => {
+  await host.sh(`docker tag ${REGISTRY}/app:1 postgres:17`);
+  await host.setSecret("db", "first-db-password");
+  const db = { image: "postgres:17", environment: ["POSTGRES_PASSWORD"], volumes: ["./data:/data"] };
+  await release(0, "store", db, { keys: { env: { POSTGRES_PASSWORD: { secret_ref: "age:db" } } } });
+  await host.setSecret("db", "second-db-password");
+  host.merge(...stack("store", db, { keys: { env: { POSTGRES_PASSWORD: { secret_ref: "age:db" } } } }));
+  expect(await host.run(0, "plan", "--base", "HEAD~1")).toContain("app keeps its old password");
+  await host.run(0, "reconcile");
 });
 
 test("a rebuilt node shows why its stack fails, also at the second attempt", async () => {

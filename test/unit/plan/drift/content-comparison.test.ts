@@ -90,3 +90,10 @@ describe("the content diff of a file", () => {
     for (const line of lines) expect(line.trim()).toMatch(/^│/);
   });
 });
+
+it("a line that git has too is no secret, unless a new line follows it", () => {
+  const declared = "password=hunter2hunter2\nport=1\n";
+  expect(shown(`${declared}# hotfix\n`, declared)).toContain("│ -# hotfix");
+  expect(shown("password=another-value\nport=1\n", declared).join()).not.toContain("another-value");
+  expect(shown("password=hunter2hunter2\n  continued\n", declared).join()).not.toContain("continued");
+});
