@@ -210,6 +210,10 @@ function triggerKeys(unit: string, own: readonly string[]): Keys {
   ];
 }
 
+function isRunningWebServer({ id, keys }: ProposedResource): boolean {
+  return WEB_SERVERS.has(id.replace("systemd_unit:", "")) && new Map(keys).get("state") === "started";
+}
+
 const HEALTH_ADVICE = [
   "# Without a health check, a change that leaves the site running but broken counts as applied.",
   '# health: [{ http_ok: "http://127.0.0.1/" }]',
@@ -229,7 +233,7 @@ export function roleWrites(
     "# It is compared, never changed. When it says what you mean: enforce",
     "mode: observe",
     "syntax: jinja",
-    ...(resources.some(({ id }) => WEB_SERVERS.has(id.replace("systemd_unit:", ""))) ? HEALTH_ADVICE : []),
+    ...(resources.some(isRunningWebServer) ? HEALTH_ADVICE : []),
     ...(lines.length === 0 ? ["resources: []"] : ["resources:", ...lines]),
     "",
   ].join("\n");

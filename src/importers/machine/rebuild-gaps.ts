@@ -155,7 +155,7 @@ const KINDS_OF_PATHS = [
   ["source", /^\/etc\/(apt\/(sources\.list\.d|keyrings|trusted\.gpg\.d)|yum\.repos\.d)\//],
   [
     "service",
-    /^\/etc\/((nginx|apache2|httpd|caddy|haproxy|php|mysql|postgresql|redis|docker|postfix|cron\.\w+|logrotate\.d|sysctl\.d)\/|fstab$|exports$)/,
+    /^\/etc\/((nginx|apache2|httpd|caddy|haproxy|php|mysql|postgresql|redis|docker|postfix|init\.d|cron\.\w+|logrotate\.d|sysctl\.d)\/|fstab$|exports$)/,
   ],
 ] as const;
 

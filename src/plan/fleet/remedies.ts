@@ -55,9 +55,11 @@ export function suggestRemedies(
   // by others.
   if (rollback !== null || (isUnchanged(unit, observedState) ?? (hasWorked || isRequired()))) return [retry];
   // If the version has worked before, a repair or a new machine has failed, and a revert would only undo good changes.
-  if (hasWorked) return [retry];
-  const revert: NextStep = { do: "revert", unit: id };
-  return failed.every(({ isOwn }) => isOwn) ? [retry, revert] : [revert, retry];
+  return hasWorked || isRepair(failed) ? [retry] : [{ do: "revert", unit: id }, retry];
+}
+
+function isRepair(failed: readonly DueTarget[]): boolean {
+  return failed.length > 0 && failed.every(({ isOwn }) => isOwn);
 }
 
 /** Returns whether all other verified versions required the same of their nodes, or null if there are none. */

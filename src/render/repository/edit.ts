@@ -26,7 +26,7 @@ export function remainingErrorLines(errors: readonly Diagnostic[], paint: Paint)
   if (errors.length === 0) return [];
   return [
     "",
-    "Before you commit, set these variables, or generate their secrets again with --per-node:",
+    "Before you commit, set these variables. For a secret of each node, generate it again with --per-node:",
     ...diagnosticLines(errors, paint),
     "",
   ];

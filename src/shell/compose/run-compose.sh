@@ -57,16 +57,17 @@ rc_st_compose() {
 rc_st_refused() {
   case $rc_st_said in
     *'no space left'*) rc_fail disk-full "$rc_st_said" ;;
-    *'address already in use'*) rc_fail container-failed "$rc_st_said$(rc_st_name_listener "$rc_st_said")" ;;
+    *'address already in use'* | *'port is already allocated'*) rc_fail container-failed "$rc_st_said$(rc_st_name_listener "$rc_st_said")" ;;
     *) rc_fail container-failed "$rc_st_said" ;;
   esac
 }
 
-# Prints which program has the port that an error of the engine names.
+# Prints which container or program has the port that an error of the engine names.
 rc_st_name_listener() {
   local error="$1" port program
-  port=$(printf '%s\n' "$error" | grep -oE '[]0-9]:[0-9]+[:/]' | head -n 1 | cut -c3- | tr -d :/)
-  program=$(ss -Hltunp "sport = :$port" 2>/dev/null | sed -n '1s/.*(("\([^"]*\)",pid=\([0-9]*\).*/\1 (process \2)/p')
+  port=$(printf '%s\n' "$error" | grep -oE '[]0-9:]:[0-9]+[:/ ]' | head -n 1 | cut -c3- | tr -d ':/ ')
+  program=$(rc_ct ps --format '{{.Names}} {{.Ports}}' | grep -m 1 -F -- ":$port->" | sed 's/ .*//; s/^/the container /')
+  [ -n "$program" ] || program=$(ss -Hltunp "sport = :$port" 2>/dev/null | sed -n '1s/.*(("\([^"]*\)",pid=\([0-9]*\).*/\1 (process \2)/p')
   [ -z "$program" ] || printf '; stop %s, which has port %s' "$program" "$port"
 }
 

@@ -62,7 +62,9 @@ if (isDeep)
 test("the engine's refusal to start a stopped container is quoted, and not that container's last exit", async () => {
   await release(0, "shop", PORT, CHECKED);
   await host.sh(`docker kill shop-app-1; docker run -d --name other -p 127.0.0.1:8000:8000 ${REGISTRY}/app:1`);
-  expect(await host.run(1, "apply", "n1", "--role", "shop")).toContain("port is already allocated");
+  expect(await host.run(1, "apply", "n1", "--role", "shop")).toContain(
+    "allocated; stop the container other, which has port 8000",
+  );
   await host.sh(
     "docker rm -f other; systemd-socket-activate -a -l 127.0.0.1:8000 true >/dev/null 2>&1 & echo $! >/run/other",
   );

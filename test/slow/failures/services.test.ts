@@ -97,76 +97,6 @@ if (isDeep) {
       expect(await host.followLogs(result)).toContain("/var/log/shop.log | KeyError: 'SESSION_KEY is not set");
     });
 
-    test("seconds after a reload is found without a health check", async () => {
-      const script = 'trap "grep -q good /etc/worker.conf || { sleep 3; echo Worker failed to boot; exit 3; }" HUP';
-      await host.sh(`echo '${script}; while :; do sleep 0.2; done' >/srv/worker.sh`);
-      const content = "[Service]\nExecStart=/bin/sh /srv/worker.sh\nExecReload=/bin/kill -HUP $MAINPID\n";
-      const worker = (setting: string) => ({
-        rollout: { health_wait: "10s" },
-        resources: [
-          { type: "file", path: "/etc/systemd/system/worker.service", content },
-          { type: "file", path: "/etc/worker.conf", content: setting, reloads: ["worker.service"] },
-          { type: "systemd_unit", name: "worker.service", state: "started" },
-        ],
-      });
-      host.merge({ worker: worker("good") });
-      await host.run(0, "reconcile");
-      host.merge({ worker: worker("wrong") });
-      expect(await host.run(1, "reconcile")).toMatch(/rolled-back.*Worker failed to boot/);
-      expect(await host.sh("systemctl is-active worker; cat /etc/worker.conf")).toBe("active\ngood");
-      host.merge({ worker: worker("good") });
-    });
-
-    test("of an init script's daemon is found, although the script stays active", async () => {
-      const start = '. /etc/default/legacy; sh -c "$DAEMON" &';
-      await host.sh(`printf '%s\\n' '#!/bin/sh' 'case $1 in start) ${start} ;; stop) pkill -f "sleep 7777" ;; esac; :' \\
-        >/etc/init.d/legacy; chmod +x /etc/init.d/legacy; systemctl daemon-reload`);
-      const legacy = (DAEMON: string, rollout = {}) => ({
-        rollout,
-        resources: [
-          { type: "env", path: "/etc/default/legacy", vars: { DAEMON }, restarts: ["legacy.service"] },
-          { type: "systemd_unit", name: "legacy.service", state: "started" },
-        ],
-      });
-      // A script that has no daemon is no failure.
-      for (const daemon of ["true", ":", "exec sleep 7777"]) {
-        host.merge({ legacy: legacy(daemon) });
-        expect((await host.run(0, "reconcile")).includes("give its role a health check")).toBe(
-          daemon.includes("sleep"),
-        );
-      }
-      for (const delay of [0, 2]) {
-        host.merge({ legacy: legacy(`sleep ${delay}; echo no such pool`, { health_wait: "8s" }) });
-        const result = await host.run(1, "reconcile");
-        expect(result).toMatch(/rolled-back.*legacy.service did not stay up: it is still active, but its daemon/);
-        expect(await host.sh("systemctl show --value -p SubState legacy")).toBe("running");
-        expect(await host.followLogs(result)).toContain("no such pool");
-      }
-      host.merge({ legacy: legacy("exec sleep 7777") });
-    });
-
-    test("takes back the boot links of a new init script, which a good change keeps", async () => {
-      const header =
-        "### BEGIN INIT INFO\n# Provides: ticker\n# Required-Start:\n# Required-Stop:\n# Default-Start: 2 3 4 5\n# Default-Stop: 0 1 6\n### END INIT INFO";
-      const ticker = (edition: number, enabled: boolean, health: string[] = []) => ({
-        health,
-        rollout: { health_timeout: "1s" },
-        resources: [
-          { type: "file", path: "/etc/init.d/ticker", mode: "0755", content: `#!/bin/sh\n${header}\n# ${edition}\n` },
-          { type: "systemd_unit", name: "ticker.service", state: "started", enabled },
-        ],
-      });
-      const links = () => host.sh("find /etc/rc3.d -name '*ticker' -printf %f");
-      host.merge({ ticker: ticker(1, true, ["test -e /nowhere"]) });
-      expect(await host.run(1, "reconcile")).toContain("rolled-back");
-      expect(await links()).not.toMatch(/^S/);
-      for (const [edition, enabled] of [true, true, false].entries()) {
-        host.merge({ ticker: ticker(edition, enabled) });
-        await host.run(0, "reconcile");
-        expect(await links()).toMatch(enabled ? /^S/ : /^K/);
-      }
-    });
-
     test("of a required unit is quoted", async () => {
       const prepare = "[Service]\\nType=oneshot\\nExecStart=/bin/ls /srv/no-volume\\n";
       await host.sh(`printf '${prepare}' >/etc/systemd/system/prepare.service`);
@@ -278,5 +208,77 @@ if (isDeep) {
     host.environment.PASSWORD = "third-password";
     expect(await host.run(0, "reconcile")).toContain("applied together with role:shop");
     expect(await served()).toBe("good");
+  });
+
+  describe("a failure in another role", () => {
+    test("seconds after a reload is found without a health check", async () => {
+      const script = 'trap "grep -q good /etc/worker.conf || { sleep 3; echo Worker failed to boot; exit 3; }" HUP';
+      await host.sh(`echo '${script}; while :; do sleep 0.2; done' >/srv/worker.sh`);
+      const content = "[Service]\nExecStart=/bin/sh /srv/worker.sh\nExecReload=/bin/kill -HUP $MAINPID\n";
+      const worker = (setting: string) => ({
+        rollout: { health_wait: "10s" },
+        resources: [
+          { type: "file", path: "/etc/systemd/system/worker.service", content },
+          { type: "file", path: "/etc/worker.conf", content: setting, reloads: ["worker.service"] },
+          { type: "systemd_unit", name: "worker.service", state: "started" },
+        ],
+      });
+      host.merge({ worker: worker("good") });
+      await host.run(0, "reconcile");
+      host.merge({ worker: worker("wrong") });
+      expect(await host.run(1, "reconcile")).toMatch(/rolled-back.*Worker failed to boot/);
+      expect(await host.sh("systemctl is-active worker; cat /etc/worker.conf")).toBe("active\ngood");
+      host.merge({ worker: worker("good") });
+    });
+
+    test("of an init script's daemon is found, although the script stays active", async () => {
+      const start = '. /etc/default/legacy; sh -c "$DAEMON" &';
+      await host.sh(`printf '%s\\n' '#!/bin/sh' 'case $1 in start) ${start} ;; stop) pkill -f "sleep 7777" ;; esac; :' \\
+        >/etc/init.d/legacy; chmod +x /etc/init.d/legacy; systemctl daemon-reload`);
+      const legacy = (DAEMON: string, rollout = {}) => ({
+        rollout,
+        resources: [
+          { type: "env", path: "/etc/default/legacy", vars: { DAEMON }, restarts: ["legacy.service"] },
+          { type: "systemd_unit", name: "legacy.service", state: "started" },
+        ],
+      });
+      // A script that has no daemon is no failure.
+      for (const daemon of ["true", ":", "exec sleep 7777"]) {
+        host.merge({ legacy: legacy(daemon) });
+        expect((await host.run(0, "reconcile")).includes("give its role a health check")).toBe(
+          daemon.includes("sleep"),
+        );
+      }
+      for (const delay of [0, 2]) {
+        host.merge({ legacy: legacy(`sleep ${delay}; echo no such pool`, { health_wait: "8s" }) });
+        const result = await host.run(1, "reconcile");
+        expect(result).toMatch(/rolled-back.*legacy.service did not stay up: it is still active, but its daemon/);
+        expect(await host.sh("systemctl show --value -p SubState legacy")).toBe("running");
+        expect(await host.followLogs(result)).toContain("no such pool");
+      }
+      host.merge({ legacy: legacy("exec sleep 7777") });
+    });
+
+    test("takes back the boot links of a new init script, which a good change keeps", async () => {
+      const header =
+        "### BEGIN INIT INFO\n# Provides: ticker\n# Required-Start:\n# Required-Stop:\n# Default-Start: 2 3 4 5\n# Default-Stop: 0 1 6\n### END INIT INFO";
+      const ticker = (edition: number, enabled: boolean, health: string[] = []) => ({
+        health,
+        rollout: { health_timeout: "1s" },
+        resources: [
+          { type: "file", path: "/etc/init.d/ticker", mode: "0755", content: `#!/bin/sh\n${header}\n# ${edition}\n` },
+          { type: "systemd_unit", name: "ticker.service", state: "started", enabled },
+        ],
+      });
+      const links = () => host.sh("find /etc/rc3.d -name '*ticker' -printf %f");
+      host.merge({ ticker: ticker(1, true, ["test -e /nowhere"]) });
+      expect(await host.run(1, "reconcile")).toContain("rolled-back");
+      expect(await links()).not.toMatch(/^S/);
+      for (const [edition, enabled] of [true, true, false].entries()) {
+        host.merge({ ticker: ticker(edition, enabled) });
+        await host.run(0, "reconcile");
+        expect(await links()).toMatch(enabled ? /^S/ : /^K/);
+      }
+    });
   });
 }
