@@ -5,10 +5,10 @@ import { test } from "vitest";
 import { sh } from "../slow/compose/support/docker-node.ts";
 import { underLoad } from "../slow/compose/support/requests.ts";
 import { DockerHost } from "../slow/docker-host/docker-host.ts";
-import { PROXIES, type ProxyName, wikiProject } from "../slow/docker-host/projects.ts";
+import { PROXIES, type ProxyName, shopProject, wikiProject } from "../slow/docker-host/projects.ts";
 import { BENCH_TIMEOUT_MS, median } from "./measured-fleet.ts";
 
-const RELEASES = Number(process.env.BENCH_RELEASES ?? 10);
+const RELEASES = Number(process.env.BENCH_RELEASES ?? 3);
 
 const HOST_NGINX = `rm -f /etc/nginx/sites-enabled/*
 echo 'server { listen 81; location / { proxy_pass http://127.0.0.1:3001; } }' >/etc/nginx/conf.d/wiki.conf
@@ -21,7 +21,8 @@ async function prepare(host: DockerHost, proxy: ProxyName): Promise<void> {
   const withoutWiki = (text: string): string => text.replace(/^.*wiki:8000.*\n/m, "");
   const settings = proxy === "traefik" ? undefined : PROXIES[proxy];
   await host.takeOver({
-    shop: { stack: { start_first: ["shop"] } },
+    // A switch gives Traefik extra time wherever it finds its labels.
+    shop: { files: shopProject(settings && { labels: {} }), stack: { start_first: ["shop"] } },
     wiki: { files, stack: { start_first: ["wiki"] } },
     edge: settings
       ? {

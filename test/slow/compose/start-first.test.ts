@@ -230,6 +230,7 @@ timeout 5 sh -c 'until iptables -t nat -S OUTPUT | grep -q REDIRECT; do sleep 0.
     await sh(site.node, "curl -fs 127.0.0.1:3003/cgi-bin/index.cgi");
     await losingNothing(() => site.run(0, "rollback", "role:shop", "--reason", "wrong metrics"));
     await site.commitRelease({ app: { ports: ["127.0.0.1:3001:8000", "127.0.0.1:3003:8000"] } });
+    await site.run(0, "rollout", "start", "role:shop", "--reason", "the metrics are gone");
     await site.run(0, "reconcile");
   });
 
