@@ -66,6 +66,7 @@ rc_st_refused() {
 rc_st_name_listener() {
   local error="$1" port program
   port=$(printf '%s\n' "$error" | grep -oE '[]0-9:]:[0-9]+[:/ ]' | head -n 1 | cut -c3- | tr -d ':/ ')
+  [ -n "$port" ] || return 0
   program=$(rc_ct ps --format '{{.Names}} {{.Ports}}' | grep -m 1 -F -- ":$port->" | sed 's/ .*//; s/^/the container /')
   [ -n "$program" ] || program=$(ss -Hltunp "sport = :$port" 2>/dev/null | sed -n '1s/.*(("\([^"]*\)",pid=\([0-9]*\).*/\1 (process \2)/p')
   [ -z "$program" ] || printf '; stop %s, which has port %s' "$program" "$port"
