@@ -13,10 +13,13 @@ rc_begin_watch() {
 
 # On a system without this clock, only the pauses count.
 rc_read_centiseconds() {
-  local uptime=0.00
+  local uptime=0.00 seconds hundredths
   { read -r uptime _ </proc/uptime; } 2>/dev/null
-  rc_centiseconds=$((${uptime%.*} * 100 + 1${uptime#*.} - 100))
-  [ "$rc_centiseconds" -ge "$rc_last_woken" ] || rc_centiseconds=$rc_last_woken
+  seconds=${uptime%.*}
+  # A leading zero would make the number octal.
+  hundredths=1${uptime#*.}
+  rc_centiseconds=$((seconds * 100 + hundredths - 100))
+  if [ "$rc_centiseconds" -lt "$rc_last_woken" ]; then rc_centiseconds=$rc_last_woken; fi
 }
 
 # Lists the running invocations in rc_ran, and sets rc_started if one is new, or if an own service may still start.
