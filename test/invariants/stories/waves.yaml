@@ -85,7 +85,7 @@
   fleet: n1 n2 d1 | a
   steps:
     - { do: [edit a, reconcile, tamper a on n1, tamper a on n2, audit, fill the disk of n1, apply n1], exit: 1 }
-    - { do: apply n2, exit: 0, has: { a: hand new new }, next: "rollcall rollout retry a, or rollcall revert a" }
+    - { do: apply n2, exit: 0, has: { a: hand new new }, next: rollcall rollout retry a }
 - name: a pause holds every later version, until the resume
   fleet: n1 n2 d1 | a
   steps:
