@@ -63,15 +63,14 @@ describe("the health wait of a started service", () => {
     expect((await node.exec("test -e /run/lasted")).code).toBe(0);
   });
 
-  test("is skipped when the service is only reloaded or is unaffected", async () => {
-    const role = withEndlessWait(roleOf("lasts", lasting, ', reload_on: ["file:/etc/lasts.conf"]')).replace(
-      '"one"',
-      '"two"',
-    );
-    const reloaded = await applied("lasts", role);
+  test("is skipped when the service proves its reload or is unaffected", async () => {
+    const first = roleOf("caddy", lasting, ', reload_on: ["file:/etc/caddy.conf"]');
+    expect((await applied("caddy", first)).outcome).toBe("converged");
+    const role = withEndlessWait(first).replace('"one"', '"two"');
+    const reloaded = await applied("caddy", role);
     expect(reloaded.outcome).toBe("converged");
-    const other = `${role}  - { type: file, path: /etc/lasts.other, content: x }\n`;
-    const untouched = await applied("lasts", other);
+    const other = `${role}  - { type: file, path: /etc/caddy.other, content: x }\n`;
+    const untouched = await applied("caddy", other);
     expect(untouched.outcome).toBe("converged");
   });
 
