@@ -55,6 +55,7 @@ test.each(["caddy", "nginx", "traefik"] as const)(
             await host.run(0, "reconcile");
             one.seconds.push((performance.now() - start) / 1000);
           });
+          for (const failure of failures) console.log(`${one.stack}, release ${release + 1}: ${failure}`);
           one.failed += failures.length;
           one.count += count;
           loads.push(loadavg()[0]);
