@@ -8,7 +8,7 @@ import { DockerHost } from "../slow/docker-host/docker-host.ts";
 import { PROXIES, type ProxyName, shopProject, wikiProject } from "../slow/docker-host/projects.ts";
 import { BENCH_TIMEOUT_MS, median } from "./measured-fleet.ts";
 
-const RELEASES = Number(process.env.BENCH_RELEASES ?? 3);
+const RELEASES = Number(process.env.BENCH_RELEASES ?? 10);
 
 const HOST_NGINX = `rm -f /etc/nginx/sites-enabled/*
 echo 'server { listen 81; location / { proxy_pass http://127.0.0.1:3001; } }' >/etc/nginx/conf.d/wiki.conf
