@@ -130,6 +130,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/compose/plain-containers",
     "slow/compose/power-cuts",
     "slow/compose/takeover",
+    "slow/docker-host/addresses",
     "slow/docker-host/field-reports",
     "slow/docker-host/guide",
     "slow/docker-host/rebuild",

@@ -53,6 +53,8 @@ export interface Switch {
 export interface CallerReload {
   readonly stack: string;
   readonly isOwnStack: boolean;
+  /** Set if the same visit changes its stack earlier, so that a test before the visit would say nothing. */
+  readonly changesFirst?: boolean;
   /** Whether it looks a name up only when it loads its files. */
   readonly remembersAddresses: boolean;
   readonly service: string;

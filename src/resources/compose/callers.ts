@@ -21,6 +21,8 @@ export interface Surroundings {
   readonly resources: NodeResources;
   /** Returns whether a service has new files that it has yet to validate and load. */
   readonly isDue?: (neighbor: Neighbor) => boolean;
+  /** Returns whether the same visit changes a stack earlier. */
+  readonly changesFirst?: (stack: ComposeSpec) => boolean;
 }
 
 function claimsOf({ stack, service }: Neighbor): ServiceClaims | undefined {
@@ -53,7 +55,7 @@ function remembersAddresses({ stack, service }: Neighbor): boolean {
 }
 
 /** Returns the neighbors of a service that can be reloaded while it changes. */
-function reloadsOf(own: Neighbor, { resources, isDue }: Surroundings): readonly CallerReload[] {
+function reloadsOf(own: Neighbor, { resources, isDue, changesFirst }: Surroundings): readonly CallerReload[] {
   return neighborsOf(own, resources).flatMap((one) => {
     const run = reloadOf(one.stack, one.service)?.run;
     if (run === undefined || isDue?.(one)) return [];
@@ -61,6 +63,7 @@ function reloadsOf(own: Neighbor, { resources, isDue }: Surroundings): readonly 
     return {
       stack: one.stack.name,
       isOwnStack: one.stack === own.stack,
+      ...(changesFirst?.(one.stack) && { changesFirst: true }),
       remembersAddresses: remembersAddresses(one),
       service: one.service.name,
       run,

@@ -95,9 +95,11 @@ export function compareStackInPlace(
 }
 
 function surroundingsOf(facts: NodeFacts, context: CompareContext): Surroundings {
+  const changesFirst = ({ name }: ComposeSpec): boolean => context.changing.has(stackServiceName(name));
   return {
     resources: context.everyResource ?? context.siblings,
-    isDue: (other) => dueRestarts(other.stack, facts, context).has(other.service.name),
+    isDue: ({ stack, service }) => !changesFirst(stack) && dueRestarts(stack, facts, context).has(service.name),
+    changesFirst,
   };
 }
 

@@ -59,10 +59,10 @@ export function withStartFirst(
   });
 }
 
-/** Adds the proxies that must be reloaded after a service has started. */
+/** Adds the proxies that must be reloaded after a service has started. A takeover starts one that differs from its files. */
 export function withReloads(spec: ComposeSpec, change: PlannedContainer, around: Surroundings): PlannedContainer {
   const service = modelOf(spec).services.find(({ name }) => name === change.service);
-  if (service === undefined || change.action === "adopt" || change.action === "reload") return change;
+  if (service === undefined || change.action === "reload") return change;
   const reloads = neededReloads(spec, service, around);
   return reloads.length === 0 ? change : { ...change, reloads };
 }
@@ -109,7 +109,7 @@ export function switchCheck(
 ): SwitchCheck {
   return {
     stack: spec.name,
-    reloads: reloads.filter(({ remembersAddresses }) => remembersAddresses),
+    reloads: reloads.filter(({ remembersAddresses, changesFirst }) => remembersAddresses && !changesFirst),
     services: services.map((one) => ({
       name: one.name,
       image: one.image,

@@ -96,6 +96,14 @@ rc_st_claim_name() {
   fi
 }
 
+# Succeeds if all of the service's containers already ran at the last call of `rc_st_note_restarts`.
+rc_st_has_kept_running() {
+  local service="$1" id
+  for id in $(rc_st_containers "$service" | rc_st_containers_awk '{ print id }'); do
+    case ${rc_st_earlier_restarts-} in *"$id "*) ;; *) return 1 ;; esac
+  done
+}
+
 # SERVICE...: a database that is stopped while it prepares an empty volume never finishes that, and still starts later.
 rc_st_await_first_start() {
   local deadline

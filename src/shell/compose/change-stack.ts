@@ -23,7 +23,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     const switches = new Set([...leftovers, ...groups.flat().flatMap(({ name, switched }) => (switched ? name : []))]);
     const serving = new Set(groups.flat().flatMap((one) => (keepsRunning(one) ? one.name : [])));
     const created = groups.flat().filter(({ action }) => action === "create" || action === "adopt");
-    const steps = groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group, sources, leftovers))));
+    const steps = groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group, sources, leftovers, adopts))));
     return inTurn([
       open(stack),
       ...(switches.size > 0 ? ["rc_sw_lock"] : []),
@@ -101,6 +101,7 @@ function changeGroup(
   services: readonly ServiceChange[],
   sources: readonly string[],
   leftovers: readonly string[],
+  adopts: boolean,
 ): readonly string[] {
   const having = (...actions: ServiceChange["action"][]): readonly ServiceChange[] =>
     services.filter(({ action }) => actions.includes(action));
@@ -133,7 +134,7 @@ function changeGroup(
     ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
     ...call("rc_st_note_restarts", having("adopt", "start")),
     ...call("rc_st_start", started),
-    ...reloadCallers(started),
+    ...(adopts ? started.flatMap(reloadCallersIfReplaced) : reloadCallers(started)),
     ...services.flatMap(noteStorage),
     ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, started),
     ...reloaded.flatMap(validateFiles),
@@ -144,6 +145,11 @@ function changeGroup(
       services.filter((one) => keepsRunning(one) && (one.switched || leftovers.includes(one.name))),
     ),
   ];
+}
+
+/** A takeover that keeps a service's containers leaves its proxies alone too. */
+function reloadCallersIfReplaced(service: ServiceChange): readonly string[] {
+  return reloadCallers([service]).map((reload) => `{ rc_st_has_kept_running ${quote(service.name)} || ${reload}; }`);
 }
 
 function validateFiles({ name, reload }: ServiceChange): readonly string[] {

@@ -63,12 +63,11 @@ rc_sw_check_volumes() {
     rc_sw_refuse "cannot share the anonymous volume $unmounted of the image of $service; mount a named volume or a tmpfs there, or remove the key"
 }
 
-# STACK SERVICE SETTLED RELOAD: runs the shell SETTLED and RELOAD for a proxy that rollcall has deployed. One that remembers
-# addresses and cannot be reloaded would lose the site when its container gets another address.
+# STACK SERVICE SETTLED RELOAD: runs the shell SETTLED and RELOAD for a proxy that runs. One that remembers addresses and
+# cannot be reloaded would lose the site when its container gets another address.
 rc_sw_check_reload() {
   local stack="$1" service="$2" settled="$3" reload="$4" output
   local problem="$1/$2 cannot be reloaded, and would keep calling an address that this change may give up"
-  [ -e "$rc_state/stack-$stack" ] || return 0
   [ -n "$(rc_sw_list_running "$stack" "$service")" ] || return 0
   eval "$settled" ||
     rc_fail config-refused "$problem; its files were edited on the node or are not loaded yet, so apply its role first" || return

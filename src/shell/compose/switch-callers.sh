@@ -151,11 +151,12 @@ rc_sw_reload_callers() {
 }
 
 # STACK PENDING PATH...: succeeds if these files are as rollcall has deployed them, and the record PENDING of an unfinished
-# change does not exist. A file that the stack has yet to ship may be missing.
+# change does not exist. A file that the stack has yet to ship may be missing. Before its takeover, the node's files count.
 rc_sw_is_settled() {
   local stack="$1" pending="$2" path
   shift 2
   [ ! -f "$rc_state/$pending" ] || return 1
+  [ -e "$rc_state/stack-$stack" ] || return 0
   for path; do
     if [ -e "$path" ]; then
       rc_st_is_as_shipped "$stack" "$path" || return 1

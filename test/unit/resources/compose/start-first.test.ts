@@ -207,3 +207,19 @@ it("a release promises nothing if nginx gets new files in the same change", asyn
   const { plan } = await shop.planned({ env: { TAG: "2" }, conf: "two" });
   expect(plan.at(-1)).toContain("because shop/edge may remember its address, and loads its new files only afterwards");
 });
+
+it("a release reloads nginx if the stack above it has already loaded its new files", async () => {
+  const networks = { web: { external: true } };
+  const proxy = edge("nginx:1", { volumes: ["./site:/site:ro"], networks: ["web"] });
+  const files = (site: string) => ({ "edge/compose.yaml": { services: proxy, networks }, "edge/site": site });
+  const shop = await installed({
+    services: { app: web({ ports: undefined, networks: ["web"] }) },
+    networks,
+    more: files("one"),
+    above: [{ type: "compose", name: "edge", source: "shop/edge", ensure_networks: { web: {} }, ...RELOADS }],
+    stack: { start_first: ["app"] },
+  });
+  const { plan, items } = await shop.planned({ env: { TAG: "2" }, more: files("two") });
+  expect(plan.at(-1)).toContain("without interruption");
+  expect(items.at(-1).runs).toEqual([{ ...RELOAD_RUN, as: "the container edge/edge" }]);
+});
