@@ -17,7 +17,9 @@ export interface PlannedContainer {
   readonly callers?: NonNullable<Switch["callers"]>;
   /** Without a switch, the proxies that are reloaded after its start, because its address may change. */
   readonly reloads?: readonly CallerReload[];
-  /** Why a service under `start_first` may lose requests all the same. */
+  /** The proxies whose own reload follows later, and which a rollback therefore has to reload. */
+  readonly reloads_in_rollback?: readonly CallerReload[];
+  /** Why a service may lose requests in spite of `start_first`, or after its start. */
   readonly interruption?: string;
   /** For `scale`, the number of containers before and after. */
   readonly replicas?: readonly [from: number, to: number];

@@ -199,6 +199,8 @@ export interface ServiceBefore {
   /** Set if it starts first. It has the earlier ports. */
   readonly switched?: Switch | undefined;
   readonly reloads?: ServiceChange["reloads"];
+  /** The proxies that were to load new files after it. They have their earlier ones back by then. */
+  readonly lateReloads?: ServiceChange["reloads"];
   /** Set if it is new, and a rollback removes it only after the switches, because a new container needs it. */
   readonly outlastsSwitches?: true;
   /** Set if the change reloads it. */

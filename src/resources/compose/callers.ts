@@ -54,11 +54,12 @@ function remembersAddresses({ stack, service }: Neighbor): boolean {
   return REMEMBERS_ADDRESSES.test([base, ...(reloadOf(stack, service)?.run ?? [])].join(" "));
 }
 
-/** Returns the neighbors of a service that can be reloaded while it changes. */
-function reloadsOf(own: Neighbor, { resources, isDue, changesFirst }: Surroundings): readonly CallerReload[] {
+/** Returns the neighbors of a service that can be reloaded, and either are due or are not. */
+function reloadsOf(own: Neighbor, around: Surroundings, areDue = false): readonly CallerReload[] {
+  const { resources, isDue, changesFirst } = around;
   return neighborsOf(own, resources).flatMap((one) => {
     const run = reloadOf(one.stack, one.service)?.run;
-    if (run === undefined || isDue?.(one)) return [];
+    if (run === undefined || (isDue?.(one) ?? false) !== areDue) return [];
     const isMounted = (path: string): boolean => one.service.mounts.some(({ source }) => isWithin(path, source));
     return {
       stack: one.stack.name,
@@ -72,15 +73,20 @@ function reloadsOf(own: Neighbor, { resources, isDue, changesFirst }: Surroundin
   });
 }
 
-/** Returns the reloads that must follow each start of a service, because its address may change. */
+/**
+ * Returns the reloads that must follow each start of a service, because its address may change. Those that are `due` have
+ * their own turn later, which a failure can prevent.
+ */
 export function neededReloads(
   stack: ComposeSpec,
   service: ServiceModel,
   around: Surroundings,
-): readonly CallerReload[] {
-  return service.isJob || service.isDatabase
-    ? []
-    : reloadsOf({ stack, service }, around).filter((one) => one.remembersAddresses);
+): { readonly now: readonly CallerReload[]; readonly due: readonly CallerReload[] } {
+  const those = (areDue: boolean): readonly CallerReload[] =>
+    service.isJob || service.isDatabase
+      ? []
+      : reloadsOf({ stack, service }, around, areDue).filter((one) => one.remembersAddresses);
+  return { now: those(false), due: those(true) };
 }
 
 /** Returns what the node needs to switch a service. */
@@ -101,9 +107,31 @@ export function whyCallersAreExposed(
 ): string | undefined {
   const neighbors = neighborsOf({ stack, service }, resources);
   if (service.ports.length === 0 && neighbors.length === 0) return "no stack of the node declares its proxy";
-  const canReload = (one: Neighbor): boolean => reloadOf(one.stack, one.service) !== undefined;
-  const stale = neighbors.find((one) => isProxy(one) && remembersAddresses(one) && (!canReload(one) || isDue?.(one)));
-  if (stale === undefined) return undefined;
-  const cause = canReload(stale) ? "loads its new files only afterwards" : "has no reload_with";
-  return `${stale.stack.name}/${stale.service.name} may remember its address, and ${cause}`;
+  const stale = neighbors.find((one) => isStaleProxy(one) || (isProxy(one) && remembersAddresses(one) && isDue?.(one)));
+  return stale && describeStaleProxy(stale);
+}
+
+/**
+ * Returns why the replacement of a service may cut it off from the proxy of another stack for good, or undefined. Within a
+ * stack, a shared network does not show that the proxy calls the service.
+ */
+export function whyProxyMayLose(
+  stack: ComposeSpec,
+  service: ServiceModel,
+  { resources }: Surroundings,
+): string | undefined {
+  if (service.isJob || service.isDatabase) return undefined;
+  const stale = neighborsOf({ stack, service }, resources).find((one) => one.stack !== stack && isStaleProxy(one));
+  return stale && describeStaleProxy(stale);
+}
+
+function isStaleProxy(one: Neighbor): boolean {
+  return isProxy(one) && remembersAddresses(one) && reloadOf(one.stack, one.service) === undefined;
+}
+
+function describeStaleProxy(one: Neighbor): string {
+  const problem = `${one.stack.name}/${one.service.name} may remember its address`;
+  return isStaleProxy(one)
+    ? `${problem} until you reload it, and has no reload_with`
+    : `${problem}, and loads its new files only afterwards`;
 }

@@ -168,10 +168,10 @@ function stackRestart(
     const { name, image, holdsData } = one;
     return switched.includes(one)
       ? { name, image, holdsData, switched: switchOf(spec, one, { resources }) }
-      : { name, image, holdsData, reloads: neededReloads(spec, one, { resources }) };
+      : { name, image, holdsData, reloads: neededReloads(spec, one, { resources }).now };
   });
   // A service that stops first may be down already, which keeps its proxy from reloading.
-  const reloads = switched.flatMap((one) => neededReloads(spec, one, { resources }));
+  const reloads = switched.flatMap((one) => neededReloads(spec, one, { resources }).now);
   return {
     validation: switched.length === 0 ? [] : [checkSwitches(switchCheck(spec, switched, switched, reloads))],
     operations: [restartStack({ stack: placeOf(spec), services: restarted })],

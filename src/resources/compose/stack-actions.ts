@@ -174,20 +174,24 @@ function changeOf(
         : whyIrreversible(spec, planned),
     previous,
     leftovers: onNode.leftovers ?? [],
-    before: containers.map(({ service: name, action, replicas, start_first, callers = null, reloads }) => ({
-      name,
-      isJob: planned.some(({ service }) => service.name === name && service.isJob),
-      holdsData: planned.some(({ service }) => service.name === name && service.holdsData),
-      invocation: containersOf(name)[0]?.invocation ?? null,
-      // An engine that is down lists no containers, and would have started them.
-      wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((one) => !isStopped(one)),
-      ...(start_first && containersOf(name)[0] && { switched: { ports: containersOf(name)[0]?.ports ?? [], callers } }),
-      ...(lingering.includes(name) && { outlastsSwitches: true }),
-      ...(commands.has(name) && { reload: commands.get(name) }),
-      reloads,
-      ...(replicas && { formerReplicas: replicas[0] }),
-      ...(action !== "remove" && { found: foundImage(name, onNode) }),
-    })),
+    before: containers.map(
+      ({ service: name, action, replicas, start_first, callers = null, reloads, reloads_in_rollback }) => ({
+        name,
+        isJob: planned.some(({ service }) => service.name === name && service.isJob),
+        holdsData: planned.some(({ service }) => service.name === name && service.holdsData),
+        invocation: containersOf(name)[0]?.invocation ?? null,
+        // An engine that is down lists no containers, and would have started them.
+        wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((one) => !isStopped(one)),
+        ...(start_first &&
+          containersOf(name)[0] && { switched: { ports: containersOf(name)[0]?.ports ?? [], callers } }),
+        ...(lingering.includes(name) && { outlastsSwitches: true }),
+        ...(commands.has(name) && { reload: commands.get(name) }),
+        reloads,
+        lateReloads: reloads_in_rollback,
+        ...(replicas && { formerReplicas: replicas[0] }),
+        ...(action !== "remove" && { found: foundImage(name, onNode) }),
+      }),
+    ),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { PlannedContainer } from "../../model/node/planned-container.ts";
 import type { CallerReload, SwitchCheck } from "../../model/node/stack-change.ts";
 import type { PublishedPort } from "../../model/node/stack-facts.ts";
-import { neededReloads, type Surroundings, switchOf, whyCallersAreExposed } from "./callers.ts";
+import { neededReloads, type Surroundings, switchOf, whyCallersAreExposed, whyProxyMayLose } from "./callers.ts";
 import { type ComposeSpec, modelOf } from "./compose-spec.ts";
 import { dependenciesOf, type ServiceModel } from "./stack-model.ts";
 import type { StackOnNode } from "./stack-state.ts";
@@ -28,8 +28,8 @@ export function withStartFirst(
   );
   const marked = planned.map((change): PlannedContainer => {
     const service = services.find(({ name }) => name === change.service);
-    if (service === undefined || !startsFirst(spec, service) || !(isStopping(change) || change.action === "create"))
-      return change;
+    const mayBeReplaced = isStopping(change) || change.action === "create" || change.action === "adopt";
+    if (service === undefined || !startsFirst(spec, service) || !mayBeReplaced) return change;
     const own = containers.filter((one) => one.service === service.name);
     const holder = containers.find(
       (one) =>
@@ -53,18 +53,28 @@ export function withStartFirst(
     return { ...change, start_first: true, ...(callers && { callers }), ...(interruption && { interruption }) };
   });
   const displaced = displacedService({ planned: marked, services, containers });
-  return marked.map((one) => {
-    if (!one.start_first) return withReloads(spec, one, around);
-    return displaced === undefined ? one : { interruption: `${displaced} stops too`, ...one };
-  });
+  return marked.map((one) =>
+    withReloads(
+      spec,
+      one.start_first && displaced !== undefined ? { interruption: `${displaced} stops too`, ...one } : one,
+      around,
+    ),
+  );
 }
 
 /** Adds the proxies that must be reloaded after a service has started. A takeover starts one that differs from its files. */
 export function withReloads(spec: ComposeSpec, change: PlannedContainer, around: Surroundings): PlannedContainer {
   const service = modelOf(spec).services.find(({ name }) => name === change.service);
   if (service === undefined || change.action === "reload") return change;
-  const reloads = neededReloads(spec, service, around);
-  return reloads.length === 0 ? change : { ...change, reloads };
+  const { now, due } = neededReloads(spec, service, around);
+  const interruption = change.action === "recreate" ? whyProxyMayLose(spec, service, around) : undefined;
+  return {
+    ...(interruption && { interruption }),
+    ...change,
+    // A switch runs its own.
+    ...(now.length > 0 && !change.start_first && { reloads: now }),
+    ...(due.length > 0 && { reloads_in_rollback: due }),
+  };
 }
 
 function portsOnNode(ports: readonly PublishedPort[]): string {

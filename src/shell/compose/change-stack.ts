@@ -9,11 +9,12 @@ import { defineOperation } from "../operations/contract.ts";
 import { quote, quoteWords } from "../text.ts";
 import changeStackScript from "./change-stack.sh";
 import checkGrantsScript from "./check-grants.sh";
+import checkStartFirstScript from "./check-start-first.sh";
 import noteHashesScript from "./note-hashes.sh";
 import reloadServiceScript from "./reload-service.sh";
 import { rollbackOfChange } from "./restore-stack.ts";
 import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE, yesOrNo } from "./stack-script.ts";
-import { cover, reloadCallers, START_FIRST_FUNCTIONS } from "./start-first.ts";
+import { checkReloads, cover, reloadCallers, START_FIRST_FUNCTIONS } from "./start-first.ts";
 
 /** Removed containers stop early, because a new one may need their port, and go last, when nothing has failed. */
 export const changeStack = defineOperation<StackChange>("change-stack", {
@@ -52,6 +53,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     ...STORAGE,
     ...START_FIRST_FUNCTIONS,
     checkGrantsScript,
+    checkStartFirstScript,
     noteHashesScript,
     reloadServiceScript,
     changeStackScript,
@@ -123,9 +125,7 @@ function changeGroup(
     ...services.flatMap((one) =>
       one.keepsImage && (created.includes(one) || one.switched) ? `{ rc_st_pin_image ${quote(one.name)} || :; }` : [],
     ),
-    ...services.flatMap((one) =>
-      one.switched ? [...pointTag(one), cover(one.name, one.switched, !one.isReturning)] : [],
-    ),
+    ...services.flatMap((one) => (adopts && one.action === "adopt" ? prepareAdoption(one) : startSwitch(one))),
     ...created.flatMap(({ name, containerName }) =>
       containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
     ),
@@ -145,6 +145,20 @@ function changeGroup(
       services.filter((one) => keepsRunning(one) && (one.switched || leftovers.includes(one.name))),
     ),
   ];
+}
+
+function startSwitch(service: ServiceChange): readonly string[] {
+  const { name, switched, isReturning } = service;
+  return switched ? [...pointTag(service), cover(name, switched, !isReturning)] : [];
+}
+
+/** Only Compose can tell whether a takeover replaces a container. If so, that gets the precautions of a release. */
+function prepareAdoption(service: ServiceChange): readonly string[] {
+  const { name, switched, reloads = [] } = service;
+  const precautions = [...checkReloads(switched?.callers?.reloads ?? reloads), ...startSwitch(service)];
+  return precautions.length === 0
+    ? []
+    : [...pointTag(service), `{ ! rc_st_would_replace ${quote(name)} || { ${inTurn(precautions)}; }; }`];
 }
 
 /** A takeover that keeps a service's containers leaves its proxies alone too. */

@@ -7,7 +7,7 @@ import reloadServiceScript from "./reload-service.sh";
 import removeStackScript from "./remove-stack.sh";
 import restoreStackScript from "./restore-stack.sh";
 import { COMPOSE, inTurn, open, STORAGE, yesOrNo } from "./stack-script.ts";
-import { cover, reloadCallers, START_FIRST_FUNCTIONS } from "./start-first.ts";
+import { cover, reloadCallers, reloadRestoredCallers, START_FIRST_FUNCTIONS } from "./start-first.ts";
 
 /** The record is restored like a file, and then tells the node which images to return to. */
 export function rollbackOfChange({
@@ -55,6 +55,7 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
       ...(last.length === 0 ? [] : [`{ [ -z "$rc_st_lost" ] || { ${inTurn(restoreAll)}; }; }`]),
       ...reloadCallers(services),
       ...(covered.length === 0 ? [] : [`rc_sw_uncover_ready ${quoteWords(...covered)}`, "exec 5>&-"]),
+      ...reloadRestoredCallers(services),
       ...(wasAdopted ? ['rm -f -- "$rc_st_record"'] : []),
       "rc_st_report_failure",
     ]);

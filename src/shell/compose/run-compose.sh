@@ -124,8 +124,7 @@ rc_st_spares_dependencies() {
     /^[^ ]/ { section = $0 }
     section == "services:" && /^  [^ ]/ { gsub(/[ ":]/, ""); if (!index(named, " " $0 " ")) print }')
   [ -n "$others" ] || return 1
-  events=$(cd -- "$rc_st_directory" &&
-    rc_st_run_compose 'timeout -k 5 60' --dry-run up --no-start --no-build --pull never "$@" 2>&1 </dev/null) || return 1
+  events=$(rc_st_try_create "$@") || return 1
   for service in $others; do
     names=$(rc_ct ps -a --format '{{.Names}}' --filter "label=$label.project=$rc_st_name" \
       --filter "label=$label.service=$service" --filter "label=$label.oneoff=False" | paste -sd ' ' -)
@@ -133,6 +132,20 @@ rc_st_spares_dependencies() {
       NF > 2 && $(NF - 2) == "Container" && index(names, " " $(NF - 1) " ") { if ($NF ~ /^(Running|Created)$/) kept++; else changed++ }
       END { exit changed > 0 || kept == 0 || kept != split(names, all, " ") }' || return 1
   done
+}
+
+# [OPTION] SERVICE...: prints what Compose would do to create them.
+rc_st_try_create() {
+  (cd -- "$rc_st_directory" &&
+    rc_st_run_compose 'timeout -k 5 60' --dry-run up --no-start --no-build --pull never "$@" 2>&1 </dev/null)
+}
+
+# Succeeds unless a dry run shows that `rc_st_create` keeps the service's containers.
+rc_st_would_replace() {
+  local service="$1" selection=--no-deps events
+  if rc_st_hashes_dependencies && rc_st_spares_dependencies "$service"; then selection=''; fi
+  events=$(rc_st_try_create $selection "$service") || return 0
+  printf '%s\n' "$events" | grep -qE ' Recreated? *$'
 }
 
 rc_st_up() { rc_st_compose up -d --no-deps --no-build --pull never --no-recreate "$@"; }

@@ -22,7 +22,7 @@ import prepareStackScript from "./prepare-stack.sh";
 import removeStackScript from "./remove-stack.sh";
 import stackImagesScript from "./stack-images.sh";
 import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE } from "./stack-script.ts";
-import { checkReload, cover, reloadCallers, START_FIRST_FUNCTIONS } from "./start-first.ts";
+import { checkReloads, cover, reloadCallers, START_FIRST_FUNCTIONS } from "./start-first.ts";
 
 /** It never fails, because the files on the node may be broken, and the change may be what repairs them. */
 export const noteHashes = defineOperation<StackHashes>("note-stack-hashes", {
@@ -98,7 +98,7 @@ export const checkSwitches = defineOperation<SwitchCheck>("check-start-first", {
         `${hasPorts ? "rc_sw_check_redirect" : "rc_sw_check_networks"} ${quote(name)}`,
         ...switched.map(({ published }) => `rc_sw_check_proxy ${quoteWords(name, published)}`),
       ]),
-      ...new Set(reloads.map(checkReload)),
+      ...checkReloads(reloads),
     ]),
   functions: [...COMPOSE, ...START_FIRST_FUNCTIONS, checkStartFirstScript],
   simulate: () => null,

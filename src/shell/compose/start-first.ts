@@ -1,4 +1,4 @@
-import type { CallerReload, Switch } from "../../model/node/stack-change.ts";
+import type { CallerReload, ServiceBefore, Switch } from "../../model/node/stack-change.ts";
 import { DOCKER_FUNCTIONS } from "../functions/containers.ts";
 import { pendingFile } from "../pending-record.ts";
 import { quoteWords } from "../text.ts";
@@ -63,9 +63,17 @@ export function reloadCallers(
   return [...commands].map((command) => `{ ${command} || :; }`);
 }
 
-/** Renders the test of a reload before any change. */
-export function checkReload(reload: CallerReload): string {
-  return `rc_sw_check_reload ${quoteWords(reload.stack, reload.service, renderIsSettled(reload), renderRun(reload))}`;
+/** Renders the reloads that end a rollback. */
+export function reloadRestoredCallers(services: readonly ServiceBefore[]): string[] {
+  const commands = new Set(services.flatMap(({ lateReloads = [] }) => lateReloads.map(renderRun)));
+  return [...commands].map((command) => `{ ${command} >/dev/null 2>&1 || :; }`);
+}
+
+/** Renders the tests of those reloads without which a change could take a site down. */
+export function checkReloads(reloads: readonly CallerReload[]): string[] {
+  const check = (one: CallerReload): string =>
+    `rc_sw_check_reload ${quoteWords(one.stack, one.service, renderIsSettled(one), renderRun(one))}`;
+  return [...new Set(reloads.filter(({ remembersAddresses }) => remembersAddresses).map(check))];
 }
 
 function renderReload(reload: CallerReload): string {

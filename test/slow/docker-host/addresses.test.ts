@@ -1,20 +1,15 @@
-// nginx calls the address that a name had when it last loaded its files. Each test gives the shop another one.
+// nginx calls the address that a name had when it last loaded its files. These tests give an application another one.
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
 import { ask } from "../compose/support/requests.ts";
 import { DockerHost } from "./docker-host.ts";
-import { PROXIES, shopProject } from "./projects.ts";
+import { edgeProject, PROXIES, wikiProject } from "./projects.ts";
 
 const { file, text, reload } = PROXIES.nginx;
-const ADDRESS = "docker inspect -f '{{.NetworkSettings.Networks.web.IPAddress}}' shop-shop-1";
 const WORKERS = "docker top edge-proxy-1 | awk '/worker process/ { print $2 }'";
-
-/** Moves the shop above a free address, which its next container gets. */
-const FREE_LOWER_ADDRESS = `docker stop shop-shop-1
-for name in gone1 gone2; do docker run -d --name $name --network web ${REGISTRY}/app:1; done
-docker start shop-shop-1; docker rm -f gone1 gone2; docker exec edge-proxy-1 nginx -s reload
-until docker ps | grep -q '(healthy).*shop-shop-1'; do sleep 0.3; done`;
+const OBSERVED = { role: { mode: "observe" } };
+const ENFORCED = { role: { mode: undefined } };
 
 let host: DockerHost;
 let releases = 1;
@@ -23,12 +18,23 @@ function release(stack: object = {}) {
   return { stack: { env: { VERSION: String(++releases), DB_PASSWORD: { secret_ref: "env:DB_PASSWORD" } }, ...stack } };
 }
 
-async function expectFollowed(act: () => Promise<unknown>): Promise<void> {
-  await sh(host.node, FREE_LOWER_ADDRESS);
-  await host.awaitSites();
-  const old = await sh(host.node, ADDRESS);
+/** Moves a container above a free address, and expects that `act` gives it another one. */
+async function moving(container: string, act: () => Promise<unknown>): Promise<void> {
+  await sh(
+    host.node,
+    `docker stop ${container}
+for name in gone1 gone2; do docker run -d --name $name --network web ${REGISTRY}/app:1; done
+docker start ${container}; docker rm -f gone1 gone2; docker exec edge-proxy-1 nginx -s reload
+until docker ps | grep -q '(healthy).*${container}'; do sleep 0.3; done`,
+  );
+  const address = () => sh(host.node, `docker inspect -f '{{.NetworkSettings.Networks.web.IPAddress}}' ${container}`);
+  const old = await address();
   await act();
-  expect(await sh(host.node, ADDRESS)).not.toBe(old);
+  expect(await address()).not.toBe(old);
+}
+
+async function expectFollowed(act: () => Promise<unknown>): Promise<void> {
+  await moving("shop-shop-1", act);
   expect(await ask(host.origin)).toBe(`version=${releases} site=shop`);
 }
 
@@ -37,23 +43,47 @@ beforeAll(async () => {
 });
 afterAll(() => host?.stop());
 
-it("a takeover that keeps its containers reloads no proxy", async () => {
-  const workers = await sh(host.node, WORKERS);
-  const observed = { role: { mode: "observe" } };
-  await host.takeOver({ shop: observed, edge: { ...observed, stack: { reload_with: { proxy: reload } } } });
-  expect(await sh(host.node, "ls /var/lib/rollcall")).toContain("stack-wiki");
-  expect(await sh(host.node, WORKERS)).toBe(workers);
+it("a takeover is refused if it replaces a container, and the proxy cannot be reloaded", async () => {
+  await host.takeOver({
+    shop: OBSERVED,
+    wiki: OBSERVED,
+    edge: { ...OBSERVED, stack: { reload_with: { proxy: reload } } },
+  });
+  const before = await host.instances();
+  await sh(host.node, `echo typo >>/srv/edge/${file}`);
+  host.commit({ wiki: { ...ENFORCED, stack: { env: { VERSION: "2" } } } });
+  const said = await host.run(1, "reconcile");
+  await sh(host.node, `sed -i '$d' /srv/edge/${file}`);
+  expect(said).toContain("edge/proxy cannot be reloaded");
+  expect(await host.instances()).toBe(before);
 });
 
-it("a proxy that is not taken over yet follows a takeover that replaces a container", () =>
-  expectFollowed(() => {
-    host.commit({ shop: { files: shopProject({ labels: {} }), role: { mode: undefined } } });
-    return host.run(0, "reconcile");
+it("a proxy that is not taken over yet follows a takeover that replaces a container", async () => {
+  host.commit({ wiki: { stack: { env: { VERSION: "3" } } } });
+  await moving("wiki-wiki-1", () => host.run(0, "reconcile"));
+  expect(await ask(host.origin, "/wiki")).toBe("version=3 site=wiki");
+});
+
+it("a takeover that replaces a container under start_first loses no request", () =>
+  expectFollowed(async () => {
+    host.commit({ shop: { ...ENFORCED, ...release({ start_first: ["shop"] }) } });
+    await host.losingNothing(() => host.run(0, "reconcile"));
   }));
 
-it("such a proxy loses no request in a switch", () =>
+it("a takeover that keeps its containers neither starts one nor reloads a proxy", async () => {
+  await sh(host.node, "rm /var/lib/rollcall/stack-shop");
+  const state = async () => [await host.instances(), await sh(host.node, WORKERS)];
+  const [before, since] = [await state(), await sh(host.node, "date +%s.%N")];
+  host.commit({ shop: {} });
+  await host.run(0, "reconcile");
+  expect(await sh(host.node, "cat /var/lib/rollcall/stack-shop")).toContain("service shop ");
+  expect(await state()).toEqual(before);
+  expect(await sh(host.node, `docker events --since ${since} --until 0s --filter event=create`)).toBe("");
+});
+
+it("a proxy that is not taken over yet loses no request in a switch", () =>
   expectFollowed(() => {
-    host.commit({ shop: release({ start_first: ["shop"] }) });
+    host.commit({ shop: release() });
     return host.losingNothing(() => host.run(0, "reconcile"));
   }));
 
@@ -72,4 +102,26 @@ it.each([
     await host.losingNothing(() => host.run(0, "reconcile"));
   });
   expect(await host.edition()).toBe(order);
+});
+
+it.each([
+  ["a bad release", "bad", "", []],
+  ["a wrong file", "2", "typo;", []],
+  ["a wrong file and a switch", "2", "typo;", ["blog"]],
+])("within the proxy's stack, it follows the rollback of %s", async (_what, VERSION, more, start_first) => {
+  const { wiki } = JSON.parse(wikiProject()["compose.yaml"]).services;
+  const compose = JSON.parse(edgeProject("nginx")["compose.yaml"]);
+  compose.services.blog = { ...wiki, labels: {} };
+  const commit = (VERSION: string, edition: string, more = "") => {
+    const site = text(edition, `location /blog/ { proxy_pass http://blog:8000; } ${more}`);
+    const files = { "compose.yaml": JSON.stringify(compose), [file]: site };
+    host.commit({ edge: { files, stack: { env: { VERSION }, start_first } } });
+  };
+  commit("1", "blog");
+  await host.run(0, "reconcile");
+  await moving("edge-blog-1", async () => {
+    commit(VERSION, "failing", more);
+    expect(await host.run(1, "reconcile")).toContain("[rolled-back]");
+  });
+  expect([await host.edition(), await ask(host.origin, "/blog")]).toEqual(["blog", "version=1 site=wiki"]);
 });

@@ -165,7 +165,13 @@ it.each<[string, object, object, object, string]>([
   ["Caddy", {}, edge("caddy:2"), {}, "without interruption"],
   ["Traefik", {}, edge("traefik:3"), {}, "without interruption"],
   ["nginx that reloads", {}, edge("nginx:1"), RELOADS, "without interruption"],
-  ["nginx", {}, edge("nginx:1"), {}, "because shop/edge may remember its address, and has no reload_with"],
+  [
+    "nginx",
+    {},
+    edge("nginx:1"),
+    {},
+    "because shop/edge may remember its address until you reload it, and has no reload_with",
+  ],
   ["nginx, beside a loopback port", { ports: ["127.0.0.1:3001:8000"] }, edge("nginx:1"), {}, "has no reload_with"],
   ["nginx on another network", {}, edge("nginx:1", { networks: ["own"] }), {}, "without interruption"],
   ["an unknown proxy", { networks: ["own"] }, {}, {}, "because no stack of the node declares its proxy"],
@@ -222,4 +228,19 @@ it("a release reloads nginx if the stack above it has already loaded its new fil
   const { plan, items } = await shop.planned({ env: { TAG: "2" }, more: files("two") });
   expect(plan.at(-1)).toContain("without interruption");
   expect(items.at(-1).runs).toEqual([{ ...RELOAD_RUN, as: "the container edge/edge" }]);
+});
+
+it.each([
+  ["nginx:1", "app recreated with an interruption, because edge/edge may remember its address until you reload it"],
+  ["caddy:2", "app recreated;"],
+])("the plan of a plain release warns if %s in another stack could lose it", async (image, expected) => {
+  const networks = { web: { external: true } };
+  const shop = await installed({
+    services: { app: service("app:1", { environment: ["KEY", "MODE"], networks: ["web"] }) },
+    networks,
+    env: { MODE: "one" },
+    more: { "edge/compose.yaml": { services: edge(image, { networks: ["web"] }), networks } },
+    above: [{ type: "compose", name: "edge", source: "shop/edge", ensure_networks: { web: {} } }],
+  });
+  expect((await shop.planned({ env: { MODE: "two" } })).plan.at(-1)).toContain(expected);
 });
