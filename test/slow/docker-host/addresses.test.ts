@@ -74,8 +74,7 @@ it("a takeover that keeps its containers neither starts one nor reloads a proxy"
   await sh(host.node, "rm /var/lib/rollcall/stack-shop");
   const state = async () => [await host.instances(), await sh(host.node, WORKERS)];
   const [before, since] = [await state(), await sh(host.node, "date +%s.%N")];
-  host.commit({ shop: {} });
-  await host.run(0, "reconcile");
+  await host.run(0, "apply", host.node.name);
   expect(await sh(host.node, "cat /var/lib/rollcall/stack-shop")).toContain("service shop ");
   expect(await state()).toEqual(before);
   expect(await sh(host.node, `docker events --since ${since} --until 0s --filter event=create`)).toBe("");
