@@ -141,6 +141,8 @@ export interface StackChange {
 export interface ServiceChange extends ServiceGrants {
   /** `adopt` lets Compose decide which containers have to be created. A job that is adopted does not run. */
   readonly action: "create" | "adopt" | "restart" | "reload" | "start";
+  /** The services that it depends on, also through others. */
+  readonly dependencies: readonly string[];
   /** Set if its action is `reload`. */
   readonly reload?: ServiceReload | undefined;
   /** In a takeover, the image that it runs under the declared name. Its tag is pointed at that. */

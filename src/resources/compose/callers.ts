@@ -111,17 +111,16 @@ export function whyCallersAreExposed(
   return stale && describeStaleProxy(stale);
 }
 
-/**
- * Returns why the replacement of a service may cut it off from the proxy of another stack for good, or undefined. Within a
- * stack, a shared network does not show that the proxy calls the service.
- */
+/** Returns why the replacement of a service may cut it off from a proxy for good, or undefined. */
 export function whyProxyMayLose(
   stack: ComposeSpec,
   service: ServiceModel,
   { resources }: Surroundings,
+  starting: readonly string[],
 ): string | undefined {
   if (service.isJob || service.isDatabase) return undefined;
-  const stale = neighborsOf({ stack, service }, resources).find((one) => one.stack !== stack && isStaleProxy(one));
+  const startsToo = (one: Neighbor): boolean => one.stack === stack && starting.includes(one.service.name);
+  const stale = neighborsOf({ stack, service }, resources).find((one) => isStaleProxy(one) && !startsToo(one));
   return stale && describeStaleProxy(stale);
 }
 

@@ -209,6 +209,7 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
   return {
     name,
     action: action === "restart" || action === "reload" || action === "start" || action === "adopt" ? action : "create",
+    dependencies: [...dependenciesOf([name], modelOf(resource.spec).services)].filter((one) => one !== name),
     reload: action === "reload" ? reloadOf(resource.spec, service) : undefined,
     foundImageId: runningImageId({ service, change }, stackOnNode(resource.spec.name, facts)),
     isJob,

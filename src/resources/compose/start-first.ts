@@ -7,6 +7,8 @@ import { dependenciesOf, type ServiceModel } from "./stack-model.ts";
 import type { StackOnNode } from "./stack-state.ts";
 import { displacedService } from "./switch-neighbors.ts";
 
+const MAY_REPLACE: ReadonlySet<PlannedContainer["action"]> = new Set(["create", "recreate", "restart", "adopt"]);
+
 export function startsFirst({ start_first }: ComposeSpec, { name }: ServiceModel): boolean {
   return start_first?.includes(name) === true;
 }
@@ -26,10 +28,12 @@ export function withStartFirst(
   const stopping = services.filter(
     (one) => !one.isJob && planned.some((change) => change.service === one.name && isStopping(change)),
   );
+  const starting = planned.flatMap((one) => (isStopping(one) || one.action === "create" ? one.service : []));
   const marked = planned.map((change): PlannedContainer => {
     const service = services.find(({ name }) => name === change.service);
-    const mayBeReplaced = isStopping(change) || change.action === "create" || change.action === "adopt";
-    if (service === undefined || !startsFirst(spec, service) || !mayBeReplaced) return change;
+    if (service === undefined) return change;
+    if (!startsFirst(spec, service)) return withProxyWarning(change, whyProxyMayLose(spec, service, around, starting));
+    if (!MAY_REPLACE.has(change.action)) return change;
     const own = containers.filter((one) => one.service === service.name);
     const holder = containers.find(
       (one) =>
@@ -62,14 +66,16 @@ export function withStartFirst(
   );
 }
 
+function withProxyWarning(change: PlannedContainer, interruption: string | undefined): PlannedContainer {
+  return change.action === "recreate" && interruption !== undefined ? { ...change, interruption } : change;
+}
+
 /** Adds the proxies that must be reloaded after a service has started. A takeover starts one that differs from its files. */
 export function withReloads(spec: ComposeSpec, change: PlannedContainer, around: Surroundings): PlannedContainer {
   const service = modelOf(spec).services.find(({ name }) => name === change.service);
   if (service === undefined || change.action === "reload") return change;
   const { now, due } = neededReloads(spec, service, around);
-  const interruption = change.action === "recreate" ? whyProxyMayLose(spec, service, around) : undefined;
   return {
-    ...(interruption && { interruption }),
     ...change,
     // A switch runs its own.
     ...(now.length > 0 && !change.start_first && { reloads: now }),

@@ -129,7 +129,7 @@ function changeGroup(
     ...created.flatMap(({ name, containerName }) =>
       containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
     ),
-    ...createAll(created),
+    ...createAll(created, adopts),
     ...note(created.filter(({ isJob }) => !isJob)),
     ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
     ...call("rc_st_note_restarts", having("adopt", "start")),
@@ -189,18 +189,27 @@ function pointTag({ image, foundImageId }: ServiceChange): readonly string[] {
   return foundImageId === undefined ? [] : [`rc_st_point_tag ${quoteWords(image, foundImageId)}`];
 }
 
-function createAll(services: readonly ServiceChange[]): readonly string[] {
+function createAll(services: readonly ServiceChange[], adopts: boolean): readonly string[] {
   return roundsOf(services).flatMap((round) => [
     ...round.flatMap(pointTag),
     ...call(
       "rc_st_create --force-recreate",
       round.filter(({ action }) => action === "create"),
     ),
+    ...(adopts ? replaceDependencies(round.filter(({ action }) => action === "adopt")) : []),
     ...call(
       "rc_st_create",
       round.filter(({ action }) => action === "adopt"),
     ),
   ]);
+}
+
+/** Older versions of Compose recreate a service together with one that it depends on, if they are given both. */
+function replaceDependencies(services: readonly ServiceChange[]): readonly string[] {
+  return services
+    .filter(({ name }) => services.some((other) => other.dependencies.includes(name)))
+    .toSorted((a, b) => a.dependencies.length - b.dependencies.length)
+    .map(({ name }) => `{ ! rc_st_would_replace ${quote(name)} || rc_st_create ${quote(name)}; }`);
 }
 
 /** A tag names one image at a time, so services that run different images under one tag are handled in turn. */

@@ -1,5 +1,5 @@
 // nginx calls the address that a name had when it last loaded its files. These tests give an application another one.
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
 import { ask } from "../compose/support/requests.ts";
@@ -40,15 +40,15 @@ async function expectFollowed(act: () => Promise<unknown>): Promise<void> {
 
 beforeAll(async () => {
   host = await DockerHost.start("addresses", "nginx");
-});
-afterAll(() => host?.stop());
-
-it("a takeover is refused if it replaces a container, and the proxy cannot be reloaded", async () => {
   await host.takeOver({
     shop: OBSERVED,
     wiki: OBSERVED,
     edge: { ...OBSERVED, stack: { reload_with: { proxy: reload } } },
   });
+});
+afterAll(() => host?.stop());
+
+it("a takeover is refused if it replaces a container, and the proxy cannot be reloaded", async () => {
   const before = await host.instances();
   await sh(host.node, `echo typo >>/srv/edge/${file}`);
   host.commit({ wiki: { ...ENFORCED, stack: { env: { VERSION: "2" } } } });
@@ -103,24 +103,39 @@ it.each([
   expect(await host.edition()).toBe(order);
 });
 
-it.each([
-  ["a bad release", "bad", "", []],
-  ["a wrong file", "2", "typo;", []],
-  ["a wrong file and a switch", "2", "typo;", ["blog"]],
-])("within the proxy's stack, it follows the rollback of %s", async (_what, VERSION, more, start_first) => {
-  const { wiki } = JSON.parse(wikiProject()["compose.yaml"]).services;
-  const compose = JSON.parse(edgeProject("nginx")["compose.yaml"]);
-  compose.services.blog = { ...wiki, labels: {} };
-  const commit = (VERSION: string, edition: string, more = "") => {
+describe("within the proxy's stack", () => {
+  function commit(VERSION: string, edition: string, { more = "", start_first = [] } = {}): void {
+    const { wiki } = JSON.parse(wikiProject()["compose.yaml"]).services;
+    const compose = JSON.parse(edgeProject("nginx", { depends_on: ["blog"] })["compose.yaml"]);
+    compose.services.blog = { ...wiki, labels: {} };
     const site = text(edition, `location /blog/ { proxy_pass http://blog:8000; } ${more}`);
     const files = { "compose.yaml": JSON.stringify(compose), [file]: site };
-    host.commit({ edge: { files, stack: { env: { VERSION }, start_first } } });
-  };
-  commit("1", "blog");
-  await host.run(0, "reconcile");
-  await moving("edge-blog-1", async () => {
-    commit(VERSION, "failing", more);
-    expect(await host.run(1, "reconcile")).toContain("[rolled-back]");
+    const stack = { env: { VERSION }, start_first };
+    host.commit({ edge: { ...ENFORCED, files, stack } });
+  }
+
+  it.each([
+    ["a bad release", "bad", {}],
+    ["a wrong file", "2", { more: "typo;" }],
+    ["a wrong file and a switch", "2", { more: "typo;", start_first: ["blog"] }],
+  ])("it follows the rollback of %s", async (_what, VERSION, settings) => {
+    commit("1", "blog", { ...settings, more: "" });
+    await host.run(0, "reconcile");
+    await moving("edge-blog-1", async () => {
+      commit(VERSION, "failing", settings);
+      expect(await host.run(1, "reconcile")).toContain("[rolled-back]");
+    });
+    expect([await host.edition(), await ask(host.origin, "/blog")]).toEqual(["blog", "version=1 site=wiki"]);
   });
-  expect([await host.edition(), await ask(host.origin, "/blog")]).toEqual(["blog", "version=1 site=wiki"]);
+
+  it("it keeps running while a takeover replaces what it depends on", async () => {
+    commit("1", "blog");
+    await host.run(0, "reconcile");
+    await sh(host.node, "rm /var/lib/rollcall/stack-edge");
+    const proxy = () => sh(host.node, "docker inspect -f '{{.Id}} {{.State.StartedAt}}' edge-proxy-1");
+    const before = await proxy();
+    commit("3", "blog");
+    await moving("edge-blog-1", () => host.run(0, "reconcile"));
+    expect([await proxy(), await ask(host.origin, "/blog")]).toEqual([before, "version=3 site=wiki"]);
+  });
 });

@@ -244,3 +244,12 @@ it.each([
   });
   expect((await shop.planned({ env: { MODE: "two" } })).plan.at(-1)).toContain(expected);
 });
+
+it.each([
+  ["nginx:1", true],
+  ["nginx:1.${TAG:-1}", false],
+])("it also warns of %s in the same stack, unless that starts anew", async (image, warns) => {
+  const shop = await installed({ services: edge(image) });
+  const { plan } = await shop.planned({ env: { TAG: "2" } });
+  expect(plan.at(-1).includes("shop/edge may remember its address")).toBe(warns);
+});
