@@ -16,7 +16,11 @@ systemctl start nginx`;
 
 const CASES = [
   { name: "nginx", proxy: "nginx" },
-  { name: "Caddy with transport http", proxy: "caddy", upstream: "shop:8000 {\n\t\ttransport http\n\t}" },
+  {
+    name: "Caddy with transport http",
+    proxy: "caddy",
+    upstream: "shop:8000 {\n\t\ttransport http {\n\t\t\tdial_timeout 3s\n\t\t}\n\t}",
+  },
   { name: "plain Caddy", proxy: "caddy" },
   { name: "Traefik", proxy: "traefik" },
 ] as const;

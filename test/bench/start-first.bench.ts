@@ -4,7 +4,7 @@ import { underLoad } from "../slow/compose/support/requests.ts";
 import { Site } from "../slow/compose/support/site.ts";
 import { BENCH_TIMEOUT_MS, median } from "./measured-fleet.ts";
 
-const RELEASES = Number(process.env.BENCH_RELEASES ?? 20);
+const RELEASES = Number(process.env.BENCH_RELEASES ?? 10);
 
 async function measure(site: Site, name: string, count: number): Promise<void> {
   const seconds = [];
