@@ -108,7 +108,7 @@ test("a @cert-authority line accepts a signed host key, unless it names another 
   const serve = async (line: string) => {
     writeFileSync(`${node.root}/etc/ssh/host-cert.pub`, `${line}\n`);
     await node.exec(
-      "echo HostCertificate /etc/ssh/host-cert.pub >/etc/ssh/sshd_config.d/host.conf; systemctl reload ssh",
+      "echo HostCertificate /etc/ssh/host-cert.pub >/etc/ssh/sshd_config.d/host.conf; systemctl restart ssh",
     );
   };
   const other = clone({ ROLLCALL_SSH_KEY_FILE: authority.file("renewed") });

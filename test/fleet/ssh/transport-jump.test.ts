@@ -45,6 +45,16 @@ async function loginsAt(node: FleetNode): Promise<number> {
   return Number((await node.exec("pgrep -c -f '^sshd: ops(@|$)' || true")).stdout);
 }
 
+/** Edits the configuration of the bastion's sshd, and waits until it listens again, which shows that it has reloaded. */
+async function reconfigureBastion(edit: string): Promise<void> {
+  const { code, stderr } = await bastion.exec(`${edit}
+sockets() { awk '$4 == "0A" { print $10 }' /proc/net/tcp; }
+old=$(sockets)
+kill -HUP 1
+until sockets | grep -qvxF "$old"; do sleep 0.05; done`);
+  expect(code, stderr).toBe(0);
+}
+
 describe.each(NODE_TRANSPORTS)("connecting through a bastion with the %s transport", (transport) => {
   const targetBehind = (node: FleetNode, parts: Partial<NodeTarget> = {}): NodeTarget =>
     targetOf(node, { address: inside.get(node.name) ?? "", transport, jump: targetOf(bastion), ...parts });
@@ -97,10 +107,10 @@ describe.each(NODE_TRANSPORTS)("connecting through a bastion with the %s transpo
   });
 
   test("names AllowTcpForwarding when the bastion refuses to forward", async () => {
-    await bastion.exec("echo AllowTcpForwarding no >/etc/ssh/sshd_config.d/00-no.conf; kill -HUP 1");
+    await reconfigureBastion("echo AllowTcpForwarding no >/etc/ssh/sshd_config.d/00-no.conf");
+    onTestFinished(() => reconfigureBastion("rm /etc/ssh/sshd_config.d/00-no.conf"));
     const node = behind[0] as FleetNode;
     const result = await withTransport((transport) => transport.observe(targetBehind(node), NO_QUERIES));
-    await bastion.exec("rm /etc/ssh/sshd_config.d/00-no.conf; kill -HUP 1");
     expect(result).toMatchObject({ outcome: "unreachable", message: expect.stringContaining("AllowTcpForwarding") });
   });
 

@@ -3,11 +3,10 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
 import { ask } from "../compose/support/requests.ts";
-import { DockerHost } from "./docker-host.ts";
+import { DockerHost, NGINX_WORKERS, RELOAD_NGINX } from "./docker-host.ts";
 import { edgeProject, PROXIES, wikiProject } from "./projects.ts";
 
 const { file, text, reload } = PROXIES.nginx;
-const WORKERS = "docker top edge-proxy-1 | awk '/worker process/ { print $2 }'";
 const OBSERVED = { role: { mode: "observe" } };
 const ENFORCED = { role: { mode: undefined } };
 
@@ -24,7 +23,8 @@ async function moving(container: string, act: () => Promise<unknown>): Promise<v
     host.node,
     `docker stop ${container}
 for name in gone1 gone2; do docker run -d --name $name --network web ${REGISTRY}/app:1; done
-docker start ${container}; docker rm -f gone1 gone2; docker exec edge-proxy-1 nginx -s reload
+docker start ${container}; docker rm -f gone1 gone2
+${RELOAD_NGINX}
 until docker ps | grep -q '(healthy).*${container}'; do sleep 0.3; done`,
   );
   const address = () => sh(host.node, `docker inspect -f '{{.NetworkSettings.Networks.web.IPAddress}}' ${container}`);
@@ -72,7 +72,7 @@ it("a takeover that replaces a container under start_first loses no request", ()
 
 it("a takeover that keeps its containers neither starts one nor reloads a proxy", async () => {
   await sh(host.node, "rm /var/lib/rollcall/stack-shop");
-  const state = async () => [await host.instances(), await sh(host.node, WORKERS)];
+  const state = async () => [await host.instances(), await sh(host.node, NGINX_WORKERS)];
   const [before, since] = [await state(), await sh(host.node, "date +%s.%N")];
   await host.run(0, "apply", host.node.name);
   expect(await sh(host.node, "cat /var/lib/rollcall/stack-shop")).toContain("service shop ");

@@ -13,6 +13,14 @@ import { edgeProject, type ProjectFiles, type ProxyName, shopProject, wikiProjec
 const DB_PASSWORD = "the-shops-password";
 const SITES = ["", "/wiki"];
 
+/** Shell that prints the process ids of nginx's workers. */
+export const NGINX_WORKERS = "docker top edge-proxy-1 | awk '/worker process/ { print $2 }'";
+
+/** Shell that reloads nginx and waits for a new worker, because `nginx -s reload` only sends a signal. */
+export const RELOAD_NGINX = `workers=$(${NGINX_WORKERS})
+docker exec edge-proxy-1 nginx -s reload
+until ${NGINX_WORKERS} | grep -qvxF "$workers"; do sleep 0.1; done`;
+
 type StackName = "shop" | "wiki" | "edge";
 
 /** What a commit changes of one stack: files, more keys of the resource and of its role, and the resources above it. */

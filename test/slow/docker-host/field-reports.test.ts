@@ -60,7 +60,9 @@ describe("releases", () => {
     await sh(
       host.node,
       `docker stop shop-shop-1; for name in gone1 gone2; do docker run -d --name $name --network web ${APP}; done
-docker start shop-shop-1; docker rm -f gone1 gone2; docker exec edge-proxy-1 nginx -s reload; docker stop wiki-wiki-1`,
+docker start shop-shop-1; docker rm -f gone1 gone2
+${RELOAD_NGINX}
+docker stop wiki-wiki-1`,
     );
     await sh(host.node, "until docker ps | grep -q '(healthy).*shop-shop-1'; do sleep 0.3; done");
     const wanted = commitRelease({ start_first: ["shop"] });
