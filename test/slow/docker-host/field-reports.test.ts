@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
 import { ask } from "../compose/support/requests.ts";
-import { DockerHost, type StackEdit } from "./docker-host.ts";
+import { DockerHost, RELOAD_NGINX, type StackEdit } from "./docker-host.ts";
 import { edgeProject, PROXIES, wikiProject } from "./projects.ts";
 
 const { file, text, reload } = PROXIES.nginx;
