@@ -9,7 +9,12 @@ import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { isCausedBySecretChange, itemKey, type RecordedItem } from "../../observed/recorded-items.ts";
 import { healthCheckItems } from "../../plan/document/check-items.ts";
-import { itemFromReport, recordedReasons, wasNeverDeployed } from "../../plan/document/item-from-report.ts";
+import {
+  itemFromReport,
+  recordedReasons,
+  wasNeverDeployed,
+  whyNotManual,
+} from "../../plan/document/item-from-report.ts";
 import { itemKind, plannedItem } from "../../plan/document/planned-item.ts";
 import { forgetPreservedAttributes } from "../../plan/document/preserved-attributes.ts";
 import { seedSimulation, simulatedPrerequisites } from "../../plan/document/simulated-needs.ts";
@@ -218,7 +223,7 @@ function itemsOf(
     .map((entry) => {
       const seen = isFirstApply(entry, baseline, known) ? undefined : drift.get(itemKey(entry.item));
       const hasNewSecret = seen !== undefined && isCausedBySecretChange(seen, found.drift);
-      const isManual = seen !== undefined && !hasNewSecret && !found.halfway;
+      const isManual = seen !== undefined && whyNotManual(seen, found) === null;
       const isOther = entry.role.name !== role;
       const basis = isManual ? "audit" : baseline === undefined && !isOther ? "unknown" : "desired";
       const declaredBefore = identitiesOf(entry.resource).some((one) => known.managed.has(one));

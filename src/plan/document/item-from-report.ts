@@ -2,7 +2,7 @@ import type { PlannedItem } from "../../model/document/plan-document.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { containerCommands, type PlannedContainer, plannedContainers } from "../../model/node/planned-container.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
-import { isCausedBySecretChange, type RecordedItem } from "../../observed/recorded-items.ts";
+import { hasReason, isCausedBySecretChange, type RecordedItem } from "../../observed/recorded-items.ts";
 import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
 import { mayLockOut } from "../../resources/may-lock-out.ts";
 import {
@@ -16,22 +16,38 @@ import {
 } from "./planned-item.ts";
 
 const LEFT = "left so by the last change, which did not succeed";
+const NOT_TAKEN_OVER = "not taken over yet; containers that differ from their files are recreated";
+
+/** What is recorded of a role on a node. */
+interface RecordedRole {
+  readonly drift: readonly RecordedItem[];
+  /** Whether an unfinished change has caused that drift. */
+  readonly halfway: boolean;
+}
+
+/** Returns what has caused recorded drift, or null if someone has changed the node. */
+export function whyNotManual(item: RecordedItem, { halfway, drift }: RecordedRole): string | null {
+  if (isCausedBySecretChange(item, drift)) return NEW_SECRET_VALUE;
+  if (halfway) return LEFT;
+  const runsOtherImage = containersOf(item).some(({ from }) => from !== undefined);
+  return hasReason(item, "adopted") && !runsOtherImage ? NOT_TAKEN_OVER : null;
+}
 
 /**
  * Builds a planned item from recorded drift that simulation cannot reproduce, such as the state of a service. `now` is
- * the current declaration, `drift` is all drift of its role, and `halfway` means that an unfinished change caused it.
+ * the current declaration.
  */
 export function itemFromReport(
   item: RecordedItem,
   now: DeclaredResource,
-  { halfway, drift }: { readonly halfway: boolean; readonly drift: readonly RecordedItem[] },
+  recorded: RecordedRole,
   facts: NodeFacts,
 ): PlannedItem {
   const { role, resource, declared, action_to_apply, severity } = item;
   const { reasons: _reasons, ...params } = action_to_apply.params ?? {};
   const reasons = recordedReasons(item);
-  const isRotation = isCausedBySecretChange(item, drift);
-  const cause = isRotation ? NEW_SECRET_VALUE : halfway ? LEFT : describeRecordedDrift(resource.type);
+  const otherCause = whyNotManual(item, recorded);
+  const cause = otherCause ?? describeRecordedDrift(resource.type);
   const finding: ResourceFinding = { verb: action_to_apply.verb, severity, reasons, params };
   return {
     role,
@@ -48,7 +64,7 @@ export function itemFromReport(
         : [...containerCommands({ params })],
     severity,
     reasons,
-    basis: halfway || isRotation ? "desired" : "audit",
+    basis: otherCause === null ? "audit" : "desired",
     why: finding.verb === "noop" ? "cannot be applied as declared" : (describeTriggers(finding) ?? cause),
     guarded: mayLockOut(now),
     // The report may be about an earlier declaration, and a resource that is now absent has no content to write.
@@ -68,9 +84,11 @@ export function recordedReasons({ action_to_apply: { params } }: RecordedItem): 
  * have the version before it, so its revert leaves them alone.
  */
 export function wasNeverDeployed(item: RecordedItem, recorded: RecordedItem | undefined): boolean {
-  const containersOf = (one: RecordedItem | undefined): readonly PlannedContainer[] =>
-    plannedContainers({ params: one?.action_to_apply.params ?? {} });
   const waiting = containersOf(recorded).filter(({ reason }) => reason === "image" || reason === "definition");
   const planned = containersOf(item);
   return planned.length > 0 && planned.every(({ service }) => waiting.some((one) => one.service === service));
+}
+
+function containersOf(item: RecordedItem | undefined): readonly PlannedContainer[] {
+  return plannedContainers({ params: item?.action_to_apply.params ?? {} });
 }

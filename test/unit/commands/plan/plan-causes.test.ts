@@ -1,4 +1,5 @@
-import { beforeEach, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { STATE_DIRECTORY } from "../../../../src/model/node/state-directory.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
 
@@ -60,4 +61,51 @@ it("a manual edit is overwritten, and the command that it triggers is not", asyn
   await desk.audit();
   desk.merge(fleetFiles(2));
   expect((await plan()).text).toContain("Overwrites manual changes: env:/etc/app.env of role host");
+});
+
+describe("enforcing a stack that was only observed", () => {
+  const stack = (version: number, mode: string, image = "app:1") => ({
+    "roster/fleet.yaml": `version: 2\ngeneration: ${version}\n`,
+    "roster/nodes/n1.yaml": "name: n1\nclass: a\naddress: 192.0.2.1\n",
+    "host-roles/host.yaml": `role: host\nversion: ${version}\ndescription: A shop.\nmode: ${mode}
+resources: [{ type: compose, name: shop, source: shop }]\n`,
+    "host-roles/host/files/shop/compose.yaml": `services: { app: { image: "${image}", restart: always } }\n`,
+  });
+
+  /** Audits a project that runs this image, and of which rollcall knows nothing. */
+  async function observe(image: string): Promise<void> {
+    const other = new FleetDesk(["n1"], stack(1, "enforce"));
+    await other.reconcile();
+    const node = other.nodes.get("n1");
+    for (const name of node.files.list(STATE_DIRECTORY)) node.files.remove(`${STATE_DIRECTORY}/${name}`);
+    node.engine.origins.set("shop", { images: new Map([["app", image]]), files: ["/srv/shop/compose.yaml"] });
+    desk = new FleetDesk(["n1"], stack(1, "observe"));
+    Object.assign(desk.nodes.get("n1"), { files: node.files, engine: node.engine });
+    await desk.reconcile();
+    await desk.audit();
+  }
+
+  it("overwrites nothing if the project runs as declared", async () => {
+    await observe("app:1");
+    desk.merge(stack(2, "enforce"));
+    const { text, causes } = await plan();
+    expect(causes).toEqual([
+      "compose adopted: not taken over yet; containers that differ from their files are recreated",
+    ]);
+    expect(text).not.toMatch(/manual|changed on the node/);
+  });
+
+  it("overwrites nothing with a release in the same commit", async () => {
+    await observe("app:1");
+    desk.merge(stack(2, "enforce", "app:2"));
+    const { text } = await plan();
+    expect(text).toContain("app 1 → 2");
+    expect(text).not.toMatch(/manual|changed on the node/);
+  });
+
+  it("overwrites another image that runs", async () => {
+    await observe("app:hotfix");
+    desk.merge(stack(2, "enforce"));
+    expect((await plan()).text).toContain("Overwrites manual changes: compose:shop");
+  });
 });
