@@ -114,6 +114,7 @@ export function withInterruption(what: string, { interruption, start_first }: Pl
 
 function describeAction({ action, reason, from, to, replicas }: PlannedContainer): string {
   if (reason === "leftover") return "takes over from its temporary container";
+  if (reason === "proxy-not-reloaded") return "keeps running, and its proxy is reloaded";
   if (replicas !== undefined) return `${PAST_TENSE[action]} from ${replicas[0]} to ${replicas[1]}`;
   if (to === undefined) return PAST_TENSE[action];
   if (buildHashOf(to) !== null) return `${PAST_TENSE[action]} from the build ${buildHashOf(to)}`;

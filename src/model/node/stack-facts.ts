@@ -120,6 +120,8 @@ export interface StackRecord {
    * tell, because it has no hashes from its present version of Compose.
    */
   readonly reread: readonly string[] | null;
+  /** The services whose change has ended before their proxies were reloaded. */
+  readonly moving: readonly string[];
 }
 
 /** What the containers of one service were created from. A job is recorded once it has succeeded. */
@@ -194,6 +196,7 @@ export function parseStackRecord(lines: readonly string[]): StackRecord | null {
     services: new Map(services),
     storage: valuesOf("storage").map(parseStorage),
     reread,
+    moving: valuesOf("moving"),
   };
 }
 

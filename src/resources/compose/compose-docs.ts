@@ -100,6 +100,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       severity: "drift",
       means: "an interrupted change has left the temporary container or the redirect of a service under `start_first`",
     },
+    {
+      codes: ["proxy-not-reloaded"],
+      severity: "drift",
+      means: "a change has ended before it reloaded the proxy, which may still call the service's old address",
+    },
     { codes: ["adopted"], severity: "drift", means: "the project already runs, and rollcall did not create it" },
     {
       codes: ["container-missing", "stopped", "unhealthy"],

@@ -102,7 +102,7 @@ function ownChange(
   reread: readonly string[],
   hashOf: (digest: ServiceDigest) => string,
 ): Change | null {
-  const { record, containers, leftovers = [] } = stack;
+  const { record, containers } = stack;
   const own = containers.filter((one) => one.service === service.name);
   const deployed = record?.services.get(service.name);
   const declared = declaredChange(service, deployed, hashOf(deployed?.digest === null ? service.first : service), own);
@@ -111,22 +111,21 @@ function ownChange(
     rescale(service, deployed, own, how !== undefined) ??
     repair(service, deployed, own) ??
     rejoin(service, stack);
-  const leftover = leftovers.includes(service.name) ? LEFTOVER : null;
-  const isSteady = needed === null && leftover === null && own.every(({ status }) => status === "running");
+  const rest = unfinishedChange(service, stack);
+  const isSteady = needed === null && rest === null && own.every(({ status }) => status === "running");
   if (isSteady && isReloadEnough(service, deployed, declared, how, hashOf)) return RELOAD;
-  return how === undefined ? (declared ?? needed ?? leftover) : withRestart(declared ?? needed);
+  return how === undefined ? (declared ?? needed ?? rest) : withRestart(declared ?? needed);
 }
 
 /** Plans the repairs that deliver no secret: starting containers that exist, and creating those that have none. */
-export function planRepairsInPlace(
-  spec: ComposeSpec,
-  { record, containers, leftovers = [] }: StackOnNode,
-): readonly PlannedContainer[] {
+export function planRepairsInPlace(spec: ComposeSpec, stack: StackOnNode): readonly PlannedContainer[] {
+  const { record, containers } = stack;
   return modelOf(spec).services.flatMap((service) => {
     const own = containers.filter((one) => one.service === service.name);
     const deployed = record?.services.get(service.name);
     const change = deployed === undefined ? null : repair(service, deployed, own);
-    if (change === null) return leftovers.includes(service.name) ? { service: service.name, ...LEFTOVER } : [];
+    const rest = unfinishedChange(service, stack);
+    if (change === null) return rest === null ? [] : { service: service.name, ...rest };
     const exists = change.reason === "stopped" || change.reason === "unhealthy";
     const isAsRecorded = service.secrets.length === 0 && record?.reread?.includes(service.name) !== true;
     return exists || isAsRecorded ? { service: service.name, ...change } : [];
@@ -135,7 +134,12 @@ export function planRepairsInPlace(
 
 type Change = Pick<PlannedContainer, "action" | "reason" | "replicas">;
 
-const LEFTOVER: Change = { action: "start", reason: "leftover" };
+/** Returns what an interrupted change has left to do for a service whose containers are as declared. */
+function unfinishedChange({ name }: ServiceModel, { record, leftovers = [] }: StackOnNode): Change | null {
+  if (leftovers.includes(name)) return { action: "start", reason: "leftover" };
+  return record?.moving.includes(name) ? { action: "start", reason: "proxy-not-reloaded" } : null;
+}
+
 const RELOAD: Change = { action: "reload", reason: "reload-due" };
 const REREAD: Change = { action: "recreate", reason: "compose-differs" };
 

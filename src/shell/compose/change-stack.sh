@@ -2,16 +2,16 @@
 # Starts the record before any container exists, so that an interrupted install is not taken for someone else's
 # project. An adoption keeps its record aside until `rc_st_commit`, so that it is repeated as a whole.
 rc_st_begin() {
-  local header="$1" adopts="$2"
+  local header="$1" adopts="$2" kept='service|hash|hashed|source|storage'
   if [ "$adopts" = yes ]; then
     rc_st_record=$rc_st_record.adopting
-    rm -f -- "$rc_st_record"
+    kept=moving
   elif [ ! -e "$rc_st_record" ] && [ -n "$(rc_st_inspect "$rc_st_name")" ]; then
     rc_fail container-failed "the project $rc_st_name has containers that could not be read before this change; apply it again to take them over"
     return
   fi
   rc_st_store '' "$header
-$(grep -E '^(service|hash|hashed|source|storage) ' "$rc_st_record" 2>/dev/null)"
+$(grep -E "^($kept) " "$rc_st_record" 2>/dev/null)"
 }
 
 rc_st_commit() {
@@ -102,6 +102,23 @@ rc_st_has_kept_running() {
   for id in $(rc_st_containers "$service" | rc_st_containers_awk '{ print id }'); do
     case ${rc_st_earlier_restarts-} in *"$id "*) ;; *) return 1 ;; esac
   done
+}
+
+# Records that the service may get another address. If the change ends before its proxies are reloaded, the next one does that.
+rc_st_begin_move() {
+  local service="$1"
+  rc_st_store '' "$(cat -- "$rc_st_record")
+moving $service"
+}
+
+rc_st_is_moving() {
+  local service="$1"
+  grep -qxF "moving $service" "$rc_st_record"
+}
+
+rc_st_end_move() {
+  local service="$1"
+  rc_st_store '' "$(grep -vxF "moving $service" "$rc_st_record")"
 }
 
 # SERVICE...: a database that is stopped while it prepares an empty volume never finishes that, and still starts later.

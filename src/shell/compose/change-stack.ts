@@ -133,8 +133,7 @@ function changeGroup(
     ...note(created.filter(({ isJob }) => !isJob)),
     ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
     ...call("rc_st_note_restarts", having("adopt", "start")),
-    ...call("rc_st_start", started),
-    ...(adopts ? started.flatMap(reloadCallersIfReplaced) : reloadCallers(started)),
+    ...startServices(started, adopts),
     ...services.flatMap(noteStorage),
     ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, started),
     ...reloaded.flatMap(validateFiles),
@@ -161,9 +160,21 @@ function prepareAdoption(service: ServiceChange): readonly string[] {
     : [...pointTag(service), `{ ! rc_st_would_replace ${quote(name)} || { ${inTurn(precautions)}; }; }`];
 }
 
-/** A takeover that keeps a service's containers leaves its proxies alone too. */
-function reloadCallersIfReplaced(service: ServiceChange): readonly string[] {
-  return reloadCallers([service]).map((reload) => `{ rc_st_has_kept_running ${quote(service.name)} || ${reload}; }`);
+/** Starts services, and reloads their proxies. A takeover that keeps a service's containers leaves its proxies alone too. */
+function startServices(services: readonly ServiceChange[], adopts: boolean): readonly string[] {
+  const moving = services.filter(({ reloads }) => reloads !== undefined);
+  const beginMove = ({ name }: ServiceChange): string =>
+    adopts
+      ? `{ rc_st_has_kept_running ${quote(name)} || rc_st_begin_move ${quote(name)}; }`
+      : `rc_st_begin_move ${quote(name)}`;
+  const reloadIfMoving = (service: ServiceChange): readonly string[] =>
+    reloadCallers([service]).map((reload) => `{ ! rc_st_is_moving ${quote(service.name)} || ${reload}; }`);
+  return [
+    ...moving.map(beginMove),
+    ...call("rc_st_start", services),
+    ...(adopts ? moving.flatMap(reloadIfMoving) : reloadCallers(moving)),
+    ...moving.map(({ name }) => `rc_st_end_move ${quote(name)}`),
+  ];
 }
 
 function validateFiles({ name, reload }: ServiceChange): readonly string[] {

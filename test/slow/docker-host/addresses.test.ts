@@ -1,8 +1,9 @@
 // nginx calls the address that a name had when it last loaded its files. These tests give an application another one.
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
 import { ask } from "../compose/support/requests.ts";
+import { KILL_SCRIPT, TRAP } from "../compose/support/trap.ts";
 import { DockerHost, NGINX_WORKERS, RELOAD_NGINX } from "./docker-host.ts";
 import { edgeProject, PROXIES, wikiProject } from "./projects.ts";
 
@@ -101,6 +102,53 @@ it.each([
     await host.losingNothing(() => host.run(0, "reconcile"));
   });
   expect(await host.edition()).toBe(order);
+});
+
+describe("if the node's script is killed", () => {
+  async function killAt(step: string, check = async () => {}): Promise<void> {
+    await sh(host.node, `rm -f /run/go /run/trapped; echo '${step}' >/run/trap`);
+    const running = host.repository.rollcall("reconcile");
+    await Promise.race([
+      sh(host.node, "until [ -s /run/trapped ]; do sleep 0.1; done"),
+      running.then(({ stdout, stderr }) => Promise.reject(new Error(`the run ended early: ${stdout}${stderr}`))),
+    ]);
+    await check();
+    await sh(host.node, `${KILL_SCRIPT}; touch /run/go`);
+    await running;
+  }
+
+  beforeAll(() => sh(host.node, TRAP));
+
+  it.each([
+    // A dry run comes first, which has --dry-run before `up`.
+    ["before the replacement", "compose *[!n] up --no-start * shop"],
+    ["after the start", "+compose * up -d * shop"],
+  ])("%s in a takeover under start_first, no request is lost", async (_when, step) => {
+    const switches = () => sh(host.node, "find /var/lib/rollcall -name '*.switch-*'");
+    await sh(host.node, "rm /var/lib/rollcall/stack-shop");
+    host.commit({ shop: release() });
+    await host.losingNothing(async () => {
+      await killAt(step, async () => expect(await switches()).not.toBe(""));
+      await vi.waitFor(async () => expect(await switches()).toBe(""), { timeout: 90_000, interval: 500 });
+      await host.run(0, "reconcile");
+    });
+    expect(await ask(host.origin)).toBe(`version=${releases} site=shop`);
+  });
+
+  it.each([
+    ["a release", ":", "4"],
+    ["a takeover", "rm /var/lib/rollcall/stack-wiki", "5"],
+  ])("between the start and the reload of %s, the next run reloads the proxy", async (_what, prepare, VERSION) => {
+    await sh(host.node, prepare);
+    host.commit({ wiki: { stack: { env: { VERSION } } } });
+    await moving("wiki-wiki-1", () => killAt("+compose * up -d *"));
+    const before = await host.instances();
+    await host.run(0, "reconcile");
+    await host.awaitSites();
+    expect(await ask(host.origin, "/wiki")).toBe(`version=${VERSION} site=wiki`);
+    expect(await host.instances()).toBe(before);
+    await host.run(0, "check");
+  });
 });
 
 describe("within the proxy's stack", () => {

@@ -1,6 +1,13 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
 import { expect, it } from "vitest";
+import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { nodeWork } from "../../../../src/engine/node/node-work.ts";
+import { observeNode } from "../../../../src/engine/node/observe-node.ts";
+import { stackRecordPath } from "../../../../src/model/node/stack-facts.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
+import { recordLines } from "../../../../src/simulation/stacks/read-stacks.ts";
+import { runContext } from "../../engine/run-in-memory.ts";
 import { installed, type Settings } from "./memory-shop.ts";
 import { service, stackFiles } from "./stack-fleet.ts";
 
@@ -205,6 +212,20 @@ it.each<[string, object, object, object[]]>([
   const shop = await installed({ services: { app: web({ ports: undefined }), ...others }, stack });
   const { items, touched } = await shop.planned({ env: { TAG: "2" } });
   expect([touched, items.at(-1).runs]).toEqual([["app"], runs]);
+});
+
+it("a change that has ended before its reload of nginx is finished without touching a container", async () => {
+  const shop = await installed({ services: { app: web({ ports: undefined }), ...edge("nginx:1") }, stack: RELOADS });
+  const node = shop.world.node("n1");
+  putFile(node, stackRecordPath("shop"), [...recordLines(node, "shop"), "moving app", ""].join("\n"));
+  const compare = async () => {
+    const work = nodeWork(shop.state, shop.state.nodes[0], null, shop.world.secrets);
+    const { observed } = await observeNode(work, runContext(new MemoryTransport(shop.world.nodes)));
+    return observed.entries.flatMap(({ finding }) => finding.params.containers);
+  };
+  expect(await compare()).toMatchObject([{ service: "app", action: "start", reloads: [{ service: "edge" }] }]);
+  expect(await shop.change({ env: { OTHER: "1" } })).toMatchObject({ outcome: "converged", touched: [] });
+  expect(await compare()).toEqual([]);
 });
 
 it("a release promises nothing if nginx gets new files in the same change", async () => {
