@@ -26,6 +26,9 @@ faults/copy-is-not-logged:
 faults/copy-of-removed-role-is-not-reported:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'manual edits'"
   outcome: caught
+faults/crash-loop-gets-its-whole-time:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'a service that keeps crashing'"
+  outcome: caught
 faults/down-balancer-counts-as-restored:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'lost load balancers'"
   outcome: caught
@@ -107,11 +110,17 @@ faults/rollback-is-deleted-after-confirmation:
 faults/rollback-of-killed-run-stays:
   detail: the next run deletes the rollbacks that a killed run left after its successes
   outcome: caught
+faults/rollback-saves-no-logs:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'a service that keeps crashing'"
+  outcome: caught
 faults/rollback-skips-nodes-after-the-canary:
   detail: a service that crashes after its health wait is rolled back on every changed node, with secrets and {}
   outcome: caught
 faults/rolled-back-release-is-not-held:
   detail: after a rollback no run, repair, new machine or unrelated merge brings the release back
+  outcome: caught
+faults/shared-secret-waits:
+  detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'two roles that share a secret'"
   outcome: caught
 faults/skipped-command-prevents-rollback:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'health checks in interrupted runs'"
