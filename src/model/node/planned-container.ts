@@ -21,6 +21,8 @@ export interface PlannedContainer {
   readonly reloads_in_rollback?: readonly CallerReload[];
   /** Why a service may lose requests in spite of `start_first`, or after its start. */
   readonly interruption?: string;
+  /** What may go wrong if a takeover replaces its containers, which only the node's Compose knows. */
+  readonly if_replaced?: string;
   /** For `scale`, the number of containers before and after. */
   readonly replicas?: readonly [from: number, to: number];
   /** For `reload`, the commands that run in its containers. */
@@ -103,7 +105,9 @@ const PAST_TENSE: Readonly<Record<PlannedContainer["action"], string>> = {
 
 /** Says what happens to a container without naming it, as in `1.4 → 1.5` or `restarted`. */
 function describeContainerChange(container: PlannedContainer): string {
-  return withInterruption(describeAction(container), container);
+  const what = withInterruption(describeAction(container), container);
+  const { if_replaced } = container;
+  return if_replaced === undefined ? what : `${what} (if that replaces a container, ${if_replaced})`;
 }
 
 /** Adds whether a service under `start_first` is interrupted to the description of its change. */

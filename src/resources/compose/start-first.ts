@@ -57,7 +57,8 @@ export function withStartFirst(
     return { ...change, start_first: true, ...(callers && { callers }), ...(interruption && { interruption }) };
   });
   const displaced = displacedService({ planned: marked, services, containers });
-  return marked.map((one) =>
+  const warned = record === null ? marked.map((one) => withTakeoverWarning(spec, one, around, stopping)) : marked;
+  return warned.map((one) =>
     withReloads(
       spec,
       one.start_first && displaced !== undefined ? { interruption: `${displaced} stops too`, ...one } : one,
@@ -68,6 +69,21 @@ export function withStartFirst(
 
 function withProxyWarning(change: PlannedContainer, interruption: string | undefined): PlannedContainer {
   return change.action === "recreate" && interruption !== undefined ? { ...change, interruption } : change;
+}
+
+/** A plan that has never seen the node takes a running project for a new one, so a creation may be a takeover too. */
+function withTakeoverWarning(
+  spec: ComposeSpec,
+  change: PlannedContainer,
+  around: Surroundings,
+  stopping: readonly ServiceModel[],
+): PlannedContainer {
+  const service = modelOf(spec).services.find(({ name }) => name === change.service);
+  const mayBeTakenOver = change.action === "adopt" || change.action === "create";
+  if (service === undefined || !mayBeTakenOver || change.interruption !== undefined) return change;
+  const starting = stopping.map(({ name }) => name);
+  const if_replaced = whyProxyMayLose(spec, service, around, starting);
+  return if_replaced === undefined ? change : { ...change, if_replaced };
 }
 
 /** Adds the proxies that must be reloaded after a service has started. A takeover starts one that differs from its files. */

@@ -8,7 +8,7 @@ import { stackRecordPath } from "../../../../src/model/node/stack-facts.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { recordLines } from "../../../../src/simulation/stacks/read-stacks.ts";
 import { runContext } from "../../engine/run-in-memory.ts";
-import { installed, type Settings } from "./memory-shop.ts";
+import { installed, type Settings, Shop } from "./memory-shop.ts";
 import { service, stackFiles } from "./stack-fleet.ts";
 
 const web = (more: object = {}) =>
@@ -273,4 +273,18 @@ it.each([
   const shop = await installed({ services: edge(image) });
   const { plan } = await shop.planned({ env: { TAG: "2" } });
   expect(plan.at(-1).includes("shop/edge may remember its address")).toBe(warns);
+});
+
+it.each([
+  ["nginx:1", {}, true],
+  ["nginx:1", RELOADS, false],
+  ["caddy:2", {}, false],
+])("a first plan warns that a takeover may cut a service off from %s with %j: %s", async (image, stack, warns) => {
+  const shop = new Shop({ services: edge(image), stack });
+  const nothing = shop.world.observedState;
+  await shop.change();
+  const { detail } = (await shop.planFrom(shop.state, nothing)).at(-1);
+  const warning = "app created from app:1 (if that replaces a container, shop/edge may remember its address";
+  expect(detail.includes(warning), detail).toBe(warns);
+  expect(detail).not.toContain("postgres:17 (");
 });
