@@ -70,6 +70,8 @@ export interface ServiceState {
   readonly isJob: boolean;
   /** An id that changes with every start, or an empty string if it never started. */
   readonly instance: string;
+  /** Whether its last start was interrupted before all that belongs to it was done. */
+  readonly isHalfStarted?: boolean;
   /** The service itself or the first of its parts that has crashed, or null. */
   readonly crashed: ServicePart | null;
   /** The names of the parts that are down or keep crashing, for a service whose parts fail independently. */

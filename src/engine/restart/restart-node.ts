@@ -78,7 +78,10 @@ export async function restartNode(isolation: Isolation, run: RunContext, attempt
   }
   const { facts } = current;
   const dueTargets = (role: Assignment): readonly RestartTarget[] =>
-    restartTargets(role, services).filter(({ service }) => isDue(service.key) && !service.state(facts)?.isJob);
+    restartTargets(role, services).filter(({ service }) => {
+      const state = service.state(facts);
+      return (isDue(service.key) || state?.isHalfStarted === true) && !state?.isJob;
+    });
   const steps = action === "restart" ? restartSteps(before, dueTargets) : [];
   const done = await applySteps(current, steps, run, healthWaitOf(before, steps.length === 0 ? null : current.facts));
   if (done.kind === "failure") return unanswered(done.message);

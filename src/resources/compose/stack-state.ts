@@ -106,6 +106,7 @@ export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | 
     isJob: services.length > 0 && services.every((one) => one.isJob),
     // A container that crashes between two runs must not make an interrupted restart look finished.
     instance: containers.map(({ invocation }) => invocation).sort()[0] ?? "",
+    isHalfStarted: (stack.record?.moving.length ?? 0) > 0,
     crashed: crashed === undefined ? null : { name: `${crashed.service} of compose:${spec.name}`, log: crashed.said },
     log: (crashed ?? looping)?.said ?? [],
     bootAdvice: containers.some(isStopped) ? "give each of its services restart: unless-stopped" : null,

@@ -104,23 +104,6 @@ rc_st_has_kept_running() {
   done
 }
 
-# Records that the service may get another address. If the change ends before its proxies are reloaded, the next one does that.
-rc_st_begin_move() {
-  local service="$1"
-  rc_st_store '' "$(cat -- "$rc_st_record")
-moving $service"
-}
-
-rc_st_is_moving() {
-  local service="$1"
-  grep -qxF "moving $service" "$rc_st_record"
-}
-
-rc_st_end_move() {
-  local service="$1"
-  rc_st_store '' "$(grep -vxF "moving $service" "$rc_st_record")"
-}
-
 # SERVICE...: a database that is stopped while it prepares an empty volume never finishes that, and still starts later.
 rc_st_await_first_start() {
   local deadline

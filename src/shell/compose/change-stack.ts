@@ -14,7 +14,8 @@ import noteHashesScript from "./note-hashes.sh";
 import reloadServiceScript from "./reload-service.sh";
 import { rollbackOfChange } from "./restore-stack.ts";
 import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE, yesOrNo } from "./stack-script.ts";
-import { checkReloads, cover, reloadCallers, START_FIRST_FUNCTIONS } from "./start-first.ts";
+import { checkReloads, cover, START_FIRST_FUNCTIONS } from "./start-first.ts";
+import { MOVE_FUNCTIONS, startServices } from "./start-services.ts";
 
 /** Removed containers stop early, because a new one may need their port, and go last, when nothing has failed. */
 export const changeStack = defineOperation<StackChange>("change-stack", {
@@ -52,6 +53,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     ...COMPOSE,
     ...STORAGE,
     ...START_FIRST_FUNCTIONS,
+    ...MOVE_FUNCTIONS,
     checkGrantsScript,
     checkStartFirstScript,
     noteHashesScript,
@@ -158,23 +160,6 @@ function prepareAdoption(service: ServiceChange): readonly string[] {
   return precautions.length === 0
     ? []
     : [...pointTag(service), `{ ! rc_st_would_replace ${quote(name)} || { ${inTurn(precautions)}; }; }`];
-}
-
-/** Starts services, and reloads their proxies. A takeover that keeps a service's containers leaves its proxies alone too. */
-function startServices(services: readonly ServiceChange[], adopts: boolean): readonly string[] {
-  const moving = services.filter(({ reloads }) => reloads !== undefined);
-  const beginMove = ({ name }: ServiceChange): string =>
-    adopts
-      ? `{ rc_st_has_kept_running ${quote(name)} || rc_st_begin_move ${quote(name)}; }`
-      : `rc_st_begin_move ${quote(name)}`;
-  const reloadIfMoving = (service: ServiceChange): readonly string[] =>
-    reloadCallers([service]).map((reload) => `{ ! rc_st_is_moving ${quote(service.name)} || ${reload}; }`);
-  return [
-    ...moving.map(beginMove),
-    ...call("rc_st_start", services),
-    ...(adopts ? moving.flatMap(reloadIfMoving) : reloadCallers(moving)),
-    ...moving.map(({ name }) => `rc_st_end_move ${quote(name)}`),
-  ];
 }
 
 function validateFiles({ name, reload }: ServiceChange): readonly string[] {

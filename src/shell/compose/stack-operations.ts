@@ -22,7 +22,8 @@ import prepareStackScript from "./prepare-stack.sh";
 import removeStackScript from "./remove-stack.sh";
 import stackImagesScript from "./stack-images.sh";
 import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE } from "./stack-script.ts";
-import { checkReloads, cover, reloadCallers, START_FIRST_FUNCTIONS } from "./start-first.ts";
+import { checkReloads, cover, START_FIRST_FUNCTIONS } from "./start-first.ts";
+import { MOVE_FUNCTIONS, startServices } from "./start-services.ts";
 
 /** It never fails, because the files on the node may be broken, and the change may be what repairs them. */
 export const noteHashes = defineOperation<StackHashes>("note-stack-hashes", {
@@ -150,7 +151,7 @@ export const restartStack = defineOperation<StackRestart>("restart-stack", {
       ),
     ]);
   },
-  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS],
+  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, ...MOVE_FUNCTIONS],
   simulate: simulated.simulateStackRestart,
   inverse: () => "restarts a stack",
   runsProgram: true,
@@ -161,8 +162,7 @@ function restartGroup(services: StackRestart["services"]): readonly string[] {
   const names = quoteWords(...services.map(({ name }) => name));
   return [
     `{ rc_st_compose stop ${names} || rc_st_refused; }`,
-    `rc_st_start ${names}`,
-    ...reloadCallers(services),
+    ...startServices(services, false),
     `rc_st_settle ${graceOf(services)} '' ${names}`,
   ];
 }

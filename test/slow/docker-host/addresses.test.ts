@@ -105,9 +105,9 @@ it.each([
 });
 
 describe("if the node's script is killed", () => {
-  async function killAt(step: string, check = async () => {}): Promise<void> {
+  async function killAt(step: string, { words = ["reconcile"], check = async () => {} } = {}): Promise<void> {
     await sh(host.node, `rm -f /run/go /run/trapped; echo '${step}' >/run/trap`);
-    const running = host.repository.rollcall("reconcile");
+    const running = host.repository.rollcall(...words);
     await Promise.race([
       sh(host.node, "until [ -s /run/trapped ]; do sleep 0.1; done"),
       running.then(({ stdout, stderr }) => Promise.reject(new Error(`the run ended early: ${stdout}${stderr}`))),
@@ -128,7 +128,7 @@ describe("if the node's script is killed", () => {
     await sh(host.node, "rm /var/lib/rollcall/stack-shop");
     host.commit({ shop: release() });
     await host.losingNothing(async () => {
-      await killAt(step, async () => expect(await switches()).not.toBe(""));
+      await killAt(step, { check: async () => expect(await switches()).not.toBe("") });
       await vi.waitFor(async () => expect(await switches()).toBe(""), { timeout: 90_000, interval: 500 });
       await host.run(0, "reconcile");
     });
@@ -147,6 +147,15 @@ describe("if the node's script is killed", () => {
     await host.awaitSites();
     expect(await ask(host.origin, "/wiki")).toBe(`version=${VERSION} site=wiki`);
     expect(await host.instances()).toBe(before);
+    await host.run(0, "check");
+  });
+
+  it("between the start and the reload of a restart, check says so, and the same command finishes it", async () => {
+    const words = ["restart", "role:wiki", "--reason", "a leak"];
+    await moving("wiki-wiki-1", () => killAt("+compose * up -d *", { words }));
+    expect(await host.run(1, "check")).toContain("proxy-not-reloaded");
+    await host.run(0, ...words);
+    await host.awaitSites();
     await host.run(0, "check");
   });
 });
