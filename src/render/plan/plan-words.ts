@@ -1,6 +1,7 @@
 import { abbreviateList, plural } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDocument, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
+import { plannedContainers } from "../../model/node/planned-container.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { restartKindOf } from "../../plan/document/blast-radius.ts";
 import { effectsOf } from "./overview/effects.ts";
@@ -143,8 +144,8 @@ export function formatItemReasons(item: PlannedItem): string {
 }
 
 /**
- * Describes the impact of a unit that declares no restarts. Commands may still restart services, which a plan cannot
- * know.
+ * Describes the impact of a unit that declares no restarts. A plan cannot know what commands restart, or which
+ * containers run on a node whose state is unknown.
  */
 export function describeRestartRisk({
   blast_radius,
@@ -154,7 +155,12 @@ export function describeRestartRisk({
   const here = groups.filter(({ nodes }) => nodes.some((node) => first.has(node)));
   const runs = here.some(({ items }) => items.some(({ verb }) => verb === "run"));
   if (runs) return ["commands run, which may restart services"];
+  if (here.some(({ items }) => items.some(mayFindContainers))) return ["running containers may be recreated"];
   return blast_radius.reboots ? [] : ["nothing restarts"];
+}
+
+function mayFindContainers(item: PlannedItem): boolean {
+  return item.basis === "unknown" && plannedContainers(item).length > 0;
 }
 
 export function describeReboots({ blast_radius }: Pick<PlannedUnit, "blast_radius">): readonly string[] {

@@ -95,6 +95,11 @@ resources: [{ type: compose, name: shop, source: shop }]\n`,
     expect(text).not.toMatch(/manual|changed on the node/);
   });
 
+  it("a plan without a reading does not promise that nothing restarts", async () => {
+    desk = new FleetDesk(["n1"], stack(1, "enforce"));
+    expect((await plan()).text).toContain("before the first gate; running containers may be recreated");
+  });
+
   it("overwrites nothing with a release in the same commit", async () => {
     await observe("app:1");
     desk.merge(stack(2, "enforce", "app:2"));
