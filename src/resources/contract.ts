@@ -230,9 +230,9 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   seed?(node: MemoryNode, spec: R, isLeaving: boolean): void;
   /**
    * Sets a simulated node to the state that an audit observed. Without this hook, the plan repeats the audit's drift
-   * item.
+   * item. `params` are those of the action that the audit proposed.
    */
-  replay?(node: MemoryNode, declared: ReportedFields, observed: ReportedFields | null): void;
+  replay?(node: MemoryNode, declared: ReportedFields, observed: ReportedFields | null, params: ReportedFields): void;
   /** A one-line description for the documentation. */
   readonly summary: string;
   /** A description of what the type reads from a node, for the documentation. */

@@ -301,6 +301,7 @@ function planAsRun(state: DesiredState, observedState: ObservedState, now: Date)
   const options = {
     heal: state.fleet.drift.heal,
     ignoredHolds: ["freeze", "window", "out-of-service", "unreviewed-plan"],
+    trustsUnreadRoles: true,
   } as const;
   const plan = planFleet(state, observedState, now, options);
   const unread = new Set(plan.units.flatMap((unit) => unit.unread));

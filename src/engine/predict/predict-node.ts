@@ -95,11 +95,12 @@ export async function simulateNode(
   const beyond = await applyKnownVersions(simulated, input, run);
   machine.owns(owned, simulated.adopted);
   forgetPreservedAttributes(machine.node, before, after);
-  for (const { resource, declared, observed } of simulated.grounds.flatMap(({ drift }) => drift))
+  for (const { resource, declared, observed, action_to_apply } of simulated.grounds.flatMap(({ drift }) => drift))
     resourceType(resource.type).replay?.(
       machine.node,
       asReportedFields(declared),
       observed === null ? null : asReportedFields(observed),
+      asReportedFields(action_to_apply.params),
     );
   const proved = [...before.flatMap((role) => role.resources), ...gone];
   const unapplied = new Set(simulated.grounds.flatMap(({ role, wasApplied }) => (wasApplied ? [] : role)));

@@ -13,10 +13,10 @@ import {
   irreversibleField,
   itemKind,
   NEW_SECRET_VALUE,
+  NOT_TAKEN_OVER,
 } from "./planned-item.ts";
 
 const LEFT = "left so by the last change, which did not succeed";
-const NOT_TAKEN_OVER = "not taken over yet; containers that differ from their files are recreated";
 
 /** What is recorded of a role on a node. */
 interface RecordedRole {

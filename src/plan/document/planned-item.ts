@@ -196,6 +196,7 @@ export function describeTriggers(finding: ResourceFinding): string | null {
 }
 
 export const NEW_SECRET_VALUE = "a secret has a new value";
+export const NOT_TAKEN_OVER = "not taken over yet; containers that differ from their files are recreated";
 
 /** Returns whether an item deletes the contents of a resource while keeping the resource itself. */
 export function isPurging({ params }: Pick<PlannedItem, "params">): boolean {
@@ -237,10 +238,15 @@ function whyOf(
         ? "already managed, in a version that this plan cannot see; changed only if it differs"
         : "not applied here; shown as if nothing exists yet";
     case "desired":
-      if (verb === "run" && finding.severity === "warn") return "runs whenever its role changes (idempotent: false)";
-      if (declaredBefore) return "declaration changed";
-      return verb === "run" ? "newly declared" : "newly declared; changed to match if it exists";
+      return desiredWhy(finding, declaredBefore);
   }
+}
+
+function desiredWhy({ verb, severity, reasons }: ResourceFinding, declaredBefore: boolean): string {
+  if (verb === "run" && severity === "warn") return "runs whenever its role changes (idempotent: false)";
+  if (reasons.includes("adopted")) return NOT_TAKEN_OVER;
+  if (declaredBefore) return "declaration changed";
+  return verb === "run" ? "newly declared" : "newly declared; changed to match if it exists";
 }
 
 function releasedWhy({ verb, reasons }: ResourceFinding): string {

@@ -62,6 +62,11 @@ export interface PlanOptions {
   readonly assumesStillUnreachable?: boolean;
   /** The holds that count as lifted, so that a plan shows reviewers everything that will run without another review. */
   readonly ignoredHolds?: readonly HoldCode[];
+  /**
+   * Whether a required role that only observes counts as in place until it has been compared. A run compares it first, so
+   * a plan must show what follows.
+   */
+  readonly trustsUnreadRoles?: true;
   /** Set for `rollback`, whose run applies no version of main. */
   readonly onlyRollsBack?: true;
   /** The nodes that have never answered and that the run reads before it plans. */

@@ -132,7 +132,9 @@ function neverAppliedOn(
 
 /** Returns the nodes on which an observe-only unit has drift or was never checked. */
 function differingOn(unit: Unit, context: PlanContext): readonly string[] {
-  return unit.targets.flatMap(({ node, digest }) =>
-    lastComparedItems(unit, node, digest, context)?.length === 0 ? [] : [node],
-  );
+  return unit.targets.flatMap(({ node, digest }) => {
+    const items = lastComparedItems(unit, node, digest, context);
+    const isInPlace = items === null ? context.options.trustsUnreadRoles === true : items.length === 0;
+    return isInPlace ? [] : [node];
+  });
 }

@@ -1,8 +1,9 @@
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
-import { describeContainers } from "../../model/node/planned-container.ts";
+import { describeContainers, plannedContainers } from "../../model/node/planned-container.ts";
 import { shippedListDigest, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
 import { checkSwitches, restartStack } from "../../shell/compose/stack-operations.ts";
 import { putFile } from "../../simulation/files/file-operations.ts";
+import { disownStack } from "../../simulation/stacks/disown-stack.ts";
 import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.ts";
 import type { DeclaredResource, ResourceProblem, ResourceType } from "../contract.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
@@ -65,8 +66,11 @@ export const compose: ResourceType<ComposeSpec> = {
     if (isLeaving) putFile(node, stackRecordPath(name), stackRecordHeader({ role: "-", directory, files: [] }));
   },
   // The plan repeats any other drift as the audit found it.
-  replay: (node, { name }, observed) => {
-    if (observed === null && typeof name === "string") simulateStackRemoval(node, { name });
+  replay: (node, { name }, observed, params) => {
+    if (typeof name !== "string") return;
+    const adopted = plannedContainers({ params }).filter(({ reason }) => reason === "adopted");
+    if (observed === null) simulateStackRemoval(node, { name });
+    else if (adopted.length > 0) disownStack(node, name, adopted);
   },
   service: stackService,
   interrupts: ({ verb, params }) => {

@@ -3,6 +3,8 @@ import { workingTreeFiles } from "../../../../src/adapters/files/desired-files.t
 import { runPlan, runSimulation } from "../../../../src/commands/plan/plan.ts";
 import type { PlanDocument } from "../../../../src/model/document/plan-document.ts";
 import type { RolloutEvent } from "../../../../src/model/observed/rollout-event.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
+import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
 import { NOTHING_OBSERVED } from "../../../support/engine/predict/proved-record.ts";
 import { doorsOf } from "../../../support/plan/document/plan-scenario.ts";
 
@@ -28,3 +30,28 @@ it("the first plan of a fleet shows the same canaries and waves as the simulated
     expect.arrayContaining(waves),
   );
 });
+
+it.each([
+  ["matches", true],
+  ["differs", false],
+])(
+  "a plan shows a role whose observed requirement is unread, and follows the reading if that %s",
+  async (_what, isInPlace) => {
+    const desk = new FleetDesk(["n1"], {
+      "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+      "roster/nodes/n1.yaml": "name: n1\nclass: a\naddress: 192.0.2.1\nroles: [engine, app]\n",
+      "host-roles/engine.yaml": `role: engine\nversion: 1\ndescription: An engine.\nmode: observe
+resources: [{ type: file, path: /etc/engine.conf, content: a }]\n`,
+      "host-roles/app.yaml": `role: app\nversion: 1\ndescription: An application.\nrequires: [engine]
+resources: [{ type: file, path: /etc/app.conf, content: a }]\n`,
+    });
+    const node = desk.nodes.get("n1");
+    if (isInPlace) putFile(node, "/etc/engine.conf", "a");
+    const first = await desk.plan();
+    expect(first.text).toContain("write  file:/etc/app.conf");
+    expect(first.text).not.toContain("Held");
+    await desk.reconcile();
+    expect(node.files.get("/etc/app.conf") !== undefined).toBe(isInPlace);
+    expect((await desk.plan()).text.includes("waits for role:engine")).toBe(!isInPlace);
+  },
+);

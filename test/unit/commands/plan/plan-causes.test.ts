@@ -108,6 +108,15 @@ resources: [{ type: compose, name: shop, source: shop }]\n`,
     expect(text).not.toMatch(/manual|changed on the node/);
   });
 
+  it("does not call a container untouched because only another service is added", async () => {
+    await observe("app:1");
+    const services = '{ app: { image: "app:1", restart: always }, cron: { image: "cron:1", restart: always } }';
+    desk.merge({ ...stack(2, "enforce"), "host-roles/host/files/shop/compose.yaml": `services: ${services}\n` });
+    const { text } = await plan();
+    expect(text).toContain("app taken over; cron created from cron:1");
+    expect(text).not.toMatch(/untouched|nothing restarts/);
+  });
+
   it("overwrites another image that runs", async () => {
     await observe("app:hotfix");
     desk.merge(stack(2, "enforce"));
