@@ -70,7 +70,7 @@ export const compose: ResourceType<ComposeSpec> = {
     if (typeof name !== "string") return;
     const adopted = plannedContainers({ params }).filter(({ reason }) => reason === "adopted");
     if (observed === null) simulateStackRemoval(node, { name });
-    else if (adopted.length > 0) disownStack(node, name, adopted);
+    else if (adopted.length > 0) disownStack(node, name, observed, adopted);
   },
   service: stackService,
   interrupts: ({ verb, params }) => {

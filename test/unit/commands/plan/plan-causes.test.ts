@@ -73,13 +73,13 @@ resources: [{ type: compose, name: shop, source: shop }]\n`,
   });
 
   /** Audits a project that runs this image, and of which rollcall knows nothing. */
-  async function observe(image: string): Promise<void> {
-    const other = new FleetDesk(["n1"], stack(1, "enforce"));
+  async function observe(image: string, more = {}): Promise<void> {
+    const other = new FleetDesk(["n1"], { ...stack(1, "enforce"), ...more });
     await other.reconcile();
     const node = other.nodes.get("n1");
     for (const name of node.files.list(STATE_DIRECTORY)) node.files.remove(`${STATE_DIRECTORY}/${name}`);
     node.engine.origins.set("shop", { images: new Map([["app", image]]), files: ["/srv/shop/compose.yaml"] });
-    desk = new FleetDesk(["n1"], stack(1, "observe"));
+    desk = new FleetDesk(["n1"], { ...stack(1, "observe"), ...more });
     Object.assign(desk.nodes.get("n1"), { files: node.files, engine: node.engine });
     await desk.reconcile();
     await desk.audit();
@@ -115,6 +115,22 @@ resources: [{ type: compose, name: shop, source: shop }]\n`,
     const { text } = await plan();
     expect(text).toContain("app taken over; cron created from cron:1");
     expect(text).not.toMatch(/untouched|nothing restarts/);
+  });
+
+  it.each([
+    ["before", true, "cron removed"],
+    ["after", true, "cron removed"],
+    ["before", false, "the project runs cron"],
+    ["after", false, "the project runs cron"],
+  ])("with an audit %s the commit that drops a service (stopped: %s), it says: %s", async (when, isStopped, said) => {
+    const services = '{ app: { image: "app:1", restart: always }, cron: { image: "cron:1", restart: always } }';
+    await observe("app:1", { "host-roles/host/files/shop/compose.yaml": `services: ${services}\n` });
+    const { engine } = desk.nodes.get("n1");
+    engine.containers = engine.containers.map((one) => ({ ...one, isRunning: one.service === "app" || !isStopped }));
+    if (when === "before") await desk.audit();
+    desk.merge(stack(2, "enforce"));
+    if (when === "after") await desk.audit();
+    expect((await plan()).text.replace(/\s+/g, " ")).toContain(said);
   });
 
   it("overwrites another image that runs", async () => {
