@@ -23,11 +23,11 @@ import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
 import { stateSigners } from "../desired/state-signers.ts";
 import { redactSecretsDeep, withMaskedFailures } from "../engine/node/masked.ts";
 import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
-import { withConvertedCommits, withMigrationGuard } from "../migration/guards.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { Repository } from "../ports/repository.ts";
 import type { SecretCipher } from "../ports/secret-cipher.ts";
 import type { Secrets } from "../ports/secrets.ts";
+import { withConvertedCommits, withMigrationGuard } from "../tools/first-release/guards.ts";
 import { openFleetRepository } from "./fleet-repository.ts";
 
 export type FleetContext = ReturnType<typeof createFleetContext>;

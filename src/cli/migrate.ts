@@ -10,7 +10,7 @@ export function addMigrate(program: Command, run: ActionWrapper): void {
     .option("--dry-run", "show the changes and write nothing", false)
     .action(
       run(async (fleet, { dryRun }: { dryRun: boolean }) => {
-        const { runMigrate } = await import("../migration/migrate.ts");
+        const { runMigrate } = await import("../tools/first-release/migrate.ts");
         return runMigrate(fleet, dryRun);
       }),
     );
@@ -25,6 +25,6 @@ export async function addMigrationAdvice(
   const { diagnostics, blocks } = Object(result.document) as Record<string, unknown>;
   if (result.exitCode === EXIT.ok || command.name() === "migrate" || !Array.isArray(diagnostics ?? blocks))
     return result;
-  const { withMigrationAdvice } = await import("../migration/unconverted-files.ts");
+  const { withMigrationAdvice } = await import("../tools/first-release/unconverted-files.ts");
   return withMigrationAdvice(result, command.name() === "validate", fleet);
 }

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
+import ts from "typescript";
 import { describe, expect, it } from "vitest";
 import { fileViolations } from "./files.ts";
-import { importViolations, PURE_DIRECTORIES, type SourceFile } from "./imports.ts";
+import { importViolations, isPure, type SourceFile } from "./imports.ts";
 import { messageMatches } from "./message-matches.ts";
 import { typeNameViolations } from "./type-names.ts";
 
@@ -23,12 +24,11 @@ describe("the architecture in src/README.md", () => {
     expect(named.map(([, path]) => path).filter((path) => !existsSync(`src/${path}`))).toEqual([]);
   });
   it("is respected by every import", () => expect(importViolations(repository)).toEqual([]));
-  it("has exactly its pure directories listed in tsconfig.pure.json", () => {
-    const { include } = JSON.parse(readFileSync("tsconfig.pure.json", "utf8")) as { include: string[] };
-    const there = PURE_DIRECTORIES.filter((directory) => existsSync(`src/${directory}`)).map(
-      (directory) => `src/${directory}`,
-    );
-    expect(include.filter((entry) => !entry.endsWith(".d.ts")).sort()).toEqual(there.sort());
+  it("has exactly its pure files in tsconfig.pure.json", () => {
+    const config = JSON.parse(readFileSync("tsconfig.pure.json", "utf8"));
+    const listed = ts.parseJsonConfigFileContent(config, ts.sys, ".").fileNames;
+    const pure = repository.map(({ path }) => path).filter((path) => /^src\/.*\.ts$/.test(path) && isPure(path));
+    expect(listed.filter((path) => !path.endsWith(".d.ts")).sort()).toEqual(pure.sort());
   });
   it("has its naming and export rules respected by every file", () => expect(fileViolations(repository)).toEqual([]));
 });
@@ -104,6 +104,10 @@ describe("the architecture checker", () => {
     ],
     ["of an adapter by the engine", one("src/engine/a.ts", "../adapters/ssh/b.ts"), "engine must not import adapters"],
     ["of the pure part by an adapter", one("src/adapters/a.ts", "../plan/b.ts"), "adapters must not import plan"],
+    ["of a tool by the loop", one("src/commands/a.ts", "../tools/rehearsal/plan/b.ts"), "only through cli/"],
+    ["of a tool by a tool", one("src/tools/first-release/a.ts", "../rehearsal/plan/b.ts"), "only through cli/"],
+    ["upward within a tool", one("src/tools/rehearsal/plan/a.ts", "../engine/b.ts"), "plan must not import engine"],
+    ["of node: in a tool's pure part", one("src/tools/rehearsal/plan/a.ts", "node:fs"), "must not import node:fs"],
     ["of main", one("src/commands/a.ts", "../main.ts"), "commands must not import main"],
     ["of tests", one("src/kit/a.ts", "../../test/kit/a.ts"), "outside src/"],
     ["of node: in the pure part", one("src/engine/a.ts", "node:fs"), "engine must not import node:fs"],

@@ -8,7 +8,8 @@ export interface SourceFile {
 }
 
 /**
- * The layers of src/, lowest first. A file may import its own directory and lower layers, but no sibling in its layer.
+ * The layers of src/, lowest first. A file may import its own layer and lower rows, but no sibling in its row.
+ * A tool's directory belongs to the layer of its name. The rest of a tool is a layer with the tool's name.
  */
 const LAYERS: readonly (readonly string[])[] = [
   ["kit"],
@@ -22,7 +23,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ["plan"],
   ["render", "engine"],
   ["commands"],
-  ["migration"],
+  ["first-release"],
   ["cli"],
   ["main"],
 ];
@@ -37,7 +38,7 @@ const NARROWER: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Only these directories may import adapters. Everything else goes through ports. */
-const SEES_ADAPTERS = ["cli", "migration"];
+const SEES_ADAPTERS = ["cli", "first-release"];
 
 /**
  * The packages that pure code may use, with the directories allowed to import each. Others are limited to {@link
@@ -56,17 +57,19 @@ const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   diff: ["plan"],
   unbash: ["shell-analysis"],
 };
-const EFFECTFUL = ["adapters", "migration", "cli", "main"];
+const EFFECTFUL = ["adapters", "first-release", "cli", "main"];
 
-/**
- * These compile without Node's types (tsconfig.pure.json), so the compiler rejects timers, process and console there.
- */
-export const PURE_DIRECTORIES = LAYERS.slice(
+const PURE_LAYERS = LAYERS.slice(
   0,
   LAYERS.findIndex((row) => row.includes("commands")),
 )
   .flat()
   .filter((directory) => directory !== "ports" && directory !== "engine");
+
+/** Pure files compile without Node's types (tsconfig.pure.json), so the compiler rejects timers, process and console there. */
+export function isPure(file: string): boolean {
+  return PURE_LAYERS.includes(layerOf(file));
+}
 
 /** Directories whose members are listed in an index.ts and must not import each other. */
 const CATALOGUES = [
@@ -100,11 +103,14 @@ function importsOf(file: SourceFile): Edge[] {
 }
 
 function edgeProblem(edge: Edge): string | undefined {
-  const from = directoryOf(edge.from);
+  const from = layerOf(edge.from);
   if (!onMap(from)) return `${edge.from}: src/${from} is not on the map; give it a row here and in src/README.md`;
   if (!edge.local) return packageProblem(edge, from);
   if (!edge.to.startsWith("src/")) return `${edge.from}: imports ${edge.to}, which is outside src/`;
-  const to = directoryOf(edge.to);
+  const tool = toolOf(edge.to);
+  if (tool !== null && tool !== toolOf(edge.from) && from !== "cli")
+    return `${edge.from}: imports ${edge.to}; a tool is reached only through cli/ or a port`;
+  const to = layerOf(edge.to);
   if (from === to || mayImport(from, to)) return undefined;
   return `${edge.from}: ${from} must not import ${to} (${edge.to})`;
 }
@@ -164,8 +170,13 @@ function cycleProblems(edges: readonly Edge[]): string[] {
   return problems;
 }
 
-/** Returns `model` for `src/model/node/node.ts`, and `main` for files directly in src/. */
-function directoryOf(file: string): string {
-  const [first = "", ...below] = file.slice("src/".length).split("/");
-  return below.length > 0 ? first : "main";
+/** Returns `plan` for files in src/plan/ and src/tools/rehearsal/plan/, and `main` for files directly in src/. */
+function layerOf(file: string): string {
+  const [, first = "main", tool = "", part = ""] = path.dirname(file).split("/");
+  if (first !== "tools") return first;
+  return onMap(part) ? part : tool;
+}
+
+function toolOf(file: string): string | null {
+  return /^src\/tools\/([^/]+)\//.exec(file)?.[1] ?? null;
 }

@@ -32,7 +32,7 @@ const KNOWN = {
   "src/commands/result.ts": 1,
   "src/desired/edit/generated-secrets.ts": 1,
   "src/engine/run/apply-recorded.ts": 1,
-  "src/migration/unconverted-files.ts": 1,
+  "src/tools/first-release/unconverted-files.ts": 1,
   "src/plan/fleet/board.ts": 1,
   "src/plan/fleet/unit-status.ts": 1,
   "src/render/board/board-view.ts": 1,

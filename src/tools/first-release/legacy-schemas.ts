@@ -1,9 +1,9 @@
 import * as z from "zod";
-import { markerSchema } from "../model/observed/marker.ts";
-import { nodeReportSchema } from "../model/observed/node-record.ts";
-import { targetSchema, waveReasonsSchema } from "../model/observed/rollout-event.ts";
-import { commitId, count, digest } from "../model/recorded-scalar.ts";
-import { name, unitIdSchema } from "../model/scalar.ts";
+import { markerSchema } from "../../model/observed/marker.ts";
+import { nodeReportSchema } from "../../model/observed/node-record.ts";
+import { targetSchema, waveReasonsSchema } from "../../model/observed/rollout-event.ts";
+import { commitId, count, digest } from "../../model/recorded-scalar.ts";
+import { name, unitIdSchema } from "../../model/scalar.ts";
 
 const proof = markerSchema.shape.proved.unwrap();
 

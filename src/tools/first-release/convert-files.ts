@@ -1,21 +1,21 @@
 import { isMap } from "yaml";
-import { setInYamlMap } from "../desired/agents/yaml-nested.ts";
-import { readDraft, readRoleEntry } from "../desired/draft.ts";
-import { NODE_KEY_ORDER } from "../desired/edit/node-change.ts";
-import { overlayWrites } from "../desired/edit/overlay.ts";
-import { putRecord } from "../desired/edit/yaml-records.ts";
-import { parseYamlRoot } from "../desired/edit/yaml-text.ts";
-import { FLEET_FILE, fileKind } from "../desired/layout.ts";
-import { roleDigest } from "../desired/roles/role-digest.ts";
-import { findSecretReferences } from "../desired/rules/resource-problems.ts";
-import { IGNORED_FLEET_KEYS, itemPaths, yamlValueAtPath } from "../desired/schema/deprecated.ts";
-import { readYaml, type YamlSource } from "../desired/yaml/read-yaml.ts";
-import type { YamlValue } from "../desired/yaml/values.ts";
-import { RESERVED_TMUX_SESSION } from "../model/node/terminals.ts";
-import { probe } from "../model/scalar.ts";
-import { parseUnit, unitId } from "../model/unit.ts";
-import type { FileWrite } from "../ports/desired-editor.ts";
-import type { DesiredFiles } from "../ports/desired-files.ts";
+import { setInYamlMap } from "../../desired/agents/yaml-nested.ts";
+import { readDraft, readRoleEntry } from "../../desired/draft.ts";
+import { NODE_KEY_ORDER } from "../../desired/edit/node-change.ts";
+import { overlayWrites } from "../../desired/edit/overlay.ts";
+import { putRecord } from "../../desired/edit/yaml-records.ts";
+import { parseYamlRoot } from "../../desired/edit/yaml-text.ts";
+import { FLEET_FILE, fileKind } from "../../desired/layout.ts";
+import { roleDigest } from "../../desired/roles/role-digest.ts";
+import { findSecretReferences } from "../../desired/rules/resource-problems.ts";
+import { IGNORED_FLEET_KEYS, itemPaths, yamlValueAtPath } from "../../desired/schema/deprecated.ts";
+import { readYaml, type YamlSource } from "../../desired/yaml/read-yaml.ts";
+import type { YamlValue } from "../../desired/yaml/values.ts";
+import { RESERVED_TMUX_SESSION } from "../../model/node/terminals.ts";
+import { probe } from "../../model/scalar.ts";
+import { parseUnit, unitId } from "../../model/unit.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 
 type Path = readonly (string | number)[];
 

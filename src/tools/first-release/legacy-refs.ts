@@ -1,29 +1,29 @@
-import type { GitRefusal } from "../adapters/git/git-remote.ts";
-import { objectReaderFor } from "../adapters/git/object-reader.ts";
-import { buildCommits, type NewCommit } from "../adapters/observed/build-commits.ts";
-import { CommitFiles } from "../adapters/observed/commit-files.ts";
-import { isKnownDead } from "../adapters/observed/holder-process.ts";
+import type { GitRefusal } from "../../adapters/git/git-remote.ts";
+import { objectReaderFor } from "../../adapters/git/object-reader.ts";
+import { buildCommits, type NewCommit } from "../../adapters/observed/build-commits.ts";
+import { CommitFiles } from "../../adapters/observed/commit-files.ts";
+import { isKnownDead } from "../../adapters/observed/holder-process.ts";
 import {
   describeLockHolder,
   epochOf,
   lockCommit,
   type ObservedLock,
   readLock,
-} from "../adapters/observed/lock-commit.ts";
+} from "../../adapters/observed/lock-commit.ts";
 import {
   OBSERVED_REFS,
   type ObservedRefs,
   type RefNames,
   type RefTips,
   refNames,
-} from "../adapters/observed/observed-refs.ts";
-import { observedRefs } from "../adapters/observed/remote-refs.ts";
-import type { SignedBranches } from "../adapters/observed/signed-branches.ts";
-import { ExpectedError, RefusedError } from "../kit/expected-error.ts";
-import { stableJson } from "../kit/stable-json.ts";
-import { formatCommand } from "../model/next-step.ts";
-import { withBranchFormat } from "../model/observed/format-guard.ts";
-import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
+} from "../../adapters/observed/observed-refs.ts";
+import { observedRefs } from "../../adapters/observed/remote-refs.ts";
+import type { SignedBranches } from "../../adapters/observed/signed-branches.ts";
+import { ExpectedError, RefusedError } from "../../kit/expected-error.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import { formatCommand } from "../../model/next-step.ts";
+import { withBranchFormat } from "../../model/observed/format-guard.ts";
+import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
 import type { ObservedBranches } from "./convert-state.ts";
 import { MIGRATION_RECORD } from "./legacy-format.ts";
 

@@ -1,10 +1,10 @@
-import { commitText } from "../adapters/git/git-objects.ts";
-import { SignedBranches, type SigningRules, type StateSigning } from "../adapters/observed/signed-branches.ts";
-import { readFleetIdFromFile } from "../desired/fleet-id.ts";
-import { FLEET_FILE } from "../desired/layout.ts";
-import { stateSigners } from "../desired/state-signers.ts";
-import { RefusedError } from "../kit/expected-error.ts";
-import type { DesiredFiles } from "../ports/desired-files.ts";
+import { commitText } from "../../adapters/git/git-objects.ts";
+import { SignedBranches, type SigningRules, type StateSigning } from "../../adapters/observed/signed-branches.ts";
+import { readFleetIdFromFile } from "../../desired/fleet-id.ts";
+import { FLEET_FILE } from "../../desired/layout.ts";
+import { stateSigners } from "../../desired/state-signers.ts";
+import { RefusedError } from "../../kit/expected-error.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 
 /**
  * Returns a signer whose signatures are valid both under main's rules and under those in the migrated `files`. Throws

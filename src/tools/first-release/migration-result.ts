@@ -1,10 +1,10 @@
-import { type CommandResult, EXIT } from "../commands/result.ts";
-import { FLEET_FILE } from "../desired/layout.ts";
-import { plural } from "../kit/text.ts";
-import { formatCommand, formatStep } from "../model/next-step.ts";
-import type { Paint } from "../render/text/colour.ts";
-import { nextSteps } from "../render/text/next-steps.ts";
-import { escapeUnprintable } from "../render/text/printable.ts";
+import { type CommandResult, EXIT } from "../../commands/result.ts";
+import { FLEET_FILE } from "../../desired/layout.ts";
+import { plural } from "../../kit/text.ts";
+import { formatCommand, formatStep } from "../../model/next-step.ts";
+import type { Paint } from "../../render/text/colour.ts";
+import { nextSteps } from "../../render/text/next-steps.ts";
+import { escapeUnprintable } from "../../render/text/printable.ts";
 import type { MigratedFile } from "./convert-files.ts";
 import type { ConvertedState } from "./convert-state.ts";
 import { BACKUP_PREFIX } from "./legacy-refs.ts";

@@ -1,15 +1,15 @@
-import type { DesiredState, Node } from "../desired/desired-state.ts";
-import { specForDigest } from "../desired/roles/digest-form.ts";
-import { sha256Hex } from "../kit/digest.ts";
-import { groupBy } from "../kit/group-by.ts";
-import { stableJson } from "../kit/stable-json.ts";
-import { parseUnit } from "../model/unit.ts";
-import { EMPTY_OBSERVED_STATE } from "../observed/observed-state.ts";
-import type { DeclaredResource } from "../resources/contract.ts";
-import { resourceType } from "../resources/index.ts";
-import { nodeTemplateScope } from "../templates/node-scope.ts";
-import type { Assignment } from "../units/contract.ts";
-import { assignmentsOf, unitsOf } from "../units/index.ts";
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { specForDigest } from "../../desired/roles/digest-form.ts";
+import { sha256Hex } from "../../kit/digest.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import { parseUnit } from "../../model/unit.ts";
+import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
+import { nodeTemplateScope } from "../../templates/node-scope.ts";
+import type { Assignment } from "../../units/contract.ts";
+import { assignmentsOf, unitsOf } from "../../units/index.ts";
 
 /** The first release's digests for a unit, and the commit that they were recorded with. */
 export interface RecordedDigests {

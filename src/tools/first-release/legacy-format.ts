@@ -1,6 +1,6 @@
-import { parseJson } from "../kit/parse-json.ts";
-import { HEARTBEATS_FILE } from "../model/observed/observed-layout.ts";
-import type { ObservedFiles } from "../ports/observed-store.ts";
+import { parseJson } from "../../kit/parse-json.ts";
+import { HEARTBEATS_FILE } from "../../model/observed/observed-layout.ts";
+import type { ObservedFiles } from "../../ports/observed-store.ts";
 
 /** The file on the observed branch that marks a migrated fleet and lists the commits of the old refs. */
 export const MIGRATION_RECORD = "migration.json";

@@ -1,8 +1,13 @@
-import { sha256Hex } from "../kit/digest.ts";
-import { type RolloutEvent, rolloutEventSchema, type Signal, SKIP_REASONS } from "../model/observed/rollout-event.ts";
-import { applyEventToDraft } from "../plan/rollout/fold-rollout.ts";
-import { namesToRetry } from "../plan/rollout/fold-rollout-signal.ts";
-import type { RolloutDraft } from "../plan/rollout/rollout-draft.ts";
+import { sha256Hex } from "../../kit/digest.ts";
+import {
+  type RolloutEvent,
+  rolloutEventSchema,
+  type Signal,
+  SKIP_REASONS,
+} from "../../model/observed/rollout-event.ts";
+import { applyEventToDraft } from "../../plan/rollout/fold-rollout.ts";
+import { namesToRetry } from "../../plan/rollout/fold-rollout-signal.ts";
+import type { RolloutDraft } from "../../plan/rollout/rollout-draft.ts";
 import type { DigestMap } from "./digest-map.ts";
 import { type LegacyCreated, type LooseEvent, legacyCreatedSchema } from "./legacy-schemas.ts";
 

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
-import { CommitFiles } from "../adapters/observed/commit-files.ts";
-import { FLEET_FILE } from "../desired/layout.ts";
-import { RefusedError } from "../kit/expected-error.ts";
-import { formatCommand } from "../model/next-step.ts";
-import type { ObservedCompaction } from "../ports/observed-compaction.ts";
-import type { ObservedFiles, ObservedStore, ObservedWrites } from "../ports/observed-store.ts";
-import type { Repository } from "../ports/repository.ts";
+import { CommitFiles } from "../../adapters/observed/commit-files.ts";
+import { FLEET_FILE } from "../../desired/layout.ts";
+import { RefusedError } from "../../kit/expected-error.ts";
+import { formatCommand } from "../../model/next-step.ts";
+import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
+import type { ObservedFiles, ObservedStore, ObservedWrites } from "../../ports/observed-store.ts";
+import type { Repository } from "../../ports/repository.ts";
 import { isLegacyState, MIGRATION_RECORD } from "./legacy-format.ts";
 
 // Every command passes through these wrappers, so they load the converters only for a fleet that needs them.
