@@ -38,7 +38,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "unit/commands/ci/runner-minutes",
     "unit/commands/ci/unattended",
     "unit/commands/freeze/freeze",
-    "unit/commands/rehearse/rehearse",
+    "unit/tools/rehearsal/commands/rehearse",
     "unit/commands/restart/restart",
     "unit/commands/untrusted-text",
     "unit/desired/drift-item-schema",

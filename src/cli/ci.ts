@@ -66,7 +66,7 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
     .addOption(engineOption())
     .action(
       run(async (fleet, { engine }: Pick<RehearseFlags, "engine">, command: Command) => {
-        const { runCiRehearse } = await import("../commands/ci/rehearse.ts");
+        const { runCiRehearse } = await import("../tools/rehearsal/commands/ci-rehearse.ts");
         const { rehearseInContainers } = await import("./rehearsal-machines.ts");
         const ports = await inWorkflow(fleet, command);
         const flags = { keep: false, fromScratch: false, trust: false, ...(engine && { engine }) };

@@ -2,25 +2,29 @@ import { realpathSync } from "node:fs";
 import { machine as hostProcessor } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { memorySimulator } from "../adapters/memory/simulator.ts";
-import { type ContainerEngine, type EngineName, findContainerEngine } from "../adapters/rehearsal/container-engine.ts";
-import { type KeptRecord, machineContainerName } from "../adapters/rehearsal/container-machines.ts";
-import { ContainerProvider } from "../adapters/rehearsal/container-provider.ts";
-import { ContainerSessions } from "../adapters/rehearsal/container-sessions.ts";
-import { dummySecrets } from "../adapters/rehearsal/dummy-secrets.ts";
-import { MachineImages } from "../adapters/rehearsal/machine-images.ts";
-import { RehearsalCache } from "../adapters/rehearsal/rehearsal-cache.ts";
-import { withCleanup } from "../adapters/rehearsal/with-cleanup.ts";
 import { newKeyPair } from "../adapters/ssh/keys/private-keys.ts";
 import { originalEnvironment } from "../adapters/system/environment.ts";
 import { writeText } from "../adapters/system/streams.ts";
 import { newRunId } from "../adapters/system/system-clock.ts";
 import { terminalProgress } from "../adapters/system/terminal-progress.ts";
-import { loadRehearsalSources } from "../commands/rehearse/load-rehearsal.ts";
-import { missingEngineRefusal, refuseUnsafeHost } from "../commands/rehearse/refuse-rehearsal.ts";
-import { type RehearsalCommandResult, runRehearse } from "../commands/rehearse/rehearse.ts";
 import { type CommandResult, EXIT, refused } from "../commands/result.ts";
 import { plural } from "../kit/text.ts";
 import { recommendCommand } from "../model/next-step.ts";
+import {
+  type ContainerEngine,
+  type EngineName,
+  findContainerEngine,
+} from "../tools/rehearsal/adapters/container-engine.ts";
+import { type KeptRecord, machineContainerName } from "../tools/rehearsal/adapters/container-machines.ts";
+import { ContainerProvider } from "../tools/rehearsal/adapters/container-provider.ts";
+import { ContainerSessions } from "../tools/rehearsal/adapters/container-sessions.ts";
+import { dummySecrets } from "../tools/rehearsal/adapters/dummy-secrets.ts";
+import { MachineImages } from "../tools/rehearsal/adapters/machine-images.ts";
+import { RehearsalCache } from "../tools/rehearsal/adapters/rehearsal-cache.ts";
+import { withCleanup } from "../tools/rehearsal/adapters/with-cleanup.ts";
+import { loadRehearsalSources } from "../tools/rehearsal/commands/load-rehearsal.ts";
+import { missingEngineRefusal, refuseUnsafeHost } from "../tools/rehearsal/commands/refuse-rehearsal.ts";
+import { type RehearsalCommandResult, runRehearse } from "../tools/rehearsal/commands/rehearse.ts";
 import type { FleetContext } from "./fleet.ts";
 
 export interface RehearseFlags {

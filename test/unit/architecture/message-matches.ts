@@ -11,17 +11,18 @@ const MATCHES = [
 /** A command that has a variant of `NextStep`, written as text in a layer that decides what to advise. */
 const WRITTEN_ADVICE =
   /\b(format|recommend)Command\("(rollout|reconcile|apply|check|revert|unfreeze|parcel withdraw)\b/;
-const ADVISING_LAYERS = /^src\/(plan|engine|units|observed)\//;
+const ADVISING_LAYERS = /^src\/(tools\/[\w-]+\/)?(plan|engine|units|observed)\//;
 
 /** These read the messages of other programs and libraries, which have no codes. */
 const FOREIGN = [
   "src/adapters/",
+  "src/tools/rehearsal/adapters/",
   "src/importers/",
   "src/templates/",
   "src/kit/schedule.ts",
   "src/cli/output.ts",
   "src/cli/program.ts",
-  "src/engine/rehearsal/other-causes.ts",
+  "src/tools/rehearsal/engine/other-causes.ts",
 ];
 
 /** The number of lines that may match in each file. Do not add to this list. */

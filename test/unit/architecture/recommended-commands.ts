@@ -18,7 +18,7 @@ const FILLED = "1";
 /** These hold no hints. `../cli/printed-commands.test.ts` parses the commands in their text. */
 const NOT_HINTS = [
   // The layout of output, and generated workflows.
-  /^src\/render\//,
+  /^src\/(tools\/[\w-]+\/)?render\//,
   // The help, and the tables from which `explain` and the reference are written.
   /^src\/cli\/help\.ts$/,
   /^src\/commands\/explain\/\w+-codes\.ts$/,

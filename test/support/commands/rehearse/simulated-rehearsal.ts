@@ -1,11 +1,11 @@
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
-import { loadRehearsalSources } from "../../../../src/commands/rehearse/load-rehearsal.ts";
-import { runRehearse } from "../../../../src/commands/rehearse/rehearse.ts";
-import type { MachineProvider, NetworkProblem } from "../../../../src/ports/rehearsal.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { MemoryNode } from "../../../../src/simulation/memory-node.ts";
+import { loadRehearsalSources } from "../../../../src/tools/rehearsal/commands/load-rehearsal.ts";
+import { runRehearse } from "../../../../src/tools/rehearsal/commands/rehearse.ts";
+import type { MachineProvider, NetworkProblem } from "../../../../src/tools/rehearsal/ports/rehearsal.ts";
 import { FLEET, textFiles } from "../../desired/text-files.ts";
 
 type Files = Readonly<Record<string, string | null>>;
