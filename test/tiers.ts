@@ -62,7 +62,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "unit/importers/ansible/bridge-fidelity",
     "unit/importers/ansible/differences",
     "unit/importers/ansible/playbooks",
-    "unit/importers/machine/projects/",
+    "unit/tools/machine-import/projects/",
     "unit/kit/masking/redact",
     "unit/plan/fleet/planner-properties",
     "unit/plan/fleet/planner-runs",

@@ -62,7 +62,7 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
             generation,
           });
         }
-        const { runImportNode } = await import("../../commands/roster/import-node.ts");
+        const { runImportNode } = await import("../../tools/machine-import/commands/import-node.ts");
         const { name = null, role = null, port = null, user = null, become = null, jump = null } = flags;
         const way = { address: address ?? "", port, user, become, jump };
         const wanted = { ...way, name, role, class: classes.at(-1) ?? null, stacks: flags.stacks, generation };

@@ -1,4 +1,5 @@
 import { readFleet } from "../../desired/draft.ts";
+import { type ImportedNode, importedNodeYaml } from "../../desired/edit/imported-node.ts";
 import { readNodes } from "../../desired/edit/node-edits.ts";
 import { nodeFile } from "../../desired/layout.ts";
 import type { RosterComparison } from "../../importers/ansible/inventory/compare-with-roster.ts";
@@ -6,7 +7,6 @@ import { compareWithRoster } from "../../importers/ansible/inventory/compare-wit
 import type { LeftOutReason, OmittedSetting } from "../../importers/ansible/inventory/host-node.ts";
 import { type ImportedInventory, importInventory } from "../../importers/ansible/inventory/import-inventory.ts";
 import type { InventoryFile } from "../../importers/ansible/inventory/inventory.ts";
-import { type ImportedNode, importedNodeYaml } from "../../importers/machine/node-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";

@@ -1,9 +1,9 @@
+import type { ImportedNode } from "../../desired/edit/imported-node.ts";
 import type { RosterComparison } from "../../importers/ansible/inventory/compare-with-roster.ts";
 import type { LeftOutReason } from "../../importers/ansible/inventory/host-node.ts";
 import type { ImportedInventory } from "../../importers/ansible/inventory/import-inventory.ts";
 import type { UnreadFile, UnreadReason } from "../../importers/ansible/inventory/inventory.ts";
 import type { ImportNote } from "../../importers/ansible/playbooks/findings.ts";
-import type { ImportedNode } from "../../importers/machine/node-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList, plural } from "../../kit/text.ts";
 import type { Paint } from "../text/colour.ts";

@@ -18,6 +18,7 @@ const FOREIGN = [
   "src/adapters/",
   "src/tools/rehearsal/adapters/",
   "src/importers/",
+
   "src/templates/",
   "src/kit/schedule.ts",
   "src/cli/output.ts",

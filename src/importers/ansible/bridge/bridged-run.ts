@@ -1,3 +1,4 @@
+import { findSuspectedSecretLine } from "../../../model/secret/suspected-secrets.ts";
 import {
   analyzeRole,
   expressionsInValue,
@@ -9,7 +10,6 @@ import { levelsAbove } from "../../../resources/ansible-role/ansible-role-spec.t
 import { shortModuleName } from "../../../resources/ansible-role/role-tasks.ts";
 import type { ShippedFiles } from "../../../resources/capabilities.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { findSuspectedSecretLine } from "../../machine/suspected-secrets.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { type RoleUse, resolveRoleDependencies } from "../playbooks/plays.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";

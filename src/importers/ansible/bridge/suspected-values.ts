@@ -1,5 +1,5 @@
+import { findSuspectedSecretLine } from "../../../model/secret/suspected-secrets.ts";
 import { isList, isMap, type TemplateValue } from "../../../templates/jinja/value.ts";
-import { findSuspectedSecretLine } from "../../machine/suspected-secrets.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
 import { isConfidential, replaceSecrets } from "../playbooks/secrets.ts";
 import { readTask } from "../playbooks/task.ts";

@@ -1,11 +1,11 @@
 import { decodeUtf8 } from "../../../kit/text.ts";
 import { MAX_SECRET_BYTES } from "../../../model/secret/secret.ts";
+import { findSuspectedSecretLine, isSecretName } from "../../../model/secret/suspected-secrets.ts";
 import { byteContent, textContent } from "../../../model/text-content.ts";
 import { hasVaultText } from "../../../resources/ansible-role/analyze-role.ts";
 import { isSecretFileName } from "../../../resources/ansible-role/ansible-role-spec.ts";
 import type { ShippedFiles } from "../../../resources/capabilities.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-secrets.ts";
 import { untranslatable } from "../playbooks/findings.ts";
 import { findJinjaTags } from "../playbooks/jinja-tags.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";

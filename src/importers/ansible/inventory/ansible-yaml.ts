@@ -2,6 +2,7 @@ import { type Document, isMap, isScalar, isSeq, parseDocument, Scalar } from "ya
 import { expandAliases } from "../../../desired/yaml/aliases.ts";
 import { COMPOSE_OPTIONS } from "../../../desired/yaml/compose.ts";
 import { createPositionFinder } from "../../../desired/yaml/place.ts";
+import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
 import { isEncrypted, type SyntaxProblem, VAULTED_VALUE } from "./inventory.ts";
 
@@ -55,11 +56,6 @@ export function ansibleYamlValue(node: unknown, onMap?: (map: object, offset: nu
   if ("__ansible_unsafe" in map) return escapeJinjaTags(String(map.__ansible_unsafe));
   onMap?.(map, node.range?.[0] ?? 0);
   return map;
-}
-
-/** Escapes the character sequences that would start a Jinja tag. */
-export function escapeJinjaTags(text: string): string {
-  return text.replace(/\{[{%#]/g, "{{ '$&' }}");
 }
 
 /**

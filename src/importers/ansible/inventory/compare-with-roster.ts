@@ -1,5 +1,5 @@
 import type { Node } from "../../../desired/desired-state.ts";
-import type { ImportedNode } from "../../machine/node-text.ts";
+import type { ImportedNode } from "../../../desired/edit/imported-node.ts";
 import type { ImportedInventory } from "./import-inventory.ts";
 
 /** The nodes that an import leaves alone, although the inventory says something else. */

@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import type { Fleet } from "../../../desired/desired-state.ts";
+import { type ImportedNode, toValidName } from "../../../desired/edit/imported-node.ts";
 import { account, hostAddress, port } from "../../../model/scalar.ts";
-import { type ImportedNode, toValidName } from "../../machine/node-text.ts";
 import type { InventoryHost } from "./groups.ts";
 import { resolveHostVariable, type UnresolvedVariableReason } from "./host-text.ts";
 

@@ -1,6 +1,6 @@
+import { toValidName } from "../../../desired/edit/imported-node.ts";
 import { cached } from "../../../kit/cached.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { toValidName } from "../../machine/node-text.ts";
 import type { InventoryHost } from "../inventory/groups.ts";
 import type { ImportedInventory } from "../inventory/import-inventory.ts";
 import type { AnsibleValue, AnsibleVariables } from "../inventory/inventory.ts";

@@ -1,3 +1,4 @@
+import { toValidName } from "../../../desired/edit/imported-node.ts";
 import { roleManifestPath } from "../../../desired/layout.ts";
 import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
 import { cached } from "../../../kit/cached.ts";
@@ -5,7 +6,6 @@ import type { AnsibleSource } from "../../../ports/ansible-source.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { toValidName } from "../../machine/node-text.ts";
 import { type RoleOutcome, writeRoles } from "../bridge/bridge-roles.ts";
 import type { RoleOccurrence } from "../bridge/role-occurrence.ts";
 import type { InventoryHost } from "../inventory/groups.ts";

@@ -1,7 +1,7 @@
+import type { ImportedNode } from "../../../desired/edit/imported-node.ts";
 import { formatCommand } from "../../../model/next-step.ts";
 import { account, port } from "../../../model/scalar.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
-import type { ImportedNode } from "../../machine/node-text.ts";
 import { type FleetVariables, roleVariables } from "./fleet-variables.ts";
 import { type Play, substituteKnownVariables } from "./plays.ts";
 import type { AnsibleProject } from "./project.ts";

@@ -1,6 +1,6 @@
+import { findSuspectedSecretLine, isSecretName } from "../../../model/secret/suspected-secrets.ts";
+import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
-import { findSuspectedSecretLine, isSecretName } from "../../machine/suspected-secrets.ts";
-import { escapeJinjaTags } from "../inventory/ansible-yaml.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { findJinjaTags, type PlacedToken, splitAtOutputTags, wholeExpression } from "./jinja-tags.ts";
 import type { AnsibleProject } from "./project.ts";

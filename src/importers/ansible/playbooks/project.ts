@@ -1,7 +1,7 @@
 import { cached } from "../../../kit/cached.ts";
+import { findSuspectedSecretLine } from "../../../model/secret/suspected-secrets.ts";
 import type { AnsibleSource } from "../../../ports/ansible-source.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { findSuspectedSecretLine } from "../../machine/suspected-secrets.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { withVaultNames } from "../inventory/vault-names.ts";

@@ -1,4 +1,5 @@
 import { isMap, isScalar, isSeq } from "yaml";
+import { toValidName } from "../../../desired/edit/imported-node.ts";
 import { overlayWrites } from "../../../desired/edit/overlay.ts";
 import { roleFilesDirectory } from "../../../desired/layout.ts";
 import { obstacleToAdding } from "../../../desired/vendor/vendor-edits.ts";
@@ -8,7 +9,6 @@ import { directoryOf } from "../../../kit/paths.ts";
 import { refSchema, sourceSchema, treePathSchema } from "../../../model/vendor-source.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
-import { toValidName } from "../../machine/node-text.ts";
 import { mapEntries, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
 import type { SourcePlace } from "./findings.ts";
 import type { AnsibleProject } from "./project.ts";

@@ -1,7 +1,7 @@
+import { type ImportedNode, importedNodeYaml, toValidName } from "../../../desired/edit/imported-node.ts";
 import { nodeFile } from "../../../desired/layout.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { type ImportedNode, importedNodeYaml, toValidName } from "../../machine/node-text.ts";
 import { tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
 import type { FleetVariables } from "./fleet-variables.ts";
 import { preserveScalarTypes, yamlText } from "./manifest-text.ts";

@@ -1,6 +1,6 @@
 import { cached } from "../../../kit/cached.ts";
+import { isSecretName, isSuspectedSecret } from "../../../model/secret/suspected-secrets.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { isSecretName, isSuspectedSecret } from "../../machine/suspected-secrets.ts";
 import { VAULTED_VALUE } from "../inventory/inventory.ts";
 import type { SecretReport } from "./findings.ts";
 import type { AnsibleTask } from "./task.ts";

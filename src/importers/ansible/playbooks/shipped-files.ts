@@ -1,6 +1,6 @@
 import { decodeUtf8 } from "../../../kit/text.ts";
+import { isSecretName } from "../../../model/secret/suspected-secrets.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
-import { isSecretName } from "../../machine/suspected-secrets.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { untranslatable } from "./findings.ts";
 import type { AnsibleProject, FoundFile } from "./project.ts";

@@ -1,7 +1,7 @@
 import { cached } from "../../../kit/cached.ts";
+import { isSecretName } from "../../../model/secret/suspected-secrets.ts";
 import { hasJinja } from "../../../templates/jinja/template.ts";
 import { isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
-import { isSecretName } from "../../machine/suspected-secrets.ts";
 import { builtinVariable, simplifyFacts } from "./builtin-variables.ts";
 import { refuseEngineDifferences } from "./engine-differences.ts";
 import { type TranslationObstacle, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";

@@ -5,11 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { type Dotenv, evaluateDotenv, parseDotenv } from "../../../../src/importers/machine/projects/dotenv.ts";
-import { findMisreadVariables } from "../../../../src/importers/machine/projects/misread-variables.ts";
-import type { ReadProject } from "../../../../src/importers/machine/projects/read-project.ts";
 import { parseVariables, variablesQuery } from "../../../../src/shell/compose/read-variables.ts";
 import { parseProbes, renderProbes } from "../../../../src/shell/queries/probes.ts";
+import { type Dotenv, evaluateDotenv, parseDotenv } from "../../../../src/tools/machine-import/projects/dotenv.ts";
+import { findMisreadVariables } from "../../../../src/tools/machine-import/projects/misread-variables.ts";
+import type { ReadProject } from "../../../../src/tools/machine-import/projects/read-project.ts";
 import { isDeep } from "../../../tiers.ts";
 import { installCondaPackages } from "../../conda-packages.ts";
 

@@ -1,19 +1,19 @@
-import type { DesiredState } from "../../desired/desired-state.ts";
-import { setNode } from "../../desired/edit/node-edits.ts";
-import { overlayWrites } from "../../desired/edit/overlay.ts";
-import { loadDesired } from "../../desired/load-desired.ts";
-import { type NodeWork, nodeWork } from "../../engine/node/node-work.ts";
-import { observeNode } from "../../engine/node/observe-node.ts";
-import type { RunContext } from "../../engine/node/run-context.ts";
-import { secretValues } from "../../engine/node/secret-values.ts";
-import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { RefusedError } from "../../kit/expected-error.ts";
-import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
-import type { DriftEntry } from "../../plan/drift/drift.ts";
-import type { FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { SecretValues } from "../../resources/contract.ts";
-import { type CommandResult, EXIT, refused } from "../result.ts";
+import { type CommandResult, EXIT, refused } from "../../../commands/result.ts";
+import type { DesiredState } from "../../../desired/desired-state.ts";
+import { setNode } from "../../../desired/edit/node-edits.ts";
+import { overlayWrites } from "../../../desired/edit/overlay.ts";
+import { loadDesired } from "../../../desired/load-desired.ts";
+import { type NodeWork, nodeWork } from "../../../engine/node/node-work.ts";
+import { observeNode } from "../../../engine/node/observe-node.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
+import { secretValues } from "../../../engine/node/secret-values.ts";
+import type { Diagnostic } from "../../../kit/diagnostic.ts";
+import { RefusedError } from "../../../kit/expected-error.ts";
+import { managedSecret, secretFile } from "../../../model/secret/managed-secret.ts";
+import type { DriftEntry } from "../../../plan/drift/drift.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { SecretValues } from "../../../resources/contract.ts";
 
 /** What an import has decided to write so far. */
 export interface ImportDraft {

@@ -1,34 +1,34 @@
-import { roleFilesDirectory, roleManifestPath } from "../../desired/layout.ts";
-import type { ProjectReading, ProjectReadings } from "../../engine/node/read-projects.ts";
-import type { RunContext } from "../../engine/node/run-context.ts";
-import { toValidName } from "../../importers/machine/node-text.ts";
-import { compareProject } from "../../importers/machine/projects/compare-project.ts";
-import { findSecrets } from "../../importers/machine/projects/find-secrets.ts";
-import type { NodeFiles } from "../../importers/machine/projects/node-files.ts";
+import type { CommandResult } from "../../../commands/result.ts";
+import { recipientsOf } from "../../../commands/secrets/secret.ts";
+import { toValidName } from "../../../desired/edit/imported-node.ts";
+import { roleFilesDirectory, roleManifestPath } from "../../../desired/layout.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
+import type { Diagnostic } from "../../../kit/diagnostic.ts";
+import { formatCommand } from "../../../model/next-step.ts";
+import type { FoundNetwork } from "../../../model/node/rebuild-needs.ts";
+import { secretFile } from "../../../model/secret/managed-secret.ts";
+import type { SecretCipher } from "../../../ports/secret-cipher.ts";
+import { type ComposeSpec, modelOf } from "../../../resources/compose/compose-spec.ts";
+import { findStack } from "../../../resources/compose/find-stack.ts";
+import { secretRefsOf } from "../../../resources/marked-secrets.ts";
+import { declarationsOf } from "../../../units/index.ts";
+import type { ProjectReading, ProjectReadings } from "../engine/read-projects.ts";
+import { compareProject } from "../projects/compare-project.ts";
+import { findSecrets } from "../projects/find-secrets.ts";
+import type { NodeFiles } from "../projects/node-files.ts";
 import {
   findBuildObstacle,
   findDifferingContainers,
   listNames,
   stackNotes,
   summarizeStack,
-} from "../../importers/machine/projects/project-notes.ts";
-import { isObstacle, type ProjectObstacle } from "../../importers/machine/projects/project-obstacle.ts";
-import { type ProposedStack, proposeStack } from "../../importers/machine/projects/proposed-stack.ts";
-import type { ReadProject } from "../../importers/machine/projects/read-project.ts";
-import { findStackNeeds, NO_NEEDS, networksNamedBy } from "../../importers/machine/projects/stack-needs.ts";
-import { type StackFindings, stackRoleWrites, toStackFindings } from "../../importers/machine/projects/stack-role.ts";
-import type { ReportedWorkload } from "../../importers/machine/reported-workloads.ts";
-import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { formatCommand } from "../../model/next-step.ts";
-import type { FoundNetwork } from "../../model/node/rebuild-needs.ts";
-import { secretFile } from "../../model/secret/managed-secret.ts";
-import type { SecretCipher } from "../../ports/secret-cipher.ts";
-import { type ComposeSpec, modelOf } from "../../resources/compose/compose-spec.ts";
-import { findStack } from "../../resources/compose/find-stack.ts";
-import { secretRefsOf } from "../../resources/marked-secrets.ts";
-import { declarationsOf } from "../../units/index.ts";
-import type { CommandResult } from "../result.ts";
-import { recipientsOf } from "../secrets/secret.ts";
+} from "../projects/project-notes.ts";
+import { isObstacle, type ProjectObstacle } from "../projects/project-obstacle.ts";
+import { type ProposedStack, proposeStack } from "../projects/proposed-stack.ts";
+import type { ReadProject } from "../projects/read-project.ts";
+import { findStackNeeds, NO_NEEDS, networksNamedBy } from "../projects/stack-needs.ts";
+import { type StackFindings, stackRoleWrites, toStackFindings } from "../projects/stack-role.ts";
+import type { ReportedWorkload } from "../reported-workloads.ts";
 import {
   checkDraft,
   draftFiles,

@@ -1,11 +1,11 @@
-import type { MachineSurveyResult } from "../../engine/node/read-machine.ts";
-import { findMissingNetworks } from "../../importers/machine/projects/stack-needs.ts";
-import type { OmittedMachineItem, ProposedRole } from "../../importers/machine/proposed-role.ts";
-import { findRebuildGaps, type RebuildGap } from "../../importers/machine/rebuild-gaps.ts";
-import type { ReportedWorkload } from "../../importers/machine/reported-workloads.ts";
-import { presentStack } from "../../resources/compose/find-stack.ts";
-import { resourceType } from "../../resources/index.ts";
-import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { presentStack } from "../../../resources/compose/find-stack.ts";
+import { resourceType } from "../../../resources/index.ts";
+import { declaredPath } from "../../../resources/paths/declared-path.ts";
+import type { MachineSurveyResult } from "../engine/read-machine.ts";
+import { findMissingNetworks } from "../projects/stack-needs.ts";
+import type { OmittedMachineItem, ProposedRole } from "../proposed-role.ts";
+import { findRebuildGaps, type RebuildGap } from "../rebuild-gaps.ts";
+import type { ReportedWorkload } from "../reported-workloads.ts";
 import type { LoadedDraft } from "./import-draft.ts";
 
 export interface Leftovers {

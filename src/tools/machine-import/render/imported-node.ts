@@ -1,18 +1,18 @@
-import { roleManifestPath } from "../../desired/layout.ts";
-import type { OmittedMachineItem, ProposedRole } from "../../importers/machine/proposed-role.ts";
-import type { RebuildGap } from "../../importers/machine/rebuild-gaps.ts";
-import type { ReportedWorkload } from "../../importers/machine/reported-workloads.ts";
-import { groupBy } from "../../kit/group-by.ts";
-import { plural } from "../../kit/text.ts";
-import { formatStep } from "../../model/next-step.ts";
-import { SECRETS_DIRECTORY } from "../../model/secret/managed-secret.ts";
-import type { Paint } from "../text/colour.ts";
-import { nextSteps } from "../text/next-steps.ts";
-import { escapeUnprintable } from "../text/printable.ts";
-import { fittedColumns } from "../text/wrap.ts";
+import { roleManifestPath } from "../../../desired/layout.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import { plural } from "../../../kit/text.ts";
+import { formatStep } from "../../../model/next-step.ts";
+import { SECRETS_DIRECTORY } from "../../../model/secret/managed-secret.ts";
+import { type NodeScan, scannedKeyLines } from "../../../render/repository/scanned-keys.ts";
+import type { Paint } from "../../../render/text/colour.ts";
+import { nextSteps } from "../../../render/text/next-steps.ts";
+import { escapeUnprintable } from "../../../render/text/printable.ts";
+import { fittedColumns } from "../../../render/text/wrap.ts";
+import type { OmittedMachineItem, ProposedRole } from "../proposed-role.ts";
+import type { RebuildGap } from "../rebuild-gaps.ts";
+import type { ReportedWorkload } from "../reported-workloads.ts";
 import { workloadSections } from "./imported-workloads.ts";
 import { rebuildGapLines } from "./rebuild-gaps.ts";
-import { type NodeScan, scannedKeyLines } from "./scanned-keys.ts";
 
 interface MachineRole extends ProposedRole {
   readonly name: string;

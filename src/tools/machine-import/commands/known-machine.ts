@@ -1,13 +1,13 @@
-import type { Node } from "../../desired/desired-state.ts";
-import { readDraft } from "../../desired/draft.ts";
-import { readNodes } from "../../desired/edit/node-edits.ts";
-import { nodeTarget } from "../../engine/node/node-work.ts";
-import type { MachineSurveyResult } from "../../engine/node/read-machine.ts";
-import { recommendCommand } from "../../model/next-step.ts";
-import { NO_QUERIES } from "../../model/node/node-query.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Transport } from "../../ports/transport.ts";
-import { type CommandResult, EXIT, refused } from "../result.ts";
+import { type CommandResult, EXIT, refused } from "../../../commands/result.ts";
+import type { Node } from "../../../desired/desired-state.ts";
+import { readDraft } from "../../../desired/draft.ts";
+import { readNodes } from "../../../desired/edit/node-edits.ts";
+import { nodeTarget } from "../../../engine/node/node-work.ts";
+import { recommendCommand } from "../../../model/next-step.ts";
+import { NO_QUERIES } from "../../../model/node/node-query.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { Transport } from "../../../ports/transport.ts";
+import type { MachineSurveyResult } from "../engine/read-machine.ts";
 import type { LoadedDraft } from "./import-draft.ts";
 
 interface WantedMachine {

@@ -1,15 +1,15 @@
-import { comparableVariables, findMisreadVariables } from "../../importers/machine/projects/misread-variables.ts";
-import { NodeFiles } from "../../importers/machine/projects/node-files.ts";
-import { isObstacle, type ProjectObstacle } from "../../importers/machine/projects/project-obstacle.ts";
-import { nameWithin, type ReadProject, readProject } from "../../importers/machine/projects/read-project.ts";
-import type { RunningProject } from "../../importers/machine/projects/running-project.ts";
-import type { NodeTarget } from "../../model/node/node.ts";
-import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { NO_QUERIES } from "../../model/node/node-query.ts";
-import type { ProbeQuery } from "../../model/node/probe.ts";
-import type { NodeFailure, Transport } from "../../ports/transport.ts";
-import { parsePreview, previewQuery } from "../../shell/compose/preview-project.ts";
-import { parseVariables, variablesQuery } from "../../shell/compose/read-variables.ts";
+import type { NodeTarget } from "../../../model/node/node.ts";
+import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import { NO_QUERIES } from "../../../model/node/node-query.ts";
+import type { ProbeQuery } from "../../../model/node/probe.ts";
+import type { NodeFailure, Transport } from "../../../ports/transport.ts";
+import { parsePreview, previewQuery } from "../../../shell/compose/preview-project.ts";
+import { parseVariables, variablesQuery } from "../../../shell/compose/read-variables.ts";
+import { comparableVariables, findMisreadVariables } from "../projects/misread-variables.ts";
+import { NodeFiles } from "../projects/node-files.ts";
+import { isObstacle, type ProjectObstacle } from "../projects/project-obstacle.ts";
+import { nameWithin, type ReadProject, readProject } from "../projects/read-project.ts";
+import type { RunningProject } from "../projects/running-project.ts";
 
 export interface ProjectReading {
   readonly running: RunningProject;

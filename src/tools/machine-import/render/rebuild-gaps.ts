@@ -1,7 +1,7 @@
-import type { RebuildGap } from "../../importers/machine/rebuild-gaps.ts";
-import { groupBy } from "../../kit/group-by.ts";
-import { abbreviateList } from "../../kit/text.ts";
-import type { Paint } from "../text/colour.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import { abbreviateList } from "../../../kit/text.ts";
+import type { Paint } from "../../../render/text/colour.ts";
+import type { RebuildGap } from "../rebuild-gaps.ts";
 import { paragraph } from "./imported-workloads.ts";
 
 const HEADINGS: Readonly<Record<RebuildGap["kind"], string>> = {

@@ -1,5 +1,5 @@
+import { isSecretName, mayNameSecret } from "../../model/secret/suspected-secrets.ts";
 import { type CommandWord, restOfWord, splitWords } from "./command-words.ts";
-import { isSecretName, mayNameSecret } from "./suspected-secrets.ts";
 
 export interface PasswordArgument extends CommandWord {
   /** The long option or header that has the password, or else `password`. */

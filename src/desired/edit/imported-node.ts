@@ -1,4 +1,4 @@
-import { formatYamlString } from "../../desired/edit/yaml-text.ts";
+import { formatYamlString } from "./yaml-text.ts";
 
 /** The content of a node file created by an import. A null field takes the fleet's default. */
 export interface ImportedNode {

@@ -1,8 +1,8 @@
-import { roleManifestPath } from "../../desired/layout.ts";
-import type { RunContext } from "../../engine/node/run-context.ts";
-import { toValidName } from "../../importers/machine/node-text.ts";
-import { type ProposedResource, roleWrites } from "../../importers/machine/proposed-role.ts";
-import type { CommandResult } from "../result.ts";
+import type { CommandResult } from "../../../commands/result.ts";
+import { toValidName } from "../../../desired/edit/imported-node.ts";
+import { roleManifestPath } from "../../../desired/layout.ts";
+import type { RunContext } from "../../../engine/node/run-context.ts";
+import { type ProposedResource, roleWrites } from "../proposed-role.ts";
 import { checkDraft, draftFiles, type ImportDraft, loadDraft, withRole, withWrites } from "./import-draft.ts";
 
 const ENGINE_ROLE = "docker-engine";

@@ -6,7 +6,7 @@ import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
-import { escapeJinjaTags } from "../ansible/inventory/ansible-yaml.ts";
+import { escapeJinjaTags } from "../../templates/jinja/escape-tags.ts";
 import { pathsReadByUnit } from "./named-paths.ts";
 import { findSecretInFile } from "./secret-in-file.ts";
 

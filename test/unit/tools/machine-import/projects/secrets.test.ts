@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
 import { describe, expect, it } from "vitest";
-import { isHarmlessValue } from "../../../../../src/importers/machine/projects/harmless-value.ts";
+import { isHarmlessValue } from "../../../../../src/tools/machine-import/projects/harmless-value.ts";
 import { composeFile, importMachine, NEW_FLEET } from "./imported-machine.ts";
 
 describe("a variable", () => {

@@ -1,7 +1,7 @@
 import { secretInText } from "../../model/secret/secret-in-text.ts";
+import { findSuspectedSecretLine, isSecretName } from "../../model/secret/suspected-secrets.ts";
 import { splitWords } from "./command-words.ts";
 import { findPasswordArguments } from "./password-arguments.ts";
-import { findSuspectedSecretLine, isSecretName } from "./suspected-secrets.ts";
 
 const MAX_LINE_LENGTH = 4096;
 

@@ -1,4 +1,4 @@
-import { escapeJinjaTags } from "../../ansible/inventory/ansible-yaml.ts";
+import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
 import type { Span } from "./dotenv.ts";
 import type { SecretSpan } from "./find-secrets.ts";
 import { ambientVariable, type ReadProject, type SourceFile } from "./read-project.ts";

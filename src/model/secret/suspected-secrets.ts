@@ -1,5 +1,5 @@
-import { isOrdinarySetting, secretReason } from "../../model/secret/secret.ts";
-import { secretInText } from "../../model/secret/secret-in-text.ts";
+import { isOrdinarySetting, secretReason } from "./secret.ts";
+import { secretInText } from "./secret-in-text.ts";
 
 // Imports write files that nobody has read yet, so these rules suspect more than the `inline-secret` warning does.
 const SECRET_WORD =

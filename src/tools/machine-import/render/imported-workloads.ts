@@ -1,8 +1,8 @@
-import type { ReportedWorkload } from "../../importers/machine/reported-workloads.ts";
-import { groupBy } from "../../kit/group-by.ts";
-import type { Paint } from "../text/colour.ts";
-import { escapeUnprintable } from "../text/printable.ts";
-import { fittedColumns, PAGE_WIDTH, wrapWords } from "../text/wrap.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import type { Paint } from "../../../render/text/colour.ts";
+import { escapeUnprintable } from "../../../render/text/printable.ts";
+import { fittedColumns, PAGE_WIDTH, wrapWords } from "../../../render/text/wrap.ts";
+import type { ReportedWorkload } from "../reported-workloads.ts";
 
 const HEADINGS: Readonly<Record<ReportedWorkload["kind"], string>> = {
   project: "Compose projects",

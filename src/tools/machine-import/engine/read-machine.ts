@@ -1,16 +1,16 @@
-import { machineQueries } from "../../importers/machine/machine-queries.ts";
-import { findMentionedPaths } from "../../importers/machine/named-paths.ts";
-import { ACCOUNT_FILES } from "../../model/node/accounts.ts";
-import type { MachineSurvey } from "../../model/node/machine-survey.ts";
-import type { NodeTarget } from "../../model/node/node.ts";
-import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
-import type { RebuildNeeds } from "../../model/node/rebuild-needs.ts";
-import type { Workloads } from "../../model/node/workloads.ts";
-import type { NodeFailure, Transport } from "../../ports/transport.ts";
-import { MACHINE_FACTS } from "../../shell/machine-facts.ts";
-import { parseRebuildNeeds, REBUILD_NEEDS } from "../../shell/queries/rebuild-needs.ts";
-import { parseWorkloads, WORKLOADS } from "../../shell/queries/workloads.ts";
+import { ACCOUNT_FILES } from "../../../model/node/accounts.ts";
+import type { MachineSurvey } from "../../../model/node/machine-survey.ts";
+import type { NodeTarget } from "../../../model/node/node.ts";
+import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import { mergeQueries, NO_QUERIES } from "../../../model/node/node-query.ts";
+import type { RebuildNeeds } from "../../../model/node/rebuild-needs.ts";
+import type { Workloads } from "../../../model/node/workloads.ts";
+import type { NodeFailure, Transport } from "../../../ports/transport.ts";
+import { MACHINE_FACTS } from "../../../shell/machine-facts.ts";
+import { parseRebuildNeeds, REBUILD_NEEDS } from "../../../shell/queries/rebuild-needs.ts";
+import { parseWorkloads, WORKLOADS } from "../../../shell/queries/workloads.ts";
+import { machineQueries } from "../machine-queries.ts";
+import { findMentionedPaths } from "../named-paths.ts";
 
 export interface MachineSurveyResult {
   readonly kind: "read";
