@@ -55,7 +55,7 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
         }
         if (ansible !== undefined) {
           const { readInventoryFiles } = await import("../../adapters/files/inventory-files.ts");
-          const { runImportAnsible } = await import("../../commands/roster/import-ansible.ts");
+          const { runImportAnsible } = await import("../../tools/ansible-import/commands/import-ansible.ts");
           return runImportAnsible(fleet.editor, {
             ...readInventoryFiles([ansible], flags.playbookDir ?? []),
             classes,

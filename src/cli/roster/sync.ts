@@ -42,9 +42,11 @@ export function addNodeSyncCommand(node: Command, run: ActionWrapper): void {
         if (scan && check) return usage("--check contacts no node, so it cannot be combined with --scan");
         if (process.stdin.isTTY) return usage("the list of nodes is read from standard input");
         const { runNodeSync } = await import("../../commands/roster/sync-nodes.ts");
+        const { readAnsibleList } = await import("../../tools/ansible-import/inventory/ansible-list.ts");
+        const readInventory = (inventory: object) => readAnsibleList(inventory, classes);
         const input = await buffer(process.stdin);
         const scanner = scan ? await openScanner() : null;
-        return runNodeSync(fleet, { source, input, classes, prune, check, scanner, generation });
+        return runNodeSync(fleet, { source, input, readInventory, prune, check, scanner, generation });
       }),
     );
 }

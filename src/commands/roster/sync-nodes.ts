@@ -1,8 +1,9 @@
 import { type EditOutcome, isUndefinedVariable, NO_CHANGE, previewEdit } from "../../desired/edit/guarded-edit.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
+import type { InventoryReader } from "../../desired/sync/list-entry.ts";
 import { planSync, type SyncPlan, type SyncRequest } from "../../desired/sync/plan-sync.ts";
-import { readNodeList } from "../../importers/node-list/read-node-list.ts";
+import { readNodeList } from "../../desired/sync/read-node-list.ts";
 import { name as validName } from "../../model/scalar.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { HostKeyScanner } from "../../ports/host-key-scanner.ts";
@@ -18,8 +19,7 @@ import { nodesWithoutHostKey, scanJson, scanMissingKeys, withScannedKeys } from 
 export interface SyncOptions {
   readonly source: string;
   readonly input: Uint8Array;
-  /** The Ansible groups that are classes. */
-  readonly classes: readonly string[];
+  readonly readInventory: InventoryReader;
   readonly prune: boolean;
   readonly check: boolean;
   /** Collects missing host keys. Without it, no node is contacted. */
@@ -30,13 +30,13 @@ export interface SyncOptions {
 /** Runs `node sync`. It exits with 1 for bad input, for a node that a scan did not reach, and if `check` finds a difference. */
 export async function runNodeSync(
   { repository, editor }: Pick<Ports, "repository" | "editor">,
-  { source, input, classes, prune, check, scanner, generation }: SyncOptions,
+  { source, input, readInventory, prune, check, scanner, generation }: SyncOptions,
 ): Promise<CommandResult> {
   if (!validName.safeParse(source).success) {
     const message = `${JSON.stringify(source)} cannot be the name of a source`;
     return refused({ code: "usage", message, hint: "Use a-z 0-9 . _ and -, as in --source cloud." }, EXIT.usage);
   }
-  const list = readNodeList(input, classes);
+  const list = readNodeList(input, readInventory);
   if ("message" in list) return refused({ code: "invalid-node-list", ...list }, EXIT.failed);
   const request = { source, nodes: list.nodes, prune };
   const common = { source, prune, check, skipped: list.skipped, ignoredVariables: list.ignoredVariables };

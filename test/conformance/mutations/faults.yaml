@@ -191,79 +191,79 @@
 - name: ansible-password-lock-is-dropped
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: locked password"
-  file: src/importers/ansible/playbooks/modules/accounts.ts
+  file: src/tools/ansible-import/playbooks/modules/accounts.ts
   find: "if (password === undefined || (/^[!*]+$/.test(password) && isOnCreate)) return lock;"
   replace: "if (password === undefined || /^[!*]+$/.test(password)) return lock;"
 - name: ansible-include-condition-is-tested-again
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: include whose tasks change its condition"
-  file: src/importers/ansible/playbooks/task-scope.ts
+  file: src/tools/ansible-import/playbooks/task-scope.ts
   find: "return this.at(testedIn).text("
   replace: "return this.text("
 - name: ansible-flush-is-ignored
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: flushed handler"
-  file: src/importers/ansible/playbooks/translate-role.ts
+  file: src/tools/ansible-import/playbooks/translate-role.ts
   find: "if (!isFlush(step)) pending.notify(translation);"
   replace: "if (true) pending.notify(translation);"
 - name: ansible-stat-guard-ignores-later-writes
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: stat before the path is written"
-  file: src/importers/ansible/playbooks/stat-guards.ts
+  file: src/tools/ansible-import/playbooks/stat-guards.ts
   find: "earlier.slice(index + 1).some((one) => mayCreate(one, path))"
   replace: "false"
 - name: ansible-read-only-task-never-notifies
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: stat that notifies"
-  file: src/importers/ansible/playbooks/notifications.ts
+  file: src/tools/ansible-import/playbooks/notifications.ts
   find: "(overrides.length === 0 && isInert(step.task))"
   replace: "isInert(step.task)"
 - name: ansible-unchanged-task-notifies
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: change that is declared as none"
-  file: src/importers/ansible/playbooks/notifications.ts
+  file: src/tools/ansible-import/playbooks/notifications.ts
   find: "const overrides = ansibleList(step.keywords.changed_when);"
   replace: "const overrides = ansibleList(step.keywords.changed_when).filter((one) => one !== false);"
 - name: ansible-guarded-handler-runs-untriggered
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: guarded handler without a change"
-  file: src/importers/ansible/playbooks/reactions.ts
+  file: src/tools/ansible-import/playbooks/reactions.ts
   find: "return withInlineGuard(fields);"
   replace: "return fields;"
 - name: ansible-never-tag-sets-facts
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: fact that is tagged never"
-  file: src/importers/ansible/playbooks/steps.ts
+  file: src/tools/ansible-import/playbooks/steps.ts
   find: "if (isTaggedNever(keywords) || (step"
   replace: "if (false || (step"
 - name: ansible-fact-ignores-run-once
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: fact that is set once for all hosts"
-  file: src/importers/ansible/playbooks/steps.ts
+  file: src/tools/ansible-import/playbooks/steps.ts
   find: "const problem = problemOfAssignment(step);"
   replace: "const problem = undefined;"
 - name: ansible-fact-keeps-boolean-words
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: fact with a boolean word"
-  file: src/importers/ansible/playbooks/task-scope.ts
+  file: src/tools/ansible-import/playbooks/task-scope.ts
   find: if (typeof written === "string" && BOOLEAN_WORD.test(written)) return isAnsibleTrue(written);
   replace: "if (true) return this.value(written);"
 - name: ansible-retries-are-dropped
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: command that succeeds at its second try"
-  file: src/importers/ansible/playbooks/keywords.ts
+  file: src/tools/ansible-import/playbooks/keywords.ts
   find: "if (value === null || name.startsWith(\"with_\")) return [];"
   replace: "if (value === null || /^(with_|until|retries)/.test(name)) return [];"
 - name: ansible-tag-ends-at-first-braces
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: nested map before a variable"
-  file: src/importers/ansible/playbooks/jinja-tags.ts
+  file: src/tools/ansible-import/playbooks/jinja-tags.ts
   find: "readTag(text, found.index, opening.lastIndex)"
   replace: "readTag(text.slice(0, text.indexOf(\"}}\", found.index) + 2), found.index, opening.lastIndex)"
 - name: ansible-existing-attributes-are-reset
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: existing paths without attributes"
-  file: src/importers/ansible/playbooks/modules/paths.ts
+  file: src/tools/ansible-import/playbooks/modules/paths.ts
   find: "const fixed = kept.length === 0 ? undefined : kept;"
   replace: "const fixed = undefined;"
 - name: upgrade-path-skips-migration

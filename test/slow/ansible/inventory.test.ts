@@ -3,8 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
 import { readInventoryFiles } from "../../../src/adapters/files/inventory-files.ts";
-import { importInventory } from "../../../src/importers/ansible/inventory/import-inventory.ts";
-import { readNodeList } from "../../../src/importers/node-list/read-node-list.ts";
+import { readNodeList } from "../../../src/desired/sync/read-node-list.ts";
+import { readAnsibleList } from "../../../src/tools/ansible-import/inventory/ansible-list.ts";
+import { importInventory } from "../../../src/tools/ansible-import/inventory/import-inventory.ts";
 import { ansible, installAnsible, writeFiles } from "./ansible.ts";
 
 beforeAll(installAnsible, 600_000);
@@ -123,11 +124,9 @@ it.each([1, 2, 3, 4, 5])(
       });
       expect(Object.fromEntries(found)).toEqual(Object.fromEntries(expected));
     }
-    const listed = readNodeList(Buffer.from(text), []).nodes.map(({ keys, labels }) => [
-      keys.address,
-      keys.port,
-      [...labels.keys()].sort(),
-    ]);
+    const listed = readNodeList(Buffer.from(text), (inventory) => readAnsibleList(inventory, [])).nodes.map(
+      ({ keys, labels }) => [keys.address, keys.port, [...labels.keys()].sort()],
+    );
     const hosts = expected.map(([host, { vars, groups }]) => [host, vars.ansible_port?.toString(), groups]);
     expect(listed.sort()).toEqual(hosts.sort());
   },

@@ -19,7 +19,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ["shell", "templates", "shell-analysis"],
   ["resources", "registration", "strategies", "observed"],
   ["desired"],
-  ["units", "importers", "machine-import"],
+  ["units", "ansible-import", "machine-import"],
   ["plan"],
   ["render", "engine"],
   ["commands"],
@@ -45,8 +45,8 @@ const SEES_ADAPTERS = ["cli", "first-release"];
  * EFFECTFUL}.
  */
 const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
-  zod: ["model", "resources", "desired", "importers", "machine-import", "commands"],
-  yaml: ["templates", "resources", "desired", "importers", "machine-import", "commands"],
+  zod: ["model", "resources", "desired", "ansible-import", "machine-import", "commands"],
+  yaml: ["templates", "resources", "desired", "ansible-import", "machine-import", "commands"],
   "@noble/hashes": ["kit", "templates"],
   "ipaddr.js": ["templates"],
   "minijinja-js": ["templates"],

@@ -17,10 +17,11 @@ const ADVISING_LAYERS = /^src\/(tools\/[\w-]+\/)?(plan|engine|units|observed)\//
 const FOREIGN = [
   "src/adapters/",
   "src/tools/rehearsal/adapters/",
-  "src/importers/",
+  "src/tools/ansible-import/",
 
   "src/templates/",
   "src/kit/schedule.ts",
+  "src/desired/sync/read-node-list.ts",
   "src/cli/output.ts",
   "src/cli/program.ts",
   "src/tools/rehearsal/engine/other-causes.ts",

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
-import { runImportAnsible } from "../../../../src/commands/roster/import-ansible.ts";
 import { runNodeAdd } from "../../../../src/commands/roster/node-edit.ts";
 import { runNodeSync } from "../../../../src/commands/roster/sync-nodes.ts";
 import { readPublicKey } from "../../../../src/kit/ssh/public-key.ts";
+import { runImportAnsible } from "../../../../src/tools/ansible-import/commands/import-ansible.ts";
+import { readAnsibleList } from "../../../../src/tools/ansible-import/inventory/ansible-list.ts";
 import { MemoryTree, shown } from "../../../support/commands/memory-editor.ts";
 import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
 import { role } from "../../../support/desired/text-files.ts";
@@ -21,8 +22,9 @@ const TWO = { ...ONE, b: { address: "192.0.2.2", host_key: key(2) } };
 async function sync(tree: MemoryTree, input, options = {}) {
   const bytes =
     input instanceof Uint8Array ? input : Buffer.from(typeof input === "string" ? input : JSON.stringify(input));
-  const defaults = { source: "cloud", classes: [], prune: false, check: false, scanner: null, generation: null };
-  return shown(await runNodeSync(tree, { ...defaults, input: bytes, ...options }));
+  const defaults = { source: "cloud", prune: false, check: false, scanner: null, generation: null };
+  const readInventory = (inventory) => readAnsibleList(inventory, options.classes ?? []);
+  return shown(await runNodeSync(tree, { ...defaults, input: bytes, readInventory, ...options }));
 }
 
 async function synced(input = TWO, files = {}): Promise<MemoryTree> {

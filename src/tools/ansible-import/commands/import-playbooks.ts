@@ -1,21 +1,17 @@
-import { readFleet } from "../../desired/draft.ts";
-import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
-import { importInventory } from "../../importers/ansible/inventory/import-inventory.ts";
-import type { InventoryFile } from "../../importers/ansible/inventory/inventory.ts";
-import { inventoryWithVaultNames } from "../../importers/ansible/inventory/vault-names.ts";
-import {
-  importPlaybooks,
-  type PlaybookReport,
-  type PlaybookRequest,
-} from "../../importers/ansible/playbooks/import-playbooks.ts";
-import type { DesiredEditor } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { renderPlaybookImport } from "../../render/repository/imported-playbooks.ts";
-import { inventoryNotes } from "../../render/repository/inventory.ts";
-import { type JsonObject, pickJsonFields } from "../json/fields.ts";
-import { validationResult } from "../repository/validate.ts";
-import { type CommandResult, EXIT } from "../result.ts";
-import { runEdit } from "./edit-result.ts";
+import { type JsonObject, pickJsonFields } from "../../../commands/json/fields.ts";
+import { validationResult } from "../../../commands/repository/validate.ts";
+import { type CommandResult, EXIT } from "../../../commands/result.ts";
+import { runEdit } from "../../../commands/roster/edit-result.ts";
+import { readFleet } from "../../../desired/draft.ts";
+import type { EditRequest } from "../../../desired/edit/guarded-edit.ts";
+import type { DesiredEditor } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { importInventory } from "../inventory/import-inventory.ts";
+import type { InventoryFile } from "../inventory/inventory.ts";
+import { inventoryWithVaultNames } from "../inventory/vault-names.ts";
+import { importPlaybooks, type PlaybookReport, type PlaybookRequest } from "../playbooks/import-playbooks.ts";
+import { renderPlaybookImport } from "../render/imported-playbooks.ts";
+import { inventoryNotes } from "../render/inventory.ts";
 
 interface ImportRequest extends PlaybookRequest {
   readonly inventory: readonly InventoryFile[];

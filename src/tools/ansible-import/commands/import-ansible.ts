@@ -1,20 +1,20 @@
-import { readFleet } from "../../desired/draft.ts";
-import { type ImportedNode, importedNodeYaml } from "../../desired/edit/imported-node.ts";
-import { readNodes } from "../../desired/edit/node-edits.ts";
-import { nodeFile } from "../../desired/layout.ts";
-import type { RosterComparison } from "../../importers/ansible/inventory/compare-with-roster.ts";
-import { compareWithRoster } from "../../importers/ansible/inventory/compare-with-roster.ts";
-import type { LeftOutReason, OmittedSetting } from "../../importers/ansible/inventory/host-node.ts";
-import { type ImportedInventory, importInventory } from "../../importers/ansible/inventory/import-inventory.ts";
-import type { InventoryFile } from "../../importers/ansible/inventory/inventory.ts";
-import { groupBy } from "../../kit/group-by.ts";
-import type { DesiredEditor } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { type OmittedSettingGroup, renderInventory } from "../../render/repository/inventory.ts";
-import { pickJsonFields } from "../json/fields.ts";
-import { validationResult } from "../repository/validate.ts";
-import { type CommandResult, EXIT } from "../result.ts";
-import { runEdit } from "./edit-result.ts";
+import { pickJsonFields } from "../../../commands/json/fields.ts";
+import { validationResult } from "../../../commands/repository/validate.ts";
+import { type CommandResult, EXIT } from "../../../commands/result.ts";
+import { runEdit } from "../../../commands/roster/edit-result.ts";
+import { readFleet } from "../../../desired/draft.ts";
+import { type ImportedNode, importedNodeYaml } from "../../../desired/edit/imported-node.ts";
+import { readNodes } from "../../../desired/edit/node-edits.ts";
+import { nodeFile } from "../../../desired/layout.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import type { DesiredEditor } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { RosterComparison } from "../inventory/compare-with-roster.ts";
+import { compareWithRoster } from "../inventory/compare-with-roster.ts";
+import type { LeftOutReason, OmittedSetting } from "../inventory/host-node.ts";
+import { type ImportedInventory, importInventory } from "../inventory/import-inventory.ts";
+import type { InventoryFile } from "../inventory/inventory.ts";
+import { type OmittedSettingGroup, renderInventory } from "../render/inventory.ts";
 
 interface Inventory {
   readonly files: readonly InventoryFile[];

@@ -6,6 +6,15 @@ export interface ListEntry {
   readonly defaultClass?: string;
 }
 
+export interface ListedEntries {
+  readonly entries: readonly ListEntry[];
+  readonly skipped: readonly string[];
+  readonly ignoredVariables: readonly string[];
+}
+
+/** Converts the output of `ansible-inventory --list`. */
+export type InventoryReader = (inventory: object) => ListedEntries | ListProblem;
+
 export interface ListProblem {
   readonly message: string;
   readonly hint: string;

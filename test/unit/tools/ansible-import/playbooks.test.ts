@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { vaultReader } from "../../../../src/adapters/files/ansible-vault.ts";
-import { variableNames } from "../../../../src/importers/ansible/inventory/vault-names.ts";
+import { variableNames } from "../../../../src/tools/ansible-import/inventory/vault-names.ts";
 import { existing, installed, LINUX, needs, ROOT } from "../../../support/needs.ts";
 import { imported } from "./imported.ts";
 

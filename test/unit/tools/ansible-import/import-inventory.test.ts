@@ -4,8 +4,8 @@ import { importedNodeYaml } from "../../../../src/desired/edit/imported-node.ts"
 import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { nodeFile } from "../../../../src/desired/layout.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import { importInventory } from "../../../../src/importers/ansible/inventory/import-inventory.ts";
-import type { InventoryFile } from "../../../../src/importers/ansible/inventory/inventory.ts";
+import { importInventory } from "../../../../src/tools/ansible-import/inventory/import-inventory.ts";
+import type { InventoryFile } from "../../../../src/tools/ansible-import/inventory/inventory.ts";
 import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
 
 const files = textFiles({ "roster/fleet.yaml": FLEET });

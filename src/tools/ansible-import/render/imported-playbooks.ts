@@ -1,12 +1,12 @@
-import { nodeNamesInPaths } from "../../desired/layout.ts";
-import type { ImportNote, TaskReport } from "../../importers/ansible/playbooks/findings.ts";
-import type { PlaybookReport } from "../../importers/ansible/playbooks/import-playbooks.ts";
-import type { Requirement } from "../../importers/ansible/playbooks/requirements.ts";
-import { plural } from "../../kit/text.ts";
-import { formatCommand } from "../../model/next-step.ts";
-import type { Paint } from "../text/colour.ts";
-import { nextSteps } from "../text/next-steps.ts";
-import { escapeUnprintable } from "../text/printable.ts";
+import { nodeNamesInPaths } from "../../../desired/layout.ts";
+import { plural } from "../../../kit/text.ts";
+import { formatCommand } from "../../../model/next-step.ts";
+import type { Paint } from "../../../render/text/colour.ts";
+import { nextSteps } from "../../../render/text/next-steps.ts";
+import { escapeUnprintable } from "../../../render/text/printable.ts";
+import type { ImportNote, TaskReport } from "../playbooks/findings.ts";
+import type { PlaybookReport } from "../playbooks/import-playbooks.ts";
+import type { Requirement } from "../playbooks/requirements.ts";
 import { bridgeSections, bridgeSummary, translatedTasks } from "./bridged-roles.ts";
 import { COPY_HOST_KEYS } from "./inventory.ts";
 

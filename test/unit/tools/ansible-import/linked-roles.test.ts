@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { ansibleSource } from "../../../../src/adapters/files/ansible-source.ts";
-import { importInventory } from "../../../../src/importers/ansible/inventory/import-inventory.ts";
-import { importPlaybooks } from "../../../../src/importers/ansible/playbooks/import-playbooks.ts";
+import { importInventory } from "../../../../src/tools/ansible-import/inventory/import-inventory.ts";
+import { importPlaybooks } from "../../../../src/tools/ansible-import/playbooks/import-playbooks.ts";
 import { writeFiles } from "../../../slow/ansible/ansible.ts";
 import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
 

@@ -1,11 +1,10 @@
 import * as z from "zod";
-import type { ListedNode } from "../../desired/sync/listed-node.ts";
 import { readPublicKey } from "../../kit/ssh/public-key.ts";
 import { decodeUtf8 } from "../../kit/text.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { account, hostAddress, name, port, text } from "../../model/scalar.ts";
-import { isAnsibleList, readAnsibleList } from "./ansible-list.ts";
-import { isJsonObject, type ListEntry, type ListProblem } from "./list-entry.ts";
+import { type InventoryReader, isJsonObject, type ListEntry, type ListProblem } from "./list-entry.ts";
+import type { ListedNode } from "./listed-node.ts";
 
 export interface NodeList {
   readonly nodes: readonly ListedNode[];
@@ -45,14 +44,14 @@ const entrySchema = z.strictObject(
   { error: ({ code }) => (code === "invalid_type" ? "must be a map with an address" : undefined) },
 );
 
-/** Parses the input of `node sync`. `classes` are the Ansible groups that are classes. */
-export function readNodeList(input: Uint8Array, classes: readonly string[]): NodeList | ListProblem {
+/** Parses the input of `node sync`. */
+export function readNodeList(input: Uint8Array, readInventory: InventoryReader): NodeList | ListProblem {
   const parsed = parseObject(input);
   if ("message" in parsed) return parsed;
   const { value } = parsed;
-  const read = isAnsibleList(value)
-    ? readAnsibleList(value, classes)
-    : { entries: entriesOf(value), skipped: [], ignoredVariables: [] };
+  // No node can be called `_meta`.
+  const read =
+    "_meta" in value ? readInventory(value) : { entries: entriesOf(value), skipped: [], ignoredVariables: [] };
   if ("message" in read) return read;
   if (read.entries.length === 0)
     return {

@@ -1,7 +1,7 @@
-import type { RoleOutcome } from "../../importers/ansible/bridge/bridge-roles.ts";
-import type { TaskReport } from "../../importers/ansible/playbooks/findings.ts";
-import type { PlaybookReport } from "../../importers/ansible/playbooks/import-playbooks.ts";
-import { plural } from "../../kit/text.ts";
+import { plural } from "../../../kit/text.ts";
+import type { RoleOutcome } from "../bridge/bridge-roles.ts";
+import type { TaskReport } from "../playbooks/findings.ts";
+import type { PlaybookReport } from "../playbooks/import-playbooks.ts";
 
 function isBridgeable({ status }: RoleOutcome): boolean {
   return status === "bridged-verified" || status === "bridged-claimed";

@@ -1,14 +1,14 @@
-import type { ImportedNode } from "../../desired/edit/imported-node.ts";
-import type { RosterComparison } from "../../importers/ansible/inventory/compare-with-roster.ts";
-import type { LeftOutReason } from "../../importers/ansible/inventory/host-node.ts";
-import type { ImportedInventory } from "../../importers/ansible/inventory/import-inventory.ts";
-import type { UnreadFile, UnreadReason } from "../../importers/ansible/inventory/inventory.ts";
-import type { ImportNote } from "../../importers/ansible/playbooks/findings.ts";
-import { groupBy } from "../../kit/group-by.ts";
-import { abbreviateList, plural } from "../../kit/text.ts";
-import type { Paint } from "../text/colour.ts";
-import { nextSteps } from "../text/next-steps.ts";
-import { fittedColumns } from "../text/wrap.ts";
+import type { ImportedNode } from "../../../desired/edit/imported-node.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import { abbreviateList, plural } from "../../../kit/text.ts";
+import type { Paint } from "../../../render/text/colour.ts";
+import { nextSteps } from "../../../render/text/next-steps.ts";
+import { fittedColumns } from "../../../render/text/wrap.ts";
+import type { RosterComparison } from "../inventory/compare-with-roster.ts";
+import type { LeftOutReason } from "../inventory/host-node.ts";
+import type { ImportedInventory } from "../inventory/import-inventory.ts";
+import type { UnreadFile, UnreadReason } from "../inventory/inventory.ts";
+import type { ImportNote } from "../playbooks/findings.ts";
 
 /** An inventory setting that could not be imported, with all hosts that have it. */
 export interface OmittedSettingGroup {

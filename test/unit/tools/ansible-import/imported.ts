@@ -10,9 +10,9 @@ import { readDraft } from "../../../../src/desired/draft.ts";
 import { overlayWrites } from "../../../../src/desired/edit/overlay.ts";
 import { expandRoles } from "../../../../src/desired/expansion/expand-roles.ts";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
-import { importInventory } from "../../../../src/importers/ansible/inventory/import-inventory.ts";
-import { inventoryWithVaultNames, variableNames } from "../../../../src/importers/ansible/inventory/vault-names.ts";
-import { importPlaybooks } from "../../../../src/importers/ansible/playbooks/import-playbooks.ts";
+import { importInventory } from "../../../../src/tools/ansible-import/inventory/import-inventory.ts";
+import { inventoryWithVaultNames, variableNames } from "../../../../src/tools/ansible-import/inventory/vault-names.ts";
+import { importPlaybooks } from "../../../../src/tools/ansible-import/playbooks/import-playbooks.ts";
 import { writeFiles } from "../../../slow/ansible/ansible.ts";
 import { FLEET, textFiles } from "../../../support/desired/text-files.ts";
 

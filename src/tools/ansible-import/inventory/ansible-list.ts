@@ -1,9 +1,14 @@
 import * as z from "zod";
-import { type InventoryHost, resolveInventory } from "../ansible/inventory/groups.ts";
-import { convertHostToNode, type ImportContext } from "../ansible/inventory/host-node.ts";
-import { nodeNamesOfHosts } from "../ansible/inventory/import-inventory.ts";
-import type { AnsibleValue, AnsibleVariables, InventorySection } from "../ansible/inventory/inventory.ts";
-import { isJsonObject, type ListEntry, type ListProblem } from "./list-entry.ts";
+import {
+  isJsonObject,
+  type ListEntry,
+  type ListedEntries,
+  type ListProblem,
+} from "../../../desired/sync/list-entry.ts";
+import { type InventoryHost, resolveInventory } from "./groups.ts";
+import { convertHostToNode, type ImportContext } from "./host-node.ts";
+import { nodeNamesOfHosts } from "./import-inventory.ts";
+import type { AnsibleValue, AnsibleVariables, InventorySection } from "./inventory.ts";
 
 const variablesSchema = z.record(z.string(), z.unknown());
 /** Ansible 2.14 wraps the names that an inventory plugin has marked as unsafe. */
@@ -20,22 +25,8 @@ const listSchema = z
 /** Every connection setting is reported, because an existing node may have a value other than the fleet's default. */
 const NO_DEFAULTS = { port: 0, user: "", become: "sudo" } as const;
 
-/** No node can be called `_meta`. */
-export function isAnsibleList(value: object): boolean {
-  return "_meta" in value;
-}
-
 /** Converts the output of `ansible-inventory --list`. Names, classes and labels are those of `node import --ansible`. */
-export function readAnsibleList(
-  value: object,
-  classes: readonly string[],
-):
-  | {
-      readonly entries: readonly ListEntry[];
-      readonly skipped: readonly string[];
-      readonly ignoredVariables: readonly string[];
-    }
-  | ListProblem {
+export function readAnsibleList(value: object, classes: readonly string[]): ListedEntries | ListProblem {
   const { data, error } = listSchema.safeParse(value);
   if (data === undefined)
     return {
