@@ -73,4 +73,5 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "workflow-pins": "An action is used by tag, and a tag can be moved. Pin it by commit.",
   "workflow-unread": "A file in .github/workflows is not YAML, or no workflow.",
   "workflows-unread": "The directory .github/workflows cannot be read.",
+  validation: "GitHub rejected a request as invalid. The message has its answer.",
 };

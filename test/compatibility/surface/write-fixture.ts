@@ -1,11 +1,11 @@
-// Adds what a built release offers to released.txt. Nothing is ever removed from that file.
+// Adds what a built release offers to released.txt, and its codes to codes.txt. Nothing is ever removed from them.
 //   node --import ./test/support/loader/register.mjs THIS_FILE CHECKOUT
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { surfaceOf } from "./surface.ts";
 
 const root = process.argv[2] ?? ".";
-const file = new URL("released.txt", import.meta.url);
 
 function commandsOf(words: readonly string[]): readonly string[] {
   const request = words.length === 0 ? ["help", "--all"] : [...words, "--help"];
@@ -18,5 +18,12 @@ function commandsOf(words: readonly string[]): readonly string[] {
   return [name, ...own.flatMap((term) => (term.startsWith("-") ? `${name} ${term}` : commandsOf([...words, term])))];
 }
 
-const lines = new Set([...readFileSync(file, "utf8").split("\n"), ...commandsOf([]), ...surfaceOf(root)]);
-writeFileSync(file, `${[...lines].filter(Boolean).sort().join("\n")}\n`);
+function addLines(name: string, added: readonly string[]): void {
+  const file = new URL(name, import.meta.url);
+  const lines = new Set([...readFileSync(file, "utf8").split("\n"), ...added]);
+  writeFileSync(file, `${[...lines].filter(Boolean).sort().join("\n")}\n`);
+}
+
+const { CODE_EXPLANATIONS } = await import(resolve(root, "src/commands/explain/explain.ts"));
+addLines("released.txt", [...commandsOf([]), ...surfaceOf(root)]);
+addLines("codes.txt", [...CODE_EXPLANATIONS.keys()]);

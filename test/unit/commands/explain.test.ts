@@ -29,7 +29,13 @@ it("explain covers every error code and drift reason in the source", () => {
   expect([...new Set([...codes, "crash-loop"])].filter((code) => explain(code).exitCode !== 0)).toEqual([]);
 });
 
-it("explain has no entry for a code that the source no longer uses", () => {
+it("explain covers every code that a release had", () => {
+  const released = readFileSync("test/compatibility/surface/codes.txt", "utf8").trim().split("\n");
+  expect(released).toContain("already-rolled-back");
+  expect(released.filter((code) => explain(code).exitCode !== 0)).toEqual([]);
+});
+
+it("a code that the source no longer uses is listed among the retired ones", () => {
   const known = Object.keys({
     ...FILE_CODE_EXPLANATIONS,
     ...RUN_CODE_EXPLANATIONS,
