@@ -21,7 +21,7 @@ refuseUnknown("tier", [tier], Object.keys(STAGES));
 refuseUnknown("stage", named, STAGES[tier]);
 const wanted = named.length > 0 ? named : STAGES[tier];
 process.env.ROLLCALL_TEST_TIER = tier;
-const listedFiles = Number(process.env.ROLLCALL_TEST_FILES ?? (tier === "quick" ? 0 : 30));
+const listedFiles = Number(process.env.ROLLCALL_TEST_FILES ?? (tier === "quick" ? 0 : 10));
 // Node takes 0.1 s to read a bundle of certificates at each start. Only `slow` needs one, for npm's registry.
 if (!wanted.includes("slow")) delete process.env.NODE_EXTRA_CA_CERTS;
 const reports = mkdtempSync(join(tmpdir(), "rollcall-test-"));
@@ -220,9 +220,8 @@ function summarise() {
         : `${passed} passed, ${failed} failed, ${skipped} skipped`;
     console.log(`${failed === 0 ? "✔" : "✘"} ${name.padEnd(23)} ${times({ seconds, cpu })}  ${tests}`);
   }
-  const dearest = files.toSorted((a, b) => b.cpu - a.cpu || b.seconds - a.seconds).slice(0, listedFiles);
-  if (dearest.length > 0) console.log("\nmost expensive files");
-  for (const { path, ...cost } of dearest) console.log(`  ${times(cost)}  ${path}`);
+  listFiles("slowest files", "seconds");
+  listFiles("files with the most CPU time", "cpu");
   listSkips();
   if (failures.length > 0) console.log("\nfailed");
   for (const name of failures) console.log(`  ${name}`);
@@ -230,6 +229,12 @@ function summarise() {
   const [passed, failed, skipped] = [sum("passed"), sum("failed"), sum("skipped")];
   console.log(`\n${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`);
   process.exitCode = failed > 0 || (passed === 0 && named.length === 0) ? 1 : 0;
+}
+
+function listFiles(heading, key) {
+  const listed = files.toSorted((a, b) => b[key] - a[key]).slice(0, listedFiles);
+  if (listed.length > 0) console.log(`\n${heading}`);
+  for (const { path, ...cost } of listed) console.log(`  ${times(cost)}  ${path}`);
 }
 
 function listSkips() {
