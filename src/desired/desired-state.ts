@@ -220,6 +220,10 @@ export interface AmbiguousVariableUse {
   readonly warning: Diagnostic;
 }
 
+export function isRendered(role: Role): role is RenderedRole {
+  return role.resources !== undefined;
+}
+
 /** The inputs from which a role with `syntax: jinja` was rendered for one node. */
 export interface RoleRendering {
   /** A key shared by nodes that have the same values for all variables that the role reads. */
@@ -234,14 +238,27 @@ export interface RoleRendering {
   readonly access?: TemplateValueMap;
 }
 
-export interface Role {
+export type Role = RenderedRole | UnrenderedRole;
+
+export interface RenderedRole extends RoleSettings {
+  readonly resources: readonly DeclaredResource[];
   /**
    * The role as rendered for each node, if it has `syntax: jinja`. `resources` then lists the distinct resources of all
    * nodes.
    */
   readonly byNode?: ReadonlyMap<string, Role>;
+  readonly nodeDigests?: undefined;
+}
+
+/** A Jinja role whose resources are unknown. It has no list of them, so no caller can take it for an empty role. */
+export interface UnrenderedRole extends RoleSettings {
+  readonly resources?: undefined;
+  readonly byNode?: undefined;
   /** Set if a plan has skipped the rendering: the digest that it would give for each node. */
   readonly nodeDigests?: ReadonlyMap<string, string>;
+}
+
+interface RoleSettings {
   /** The inputs of the rendering. Only entries of `byNode` have this field. */
   readonly rendering?: RoleRendering;
   readonly name: string;
@@ -257,7 +274,6 @@ export interface Role {
   /** The role's overrides of the fleet's rollout settings. */
   readonly rollout: RoleRollout;
   readonly drain?: { readonly on: readonly string[]; readonly out: string; readonly in: string } | undefined;
-  readonly resources: readonly DeclaredResource[];
   /** The SHA-256 of the manifest and the role's files, which identifies the rollout. */
   readonly digest: string;
 }

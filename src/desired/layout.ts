@@ -110,3 +110,6 @@ function strayHint(path: string): string {
     return "Manifests are host-roles/<role>.yaml; shipped files are in host-roles/<role>/files/.";
   return "rollcall reads roster/fleet.yaml, roster/nodes/<name>.yaml, roster/groups/<name>.yaml and roster/profiles/<name>.yaml.";
 }
+
+/** The kinds of file that describe the nodes and define their variables. */
+export const ROSTER_KINDS: ReadonlySet<string> = new Set(["fleet", "node", "group"]);

@@ -7,9 +7,9 @@ import type { RoleExpansion } from "./expansion/expand-roles.ts";
 import { expandRoles } from "./expansion/expand-roles.ts";
 import { findPlaintextSecrets } from "./exposed-secrets.ts";
 import { withRecurrence } from "./parcels/recurrence.ts";
-import { assembleRole } from "./roles/assemble-role.ts";
+import { assembleRole, withoutResources } from "./roles/assemble-role.ts";
 import { BASE_ROLE } from "./roles/roles-of.ts";
-import { checkRules } from "./rules/index.ts";
+import { checkRolesAlone, checkRules } from "./rules/index.ts";
 import { checkResourceCounts, checkSizeLimits } from "./rules/limits.ts";
 import type { ValidationRule } from "./rules/rule.ts";
 import { type NodeFile, withFleetDefaults } from "./schema/node.ts";
@@ -42,6 +42,14 @@ export function validateDraft(draft: FleetDraft, omitted: readonly ValidationRul
   );
   const generation = draft.fleet?.value.generation ?? null;
   return { state: hasErrors(diagnostics) ? null : assembleDesiredState(draft, expansion), generation, diagnostics };
+}
+
+/** Renders one role, and applies only the rules that concern it alone. Returns null if it or any file has an error. */
+export function renderRole(draft: FleetDraft, role: string): DesiredState | null {
+  const own = { ...draft, roles: draft.roles.filter(({ stem }) => stem === role) };
+  if (hasErrors([...draft.diagnostics, ...checkSizeLimits(draft)])) return null;
+  const expansion = expandRoles(own);
+  return hasErrors(checkRolesAlone(own, expansion)) ? null : assembleDesiredState(draft, expansion);
 }
 
 function withStoredPath(diagnostic: Diagnostic, files: DesiredFiles): Diagnostic {
@@ -77,7 +85,7 @@ export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansio
       roles.map(({ stem, value }) => {
         const role = assembleRole(value, expansion?.variants.get(stem), files);
         const nodeDigests = draft.skipped?.get(stem);
-        return [stem, nodeDigests === undefined ? role : { ...role, byNode: new Map(), nodeDigests }];
+        return [stem, nodeDigests === undefined ? role : { ...withoutResources(role), nodeDigests }];
       }),
     ),
     parcels: new Map(parcels.map(({ stem, value }) => [stem, withRecurrence(value, draft)])),

@@ -1,11 +1,9 @@
 import { hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { readDraft } from "./draft.ts";
-import { fileKind } from "./layout.ts";
+import { fileKind, ROSTER_KINDS } from "./layout.ts";
 import { assembleDesiredState, type LoadedDesired } from "./load-desired.ts";
 import { checkJumpHosts } from "./rules/jumps.ts";
-
-const ROSTER_KINDS: ReadonlySet<string> = new Set(["fleet", "node", "group"]);
 
 /** Loads only what it takes to select and reach nodes, so that an invalid role keeps nobody out. The state has no units. */
 export function loadRoster(files: DesiredFiles): LoadedDesired {

@@ -2,8 +2,9 @@ import { cached } from "../kit/cached.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { DesiredState } from "./desired-state.ts";
 import { type DraftEntry, type FleetDraft, readDraft } from "./draft.ts";
-import { validateDraft } from "./load-desired.ts";
+import { renderRole, validateDraft } from "./load-desired.ts";
 import type { NodeFile } from "./schema/node.ts";
+import { stageOf } from "./stage-of.ts";
 
 type NodeEntry = DraftEntry<NodeFile>;
 
@@ -29,27 +30,26 @@ export function loadWithCurrentNodes(
 }
 
 /**
- * Loads one role of an earlier commit with exactly the nodes of a later one. Other Jinja roles are not rendered. Returns
- * null if the combination is not valid.
+ * Loads one role of an earlier commit with exactly the nodes of a later one, and renders no other Jinja role. Returns null
+ * if the role cannot be rendered. Rules about the roster and about other roles do not apply, because the two commits
+ * were never meant to fit together.
  */
 export function loadWithPeers(earlier: DesiredFiles, later: DesiredFiles, role: string): DesiredState | null {
-  const draft = readDraft(earlier);
-  const nodes = readDraft(later).nodes.map((node) => {
+  const [draft, today] = [readDraft(earlier), readDraft(later)];
+  const stageIn = (node: NodeFile): number => stageOf(node, today.fleet?.value.stages ?? [], today.names.roles);
+  const nodes = today.nodes.map((node) => {
     const before = earlierSelf(node, draft);
-    // A node that got the role later may need the variables that came with it.
+    // A node that got the role or its stage later needs the variables that came with it.
     const gotRole = node.value.roles.includes(role) && before?.roles.includes(role) === false;
-    return withEarlierValues(node, draft, gotRole ? undefined : before);
+    const isNew = before === undefined || gotRole || stageIn(before) !== stageIn(node.value);
+    // A template may select its peers by a role that has been renamed since.
+    const former = before?.roles.filter((one) => !today.names.roles.has(one)) ?? [];
+    const value = { ...node.value, roles: [...node.value.roles, ...former] };
+    return withEarlierValues({ ...node, value }, draft, isNew ? undefined : before);
   });
-  const aliases = new Set(nodes.flatMap(({ value }) => value.aliases));
   // The earlier files may still name a node that has left.
-  const names = [...draft.names.nodes].filter((name) => !aliases.has(name));
-  const others = draft.roles.filter(({ stem, value }) => stem !== role && value.syntax === "jinja");
-  return validateDraft({
-    ...draft,
-    nodes,
-    names: { ...draft.names, nodes: new Set([...names, ...nodes.map(({ stem }) => stem)]) },
-    skipped: new Map(others.map(({ stem }) => [stem, new Map()])),
-  }).state;
+  const names = { ...draft.names, nodes: new Set([...draft.names.nodes, ...today.names.nodes]) };
+  return renderRole({ ...draft, nodes, names }, role);
 }
 
 const nodesByName = new WeakMap<FleetDraft, ReadonlyMap<string, NodeFile>>();

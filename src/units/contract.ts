@@ -68,6 +68,8 @@ export interface ApplicableUnit {
   readonly returnsFrom?: readonly DeclaredResource[];
   /** The paths that a rolled-back version has left, which no `purge` removes while the node has this version. */
   readonly keptPaths?: readonly string[];
+  /** What this version declared with the nodes of its own commit, and lacks with later ones. It is not removed. */
+  readonly spared?: readonly DeclaredResource[];
   readonly resources: readonly DeclaredResource[];
 }
 

@@ -1,4 +1,4 @@
-import type { Node, Role } from "../desired/desired-state.ts";
+import { isRendered, type Node, type RenderedRole, type Role } from "../desired/desired-state.ts";
 import { specForDigest } from "../desired/roles/digest-form.ts";
 import { anonymize } from "../kit/anonymize.ts";
 import { cached } from "../kit/cached.ts";
@@ -19,7 +19,8 @@ import type { TemplateScope } from "../templates/render-template.ts";
  * stores this digest, so its computation must never change.
  */
 export function roleNodeDigest(role: Role, node: Node): string {
-  return role.nodeDigests?.get(node.name) ?? digestOf(role, () => nodeTemplateScope(node));
+  if (!isRendered(role)) return role.nodeDigests?.get(node.name) ?? digestOfParts([], role);
+  return digestOf(role, () => nodeTemplateScope(node));
 }
 
 /**
@@ -27,6 +28,7 @@ export function roleNodeDigest(role: Role, node: Node): string {
  * value.
  */
 export function digestWithoutNodeIdentity(role: Role, node: Node): string {
+  if (!isRendered(role)) return digestOfParts([], role);
   if (role.rendering === undefined) return digestOf(role, () => nodeTemplateScope({ ...node, name: "", address: "" }));
   if (!role.resources.some(({ isOwn }) => isOwn)) return roleNodeDigest(role, node);
   return sha256Hex(
@@ -106,7 +108,7 @@ interface RoleDigests {
 
 const digestCache = new WeakMap<Role, RoleDigests>();
 
-function digestOf(role: Role, scopeOf: () => TemplateScope): string {
+function digestOf(role: RenderedRole, scopeOf: () => TemplateScope): string {
   const { names, byValues } = cached(digestCache, role, () => ({
     names: namesRead(role, scopeOf),
     byValues: new Map<string, string>(),
@@ -116,13 +118,17 @@ function digestOf(role: Role, scopeOf: () => TemplateScope): string {
     const parts = role.resources
       .flatMap(partsOf)
       .map((part) => (typeof part === "string" ? part : renderedDigest(part, scope)));
-    return sha256Hex([...parts, ...(role.onRelease === "remove" ? ["on_release: remove"] : [])].join("\n"));
+    return digestOfParts(parts, role);
   });
+}
+
+function digestOfParts(parts: readonly string[], { onRelease }: Role): string {
+  return sha256Hex([...parts, ...(onRelease === "remove" ? ["on_release: remove"] : [])].join("\n"));
 }
 
 const NO_VARIABLES: TemplateScope = new Map();
 
-function namesRead({ resources }: Role, scopeOf: () => TemplateScope): readonly string[] {
+function namesRead({ resources }: RenderedRole, scopeOf: () => TemplateScope): readonly string[] {
   const templates = resources.flatMap(partsOf).filter((part) => typeof part !== "string");
   if (templates.length === 0) return [];
   const scope = new ReadScope(scopeOf());

@@ -1,7 +1,15 @@
-import type { DesiredState, Fleet, Node, Role } from "../desired/desired-state.ts";
+import {
+  type DesiredState,
+  type Fleet,
+  isRendered,
+  type Node,
+  type RenderedRole,
+  type Role,
+} from "../desired/desired-state.ts";
 import { readDraft, readRoleEntry } from "../desired/draft.ts";
 import { findDeletedRoles, restoredRole, withoutRole } from "../desired/edit/revert-role.ts";
 import { roleFilesDirectory, roleManifestPath } from "../desired/layout.ts";
+import { withoutResources } from "../desired/roles/assemble-role.ts";
 import { roleContentDigest, roleDigest } from "../desired/roles/role-digest.ts";
 import { BASE_ROLE, roleNamesOf, rolesOf } from "../desired/roles/roles-of.ts";
 import { resourceAppliesToNode } from "../desired/selectors.ts";
@@ -54,7 +62,8 @@ export const ROLE_KIND: UnitKind = {
   base: BASE_ROLE,
   earlier: EARLIER_ROLE,
   units: roleUnits,
-  declarations: ({ roles }) => [...roles.values()],
+  declarations: ({ roles }) =>
+    [...roles.values()].map((role) => (isRendered(role) ? role : { ...role, resources: [] })),
   assignments: (node, state) =>
     rolesOf(node, state).map((role) => assignment(roleOnNode(role, node, state), node, state.fleet)),
 };
@@ -82,12 +91,11 @@ function assignment(role: Role, node: Node, { rollout }: Fleet): Assignment {
 function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs: number): Assignment {
   return {
     name: role.name,
-    // A role that could not be rendered has no resources, so observe it to keep its existing resources from being
-    // removed.
-    mode: role.rendering?.blockedBy ? "observe" : role.mode,
+    // A role whose resources are unknown is only observed, so nothing of it is changed or removed.
+    mode: isRendered(role) ? role.mode : "observe",
     requires: role.requires,
     onRelease: role.onRelease,
-    resources: [...factsGuard(role), ...role.resources].map((resource) =>
+    resources: [...factsGuard(role), ...(role.resources ?? [])].map((resource) =>
       isHealthCheck(resource.spec) ? { ...resource, retryMs } : resource,
     ),
     unit: unitId("role", role.name),
@@ -169,19 +177,19 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
   };
 }
 
-function verifiabilityOf({ resources }: Role): Pick<Unit, "verifiability"> {
+function verifiabilityOf({ resources = [] }: Role): Pick<Unit, "verifiability"> {
   const doubtful = resources.filter(({ spec }) => resourceType(spec.type).unverified !== undefined);
   if (doubtful.length === 0) return {};
   const [doubt = null] = doubtful.flatMap((one) => resourceType(one.spec.type).unverified?.predict(one) ?? []);
   return { verifiability: { doubt } };
 }
 
-function secretsOf({ resources }: Role): readonly string[] {
+function secretsOf({ resources = [] }: Role): readonly string[] {
   return [...new Set(resources.flatMap(secretRefsOf))].sort();
 }
 
 /** Returns whether applying a role may briefly interrupt a node's services. */
-function mayInterruptServices({ resources, reboot }: Role): boolean {
+function mayInterruptServices({ resources = [], reboot }: Role): boolean {
   return (
     reboot !== "never" ||
     resources.some(({ spec }) => isServiceType(spec.type) || resourceType(spec.type).hasUnknownEffects)
@@ -212,16 +220,16 @@ function inOrder(roles: ReadonlyMap<string, Role>): Role[] {
 }
 
 /** Caches filtered roles by which resources they keep, since even a large fleet has few variants. */
-const filteredRoleCache = new WeakMap<Role, Map<string, Role>>();
+const filteredRoleCache = new WeakMap<Role, Map<string, RenderedRole>>();
 
 /**
  * Returns a role with only the resources that apply to this node (`only:`). Nodes with the same resources share one
  * object.
  */
 export function roleOnNode(role: Role, node: Node, { roles }: Pick<DesiredState, "roles">): Role {
-  const expanded = role.byNode?.get(node.name);
-  if (expanded !== undefined) return expanded;
-  const known = filteredRoleCache.get(role) ?? new Map<string, Role>();
+  if (!isRendered(role)) return role;
+  if (role.byNode !== undefined) return role.byNode.get(node.name) ?? withoutResources(role);
+  const known = filteredRoleCache.get(role) ?? new Map<string, RenderedRole>();
   filteredRoleCache.set(role, known);
   // Most roles have no `only:` conditions, so remember that and skip the filtering.
   const whole = known.get("") ?? (role.resources.some(({ only }) => only !== undefined) ? undefined : role);

@@ -58,7 +58,7 @@ export function refuseUnknownNode(name: string, names: readonly string[]): Comma
 }
 
 function described({ name, resources, rendering }: Role, node: Node): object {
-  if (rendering?.blockedBy) return { role: name, blocked: rendering.blockedBy, health: [], resources: [] };
+  if (resources === undefined) return { role: name, blocked: rendering?.blockedBy, health: [], resources: [] };
   return {
     role: name,
     health: resources.flatMap(({ spec }) => (isHealthCheck(spec) ? [spec.check] : [])),

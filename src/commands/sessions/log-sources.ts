@@ -29,7 +29,7 @@ export function logSources(
   return [...new Map(selected.map(({ source }) => [JSON.stringify(source), source])).values()];
 }
 
-function loggedServices({ resources }: Role): readonly LoggedService[] {
+function loggedServices({ resources = [] }: Role): readonly LoggedService[] {
   return resources.flatMap(({ spec }): readonly LoggedService[] => {
     const service = declaredService(spec);
     if (service === null) return [];

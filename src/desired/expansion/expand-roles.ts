@@ -6,6 +6,7 @@ import { OWNED_LIMIT } from "../../model/node/owned-resource.ts";
 import { versionOf } from "../counters/version-of.ts";
 import type { AmbiguousVariableUse, RoleRendering } from "../desired-state.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
+import { fileKind, ROSTER_KINDS } from "../layout.ts";
 import { placeImpliedDirectories } from "../roles/complete-composites.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import { unknownSelectors } from "../rules/known-names.ts";
@@ -43,10 +44,9 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
   const problems = new NodeDiagnostics();
   const earlier = new EarlierExpansions<ExpandedRole>(draft, expandedRoles);
   // An invalid file may define variables, so rendering without it would report every use of them as a further error.
-  const isReadable =
-    draft.fleet !== null &&
-    draft.groups.length === draft.names.groups.size &&
-    draft.nodes.length === draft.names.nodes.size;
+  const isReadable = !draft.diagnostics.some(
+    ({ severity, file }) => severity === "error" && ROSTER_KINDS.has(fileKind(file).kind),
+  );
   const roles = isReadable
     ? draft.roles.filter(({ stem, value }) => value.syntax === "jinja" && !draft.skipped?.has(stem))
     : [];

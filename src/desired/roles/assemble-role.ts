@@ -5,22 +5,23 @@ import type { DeclaredResource } from "../../resources/contract.ts";
 import { healthSpec } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { versionOf } from "../counters/version-of.ts";
-import type { Role } from "../desired-state.ts";
+import type { RenderedRole, Role, UnrenderedRole } from "../desired-state.ts";
 import type { RoleVariant } from "../expansion/expand-roles.ts";
 import type { RoleFile } from "./read-role.ts";
 import { roleDigest } from "./role-digest.ts";
 import { withSecretRevisions } from "./secret-revisions.ts";
 
 /** Caches the `Role` built from each file, so that desired states with unchanged files share it. */
-const cache = new WeakMap<RoleFile, Map<number, Role>>();
+const cache = new WeakMap<RoleFile, Map<number, RenderedRole>>();
 
+/** A Jinja role without `variants` has not been rendered. */
 export function assembleRole(
   file: RoleFile,
   variants: ReadonlyMap<string, RoleVariant> | undefined,
   files: DesiredFiles,
 ): Role {
   const version = versionOf(file, files);
-  const byVersion = cached(cache, file, () => new Map<number, Role>());
+  const byVersion = cached(cache, file, () => new Map<number, RenderedRole>());
   const role = cached(byVersion, version, () => ({
     name: file.role,
     version,
@@ -44,9 +45,15 @@ export function assembleRole(
     const known = cached(variantCache, variants, () => new Map<string, Role>());
     return cached(known, `${version} ${secrets}`, () => withVariants(role, variants, revise));
   }
+  if (file.syntax === "jinja") return withoutResources(role);
   return role.resources.every((resource) => revise(resource) === resource)
     ? role
     : { ...role, resources: role.resources.map(revise) };
+}
+
+export function withoutResources(role: Role): UnrenderedRole {
+  const { resources: _resources, byNode: _byNode, nodeDigests: _nodeDigests, ...settings } = role;
+  return settings;
 }
 
 /** Loads that share the expansion of a role also share the `Role`, and with it the digests for its nodes. */
@@ -77,7 +84,7 @@ function ordersOf(resource: DeclaredResource): readonly DeclaredResource[] {
 }
 
 function withVariants(
-  role: Role,
+  role: RenderedRole,
   variants: ReadonlyMap<string, RoleVariant>,
   revise: (resource: DeclaredResource) => DeclaredResource,
 ): Role {
@@ -90,10 +97,11 @@ function withVariants(
   const marked = (resource: DeclaredResource): DeclaredResource =>
     uses.get(resource) === 1 ? { ...resource, isOwn: true } : resource;
   const roles = new Map(
-    [...lists].map(([variant, resources]) => [
-      variant,
-      { ...role, resources: resources.map(marked), rendering: variant.rendering },
-    ]),
+    [...lists].map(([variant, resources]): [RoleVariant, Role] => {
+      const { rendering } = variant;
+      const rendered = { ...role, resources: resources.map(marked), rendering };
+      return [variant, rendering.blockedBy === null ? rendered : withoutResources(rendered)];
+    }),
   );
   const identities = new ObjectIdRegistry();
   const distinct = new Map(
@@ -102,6 +110,6 @@ function withVariants(
   return {
     ...role,
     resources: [...distinct.values()],
-    byNode: new Map([...variants].map(([node, variant]) => [node, roles.get(variant) ?? role])),
+    byNode: new Map([...variants].map(([node, variant]) => [node, roles.get(variant) ?? withoutResources(role)])),
   };
 }

@@ -118,3 +118,10 @@ export function checkRules(
     ...checkUnusedFiles(draft, expansion),
   ];
 }
+
+/** Applies the rules that need neither the roster nor any other role. */
+export function checkRolesAlone(draft: FleetDraft, expansion: RoleExpansion): readonly Diagnostic[] {
+  const rules = [checkResourceIds, checkResourcesByType, checkSecretsAreListed];
+  const views = draftsForResourceRules(draft, expansion);
+  return [...expansion.diagnostics, ...views.flatMap((view) => rules.flatMap((rule) => rule(view)))];
+}

@@ -22,6 +22,7 @@ import { assignmentsOf, type PinnedState, unitsOf } from "../../units/index.ts";
 import { unitTarget } from "../../units/unit-target.ts";
 import { AssignmentIndex } from "./assignment-index.ts";
 import type { EarlierCommits } from "./earlier-commits.ts";
+import { findSparedResources } from "./spared-resources.ts";
 
 /** A deployed version as it was read from its commit. */
 export interface LoadedVersion {
@@ -113,9 +114,14 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
     if (hasWaitingChange && isPeerAlike) return then.of(verifiedOn);
     return own?.unitDigest === declared.digest ? own : undefined;
   };
+  const hasOtherPeers = first.surroundings?.peers !== undefined;
+  const original = hasOtherPeers ? await context.commits.load(first.proof.commit, first.unit) : null;
   const found = versions.flatMap((version) => {
-    const [assignment, node] = [assignmentOf(version), nodes.get(version.node)];
-    if (assignment?.mode !== "enforce" || node === undefined) return [];
+    const [rendered, node] = [assignmentOf(version), nodes.get(version.node)];
+    if (rendered?.mode !== "enforce" || node === undefined) return [];
+    const spared = hasOtherPeers ? findSparedResources(rendered, node, original) : [];
+    if (spared === null) return [];
+    const assignment = spared.length === 0 ? rendered : { ...rendered, spared };
     return { version, assignment, target: unitTarget(node, "converge", assignment.digest) };
   });
   const replaced = new Set(found.map(({ version }) => version.node));

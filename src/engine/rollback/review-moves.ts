@@ -55,7 +55,9 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
   );
   if (unreadable[0] !== undefined) throw unreadableVersion(unit.id, unreadable[0].proof.commit);
   const byNode = new Map(loaded.map((one) => [one.version.node, one]));
-  const pairs = loaded.flatMap(({ assignment, later = assignment }) => pairResources(assignment, later));
+  const pairs = loaded.flatMap(({ assignment, later = assignment }) =>
+    pairResources(assignment, later).filter(({ id }) => !assignment.spared?.some(({ spec }) => spec.id === id)),
+  );
   const changed = pairs.filter(({ isChanged }) => isChanged);
   const distinct = (texts: readonly (string | null)[]): string[] => [...new Set(texts.flatMap((text) => text ?? []))];
   const pins = moves.flatMap((move) => pinOf(move, byNode.get(move.running.node.name)));
@@ -68,7 +70,10 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
   return {
     pins,
     changed: restoresRules ? [RULES] : distinct(changed.map(({ id }) => id)),
-    stays: distinct(remarks.map(({ remark, kept }) => remark && (kept.length > 0 ? remark + PURGED_LATER : remark))),
+    stays: distinct([
+      ...remarks.map(({ remark, kept }) => remark && (kept.length > 0 ? remark + PURGED_LATER : remark)),
+      ...moves.flatMap(({ running }) => describeSpared(running, byNode.get(running.node.name))),
+    ]),
     kept: distinct(remarks.flatMap(({ kept }) => kept)),
     irreversible: distinct([...pairs, ...(await pairsInBetween(moves, byNode, fleet))].map(whyIrreversible)),
     unrestorable: distinct(changed.map((pair) => whyUnrestorable(pair, fleet))),
@@ -173,6 +178,13 @@ function whatStays({ id, earlier, later }: ResourcePair): string | null {
   if (later === undefined || isHealthCheck(later.spec) || (earlier !== undefined && !hasMoved(earlier, later)))
     return null;
   return isRemovedByRollback(later) ? null : `${id} is new in the release, and is not undone`;
+}
+
+function describeSpared({ marker }: RunningVersion, loaded: LoadedVersion | undefined): readonly string[] {
+  const present = new Set(marker.proved?.resources.map(({ id }) => id));
+  return (loaded?.assignment.spared ?? []).flatMap(({ spec: { id } }) =>
+    present.has(id) ? `${id} is not removed, because the earlier release declared it for the nodes of its time` : [],
+  );
 }
 
 /** rollcall removes only what it has created. */

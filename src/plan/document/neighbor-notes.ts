@@ -47,7 +47,7 @@ export function exclusiveRoleWarnings(plans: readonly UnitPlan[], fleet: Fleet):
   const nodesByMessage = new Map<string, string[]>();
   for (const plan of plans.filter(({ unit }) => unit.kind === "role")) {
     const { id } = plan.unit;
-    const declared = new Set(state.roles.get(ownerOf(id))?.resources.map(({ spec }) => spec.id));
+    const declared = new Set(state.roles.get(ownerOf(id))?.resources?.map(({ spec }) => spec.id));
     for (const node of reviewedNodes(plan)) {
       const markers = observedState.states.get(node)?.markers ?? [];
       if (markers.some((one) => one.unit === id && one.proved && one.result !== "released")) continue;

@@ -72,7 +72,10 @@ export function compareNode(
   let declaredPaths: PathIndex<string> | undefined;
   const declaredPathsWithin = (directory: string): readonly string[] => {
     declaredPaths ??= indexByPath(
-      [...everyResource.flatMap(pathsOf), ...everyRole.flatMap(({ keptPaths = [] }) => keptPaths)],
+      [
+        ...everyResource.flatMap(pathsOf),
+        ...everyRole.flatMap(({ keptPaths = [], spared = [] }) => [...keptPaths, ...spared.flatMap(pathsOf)]),
+      ],
       canonicalPath,
     );
     return declaredPaths(canonicalPath(directory));

@@ -29,6 +29,8 @@ export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets
     if (path === null) continue;
     needed.add(normalizeAsset(`path:${path}`));
   }
+  for (const resource of roles.flatMap(({ spared = [] }) => spared))
+    for (const asset of [...assetsOf(resource), ...unitFileOf(resource)]) needed.add(asset);
   const kept = new Set(roles.flatMap(({ keptPaths = [] }) => keptPaths));
   let neededWithin: PathIndex<string> | undefined;
   const holdsSome = (directory: string): boolean => {

@@ -1,4 +1,4 @@
-import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { type DesiredState, isRendered, type Node } from "../../desired/desired-state.ts";
 import { cached } from "../../kit/cached.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
@@ -6,6 +6,7 @@ import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { type ResourceText, textWithoutSecretRevisions } from "../../units/node-digest.ts";
+import { roleOnNode } from "../../units/role.ts";
 import { rulesKey } from "../waves/role-versions.ts";
 
 export interface RenderedResource extends ResourceText {
@@ -30,7 +31,7 @@ export function renderingOf(state: DesiredState, unit: string, current: Node): R
   const node = [current.name, ...current.aliases].map((name) => nodeIn(state, name)).find(Boolean);
   const assignment = node && assignmentIn(state, unit, node.name);
   const role = assignment && state.roles.get(assignment.name);
-  if (!node || !assignment || role?.byNode?.get(node.name)?.rendering?.blockedBy) return undefined;
+  if (!node || !assignment || !role || !isRendered(roleOnNode(role, node, state))) return undefined;
   return cached(renderings, assignment, () => {
     const scope = nodeTemplateScope(node);
     const resources = assignment.resources.map((resource) => ({

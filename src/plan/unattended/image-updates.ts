@@ -1,4 +1,4 @@
-import type { DesiredState, Role } from "../../desired/desired-state.ts";
+import { type DesiredState, isRendered, type Role } from "../../desired/desired-state.ts";
 import { rolesOf } from "../../desired/roles/roles-of.ts";
 import { cached } from "../../kit/cached.ts";
 import { stableJson } from "../../kit/stable-json.ts";
@@ -24,9 +24,10 @@ export interface ImageUpdate {
 
 /** Lists the services that both revisions have, and whose image differs on some node. */
 export function findImageUpdates(base: DesiredState, head: DesiredState): readonly ImageUpdate[] {
-  const hasStacks = ({ resources }: Role): boolean => resources.some(({ spec }) => resourceType(spec.type).images);
+  const hasStacks = ({ resources = [] }: Role): boolean => resources.some(({ spec }) => resourceType(spec.type).images);
   const roles = [...head.roles.values()].filter(hasStacks).map(({ name }) => name);
   return pairRoles(base, head, roles).flatMap(([before, after]) => {
+    if (!isRendered(after)) return [];
     const [old, services] = [servicesOf(before), servicesOf(after)];
     // Nothing says which service a role's check reaches, unless there is only one.
     const isCheckedByRole = services.size === 1 && after.resources.some(({ spec }) => isHealthCheck(spec));
@@ -94,7 +95,7 @@ function imagesOf(resources: readonly DeclaredResource[]): ReadonlyMap<DeclaredR
   });
 }
 
-function servicesOf({ resources }: Role): ReadonlyMap<string, ServiceImage> {
+function servicesOf({ resources = [] }: Role): ReadonlyMap<string, ServiceImage> {
   return new Map(
     [...imagesOf(resources)].flatMap(([{ spec }, { services }]) =>
       services.map((service) => [`${resourceName(spec, spec)}/${service.name}`, service] as const),
@@ -103,7 +104,7 @@ function servicesOf({ resources }: Role): ReadonlyMap<string, ServiceImage> {
 }
 
 function entriesOfRole({
-  resources,
+  resources = [],
   rendering,
   byNode: _byNode,
   version: _version,

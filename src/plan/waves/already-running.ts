@@ -1,4 +1,4 @@
-import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { type DesiredState, isRendered, type Node } from "../../desired/desired-state.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isServiceType, startedServices } from "../../resources/declared-services.ts";
@@ -27,7 +27,6 @@ export function isAlreadyRunning(
     return left.some(({ type }) => isServiceType(type));
   }
   const inactive = report.items.filter((item) => item.role === name && asReportedFields(item.observed).active !== true);
-  return startedServices(roleOnNode(role, node, state)).some(
-    ({ id }) => !inactive.some((one) => one.resource.id === id),
-  );
+  const own = roleOnNode(role, node, state);
+  return isRendered(own) && startedServices(own).some(({ id }) => !inactive.some((one) => one.resource.id === id));
 }

@@ -41,8 +41,11 @@ function restartsEngine(resource: DeclaredResource): boolean {
  * Returns the stacks of a role that a restart of Docker interrupts, as in `compose:shop`. Live restore keeps their
  * containers running, but the proxy of a published port ends with the engine.
  */
-export function interruptedStacks(role: Pick<Role, "resources">, isLiveRestored: boolean): readonly string[] {
-  return declaredServices(role).flatMap(({ stack, isStarted, key }) => {
+export function interruptedStacks(
+  { resources = [] }: Pick<Role, "resources">,
+  isLiveRestored: boolean,
+): readonly string[] {
+  return declaredServices({ resources }).flatMap(({ stack, isStarted, key }) => {
     if (stack === undefined || !isStarted) return [];
     return !isLiveRestored || stack.services.some(({ ports }) => ports.length > 0) ? key : [];
   });

@@ -1,4 +1,4 @@
-import type { DesiredState, Role } from "../../desired/desired-state.ts";
+import { type DesiredState, isRendered, type Role } from "../../desired/desired-state.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { declaredService, mountedPaths, serviceNames } from "../../resources/declared-services.ts";
@@ -14,6 +14,7 @@ import { declarationsOf } from "../../units/index.ts";
 export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
   const owner = unit.restart?.role ?? ownerOf(unit.id);
   if (owner === role.name || !unit.repeats || unit.reboot !== "never") return true;
+  if (!isRendered(role)) return false;
   const services = role.resources.flatMap(({ spec }) => serviceNames(spec));
   const isUnitFile = (path: string | null): boolean => services.some((name) => path?.includes(`/${name}`));
   const unitFiles = role.resources

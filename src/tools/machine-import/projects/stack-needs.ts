@@ -38,10 +38,10 @@ export function findStackNeeds(
   const joined = found.filter(({ name }) => externalNetworksOf(stack).includes(name));
   // A role that only observes holds back those that require it as soon as it differs, which must not happen by chance.
   const creators = roles.filter(
-    ({ mode, resources }) =>
+    ({ mode, resources = [] }) =>
       mode === "enforce" && joined.some(({ project }) => project !== stack.name && findStack(resources, project ?? "")),
   );
-  const engines = roles.filter(({ mode, resources }) => {
+  const engines = roles.filter(({ mode, resources = [] }) => {
     const own = resources.filter(({ spec }) => isEngineResource(spec.id));
     return own.length > 0 && (mode === "enforce" || own.length === resources.length);
   });

@@ -1,4 +1,4 @@
-import type { DesiredState, Role } from "../../../desired/desired-state.ts";
+import { type DesiredState, isRendered, type Role } from "../../../desired/desired-state.ts";
 import type { Parcel } from "../../../desired/parcels/parcel.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { resourceType } from "../../../resources/index.ts";
@@ -24,6 +24,7 @@ export function withForcedFailure(state: DesiredState, unit: string, nodes: read
 }
 
 function failingRole(role: Role, failing: readonly string[], state: DesiredState): Role {
+  if (!isRendered(role)) return role;
   // Without a drain or a limit, all nodes fail in one wave, before the first failure stops the rollout.
   const { maxUnavailable: _limit, ...declared } = role.rollout;
   const settings = {
@@ -33,8 +34,8 @@ function failingRole(role: Role, failing: readonly string[], state: DesiredState
   const check = { role: role.name, spec: resourceType("command").schema.parse(FAILING_COMMAND), content: null };
   const variants = state.nodes.map((node): [string, Role] => {
     const variant = roleOnNode(role, node, state);
-    const resources = failing.includes(node.name) ? [...variant.resources, check] : variant.resources;
-    return [node.name, failing.includes(node.name) ? { ...variant, ...settings, resources } : variant];
+    if (!failing.includes(node.name) || !isRendered(variant)) return [node.name, variant];
+    return [node.name, { ...variant, ...settings, resources: [...variant.resources, check] }];
   });
   return { ...role, ...settings, byNode: new Map(variants) };
 }

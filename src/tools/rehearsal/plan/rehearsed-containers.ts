@@ -1,4 +1,4 @@
-import type { DesiredState, Role } from "../../../desired/desired-state.ts";
+import type { DesiredState, RenderedRole } from "../../../desired/desired-state.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { RehearsalSettings } from "../../../model/rehearsal/settings.ts";
 import { withoutRevision } from "../../../model/secret/managed-secret.ts";
@@ -82,7 +82,7 @@ function whySkipped(
   return locked === undefined ? null : [`${locked.host} would refuse a dummy password`];
 }
 
-function withoutSkipped(role: Role, isSkipped: (resource: DeclaredResource) => boolean): Role {
+function withoutSkipped(role: RenderedRole, isSkipped: (resource: DeclaredResource) => boolean): RenderedRole {
   const lacksStack = role.resources.some((one) => isSkipped(one) && isStack(one));
   return {
     ...role,

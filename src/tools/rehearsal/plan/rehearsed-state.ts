@@ -1,4 +1,11 @@
-import type { DesiredState, Fleet, Node, Role } from "../../../desired/desired-state.ts";
+import {
+  type DesiredState,
+  type Fleet,
+  isRendered,
+  type Node,
+  type RenderedRole,
+  type Role,
+} from "../../../desired/desired-state.ts";
 import { readDraft } from "../../../desired/draft.ts";
 import { type LoadedDesired, validateDraft } from "../../../desired/load-desired.ts";
 import { checkRestartTargets } from "../../../desired/rules/resource-references.ts";
@@ -42,10 +49,14 @@ export function withoutStages(state: DesiredState): DesiredState {
 }
 
 /** Changes each role together with its renderings for single nodes. */
-export function mapRoles(roles: DesiredState["roles"], change: (role: Role) => Role): DesiredState["roles"] {
+export function mapRoles(
+  roles: DesiredState["roles"],
+  change: (role: RenderedRole) => RenderedRole,
+): DesiredState["roles"] {
   const changeAll = (role: Role): Role => {
+    if (!isRendered(role)) return role;
     if (role.byNode === undefined) return change(role);
-    const variants = new Map([...new Set(role.byNode.values())].map((variant) => [variant, change(variant)]));
+    const variants = new Map([...new Set(role.byNode.values())].map((variant) => [variant, changeAll(variant)]));
     const byNode = new Map([...role.byNode].map(([node, variant]) => [node, variants.get(variant) ?? variant]));
     return { ...change(role), byNode };
   };
@@ -79,7 +90,7 @@ function rehearsedNode(node: Node, booted: ReadonlySet<string>): Node {
 }
 
 /** Every machine differs from the others, so none of them is a canary for another. */
-function rehearsedRole(role: Role): Role {
+function rehearsedRole(role: RenderedRole): RenderedRole {
   const { canary: _canary, hours: _hours, ...rollout } = role.rollout;
   const healthWaitMs = Math.min(rollout.healthWaitMs ?? MAX_HEALTH_WAIT_MS, MAX_HEALTH_WAIT_MS);
   const resources = role.resources.filter(({ spec }) => resourceType(spec.type).order === undefined);
