@@ -85,7 +85,7 @@ const LONG = [
   "fleet/random/random-days",
   "slow/shellcheck",
   // These start thousands of programs, which takes twice as long once a worker has grown.
-  "shell-analysis/real-shells",
+  "parcel-checks/real-shells",
   "every-command/every-command",
   "ci/merge/review",
   "ci/plan/pull-request",

@@ -80,7 +80,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "unit/resources/compose/reloads",
     "unit/resources/compose/stack-changes",
     "unit/resources/compose/start-first",
-    "unit/shell-analysis/damaged-steps",
+    "unit/tools/parcel-checks/shell-analysis/damaged-steps",
     "unit/templates/jinja",
     "unit/units/parcel-safety",
     "unit/units/parcels",

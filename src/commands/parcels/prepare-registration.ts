@@ -19,7 +19,7 @@ import { readYaml, type YamlSource } from "../../desired/yaml/read-yaml.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { StepFacts } from "../../registration/contract.ts";
+import type { StepFacts } from "../../ports/parcel-checks.ts";
 import { runRegistrationChecks } from "./registration-checks.ts";
 
 export interface RegistrationRequest

@@ -28,7 +28,7 @@ it("--help loads no heavy package, and no adapter except those for environment, 
   const loaded = await loadedBy("src/cli/program.ts");
   expect(loaded).toContain("commander");
   expect(loaded).not.toMatch(
-    /^(zod|yaml|simple-git|src\/(tools\/[\w-]+\/)?adapters\/(?!system\/(streams|environment|command-state)\.).*)$/m,
+    /^(zod|yaml|unbash|simple-git|src\/(tools\/[\w-]+\/)?adapters\/(?!system\/(streams|environment|command-state)\.).*)$/m,
   );
 });
 
