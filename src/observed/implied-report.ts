@@ -1,4 +1,5 @@
 import { stableJson } from "../kit/stable-json.ts";
+import { readAgingLists } from "../model/aging/aging-facts.ts";
 import type { Marker } from "../model/observed/marker.ts";
 import type { NodeReport } from "../model/observed/node-record.ts";
 import { parseUnit } from "../model/unit.ts";
@@ -33,6 +34,7 @@ export function isImpliedByMarkers(
   );
 }
 
-function describeNode({ machine_id, address, digests, versions, certificates }: NodeReport): string {
-  return stableJson([machine_id, address, digests, versions, certificates]);
+function describeNode(report: NodeReport): string {
+  const { machine_id, address, digests, versions } = report;
+  return stableJson([machine_id, address, digests, versions, readAgingLists(report)]);
 }

@@ -4,7 +4,6 @@ import type { FileContent } from "../model/file-content.ts";
 import type { ResourceTypeName } from "../model/node/drift-item.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { UnitName } from "../model/node/node-query.ts";
-import type { CertificateExpiry } from "../model/observed/certificate-expiry.ts";
 import type { PatchResult } from "../model/observed/patch-result.ts";
 
 /** The access rights that a resource grants. */
@@ -88,12 +87,10 @@ export interface UnverifiedCapability<Resource> {
   predict(resource: Resource): string | null;
 }
 
-/** For a resource that an outside authority issues to a node whose services already run, and that expires. */
-export interface IssuedCapability<Spec, Resource> {
+/** For a resource that an outside authority issues to a node whose services already run. */
+export interface IssuedCapability<Spec> {
   /** Returns the generated resource that obtains it, or null. It is part of the role, and of its digests. */
   order(spec: Spec): { readonly type: ResourceTypeName; readonly id: string } | null;
-  /** Returns when what the node has expires, or null if it has nothing issued. */
-  expiry(resource: Resource, facts: NodeFacts): Omit<CertificateExpiry, "unit"> | null;
 }
 
 /** For the resource that {@link IssuedCapability.order} returns. It is applied after those of all roles of a visit. */

@@ -1,5 +1,6 @@
 import type { z } from "zod";
 import type { RefusalIfNew } from "../kit/diagnostic.ts";
+import type { StatedFact } from "../model/aging/aging-facts.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { DriftAction, ResourceTypeName, Severity } from "../model/node/drift-item.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
@@ -320,6 +321,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   compare(resource: DeclaredResource<R>, facts: NodeFacts, context: CompareContext): ResourceFinding | null;
   /** Returns what a repair can still do with what is on the node, if the resource's own finding is withheld. */
   compareInPlace?(resource: DeclaredResource<R>, facts: NodeFacts, context: CompareContext): ResourceFinding | null;
+  /** Returns what the node must renew by itself, and by when. The board, the audit, its issue and the metrics show it. */
+  agingFacts?(resource: DeclaredResource<R>, facts: NodeFacts): readonly StatedFact[];
   /** If true, the resource installs the node's self-check, whose records runs and audits refresh. */
   readonly isSelfCheck?: true;
   /**
@@ -361,7 +364,7 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   ): RestartTrigger | null;
   readonly access?: AccessCapability<R>;
   readonly edits?: EditCapability<DeclaredResource<R>>;
-  readonly issued?: IssuedCapability<R, DeclaredResource<R>>;
+  readonly issued?: IssuedCapability<R>;
   readonly order?: OrderCapability;
   readonly packing?: PackingCapability<R>;
   readonly parcel?: ParcelCapability<R, DeclaredResource<R>>;

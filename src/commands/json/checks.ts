@@ -1,5 +1,6 @@
 import type { AuditResult } from "../../engine/audit/audit.ts";
 import type { CheckResult } from "../../engine/run/check.ts";
+import { AGING_KEYS, writeAgingLists } from "../../model/aging/aging-facts.ts";
 import { formatAdvice } from "../../model/next-step.ts";
 import type { ContentDiff } from "../../model/node/content-diff.ts";
 import type { DriftReport, UncheckedScope } from "../../model/node/drift-report.ts";
@@ -47,9 +48,14 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     updates: result.updates.map((one) =>
       pickJsonFields(one, "node", "updates", "security", "security_names", "reboot", "lists_at"),
     ),
-    certificates: result.certificates.map((one) =>
-      pickJsonFields(one, "node", "unit", "name", "expires_at", "overdue"),
-    ),
+    ...Object.fromEntries(AGING_KEYS.map((key) => [key, []])),
+    ...writeAgingLists(result.aging, ({ node, unit, name, details, overdue }) => ({
+      node,
+      unit,
+      name,
+      ...details,
+      overdue,
+    })),
     rechecks: result.verdicts.map(recheckJson),
     expired_ignores: result.expiredIgnores.map((entry) => pickJsonFields(entry, "host", "resource", "reason", "until")),
     damaged: result.damaged.map(damagedLogJson),

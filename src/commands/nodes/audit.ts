@@ -8,6 +8,7 @@ import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Notification } from "../../plan/rollout/notifications.ts";
 import { renderAudit } from "../../render/audit/audit.ts";
+import { overdueByKind } from "../../render/text/aging-lines.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { createAncestorReader } from "../earlier-commits.ts";
 import { auditJson } from "../json/checks.ts";
@@ -24,7 +25,7 @@ export type AuditPorts = NodePorts & Pick<Ports, "store" | "recheck">;
 
 /**
  * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift, revoked access, a failed job
- * or an overdue certificate, 3 for drift that could not be recorded, and 4 if a node was not checked or the state is damaged.
+ * or an overdue fact such as a certificate, 3 for drift that could not be recorded, and 4 if a node was not checked or the state is damaged.
  */
 export async function runAudit(
   ports: AuditPorts,
@@ -72,12 +73,12 @@ export async function runAudit(
 
 /** Builds the notification sent after every audit, so that a monitor can detect when audits stop. */
 function auditNotification(view: FinishedAudit["view"], exitCode: number, { runId, clock }: RunContext): Notification {
-  const { outcomes, corrective, unread, drained, failedJobs, behind, certificates } = view;
+  const { outcomes, corrective, unread, drained, failedJobs, behind, aging } = view;
   const problems = [
     ...[...view.revoked, ...drained, ...failedJobs, ...behind].map(({ node, detail }) => `${node}: ${detail}`),
-    ...certificates
-      .filter(({ overdue }) => overdue)
-      .map(({ node, name }) => `${node}: the certificate ${name} was not renewed`),
+    ...overdueByKind(aging).flatMap(({ kind, overdue }) =>
+      overdue.map(({ node, name }) => `${node}: the ${kind.noun} ${name} was ${kind.lapse}`),
+    ),
   ];
   const data = {
     run_id: runId,
@@ -139,6 +140,6 @@ function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): numbe
   // Damaged files on `observed-live` are ignored because this audit has rewritten them.
   const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));
   if (unread.length > 0 || nothing !== null || broken || recorded.ok === false) return EXIT.notObserved;
-  if (result.certificates.some(({ overdue }) => overdue)) return EXIT.failed;
+  if (result.aging.some(({ overdue }) => overdue)) return EXIT.failed;
   return drift ? EXIT.failed : EXIT.ok;
 }

@@ -27,8 +27,8 @@ import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type UnreachableNode, unreachableNodes } from "../../plan/fleet/unreachable-nodes.ts";
 import { activeRun, type BusyNode, findBusyNodes } from "../../plan/rollout/busy-nodes.ts";
+import { type AgingStatus, agingStatuses } from "../../plan/status/aging-status.ts";
 import { type AuditFindings, auditFindings } from "../../plan/status/audit-findings.ts";
-import { type CertificateStatus, certificateStatuses } from "../../plan/status/certificate-status.ts";
 import type { DriftCounts } from "../../plan/status/delay-alerts.ts";
 import { delayAlerts } from "../../plan/status/delay-alerts.ts";
 import type { DrainCause } from "../../plan/status/drain-cause.ts";
@@ -75,8 +75,8 @@ export interface AuditResult extends AuditFindings {
   readonly plans: readonly UnitPlan[];
   /** The commands that complete revocations. */
   readonly revocationSteps: Advice;
-  /** The certificates of the nodes that answered. */
-  readonly certificates: readonly CertificateStatus[];
+  /** The aging facts of the nodes that answered. */
+  readonly aging: readonly AgingStatus[];
   /** The pending updates and reboots of the nodes that answered. They are not drift. */
   readonly updates: readonly (PendingUpdates & { readonly node: string })[];
   /** The audited nodes that a run has taken out of service and not put back. */
@@ -183,9 +183,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     verdicts,
     unreachable: unreachableNodes(nodes, heartbeats, scope.state, units, run.clock.now()),
     units: units.map((plan) => ({ unit: plan.unit.id, ...unitStatus(plan) })),
-    certificates: certificateStatuses(newest.values(), run.clock.now()).filter(
-      ({ unit }) => only?.has(ownerOf(unit)) !== false,
-    ),
+    aging: agingStatuses(newest.values(), run.clock.now()).filter(({ unit }) => only?.has(ownerOf(unit)) !== false),
     updates: [...updates].map(([node, pending]) => ({ node, ...pending })),
     drained: units.flatMap(({ unit, drained }) =>
       drained

@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import { readAgingLists } from "../../model/aging/aging-facts.ts";
 import { markerId } from "../../model/observed/marker.ts";
 import type { NodeReport, NodeState } from "../../model/observed/node-record.ts";
 import { nodeReportPath } from "../../model/observed/observed-layout.ts";
@@ -52,7 +53,7 @@ export function driftWrites(
     const late = new Set(found.filter(isKnown).map(({ unit }) => unit));
     const own = found.filter(({ unit }) => !late.has(unit));
     // A renewal is recorded too, or the committed board and metrics would keep the old date.
-    const isRenewed = stableJson(before?.certificates ?? []) !== stableJson(report.certificates ?? []);
+    const isRenewed = stableJson(readAgingLists(before ?? {})) !== stableJson(readAgingLists(report));
     if (own.length === 0 && !isRenewed && wasKnown(before, report, nodeState, state)) continue;
     newDrift.push(...own);
     const currentMarkers = new Map(nodeState?.markers.map((marker) => [marker.unit as string, markerId(marker)]));

@@ -1,6 +1,5 @@
 import { addressOf } from "../../desired/node-address.ts";
-import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { CertificateExpiry } from "../../model/observed/certificate-expiry.ts";
+import { writeAgingLists } from "../../model/aging/aging-facts.ts";
 import { markerId } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { ownerOf, type UnitId } from "../../model/unit.ts";
@@ -62,7 +61,11 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
     const version = extractVersion(readReportedVersion({ profile }, facts)?.output ?? "");
     return version === null ? [] : [[profile, secrets.redact(version)] as const];
   });
-  const certificates = everyRole.flatMap((role) => certificatesOf(role, facts));
+  const aging = everyRole.flatMap(({ unit, resources }) =>
+    resources
+      .flatMap((resource) => resourceType(resource.spec.type).agingFacts?.(resource, facts) ?? [])
+      .map((fact) => ({ ...fact, unit })),
+  );
   const report: NodeReport = {
     v: 1,
     node: node.name,
@@ -71,17 +74,10 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
     digests: Object.fromEntries(compared.map(({ unit, digest }) => [unit, digest])),
     against: {},
     ...(versions.length === 0 ? {} : { versions: Object.fromEntries(versions) }),
-    ...(certificates.length === 0 ? {} : { certificates }),
+    ...writeAgingLists(aging, ({ unit, name, details, overdue_at }) => ({ unit, name, ...details, overdue_at })),
     items: recordedItems(entries.map(({ item }) => redactItemSecrets(item, secrets))),
   };
   return { report, isCompared };
-}
-
-function certificatesOf({ unit, resources }: Assignment, facts: NodeFacts): readonly CertificateExpiry[] {
-  return resources.flatMap((resource) => {
-    const expiry = resourceType(resource.spec.type).issued?.expiry(resource, facts) ?? null;
-    return expiry === null ? [] : { unit, ...expiry };
-  });
 }
 
 function lacksSecret({ resources }: Assignment): boolean {

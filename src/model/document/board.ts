@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { agingListSchemas } from "../aging/aging-facts.ts";
 import type { Advice, Hint } from "../next-step.ts";
 import { STRATEGY_NAMES } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, storedMessage } from "../recorded-scalar.ts";
@@ -97,10 +98,8 @@ const unitSchema = z.strictObject({
   warnings: z.array(storedMessage),
   /** For a patch with `only_tested`: what earlier stages installed, while an approval is awaited, and what later ones skipped. */
   packages: z.array(z.strictObject({ title: storedMessage, entries: z.array(storedMessage) })).optional(),
-  /** The certificates that its nodes served when they were last read, the first to expire first. */
-  certificates: z
-    .array(z.strictObject({ node: name, name: label, expires_at: moment, overdue: z.boolean() }))
-    .optional(),
+  /** The aging facts of its nodes when they were last read, the earliest first. */
+  ...agingListSchemas(moment, (fields) => ({ node: name, name: label, ...fields, overdue: z.boolean() })),
   escapes: z.array(z.strictObject({ gate: label, reason: storedMessage, by: label, at: moment })),
   /** The signals that the rollout ignored, with the reasons. */
   ignored: z.array(z.strictObject({ event: label, why: storedMessage })),

@@ -1,9 +1,9 @@
 import * as z from "zod";
+import { agingListSchemas } from "../aging/aging-facts.ts";
 import { driftItemSchema } from "../node/drift-item.ts";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { commitId, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
-import { certificateExpirySchema } from "./certificate-expiry.ts";
 import { markerSchema, nodeAddress } from "./marker.ts";
 import { mergedPullRequestSchema } from "./rollout-event.ts";
 import { formatVersion } from "./stored-format.ts";
@@ -40,8 +40,7 @@ export const nodeReportSchema = z.strictObject({
   against: z.record(unitIdSchema, label),
   /** The version that each running service reported, keyed by profile. Absent if none reported one. */
   versions: z.record(name, label).optional(),
-  /** The issued certificates that the node serves. Absent if there are none. */
-  certificates: z.array(certificateExpirySchema).optional(),
+  ...agingListSchemas(storedTime, (fields) => ({ unit: unitIdSchema, name: label, ...fields, overdue_at: storedTime })),
   items: z.array(driftItemSchema),
 });
 export type NodeReport = z.output<typeof nodeReportSchema>;

@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { isLater } from "../../kit/compare-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
+import { writeAgingLists } from "../../model/aging/aging-facts.ts";
 import { isLeftToNextRun } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
 import { RECONCILE } from "../../model/next-step.ts";
@@ -9,8 +10,8 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { FINAL_ROLLOUT_STATES, type Rollout } from "../rollout/rollout.ts";
 import { currentWarnings } from "../rollout/summarize-rollout.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
+import { type AgingStatus, agingStatuses } from "../status/aging-status.ts";
 import type { BoardCell } from "../status/cell.ts";
-import { type CertificateStatus, certificateStatuses } from "../status/certificate-status.ts";
 import { describeStoppedRollout } from "../status/rollout-cause.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
 import { currentPlan, rolloutStatus, unitStatus } from "./unit-status.ts";
@@ -28,7 +29,7 @@ export function boardOf(
   const reports = state.nodes.flatMap(
     ({ name, inactive }) => (inactive === undefined && observedState.reports.get(name)) || [],
   );
-  const certificates = groupBy(certificateStatuses(reports, now), ({ unit }) => unit);
+  const aging = groupBy(agingStatuses(reports, now), ({ unit }) => unit);
   return {
     generation: plan.generation,
     desired,
@@ -37,7 +38,7 @@ export function boardOf(
     ...(freeze !== null && { freeze }),
     units: plan.units
       .filter(({ unit }) => unit.targets.length > 0 || unit.recurrence !== undefined)
-      .map((one) => unitOf(one, certificates.get(one.unit.id) ?? [])),
+      .map((one) => unitOf(one, aging.get(one.unit.id) ?? [])),
     silent: unreachableNodes(state.nodes, observedState.heartbeats, state, plan.units, now).map((one) => ({
       ...one,
       behind: [...one.behind],
@@ -63,7 +64,7 @@ export function countsOnBoard({ standing, targets, behind }: BoardUnit): boolean
   return standing !== "observed" && standing !== "no-targets";
 }
 
-function unitOf(plan: UnitPlan, certificates: readonly CertificateStatus[]): BoardUnit {
+function unitOf(plan: UnitPlan, aging: readonly AgingStatus[]): BoardUnit {
   const { unit, cells, rollout, next, packageLists = [] } = plan;
   const applied = only(cells, "applied");
   const claimed = only(cells, "claimed");
@@ -100,9 +101,7 @@ function unitOf(plan: UnitPlan, certificates: readonly CertificateStatus[]): Boa
     ...(packageLists.length > 0 && {
       packages: packageLists.map(({ title, entries }) => ({ title, entries: [...entries] })),
     }),
-    ...(certificates.length > 0 && {
-      certificates: certificates.map(({ node, name, expires_at, overdue }) => ({ node, name, expires_at, overdue })),
-    }),
+    ...writeAgingLists(aging, ({ node, name, details, overdue }) => ({ node, name, ...details, overdue })),
     escapes: overridesOf(plan),
     ignored: (rollout?.ignored ?? []).map(({ event, why }) => ({ event, why })),
   };

@@ -9,7 +9,7 @@ import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import { countUnreachable } from "../board/board-view.ts";
 import { markdownAdvice } from "../github/comment-advice.ts";
 import { nodeNames, type Phrase, phrase, phraseMarkdown } from "../plan/overview/phrase.ts";
-import { certificateLines } from "../text/certificate-expiry.ts";
+import { agingLines, overdueByKind } from "../text/aging-lines.ts";
 import { markdownCode } from "../text/markdown-text.ts";
 import { auditSections, DRIFT_TITLE, UNREACHABLE_TITLE } from "./audit-sections.ts";
 import type { AuditCause, AuditSection, AuditView } from "./audit-view.ts";
@@ -48,7 +48,7 @@ const STAGES: readonly Detail[] = [
 ];
 
 /**
- * Returns true if the audit found something to report: drift, failed jobs, drained or unreachable nodes, overdue certificates,
+ * Returns true if the audit found something to report: drift, failed jobs, drained or unreachable nodes, overdue facts,
  * outdated down marks, damage or an empty result.
  */
 export function needsAuditIssue(view: AuditView): boolean {
@@ -59,7 +59,7 @@ export function needsAuditIssue(view: AuditView): boolean {
     view.drained.length > 0 ||
     view.failedJobs.length > 0 ||
     (view.behind?.length ?? 0) > 0 ||
-    view.certificates.some(({ overdue }) => overdue) ||
+    view.aging.some(({ overdue }) => overdue) ||
     (!hadObservedState && intentional.length > 0) ||
     unreachable.length > 0 ||
     unread.length > 0 ||
@@ -73,7 +73,6 @@ export function auditTitle(view: AuditView, suspects: readonly Suspect[] = []): 
   const drifted = new Set(view.corrective.filter((one) => !isUnhealthy(one)).map(({ node }) => node)).size;
   const drained = new Set(view.drained.map(({ node }) => node)).size;
   const behind = new Set(view.behind?.map(({ node }) => node)).size;
-  const overdue = certificateLines(view.certificates).filter((line) => line.overdue).length;
   const revoked = new Set(view.revoked?.map(({ node }) => node)).size;
   const unreachable = countUnreachable(view.unreachable);
   const parts = [
@@ -82,7 +81,9 @@ export function auditTitle(view: AuditView, suspects: readonly Suspect[] = []): 
     ...(drained === 0 ? [] : [`${plural(drained, "node")} out of service`]),
     ...(view.failedJobs.length === 0 ? [] : [plural(view.failedJobs.length, "failed job")]),
     ...(behind === 0 ? [] : [`${plural(behind, "node")} behind on upgrades`]),
-    ...(overdue === 0 ? [] : [`${plural(overdue, "certificate")} not renewed`]),
+    ...overdueByKind(view.aging).map(
+      ({ kind, overdue }) => `${plural(agingLines(overdue).length, kind.noun)} ${kind.lapse}`,
+    ),
     ...(unreachable === 0 ? [] : [`${plural(unreachable, "node")} not responding`]),
     ...(drifted === 0
       ? []

@@ -17,7 +17,7 @@ import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { describeUnreachable } from "../board/board-view.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
 import { code, list, nodeNames, type Phrase, phrase, phraseText } from "../plan/overview/phrase.ts";
-import { certificateLines } from "../text/certificate-expiry.ts";
+import { agingLines, overdueByKind } from "../text/aging-lines.ts";
 import { describeOutcome } from "../text/describe-outcome.ts";
 import { groupPendingUpdates } from "../text/pending-updates.ts";
 import type { AuditCause, AuditSection, AuditView } from "./audit-view.ts";
@@ -55,13 +55,16 @@ function problemSections(view: AuditView, suspects: readonly Suspect[], adviceOn
     const agent = view.plans.find((plan) => plan.unit.id === unit && plan.unit.kind === "agent");
     return agent ? rolloutStatus(agent).advice : [recommendCommand("logs", unit, node)];
   };
-  const overdue = certificateLines(view.certificates).filter((line) => line.overdue);
+  const lapses = overdueByKind(view.aging).map(
+    ({ kind, overdue }) =>
+      [`${kind.noun}s ${kind.lapse}`, agingLines(overdue).map(({ text }) => remark(phrase`${text}`))] as const,
+  );
   return sectionsOf("problem", {
     "revoked access that still works": unitCauses(revoked, () => revocationSteps),
     "failing health checks": unhealthyCauses(corrective, suspects, adviceOn),
     "out of service": unitCauses(view.drained, ({ advice }) => advice),
     "failed jobs": unitCauses(view.failedJobs, jobAdvice),
-    "certificates not renewed": overdue.map(({ text }) => remark(phrase`${text}`)),
+    ...Object.fromEntries(lapses),
     "behind on upgrades": unitCauses(behind, ({ unit, node }) => adviceOn(unit, node)),
     [UNREACHABLE_TITLE]: unreachableCauses(view, adviceOn),
     [DRIFT_TITLE]: driftCauses(

@@ -4,8 +4,8 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { UnreachableNode } from "../../plan/fleet/unreachable-nodes.ts";
 import type { BusyNode } from "../../plan/rollout/busy-nodes.ts";
+import type { AgingStatus } from "../../plan/status/aging-status.ts";
 import type { AuditFindings } from "../../plan/status/audit-findings.ts";
-import type { CertificateStatus } from "../../plan/status/certificate-status.ts";
 import type { DrainCause } from "../../plan/status/drain-cause.ts";
 import type { FailedJob } from "../../plan/status/failed-jobs.ts";
 import type { NodeWarning } from "../../plan/status/node-warnings.ts";
@@ -29,7 +29,7 @@ export interface AuditView extends AuditFindings {
   readonly behind?: readonly NodeBehind[];
   readonly differingImages?: readonly NodeWarning[];
   readonly revocationSteps: Advice;
-  readonly certificates: readonly CertificateStatus[];
+  readonly aging: readonly AgingStatus[];
   readonly updates: readonly NodePendingUpdates[];
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
   readonly hadObservedState: boolean;

@@ -4,6 +4,7 @@ import { rolloutStatus } from "../../plan/fleet/unit-status.ts";
 import { phraseText } from "../plan/overview/phrase.ts";
 import { abbreviateNodes, type FleetView } from "../run/fleet-result.ts";
 import { excludedFindingLines } from "../run/set-aside.ts";
+import { overdueByKind } from "../text/aging-lines.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextLines } from "../text/next-steps.ts";
 import { escapeUnprintable } from "../text/printable.ts";
@@ -63,7 +64,9 @@ function summaryLine(view: AuditView): string {
     "with a failed job": view.failedJobs,
     "behind on upgrades": behind,
     "changed on the node": view.corrective,
-    "with a certificate not renewed": view.certificates.filter(({ overdue }) => overdue),
+    ...Object.fromEntries(
+      overdueByKind(view.aging).map(({ kind, overdue }) => [`with a ${kind.noun} ${kind.lapse}`, overdue] as const),
+    ),
     "behind after a failed rollout": intentional.filter(({ unit }) => failed.has(unit)),
     "waiting for rollout": intentional.filter(({ unit }) => !failed.has(unit)),
   });

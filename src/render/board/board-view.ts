@@ -1,5 +1,6 @@
 import { shortTimestamp } from "../../kit/format-timestamp.ts";
 import { plural } from "../../kit/text.ts";
+import { AGING_KINDS, readAgingLists } from "../../model/aging/aging-facts.ts";
 import { adviceForNodes, isSameAdvice } from "../../model/combine-advice.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
 import { type Advice, recommendCommand } from "../../model/next-step.ts";
@@ -7,7 +8,7 @@ import { VERIFICATION_GRADES } from "../../model/observed/marker.ts";
 import { countsOnBoard } from "../../plan/fleet/board.ts";
 import { describePackageList } from "../../plan/stages/package-list.ts";
 import type { PendingReason } from "../../plan/status/cell.ts";
-import { certificateLines } from "../text/certificate-expiry.ts";
+import { agingLines } from "../text/aging-lines.ts";
 import { GRADE_LABELS } from "../text/grade-words.ts";
 import { groupNodeMessages, type NodeGroupMessage, type NodeMessage } from "../text/node-groups.ts";
 import { formatNodeNames } from "../text/node-names.ts";
@@ -40,7 +41,9 @@ export interface BoardBlock {
   readonly rows: readonly BoardRow[];
   /** Overrides, warnings and ignored signals, which are always shown in full. */
   readonly loud: readonly {
-    readonly label: "OVERRIDE" | "warning" | "packages" | "expiry" | "ignored";
+    readonly label: string;
+    /** Set for a line that only informs. */
+    readonly isQuiet?: boolean;
     readonly text: string;
   }[];
   /** The suggested next command for the whole unit. It is empty if there is none or a row already shows it. */
@@ -223,16 +226,17 @@ function rolloutStatusOf({ standing, next, pending }: BoardUnit): string {
 function loudOf(unit: BoardUnit): BoardBlock["loud"] {
   return [
     ...unit.escapes.map(({ gate, reason, by, at }) => ({
-      label: "OVERRIDE" as const,
+      label: "OVERRIDE",
       text: `${gate}: "${reason}" (${by}, ${at.slice(0, 10)})`,
     })),
-    ...unit.warnings.map((text) => ({ label: "warning" as const, text })),
-    ...(unit.packages ?? []).map((list) => ({ label: "packages" as const, text: describePackageList(list) })),
-    ...certificateLines(unit.certificates ?? []).map(({ overdue, text }) => ({
-      label: overdue ? ("warning" as const) : ("expiry" as const),
+    ...unit.warnings.map((text) => ({ label: "warning", text })),
+    ...(unit.packages ?? []).map((list) => ({ label: "packages", text: describePackageList(list) })),
+    ...agingLines(readAgingLists(unit)).map(({ kind, overdue, text }) => ({
+      label: overdue ? "warning" : AGING_KINDS[kind].label,
+      isQuiet: !overdue,
       text,
     })),
-    ...unit.ignored.map(({ event, why }) => ({ label: "ignored" as const, text: `${event}: ${why}` })),
+    ...unit.ignored.map(({ event, why }) => ({ label: "ignored", text: `${event}: ${why}` })),
   ];
 }
 

@@ -123,8 +123,8 @@ function rowLines(block: BoardBlock, paint: Paint): readonly string[] {
   const rows = block.unit.behind && block.unit.enforced ? block.rows : block.rows.filter(({ count }) => count > 0);
   const lines = alignColumns(rows.flatMap(cells), "  ");
   const colours = rows.flatMap((row) => cells(row).map((_, index) => (index === 0 ? colourOf(row, paint) : same)));
-  const loud = block.loud.map(({ label, text }) => {
-    const colour = label === "OVERRIDE" ? paint.red : label === "expiry" ? paint.dim : paint.yellow;
+  const loud = block.loud.map(({ label, isQuiet, text }) => {
+    const colour = label === "OVERRIDE" ? paint.red : isQuiet ? paint.dim : paint.yellow;
     return `  ${colour(label.padEnd(LABEL))}  ${escapeUnprintable(text)}`;
   });
   const next = nextLines(block.next, paint).map((line) => `  ${paint.cyan(line)}`);

@@ -5,7 +5,7 @@ import { describeFreeze } from "../../observed/freeze.ts";
 import { countsOnBoard } from "../../plan/fleet/board.ts";
 import { boardSourceWarnings } from "../board/board.ts";
 import { boardSummary } from "../board/board-view.ts";
-import { certificatesSection } from "./certificates.ts";
+import { agingSections } from "./aging.ts";
 import { differencesSection } from "./differences.ts";
 import { EMPTY_HTML, type Html, html, rawHtml } from "./html.ts";
 import { mapSection } from "./map.ts";
@@ -36,7 +36,7 @@ export function renderBoardPage(view: PageView): string {
 ${header(view)}
 <main><section id=verdict><h1 class=${verdict.kind}>${verdict.text}</h1><p>${boardSummary(board)}</p>${[...(board.freeze ? [describeFreeze(board.freeze)] : []), ...boardSourceWarnings(board.desired)].map((line) => html`<p class=you>${line}</p>`)}</section>
 <div class=two>${todo(causes)}${unfinishedRolloutsSection(view, causes)}</div>
-${mapSection(view)}${differencesSection(view)}${updatesSection(view)}${certificatesSection(view)}${latestRolloutsSection(view)}${unitsSection(view, causes)}${nodesSection(view, causes)}</main>
+${mapSection(view)}${differencesSection(view)}${updatesSection(view)}${agingSections(view)}${latestRolloutsSection(view)}${unitsSection(view, causes)}${nodesSection(view, causes)}</main>
 <script>${rawHtml(PAGE_SCRIPT)}</script>
 `.markup;
 }

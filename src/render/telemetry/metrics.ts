@@ -1,4 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
+import { AGING_KEYS, AGING_KINDS, readAgingLists } from "../../model/aging/aging-facts.ts";
 import type { Board } from "../../model/document/board.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
@@ -109,7 +110,7 @@ export function metricsText(
       ),
     ),
     ...freezeGauges(freeze),
-    ...certificateGauges(units),
+    ...agingGauges(units),
     ...(updates.length === 0 ? [] : updateGauges(updates)),
     "# EOF\n",
   ].join("");
@@ -126,17 +127,18 @@ function freezeGauges(freeze: Board["freeze"]): readonly string[] {
   ];
 }
 
-function certificateGauges(units: Board["units"]): readonly string[] {
-  const samples = units.flatMap(({ unit, certificates = [] }) =>
-    certificates.map(({ node, name, expires_at }) => ({
-      labels: { unit, node, name },
-      value: Date.parse(expires_at) / 1000,
-    })),
-  );
-  if (samples.length === 0) return [];
-  return [
-    gauge("rollcall_certificate_expiry_timestamp_seconds", "When a certificate that a node serves expires.", samples),
-  ];
+function agingGauges(units: Board["units"]): readonly string[] {
+  const facts = units.flatMap((one) => readAgingLists(one).map((fact) => ({ ...fact, unit: one.unit })));
+  return AGING_KEYS.flatMap((key) => {
+    const { metric, time } = AGING_KINDS[key];
+    const samples = facts
+      .filter(({ kind }) => kind === key)
+      .map(({ unit, node, name, details }) => ({
+        labels: { unit, node, name },
+        value: Date.parse(time(details)) / 1000,
+      }));
+    return samples.length === 0 ? [] : gauge(metric.name, metric.help, samples);
+  });
 }
 
 /** A node without package lists has no count of updates, because a zero would claim that it is up to date. */

@@ -1,7 +1,7 @@
+import type { StatedFact } from "../../model/aging/aging-facts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
-import type { CertificateExpiry } from "../../model/observed/certificate-expiry.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
 import type { DeclaredResource, ResourceFinding, ResourceType } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
@@ -36,7 +36,8 @@ export const certificate: ResourceType<CertificateSpec> = {
   docs: CERTIFICATE_DOCS,
   schema: certificateSchema,
   problems: certificateProblems,
-  issued: { order: orderOf, expiry },
+  issued: { order: orderOf },
+  agingFacts,
   assets: ({ name }) =>
     [servedDirectory(name), hookPath(name), ...linksOf(name).map(({ path }) => path)].map((path) => `path:${path}`),
   stands: ({ spec }, facts) => pathExistsOnNode(servedDirectory(spec.name), facts),
@@ -115,15 +116,12 @@ function removalOperations({ name }: CertificateSpec): readonly NodeOperation[] 
 /** Before version 4, certbot renews 30 days before the end, however long a certificate lives. */
 const MAX_COUNTED_LIFE_SECONDS = 90 * 86_400;
 
-function expiry({ spec }: DeclaredResource<CertificateSpec>, facts: NodeFacts): Omit<CertificateExpiry, "unit"> | null {
+function agingFacts({ spec }: DeclaredResource<CertificateSpec>, facts: NodeFacts): readonly StatedFact[] {
   const validity = spec.state === "absent" ? null : (certificateState(spec.name, facts)?.validity ?? null);
-  if (validity === null) return null;
+  if (validity === null) return [];
   const [from, to] = validity;
   const at = (seconds: number): string => new Date(Math.floor(seconds) * 1000).toISOString();
   // certbot renews when a third is left, so with a quarter left it has failed several times.
-  return {
-    name: spec.name,
-    expires_at: at(to),
-    overdue_at: at(to - Math.min(to - from, MAX_COUNTED_LIFE_SECONDS) / 4),
-  };
+  const overdue_at = at(to - Math.min(to - from, MAX_COUNTED_LIFE_SECONDS) / 4);
+  return [{ kind: "certificates", name: spec.name, details: { expires_at: at(to) }, overdue_at }];
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
+import { auditJson } from "../../../src/commands/json/checks.ts";
 import { renderBoardAndMetricsFiles } from "../../../src/commands/rollout/observed-pages.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { audit } from "../../../src/engine/audit/audit.ts";
@@ -8,6 +9,7 @@ import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { BOARD_FILE, METRICS_FILE } from "../../../src/model/observed/observed-layout.ts";
 import { auditTitle, needsAuditIssue } from "../../../src/render/audit/audit-issue.ts";
+import { auditSections } from "../../../src/render/audit/audit-sections.ts";
 import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
 import { deployHook } from "../../../src/resources/certificate/deploy-hook.ts";
 import { planRehearsal } from "../../../src/tools/rehearsal/plan/plan-rehearsal.ts";
@@ -157,14 +159,26 @@ describe("a certificate that is not renewed", () => {
     ]);
   });
 
+  it("has a section in the audit and its issue, and an entry in its JSON", async () => {
+    const { world } = authorityWorld();
+    const listed = (result) => auditJson(result, { nodes: [], roles: [] }).certificates;
+    expect(listed(await auditAfter(world, 0))).toEqual([]);
+    await world.reconcile(site(ONE));
+    const late = await auditAfter(world, 68);
+    expect(listed(late)).toEqual([
+      { node: "n1", unit: "role:web", name: "shop", expires_at: expect.stringMatching(/^2027-03-01T/), overdue: true },
+    ]);
+    expect(JSON.stringify(auditSections(late))).toMatch(/certificates not renewed.*certbot renew --cert-name shop/);
+  });
+
   it("is not reported before an older certbot would renew it, even if it lives for a year", async () => {
     const { world, node } = authorityWorld();
     const now = world.nowMs / 1000;
     const issued = { exitCode: 0, output: `valid ${now} ${now + 365 * DAY}` };
     node.program = (_node, run) => (run.startsWith("certbot ") ? issued : undefined);
     await world.reconcile(site(ONE));
-    expect((await auditAfter(world, 335)).certificates).toMatchObject([{ overdue: false }]);
-    expect((await auditAfter(world, 10)).certificates).toMatchObject([{ overdue: true }]);
+    expect((await auditAfter(world, 335)).aging).toMatchObject([{ overdue: false }]);
+    expect((await auditAfter(world, 10)).aging).toMatchObject([{ overdue: true }]);
   });
 
   it("has its date on the board and in the metrics", async () => {
@@ -194,7 +208,7 @@ describe("a certificate that is not renewed", () => {
     const resources = [certificate(TWO, { reloads: undefined, restarts: ["web.service"] }), ...SERVER];
     expect(await outcome(site(TWO, 2, { resources, rollout: { on_failure: "print" } }))).toBe("failed");
     expect(current()).not.toBe(before);
-    expect((await auditAfter(world, 0)).certificates).toMatchObject([{ overdue: true }]);
+    expect((await auditAfter(world, 0)).aging).toMatchObject([{ overdue: true }]);
   });
 
   it("neither fails another change of its role, nor is ordered by it", async () => {

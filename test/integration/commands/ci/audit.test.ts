@@ -177,7 +177,7 @@ describe("the GitHub issue of ci audit", () => {
       revocationSteps: [],
       updates: [],
       atWork: [],
-      certificates: [],
+      aging: [],
       failedJobs: [],
       unchecked: [],
       drained: [],
