@@ -43,14 +43,26 @@ rc_sw_prepare() {
   printf '%s\n' "$networks" | sed -n 's/^usable //p' >"$rc_sw_record/networks" || rc_fail write-failed
 }
 
-# Prints "usable NAME SUBNET GATEWAY [RANGE]" or "unusable NAME" for each network of the service's own container.
+# Prints "usable NAME SUBNET RESERVED [RANGE]" or "unusable NAME" for each network of the service's own container. The
+# settings are read as JSON, because clients print a missing address in different ways.
 rc_sw_list_networks() {
   local names
   names=$(rc_ct_ask "$rc_sw_id" '{{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{end}}')
   [ -n "$names" ] || return 0
   rc_ct network inspect -f '{{if and (eq .Driver "bridge") (not .EnableIPv6) (eq (len .IPAM.Config) 1) -}}
-usable {{.Name}} {{range .IPAM.Config}}{{.Subnet}} {{or .Gateway "-"}} {{.IPRange}}{{end}}{{else}}unusable {{.Name}}{{end}}' $names |
-    sed 's/ invalid [A-Za-z]*$//'
+usable {{.Name}} {{json .IPAM.Config}}{{else}}unusable {{.Name}}{{end}}' $names | awk -F '"' '
+    !/^usable / { print; next }
+    {
+      subnet = range = ""; reserved = "-"
+      for (at = 4; at <= NF; at += 2) {
+        if ($(at - 1) != ":") continue
+        if ($(at - 2) == "Subnet") subnet = $at
+        else if ($(at - 2) == "IPRange") range = $at
+        else if ($at != "") reserved = reserved "," $at
+      }
+      split($1, words, " ")
+      print "usable", words[2], subnet, reserved, range
+    }'
 }
 
 rc_sw_direct_callers() {

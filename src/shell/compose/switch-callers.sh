@@ -2,7 +2,7 @@
 # during a switch, each gets rules in its own network namespace that send all those addresses to the one that serves.
 #
 # The switch's record has these files if it has callers:
-#   networks    NAME SUBNET GATEWAY [RANGE]
+#   networks    NAME SUBNET RESERVED [RANGE], where RESERVED lists the addresses that its settings name, with commas
 #   target      the container that serves: own, temporary or none, or "starting" for own while the temporary one starts
 #   addresses   NETWORK ADDRESS, for each that the two containers have had
 #   taken       those of them that other containers have now
@@ -72,14 +72,17 @@ rc_sw_wanted_rules() {
       split(range[network], part, /[.\/]/)
       for (number = ((part[1] * 256 + part[2]) * 256 + part[3]) * 256 + part[4]; ; number++) {
         address = int(number / 16777216) "." int(number / 65536) % 256 "." int(number / 256) % 256 "." number % 256
-        if (address != reserved[network] && address != gateway[network] && !((network, address) in holder)) return address
+        if (!((network, address) in reserved) && !(address in of_node) && !((network, address) in holder)) return address
       }
     }
     BEGIN {
       while ((getline <(record "/networks")) > 0) {
-        subnet = $2; gateway[$1] = $3; range[$1] = NF > 3 ? $4 : subnet
-        sub(/\/.*/, "", subnet); reserved[$1] = subnet
+        subnet = $2; range[$1] = NF > 3 ? $4 : subnet
+        sub(/\/.*/, "", subnet)
+        for (count = split(subnet "," $3, named, ","); count > 0; count--) reserved[$1, named[count]]
       }
+      # The engine may not report a gateway that it has chosen itself, but the node has that address.
+      while ((getline <"/proc/net/fib_trie") > 0) if (/ host LOCAL/) of_node[leaf]; else if ($1 == "|--") leaf = $2
       while ((getline <(record "/addresses")) > 0) known[$1, $2]
       close(record "/addresses")
       getline stopping <(record "/stopping")
