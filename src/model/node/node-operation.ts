@@ -114,7 +114,15 @@ export type NodeOperation =
    * that.
    */
   | { readonly do: "start-unit"; readonly unit: UnitName; readonly forgiven?: boolean }
-  | { readonly do: "stop-unit" | "restart-unit" | "reload-unit"; readonly unit: UnitName }
+  | { readonly do: "stop-unit"; readonly unit: UnitName }
+  | {
+      readonly do: "restart-unit" | "reload-unit";
+      readonly unit: UnitName;
+      /** The unit's `validate`, which has passed in an earlier step. It becomes the `guard` of the rollback. */
+      readonly validate?: string;
+      /** A command that must pass first if the unit runs a proxy or web server. */
+      readonly guard?: string;
+    }
   | {
       /**
        * Records a pending restart before the triggering file is written, so that a killed run cannot lose the restart.

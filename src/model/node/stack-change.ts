@@ -145,6 +145,8 @@ export interface ServiceChange extends ServiceGrants {
   readonly dependencies: readonly string[];
   /** Set if its action is `reload`. */
   readonly reload?: ServiceReload | undefined;
+  /** For a restart, the `validate` of its `reload_with`. */
+  readonly validate?: ServiceReload["validate"] | undefined;
   /** In a takeover, the image that it runs under the declared name. Its tag is pointed at that. */
   readonly foundImageId?: string | undefined;
   readonly isJob: boolean;
@@ -228,6 +230,7 @@ export interface StackRestart {
     readonly name: string;
     readonly image: string;
     readonly holdsData: boolean;
+    readonly validate?: ServiceChange["validate"];
     readonly switched?: Switch | undefined;
     readonly reloads?: ServiceChange["reloads"];
   }[];

@@ -18,6 +18,7 @@ import { formerFiles } from "./former-files.ts";
 import { registryOf } from "./image-registry.ts";
 import { whyReleaseIsIrreversible } from "./irreversible-release.ts";
 import { missingMountProblems } from "./mounted-files.ts";
+import { reloadOf } from "./reloads.ts";
 import { stackActions } from "./stack-actions.ts";
 import { stackImages } from "./stack-images.ts";
 import type { ServiceModel } from "./stack-model.ts";
@@ -170,9 +171,10 @@ function stackRestart(
   const switched = services.filter((one) => startsFirst(spec, one));
   const restarted = services.map((one) => {
     const { name, image, holdsData } = one;
+    const validate = reloadOf(spec, one)?.validate;
     return switched.includes(one)
-      ? { name, image, holdsData, switched: switchOf(spec, one, { resources }) }
-      : { name, image, holdsData, reloads: neededReloads(spec, one, { resources }).now };
+      ? { name, image, holdsData, validate, switched: switchOf(spec, one, { resources }) }
+      : { name, image, holdsData, validate, reloads: neededReloads(spec, one, { resources }).now };
   });
   // A service that stops first may be down already, which keeps its proxy from reloading.
   const reloads = switched.flatMap((one) => neededReloads(spec, one, { resources }).now);

@@ -211,6 +211,7 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     action: action === "restart" || action === "reload" || action === "start" || action === "adopt" ? action : "create",
     dependencies: [...dependenciesOf([name], modelOf(resource.spec).services)].filter((one) => one !== name),
     reload: action === "reload" ? reloadOf(resource.spec, service) : undefined,
+    validate: action === "restart" ? reloadOf(resource.spec, service)?.validate : undefined,
     foundImageId: runningImageId({ service, change }, stackOnNode(resource.spec.name, facts)),
     isJob,
     initializes: service.holdsData && !isJob && change.reason === "new-service",

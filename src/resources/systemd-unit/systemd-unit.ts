@@ -202,7 +202,7 @@ function operations(
   const enablement: NodeOperation[] =
     typeof enable === "boolean" ? [enable ? enabling : { do: "disable-unit", unit }] : [];
   const state: NodeOperation[] = [
-    stateOperation(finding, unit),
+    stateOperation(finding, spec),
     ...partsToStart(finding).map((name) => ({ do: "start-unit", unit: { ...unit, name } }) as const),
     ...(due ? [{ do: "clear-pending", unit } as const] : []),
   ];
@@ -213,10 +213,12 @@ function operations(
  * Returns the start, stop, restart or reload operation. A stopped unit is restarted too, because an earlier step may
  * have started it with the old files.
  */
-function stateOperation({ verb, params }: ResourceFinding, unit: UnitName): NodeOperation {
+function stateOperation({ verb, params }: ResourceFinding, spec: UnitSpec): NodeOperation {
+  const unit = unitName(spec);
   if (verb === "stop") return { do: "stop-unit", unit };
-  if (params.restart === true) return { do: "restart-unit", unit };
-  return { do: params.reload === true ? "reload-unit" : "start-unit", unit };
+  if (params.restart !== true && params.reload !== true) return { do: "start-unit", unit };
+  const { validate } = spec;
+  return { do: params.restart === true ? "restart-unit" : "reload-unit", unit, ...(validate && { validate }) };
 }
 
 function partsToStart({ params }: Pick<ResourceFinding, "params">): readonly string[] {

@@ -15,7 +15,7 @@ import reloadServiceScript from "./reload-service.sh";
 import { rollbackOfChange } from "./restore-stack.ts";
 import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE, yesOrNo } from "./stack-script.ts";
 import { checkReloads, cover, START_FIRST_FUNCTIONS } from "./start-first.ts";
-import { MOVE_FUNCTIONS, startServices } from "./start-services.ts";
+import { checkRestarts, MOVE_FUNCTIONS, startServices } from "./start-services.ts";
 
 /** Removed containers stop early, because a new one may need their port, and go last, when nothing has failed. */
 export const changeStack = defineOperation<StackChange>("change-stack", {
@@ -133,6 +133,10 @@ function changeGroup(
     ),
     ...createAll(created, adopts),
     ...note(created.filter(({ isJob }) => !isJob)),
+    ...checkRestarts(
+      having("restart"),
+      started.filter(({ isJob, action }) => !isJob && action !== "restart"),
+    ),
     ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
     ...call("rc_st_note_restarts", having("adopt", "start")),
     ...startServices(started, adopts),
@@ -171,9 +175,7 @@ function validateFiles({ name, reload }: ServiceChange): readonly string[] {
 }
 
 function reload({ name, reload }: ServiceChange): readonly string[] {
-  return reload === undefined
-    ? []
-    : [`rc_st_note_reload ${quote(name)}`, `rc_st_reload ${quoteWords(name, ...reload.run)}`];
+  return reload === undefined ? [] : [`rc_st_load_files ${quoteWords(name, ...reload.run)}`];
 }
 
 function call(command: string, services: readonly ServiceChange[], rest = ""): readonly string[] {

@@ -62,18 +62,43 @@ rc_st_validate_files() {
   done
 }
 
-# Records that this run may have loaded new files, so that only then its rollback reloads the service.
+# SERVICE OTHERS WORD...: validates the files of a service that runs and is about to be restarted, because it would not
+# start with files that it refuses. They may name one of the OTHERS, which the same step is going to start.
+rc_st_check_restart() {
+  local service="$1" others="$2" running
+  shift 2
+  running=$(rc_sw_list_running "$rc_st_name" "$service") || rc_st_fail_engine || return
+  [ -n "$running" ] || return 0
+  rc_st_validate_files "$service" "$@" && return 0
+  if [ -n "$others" ]; then
+    rc_st_forget_failure
+    rc_st_start $others || return
+    rc_st_validate_files "$service" "$@" && return 0
+  fi
+  rc_fail config-refused "$service keeps running, and is not restarted: $rc_detail"
+}
+
+# SERVICE [refused]: records that this run may have loaded new files, so that only then its rollback reloads the service.
 rc_st_note_reload() {
-  local service="$1"
-  rc_st_store .reloads "$(tail -n 50 "$rc_st_record.reloads" 2>/dev/null; echo "$rc_run $service")"
+  rc_st_store .reloads "$(tail -n 50 "$rc_st_record.reloads" 2>/dev/null; echo "$rc_run $*")"
 }
 
+# SERVICE [refused]
 rc_st_was_reloaded() {
-  local service="$1"
-  grep -qsxF -- "$rc_run $service" "$rc_st_record.reloads"
+  grep -qsxF -- "$rc_run $*" "$rc_st_record.reloads"
 }
 
-# SERVICE WORD...
+# SERVICE WORD...: reloads a service in a change.
+rc_st_load_files() {
+  local service="$1"
+  rc_st_note_reload "$service" || return
+  rc_st_has_loaded=''
+  rc_st_reload "$@" && return 0
+  [ -n "$rc_st_has_loaded" ] || rc_st_note_reload "$service" refused
+  return 1
+}
+
+# SERVICE WORD...: sets rc_st_has_loaded once one of the service's containers has loaded the files.
 rc_st_reload() {
   local service="$1" id pid root workers since
   shift
@@ -85,11 +110,12 @@ rc_st_reload() {
     workers=$(rc_st_nginx_workers "$root")
     since=$(date +%s)
     rc_st_exec container-failed "the reload of $service" "$id" "$@" || return
-    [ -n "$workers" ] || continue
-    rc_st_await_new_worker "$root" "$workers" && continue
-    rc_fail config-refused "nginx in $service has not loaded its new files
+    if [ -n "$workers" ] && ! rc_st_await_new_worker "$root" "$workers"; then
+      rc_fail config-refused "nginx in $service has not loaded its new files
 $(rc_st_nginx_refusal "$id" "$since")"
-    return
+      return
+    fi
+    rc_st_has_loaded=yes
   done
 }
 
@@ -114,11 +140,28 @@ rc_st_nginx_refusal() {
   rc_ct logs --since "$since" "$id" 2>&1 | grep -F '[emerg]' | head -n 1 | rc_tail 1500
 }
 
-# SERVICE WORD...: reloads a service in a rollback. If that fails too, `rc_st_restore` restarts it.
-rc_st_reload_or_restart() {
-  local service="$1"
-  rc_st_reload "$@" && return 0
+# SERVICE RELOAD: runs the shell RELOAD in a rollback. Only a service that does not run is left for `rc_st_restore` to
+# start. One that refuses the restored files would not start with them, and still serves what it has loaded.
+rc_st_reload_restored() {
+  local service="$1" reload="$2" running refusal
+  eval "$reload" && return 0
+  refusal=$(printf '%s\n' "$rc_detail" | awk 'NF { printf "%s%s", (lines++ ? " | " : ""), $0 }')
   rc_st_forget_failure
-  rc_st_stops="$rc_st_stops $service"
-  rc_st_starts="$rc_st_starts $service"
+  running=$(rc_sw_list_running "$rc_st_name" "$service") || rc_st_fail_engine || return
+  if [ -z "$running" ]; then
+    rc_st_stops="$rc_st_stops $service"
+    rc_st_starts="$rc_st_starts $service"
+  elif ! rc_st_was_reloaded "$service" refused; then
+    rc_st_keep_reload_due "$service"
+    rc_fail config-refused "$service keeps running with the change, because it refuses its earlier files: $refusal" ||
+      rc_st_defer_failure
+  fi
+}
+
+# Removes the digest of the service's files from its line in the record, so that its next change reloads it. The digest
+# of the rest stays, without which that change would recreate it.
+rc_st_keep_reload_due() {
+  local service="$1" line
+  line=$(rc_st_service_awk "$service" '{ base = $11; if (base != "" && base != "-") { $9 = "-"; print } }')
+  [ -z "$line" ] || rc_st_set_line "$service" "$line"
 }

@@ -85,7 +85,11 @@ function review({ name, invocation, isJob, wasRunning, holdsData, formerReplicas
   if (formerReplicas !== undefined) return `rc_st_review_scale ${quoteWords(name, yesOrNo(wasRunning))}`;
   const plain = `rc_st_review ${quoteWords(name, invocation ?? "", ...[isJob, wasRunning, holdsData].map(yesOrNo))}`;
   if (reload === undefined) return plain;
-  return `if rc_st_was_reloaded ${quote(name)}; then rc_st_reload_or_restart ${quoteWords(name, ...reload.run)}; else ${plain}; fi`;
+  const reloading = inTurn([
+    ...(reload.validate === null ? [] : [`rc_st_validate_files ${quoteWords(name, ...reload.validate)}`]),
+    `rc_st_reload ${quoteWords(name, ...reload.run)}`,
+  ]);
+  return `if rc_st_was_reloaded ${quote(name)}; then rc_st_reload_restored ${quoteWords(name, reloading)}; else ${plain}; fi`;
 }
 
 /** Renders what a takeover found as the lines of a record. */

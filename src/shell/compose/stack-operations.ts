@@ -19,11 +19,12 @@ import listFilesScript from "./list-files.sh";
 import networksScript from "./networks.sh";
 import noteHashesScript from "./note-hashes.sh";
 import prepareStackScript from "./prepare-stack.sh";
+import reloadServiceScript from "./reload-service.sh";
 import removeStackScript from "./remove-stack.sh";
 import stackImagesScript from "./stack-images.sh";
 import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE } from "./stack-script.ts";
 import { checkReloads, cover, START_FIRST_FUNCTIONS } from "./start-first.ts";
-import { MOVE_FUNCTIONS, startServices } from "./start-services.ts";
+import { checkRestarts, MOVE_FUNCTIONS, startServices } from "./start-services.ts";
 
 /** It never fails, because the files on the node may be broken, and the change may be what repairs them. */
 export const noteHashes = defineOperation<StackHashes>("note-stack-hashes", {
@@ -138,6 +139,7 @@ export const restartStack = defineOperation<StackRestart>("restart-stack", {
       open(stack),
       ...(plain.length === services.length ? [] : ["rc_sw_lock"]),
       `rc_st_need_recorded_storage ${quoteWords(...services.flatMap(({ name, holdsData }) => (holdsData ? name : [])))}`,
+      ...checkRestarts(services, plain),
       ...(plain.length === 0 ? [] : restartGroup(plain)),
       ...services.flatMap((one) =>
         one.switched === undefined
@@ -151,7 +153,7 @@ export const restartStack = defineOperation<StackRestart>("restart-stack", {
       ),
     ]);
   },
-  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, ...MOVE_FUNCTIONS],
+  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, ...MOVE_FUNCTIONS, reloadServiceScript],
   simulate: simulated.simulateStackRestart,
   inverse: () => "restarts a stack",
   runsProgram: true,

@@ -27,3 +27,14 @@ export function startServices(services: readonly StartedService[], isTakeover: b
     ...moving.map(({ name }) => `rc_st_end_move ${quote(name)}`),
   ];
 }
+
+/** Renders the validations that must pass before services are stopped for a restart. `others` are started with them. */
+export function checkRestarts(
+  restarted: readonly { readonly name: string; readonly validate?: readonly string[] | null | undefined }[],
+  others: readonly StartedService[],
+): readonly string[] {
+  return restarted.flatMap(({ name, validate }) => {
+    const names = others.flatMap((one) => (one.name === name ? [] : one.name));
+    return validate ? `rc_st_check_restart ${quoteWords(name, names.join(" "), ...validate)}` : [];
+  });
+}

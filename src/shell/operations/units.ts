@@ -10,7 +10,7 @@ import { UNIT_FUNCTIONS } from "../functions/units.ts";
 import { runValidation } from "../functions/validation.ts";
 import { formatPendingRestart, pendingFile } from "../pending-record.ts";
 import proveReloadScript from "../services/prove-reload.sh";
-import { quote } from "../text.ts";
+import { quote, quoteWords } from "../text.ts";
 import type { OperationDefinitions, OperationRollback, RollbackStep } from "./contract.ts";
 
 interface OnUnit {
@@ -28,10 +28,20 @@ const startUnit = ({ unit, forgiven = false }: OnUnit & { readonly forgiven?: bo
 rc_my_load_changes ${quote(unit.name)} && rc_my_systemctl restart -- ${quote(unit.name)} || rc_my_explain_unit_failure ${quote(unit.name)}`
     : `rc_my_run ${who(unit)} start ${quote(unit.name)}`;
 
-const restartUnit = ({ unit }: OnUnit): string => `rc_my_run ${who(unit)} restart ${quote(unit.name)}`;
+interface Guarded extends OnUnit {
+  readonly guard?: string;
+}
+
+const restartUnit = (operation: Guarded): string =>
+  `${renderGuard(operation)}rc_my_run ${who(operation.unit)} restart ${quote(operation.unit.name)}`;
 
 /** Renders the reload of a unit. A stopped unit is started, and a unit that cannot reload is restarted. */
-const reloadUnit = ({ unit }: OnUnit): string => `rc_my_reload_unit ${who(unit)} ${quote(unit.name)}`;
+const reloadUnit = (operation: Guarded): string =>
+  `${renderGuard(operation)}rc_my_reload_unit ${who(operation.unit)} ${quote(operation.unit.name)}`;
+
+function renderGuard({ unit, guard }: Guarded): string {
+  return guard === undefined ? "" : `rc_my_guard_server ${who(unit)} ${quoteWords(unit.name, guard)} && `;
+}
 
 /**
  * Renders the stop of a unit, including a unit that is still starting. One that had to be killed would otherwise stay
@@ -80,10 +90,9 @@ function activityBefore(operation: NodeOperation & { readonly unit: UnitName }, 
   const { unit } = operation;
   const wasUp = RUNNING.has(facts.units.get(unitKey(unit))?.activeState ?? "");
   if (!wasUp) return [{ phase: "stop", operation: { do: "quiet-unit", unit } }];
-  return [
-    ...dependentsBefore(unit, facts),
-    { phase: "service", operation: { do: operation.do === "reload-unit" ? "reload-unit" : "restart-unit", unit } },
-  ];
+  const verb = operation.do === "reload-unit" ? "reload-unit" : "restart-unit";
+  const guard = "validate" in operation && { guard: operation.validate };
+  return [...dependentsBefore(unit, facts), { phase: "service", operation: { do: verb, unit, ...guard } }];
 }
 
 /**
@@ -148,7 +157,7 @@ export const UNIT_OPERATIONS = {
   },
   "restart-unit": {
     shell: restartUnit,
-    functions: [UNIT_FUNCTIONS],
+    functions: [UNIT_FUNCTIONS, proveReloadScript],
     simulate: (node, { unit }) => simulatedUnits.loadChangedFiles(node, unit) ?? simulatedUnits.restartUnit(node, unit),
     inverse: activityBefore,
     runsProgram: true,

@@ -22,6 +22,22 @@ rc_my_reload_unit() {
   fi
 }
 
+# Fails a rollback if the unit runs a server, and the command refuses the restored files. A restart would take down all
+# of its sites. Other programs are not asked, because the command may belong to the version that was just removed.
+rc_my_guard_server() {
+  local user="$1" unit="$2" command="$3" refusal
+  rc_my_manager "$user" || return
+  rc_my_select_server "$(rc_my_ask show -p MainPID --value -- "$unit" 2>/dev/null)"
+  [ -n "$rc_my_server" ] || return 0
+  refusal=$(rc_timed /bin/sh -c "$command" 2>&1) && return 0
+  refusal=$(printf '%s\n' "$refusal" | tail -n 3 | rc_tail 1500 | rc_my_join_lines)
+  rc_fail config-refused "$unit keeps running with the change, because it refuses its earlier files: $refusal"
+}
+
+rc_my_join_lines() {
+  awk '{ printf "%s%s", (NR > 1 ? " | " : ""), $0 }'
+}
+
 rc_my_property() {
   local name="$1" properties="$2"
   printf '%s\n' "$properties" | sed -n "s/^$name=//p"
@@ -122,6 +138,6 @@ rc_my_watch_log() {
   sleep 1
   # The cause is often in the lines before.
   refusal=$(rc_my_logged "$unit" "$pattern" -i -B 2) || return 0
-  refusal=$(printf '%s\n' "$refusal" | awk '{ printf "%s%s", (NR > 1 ? " | " : ""), $0 }')
+  refusal=$(printf '%s\n' "$refusal" | rc_my_join_lines)
   rc_fail reload-refused "$unit reports that its reload failed: $refusal"
 }

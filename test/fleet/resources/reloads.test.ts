@@ -69,6 +69,19 @@ describe("nginx", () => {
     await host.sh("rm /etc/nginx/conf.d/other.conf");
   });
 
+  it("is not restarted by a rollback that restores an invalid manual edit", async () => {
+    const restarted = (text: string) => {
+      const [{ reloads, ...file }, unit] = site("listen 8081", text);
+      return [{ ...file, restarts: reloads }, unit];
+    };
+    await host.applies(restarted("good"));
+    await host.sh("echo 'nonsense;' >>/etc/nginx/conf.d/shop.conf");
+    const health = ["curl -s 127.0.0.1:8081 | grep -q good"];
+    const message = /nginx.service keeps running with the change.*unknown directive "nonsense"/;
+    await host.fails(restarted("bad"), message, { health, rollout: { health_timeout: "2s" } });
+    expect(await served(8081)).toBe("bad");
+  });
+
   it("is started instead if it is stopped", async () => {
     await host.sh("systemctl stop nginx");
     await host.applies(site("listen 127.0.0.1:8080", "five"));

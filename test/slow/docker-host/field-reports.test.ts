@@ -1,5 +1,5 @@
 // Situations that people have reported of other tools. The README lists the reports.
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
 import { ask } from "../compose/support/requests.ts";
@@ -173,6 +173,46 @@ describe("reloads", () => {
   });
 });
 
+describe("while another site is stopped, so that nginx refuses its files", () => {
+  async function expectKeptRunning(cause: RegExp, ...words: string[]): Promise<void> {
+    await sh(host.node, "docker stop wiki-wiki-1");
+    const before = await host.instances();
+    expect(await host.run(1, ...words)).toMatch(cause);
+    expect(await host.instances()).toBe(before);
+    expect(await ask(host.origin)).toContain("site=shop");
+  }
+
+  beforeEach(async () => {
+    host.commit({ edge: { above: [], role: { health: ["! curl -s 127.0.0.1/edition | grep typo"] } } });
+    commitEdge({ [file]: text("serving") });
+    await host.run(0, "reconcile");
+  });
+
+  it.each([
+    ["with", reload],
+    ["without", { run: reload.run }],
+  ])("the rollback of its removal does not restart the proxy, %s a validation", async (_how, proxy) => {
+    commitEdge({ [file]: text("typo").replace(/.*wiki.*/, "") }, { reload_with: { proxy } });
+    await expectKeptRunning(/proxy keeps running with the change.*host not found in upstream/, "reconcile");
+  });
+
+  it("an edit without a validation is rolled back, and does not restart the proxy", async () => {
+    commitEdge({ [file]: text("edited") }, { reload_with: { proxy: { run: reload.run } } });
+    await expectKeptRunning(/host not found in upstream.*\[rolled-back\]/, "reconcile");
+    expect(await host.edition()).toBe("serving");
+  });
+
+  it("a restart of the proxy is refused", () =>
+    expectKeptRunning(/is not restarted.*host not found in upstream/, "restart", "role:edge", "--reason", "a leak"));
+
+  it("a file outside the stack does not restart the proxy", async () => {
+    const above = [{ type: "file", path: "/etc/proxy.key", content: "new", restarts: ["compose:edge"] }];
+    host.commit({ edge: { above } });
+    await expectKeptRunning(/is not restarted.*host not found in upstream/, "reconcile");
+    host.commit({ edge: { above: [] } });
+  });
+});
+
 describe("networks", () => {
   const joining = (network: string) => ({ tool: { image: APP, restart: "unless-stopped", networks: [network] } });
 
@@ -181,6 +221,33 @@ describe("networks", () => {
     host.commit({ wiki: { files, stack: { build: undefined, ensure_networks: { web: {}, real: {} } } } });
     await host.run(0, "reconcile");
     expect(await sh(host.node, "docker ps --filter network=real --format '{{.Names}}'")).toBe("wiki-tool-1");
+  });
+
+  it("a switch on a network that was given only a subnet leaves connections to the node alone", async () => {
+    const { services, networks } = JSON.parse(wikiProject(joining("own"), { own: { external: true } })["compose.yaml"]);
+    services.wiki.networks.push("own");
+    const commit = (VERSION: string): void => {
+      const ensure_networks = { web: {}, own: { subnet: "172.30.0.0/24" } };
+      const stack = { ensure_networks, start_first: ["wiki"], env: { VERSION } };
+      host.commit({ wiki: { files: { "compose.yaml": JSON.stringify({ services, networks }) }, stack } });
+    };
+    commit("1");
+    await host.run(0, "reconcile");
+    commit("2");
+    const greet = "curl -fs -m 5 172.30.0.1:9000/greeting || echo lost";
+    const serve = "echo hello >/tmp/greeting; exec httpd -f -p 172.30.0.1:9000 -h /tmp";
+    await sh(host.node, `docker run -d --name greeter --network host ${APP} sh -c '${serve}'`);
+    await sh(host.node, "until curl -fs 172.30.0.1:9000/greeting; do sleep 0.2; done");
+    const answers = sh(
+      host.node,
+      `pid=$(docker inspect -f '{{.State.Pid}}' wiki-tool-1)
+until [ -e /run/released ]; do nsenter -t $pid -n ${greet}; sleep 0.1; done 2>/dev/null | sort -u`,
+    );
+    await host.run(0, "reconcile");
+    await sh(host.node, "touch /run/released");
+    expect(await answers).toBe("hello");
+    await sh(host.node, "docker rm -f greeter");
+    host.commit({ wiki: { stack: { start_first: undefined } } });
   });
 
   it("a subnet that is taken fails with the engine's reason, and touches no container", async () => {

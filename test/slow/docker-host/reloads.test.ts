@@ -55,6 +55,16 @@ describe.each(sampled(["caddy", "nginx"] as const, (name) => name === "caddy"))(
     expect(await host.edition()).toBe("second");
   });
 
+  it("a rollback leaves it running if it refuses a restored manual edit, and the next change reloads it", async () => {
+    await sh(host.node, `echo 'nonsense {' >>${path}`);
+    commitEdition("stays", "", { health: ["curl -s 127.0.0.1/edition | grep -q second"] });
+    expect(await unnoticed(1, "reconcile")).toMatch(/proxy keeps running with the change.*validation of proxy failed/);
+    expect(await host.edition()).toBe("stays");
+    commitEdition("second");
+    await unnoticed(0, "reconcile");
+    expect(await host.edition()).toBe("second");
+  });
+
   if (!isDeep) return;
 
   it("a file that passes the validation and cannot be loaded fails the change", async () => {
