@@ -124,6 +124,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/ansible/modules",
     "slow/ansible/playbook",
     "slow/compose/engines",
+    "slow/compose/good-changes",
     "slow/compose/live-restore",
     "slow/compose/pairs",
     "slow/compose/sessions",

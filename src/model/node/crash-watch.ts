@@ -2,6 +2,20 @@
 export const MOST_CRASHES = 3;
 export const LEAST_WATCH_MS = 5000;
 
+/** A process that exits with status 0 sooner than this has not done any work. */
+export const LEAST_RUN_SECONDS = 2;
+
+/**
+ * How a process ended before an automatic restart. `intended` is status 0, and no crash. It is `early` if none of its
+ * last {@link MOST_CRASHES} runs has lasted {@link LEAST_RUN_SECONDS}. Docker keeps only its last 256 events, so the
+ * status of an older exit is `forgotten`.
+ */
+export const EXIT_VERDICTS = ["intended", "early", "crash", "forgotten"] as const;
+export type ExitVerdict = (typeof EXIT_VERDICTS)[number];
+
+/** What is said of a process whose exits are `early`. */
+export const EARLY_EXITS = `keeps exiting with status 0 within ${LEAST_RUN_SECONDS} seconds`;
+
 /** The services whose failure ends a health wait, because it decides the visit. */
 export interface CrashWatch {
   readonly services: readonly WatchedService[];

@@ -1,3 +1,4 @@
+import type { ExitVerdict } from "./crash-watch.ts";
 import type { MachineSurvey } from "./machine-survey.ts";
 import type { OwnedFact } from "./owned-resource.ts";
 import type { ProbeAnswers } from "./probe.ts";
@@ -146,6 +147,8 @@ export interface UnitFact {
   /** systemd's Result, such as `success`, `exit-code` or `start-limit-hit`. */
   readonly result: string;
   readonly restarts: number;
+  /** How its process last ended, if systemd has restarted it or is about to. */
+  readonly lastExit?: ExitVerdict;
   /** systemd's invocation id of the latest start, or empty if the unit never started. */
   readonly invocation: string;
   /** Whether the unit's process exited and was replaced by another during the health wait. */

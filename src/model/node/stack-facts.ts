@@ -1,4 +1,5 @@
 import { sha256Hex } from "../../kit/digest.ts";
+import type { ExitVerdict } from "./crash-watch.ts";
 import { STATE_DIRECTORY } from "./state-directory.ts";
 
 /** The Compose projects of a node. It lists all of them, because a renamed stack must find its former containers. */
@@ -82,8 +83,10 @@ export interface ContainerFact {
   readonly status: string;
   /** `starting`, `healthy` or `unhealthy`, or null without a health check. */
   readonly health: string | null;
-  /** How often the engine has restarted it after a crash. Starting it by hand resets the count. */
+  /** How often the engine has restarted it. Starting it by hand resets the count. */
   readonly restarts: number;
+  /** How its process last ended, if the engine has restarted it or is about to. */
+  readonly lastExit?: ExitVerdict | undefined;
   readonly exitCode: number;
   /** The milliseconds since it last started. */
   readonly ageMs: number;

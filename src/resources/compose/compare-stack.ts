@@ -1,5 +1,7 @@
+import { EARLY_EXITS } from "../../model/node/crash-watch.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../model/node/planned-container.ts";
+import type { ContainerFact } from "../../model/node/stack-facts.ts";
 import { STACK_RECORD_VERSION } from "../../model/node/stack-facts.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
@@ -271,14 +273,21 @@ function troubleFinding(spec: ComposeSpec, stack: StackOnNode): ResourceFinding 
   const jobs = modelOf(spec).services.flatMap(({ name, isJob }) => (isJob ? name : []));
   const containers = all.filter(({ service }) => !jobs.includes(service));
   const looping = containers.find((one) => isContainerCrashLooping(one, stack));
-  if (looping !== undefined) return driftFinding("noop", ["crash-loop", `${looping.service} keeps crashing`]);
+  if (looping !== undefined) return driftFinding("noop", ["crash-loop", describeLoop(looping)]);
   const moved = containers.find(({ service, imageId }) => imageId !== record?.services.get(service)?.imageId);
   if (moved !== undefined) return warningFinding("image-replaced", describeReplacedImage(moved.service));
   const crashed = containers.find((one) => hasRestartedAfterCrash(one, stack));
-  return crashed === undefined
-    ? null
-    : warningFinding(
-        "has-crashed",
-        `${crashed.service} has crashed and was restarted; see docker compose -p ${spec.name} logs ${crashed.service}`,
-      );
+  if (crashed === undefined) return null;
+  const { service, lastExit } = crashed;
+  const what =
+    lastExit === "forgotten"
+      ? "has exited with a status that Docker no longer knows, and was restarted"
+      : "has crashed and was restarted";
+  return warningFinding("has-crashed", `${service} ${what}; see docker compose -p ${spec.name} logs ${service}`);
+}
+
+function describeLoop({ service, lastExit }: ContainerFact): string {
+  return lastExit === "early"
+    ? `${service} ${EARLY_EXITS}; if it is meant to end, list it under jobs`
+    : `${service} keeps crashing`;
 }

@@ -122,7 +122,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "a container has crashed within the last minute; no step repairs that",
     },
     { codes: ["exists"], severity: "drift", means: "the stack is declared absent" },
-    { codes: ["has-crashed"], severity: "warn", means: "a container crashed earlier, and has run since" },
+    {
+      codes: ["has-crashed"],
+      severity: "warn",
+      means: "a container has run since a crash, or since an exit whose status Docker no longer knows",
+    },
     { codes: ["image-replaced"], severity: "warn", means: "someone has given a service that holds data another image" },
     {
       codes: ["image-replaced"],

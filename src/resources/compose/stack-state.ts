@@ -65,13 +65,23 @@ export function hasRestartedAfterCrash(container: ContainerFact, { starts }: Sta
   const wasStarting = ({ stack, service, ageMs }: Start): boolean =>
     (stack !== container.stack || service !== container.service) &&
     Math.abs(ageMs - container.ageMs) <= START_GRACE_SECONDS * 1000;
-  return container.restarts > 0 && !starts().some(wasStarting);
+  return container.restarts > 0 && container.lastExit !== "intended" && !starts().some(wasStarting);
+}
+
+/** Returns whether a container has crashed, and either waits for its restart or was restarted while it was watched. */
+function hasJustCrashed({ status, replaced, lastExit }: ContainerFact): boolean {
+  return lastExit !== "intended" && (status === "restarting" || replaced);
 }
 
 export function isContainerCrashLooping(container: ContainerFact, stack: StackOnNode): boolean {
-  const { status, replaced, ageMs } = container;
-  if (status === "restarting" || replaced) return true;
-  return status === "running" && ageMs < STABLE_AFTER_MS && hasRestartedAfterCrash(container, stack);
+  const { status, lastExit, ageMs } = container;
+  if (hasJustCrashed(container)) return true;
+  return (
+    status === "running" &&
+    ageMs < STABLE_AFTER_MS &&
+    lastExit !== "forgotten" &&
+    hasRestartedAfterCrash(container, stack)
+  );
 }
 
 /** Returns the state of the services that are meant to keep running. */
@@ -86,11 +96,7 @@ export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | 
   const expected = names.filter((name) => !isJob(name));
   const containers = all.filter(({ service }) => expected.includes(service));
   const crashed = containers.find(
-    (one) =>
-      one.replaced ||
-      one.status === "restarting" ||
-      one.health === "unhealthy" ||
-      (isStopped(one) && one.exitCode !== 0),
+    (one) => hasJustCrashed(one) || one.health === "unhealthy" || (isStopped(one) && one.exitCode !== 0),
   );
   const looping = containers.find((one) => isContainerCrashLooping(one, stack));
   const hasContainer = (name: string): boolean => containers.some(({ service }) => service === name);

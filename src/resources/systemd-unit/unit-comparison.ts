@@ -1,3 +1,4 @@
+import { EARLY_EXITS } from "../../model/node/crash-watch.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { quadletAt } from "../../model/node/quadlet.ts";
@@ -9,6 +10,7 @@ import { hasStaleInstallLinks } from "./install-links.ts";
 import {
   cannotBeEnabled,
   hasRejectedUnitFile,
+  isBetweenRuns,
   isCrashLooping,
   isMasked,
   isOneshotRunning,
@@ -149,8 +151,10 @@ function obstacles(
 
 /** Returns the reasons why starting a unit would not help while its files stay unchanged. */
 function hindrances(spec: ComparedUnit, fact: UnitFact): readonly string[] {
+  if (isCrashLooping(fact) && fact.lastExit === "early")
+    return ["crash-loop", `it ${EARLY_EXITS}; if it is meant to end, give it Type=oneshot and a timer`];
   if (isCrashLooping(fact)) return ["crash-loop", ...(fact.result === "success" ? [] : [fact.result])];
-  if (fact.activeState === "activating" && !isOneshotRunning(fact)) return ["activating"];
+  if (fact.activeState === "activating" && !isOneshotRunning(fact) && !isBetweenRuns(fact)) return ["activating"];
   return isUnverifiableOneshot(fact) && spec.enabled !== true ? ["oneshot-leaves-no-trace"] : [];
 }
 

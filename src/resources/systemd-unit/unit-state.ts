@@ -5,7 +5,12 @@ import { STABLE_AFTER_MS, type UnitFact } from "../../model/node/node-facts.ts";
 const UP = ["active", "reloading", "refreshing"];
 
 export function isUnitActive(fact: UnitFact): boolean {
-  return UP.includes(fact.activeState);
+  return UP.includes(fact.activeState) || isBetweenRuns(fact);
+}
+
+/** Returns whether a unit's process has ended on purpose, and systemd is about to start the next one. */
+export function isBetweenRuns({ activeState, lastExit }: UnitFact): boolean {
+  return activeState === "activating" && lastExit === "intended";
 }
 
 /** Returns whether systemd knows the unit, either from a file or as a unit that it generated. */
@@ -39,13 +44,14 @@ export function isOneshotRunning(fact: UnitFact): boolean {
 
 /** Returns whether systemd keeps restarting a unit, in which case another start would not help. One restart is no loop. */
 export function isCrashLooping(fact: UnitFact): boolean {
+  if (fact.lastExit === "intended") return false;
   if (isAutoRestart(fact) || fact.replaced) return true;
   return isUnitActive(fact) && fact.restarts > 1 && fact.activeForMs !== null && fact.activeForMs < STABLE_AFTER_MS;
 }
 
-/** Returns whether a unit has failed, waits for its restart, or was restarted while it was watched. */
-export function hasCrashed({ activeState, subState, replaced }: UnitFact): boolean {
-  return activeState === "failed" || subState.startsWith("auto-restart") || replaced;
+/** Returns whether a unit has failed, or has crashed and either waits for its restart or was restarted while it was watched. */
+export function hasCrashed({ activeState, subState, replaced, lastExit }: UnitFact): boolean {
+  return activeState === "failed" || (lastExit !== "intended" && (subState.startsWith("auto-restart") || replaced));
 }
 
 function isAutoRestart(fact: UnitFact): boolean {

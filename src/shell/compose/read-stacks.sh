@@ -34,14 +34,17 @@ rc_st_print_records() {
     kind == "container" { $12 = recorded[stack " " service] == configuration ? "same" : "other"; print }' "$@" -
 }
 
-# STACK...
+# STACK...: prints how their restarted containers have ended, and the logs of the troubled ones.
 rc_st_print_logs() {
-  local id stack status health restarts exit_status
+  local id stack status health restarts exit_status verdict
   while read -r _ id stack _ status health restarts exit_status _; do
     case " $* " in *" $stack "*) ;; *) continue ;; esac
-    case "$status $health $restarts $exit_status" in
+    verdict=''
+    [ "$restarts" = 0 ] || verdict=$(rc_judge_container_exit docker "$id")
+    [ -z "$verdict" ] || echo "exit $id $verdict"
+    case "$status $health $restarts $exit_status $verdict" in
       'running unhealthy '*) ;;
-      'running '*' 0 0' | 'exited '*' 0 0') continue ;;
+      'running '*' 0 0 ' | 'exited '*' 0 0 ' | *' intended') continue ;;
     esac
     rc_st_log "$id" 2>/dev/null | sed "s/^/log $id /"
   done <<RC_ALL

@@ -187,7 +187,11 @@ rc_st_explain() {
   case "$status $health $exit_status" in
     'running unhealthy '*) problem='is unhealthy' ;;
     'running starting '*) problem="did not become healthy in time; compare the interval and start_period of its healthcheck with the stack's timeout" ;;
-    'running '* | 'restarting '*) problem='keeps crashing' ;;
+    'running '* | 'restarting '*)
+      problem='keeps crashing'
+      [ "$(rc_judge_container_exit docker "$id")" != early ] ||
+        problem="keeps exiting with status 0 within $rc_least_run_seconds seconds; if it is meant to end, list it under jobs"
+      ;;
     'exited '*' 0') problem='exited with status 0; if it is meant to end, list it under jobs' ;;
     'exited '*' 137') problem='was killed with status 137, perhaps for lack of memory' ;;
     'exited '*) problem="exited with status $exit_status" ;;
@@ -208,8 +212,11 @@ rc_st_settle() {
   local lenient_seconds="$1" jobs="$2" seen="${rc_st_earlier_restarts-}" calm_rounds=0 began age own counts is_lenient
   shift 2
   began=$(date +%s)
+  rc_seen_exits=''
   while :; do
     own=$(rc_st_containers "$@") || rc_st_fail_engine || return
+    rc_st_count_crashes "$own"
+    own=$rc_st_counted
     age=$(($(date +%s) - began))
     is_lenient=no
     if [ "$age" -lt "$lenient_seconds" ] && rc_st_has_survivor "$own"; then is_lenient=yes; fi
@@ -225,6 +232,25 @@ rc_st_settle() {
     fi
     if [ "$lenient_seconds" = 0 ] && [ "$age" -lt "$rc_st_grace" ]; then sleep 0.3; else sleep 1; fi
   done
+}
+
+# Sets rc_st_counted to these containers, with their crashes in place of their restarts. One that has ended on purpose
+# counts as running, and has yet to pass its health check.
+rc_st_count_crashes() {
+  local containers="$1" kind id stack service status health restarts rest lines=''
+  while read -r kind id stack service status health restarts rest; do
+    [ -n "$id" ] || continue
+    rc_count_crashes "$id" "$restarts" rc_judge_container_exit docker "$id"
+    if [ "$status $rc_crashes" = 'restarting 0' ]; then
+      status=running
+      [ "$health" = - ] || health=starting
+    fi
+    lines="$lines$kind $id $stack $service $status $health $rc_crashes $rest
+"
+  done <<RC_ALL
+$containers
+RC_ALL
+  rc_st_counted=${lines%?}
 }
 
 # Containers that all keep crashing are not waiting for each other.

@@ -1,5 +1,6 @@
 import { addToGroup } from "../../kit/group-by.ts";
 import { parseJson } from "../../kit/parse-json.ts";
+import type { ExitVerdict } from "../../model/node/crash-watch.ts";
 import type { NodeQueries } from "../../model/node/node-query.ts";
 import {
   type ContainerFact,
@@ -13,6 +14,7 @@ import {
 } from "../../model/node/stack-facts.ts";
 import { EXCERPT_FUNCTION } from "../failures/excerpt.ts";
 import { DOCKER_FUNCTIONS } from "../functions/containers.ts";
+import { EXIT_FUNCTIONS, parseExitVerdicts } from "../services/judge-exits.ts";
 import { cleanLogLine } from "../services/service-logs.ts";
 import { latin1ToText, quoteWords } from "../text.ts";
 import askCompose from "./ask-compose.sh";
@@ -28,6 +30,7 @@ import watchStacks from "./watch-stacks.sh";
 export const STACK_INSPECTION = `${DOCKER_FUNCTIONS}
 rc_st_grace=${START_GRACE_SECONDS}
 ${EXCERPT_FUNCTION}
+${EXIT_FUNCTIONS}
 ${inspectStacks}
 ${askCompose}`;
 
@@ -76,7 +79,10 @@ export function parseStacks(section: string): StackFacts {
     }),
   );
   const listed = lines.filter((line) => line.startsWith("container "));
-  const containers = listed.flatMap((line) => parseContainer(line, Number(now) * 1000, logs) ?? []);
+  const exits = parseExitVerdicts(lines);
+  const containers = listed
+    .flatMap((line) => parseContainer(line, Number(now) * 1000, logs) ?? [])
+    .map((one) => withLastExit(one, exits.get(one.id)));
   if (containers.length < listed.length) return { engine: "unreachable", containers: [], records, storage: new Map() };
   return {
     engine: engine as StackFacts["engine"],
@@ -88,6 +94,13 @@ export function parseStacks(section: string): StackFacts {
     shipped: parseShippedLists(lines),
     networks: new Map(lines.flatMap(parseNetwork)),
   };
+}
+
+/** The engine calls a container unhealthy from any exit until its next start. */
+function withLastExit(container: ContainerFact, lastExit: ExitVerdict | undefined): ContainerFact {
+  if (lastExit === undefined) return container;
+  const isBetweenRuns = lastExit === "intended" && container.status === "restarting";
+  return { ...container, lastExit, health: isBetweenRuns ? null : container.health };
 }
 
 function parseNetwork(line: string): readonly [name: string, fact: NetworkFact][] {

@@ -15,7 +15,7 @@ rc_st_list_containers() {
       *) state=ended ;;
     esac
     started=${started#\"}
-    rc_add_to_list "$id" "$service" "$state" "$id@${started%\"}" "$restarts" "$image"
+    rc_add_to_list "$id" "$service" "$state" "$id@${started%\"}" "$restarts" "$image" rc_judge_container_exit docker "$id"
   done <<RC_ALL
 $containers
 RC_ALL

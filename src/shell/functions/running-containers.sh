@@ -45,7 +45,8 @@ rc_list_down_containers() {
     case "$engine $state" in
       *' running '* | *' paused '*) ;;
       "$engine ") echo "manual $engine/$container" ;;
-      *' unknown' | *' restarting '* | *' always' | docker*' unless-stopped') echo "failed $engine/$container" ;;
+      *' restarting '*) [ "$(rc_judge_container_exit "$engine" "$container")" = intended ] || echo "failed $engine/$container" ;;
+      *' unknown' | *' always' | docker*' unless-stopped') echo "failed $engine/$container" ;;
       *) echo "manual $engine/$container /run/$engine.pid" ;;
     esac
   done

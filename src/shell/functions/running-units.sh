@@ -43,7 +43,7 @@ rc_await_young_units() {
 # STATE is "manual" if no boot starts the unit. Otherwise it is "failed", "stopped", or "dependent" for a stopped service that requires
 # another, or is a part of one.
 rc_list_down_units() {
-  local units
+  local units is_looping state unit file
   units=$(cat)
   printf '%s\n' "$units" | rc_describe_units '
     # The service of an init script stays active when its daemon has died.
@@ -55,7 +55,9 @@ rc_list_down_units() {
     else if (is_mount ? unit["WantedBy"] unit["RequiredBy"] == "" : unit["UnitFileState"] !~ /^(enabled|generated)/) state = "manual"
     else if (has_failed) state = "failed"
     else state = unit["Requires"] unit["BindsTo"] unit["PartOf"] ~ /\.service/ ? "dependent" : "stopped"
-    print state, unit["Id"], unit["FragmentPath"]'
+    print is_looping + 0, state, unit["Id"], unit["FragmentPath"]' | while read -r is_looping state unit file; do
+    [ "$is_looping" = 1 ] && [ "$(rc_judge_unit_exit systemctl "$unit")" = intended ] || echo "$state $unit $file"
+  done
   printf '%s\n' "$units" | rc_list_down_containers
 }
 

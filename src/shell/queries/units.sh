@@ -18,6 +18,9 @@ rc_units() {
     rc_read_unit $rc_unit_lines
     rc_unit_lines='' rc_number=$((rc_number + 1))
     rc_note_if_failed "$rc_invocation"
+    case "${rc_restarts:-0} $rc_active" in
+      *auto-restart* | [1-9]*) echo "exit $rc_number $(unset IFS; rc_judge_unit_exit "$rc_manager" "$rc_id")" ;;
+    esac
     case $rc_source in /etc/init.d/* | /etc/rc.d/init.d/*) rc_note_init_script "$rc_number" "${rc_source##*/}" ;; esac
     # is-enabled stops at a unit whose file is gone, and runs init scripts for generated ones.
     case $rc_file in '' | /run/systemd/generator*) continue ;; esac

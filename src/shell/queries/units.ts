@@ -1,7 +1,9 @@
 import { addToGroup } from "../../kit/group-by.ts";
+import type { ExitVerdict } from "../../model/node/crash-watch.ts";
 import { UNKNOWN_UNIT, type UnitFact } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { QueryBlock } from "../block.ts";
+import { EXIT_FUNCTIONS, parseExitVerdicts } from "../services/judge-exits.ts";
 import { FAILED_SERVICE_FUNCTIONS } from "../services/service-logs.ts";
 import { DEPENDENT_PROPERTIES, groupUnitsByManager, renderForEachManager } from "../services/service-managers.ts";
 import { latin1ToText } from "../text.ts";
@@ -13,12 +15,13 @@ import unitQuery from "./units.sh";
  *
  *     manager <index> <uptime in seconds>
  *     <Property>=<value> (for each unit in turn; properties may repeat)
+ *     exit <number> <verdict> (for each unit that systemd restarts)
  *     shown <number>… (units whose links match the cached state)
  *     enabled <number>… (units whose `is-enabled` results follow, one per line)
  */
 export const unitsQueryBlock: QueryBlock<UnitName, UnitFact> = {
   render: (names) =>
-    [FAILED_SERVICE_FUNCTIONS, SHOW, renderForEachManager(names, "rc_units_and_dependents")].join("\n"),
+    [FAILED_SERVICE_FUNCTIONS, EXIT_FUNCTIONS, SHOW, renderForEachManager(names, "rc_units_and_dependents")].join("\n"),
   parse(section, names) {
     const asked = groupUnitsByManager(names);
     const answers = readAnswers(section);
@@ -82,6 +85,8 @@ interface Answer {
   readonly blocks: readonly ReadonlyMap<string, readonly string[]>[];
   /** The `is-enabled` result for each unit index, or null if the state from `systemctl show` applies. */
   readonly enabled: ReadonlyMap<number, string | null>;
+  /** By the unit's number, which starts at 1. */
+  readonly exits: ReadonlyMap<string, ExitVerdict>;
 }
 
 function readAnswers(section: string): Map<string, Answer> {
@@ -94,6 +99,7 @@ function readAnswers(section: string): Map<string, Answer> {
     answers.set(index, {
       uptimeMs: uptime === "" ? null : Math.round(Number(uptime) * 1000),
       blocks: readBlocks(lines.slice(0, list)),
+      exits: parseExitVerdicts(lines),
       enabled: new Map([
         ...numbersIn(lines[list]).map((number) => [number, null] as const),
         ...readEnabled(lines.slice(list + 1)),
@@ -156,8 +162,10 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
       .split(" ")
       .filter((unit) => unit.endsWith(".service"));
   const dependents = [...new Set(DEPENDENT_PROPERTIES.flatMap(services))];
+  const lastExit = answer.exits.get(String(number + 1));
   return {
     reachable: true,
+    ...(lastExit && { lastExit }),
     ...(dependents.length === 0 ? {} : { dependents, parts: services("ConsistsOf") }),
     ...(services("Triggers").length === 0 ? {} : { triggers: services("Triggers") }),
     id: value("Id"),

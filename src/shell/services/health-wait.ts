@@ -1,7 +1,6 @@
 import {
   type CrashWatch,
   LEAST_WATCH_MS,
-  MOST_CRASHES,
   watchAfterRollback,
   withoutOwnServices,
 } from "../../model/node/crash-watch.ts";
@@ -13,6 +12,7 @@ import { WATCH_STACKS } from "../compose/stack-query.ts";
 import { mayStartServices } from "../operations/index.ts";
 import { quote, quoteWords } from "../text.ts";
 import { anyCheckFails, awaitChecks } from "./await-checks.ts";
+import { EXIT_FUNCTIONS } from "./judge-exits.ts";
 import LIST_SERVICES from "./list-services.sh";
 import { DEPENDENT_PROPERTIES, renderForEachManager } from "./service-managers.ts";
 import WATCH_SERVICES from "./watch-services.sh";
@@ -68,9 +68,9 @@ export function renderHealthWait(request: ChangeRequest): string {
     awaitChecks(request.queries.checks.filter(({ key }) => keys.includes(key)));
   return `${LIST_SERVICES}
 ${WATCH_SERVICES}
-${stacks === undefined ? "" : WATCH_STACKS}
+${stacks === undefined ? EXIT_FUNCTIONS : WATCH_STACKS}
 rc_ran_before='${known.join(" ")}' rc_relations=${DEPENDENT_PROPERTIES.join(",")}
-rc_most_crashes=${MOST_CRASHES} rc_least_centiseconds=${centiseconds(LEAST_WATCH_MS)}
+rc_least_centiseconds=${centiseconds(LEAST_WATCH_MS)}
 rc_list_services() {
 rc_list=''
 ${renderForEachManager(units, "rc_list_units") || ":"}

@@ -33,7 +33,10 @@ rc_list_units() {
           'forking exited') ;;
           'oneshot ended' | *' exited') state='' ;;
         esac
-        case $id in *.service) rc_add_to_list "$id" "$id" "${state:--}" "${invocation:--}" "${restarts:-0}" ;; esac
+        case $id in *.service)
+          rc_add_to_list "$id" "$id" "${state:--}" "${invocation:--}" "${restarts:-0}" "$id" rc_judge_unit_exit "$rc_manager" "${id##*/}"
+          ;;
+        esac
         id='' type='' state='' invocation='' restarts=''
         ;;
     esac
@@ -43,8 +46,18 @@ $shown
 RC_ALL
 }
 
+# ID SERVICE STATE INVOCATION RESTARTS PROGRAM JUDGE...: the list counts only crashes. A process that has ended on purpose
+# stays up, and its next run is no start that another service could be waiting for.
 rc_add_to_list() {
-  rc_list="$rc_list$*
+  local id="$1" service="$2" state="$3" invocation="$4" restarts="$5" program="$6" pending=0
+  shift 6
+  [ "$state" != restarting ] || pending=1
+  rc_count_crashes "$id" $((restarts + pending)) "$@"
+  if [ "$rc_crashes" = 0 ] && [ "$restarts$pending" != 00 ]; then
+    [ "$pending" = 0 ] || state=up pending=0
+    case $rc_watched in *"$service own "*) ;; *) rc_ran_before="$rc_ran_before $invocation" ;; esac
+  fi
+  rc_list="$rc_list$id $service $state $invocation $((rc_crashes - pending)) $program
 "
 }
 

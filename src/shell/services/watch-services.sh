@@ -1,9 +1,10 @@
 # shellcheck shell=sh disable=SC2154,SC2034,SC2046
-# The health wait. `rc_list_services` sets rc_list to `ID SERVICE STATE INVOCATION RESTARTS [IMAGE]` for each unit and container.
+# The health wait. `rc_list_services` sets rc_list to `ID SERVICE STATE INVOCATION CRASHES PROGRAM` for each unit and container.
 # STATE is up, warming, restarting, failed, ended, exited (an init script without a daemon) or -.
 # rc_watched has the lines `SERVICE own|other RESTARTS_BEFORE`, with - for a service that did not run steadily.
 # rc_culprit is set to the service whose failure ends the wait.
 rc_begin_watch() {
+  rc_seen_exits=''
   rc_list_services
   rc_first_list=$rc_list rc_verdict='' rc_culprit='' rc_started='' rc_recovered='' rc_last_woken=0
   rc_read_centiseconds
@@ -54,7 +55,7 @@ rc_look() {
     $0 == "-" { part++; next }
     NF == 0 { next }
     part == 0 { owner[$1] = $2; if ($3 != "-") before[$1] = $3; next }
-    { id = $1; service = $2; state = $3; invocation = $4; restarts = $5; program = NF > 5 ? $6 : id; was_steady = service in before }
+    { id = $1; service = $2; state = $3; invocation = $4; restarts = $5; program = $6; was_steady = service in before }
     part == 1 { first[id] = state; base[id] = was_steady && before[service] < restarts ? before[service] : restarts; next }
     { crashes = restarts - base[id] + (state == "restarting") }
     part == 2 { earlier[id] = crashes; next }

@@ -104,6 +104,15 @@ describe("the health wait of a started service", () => {
     );
   });
 
+  test("takes an exit with status 0 for no crash, unless it comes at once each time", async () => {
+    const worker = (seconds: number) => [`ExecStart=/bin/sleep ${seconds}`, "Restart=always", "RestartSec=500ms"];
+    expect(await applied("works", roleOf("works", worker(2.1)))).toEqual({ outcome: "converged", message: "" });
+    expect(Number((await node.exec("systemctl show -P NRestarts works")).stdout)).toBeGreaterThan(0);
+    const { message } = await applied("quits", roleOf("quits", worker(0.5)));
+    expect(message).toMatch(/crash-loop, it keeps exiting with status 0 within 2 seconds/);
+    await node.exec("systemctl stop works quits");
+  });
+
   test("reports the service's log when it fails during startup", async () => {
     const answer = await applied(
       "fails",

@@ -72,6 +72,12 @@ describe("a change", () => {
     expect(await sh(node, "docker exec worker wget -qO- 127.0.0.1:8000")).toContain("rows=1");
   });
 
+  it("to a worker that ends on purpose is applied, and passes the audit after its exit", async () => {
+    await shop.change(0, { services: `  queue: { <<: *app, command: [sleep, "2.2"] }\n` });
+    await sh(node, "until [ $(docker inspect -f '{{.RestartCount}}' shop-queue-1) != 0 ]; do sleep 0.2; done");
+    expect(await shop.run(0, "audit")).not.toContain("crash");
+  });
+
   it("removes the container of a service that is gone", async () => {
     expect(await touchedBy(node, () => shop.change(0, { services: "" }))).toEqual(["queue"]);
   });

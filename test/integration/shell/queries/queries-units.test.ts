@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { UnitFact } from "../../../../src/model/node/node-facts.ts";
 import { NO_QUERIES, type UnitName } from "../../../../src/model/node/node-query.ts";
 import { parseQueries, renderQueries } from "../../../../src/shell/queries/index.ts";
+import { EXIT_FUNCTIONS } from "../../../../src/shell/services/judge-exits.ts";
 import listServices from "../../../../src/shell/services/list-services.sh";
 import { answerOf, inDirectory, SHELLS } from "../../../support/shell/real-shells.ts";
 import { fakeTools } from "../fake-tools.ts";
@@ -168,12 +169,12 @@ describe.each(SHELLS)("the systemd unit query on a node (%s %s)", (...shell) => 
         ["dead.service", ["logged"], "disabled"],
         ["young.service", [], "disabled"],
       ]);
-      const watch = `${listServices}\nshow() { ${systemctl}; }; rc_manager=show; rc_section ran; rc_list=; rc_list_units 0; printf %s "$rc_list"`;
+      const watch = `${listServices}\n${EXIT_FUNCTIONS}\nshow() { ${systemctl}; }; rc_manager=show; rc_section ran; rc_list=; rc_list_units 0; printf %s "$rc_list"`;
       const { frame } = await inDirectory((directory) => answerOf(shell, watch, directory));
       expect(frame.sections.get("ran")).toBe(
-        `loops.service loops.service up ${"a".repeat(32)} 3
-dead.service dead.service failed ${"c".repeat(32)} 0
-young.service young.service up ${"d".repeat(32)} 0
+        `loops.service loops.service up ${"a".repeat(32)} 3 loops.service
+dead.service dead.service failed ${"c".repeat(32)} 0 dead.service
+young.service young.service up ${"d".repeat(32)} 0 young.service
 `,
       );
     }

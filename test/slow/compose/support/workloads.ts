@@ -1,0 +1,65 @@
+import { REGISTRY } from "./registry.ts";
+
+/** An ordinary piece of software that a cautious rule might take for broken. */
+export interface Workload {
+  readonly title: string;
+  /** The keys of its role at a version, without the stack. */
+  readonly role?: (version: number) => object;
+  /** The services of its stack at a version. */
+  readonly services?: (version: number) => object;
+  /** Shell that waits until the workload has done its unusual thing at that version, and fails if it does not work. */
+  readonly proof: (version: number) => string;
+}
+
+const APP = `${REGISTRY}/app:1`;
+const until = (condition: string): string => `until ${condition}; do sleep 0.3; done`;
+
+export function container(script: string, version: number, more: object = {}): object {
+  const command = ["sh", "-c", `trap 'exit 0' TERM; ${script}`.replaceAll("$", "$$$$")];
+  const environment = { VERSION: String(version) };
+  return { image: APP, restart: "unless-stopped", stop_grace_period: "1s", command, environment, ...more };
+}
+
+export function unit(name: string, script: string, version: number, lines: string, user?: string): object[] {
+  const directory = user === undefined ? "/etc/systemd/system" : "/etc/systemd/user";
+  const content = `[Service]\nEnvironment=VERSION=${version}\nExecStart=/bin/sh -c '${script}'\n${lines}\n`;
+  return [
+    { type: "file", path: `${directory}/${name}.service`, content },
+    { type: "systemd_unit", name: `${name}.service`, state: "started", user },
+  ];
+}
+
+function containerWorker(title: string, script: string, more: object = {}): Workload {
+  return {
+    title: `a container that ${title}`,
+    services: (version) => ({ worker: container(script, version, more) }),
+    proof: (version) => `docker inspect work-worker-1 | grep -q VERSION=${version}
+${until(`[ "$(docker inspect -f '{{.RestartCount}}' work-worker-1)" -gt 0 ]`)}`,
+  };
+}
+
+function unitWorker(title: string, script: string, lines = "", user?: string): Workload {
+  const systemctl =
+    user === undefined
+      ? "systemctl"
+      : `runuser -u ${user} -- env XDG_RUNTIME_DIR=/run/user/$(id -u ${user}) systemctl --user`;
+  return {
+    title: `a service that ${title}`,
+    role: (version) => ({ resources: unit("worker", script, version, `Restart=always\n${lines}`, user) }),
+    proof: (version) => `${systemctl} show -P Environment worker | grep -q VERSION=${version}
+${until(`[ "$(${systemctl} show -P NRestarts worker)" -gt 0 ] || ${systemctl} is-active worker | grep -q activating`)}`,
+  };
+}
+
+const HEALTHY = { healthcheck: { test: "true", interval: "1s" } };
+
+export const WORKLOADS: readonly Workload[] = [
+  containerWorker("ends after a time limit", "sleep 3; echo max-time reached"),
+  containerWorker("has a health check and ends after a time limit", "sleep 5", { ...HEALTHY, restart: "always" }),
+  containerWorker("sometimes ends at once", "[ -e /tmp/ran ] && rm /tmp/ran && exit; sleep 3; touch /tmp/ran"),
+  unitWorker("ends after a time limit", "sleep 3"),
+  unitWorker("pauses between its runs", "sleep 3", "RestartSec=1min 5s"),
+  unitWorker("ends with a status that it calls a success", "sleep 3; exit 75", "SuccessExitStatus=75"),
+  unitWorker("prepares each of its runs", "sleep 3", "ExecStartPre=/bin/sleep 2"),
+  unitWorker("belongs to a user and ends after a time limit", "sleep 3", "RestartSec=1", "deploy"),
+];
