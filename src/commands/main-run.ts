@@ -10,7 +10,7 @@ import { withFleetLock } from "./under-lock.ts";
 
 export type MainRunPorts = Pick<Ports, "repository" | "store" | "signatures" | "clock" | "open" | "interrupted">;
 
-/** What `restart`, `reboot` and `rollback` work on. They read main, never the working tree, and release nothing of it. */
+/** What an operator's action and `rollback` work on. They read main, never the working tree, and release nothing of it. */
 export interface MainRun {
   readonly merged: MergedState;
   readonly store: ObservedStore;

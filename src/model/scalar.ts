@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { parseDuration } from "../kit/duration.ts";
-import { restartUnitId } from "./restart-unit.ts";
+import { actionIdPattern } from "./operator-action.ts";
 import { UNIT_KINDS, type UnitKindName } from "./unit.ts";
 
 // Disable zod's compiled validators. They slow down short commands and are no faster even for 10,000 files.
@@ -110,10 +110,10 @@ const UNIT_ID_MESSAGE = "must be a unit such as role:edge or parcel:2026-11-time
 /** The id of a unit, such as `role:edge`. */
 export const unitIdSchema = z.string().regex(new RegExp(`^(${UNIT_IDS})$`), UNIT_ID_MESSAGE);
 
-/** The id under which a rollout is logged: that of a unit, or of a restart or reboot. */
+/** The id under which a rollout is logged: that of a unit, or of an operator's action. */
 export const loggedUnitIdSchema = z
   .string()
-  .regex(new RegExp(`^(${UNIT_IDS}|restart:${UNIT_NAMES.role}|${restartUnitId(null)})$`), UNIT_ID_MESSAGE);
+  .regex(new RegExp(`^(${UNIT_IDS}|${actionIdPattern(UNIT_NAMES.role)})$`), UNIT_ID_MESSAGE);
 
 function isMoment(written: string): boolean {
   const match = /^(\d{4}-\d{2}-\d{2})(T\d{2}:\d{2}:\d{2}(\.\d+)?(Z|[+-]\d{2}:\d{2}))?$/.exec(written);

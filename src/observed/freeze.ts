@@ -2,7 +2,7 @@ import { formatTimestamp } from "../kit/format-timestamp.ts";
 import { abbreviateList } from "../kit/text.ts";
 import type { FreezeCommand } from "../model/next-step.ts";
 import { FREEZES_FILE } from "../model/observed/observed-layout.ts";
-import { restartedRoleOf } from "../model/restart-unit.ts";
+import { actionRoleOf } from "../model/operator-action.ts";
 import { unitId } from "../model/unit.ts";
 import type { ObservedState } from "./observed-state.ts";
 
@@ -32,10 +32,10 @@ export function activeFreeze(
   return { by: last.actor, at: last.at, reason: last.reason, until: last.until, except: last.except };
 }
 
-/** Returns whether a unit, a restart or a reboot may run during a freeze. Excepting a role also excepts its restart. */
+/** Returns whether a unit or an operator's action may run during a freeze. Excepting a role also excepts the actions on it. */
 export function isExceptedFromFreeze({ except }: Pick<Freeze, "except">, unit: string): boolean {
-  const restarted = restartedRoleOf(unit);
-  return except.includes(unit) || (restarted !== null && except.includes(unitId("role", restarted)));
+  const role = actionRoleOf(unit);
+  return except.includes(unit) || (role !== null && except.includes(unitId("role", role)));
 }
 
 /** Returns the command that lets further units pass. A freeze replaces the last one, so it repeats the end and the exceptions. */

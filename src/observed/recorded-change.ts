@@ -16,7 +16,7 @@ import {
   UPGRADE_BASELINE_FILE,
 } from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
-import { isRestartUnit } from "../model/restart-unit.ts";
+import { isActionUnit } from "../model/operator-action.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { moveRenamedNodeData, type ObservedState, type RenamedNode } from "./observed-state.ts";
@@ -164,7 +164,7 @@ function stateAfter(before: NodeState | undefined, change: Extract<RecordedChang
   const { node, marker, machineId = before?.machine_id ?? null } = change;
   const markers = before?.markers ?? [];
   // A restart changes nothing that is declared, so its marker is needed only while something about it is open.
-  const isOver = isRestartUnit(marker.unit) && marker.result !== "begun" && marker.drained === undefined;
+  const isOver = isActionUnit(marker.unit) && marker.result !== "begun" && marker.drained === undefined;
   const others = markers.filter(({ unit }) => unit !== marker.unit);
   return {
     ...before,

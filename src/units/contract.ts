@@ -4,6 +4,7 @@ import type { TimeWindow } from "../kit/hours.ts";
 import type { Advice } from "../model/next-step.ts";
 import type { OnRelease } from "../model/node/owned-resource.ts";
 import type { RolloutTarget, StrategyName } from "../model/observed/rollout-event.ts";
+import type { ActionName } from "../model/operator-action.ts";
 import type { UnitId, UnitKindName } from "../model/unit.ts";
 import type { FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
@@ -190,8 +191,8 @@ export interface Unit {
   readonly requires: readonly string[];
   /** Set for a recurring parcel. The unit then stands for the newest round, whose digest and nodes it has. */
   readonly recurrence?: Recurrence;
-  /** Set for the unit that stands for a restart of this role's services, or for a reboot if `role` is null. */
-  readonly restart?: { readonly role: string | null };
+  /** Set for the unit that stands for an operator's action. `role` is null for an action on nodes. */
+  readonly action?: { readonly name: ActionName; readonly role: string | null };
   /** True if restoring what the unit changed in a role does not undo the unit, as for a patch. */
   readonly yieldsToRoles?: true;
   /** A parcel's maintenance window. It replaces `pace.hours`, and also holds merges and manual runs. */

@@ -1,5 +1,5 @@
+import { ACTION_NAMES, actionNameOf, OPERATOR_ACTIONS } from "../../model/operator-action.ts";
 import type { ProgressEvent } from "../../model/progress-event.ts";
-import { restartActionOf } from "../../model/restart-unit.ts";
 import type { Progress } from "../../ports/progress.ts";
 import { writeText } from "./streams.ts";
 
@@ -7,7 +7,10 @@ import { writeText } from "./streams.ts";
 const SHOWN = 8;
 
 /** These tasks do not compare a node with its declaration, so "converged" would claim too much. */
-const SUCCESS_WORDS: Readonly<Record<string, string>> = { ask: "answered", restart: "restarted", reboot: "rebooted" };
+const SUCCESS_WORDS: Readonly<Record<string, string>> = {
+  ask: "answered",
+  ...Object.fromEntries(ACTION_NAMES.map((name) => [name, OPERATOR_ACTIONS[name].done])),
+};
 
 /**
  * Reports progress as a live display on a terminal, or as one line per event elsewhere. Callers pass stderr, since
@@ -79,7 +82,7 @@ class Tally {
         this.#task = event.task;
         return;
       case "wave":
-        this.#task = restartActionOf(event.unit) ?? this.#task;
+        this.#task = actionNameOf(event.unit) ?? this.#task;
         this.#wave = ` ${event.unit} wave ${event.wave} of ${event.of} (${event.nodes.length})`;
         return;
       case "observing":

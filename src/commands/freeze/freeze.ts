@@ -1,6 +1,6 @@
 import { RECONCILE } from "../../model/next-step.ts";
 import type { FreezeEvent } from "../../model/observed/freeze-event.ts";
-import { restartUnitId } from "../../model/restart-unit.ts";
+import { NODE_ACTION_IDS } from "../../model/operator-action.ts";
 import { activeFreeze, describeFreeze, type Freeze } from "../../observed/freeze.ts";
 import { appendFreezeEvent, readFreezeLog } from "../../observed/freeze-log.ts";
 import { filesWithWrites } from "../../observed/overlaid-files.ts";
@@ -88,7 +88,7 @@ function originOf({ by, comment }: UnfreezeRequest, now: Date): Pick<FreezeEvent
 
 /** Checks the units of `--except`, and replaces each upgrade group with its components. */
 function resolveExceptions(named: readonly string[], view: RolloutView): string[] | Refusal {
-  const known = [...(view.wanted?.keys() ?? knownUnits(view)), ...view.groups.keys(), restartUnitId(null)].sort();
+  const known = [...(view.wanted?.keys() ?? knownUnits(view)), ...view.groups.keys(), ...NODE_ACTION_IDS].sort();
   const unknown = named.find((unit) => !known.includes(unit));
   if (unknown !== undefined) return unknownUnitRefusal(unknown, known);
   return [...new Set(named.flatMap((id) => view.groups.get(id)?.components.map(({ unit }) => unit) ?? id))];

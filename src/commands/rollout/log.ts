@@ -1,4 +1,4 @@
-import { isRestartUnit } from "../../model/restart-unit.ts";
+import { isActionUnit } from "../../model/operator-action.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { logEntries } from "../../plan/rollout/log-entries.ts";
 import { notificationsOf } from "../../plan/rollout/notifications.ts";
@@ -24,7 +24,7 @@ export async function runLog(ports: BoardPorts & MainCommitPorts, { about, most 
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
   const { state, observedState } = read;
-  const unit = about !== null && (parseUnit(about) !== undefined || isRestartUnit(about)) ? about : null;
+  const unit = about !== null && (parseUnit(about) !== undefined || isActionUnit(about)) ? about : null;
   const node = unit === null ? about : null;
   const ofRollouts = logEntries(observedState.rollouts, {
     unit,

@@ -1,4 +1,4 @@
-import { isRestartUnit } from "../../model/restart-unit.ts";
+import { isActionUnit } from "../../model/operator-action.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { readSegments } from "../../observed/read-segments.ts";
 import { pathsOfRemovedNodes } from "../../observed/stored-files.ts";
@@ -57,7 +57,7 @@ function outlived(files: ObservedFiles, nodes: ReadonlySet<string>, before: Date
   const logs = readSegments(files, faults);
   const damaged = new Set(faults.map(({ path }) => directoryOf(path)));
   // Each new restart deletes the old logs of its kind.
-  const rollouts = expiredRollouts(logs, before).filter((id) => !isRestartUnit(id) && !damaged.has(logDirectory(id)));
+  const rollouts = expiredRollouts(logs, before).filter((id) => !isActionUnit(id) && !damaged.has(logDirectory(id)));
   const directories = new Set(rollouts.map(logDirectory));
   const segments = files.paths.filter((path) => directories.has(directoryOf(path)));
   return { rollouts, paths: [...segments, ...pathsOfRemovedNodes(files, nodes)].sort() };

@@ -3,7 +3,7 @@ import { loadDesired } from "../../desired/load-desired.ts";
 import { findClosestName } from "../../desired/schema/nearest.ts";
 import { withHistory } from "../../engine/releases/with-history.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
-import { isRestartUnit } from "../../model/restart-unit.ts";
+import { isActionUnit } from "../../model/operator-action.ts";
 import { unitIdSchema } from "../../model/scalar.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
@@ -78,7 +78,7 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
     plans,
     reconciled: observedState.reconciled,
     // Restarts take no signals, and only `history` shows them.
-    rollouts: foldAll(observedState.rollouts).filter(({ unit }) => !isRestartUnit(unit)),
+    rollouts: foldAll(observedState.rollouts).filter(({ unit }) => !isActionUnit(unit)),
     wanted: plans === null ? null : new Map(plans.map(({ unit }) => [unit.id, unit.digest])),
     reversible: plans === null ? null : new Set(plans.flatMap(({ unit }) => (unit.reversible ? unit.id : []))),
     units: new Map(plans?.map(({ unit }) => [unit.id, unit])),

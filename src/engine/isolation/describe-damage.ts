@@ -25,7 +25,7 @@ export function withDamage(
   { unit, first }: { readonly unit: Unit; readonly first: ObservedNode },
   run: RunContext,
 ): NodeOutcome {
-  if (unit.restart?.role === null && broken.length > 0) return withUndoneByReboot(outcome, broken);
+  if (unit.action?.name === "reboot" && broken.length > 0) return withUndoneByReboot(outcome, broken);
   if (outcome.outcome !== "converged") return outcome;
   if (broken.length > 0) return { ...outcome, ...failureOf(unit, broken, first, run) };
   const lost = closed.flatMap((one) => (one.isAssigned ? `${one.unit} no longer listens on ${one.address}` : []));
@@ -42,7 +42,7 @@ function failureOf(unit: Unit, broken: readonly DriftEntry[], after: ObservedNod
   );
   const summary = crashed === undefined ? "" : serviceLogSummary(crashed, { after, redact });
   const log = summary === "" ? "" : `: ${summary}`;
-  if (unit.repeats || unit.restart)
+  if (unit.repeats || unit.action)
     return { outcome: "not-converged", message: `it broke ${describeBroken(broken)}${log}` };
   // A crashed service means that a parcel failed, rather than that two units conflict.
   if (crashed !== undefined) return { outcome: "not-converged", message: `${nameOf(crashed)} crashed${log}` };

@@ -22,15 +22,15 @@ export interface IsolationPolicy {
 }
 
 export function isolationPolicyOf(unit: Unit): IsolationPolicy {
-  const { repeats, restart, reboot, yieldsToRoles = false } = unit;
-  const isParcel = !repeats && restart === undefined;
+  const { repeats, action, reboot, yieldsToRoles = false } = unit;
+  const isParcel = !repeats && action === undefined;
   return {
     baselineName: baselineName(unit),
-    changesUnit: restart === undefined,
-    appliesRole: repeats && restart === undefined,
+    changesUnit: action === undefined,
+    appliesRole: repeats && action === undefined,
     guardsParcels: isParcel,
-    answersForBoot: restart !== undefined || yieldsToRoles || reboot !== "never",
-    hasOwnRules: yieldsToRoles || restart?.role === null,
+    answersForBoot: action !== undefined || yieldsToRoles || reboot !== "never",
+    hasOwnRules: yieldsToRoles || action?.name === "reboot",
     faultsOf: isParcel ? faultsAfterParcel : faultsOf,
   };
 }

@@ -2,7 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
-import { isRestartUnit } from "../../model/restart-unit.ts";
+import { isActionUnit } from "../../model/operator-action.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { wasRolledBack } from "../../plan/rollout/rolled-back-visits.ts";
@@ -143,7 +143,7 @@ export function validMarkers(node: string, observedState: ObservedState): Readon
   const state = observedState.states.get(node);
   const machine = observedState.reports.get(node)?.machine_id ?? state?.machine_id ?? null;
   const valid = (state?.markers ?? []).flatMap((marker): readonly Marker[] => {
-    if (marker.machine_id !== machine || isRestartUnit(marker.unit)) return [];
+    if (marker.machine_id !== machine || isActionUnit(marker.unit)) return [];
     if (marker.result === "converged") return [marker];
     const { proved } = marker;
     return proved !== null && wasRolledBack(node, marker, observedState) ? [{ ...marker, digest: proved.digest }] : [];

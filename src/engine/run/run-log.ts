@@ -4,7 +4,7 @@ import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { isRoundOver } from "../../plan/rounds/next-round.ts";
 import { hasRules } from "../../plan/waves/role-versions.ts";
 import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
-import { endExpiredRestarts } from "../restart/end-restarts.ts";
+import { endExpiredActions } from "../actions/end-actions.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 import type { RolloutRun } from "./rollout-run.ts";
 import type { RunPlans } from "./run-plans.ts";
@@ -29,7 +29,7 @@ export function logRunStart(request: ReconcileRequest, plans: RunPlans): void {
   const { units, ownerless } = plans.current();
   for (const plan of units) endSupersededRollouts(plan, recorder);
   endUndeclaredRollouts(ownerless, recorder);
-  endExpiredRestarts(recorder, plans.startedAt);
+  endExpiredActions(recorder, plans.startedAt);
 }
 
 function logRollbackHolds({ state, recorder }: ReconcileRequest, commit: string): void {

@@ -5,7 +5,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import { remarkEvent } from "../../model/observed/remark-event.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
-import { stopsRestart } from "../../plan/restart/plan-restart.ts";
+import { stopsAction } from "../../plan/actions/plan-action.ts";
 import { describePatchExceptions } from "../../plan/stages/tested-patches.ts";
 import { stopsWholeRollout } from "../../plan/waves/plan-change.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
@@ -132,7 +132,7 @@ export class WaveResults {
     const others = () => [...proved, ...everywhere(byShare ? unit.targets.filter(isRemaining) : this.#succeeded)];
     this.stopsWave ||=
       stopsWholeRollout(outcome, unit) ||
-      (unit.restart !== undefined && stopsRestart(outcome)) ||
+      (unit.action !== undefined && stopsAction(outcome)) ||
       (this.#failed.length > 0 && holds(everywhere(this.#failed), others(), unit.policy) === "threshold");
   }
 

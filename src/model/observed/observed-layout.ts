@@ -1,5 +1,5 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import { isRestartUnit } from "../restart-unit.ts";
+import { isActionUnit } from "../operator-action.ts";
 import { parseUnit } from "../unit.ts";
 
 /** The paths of files on the observed branches, always with `/` as the separator. */
@@ -36,7 +36,7 @@ export function liveReportPath(node: string): string {
 
 /** Returns the directory of a rollout's log, which has one file per run, such as `rollouts/role/edge/0123456789ab`. */
 export function rolloutDirectory(unit: string, digest: string): string {
-  if (parseUnit(unit) === undefined && !isRestartUnit(unit)) throw new Error(`${unit} is not a unit`);
+  if (parseUnit(unit) === undefined && !isActionUnit(unit)) throw new Error(`${unit} is not a unit`);
   return `rollouts/${unit.replace(":", "/")}/${digest.slice(0, 12)}`;
 }
 

@@ -13,16 +13,16 @@ import type {
 } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
 import { formatCommand } from "../../model/next-step.ts";
-import { isRestartUnit, restartedRoleOf } from "../../model/restart-unit.ts";
+import { actionRoleOf, isActionUnit } from "../../model/operator-action.ts";
 import { managedSecret } from "../../model/secret/managed-secret.ts";
 import { activeFreeze } from "../../observed/freeze.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { declarationOf } from "../../units/index.ts";
+import { actionCommand } from "../actions/action-command.ts";
+import { actionLogs, isExpired } from "../actions/action-logs.ts";
 import { attemptedWaves, readyUnitPlans, sharedVisitKey } from "../fleet/attempts.ts";
 import { companionsOf } from "../fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
-import { restartCommand } from "../restart/restart-command.ts";
-import { isExpired, restartLogs } from "../restart/restart-logs.ts";
 import { isMarkedDown } from "../status/down-verdict.ts";
 import { unreachabilityOf } from "../status/reachability.ts";
 import { unmanagedLogins } from "../trust/unmanaged-logins.ts";
@@ -80,7 +80,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
       ...source.warnings,
       ...loginWarnings(source),
       ...drainWarnings(source),
-      ...restartWarnings(source),
+      ...actionWarnings(source),
       ...exclusiveRoleWarnings(shown, source),
     ],
     trust: [...source.trust],
@@ -118,15 +118,13 @@ function loginWarnings({ observedState, state }: PlanSource): readonly PlanFindi
   }));
 }
 
-/** Reports restarts and reboots that can still be continued, because the run of this plan will not finish them. */
-function restartWarnings({ observedState, now }: PlanSource): readonly PlanFinding[] {
-  const unfinished = restartLogs(observedState).filter(
-    ({ end, activeAt }) => end === null && !isExpired(activeAt, now),
-  );
-  return unfinished.map(({ unit, first }) => ({
+/** Reports the operators' actions that can still be continued, because the run of this plan will not finish them. */
+function actionWarnings({ observedState, now }: PlanSource): readonly PlanFinding[] {
+  const unfinished = actionLogs(observedState).filter(({ end, activeAt }) => end === null && !isExpired(activeAt, now));
+  return unfinished.map(({ action, unit, first }) => ({
     code: "restart-unfinished",
     message: `${unit}, requested by ${first.actor}, has not finished, and reconcile does not continue it`,
-    hint: `If it has stopped, continue it: ${restartCommand({ role: restartedRoleOf(unit), named: first.nodes, services: first.services ?? [], comment: first.comment })}`,
+    hint: `If it has stopped, continue it: ${actionCommand(action, actionRoleOf(unit), first)}`,
     file: null,
     line: null,
   }));
@@ -160,7 +158,7 @@ function leavingNodes({ state, baseState, observedState }: PlanSource): readonly
       const markers = observedState.states.get(node)?.markers ?? [];
       return {
         node,
-        units: markers.flatMap(({ unit, result }) => (result === "released" || isRestartUnit(unit) ? [] : unit)),
+        units: markers.flatMap(({ unit, result }) => (result === "released" || isActionUnit(unit) ? [] : unit)),
       };
     });
 }

@@ -31,9 +31,9 @@ export interface BaselineAttempt {
 
 type Notes = Pick<Baseline, "id" | "notes">;
 
-/** Parcels and restarts come and go, so each kind shares one name, and their files do not accumulate on a node. */
-export function baselineName({ id, kind, repeats, restart }: Unit): string {
-  if (restart !== undefined) return restart.role === null ? "reboot" : "restart";
+/** Parcels and actions come and go, so each kind shares one name, and their files do not accumulate on a node. */
+export function baselineName({ id, kind, repeats, action }: Unit): string {
+  if (action !== undefined) return action.name;
   return repeats ? id : kind;
 }
 

@@ -2,7 +2,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import { firstAdvice } from "../../model/combine-advice.ts";
 import { type Advice, type NextStep, RECONCILE } from "../../model/next-step.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import { isRestartUnit } from "../../model/restart-unit.ts";
+import { isActionUnit } from "../../model/operator-action.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
 import type { RequestedSignal, Rollout, SignalCheckResult } from "./rollout.ts";
@@ -159,7 +159,7 @@ function nodesHint({ unit }: Rollout): Advice {
 /** Returns the command that unblocks a rollout, if it needs one. */
 export function unblockAdvice({ unit, hold, state, reason }: Rollout): Advice {
   // No signal continues a restart.
-  if (isRestartUnit(unit)) return [];
+  if (isActionUnit(unit)) return [];
   if (hold !== null) return [{ do: hold.signal === "pause" ? "resume" : "start", unit }];
   if (reason?.code === "inconclusive") return [acceptAlreadyTrueStep(unit)];
   return state === "failed" || reason?.code === "health-unknown" ? [{ do: "retry", unit }] : [];

@@ -1,7 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { readRemark } from "../../model/observed/remark-event.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import { restartActionOf } from "../../model/restart-unit.ts";
+import { actionNameOf, OPERATOR_ACTIONS } from "../../model/operator-action.ts";
 import { SECRET_CHANGE_PREFIX } from "../../observed/recorded-items.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
 
@@ -42,7 +42,7 @@ function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<stri
   const node = "node" in event ? event.node : null;
   const isLeaving = node === null ? leaving.size > 0 : leaving.has(node);
   const description =
-    describeRestartEvent(rollout, event) ??
+    describeActionEvent(rollout, event) ??
     describeEvent(
       event,
       isLeaving ? (isContinuousUnit(rollout.slice(0, rollout.lastIndexOf("@"))) ? "released" : "rolled back") : null,
@@ -102,17 +102,17 @@ function describeEvent(event: RolloutEvent, left: "released" | "rolled back" | n
   }
 }
 
-/** Describes the events that mean something else in the log of a restart or reboot, and returns null for all others. */
-function describeRestartEvent(rollout: string, event: RolloutEvent): string | null {
-  const action = restartActionOf(rollout);
+/** Describes the events that mean something else in the log of an operator's action, and returns null for all others. */
+function describeActionEvent(rollout: string, event: RolloutEvent): string | null {
+  const action = actionNameOf(rollout);
   if (action === null) return null;
   switch (event.event) {
     case "restart-requested":
       return `${action}${event.services ? ` of ${event.services.join(", ")}` : ""} requested${event.reason === null ? "" : `: ${event.reason}`}`;
     case "node-succeeded":
-      return `${action}ed`;
+      return OPERATOR_ACTIONS[action].done;
     case "completed":
-      return `${action}ed on all its nodes`;
+      return `${OPERATOR_ACTIONS[action].done} on all its nodes`;
     case "superseded":
       return `ended unfinished: ${event.by}`;
     default:

@@ -1,7 +1,7 @@
 import { afterRepairOf, withLead } from "../../model/combine-advice.ts";
 import { type Advice, RECONCILE } from "../../model/next-step.ts";
 import type { DrainFailure } from "../../model/observed/failure-cause.ts";
-import { isRestartUnit } from "../../model/restart-unit.ts";
+import { isActionUnit } from "../../model/operator-action.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
@@ -37,7 +37,7 @@ export function drainCause(
   const { node, role, servedRole, hosts, idleHosts, isOut, hasFailed, markers } = drained;
   const [{ unit, run_id: runId, at: since }] = markers;
   const cause = { node, runId, since };
-  const start = `out of service since ${isRestartUnit(unit) ? "" : "a change of "}${unit}`;
+  const start = `out of service since ${isActionUnit(unit) ? "" : "a change of "}${unit}`;
   const isUnreachable = (name: string): boolean => (heartbeats.get(name)?.failing_since ?? null) !== null;
   const isBroken = ({ role: own, resource, observed }: RecordedItem): boolean =>
     own === servedRole && (isHealthCheck(resource) || asReportedFields(observed).active === false);

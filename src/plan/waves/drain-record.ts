@@ -1,5 +1,5 @@
 import type { Marker } from "../../model/observed/marker.ts";
-import { restartActionOf } from "../../model/restart-unit.ts";
+import { actionNameOf } from "../../model/operator-action.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 
 // A marker's `drained` list holds `ROLE` while the node may be out of service, and `ROLE@HOST` for each load balancer
@@ -54,5 +54,5 @@ export function hasDrainRecord({ states }: Pick<ObservedState, "states">, node: 
 /** Such a node may have lost a mount that no health check notices, so any drift of its role keeps it out of service. */
 export function hasFailedReboot({ states }: Pick<ObservedState, "states">, node: string): boolean {
   const markers = states.get(node)?.markers ?? [];
-  return markers.some(({ unit, result }) => restartActionOf(unit) === "reboot" && result === "differs");
+  return markers.some(({ unit, result }) => actionNameOf(unit) === "reboot" && result === "differs");
 }

@@ -16,9 +16,10 @@ const ENGINE_COMMAND =
   /\bsystemctl\s+(\S+-)?(restart|stop)\s+(docker|containerd)\b|\bservice\s+docker\s+(restart|stop)\b/;
 
 /** Returns whether a unit may restart the container engine. Merely installing and starting it restarts nothing. */
-export function mayRestartEngine({ id, restart }: Unit, state: DesiredState): boolean {
-  const resources = declarationsOf(state).get(restart?.role ?? ownerOf(id))?.resources ?? [];
-  return resources.some((resource) => (restart ? isEngine(resource) : restartsEngine(resource)));
+export function mayRestartEngine({ id, action }: Unit, state: DesiredState): boolean {
+  if (action !== undefined && action.name !== "restart") return false;
+  const resources = declarationsOf(state).get(action?.role ?? ownerOf(id))?.resources ?? [];
+  return resources.some((resource) => (action ? isEngine(resource) : restartsEngine(resource)));
 }
 
 function isEngine({ spec }: DeclaredResource): boolean {

@@ -2,6 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { stageOf } from "../../desired/stage-of.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { StrategyName } from "../../model/observed/rollout-event.ts";
+import { OPERATOR_ACTIONS } from "../../model/operator-action.ts";
 import type { HoldReason, NodeTraits, WaveList } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -41,7 +42,7 @@ export interface WaveFleet {
 export function formWaves(request: WaveRequest, { state, holds, availability }: WaveFleet): NextUnitAction {
   const { unit, firstInstalls = [], blockers } = request;
   const ordered = orderNodes(request);
-  const start = isInterruption(request) ? { ...ordered, waves: withJumpHostsApart(ordered.waves, state) } : ordered;
+  const start = isAction(request) ? { ...ordered, waves: withJumpHostsApart(ordered.waves, state) } : ordered;
   return (
     startTogether(start, firstInstalls, { unit, availability, blockers }) ??
     splitWavesByAvailability(start, unit, availability, {
@@ -101,8 +102,8 @@ function restoresVersion(purpose: Work["purpose"]): boolean {
   return purpose === "repair" || purpose === "role-rollback";
 }
 
-function isInterruption({ purpose }: Work): boolean {
-  return purpose === "restart" || purpose === "reboot";
+function isAction({ purpose }: Work): boolean {
+  return purpose in OPERATOR_ACTIONS;
 }
 
 /** Orders the nodes by the unit's strategy. Applies come before releases, and neither serves as a canary for the other. */
@@ -142,7 +143,7 @@ function wavesOf(
   const goesFirst = ({ isOwn, candidate }: DueTarget): boolean => !isLeaving && isOwn && !candidate.unavailable;
   const own = now.filter(goesFirst);
   const others = now.filter((one) => !goesFirst(one)).map(({ candidate }) => candidate);
-  const input = { policy: unit.policy, others: unit.restart ? [] : othersOf(unit, now, proved) };
+  const input = { policy: unit.policy, others: unit.action ? [] : othersOf(unit, now, proved) };
   if (others.every(({ unavailable }) => unavailable)) {
     const alone = strategy("safe").waves({ ...input, candidates: now.map(({ candidate }) => candidate), proved: [] });
     const why =
@@ -183,11 +184,11 @@ function becauseOf(due: readonly DueTarget[], rollout: Rollout | null): StartAct
 function openFirst(waves: WaveList["waves"], now: readonly DueTarget[], request: WaveRequest): WaveList["waves"] {
   const open = now.filter(({ isOpen, candidate }) => isOpen || (request.unit.yieldsToRoles && candidate.halfway));
   const hasCanaryWave = request.proved.length === 0 && request.unit.strategy !== "safe";
-  if (!isInterruption(request) && (hasCanaryWave || request.rollout?.forced || failureHold(open, request) === null))
+  if (!isAction(request) && (hasCanaryWave || request.rollout?.forced || failureHold(open, request) === null))
     return waves;
   const names = new Set(open.map(({ candidate: { node } }) => node));
   const first = waves.flat().filter((node) => names.has(node));
-  const ahead = isInterruption(request) ? [first.slice(0, 1), first.slice(1)] : [first];
+  const ahead = isAction(request) ? [first.slice(0, 1), first.slice(1)] : [first];
   return [...ahead, ...waves.map((wave) => wave.filter((node) => !names.has(node)))];
 }
 

@@ -1,4 +1,4 @@
-import type { Purpose, Trigger } from "./purpose.ts";
+import { PURPOSES, type Purpose, type Trigger } from "./purpose.ts";
 
 /** The circumstances of some work on which the table depends. */
 export interface Circumstances {
@@ -40,8 +40,7 @@ interface HoldRule {
 
 /** Builds a row in which `others` applies to every purpose without an entry. */
 function row(others: Scope, entries: Partial<Record<Purpose, Scope>> = {}): HoldRule["holds"] {
-  const [change, repair, round, rollback, restart, reboot] = [others, others, others, others, others, others];
-  return { change, repair, round, rollback, "role-rollback": others, restart, reboot, ...entries };
+  return { ...Object.fromEntries(Object.keys(PURPOSES).map((purpose) => [purpose, others])), ...entries };
 }
 
 /** Decides what keeps each purpose from starting. Nothing else may, and the manual is generated from it. */

@@ -8,12 +8,13 @@ import type { Unit } from "../../units/contract.ts";
 import { declarationsOf } from "../../units/index.ts";
 
 /**
- * Returns whether a unit may interrupt a role. That holds for the role itself, any parcel, anything that may reboot,
+ * Returns whether a unit may interrupt a role. That holds for the role itself, any parcel, an action on nodes, anything that may reboot,
  * and a role that restarts its services or writes their files.
  */
 export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
-  const owner = unit.restart?.role ?? ownerOf(unit.id);
-  if (owner === role.name || !unit.repeats || unit.reboot !== "never") return true;
+  if (unit.action !== undefined && !unit.pace.interrupts) return false;
+  const owner = unit.action?.role ?? ownerOf(unit.id);
+  if (owner === role.name || unit.action?.role === null || !unit.repeats || unit.reboot !== "never") return true;
   if (!isRendered(role)) return false;
   const services = role.resources.flatMap(({ spec }) => serviceNames(spec));
   const isUnitFile = (path: string | null): boolean => services.some((name) => path?.includes(`/${name}`));

@@ -17,8 +17,8 @@ export type Purpose = keyof typeof PURPOSES;
 export type Trigger = "schedule" | "reconcile" | "operator";
 
 /** Returns the purpose for which the newest version of a unit is applied. */
-export function purposeOf({ recurrence, restart }: Unit, rollout: Pick<Rollout, "rolledBack"> | null): Purpose {
-  if (restart !== undefined) return restart.role === null ? "reboot" : "restart";
+export function purposeOf({ recurrence, action }: Unit, rollout: Pick<Rollout, "rolledBack"> | null): Purpose {
+  if (action !== undefined) return action.name;
   if (recurrence !== undefined) return "round";
   return rollout?.rolledBack ? "rollback" : "change";
 }

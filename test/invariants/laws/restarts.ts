@@ -1,4 +1,6 @@
-import { runRestartCommand } from "../../../src/commands/restart/restart.ts";
+import { runActionCommand } from "../../../src/commands/actions/run-action-command.ts";
+import { REBOOT_ACTION } from "../../../src/engine/restart/reboot-action.ts";
+import { restartAction } from "../../../src/engine/restart/restart-action.ts";
 import { fileTexts } from "./conservation.ts";
 import type { Operation } from "./operations.ts";
 import type { Death } from "./world/controller.ts";
@@ -63,7 +65,7 @@ interface Command {
 export function runRestart(world: World, command: Command, death: Death | null, dryRun = false) {
   const options = {
     ...command,
-    services: [],
+    action: command.unit === null ? REBOOT_ACTION : restartAction([]),
     dryRun,
     fromStart: false,
     reason: null,
@@ -71,7 +73,7 @@ export function runRestart(world: World, command: Command, death: Death | null, 
     actor: "o",
     holder: "o",
   };
-  return world.ask((ports) => runRestartCommand({ ...ports, interrupted: () => false }, options), death);
+  return world.ask((ports) => runActionCommand({ ...ports, interrupted: () => false }, options), death);
 }
 
 /** Returns a value for each machine that changes whenever the command restarts it. */

@@ -40,7 +40,7 @@ const KNOWN = {
   "src/plan/fleet/unit-status.ts": 1,
   "src/render/board/board-view.ts": 1,
   "src/render/github/merge-status.ts": 1,
-  "src/render/restart/render-restart.ts": 1,
+  "src/render/actions/render-action.ts": 1,
   "src/render/run/rollout.ts": 1,
   "src/shell/outcome-file.ts": 1,
 };

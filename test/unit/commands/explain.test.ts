@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { explain } from "../../../src/commands/explain/explain.ts";
+import { CODE_EXPLANATIONS, explain } from "../../../src/commands/explain/explain.ts";
 import { FILE_CODE_EXPLANATIONS } from "../../../src/commands/explain/file-codes.ts";
 import { GITHUB_CODE_EXPLANATIONS } from "../../../src/commands/explain/github-codes.ts";
 import { RESOURCE_CODE_EXPLANATIONS } from "../../../src/commands/explain/resource-codes.ts";
@@ -31,8 +31,9 @@ it("explain covers every error code and drift reason in the source", () => {
 
 it("explain covers every code that a release had", () => {
   const released = readFileSync("test/compatibility/surface/codes.txt", "utf8").trim().split("\n");
-  expect(released).toContain("already-rolled-back");
-  expect(released.filter((code) => explain(code).exitCode !== 0)).toEqual([]);
+  expect(released.length).toBeGreaterThan(650);
+  expect(released.filter((code) => !CODE_EXPLANATIONS.has(code))).toEqual([]);
+  expect(explain("already-rolled-back").exitCode).toBe(0);
 });
 
 it("a code that the source no longer uses is listed among the retired ones", () => {

@@ -2,6 +2,7 @@ import { renderCommandTable } from "../../../render/github/comment-answer.ts";
 import { markdownCode } from "../../../render/text/markdown-text.ts";
 import { type CommandResult, EXIT } from "../../result.ts";
 import { acceptPlan } from "./accept-comment.ts";
+import { forwardAction } from "./action-comment.ts";
 import { bumpPullRequest } from "./bump.ts";
 import { COMMAND_ROWS } from "./comment-command.ts";
 import {
@@ -18,7 +19,6 @@ import { forwardToReconcile, startReconcile } from "./dispatch-comment.ts";
 import { recordFreeze } from "./freeze-comment.ts";
 import { registerParcels } from "./register-comment.ts";
 import { repostPlan } from "./repost-plan.ts";
-import { forwardRestart } from "./restart-comment.ts";
 import { prepareRevert } from "./revert-comment.ts";
 import { requestRollback } from "./rollback-comment.ts";
 import { prepareNodeDown, prepareNodeUp } from "./roster-comment.ts";
@@ -52,8 +52,8 @@ const HANDLERS: { readonly [Kind in ValidCommand["kind"]]: Handler<CommandOfKind
   freeze: recordFreeze,
   unfreeze: recordFreeze,
   run: forwardToReconcile,
-  restart: forwardRestart,
-  reboot: forwardRestart,
+  restart: forwardAction,
+  reboot: forwardAction,
   rollback: requestRollback,
   reconcile: startReconcile,
   revert: prepareRevert,

@@ -13,13 +13,13 @@ import type { ReplanPort } from "../plan/replan-overlaps.ts";
 import { describeHolds } from "../status/find-holds.ts";
 import { unsettledUnits } from "../status/merge-statuses.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
+import { isActionComment, runRequestedAction } from "./action-comment.ts";
 import { parseCommentCommand } from "./comment-command.ts";
 import { resultFromError } from "./comment-event.ts";
 import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
 import { type CommandOfKind, isUnitOperand, type ValidCommand } from "./comment-syntax.ts";
 import { type KeepCommentPorts, prepareKeep } from "./keep-comment.ts";
 import { describeHandEdits, repairedExceptWaiting } from "./node-replies.ts";
-import { runRequestedRestart } from "./restart-comment.ts";
 import { followUpRollback, runRequestedRollback } from "./rollback-comment.ts";
 
 interface RequestedCommand {
@@ -50,12 +50,7 @@ export async function runRequestedCommand(
   { overNodes, untilInterrupted }: Connections,
 ): Promise<CommandResult> {
   const command = parseCommentCommand(`/rollcall ${instead}`);
-  if (
-    command?.kind !== "run" &&
-    command?.kind !== "restart" &&
-    command?.kind !== "reboot" &&
-    command?.kind !== "rollback"
-  ) {
+  if (command?.kind !== "run" && command?.kind !== "rollback" && !isActionComment(command)) {
     const hint = "write apply, check or audit with a unit or nodes, or keep with a node and an item: apply web-01";
     return refused({ code: "usage", message: `${JSON.stringify(instead)} is not to be run here`, hint }, EXIT.usage);
   }
@@ -72,7 +67,7 @@ export async function runRequestedCommand(
       ? untilInterrupted((nodes) =>
           command.kind === "rollback"
             ? runRequestedRollback({ ...ports, ...nodes }, command, { origin, author })
-            : runRequestedRestart({ ...ports, ...nodes }, command, { answerTo, author }),
+            : runRequestedAction({ ...ports, ...nodes }, command, { answerTo, author }),
         )
       : overNodes(async (open) => {
           if (command.verb !== "keep") {

@@ -10,13 +10,13 @@ import { type RollbackPorts, runRecordedRollback, runRollbackCommand } from "../
 import { readRollouts } from "../../rollout/rollout-view.ts";
 import { MergeHistory, WITHOUT_GITHUB } from "../status/merge-history.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
+import { refuseUnlistedOrLate } from "./action-comment.ts";
 import { type CiCommentPorts, type CommentEvent, resultFromError } from "./comment-event.ts";
 import { type CommentOutcome, printedOutcome, refusedOutcome } from "./comment-outcome.ts";
 import { type CommentScope, pinMain, readCommentScope } from "./comment-scope.ts";
 import type { CommandOfKind } from "./comment-syntax.ts";
 import { dispatchFromComment } from "./dispatch-comment.ts";
 import { RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
-import { refuseUnlistedOrLate } from "./restart-comment.ts";
 import { prepareRevert, type RevertPorts } from "./revert-comment.ts";
 import { recordSignals } from "./signal-comment.ts";
 

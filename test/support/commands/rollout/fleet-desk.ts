@@ -7,6 +7,7 @@ import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-sto
 import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
+import { type ActionOptions, runActionCommand } from "../../../../src/commands/actions/run-action-command.ts";
 import {
   type FreezeRequest,
   runFreeze,
@@ -21,7 +22,6 @@ import { WHOLE_FLEET } from "../../../../src/commands/nodes/selectors.ts";
 import { runBoard } from "../../../../src/commands/plan/board.ts";
 import { runPlan } from "../../../../src/commands/plan/plan.ts";
 import { type BoardPorts, readBoard } from "../../../../src/commands/plan/read-board.ts";
-import { type RestartOptions, runRestartCommand } from "../../../../src/commands/restart/restart.ts";
 import type { CommandResult } from "../../../../src/commands/result.ts";
 import { type RollbackOptions, runRollbackCommand } from "../../../../src/commands/rollback/rollback.ts";
 import { runEvents, runLog } from "../../../../src/commands/rollout/log.ts";
@@ -35,6 +35,8 @@ import {
 } from "../../../../src/commands/rollout/rollout-read.ts";
 import { type OperatorSignal, runRolloutSignal } from "../../../../src/commands/rollout/rollout-signal.ts";
 import { runNodeList, runNodeShow } from "../../../../src/commands/roster/node-read.ts";
+import { REBOOT_ACTION } from "../../../../src/engine/restart/reboot-action.ts";
+import { restartAction } from "../../../../src/engine/restart/restart-action.ts";
 import type { CloudEvent } from "../../../../src/model/document/cloud-event.ts";
 import type { ProgressEvent } from "../../../../src/model/progress-event.ts";
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
@@ -210,11 +212,15 @@ export class FleetDesk {
   }
 
   /** Restarts a role, or reboots if `unit` is null. */
-  restart(unit: string | null, nodes: readonly string[] = [], more: Partial<RestartOptions> = {}): Promise<Answer> {
+  restart(
+    unit: string | null,
+    nodes: readonly string[] = [],
+    { services = [], ...more }: Partial<ActionOptions> & { services?: readonly string[] } = {},
+  ): Promise<Answer> {
     const options = {
+      action: unit === null ? REBOOT_ACTION : restartAction(services),
       unit,
       nodes,
-      services: [],
       reason: null,
       dryRun: false,
       fromStart: false,
@@ -222,7 +228,7 @@ export class FleetDesk {
       ...more,
     };
     const ports = { ...this.#doors(), interrupted: () => this.isInterrupted };
-    return this.#answer(runRestartCommand(ports, { ...options, actor: "octocat", holder: "octocat" }));
+    return this.#answer(runActionCommand(ports, { ...options, actor: "octocat", holder: "octocat" }));
   }
 
   rollBack(unit: string, more: Partial<RollbackOptions> = {}): Promise<Answer> {

@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
+import { REBOOT_ACTION } from "../../../../src/engine/restart/reboot-action.ts";
+import { restartAction } from "../../../../src/engine/restart/restart-action.ts";
 import { branchFormat } from "../../../../src/model/observed/format-guard.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
@@ -472,5 +474,26 @@ describe("restart --service", () => {
     const { exit, text } = await shop.desk.restart("role:web", [], { services: ["cache"] });
     expect([exit, shop.steps()]).toEqual([2, ""]);
     expect(text).toContain("app.service, queue.service");
+  });
+});
+
+describe("an action with other rules than a restart", () => {
+  const run = (shop, rules, more = {}) =>
+    shop.desk.restart("role:web", [], { action: { ...restartAction([]), ...rules }, ...more });
+
+  it("drains no node if it does not interrupt, and its dry run says so", async () => {
+    const shop = await Shop.applied();
+    const { document } = await run(shop, { interrupts: false }, { dryRun: true });
+    expect(document.nodes.map(({ drains }) => drains)).toEqual([[], [], []]);
+    expect([(await run(shop, { interrupts: false })).exit, shop.steps()]).toEqual([0, "w1, w2, w3"]);
+  });
+
+  it("visits a node that has part of a change, if it does not need finished changes", async () => {
+    const shop = await Shop.applied({ role: { drain: undefined } });
+    shop.merge({ text: "two", role: { drain: undefined } });
+    await shop.kill(() => shop.desk.reconcile(), "w1", "end");
+    expect((await shop.desk.restart(null, ["w1"])).document.error.code).toBe("unfinished-change");
+    const action = { ...REBOOT_ACTION, needsFinishedChanges: false };
+    expect(states(await shop.desk.restart(null, ["w1"], { action }))).toEqual(["w1 done"]);
   });
 });

@@ -1,10 +1,12 @@
 import type { Advice } from "../../model/next-step.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { FailureCause } from "../../model/observed/failure-cause.ts";
+import type { ActionName } from "../../model/operator-action.ts";
 
-/** The plan or the result of a restart or reboot. */
-export interface RestartSummary {
-  /** The restarted role, or null for a reboot. */
+/** The plan or the result of an operator's action. */
+export interface ActionSummary {
+  readonly action: ActionName;
+  /** Null for an action on nodes. */
   readonly role: string | null;
   readonly rollout: string;
   readonly isDryRun: boolean;
@@ -12,7 +14,7 @@ export interface RestartSummary {
   readonly continues: { readonly by: string; readonly at: string } | null;
   /** The waves that a run would form. Only a dry run has them. */
   readonly waves: readonly (readonly string[])[];
-  readonly nodes: readonly RestartNodeSummary[];
+  readonly nodes: readonly ActionNodeSummary[];
   readonly leftOut: readonly { readonly node: string; readonly reason: string }[];
   /** What keeps the remaining nodes waiting, or an empty string. */
   readonly detail: string;
@@ -24,13 +26,13 @@ export interface RestartSummary {
   readonly driftedNode: string | null;
 }
 
-export interface RestartNodeSummary {
+export interface ActionNodeSummary {
   readonly node: string;
   readonly state: "done" | "done-earlier" | "failed" | "unreachable" | "not-started";
   readonly outcome: OutcomeCode | null;
   readonly message: string;
   readonly cause: FailureCause | null;
-  /** The units and stacks that a restart touches on the node. */
+  /** The units and stacks that the action touches on the node. */
   readonly services: readonly string[];
   /** The same, with each service of a stack that is stopped in place of the stack. */
   readonly stops: readonly string[];
@@ -40,6 +42,6 @@ export interface RestartNodeSummary {
   readonly isDrained: boolean;
 }
 
-export function isNodeDone({ state }: RestartNodeSummary): boolean {
+export function isNodeDone({ state }: ActionNodeSummary): boolean {
   return state === "done" || state === "done-earlier";
 }

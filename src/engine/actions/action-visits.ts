@@ -4,40 +4,36 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { noteLostResources } from "../../plan/drift/lost-resources.ts";
 import type { Unit } from "../../units/contract.ts";
+import type { Isolation } from "../isolation/isolation.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
-import type { ObservedNode } from "../node/observe-node.ts";
+import { type ObservedNode, withoutChanges } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { CheckedFleet } from "../visit/check-cache.ts";
+import { applySteps } from "../visit/converge-node.ts";
 import { type LateCheckScope, withRestartsSince } from "../visit/late-failures.ts";
 import { type ApplyAttemptContext, differingMarker, type VisitResult } from "../visit/markers.ts";
 import { findLostResources, type StartedVisit } from "../visit/side-effects.ts";
 import { notVisited, Visits } from "../visit/visits.ts";
-import { judgeRestartedNode } from "./judge-restarted-node.ts";
-import { type RestartAction, restartNode, serviceInstancesOf } from "./restart-node.ts";
+import type { ActionOnNode, NodeTask } from "./contract.ts";
+import type { ActionSelection } from "./select-action-nodes.ts";
 
-/** What a restart does, and the roles that must work afterwards on each node. */
-export interface RestartScope {
-  readonly action: RestartAction;
-  /** The full names of the services to restart. Empty means all. */
-  readonly services: readonly string[];
-  readonly rolesByNode: ReadonlyMap<string, readonly string[]>;
-}
+/** Visits that perform an operator's action, and apply nothing. Checks and drain commands work as in any other run. */
+export class ActionVisits extends Visits {
+  readonly #task: NodeTask;
+  readonly #rolesByNode: ReadonlyMap<string, readonly string[]>;
 
-/** Visits that restart services or reboot, and apply nothing. Checks and drain commands work as in any other run. */
-export class RestartVisits extends Visits {
-  readonly #scope: RestartScope;
-
-  constructor(options: CheckedFleet, scope: RestartScope) {
+  constructor(options: CheckedFleet, { task, selected }: ActionSelection) {
     super(options);
-    this.#scope = scope;
+    this.#task = task;
+    this.#rolesByNode = new Map(selected.map(({ node, roles }) => [node.name, roles.map(({ name }) => name)]));
   }
 
   override hasSteps(): boolean {
     return true;
   }
 
-  override interrupts(): boolean {
-    return true;
+  override interrupts(units: readonly Unit[]): boolean {
+    return units.some(({ pace }) => pace.interrupts);
   }
 
   override async uploadPayloads(): Promise<void> {}
@@ -46,13 +42,13 @@ export class RestartVisits extends Visits {
     return null;
   }
 
-  /** An interrupted attempt keeps its notes, because they tell whether it has restarted the node. */
+  /** An interrupted attempt keeps its notes, because they tell whether it has done its work. */
   override noteBeforeVisit({ node, digest }: RolloutTarget, earlier: Marker | undefined): Pick<Marker, "instances"> {
     if (isInterrupted(earlier, digest)) return { instances: earlier.instances };
     const observed = this.#observed(node);
     if (observed === null) return {};
     const lost = noteLostResources([], earlier, digest).instances;
-    return { instances: { ...serviceInstancesOf(this.#scope.action, observed), ...lost } };
+    return { instances: { ...this.#task.instancesOf(observed), ...lost } };
   }
 
   override async apply(
@@ -67,21 +63,36 @@ export class RestartVisits extends Visits {
     if (before === null || check?.outcome !== null) return notVisited(node, check);
     const isolated = { unit, digest: target.digest, earlier: attempt.earlier, neighbors: attempt.neighbors };
     // After a boot, every service may be waiting for another.
-    const watching = this.#scope.action === "restart" && { followsStart: false };
+    const watching = unit.reboot === "never" && { followsStart: false };
     const isolation = await this.checks.isolate(withHealthExpectation(before), { ...isolated, ...watching }, run);
-    const { outcome, after } = await restartNode(isolation, run, {
-      action: this.#scope.action,
-      services: this.#scope.services,
-      digest: target.digest,
-      instances: attempt.marker?.instances ?? serviceInstancesOf(this.#scope.action, before),
-      wasInterrupted: isInterrupted(attempt.earlier, target.digest),
-    });
+    const { outcome, after } = await this.#perform(isolation, target, attempt, run);
     run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
     this.checks.forget([node]);
     if (after === null || OUTCOMES[outcome.outcome].open) return { outcome, marker: null, newReport: null, drift: [] };
     this.checks.keep(after, run);
     this.selfChecks.noteVisit(after, unit.id, null);
     return this.#result(unit, { target, marker: attempt.marker, isolation }, outcome, after, run);
+  }
+
+  async #perform(
+    isolation: Isolation,
+    { node, digest }: RolloutTarget,
+    { earlier, marker }: ApplyAttemptContext,
+    run: RunContext,
+  ): Promise<ActionOnNode> {
+    const { before } = isolation;
+    let current = withoutChanges(before);
+    if (isInterrupted(earlier, digest)) {
+      // Claiming the node waits for the steps of the earlier run.
+      const claimed = await applySteps(current, [], run);
+      if (claimed.kind === "failure")
+        return { outcome: { node, outcome: "unknown", message: claimed.message }, after: null };
+      current = claimed.after;
+    }
+    const first = marker?.instances ?? this.#task.instancesOf(before);
+    const now = this.#task.instancesOf({ ...current, work: before.work });
+    const isDue = (key: string): boolean => now[key] === (first[key] ?? now[key]);
+    return this.#task.perform({ isolation, current, digest, isDue }, run);
   }
 
   /** Checks the canaries again. There is nothing to roll back. */
@@ -97,7 +108,7 @@ export class RestartVisits extends Visits {
       const { target } = visit;
       const observed = this.#observed(target.node);
       const now = observed && withRestartsSince(observed, visit);
-      const outcome = now && judgeRestartedNode(now, this.#scope.action, run);
+      const outcome = now && this.#task.recheck(now, run);
       if (now === null || outcome === null || outcome.outcome === "converged") return [];
       const late = { ...outcome, message: `it failed soon after: ${outcome.message}` };
       return { ...this.#result(unit, { target, marker: undefined, isolation: null }, late, now, run), marker: null };
@@ -127,7 +138,7 @@ export class RestartVisits extends Visits {
   }
 
   #observed(node: string): ObservedNode | null {
-    return this.checks.observed(node, new Set(this.#scope.rolesByNode.get(node)));
+    return this.checks.observed(node, new Set(this.#rolesByNode.get(node)));
   }
 }
 

@@ -1,12 +1,8 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import type { OperatorAction } from "../../engine/actions/contract.ts";
+import { ALREADY_COMPLETED, type PreparedAction, prepareAction, runAction } from "../../engine/actions/run-action.ts";
+import { summarizeAction } from "../../engine/actions/summarize-action.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
-import {
-  ALREADY_COMPLETED,
-  type PreparedRestart,
-  prepareRestart,
-  runRestart,
-} from "../../engine/restart/run-restart.ts";
-import { summarizeRestart } from "../../engine/restart/summarize-restart.ts";
 import { isNamePattern } from "../../kit/name-pattern.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -15,15 +11,14 @@ import type { OpenedRun } from "../locked-run.ts";
 import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../main-run.ts";
 import { resolveSelectors, WHOLE_FLEET } from "../nodes/selectors.ts";
 import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../result.ts";
-import { restartResult } from "./restart-result.ts";
+import { actionResult } from "./action-result.ts";
 
-export interface RestartOptions {
-  /** The role to restart as it was typed, such as `role:web`, or null to reboot. */
+export interface ActionOptions {
+  readonly action: OperatorAction;
+  /** The role as it was typed, such as `role:web`, or null for an action on nodes. */
   readonly unit: string | null;
   /** Node names or aliases. */
   readonly nodes: readonly string[];
-  /** The services to restart as they were typed. Empty means all. */
-  readonly services: readonly string[];
   readonly reason: string | null;
   readonly dryRun: boolean;
   readonly fromStart: boolean;
@@ -34,41 +29,40 @@ export interface RestartOptions {
   readonly holder: string;
 }
 
-/** Runs `restart` or `reboot` under the fleet lock. Both read main, and never the working tree. */
-export async function runRestartCommand(ports: MainRunPorts, options: RestartOptions): Promise<CommandResult> {
+/** Runs an operator's action under the fleet lock. It reads main, and never the working tree. */
+export async function runActionCommand(ports: MainRunPorts, options: ActionOptions): Promise<CommandResult> {
   const main = await loadMainRun(ports);
   if ("exitCode" in main) return main;
   const { state } = main.merged;
-  // A deleted role can still be restarted where it runs, which only observed state shows.
+  // A deleted role can still be named where it runs, which only observed state shows.
   const subject = resolveSubject(state, options, () => true);
   if ("code" in subject) return refused(subject, EXIT.refused);
   const copied = await refuseCopiedFleet(state.fleet, ports.repository);
   if (copied !== null) return refused(copied, EXIT.refused);
-  const holder = options.dryRun ? null : `${options.holder}, ${options.unit === null ? "reboot" : "restart"}`;
+  const holder = options.dryRun ? null : `${options.holder}, ${options.action.name}`;
   return runOnMain(ports, main, { actor: options.actor, holder }, (opened) => runOpened(ports, options, opened));
 }
 
 async function runOpened(
   ports: MainRunPorts,
-  options: RestartOptions,
+  options: ActionOptions,
   { merged, run, state, recorder, notifier, commits }: OpenedRun & MainRun,
 ): Promise<CommandResult> {
-  const { actor, services, reason, comment, fromStart } = options;
+  const { action, actor, reason, comment, fromStart } = options;
   const { observedState } = recorder;
   const subject = resolveSubject(merged.state, options, (unit) => isInstalledAnywhere(unit, observedState));
   if ("code" in subject) return refused(subject, EXIT.refused);
   const fleet = { state, observedState, commits, now: run.clock.now() };
-  const prepared = await prepareRestart({ ...subject, services, reason, comment, fromStart }, run.runId, fleet);
+  const prepared = await prepareAction({ ...subject, action, reason, comment, fromStart }, run.runId, fleet);
   if ("code" in prepared)
     return prepared.code === ALREADY_COMPLETED ? completedEarlier(prepared) : refused(prepared, EXIT.refused);
-  if (options.dryRun)
-    return restartResult(summarizeRestart(prepared, observedState, null, fleet.now), prepared.request, null);
+  if (options.dryRun) return actionResult(summarizeAction(prepared, observedState, null, fleet.now), prepared, null);
   const secrets = await secretValues(merged.state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
   const { interrupted } = ports;
-  const result = await runRestart(prepared, { commit: merged.commit, actor, secrets, recorder, interrupted }, run);
-  const summary = summarizeRestart(prepared, recorder.observedState, result.outcomes, run.clock.now());
-  return notifier.withDeliveryResult(restartResult(summary, prepared.request, result.stopped));
+  const result = await runAction(prepared, { commit: merged.commit, actor, secrets, recorder, interrupted }, run);
+  const summary = summarizeAction(prepared, recorder.observedState, result.outcomes, run.clock.now());
+  return notifier.withDeliveryResult(actionResult(summary, prepared, result.stopped));
 }
 
 function isInstalledAnywhere(id: string, { states }: ObservedState): boolean {
@@ -83,9 +77,9 @@ function completedEarlier({ message }: Refusal): CommandResult {
 
 function resolveSubject(
   state: DesiredState,
-  { unit, nodes }: RestartOptions,
+  { unit, nodes }: ActionOptions,
   isInstalled: (unit: string) => boolean,
-): Pick<PreparedRestart["request"], "role" | "named"> | Refusal {
+): Pick<PreparedAction["request"], "role" | "named"> | Refusal {
   const parsed = unit === null ? undefined : parseUnit(unit);
   const role =
     parsed?.kind === "role" && (state.roles.has(parsed.name) || isInstalled(unitOfOwner(parsed.name)))

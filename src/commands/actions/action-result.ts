@@ -1,27 +1,27 @@
-import type { RestartRequest } from "../../engine/restart/run-restart.ts";
+import type { PreparedAction } from "../../engine/actions/run-action.ts";
 import type { RunStopReason } from "../../engine/run/stop-check.ts";
 import { afterRepairOf, firstAdvice, withLead } from "../../model/combine-advice.ts";
 import { type Advice, adviceOf } from "../../model/next-step.ts";
-import { restartCommand } from "../../plan/restart/restart-command.ts";
-import { isNodeDone, type RestartSummary } from "../../plan/restart/restart-summary.ts";
+import { actionCommand } from "../../plan/actions/action-command.ts";
+import { type ActionSummary, isNodeDone } from "../../plan/actions/action-summary.ts";
 import { correctDrainStep } from "../../plan/status/drain-cause.ts";
-import { renderRestart } from "../../render/restart/render-restart.ts";
-import { restartJson } from "../json/restarts.ts";
+import { renderAction } from "../../render/actions/render-action.ts";
+import { actionJson } from "../json/actions.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
-/** Builds the result of `restart` or `reboot`. It exits with 4 if only unreachable nodes are missing. */
-export function restartResult(
-  summary: RestartSummary,
-  request: RestartRequest,
+/** Builds the result of an operator's action. It exits with 4 if only unreachable nodes are missing. */
+export function actionResult(
+  summary: ActionSummary,
+  prepared: PreparedAction,
   stop: RunStopReason | null,
 ): CommandResult {
   const exitCode = exitCodeOf(summary, stop);
-  const next = exitCode === EXIT.ok ? [] : nextCommands(summary, request, stop);
+  const next = exitCode === EXIT.ok ? [] : nextCommands(summary, prepared, stop);
   const view = { ...summary, stopped: stop && describeStop(stop), next };
-  return { exitCode, document: restartJson(view), text: (paint) => renderRestart(view, paint) };
+  return { exitCode, document: actionJson(view), text: (paint) => renderAction(view, paint) };
 }
 
-function exitCodeOf({ nodes, detail, isDryRun }: RestartSummary, stop: RunStopReason | null): number {
+function exitCodeOf({ nodes, detail, isDryRun }: ActionSummary, stop: RunStopReason | null): number {
   if (stop !== null || detail !== "") return EXIT.failed;
   const missing = nodes.filter((node) => !isNodeDone(node));
   if (isDryRun || missing.length === 0) return EXIT.ok;
@@ -31,11 +31,11 @@ function exitCodeOf({ nodes, detail, isDryRun }: RestartSummary, stop: RunStopRe
 
 /** The same request continues with the nodes that are left, so it is always the last step. */
 function nextCommands(
-  { nodes, advice, driftedNode, awaitedNode }: RestartSummary,
-  request: RestartRequest,
+  { nodes, advice, driftedNode, awaitedNode }: ActionSummary,
+  { request, logged }: PreparedAction,
   stop: RunStopReason | null,
 ): readonly Advice[] {
-  const again: Advice = [{ do: "run", command: restartCommand(request) }];
+  const again: Advice = [{ do: "run", command: actionCommand(request.action.name, request.role, logged) }];
   const apply: Advice = driftedNode === null ? [] : [{ do: "apply", nodes: [driftedNode] }];
   const first = stop?.reason === "unrecorded" ? adviceOf(stop.hint) : firstAdvice(advice, apply);
   if (first.length > 0) return [first, again];

@@ -1,25 +1,25 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { Advice } from "../../model/next-step.ts";
+import { type ActionName, OPERATOR_ACTIONS } from "../../model/operator-action.ts";
 import { unitOfOwner } from "../../model/unit.ts";
-import { isNodeDone, type RestartNodeSummary, type RestartSummary } from "../../plan/restart/restart-summary.ts";
+import { type ActionNodeSummary, type ActionSummary, isNodeDone } from "../../plan/actions/action-summary.ts";
 import type { Paint } from "../text/colour.ts";
 import { adviceText, nextSteps } from "../text/next-steps.ts";
 import { formatNodeNames } from "../text/node-names.ts";
 import { escapeUnprintable } from "../text/printable.ts";
 
-export interface RestartView extends RestartSummary {
+export interface ActionView extends ActionSummary {
   /** Why the run ended early, or null if it did not. */
   readonly stopped: string | null;
   /** The commands to run next, in order. */
   readonly next: readonly Advice[];
 }
 
-/** Renders the plan or the result of `restart` and `reboot`. Nodes with the same result share a line. */
-export function renderRestart(view: RestartView, paint: Paint): string {
-  const { role, nodes, waves, leftOut, continues, detail, stopped, isDryRun } = view;
-  const action = role === null ? "reboot" : "restart";
-  const done = `${nodes.filter(isNodeDone).length} of ${plural(nodes.length, "node")} ${action}ed`;
+/** Renders the plan or the result of an operator's action. Nodes with the same result share a line. */
+export function renderAction(view: ActionView, paint: Paint): string {
+  const { action, role, nodes, waves, leftOut, continues, detail, stopped, isDryRun } = view;
+  const done = `${nodes.filter(isNodeDone).length} of ${plural(nodes.length, "node")} ${OPERATOR_ACTIONS[action].done}`;
   const isShown = nodes.some(
     ({ node, message }) => message !== "" && detail.startsWith(`${node} `) && detail.endsWith(message),
   );
@@ -56,17 +56,18 @@ function groupedLines<Item extends { readonly node: string }>(
   );
 }
 
-function describeNode(node: RestartNodeSummary, action: string, isDryRun: boolean, paint: Paint): string {
+function describeNode(node: ActionNodeSummary, action: ActionName, isDryRun: boolean, paint: Paint): string {
   const { state, outcome, message, stops, drains, isDrained } = node;
+  const { done } = OPERATOR_ACTIONS[action];
   const what = stops.length === 0 ? "" : ` ${stops.join(", ")}`;
   if (isDryRun && !isNodeDone(node))
     return `would ${action}${what}${drains.length === 0 ? "" : `, drained for ${drains.map(unitOfOwner).join(", ")}`}`;
   const out = isDrained ? "; it stays out of service until a run finds it healthy" : "";
   switch (state) {
     case "done":
-      return `${paint.green(`${action}ed`)}${what}${message === "" ? "" : `; ${escapeUnprintable(message)}`}${out}`;
+      return `${paint.green(done)}${what}${message === "" ? "" : `; ${escapeUnprintable(message)}`}${out}`;
     case "done-earlier":
-      return `already ${action}ed, and not again${out}`;
+      return `already ${done}, and not again${out}`;
     case "not-started":
       return `not started${out}`;
     case "failed":

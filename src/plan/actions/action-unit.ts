@@ -1,15 +1,15 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
-import { restartUnitId } from "../../model/restart-unit.ts";
+import { type ActionName, actionUnitId } from "../../model/operator-action.ts";
 import { CONTINUOUS_UNIT_DEFAULTS } from "../../units/continuous-unit-defaults.ts";
 import type { Unit } from "../../units/contract.ts";
 import { unitTarget } from "../../units/unit-target.ts";
 
 /**
- * Builds the unit that restarts a role on these nodes, or reboots them if `role` is null. It has a canary even if the role
+ * Builds the unit that stands for an action on these nodes. It has a canary even if the role
  * is declared safe, since that describes the role's changes and not an interruption.
  */
-export function buildRestartUnit(
-  role: string | null,
+export function buildActionUnit(
+  { name, role, interrupts }: { readonly name: ActionName; readonly role: string | null; readonly interrupts: boolean },
   digest: string,
   nodes: readonly Node[],
   { fleet, roles }: DesiredState,
@@ -17,9 +17,9 @@ export function buildRestartUnit(
   const own = role === null ? undefined : roles.get(role)?.rollout;
   return {
     ...CONTINUOUS_UNIT_DEFAULTS,
-    id: restartUnitId(role),
+    id: actionUnitId(name, role),
     kind: "role",
-    title: role === null ? "Reboot" : `Restart of ${role}`,
+    title: `${name.charAt(0).toUpperCase()}${name.slice(1)}${role === null ? "" : ` of ${role}`}`,
     version: null,
     digest,
     spec: digest,
@@ -28,10 +28,10 @@ export function buildRestartUnit(
     risk: "risky",
     strategy: "waves",
     policy: { canary: own?.canary ?? null, concurrent: false, failureThreshold: 0 },
-    pace: { parallel: own?.parallel ?? fleet.rollout.parallel, interrupts: true, hours: null },
+    pace: { parallel: own?.parallel ?? fleet.rollout.parallel, interrupts, hours: null },
     confirmWaitMs: fleet.defaults.confirmWaitMs,
-    reboot: role === null ? "if-needed" : "never",
-    restart: { role },
+    reboot: name === "reboot" ? "if-needed" : "never",
+    action: { name, role },
     targets: nodes.map((node) => unitTarget(node, "converge", digest)),
     requires: [],
   };

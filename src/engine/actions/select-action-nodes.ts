@@ -1,12 +1,10 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { firstAdvice } from "../../model/combine-advice.ts";
-import type { Hint } from "../../model/next-step.ts";
 import { parseUnit, unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { describesNode, describeUnreadable, isReturning } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { currentPlan, unitStatus } from "../../plan/fleet/unit-status.ts";
-import { fullServiceNames, restartableNames, restartTargets } from "../../plan/restart/restart-targets.ts";
 import { isMarkedDown } from "../../plan/status/down-verdict.ts";
 import type { Circumstances } from "../../plan/waves/hold-table.ts";
 import { obeys } from "../../plan/waves/hold-table.ts";
@@ -15,47 +13,39 @@ import { assignmentsOf } from "../../units/index.ts";
 import { type DeployedFleet, loadDeployedFleet } from "../deployed/deployed-fleet.ts";
 import type { EarlierCommits } from "../deployed/earlier-commits.ts";
 import { validMarkers } from "../predict/known-state.ts";
+import type { ActionRefusal, NodeTask, OperatorAction } from "./contract.ts";
 
-export interface RestartSubject {
-  /** The role whose services are restarted, or null for a reboot. */
+export interface ActionSubject {
+  readonly action: OperatorAction;
+  /** Null for an action on nodes. */
   readonly role: string | null;
   /** The nodes that the operator named, sorted. Empty means all nodes of the role. */
   readonly named: readonly string[];
-  /** The services that the operator named. Empty means all services of the role. */
-  readonly services: readonly string[];
 }
 
-export interface RestartFleet {
+export interface ActionFleet {
   readonly state: DesiredState;
   readonly observedState: ObservedState;
   readonly commits: EarlierCommits;
   readonly now: Date;
 }
 
-export interface RestartSelection {
+export interface ActionSelection {
   /** The fleet in which every node has the versions that were verified on it, even if newer ones wait. */
   readonly deployed: DeployedFleet;
   /** Each selected node with the roles that must work afterwards. */
   readonly selected: readonly { readonly node: Node; readonly roles: readonly Assignment[] }[];
-  /** The full names of the services that the operator named, sorted. */
-  readonly services: readonly string[];
+  readonly task: NodeTask;
   readonly leftOut: readonly { readonly node: string; readonly reason: string }[];
-  /** The units whose pause stops the restart. */
+  /** The units whose pause stops the action. */
   readonly guards: readonly Unit[];
 }
 
-export interface RestartRefusal {
-  readonly code: string;
-  readonly message: string;
-  readonly hint: Hint;
-}
-
-/** Selects the nodes to restart or reboot. A node that cannot take part is left out, or refused if it was named. */
-export async function selectRestartNodes(
-  subject: RestartSubject,
-  fleet: RestartFleet,
-): Promise<RestartSelection | RestartRefusal> {
-  const { role, named } = subject;
+/** Selects the nodes of an action. A node that cannot take part is left out, or refused if it was named. */
+export async function selectActionNodes(
+  { action, role, named }: ActionSubject,
+  fleet: ActionFleet,
+): Promise<ActionSelection | ActionRefusal> {
   const { state, observedState, commits, now } = fleet;
   const plans = currentPlan(state, observedState, now).units;
   const own = role === null ? undefined : plans.find(({ unit }) => unit.id === unitId("role", role));
@@ -66,11 +56,7 @@ export async function selectRestartNodes(
   }));
   const deployed = await loadDeployedFleet(state, installed, new Set(state.nodes.map(({ name }) => name)), commits);
   const declining = new Set(own?.cells.flatMap(({ node, state }) => (state === "not-for-me" ? node : [])));
-  const work = {
-    purpose: role === null ? "reboot" : "restart",
-    trigger: "operator",
-    isNamed: named.length > 0,
-  } as const;
+  const work = { purpose: action.name, trigger: "operator", isNamed: named.length > 0 } as const;
   const candidates = state.nodes
     .filter(({ name }) => names.has(name))
     .map((node) => ({
@@ -78,48 +64,28 @@ export async function selectRestartNodes(
       roles: verifiedRoles(node, deployed, observedState).filter(({ name }) => role === null || name === role),
       absent: declining.has(node.name) ? "it declines the role" : whyUnavailable(node, work, fleet),
     }));
-  const services = resolveServices(
-    subject.services,
+  const task = action.prepare(
+    role,
     candidates.flatMap(({ roles }) => roles),
   );
-  if ("code" in services) return services;
+  if ("code" in task) return task;
   const assessed = candidates.map(({ node, roles, absent }) => {
-    const unfit = role === null ? null : (whyUnreadable(role, node, deployed) ?? whyNoServices(role, roles, services));
+    const unfit = (role === null ? null : whyUnreadable(role, node, deployed)) ?? task.whyUnfit(roles);
     return { node, roles, absent, reason: absent ?? unfit };
   });
   const concerned = own ? [own] : plans.filter(({ unit }) => unit.targets.some(({ node }) => names.has(node)));
   const changing = own ? [own, ...plans.filter(({ unit }) => !unit.repeats)] : concerned;
   const [unfinished] = assessed.flatMap(({ node, absent }) =>
-    absent === null ? (findUnfinishedChange(node.name, changing, fleet) ?? []) : [],
+    absent === null && action.needsFinishedChanges ? (findUnfinishedChange(node.name, changing, fleet) ?? []) : [],
   );
   if (unfinished !== undefined) return unfinished;
   const selected = assessed.filter(({ reason }) => reason === null);
   const leftOut = assessed.flatMap(({ node, reason }) => (reason === null ? [] : { node: node.name, reason }));
   if (selected.length === 0 || (leftOut.length > 0 && named.length > 0)) return refuseLeftOut(leftOut[0]);
-  return { deployed, selected, services, leftOut, guards: concerned.map(({ unit }) => unit) };
+  return { deployed, selected, task, leftOut, guards: concerned.map(({ unit }) => unit) };
 }
 
-/** Returns the full names of the typed services. Without an applied role, each node is left out with its own reason. */
-function resolveServices(typed: readonly string[], roles: readonly Assignment[]): readonly string[] | RestartRefusal {
-  if (roles.length === 0) return typed;
-  const names = new Set<string>();
-  for (const one of typed) {
-    const matches = fullServiceNames(one, roles);
-    const [name, other] = matches;
-    if (name === undefined) {
-      const hint = `these can be restarted: ${restartableNames(roles).join(", ") || "none"}`;
-      return { code: "unknown-service", message: `the role runs no service ${one} on these nodes`, hint };
-    }
-    if (other !== undefined) {
-      const hint = `write ${matches.map((match) => `--service ${match}`).join(" or ")}`;
-      return { code: "usage", message: `the role has several services named ${one}`, hint };
-    }
-    names.add(name);
-  }
-  return [...names].sort();
-}
-
-function refuseLeftOut(first: RestartSelection["leftOut"][number] | undefined): RestartRefusal {
+function refuseLeftOut(first: ActionSelection["leftOut"][number] | undefined): ActionRefusal {
   const code = "not-restartable";
   return first === undefined
     ? { code, message: "no node has this role", hint: [{ do: "show-board" }] }
@@ -139,8 +105,8 @@ function verifiedRoles(node: Node, { state }: DeployedFleet, observedState: Obse
   );
 }
 
-/** Like `apply`, a restart tries a node that is marked down if the operator names it. */
-function whyUnavailable(node: Node, work: Circumstances, { observedState, now }: RestartFleet): string | null {
+/** Like `apply`, an action tries a node that is marked down if the operator names it. */
+function whyUnavailable(node: Node, work: Circumstances, { observedState, now }: ActionFleet): string | null {
   if (node.inactive !== undefined) return `it is ${node.inactive} in its node file`;
   if (node.os !== "linux") return `it runs ${node.os}`;
   return isMarkedDown(node, observedState, now) && obeys("down", work) ? "it is marked down" : null;
@@ -151,18 +117,12 @@ function whyUnreadable(role: string, { name }: Node, { unreadable }: DeployedFle
   return version === undefined ? null : `it waits for a change, and ${describeUnreadable(version)}`;
 }
 
-function whyNoServices(role: string, [verified]: readonly Assignment[], services: readonly string[]): string | null {
-  if (verified === undefined) return `no version of ${unitId("role", role)} from main is applied there`;
-  if (restartTargets(verified, services).length > 0) return null;
-  return `${unitId("role", role)} declares no started ${services.join(" or ") || "service"} there`;
-}
-
-/** A restart would put into effect what a failed or interrupted change has left, and could cut into a running parcel. */
+/** An action may put into effect what a failed or interrupted change has left, and could cut into a running parcel. */
 function findUnfinishedChange(
   node: string,
   plans: readonly UnitPlan[],
-  { observedState }: RestartFleet,
-): RestartRefusal | null {
+  { observedState }: ActionFleet,
+): ActionRefusal | null {
   const markers = observedState.states.get(node)?.markers ?? [];
   const valid = validMarkers(node, observedState);
   const plan = plans.find(({ unit, deployed, open, rollout }) => {

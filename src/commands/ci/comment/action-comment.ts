@@ -1,8 +1,11 @@
-import { isExpired, RESTART_WINDOW_MS } from "../../../plan/restart/restart-logs.ts";
+import type { OperatorAction } from "../../../engine/actions/contract.ts";
+import { REBOOT_ACTION } from "../../../engine/restart/reboot-action.ts";
+import { restartAction } from "../../../engine/restart/restart-action.ts";
+import { ACTION_WINDOW_MS, isExpired } from "../../../plan/actions/action-logs.ts";
+import { runActionCommand } from "../../actions/run-action-command.ts";
 import type { MainRunPorts } from "../../main-run.ts";
 import { loadMergedState } from "../../merged-state.ts";
 import type { Ports } from "../../ports.ts";
-import { runRestartCommand } from "../../restart/restart.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
 import { type CommentOutcome, printedOutcome } from "./comment-outcome.ts";
@@ -10,13 +13,23 @@ import type { CommandOfKind } from "./comment-syntax.ts";
 import { dispatchFromComment } from "./dispatch-comment.ts";
 import { RECONCILE_WORKFLOW } from "./dispatch-workflow.ts";
 
-type RestartCommand = CommandOfKind<"restart" | "reboot">;
+type ActionComment = CommandOfKind<"restart" | "reboot">;
+
+/** The actions that a comment may request. Any other exists only on the command line. */
+const ACTIONS: Readonly<Record<ActionComment["kind"], (command: ActionComment) => OperatorAction>> = {
+  restart: ({ services }) => restartAction(services),
+  reboot: () => REBOOT_ACTION,
+};
+
+export function isActionComment(command: { readonly kind: string } | null): command is ActionComment {
+  return command !== null && Object.hasOwn(ACTIONS, command.kind);
+}
 
 /** Forwards the command to the reconcile workflow, together with the time of its comment. */
-export async function forwardRestart(
+export async function forwardAction(
   ports: CiCommentPorts,
   event: CommentEvent,
-  command: RestartCommand,
+  command: ActionComment,
 ): Promise<CommentOutcome> {
   const writtenAt = event.writtenAt ?? ports.clock.now().toISOString();
   const refusal = await refuseUnlistedOrLate(ports, command, writtenAt);
@@ -38,23 +51,23 @@ interface Request {
   readonly author: string;
 }
 
-/** Runs a forwarded restart or reboot. The checks are repeated, since the job may start late, or be started by hand. */
-export async function runRequestedRestart(
+/** Runs a forwarded action. The checks are repeated, since the job may start late, or be started by hand. */
+export async function runRequestedAction(
   ports: MainRunPorts,
-  command: RestartCommand,
+  command: ActionComment,
   { answerTo, author }: Request,
 ): Promise<CommandResult> {
   const [, comment = "", , writtenAt] = answerTo?.split(" ") ?? [];
-  const { kind, unit, nodes, services, reason } = command;
+  const { kind, unit, nodes, reason } = command;
   if (!/^\d{1,20}$/.test(comment) || writtenAt === undefined) {
     // Only the comment's id tells a job that runs again from a new request.
     const hint = `write /rollcall ${kind} as a comment on an issue or pull request`;
     return refused({ code: "usage", message: `${kind} runs here only for a comment`, hint }, EXIT.usage);
   }
   const options = {
+    action: ACTIONS[kind](command),
     unit,
     nodes,
-    services,
     reason,
     comment,
     actor: author,
@@ -62,13 +75,13 @@ export async function runRequestedRestart(
     dryRun: false,
     fromStart: false,
   };
-  return (await refuseUnlistedOrLate(ports, command, writtenAt)) ?? runRestartCommand(ports, options);
+  return (await refuseUnlistedOrLate(ports, command, writtenAt)) ?? runActionCommand(ports, options);
 }
 
 /** Refuses a command that `github.allow_comments` does not list, or whose comment is too old. */
 export async function refuseUnlistedOrLate(
   { repository, clock }: Pick<Ports, "repository" | "clock">,
-  { kind }: CommandOfKind<"restart" | "reboot" | "rollback">,
+  { kind }: ActionComment | CommandOfKind<"rollback">,
   writtenAt: string,
 ): Promise<CommandResult | null> {
   const merged = await loadMergedState(repository);
@@ -79,7 +92,7 @@ export async function refuseUnlistedOrLate(
     return refused({ code: "comment-not-allowed", message, hint }, EXIT.refused);
   }
   if (!isExpired(Date.parse(writtenAt), clock.now())) return null;
-  const message = `the comment is more than ${RESTART_WINDOW_MS / 3_600_000} hours old`;
+  const message = `the comment is more than ${ACTION_WINDOW_MS / 3_600_000} hours old`;
   return refused(
     { code: "request-expired", message, hint: `write a new comment if the ${kind} is still needed` },
     EXIT.refused,

@@ -16,8 +16,8 @@ import type { Work } from "../waves/holds.ts";
 import { Holds, heldBy } from "../waves/holds.ts";
 import { purposeOf, visitKey } from "../waves/purpose.ts";
 
-/** A restart or reboot that one run carries through. */
-export interface Restart {
+/** An action that one run carries through. */
+export interface ActionRollout {
   readonly unit: Unit;
   /** The units whose pause stops it. */
   readonly guards: readonly Unit[];
@@ -38,27 +38,27 @@ interface Fleet {
 type Stopped = Extract<NextUnitAction, { kind: "stopped" }>;
 
 /**
- * Returns whether an outcome stops a restart. It cannot be rolled back, so the first failure does, and so does a node that
+ * Returns whether an outcome stops an action. It cannot be rolled back, so the first failure does, and so does a node that
  * does not come back. A node that was unreachable beforehand does not.
  */
-export function stopsRestart(outcome: OutcomeCode): boolean {
+export function stopsAction(outcome: OutcomeCode): boolean {
   return !OUTCOMES[outcome].good && (isFinalOutcome(outcome) || OUTCOMES[outcome].open);
 }
 
-/** Plans the remaining waves of a restart from its log, in the form that the rollout engine runs. */
-export function planRestart(restart: Restart, fleet: Fleet): UnitPlan {
-  const { unit } = restart;
+/** Plans the remaining waves of an action from its log, in the form that the rollout engine runs. */
+export function planAction(action: ActionRollout, fleet: Fleet): UnitPlan {
+  const { unit } = action;
   const { state, observedState, now } = fleet;
   const holds = new Holds(state, observedState, now, fleet.ignoredHolds);
   const availability = new Availability(state, observedState, now);
   const rollout = foldRollout(observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? []);
-  const proved = unit.targets.filter(({ node }) => isRestarted(node, rollout));
-  const due = unit.targets.filter(({ node }) => !isRestarted(node, rollout));
-  const work = restartWork(restart);
+  const proved = unit.targets.filter(({ node }) => isDone(node, rollout));
+  const due = unit.targets.filter(({ node }) => !isDone(node, rollout));
+  const work = actionWork(action);
   const hold = holds.find(work);
   const request = { ...work, rollout, proved, due: dueTargetsOf(due, unsettledNodes(rollout), unit, fleet) };
   const next: NextUnitAction =
-    findFailure(restart, rollout, observedState) ??
+    findFailure(action, rollout, observedState) ??
     findDrainedNode(unit, proved, availability) ??
     (due.length === 0
       ? { kind: "nothing" }
@@ -87,17 +87,17 @@ export function planRestart(restart: Restart, fleet: Fleet): UnitPlan {
   };
 }
 
-export function restartWork({ unit, guards }: Restart): Work {
+export function actionWork({ unit, guards }: ActionRollout): Work {
   return { purpose: purposeOf(unit, null), trigger: "operator", unit, guards };
 }
 
 /** A canary can succeed, and fail when it is checked again. */
-function isRestarted(node: string, rollout: Rollout | null): boolean {
+function isDone(node: string, rollout: Rollout | null): boolean {
   return rollout?.succeeded.has(node) === true && !rollout.failures.has(node);
 }
 
 function findFailure(
-  { unit, runId, retries }: Restart,
+  { unit, runId, retries }: ActionRollout,
   rollout: Rollout | null,
   { rollouts }: ObservedState,
 ): Stopped | null {
@@ -106,7 +106,7 @@ function findFailure(
   const unsettled = unsettledNodes(rollout);
   const failures = [
     // A node that an earlier attempt may have cut off must answer before another one is tried.
-    ...own.filter(({ node, outcome }) => stopsRestart(outcome) || unsettled.has(node)),
+    ...own.filter(({ node, outcome }) => stopsAction(outcome) || unsettled.has(node)),
     ...(retries ? [] : (rollout?.failures.values() ?? [])),
   ];
   const [first] = failures;
@@ -119,15 +119,11 @@ function unsettledNodes(rollout: Rollout | null): ReadonlySet<string> {
   return new Set([...open, ...(rollout?.failures.keys() ?? [])]);
 }
 
-/** A request is not finished while one of its restarted nodes is out of service, so the same command continues it. */
-function findDrainedNode(
-  { id }: Unit,
-  restarted: readonly UnitTarget[],
-  { drainedNodes }: Availability,
-): Stopped | null {
+/** A request is not finished while a node that it has done is out of service, so the same command continues it. */
+function findDrainedNode({ id }: Unit, done: readonly UnitTarget[], { drainedNodes }: Availability): Stopped | null {
   const drained = drainedNodes.find(
     ({ node, isOut, markers }) =>
-      isOut && markers.some(({ unit }) => unit === id) && restarted.some((one) => one.node === node),
+      isOut && markers.some(({ unit }) => unit === id) && done.some((one) => one.node === node),
   );
   if (drained === undefined) return null;
   return { kind: "stopped", state: "failed", detail: `${drained.node} is still out of service`, advice: [] };

@@ -1,10 +1,10 @@
 import { formatAdvice } from "../../model/next-step.ts";
-import type { RestartView } from "../../render/restart/render-restart.ts";
+import type { ActionView } from "../../render/actions/render-action.ts";
 import { type JsonObject, pickJsonFields } from "./fields.ts";
 
-export function restartJson(view: RestartView): JsonObject {
+export function actionJson(view: ActionView): JsonObject {
   return {
-    action: view.role === null ? "reboot" : "restart",
+    action: view.action,
     role: view.role,
     rollout: view.rollout,
     dry_run: view.isDryRun,

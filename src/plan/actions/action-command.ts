@@ -1,0 +1,28 @@
+import { formatCommand, REASON_FLAG } from "../../model/next-step.ts";
+import type { ActionName } from "../../model/operator-action.ts";
+import { unitOfOwner } from "../../model/unit.ts";
+import type { LoggedRequest } from "./action-logs.ts";
+
+/** The fields of a logged request that belong to single actions. */
+export type ActionArguments = Pick<LoggedRequest, "services">;
+
+/** Returns the nodes and arguments as they are typed. A request continues an unfinished one that has the same words. */
+export function requestWords({ nodes, services = [] }: ActionArguments & Pick<LoggedRequest, "nodes">): string[] {
+  return [...nodes, ...services.flatMap((name) => ["--service", name])];
+}
+
+/** Each name is spelled out, so that the architecture test can try the command. */
+const COMMANDS: Readonly<Record<ActionName, (words: readonly string[]) => string>> = {
+  restart: (words) => formatCommand("restart", ...words),
+  reboot: (words) => formatCommand("reboot", ...words),
+};
+
+/** Returns the request as it is typed: as a comment if it came from one, and otherwise for the command line. */
+export function actionCommand(
+  name: ActionName,
+  role: string | null,
+  request: ActionArguments & Pick<LoggedRequest, "nodes" | "comment">,
+): string {
+  const command = COMMANDS[name]([...(role === null ? [] : [unitOfOwner(role)]), ...requestWords(request)]);
+  return request.comment === null ? command : `/${command} ${REASON_FLAG}`;
+}
