@@ -1,7 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { modelOf } from "../../resources/compose/compose-spec.ts";
+import { describeSource } from "../../resources/compose/data/moved-data.ts";
 import { presentStack } from "../../resources/compose/find-stack.ts";
-import { describeSource } from "../../resources/compose/moved-data.ts";
 import type { NodeWork } from "../node/node-work.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { textContent } from "../../model/text-content.ts";
-import { restartStackCommand } from "../../shell/compose/restart-stack.ts";
+import { restartStackCommand } from "../../shell/compose/release/restart-stack.ts";
 import { quote } from "../../shell/text.ts";
 import type { DeclaredResource, ResourceSpec } from "../contract.ts";
 import type { RegularFile } from "../paths/regular-file.ts";

@@ -4,7 +4,7 @@ import { absolutePath, boolean, duration, mode, text } from "../../model/scalar.
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { commonKeys, presenceSchema, relativePaths, sourcePath } from "../common-keys.ts";
 import type { ResourceSpec } from "../contract.ts";
-import { EMPTY_STACK, type StackModel } from "./stack-model.ts";
+import { EMPTY_STACK, type StackModel } from "./project/stack-model.ts";
 
 interface SecretReference {
   readonly secret_ref: string;

@@ -9,23 +9,23 @@ import type { DeclaredResource, ResourceProblem, ResourceType } from "../contrac
 import { requiredWhenPresent } from "../key-problems.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
 import type { NodeResources, Service } from "../service-contract.ts";
-import { neededReloads, switchOf } from "./callers.ts";
-import { compareStack, compareStackInPlace, secretRefsOfServices, secretRefsOfStack } from "./compare-stack.ts";
+import { imagesOfDockerfile } from "./build/dockerfile-images.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
-import { imagesOfDockerfile } from "./dockerfile-images.ts";
-import { formerFiles } from "./former-files.ts";
-import { registryOf } from "./image-registry.ts";
-import { whyReleaseIsIrreversible } from "./irreversible-release.ts";
-import { missingMountProblems } from "./mounted-files.ts";
-import { reloadOf } from "./reloads.ts";
-import { stackActions } from "./stack-actions.ts";
-import { stackImages } from "./stack-images.ts";
-import type { ServiceModel } from "./stack-model.ts";
+import { whyReleaseIsIrreversible } from "./data/irreversible-release.ts";
+import { missingMountProblems } from "./data/mounted-files.ts";
+import type { ServiceModel } from "./project/stack-model.ts";
+import { neededReloads, switchOf } from "./proxy/callers.ts";
+import { reloadOf } from "./proxy/reloads.ts";
+import { startsFirst, switchCheck } from "./proxy/start-first.ts";
+import { compareStack, compareStackInPlace, secretRefsOfServices, secretRefsOfStack } from "./release/compare-stack.ts";
+import { formerFiles } from "./release/former-files.ts";
+import { registryOf } from "./release/image-registry.ts";
+import { stackActions } from "./release/stack-actions.ts";
+import { stackImages } from "./release/stack-images.ts";
+import { existsOnNode, observeStack, stackOnNode, stackState } from "./release/stack-state.ts";
+import { triggeredServices, triggerProblems } from "./release/stack-triggers.ts";
 import { completeStack, expandStack } from "./stack-parts.ts";
-import { existsOnNode, observeStack, stackOnNode, stackState } from "./stack-state.ts";
-import { triggeredServices, triggerProblems } from "./stack-triggers.ts";
-import { startsFirst, switchCheck } from "./start-first.ts";
 
 /** The `compose` resource type, which runs a Compose project from the repository's files. */
 export const compose: ResourceType<ComposeSpec> = {

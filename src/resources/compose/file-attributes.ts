@@ -3,8 +3,8 @@ import type { DeclaredResource } from "../contract.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import type { PartAttributes } from "../paths/part-attributes.ts";
 import type { ComposeSpec, StackVariables } from "./compose-spec.ts";
-import { filesWrittenInPlace } from "./reloads.ts";
-import type { StackModel } from "./stack-model.ts";
+import type { StackModel } from "./project/stack-model.ts";
+import { filesWrittenInPlace } from "./proxy/reloads.ts";
 
 /** Gives a file or directory of a stack its stated mode and owner, and the rules for those that are not stated. */
 export function withAttributes(part: DeclaredResource, spec: ComposeSpec, model: StackModel): DeclaredResource {

@@ -7,9 +7,9 @@ import { declaredPath } from "../paths/declared-path.ts";
 import { directoriesAbove } from "../paths/unsafe-path.ts";
 import { type ComposeSpec, projectVariables, type StackVariables } from "./compose-spec.ts";
 import { withAttributes } from "./file-attributes.ts";
-import { readStack } from "./read-stack.ts";
-import { fileProblems } from "./source-problems.ts";
-import type { StackFile, StackFiles } from "./stack-files.ts";
+import { readStack } from "./project/read-stack.ts";
+import { fileProblems } from "./project/source-problems.ts";
+import type { StackFile, StackFiles } from "./project/stack-files.ts";
 
 /**
  * Expands a stack into its directories, its files, its `.env` and the stack itself. Role digests include the result, so

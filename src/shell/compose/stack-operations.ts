@@ -11,20 +11,20 @@ import { shippedListPath } from "../../model/node/stack-facts.ts";
 import * as simulated from "../../simulation/stacks/stack-operations.ts";
 import { defineOperation, restoreFile } from "../operations/contract.ts";
 import { quote, quoteWords } from "../text.ts";
-import buildImageScript from "./build-image.sh";
-import { renderBuild } from "./build-image.ts";
-import checkGrantsScript from "./check-grants.sh";
-import checkStartFirstScript from "./check-start-first.sh";
-import listFilesScript from "./list-files.sh";
-import networksScript from "./networks.sh";
-import noteHashesScript from "./note-hashes.sh";
-import prepareStackScript from "./prepare-stack.sh";
-import reloadServiceScript from "./reload-service.sh";
-import removeStackScript from "./remove-stack.sh";
-import stackImagesScript from "./stack-images.sh";
+import buildImageScript from "./build/build-image.sh";
+import { renderBuild } from "./build/build-image.ts";
+import checkGrantsScript from "./project/check-grants.sh";
+import listFilesScript from "./project/list-files.sh";
+import checkStartFirstScript from "./proxy/check-start-first.sh";
+import reloadServiceScript from "./proxy/reload-service.sh";
+import { checkReloads, cover, START_FIRST_FUNCTIONS } from "./proxy/start-first.ts";
+import networksScript from "./release/networks.sh";
+import noteHashesScript from "./release/note-hashes.sh";
+import prepareStackScript from "./release/prepare-stack.sh";
+import removeStackScript from "./release/remove-stack.sh";
+import stackImagesScript from "./release/stack-images.sh";
+import { checkRestarts, MOVE_FUNCTIONS, startServices } from "./release/start-services.ts";
 import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE } from "./stack-script.ts";
-import { checkReloads, cover, START_FIRST_FUNCTIONS } from "./start-first.ts";
-import { checkRestarts, MOVE_FUNCTIONS, startServices } from "./start-services.ts";
 
 /** It never fails, because the files on the node may be broken, and the change may be what repairs them. */
 export const noteHashes = defineOperation<StackHashes>("note-stack-hashes", {

@@ -17,15 +17,15 @@ import { DOCKER_FUNCTIONS } from "../functions/containers.ts";
 import { EXIT_FUNCTIONS, parseExitVerdicts } from "../services/judge-exits.ts";
 import { cleanLogLine } from "../services/service-logs.ts";
 import { latin1ToText, quoteWords } from "../text.ts";
-import askCompose from "./ask-compose.sh";
+import readStorage from "./data/read-storage.sh";
 import inspectStacks from "./inspect-stacks.sh";
-import networks from "./networks.sh";
-import { parseOrigins, parseShippedLists } from "./parse-source.ts";
-import readSource from "./read-source.sh";
+import askCompose from "./project/ask-compose.sh";
+import { parseOrigins, parseShippedLists } from "./project/parse-source.ts";
+import readSource from "./project/read-source.sh";
+import shippedFile from "./project/shipped-file.sh";
 import readStacks from "./read-stacks.sh";
-import readStorage from "./read-storage.sh";
-import shippedFile from "./shipped-file.sh";
-import watchStacks from "./watch-stacks.sh";
+import networks from "./release/networks.sh";
+import watchStacks from "./release/watch-stacks.sh";
 
 export const STACK_INSPECTION = `${DOCKER_FUNCTIONS}
 rc_st_grace=${START_GRACE_SECONDS}

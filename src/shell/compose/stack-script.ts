@@ -1,9 +1,9 @@
 import type { ServiceGrants, StackPlace } from "../../model/node/stack-change.ts";
 import { START_GRACE_SECONDS } from "../../model/node/stack-facts.ts";
 import { quoteWords } from "../text.ts";
-import keepStorageScript from "./keep-storage.sh";
-import lostNetworksScript from "./lost-networks.sh";
-import readStorageScript from "./read-storage.sh";
+import keepStorageScript from "./data/keep-storage.sh";
+import readStorageScript from "./data/read-storage.sh";
+import lostNetworksScript from "./release/lost-networks.sh";
 import runComposeScript from "./run-compose.sh";
 import { STACK_INSPECTION } from "./stack-query.ts";
 

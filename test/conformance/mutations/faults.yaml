@@ -354,13 +354,13 @@
 
 # Stacks
 - name: changed-port-starts-first
-  test: test/unit/resources/compose/start-first.test.ts
+  test: test/unit/resources/compose/proxy/start-first.test.ts
   title: because its published ports change
-  file: src/resources/compose/start-first.ts
+  file: src/resources/compose/proxy/start-first.ts
   find: portsOnNode(ports) !== portsOnNode(service.ports)
   replace: "false"
 - name: takeover-resets-modes
-  test: test/unit/resources/compose/everyday-edits.test.ts
+  test: test/unit/resources/compose/release/everyday-edits.test.ts
   title: keeps containers, modes and owners
   file: src/resources/paths/part-attributes.ts
   find: path === null || created.has(path)

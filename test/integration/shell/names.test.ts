@@ -33,7 +33,7 @@ it.each([
   ["src/shell/compose/run-compose.sh", "rc_st_waiting=''", "rc_st_wating=''", "$rc_st_wating is never read"],
   ["src/shell/compose/run-compose.sh", "$((tries - 1))", "$((rc_trys - 1))", "$rc_trys is never assigned"],
   ["src/shell/change-script.ts", '-z "$rc_missing"', '-z "$rs_missing"', "$rs_missing is never assigned"],
-  ["src/shell/compose/change-stack.ts", "rc_st_commit", "rc_st_comit", "rc_st_comit is never defined"],
+  ["src/shell/compose/release/change-stack.ts", "rc_st_commit", "rc_st_comit", "rc_st_comit is never defined"],
 ])("in %s, %s mistyped as %s is found", (file, right, wrong, message) => {
   const mistyped = sources.map((one) =>
     one.file === file ? { file, text: one.text.replace(right, () => wrong) } : one,

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import changeStack from "../../../src/shell/compose/change-stack.sh";
 import inspectStacks from "../../../src/shell/compose/inspect-stacks.sh";
+import changeStack from "../../../src/shell/compose/release/change-stack.sh";
 import { inDirectory } from "../../support/shell/real-shells.ts";
 
 const line = (image, id, digest) => `service app first - ${image} ${id} - config own ${digest}\n`;

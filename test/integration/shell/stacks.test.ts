@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import type { ServiceChange } from "../../../src/model/node/stack-change.ts";
-import { changeStack } from "../../../src/shell/compose/change-stack.ts";
+import { changeStack } from "../../../src/shell/compose/release/change-stack.ts";
 import { fakeTools } from "./fake-tools.ts";
 import { perform } from "./perform.ts";
 

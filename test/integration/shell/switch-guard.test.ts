@@ -2,8 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { expect, it } from "vitest";
-import SWITCH from "../../../src/shell/compose/switch.sh";
-import GUARD from "../../../src/shell/compose/switch-guard.sh";
+import SWITCH from "../../../src/shell/compose/proxy/switch.sh";
+import GUARD from "../../../src/shell/compose/proxy/switch-guard.sh";
 import { inDirectory } from "../../support/shell/real-shells.ts";
 
 it("a guard starts a container that keeps exiting less and less often, and leaves the temporary one serving", () =>

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { restartStackCommand } from "../../../src/shell/compose/restart-stack.ts";
+import { restartStackCommand } from "../../../src/shell/compose/release/restart-stack.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { type ComposeFleet, startComposeFleet } from "./support/compose-fleet.ts";
 import { listContainers, sh } from "./support/docker-node.ts";

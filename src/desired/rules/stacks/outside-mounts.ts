@@ -1,6 +1,6 @@
 import { isWithin } from "../../../kit/paths.ts";
-import { isUnshippedFile } from "../../../resources/compose/mounted-files.ts";
-import type { Mount } from "../../../resources/compose/stack-model.ts";
+import { isUnshippedFile } from "../../../resources/compose/data/mounted-files.ts";
+import type { Mount } from "../../../resources/compose/project/stack-model.ts";
 import { resourceProvides } from "../../../resources/index.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
 import type { NodeDeclarations, StackProblem } from "./placed-service.ts";

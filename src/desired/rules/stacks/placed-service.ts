@@ -1,5 +1,5 @@
 import type { ComposeSpec } from "../../../resources/compose/compose-spec.ts";
-import type { ServiceClaims, ServiceModel } from "../../../resources/compose/stack-model.ts";
+import type { ServiceClaims, ServiceModel } from "../../../resources/compose/project/stack-model.ts";
 import type { DraftEntry } from "../../draft.ts";
 import type { IndexedResource, RoleFile } from "../../roles/read-role.ts";
 

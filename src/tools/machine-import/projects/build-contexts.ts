@@ -1,8 +1,13 @@
 import { isWithin } from "../../../kit/paths.ts";
 import { isUnpublished } from "../../../model/node/rebuild-needs.ts";
-import { asText, type ComposeMap, isComposeMap, resolvePath } from "../../../resources/compose/compose-value.ts";
-import { parseDockerIgnore } from "../../../resources/compose/docker-ignore.ts";
-import { mountsOf, type Project } from "../../../resources/compose/service-inputs.ts";
+import { parseDockerIgnore } from "../../../resources/compose/build/docker-ignore.ts";
+import {
+  asText,
+  type ComposeMap,
+  isComposeMap,
+  resolvePath,
+} from "../../../resources/compose/project/compose-value.ts";
+import { mountsOf, type Project } from "../../../resources/compose/project/service-inputs.ts";
 import { type MountObstacle, readCopies } from "./mounted-paths.ts";
 import type { NodeFiles } from "./node-files.ts";
 

@@ -1,8 +1,8 @@
 import { stableJson } from "../../../kit/stable-json.ts";
 import { withoutRevision } from "../../../model/secret/managed-secret.ts";
 import { type ComposeSpec, modelOf, type StackVariables } from "../../../resources/compose/compose-spec.ts";
-import { type ComposeMap, composeMap } from "../../../resources/compose/compose-value.ts";
-import { loadProject } from "../../../resources/compose/read-stack.ts";
+import { type ComposeMap, composeMap } from "../../../resources/compose/project/compose-value.ts";
+import { loadProject } from "../../../resources/compose/project/read-stack.ts";
 import { stackInputs } from "../../../resources/compose/stack-parts.ts";
 import type { DeclaredResource, SecretValues } from "../../../resources/contract.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";

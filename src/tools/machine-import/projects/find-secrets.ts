@@ -1,6 +1,6 @@
 import { secretReason } from "../../../model/secret/secret.ts";
 import { findSuspectedSecretLine, isSecretName } from "../../../model/secret/suspected-secrets.ts";
-import { composeMap } from "../../../resources/compose/compose-value.ts";
+import { composeMap } from "../../../resources/compose/project/compose-value.ts";
 import type { Span } from "./dotenv.ts";
 import { hasRandomWord, isHarmlessValue, isSensitiveName } from "./harmless-value.ts";
 import type { Passage } from "./passages.ts";

@@ -1,7 +1,7 @@
 import { isWithin } from "../../../kit/paths.ts";
-import { asText, type ComposeMap, composeMap } from "../../../resources/compose/compose-value.ts";
-import { isSystemPath } from "../../../resources/compose/moved-data.ts";
-import { mountsOf, type Project } from "../../../resources/compose/service-inputs.ts";
+import { isSystemPath } from "../../../resources/compose/data/moved-data.ts";
+import { asText, type ComposeMap, composeMap } from "../../../resources/compose/project/compose-value.ts";
+import { mountsOf, type Project } from "../../../resources/compose/project/service-inputs.ts";
 import { ancestorsOf } from "../proposed-role.ts";
 import { findSecretInFile } from "../secret-in-file.ts";
 import type { NodeFiles, ReadObstacle } from "./node-files.ts";

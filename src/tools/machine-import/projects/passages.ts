@@ -1,6 +1,6 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, parseAllDocuments, Scalar, visit } from "yaml";
-import { PARSER_OPTIONS } from "../../../resources/compose/compose-file.ts";
-import { aliasTargets } from "../../../resources/compose/decode-document.ts";
+import { PARSER_OPTIONS } from "../../../resources/compose/project/compose-file.ts";
+import { aliasTargets } from "../../../resources/compose/project/decode-document.ts";
 import { type CommandWord, splitWords } from "../command-words.ts";
 import { findPasswordArguments } from "../password-arguments.ts";
 import type { Dotenv, Span } from "./dotenv.ts";

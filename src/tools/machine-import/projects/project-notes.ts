@@ -1,6 +1,6 @@
 import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
-import type { ServiceModel } from "../../../resources/compose/stack-model.ts";
+import type { ServiceModel } from "../../../resources/compose/project/stack-model.ts";
 import type { MountObstacle } from "./mounted-paths.ts";
 import { MAX_DIRECTORY_ENTRIES } from "./node-files.ts";
 import type { ProjectObstacle } from "./project-obstacle.ts";

@@ -1,7 +1,7 @@
 import { cached } from "../../../kit/cached.ts";
 import { isWithin } from "../../../kit/paths.ts";
-import { asText, composeMap } from "../../../resources/compose/compose-value.ts";
-import { MAIN_FILES, OVERRIDE_FILES } from "../../../resources/compose/read-stack.ts";
+import { asText, composeMap } from "../../../resources/compose/project/compose-value.ts";
+import { MAIN_FILES, OVERRIDE_FILES } from "../../../resources/compose/project/read-stack.ts";
 import { ancestorsOf } from "../proposed-role.ts";
 import type { ProjectSecrets } from "./find-secrets.ts";
 import type { MountObstacle, MountsRead } from "./mounted-paths.ts";

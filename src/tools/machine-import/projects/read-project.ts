@@ -1,10 +1,10 @@
 import { isWithin } from "../../../kit/paths.ts";
 import { absolutePath } from "../../../model/scalar.ts";
 import { textContent } from "../../../model/text-content.ts";
-import { asText, type ComposeMap, composeList, composeMap } from "../../../resources/compose/compose-value.ts";
-import { ProjectLoader } from "../../../resources/compose/load-project.ts";
-import { type Project, variableFilesOf } from "../../../resources/compose/service-inputs.ts";
-import type { StackFile } from "../../../resources/compose/stack-files.ts";
+import { asText, type ComposeMap, composeList, composeMap } from "../../../resources/compose/project/compose-value.ts";
+import { ProjectLoader } from "../../../resources/compose/project/load-project.ts";
+import { type Project, variableFilesOf } from "../../../resources/compose/project/service-inputs.ts";
+import type { StackFile } from "../../../resources/compose/project/stack-files.ts";
 import { type BuildContext, readBuildContexts } from "./build-contexts.ts";
 import { evaluateDotenv, parseDotenv, parseRawVariables } from "./dotenv.ts";
 import { type MountsRead, readMounts } from "./mounted-paths.ts";

@@ -1,4 +1,4 @@
-import { readReference } from "../../../resources/compose/interpolate.ts";
+import { readReference } from "../../../resources/compose/project/interpolate.ts";
 import type { Span } from "./dotenv.ts";
 
 /** A use of a variable, such as `${TAG:-1}`. */

@@ -1,9 +1,9 @@
 import type { Role } from "../../../desired/desired-state.ts";
 import type { FoundNetwork } from "../../../model/node/rebuild-needs.ts";
 import { type ComposeSpec, modelOf } from "../../../resources/compose/compose-spec.ts";
-import { composeMap } from "../../../resources/compose/compose-value.ts";
 import { findStack } from "../../../resources/compose/find-stack.ts";
-import { engineName } from "../../../resources/compose/service-inputs.ts";
+import { composeMap } from "../../../resources/compose/project/compose-value.ts";
+import { engineName } from "../../../resources/compose/project/service-inputs.ts";
 import { isEngineResource } from "../engine-resources.ts";
 import type { ReadProject } from "./read-project.ts";
 

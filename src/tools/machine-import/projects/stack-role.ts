@@ -1,8 +1,8 @@
 import { formatYamlString } from "../../../desired/edit/yaml-text.ts";
 import { roleFilesDirectory, roleManifestPath } from "../../../desired/layout.ts";
 import type { FileWrite } from "../../../ports/desired-editor.ts";
-import { isSystemPath } from "../../../resources/compose/moved-data.ts";
-import type { ServiceModel } from "../../../resources/compose/stack-model.ts";
+import { isSystemPath } from "../../../resources/compose/data/moved-data.ts";
+import type { ServiceModel } from "../../../resources/compose/project/stack-model.ts";
 import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
 import type { ProposedStack } from "./proposed-stack.ts";
 import type { StackNeeds } from "./stack-needs.ts";

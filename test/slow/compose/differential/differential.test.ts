@@ -90,7 +90,7 @@ function expectedTrust(real): string[] {
 
 /** Runs the node's comparison on Compose's answer, and returns its complaint. */
 function checkOnNode(json: string, grants: readonly string[]): string {
-  const script = `${readFileSync("src/shell/compose/check-grants.sh", "utf8")}
+  const script = `${readFileSync("src/shell/compose/project/check-grants.sh", "utf8")}
 rc_st_ask_compose() { cat; }
 rc_fail() { echo "$2"; }
 rc_st_check_grants real "$1"`;

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import { parseVariables, variablesQuery } from "../../../../src/shell/compose/read-variables.ts";
+import { parseVariables, variablesQuery } from "../../../../src/shell/compose/project/read-variables.ts";
 import { parseProbes, renderProbes } from "../../../../src/shell/queries/probes.ts";
 import { type Dotenv, evaluateDotenv, parseDotenv } from "../../../../src/tools/machine-import/projects/dotenv.ts";
 import { findMisreadVariables } from "../../../../src/tools/machine-import/projects/misread-variables.ts";

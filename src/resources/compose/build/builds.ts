@@ -1,0 +1,160 @@
+import { sha256Hex } from "../../../kit/digest.ts";
+import { isWithin } from "../../../kit/paths.ts";
+import { stableJson } from "../../../kit/stable-json.ts";
+import { builtImageName } from "../../../model/node/image-build.ts";
+import { contentText, textContent } from "../../../model/text-content.ts";
+import { hasSecretTraces } from "../../../templates/jinja/secret-marks.ts";
+import type { ResourceProblem } from "../../contract.ts";
+import type { ComposeSpec } from "../compose-spec.ts";
+import { asText, type ComposeMap, composeMap, isComposeMap, resolvePath } from "../project/compose-value.ts";
+import type { ProjectLoader } from "../project/load-project.ts";
+import { assignments } from "../project/normalize-service.ts";
+import type { Project } from "../project/service-inputs.ts";
+import type { StackBuild } from "../project/stack-model.ts";
+import { parseDockerIgnore } from "./docker-ignore.ts";
+import { imagesOfDockerfile } from "./dockerfile-images.ts";
+
+/** The others reach the node's files, network or other images. */
+const ALLOWED_KEYS = ["context", "dockerfile", "dockerfile_inline", "args", "target", "labels"];
+
+/** A context travels to each node in one script. */
+const MAX_FILES = 1000;
+const MAX_MEBIBYTES = 16;
+
+interface Refusal {
+  readonly why: string;
+  readonly hint: string;
+}
+
+/** Returns the name by which Compose knows a service's image. */
+export function composeImageName(project: string, name: string, { image }: ComposeMap): string {
+  return asText(image) || `${project}-${name}`;
+}
+
+/** Reads the builds of the active services under `build`, and returns them by the names that Compose gives their images. */
+export function readBuilds(
+  spec: ComposeSpec,
+  services: readonly (readonly [name: string, definition: ComposeMap])[],
+  project: Project,
+  loader: ProjectLoader,
+): { readonly builds: ReadonlyMap<string, StackBuild>; readonly problems: readonly ResourceProblem[] } {
+  const builds = new Map<string, StackBuild>();
+  const problems: ResourceProblem[] = [];
+  const refuse = (name: string, { why, hint }: Refusal): void => {
+    const message = `${name} cannot be built, because ${why}`;
+    problems.push(loader.place(["services", name, "build"], { code: "compose-unsupported", message, hint }));
+  };
+  for (const [name, definition] of services.filter(([one]) => spec.build?.includes(one))) {
+    const image = composeImageName(spec.name, name, definition);
+    const read = refuseDefinition(name, definition, project, loader) ?? readBuild(name, definition, project, spec);
+    const outcome = "why" in read ? read : (refuseSecondBuild(image, read, builds.get(image)) ?? read);
+    if ("why" in outcome) refuse(name, outcome);
+    else if (!builds.has(image)) builds.set(image, outcome);
+  }
+  for (const build of builds.values()) {
+    const refusal = refuseChainedBuild(build, builds);
+    if (refusal !== null) refuse(build.service, refusal);
+  }
+  return { builds, problems };
+}
+
+function refuseDefinition(name: string, service: ComposeMap, project: Project, loader: ProjectLoader): Refusal | null {
+  const { build, image } = service;
+  if (build === undefined) return { why: "it has no build", hint: "Add one, or remove it from the stack's build." };
+  if (!loader.isWrittenIn(project.directory, name, "build", build))
+    return {
+      why: "its build is inherited, merged, or in a file of a subdirectory",
+      hint: "Write the whole build in one Compose file directly in source.",
+    };
+  const other = Object.keys(composeMap(build)).find((key) => !ALLOWED_KEYS.includes(key) && !key.startsWith("x-"));
+  if (other !== undefined)
+    return { why: `its build has ${other}`, hint: `Use only ${ALLOWED_KEYS.join(", ")}, or build it in CI.` };
+  if (asText(image).includes("@") || asText(image).length > 100)
+    return { why: "its image has a digest or a very long name", hint: "Remove image, or give it a short name." };
+  return null;
+}
+
+function refuseSecondBuild(name: string, build: StackBuild, first: StackBuild | undefined): Refusal | null {
+  return first === undefined || first.image === build.image
+    ? null
+    : { why: `${first.service} builds another image named ${name}`, hint: "Give each its own image." };
+}
+
+/** A built image gets its name only when its service changes, so a build from that name would use the previous image. */
+function refuseChainedBuild(build: StackBuild, builds: ReadonlyMap<string, StackBuild>): Refusal | null {
+  const withoutLatest = (image: string): string => image.replace(/:latest$/, "");
+  const needed = imagesOfDockerfile(build).map(withoutLatest);
+  const [name, base] = [...builds].find(([image]) => needed.includes(withoutLatest(image))) ?? [];
+  if (base === undefined) return null;
+  const hint =
+    base === build
+      ? "Give the service's image another name than its base."
+      : "Make both stages of one Dockerfile, and give each service its target.";
+  return { why: `its Dockerfile uses ${name}, which ${base.service} builds`, hint };
+}
+
+function readBuild(service: string, definition: ComposeMap, project: Project, spec: ComposeSpec): StackBuild | Refusal {
+  const { directory, files, variables } = project;
+  const keys = isComposeMap(definition.build) ? definition.build : { context: definition.build };
+  const written = asText(keys.context) || ".";
+  const context = resolvePath(written, directory);
+  if (!isWithin(context, directory) || /^[/~]|:/.test(written))
+    return { why: `its context ${written} is not in source`, hint: "Move it there, and write a relative path." };
+  const dockerfilePath = resolvePath(asText(keys.dockerfile) || "Dockerfile", context);
+  const inline = keys.dockerfile_inline === undefined ? undefined : textContent(asText(keys.dockerfile_inline));
+  const dockerfile = inline ?? files.get(dockerfilePath)?.content;
+  if (dockerfile === undefined)
+    return { why: `source has no ${dockerfilePath.replace(`${directory}/`, "")}`, hint: "Add it, or fix its name." };
+  const paths = contextPaths(context, dockerfilePath, project);
+  const shipped = paths.flatMap((path) => {
+    const content = files.get(path)?.content;
+    return content === undefined ? [] : { name: path.slice(context.length + 1), content };
+  });
+  if (paths.length > MAX_FILES || shipped.reduce((sum, one) => sum + one.content.size, 0) > MAX_MEBIBYTES * 2 ** 20)
+    return {
+      why: `its context has more than ${MAX_FILES} files or ${MAX_MEBIBYTES} MiB`,
+      hint: "List what it does not need in .dockerignore, or build it in CI.",
+    };
+  const settings = {
+    args: valuesOf(assignments(keys.args ?? null), variables),
+    labels: valuesOf(assignments(keys.labels ?? null), new Map()),
+    target: asText(keys.target) || undefined,
+  };
+  const templates = (spec.templates ?? []).map((name) => `${directory}/${name}`).filter((one) => paths.includes(one));
+  const texts = [dockerfile, ...templates.flatMap((path) => files.get(path)?.content ?? [])].map(contentText);
+  if ([stableJson(settings), ...texts].some(hasSecretTraces))
+    return {
+      why: "a secret would stay in its image",
+      hint: "Give it to the container instead, and list a template with secrets in .dockerignore.",
+    };
+  const platform = asText(definition.platform) || undefined;
+  const sums = shipped.map(({ name, content }) => [name, content.sha256, content.isExecutable === true]);
+  // Nodes have images under this hash, so a change of its form would rebuild and recreate them all.
+  const hash = sha256Hex(stableJson({ settings, platform, dockerfile: dockerfile.sha256, files: sums }));
+  return {
+    service,
+    image: builtImageName(composeImageName(spec.name, service, definition), hash),
+    dockerfile: contentText(dockerfile),
+    files: shipped,
+    settings,
+    platform,
+    paths: inline === undefined ? [...paths, dockerfilePath] : paths,
+  };
+}
+
+/** Returns the shipped files in a context that are not ignored. A Dockerfile can have its own list. */
+function contextPaths(context: string, dockerfile: string, { files }: Project): readonly string[] {
+  const list = files.get(`${dockerfile}.dockerignore`) ?? files.get(`${context}/.dockerignore`);
+  const isIgnored = parseDockerIgnore(list === undefined ? "" : contentText(list.content));
+  return [...files.keys()].filter((path) => isWithin(path, context) && !isIgnored(path.slice(context.length + 1)));
+}
+
+/** A name without a value takes that of the variable, and is left out if there is none. */
+function valuesOf(written: ComposeMap, variables: ReadonlyMap<string, string>): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    Object.entries(written).flatMap(([name, value]) => {
+      const known = value === null ? variables.get(name) : asText(value);
+      return known === undefined ? [] : [[name, known]];
+    }),
+  );
+}

@@ -1,0 +1,79 @@
+import type { PlannedContainer } from "../../../model/node/planned-container.ts";
+import type { ResourceProblem } from "../../contract.ts";
+import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import type { Mount, ServiceModel } from "../project/stack-model.ts";
+import type { StackOnNode } from "../release/stack-state.ts";
+
+/** The images that convert their data when a newer version starts, and that an older one may then be unable to read. */
+const DATABASE_IMAGE =
+  /(^|\/)((zulip-)?postgres(ql)?|postgis|pgvector|pgvecto-rs|pgautoupgrade|timescaledb(-ha)?|mysql(-server)?|mariadb|percona(-server)?|mssql\/server|mongo(db(-(community|enterprise)-server)?)?|(cp-)?kafka|redis|valkey|elasticsearch|opensearch|meilisearch|clickhouse(-server)?|cassandra|couchdb|cockroach|influxdb|neo4j|etcd|rabbitmq|minio)([:@][^/]*)?$/;
+
+/** Where those keep their data, under whatever name the image has. */
+const DATABASE_DIRECTORY =
+  /^(\/var\/lib\/(postgresql|mysql|mongodb|clickhouse|cassandra|influxdb2?|rabbitmq|kafka)|\/data\/db|\/var\/opt\/mssql|\/usr\/share\/(elasticsearch|opensearch)\/data|\/bitnami\/(postgresql|mysql|mariadb|mongodb))(\/|$)/;
+
+export function isDatabase(image: string, mounts: readonly Mount[]): boolean {
+  return (
+    DATABASE_IMAGE.test(image) ||
+    mounts.some(({ kind, target, isWritable }) => isWritable && kind !== "shipped" && DATABASE_DIRECTORY.test(target))
+  );
+}
+
+/** Without `holds_data`, every mount that a service can write may hold its data. */
+export function describeUnknownData({ holds_data }: ComposeSpec, { mounts }: ServiceModel): readonly string[] {
+  const writable =
+    holds_data === undefined ? mounts.filter(({ kind, isWritable }) => isWritable && kind !== "shipped") : [];
+  return writable.map(({ target }) => `may hold data in ${target}; set holds_data`);
+}
+
+/** Warns that a failure would return a service to its older image, although the new one may have converted its data. */
+export function describeDowngradeRisk(spec: ComposeSpec, planned: readonly PlannedContainer[]): string | undefined {
+  const { services } = modelOf(spec);
+  const getsImage = (name: string): boolean => planned.some((one) => one.service === name && one.from && one.to);
+  const unknown = services.filter(
+    (one) => !one.holdsData && !one.isJob && getsImage(one.name) && describeUnknownData(spec, one).length > 0,
+  );
+  if (unknown.length === 0) return undefined;
+  const known = services.filter(({ holdsData }) => holdsData);
+  const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
+  return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then: set holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it is safe`;
+}
+
+/** The images that take their password from a variable only while their data directory is empty. */
+const SETS_PASSWORD_ONCE = /postgres|postgis|pgvect|pgauto|timescale|mysql|mariadb|percona|mssql|mongo|rabbitmq/;
+
+/** Warns that a database ignores its rotated password, unless a job of the change tells it. */
+export function describeIgnoredPassword(
+  spec: ComposeSpec,
+  planned: readonly PlannedContainer[],
+  { record }: StackOnNode,
+): string | undefined {
+  if (planned.some(({ action }) => action === "run")) return undefined;
+  const isRotated = ({ name, releaseDigest }: ServiceModel): boolean => {
+    const reason = planned.find(({ service }) => service === name)?.reason;
+    return (
+      reason === "secret-rotated" ||
+      (reason === "definition" && record?.services.get(name)?.releaseDigest === releaseDigest)
+    );
+  };
+  const database = modelOf(spec).services.find(
+    (one) => one.isDatabase && one.storage.length > 0 && SETS_PASSWORD_ONCE.test(one.image) && isRotated(one),
+  );
+  return (
+    database &&
+    `${database.name} keeps its old password, because its image reads one only into an empty volume: change it in the database too, or add a job that does (rollcall manual guides/compose)`
+  );
+}
+
+/** `holds_data` replaces the recognized databases, so that it is easy to lose one by accident. */
+export function unlistedDatabaseProblems(services: readonly ServiceModel[]): readonly ResourceProblem[] {
+  return services
+    .filter(({ isDatabase, holdsData, isJob, storage }) => isDatabase && !holdsData && !isJob && storage.length > 0)
+    .map(({ name }) => ({
+      code: "database-unlisted",
+      severity: "warning",
+      key: "holds_data",
+      message: `${name} looks like a database, and holds_data leaves it out`,
+      hint: `Add ${name}, unless its data may be lost, or read by an older image.`,
+    }));
+}

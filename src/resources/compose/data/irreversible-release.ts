@@ -1,0 +1,45 @@
+import { abbreviateList } from "../../../kit/text.ts";
+import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import type { ServiceModel } from "../project/stack-model.ts";
+import { describeUnknownData } from "./data-services.ts";
+
+/** A service that a change creates or runs again. */
+export interface ChangedService {
+  readonly service: ServiceModel;
+  readonly replacesImage: boolean;
+}
+
+/** Returns why a change of these services has no rollback, or null if it has one. */
+export function whyChangeIsIrreversible(spec: ComposeSpec, changed: readonly ChangedService[]): string | null {
+  const databases = changed.flatMap(({ service, replacesImage }) =>
+    service.holdsData && replacesImage ? service.name : [],
+  );
+  if (databases.length > 0) return `gives ${abbreviateList(databases)} a new image, which may convert its data`;
+  const jobs = spec.rollback_after_jobs ? [] : changed.flatMap(({ service }) => (service.isJob ? service.name : []));
+  return jobs.length === 0 ? null : `runs the ${jobs.length === 1 ? "job" : "jobs"} ${abbreviateList(jobs)}`;
+}
+
+/** Judges the change from one declaration of a stack to a later one, without knowing the node. */
+export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec | undefined): string | null {
+  const before = new Map(earlier === undefined ? [] : modelOf(earlier).services.map((one) => [one.name, one]));
+  const { services } = modelOf(spec);
+  const edited = services.filter(({ name, digest, base }) => {
+    const old = before.get(name);
+    const isReloaded = base !== null && old?.base?.digest === base.digest;
+    return old?.digest !== digest && !isReloaded;
+  });
+  const pulledAgain = new Set(edited.flatMap(({ image, pullPolicy }) => (pullPolicy === "always" ? image : [])));
+  const isPulledAgain = ({ image, pullPolicy }: ServiceModel): boolean =>
+    pullPolicy === "always" && pulledAgain.has(image);
+  const changed = services.flatMap((service) => {
+    if (!edited.includes(service) && !isPulledAgain(service)) return [];
+    const image = before.get(service.name)?.image;
+    return { service, replacesImage: image !== undefined && (image !== service.image || isPulledAgain(service)) };
+  });
+  const [doubt = null] = changed.flatMap(({ service, replacesImage }) =>
+    replacesImage
+      ? describeUnknownData(spec, service).map((text) => `gives ${service.name} a new image, and it ${text}`)
+      : [],
+  );
+  return whyChangeIsIrreversible(spec, changed) ?? doubt;
+}

@@ -1,0 +1,133 @@
+import { sha256Hex } from "../../../kit/digest.ts";
+import { isWithin } from "../../../kit/paths.ts";
+import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import type { PlannedContainer } from "../../../model/node/planned-container.ts";
+import type { MountFact, StorageFact } from "../../../model/node/stack-facts.ts";
+import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import type { ServiceModel } from "../project/stack-model.ts";
+import { isStopped, type StackOnNode, stackOnNode } from "../release/stack-state.ts";
+import { dataMounts, describeSource, isAnonymousVolume, isSystemPath } from "./moved-data.ts";
+
+/** Storage that a service had on this machine, and where it would look for that data now. */
+export interface NeededStorage {
+  readonly service: string;
+  readonly former: FormerStorage;
+  /** The volume or path that it would get, or null if that is a new anonymous volume or nothing. */
+  readonly source: string | null;
+  /** The identity with which `source` may be empty. */
+  readonly identity: string;
+  /** The entry of `start_empty` that waives this need. */
+  readonly override: string;
+}
+
+interface FormerStorage extends MountFact {
+  readonly identity: string;
+}
+
+type Storage = ReadonlyMap<string, StorageFact>;
+
+const ANY_IDENTITY = "any";
+const NO_IDENTITY = "none";
+
+/** Returns the storage without which the planned services must not start. A simulated node has none. */
+export function neededStorage(
+  spec: ComposeSpec,
+  planned: readonly PlannedContainer[],
+  facts: NodeFacts,
+): readonly NeededStorage[] {
+  const storage = facts.stacks?.storage;
+  if (storage === undefined) return [];
+  const stack = stackOnNode(spec.name, facts);
+  const services = modelOf(spec).services.filter(
+    ({ name, holdsData, isJob }) => holdsData && !isJob && planned.some((one) => one.service === name),
+  );
+  return services.flatMap((service) => {
+    const all = formerStorage(service, stack, storage);
+    return all.flatMap((former) => {
+      const found = storage.get(former.source);
+      const source = presentSource(former, all, service, stack);
+      const hasMoved = source !== former.source;
+      if (hasMoved && found?.state === "empty" && found.identity === former.identity) return [];
+      // An override for a lost disk lapses once new storage is recorded. One for an edit suits all nodes.
+      const event = hasMoved ? [source] : [former.identity, facts.identity.machineId];
+      const override = `${service.name}@${sha256Hex(JSON.stringify([former.source, ...event])).slice(0, 8)}`;
+      if (spec.start_empty?.includes(override)) return [];
+      return { service: service.name, former, source, identity: hasMoved ? NO_IDENTITY : former.identity, override };
+    });
+  });
+}
+
+export function isStorageLost({ source, identity }: NeededStorage, { stacks }: NodeFacts): boolean {
+  if (source === null) return true;
+  const found = stacks?.storage?.get(source);
+  return found?.state === "missing" || (found?.state === "empty" && ![ANY_IDENTITY, found.identity].includes(identity));
+}
+
+export function describeLostStorage(lost: readonly NeededStorage[], { stacks }: NodeFacts): string {
+  const causes = lost.map(({ service, former, source }) => {
+    const had = `${service} kept ${former.target || "its data"} in ${describeSource(former.source)}`;
+    if (source === null) return `${had}, which it would no longer mount`;
+    const state = stacks?.storage?.get(source)?.state;
+    return `${had}${source === former.source ? "" : `, and would get ${source}`}, which is ${state}`;
+  });
+  const overrides = lost.map(({ override }) => override).join(", ");
+  return `${causes.join("; ")}; bring the data back, or give the stack start_empty: [${overrides}]`;
+}
+
+/** A renamed service inherits the records of the storage that it mounts. */
+function formerStorage(service: ServiceModel, stack: StackOnNode, storage: Storage): readonly FormerStorage[] {
+  const isNew = stack.record?.services.has(service.name) !== true;
+  const recorded = (stack.record?.storage ?? []).filter((one) =>
+    isNew ? service.storage.some(({ source }) => source === one.source) : one.service === service.name,
+  );
+  if (recorded.length === 0) return inferStorage(service, stack, storage);
+  return recorded.flatMap(({ source, target, identity }) =>
+    identity === null || isSystemPath(target) ? [] : { source, target, identity },
+  );
+}
+
+/** Version 0.4.0 recorded no storage, and neither does a service that got `holds_data` after its last start. */
+function inferStorage(
+  service: ServiceModel,
+  { record, containers }: StackOnNode,
+  storage: Storage,
+): readonly FormerStorage[] {
+  const deployed = record?.services.get(service.name);
+  const container = containers.find((one) => one.service === service.name);
+  if (deployed === undefined || container?.status === "created") return [];
+  const isFromFirstVersion = deployed.digest === null;
+  const declared = isFromFirstVersion || deployed.digest === service.digest ? service.storage : [];
+  const isPath = ({ source }: MountFact): boolean => source.startsWith("/");
+  // A path that nothing replaces may have been a file of settings.
+  const isData = (mount: MountFact): boolean =>
+    isPath(mount) ? service.storage.some(({ target }) => target === mount.target) : !isSystemPath(mount.target);
+  const mounts: readonly MountFact[] = container === undefined ? declared : dataMounts(container).filter(isData);
+  // Without an identity, an empty directory is taken for a missing disk only if the service has no data anywhere.
+  const looksUnmounted =
+    isFromFirstVersion &&
+    (container === undefined || isStopped(container)) &&
+    !mounts.some(({ source }) => storage.get(source)?.state === "filled");
+  return mounts.map((mount) => ({
+    source: mount.source,
+    target: mount.target,
+    identity: looksUnmounted && isPath(mount) ? NO_IDENTITY : ANY_IDENTITY,
+  }));
+}
+
+function presentSource(
+  { source, target }: FormerStorage,
+  all: readonly FormerStorage[],
+  { name, mounts, storage }: ServiceModel,
+  { containers }: StackOnNode,
+): string | null {
+  if (mounts.some((one) => one.source === source)) return source;
+  const replacement = storage.find((one) => one.target === target);
+  if (replacement !== undefined) return replacement.source;
+  if (isAnonymousVolume(source)) {
+    // Compose hands an anonymous volume on to the next container, but only from one that still exists.
+    const held = containers.flatMap((one) => (one.service === name ? one.writableMounts : []));
+    return held.find((one) => one.target === target)?.source ?? null;
+  }
+  const added = storage.filter((one) => one.target !== "" && !all.some((former) => former.source === one.source));
+  return added.find((one) => isWithin(one.target, target) || isWithin(target, one.target))?.source ?? null;
+}

@@ -1,0 +1,289 @@
+import { cached } from "../../../kit/cached.ts";
+import { directoryOf } from "../../../kit/paths.ts";
+import { stableJson } from "../../../kit/stable-json.ts";
+import type { ResourceProblem } from "../../contract.ts";
+import { type Ambiguity, findAmbiguities, isSettled } from "./ambiguities.ts";
+import { type ComposeDocument, readComposeFile } from "./compose-file.ts";
+import { checkComposeKeys } from "./compose-keys.ts";
+import {
+  asText,
+  type ComposeMap,
+  composeList,
+  composeMap,
+  type FileProblem,
+  isComposeMap,
+  type KeyPath,
+  resolvePath,
+} from "./compose-value.ts";
+import type { VariableLookup } from "./interpolate.ts";
+import { mergeMaps, withoutKey } from "./merge-services.ts";
+import { withoutReplacedEntries } from "./named-entries.ts";
+import {
+  normalizeService,
+  resolveComposePath,
+  withAbsolutePaths,
+  withListsAsMaps,
+  writtenSources,
+} from "./normalize-service.ts";
+import type { StackFiles } from "./stack-files.ts";
+import { composeTextProblems } from "./text-problems.ts";
+
+/** Bounds the work on files that include the same files many times, and the length of a chain of `extends`. */
+const MAX_INCLUDES = 1000;
+const MAX_EXTENDS = 100;
+
+const SECTIONS = ["services", "networks", "volumes", "configs", "secrets"] as const;
+
+/** The services that one of them can extend without naming a file. */
+interface Scope {
+  readonly path: string;
+  readonly directory: string;
+  readonly services: ComposeMap;
+  readonly document: ComposeDocument;
+}
+
+interface Merged {
+  readonly project: ComposeMap;
+  readonly ambiguities: readonly Ambiguity[];
+}
+
+const NOTHING_MERGED: Merged = { project: {}, ambiguities: [] };
+
+/** The Compose files of a stack, merged into one project. It reads nothing outside the stack's source. */
+export class ProjectLoader {
+  readonly problems: ResourceProblem[] = [];
+  /** The names of the variables that the files refer to. */
+  readonly variables = new Set<string>();
+  /** The mounted paths that are written relative to a file, as absolute ones. */
+  readonly relativeSources = new Set<string>();
+  readonly #files: StackFiles;
+  readonly #lookUp: VariableLookup;
+  readonly #documents = new Map<string, readonly ComposeDocument[]>();
+  #includesLeft = MAX_INCLUDES;
+  #ambiguities: readonly Ambiguity[] = [];
+
+  constructor(files: StackFiles, lookUp: VariableLookup) {
+    this.#files = files;
+    this.#lookUp = (name) => {
+      this.variables.add(name);
+      return lookUp(name);
+    };
+  }
+
+  /** The paths of the Compose files that have been read. */
+  get paths(): readonly string[] {
+    return [...this.#documents.keys()];
+  }
+
+  /** Merges these files, whose relative paths start in the directory of the first. */
+  load(paths: readonly string[]): ComposeMap {
+    const { project, ambiguities } = this.#merge(paths, []);
+    this.#ambiguities = ambiguities;
+    return { ...project, services: mapMembers(project.services, normalizeService) };
+  }
+
+  /** Returns the problems of a loaded service that matter only if it runs. */
+  ambiguitiesOf(name: string): readonly ResourceProblem[] {
+    return this.#ambiguities.filter(({ service }) => service === name).map(({ problem }) => problem);
+  }
+
+  /** Returns whether a merged key of a service has the value that one file in this directory gives it. */
+  isWrittenIn(directory: string, service: string, key: string, merged: ComposeMap[string]): boolean {
+    const written = [...this.#documents].flatMap(([path, documents]) =>
+      documents.flatMap(({ value }) => {
+        const own = composeMap(composeMap(value.services)[service])[key];
+        return own === undefined ? [] : [directoryOf(path) === directory && stableJson(own) === stableJson(merged)];
+      }),
+    );
+    return written.length === 1 && written[0] === true;
+  }
+
+  /** Places a problem in the last file that has the key, or else in the last one that has its parent. */
+  place(path: KeyPath, problem: FileProblem): ResourceProblem {
+    const documents = [...this.#documents.values()].flat();
+    const having = (keys: KeyPath): ComposeDocument | undefined =>
+      documents.findLast(
+        ({ value }) => keys.reduce<unknown>((inner, key) => composeMap(inner as ComposeMap)[key], value) !== undefined,
+      );
+    const document = having(path) ?? having(path.slice(0, -1)) ?? documents[0];
+    return document?.place(path, problem) ?? { severity: "error", ...problem, key: "source" };
+  }
+
+  #read(path: string): readonly ComposeDocument[] {
+    return cached(this.#documents, path, () => {
+      const found = this.#files.get(path);
+      if (found === undefined) return [];
+      this.problems.push(...composeTextProblems(found));
+      const text = new TextDecoder().decode(found.content.bytes());
+      const documents = readComposeFile({ file: found.file, text }, this.#lookUp, this.problems);
+      documents.forEach(checkComposeKeys);
+      return documents;
+    });
+  }
+
+  /** Takes Compose's steps in its order. `including` are the files whose `include` has led here. */
+  #merge(paths: readonly string[], including: readonly string[]): Merged {
+    const directory = directoryOf(paths[0] ?? "");
+    let merged = NOTHING_MERGED;
+    for (const path of paths)
+      for (const document of this.#read(path)) {
+        const own = this.#includes(document, directory, [...including, path]).reduce(
+          (all, included) => importResources(included, all, document),
+          this.#sectionsOf(document, directory),
+        );
+        const scope = { path, directory, document, services: composeMap(own.services) };
+        const services = mapMembers(own.services, (_service, name) => this.#extend(name, scope, []));
+        merged = mergeDocument(merged, { ...own, services }, document);
+      }
+    return merged;
+  }
+
+  #sectionsOf(document: ComposeDocument, directory: string): ComposeMap {
+    for (const written of writtenSources(document.value))
+      if (written.startsWith(".")) this.relativeSources.add(resolvePath(written, directory));
+    return sectionsOf(document, directory);
+  }
+
+  /** Reports all ambiguities of an included or extended project, since a service that runs may inherit any of them. */
+  #import({ project, ambiguities }: Merged): ComposeMap {
+    for (const { problem } of ambiguities) this.problems.push(problem);
+    return project;
+  }
+
+  /** Returns the path of a file that a document refers to, or null after reporting that the stack lacks it. */
+  #resolve(written: string, directory: string, report: (problem: FileProblem) => void): string | null {
+    const path = resolvePath(written, directory);
+    if (this.#files.has(path)) return path;
+    report(outsideSource(written));
+    return null;
+  }
+
+  #includes(
+    { value, report }: ComposeDocument,
+    directory: string,
+    including: readonly string[],
+  ): readonly ComposeMap[] {
+    return composeList(value.include).flatMap((entry, index): ComposeMap[] => {
+      if (this.#includesLeft < 0) return [];
+      const here = (problem: FileProblem): void => report(["include", index], problem);
+      const { path, ...settings } = isComposeMap(entry) ? entry : { path: entry };
+      const paths = composeList(path).flatMap((one) => this.#resolve(asText(one), directory, here) ?? []);
+      if (Object.keys(settings).length > 0 || this.#files.has(`${directoryOf(paths[0] ?? "")}/.env`))
+        here({
+          code: "compose-unsupported",
+          message: "an included file cannot have its own variables or project directory",
+          hint: "Give only its path, and move its variables to the stack's env.",
+        });
+      const again = paths.find((one) => including.includes(one));
+      if (again === undefined && this.#includesLeft-- > 0) return [this.#import(this.#merge(paths, including))];
+      // One such error is enough, and files that all include each other have very many cycles.
+      this.#includesLeft = -1;
+      const message =
+        again === undefined
+          ? `files are included more than ${MAX_INCLUDES} times`
+          : `the files include each other in a cycle: ${describeCycle(including, again, directoryOf(including[0] ?? ""))}`;
+      here({ code: "compose-invalid", message, hint: "Remove one reference." });
+      return [];
+    });
+  }
+
+  /** `extending` are the services whose `extends` has led here, each as `PATH NAME`. */
+  #extend(name: string, scope: Scope, extending: readonly string[]): ComposeMap {
+    const { extends: extended = null, ...own } = composeMap(scope.services[name]);
+    if (extended === null) return own;
+    const here = (problem: FileProblem): void => scope.document.report(["services", name, "extends"], problem);
+    const refuse = (message: string): ComposeMap => {
+      here({ code: "compose-invalid", message, hint: "Name another service." });
+      return own;
+    };
+    const { file, service } = isComposeMap(extended) ? extended : { file: undefined, service: extended };
+    const path = file === undefined ? scope.path : this.#resolve(asText(file), scope.directory, here);
+    if (path === null) return own;
+    const other = file === undefined ? scope : this.#scopeOf(path);
+    if (other === null || !Object.hasOwn(other.services, asText(service)))
+      return refuse(`there is no service ${asText(service)} to extend`);
+    const chain = [...extending, `${scope.path} ${name}`];
+    if (chain.includes(`${path} ${asText(service)}`)) return refuse("it extends itself");
+    if (chain.length > MAX_EXTENDS) return refuse(`more than ${MAX_EXTENDS} services extend each other`);
+    const base = withoutReplaced(this.#extend(asText(service), other, chain), scope.document, ["services", name]);
+    return mergeMaps(base, own, ["services", name]);
+  }
+
+  /** Compose ignores the `include` of a file whose services are extended. */
+  #scopeOf(path: string): Scope | null {
+    const directory = directoryOf(path);
+    const documents = this.#read(path);
+    const { services } = this.#import(
+      documents.reduce((all, one) => mergeDocument(all, this.#sectionsOf(one, directory), one), NOTHING_MERGED),
+    );
+    const document = documents.at(-1);
+    return document === undefined ? null : { path, directory, document, services: composeMap(services) };
+  }
+}
+
+function mapMembers(map: ComposeMap[string], convert: (member: ComposeMap, name: string) => ComposeMap): ComposeMap {
+  return Object.fromEntries(
+    Object.entries(composeMap(map)).map(([name, one]) => [name, convert(composeMap(one), name)]),
+  );
+}
+
+/** Returns what a document adds to the project, with absolute paths. */
+function sectionsOf({ value }: ComposeDocument, directory: string): ComposeMap {
+  const withFile = (object: ComposeMap): ComposeMap =>
+    object.file ? { ...object, file: resolveComposePath(asText(object.file), directory) } : object;
+  const withDevice = (volume: ComposeMap): ComposeMap => {
+    const options = composeMap(volume.driver_opts);
+    if (volume.driver !== "local" || options.o !== "bind" || !options.device) return volume;
+    return { ...volume, driver_opts: { ...options, device: resolveComposePath(asText(options.device), directory) } };
+  };
+  return {
+    ...(value.name !== undefined && { name: value.name }),
+    services: mapMembers(value.services, (service) => withAbsolutePaths(service, directory)),
+    networks: composeMap(value.networks),
+    volumes: mapMembers(value.volumes, withDevice),
+    configs: mapMembers(value.configs, withFile),
+    secrets: mapMembers(value.secrets, withFile),
+  };
+}
+
+function mergeDocument(earlier: Merged, sections: ComposeMap, document: ComposeDocument): Merged {
+  const kept = withoutReplaced(earlier.project, document, []);
+  const merged = mergeMaps(kept, sections, []);
+  const services = mapMembers(merged.services, (service) => withListsAsMaps(withoutReplacedEntries(service)));
+  const unsettled = earlier.ambiguities.filter((one) => !isSettled(one, kept, merged));
+  return { project: { ...merged, services }, ambiguities: [...unsettled, ...findAmbiguities(merged, document)] };
+}
+
+/** Adds an included project to a document's own sections, which win over it and over later includes. */
+function importResources(included: ComposeMap, own: ComposeMap, document: ComposeDocument): ComposeMap {
+  const sections = SECTIONS.map((section) => {
+    const members = composeMap(own[section]);
+    const imported = mapMembers(included[section], (one, name) =>
+      Object.hasOwn(members, name) ? withoutReplaced(one, document, [section, name]) : one,
+    );
+    return [section, mergeMaps(imported, members, [section])];
+  });
+  return { ...own, ...Object.fromEntries(sections) };
+}
+
+/** Removes from the value at `path` the keys that a document resets or overrides. */
+function withoutReplaced(value: ComposeMap, { replaced }: ComposeDocument, path: KeyPath): ComposeMap {
+  return replaced
+    .filter((keys) => keys.length > path.length && path.every((key, index) => keys[index] === key))
+    .map((keys) => keys.slice(path.length))
+    .reduce(withoutKey, value);
+}
+
+function describeCycle(including: readonly string[], again: string, directory: string): string {
+  return [...including.slice(including.indexOf(again)), again]
+    .map((path) => path.slice(directory.length + 1))
+    .join(" → ");
+}
+
+export function outsideSource(path: string): FileProblem {
+  return {
+    code: "compose-outside",
+    message: `${path} is not a file of the stack's source`,
+    hint: "Add it there, so that a plan can show its changes. Secrets go into the stack's env, or into a file under templates.",
+  };
+}

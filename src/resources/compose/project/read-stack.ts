@@ -1,0 +1,258 @@
+import { sha256Hex } from "../../../kit/digest.ts";
+import { stableJson } from "../../../kit/stable-json.ts";
+import type { EngineObject } from "../../../model/node/stack-change.ts";
+import type { ResourceProblem } from "../../contract.ts";
+import { resourceError } from "../../paths/path-problems.ts";
+import { readBuilds } from "../build/builds.ts";
+import type { ComposeSpec } from "../compose-spec.ts";
+import { unlistedDatabaseProblems } from "../data/data-services.ts";
+import { reloadProblems } from "../proxy/reloads.ts";
+import { startFirstProblems } from "../proxy/start-first-problems.ts";
+import { ensuredNetworkProblems } from "../release/ensured-networks.ts";
+import { asText, type ComposeMap, composeList, composeMap, isTrue, REFUSED_IF_NEW } from "./compose-value.ts";
+import { firstReading } from "./first-reading.ts";
+import type { VariableLookup } from "./interpolate.ts";
+import { ProjectLoader } from "./load-project.ts";
+import { engineName, type Project, usedObjects, variableFilesOf, variablesNamedBy } from "./service-inputs.ts";
+import { isAwaitedAsJob, modelOfService, replicasOf } from "./service-model.ts";
+import { serviceProblems } from "./service-problems.ts";
+import { claimsOf } from "./stack-claims.ts";
+import type { StackFiles } from "./stack-files.ts";
+import { EMPTY_STACK, type ServiceModel, type StackModel } from "./stack-model.ts";
+import { plainSecretProblems, variableFileProblems } from "./text-problems.ts";
+
+/** The names that Compose looks for, in its order of preference. It prefers the override files in another order. */
+export const MAIN_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+export const OVERRIDE_FILES = MAIN_FILES.map((name) => name.replace(".", ".override."));
+
+interface ReadStack {
+  readonly model: StackModel;
+  /** The paths of the files that Compose itself reads, apart from `.env`. */
+  readonly paths: readonly string[];
+}
+
+/** Reads a stack's Compose files. `variables` is the content of its `.env`, with a mark for each secret. */
+export function readStack(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMap<string, string>): ReadStack {
+  const { name, directory } = spec;
+  const isShipped = (file: string): boolean => files.has(`${directory}/${file}`);
+  const names = spec.files ?? [MAIN_FILES, OVERRIDE_FILES].flatMap((candidates) => candidates.find(isShipped) ?? []);
+  if (!names.every(isShipped) || !(spec.files ?? MAIN_FILES).some(isShipped)) {
+    const missing = names.find((file) => !isShipped(file)) ?? "compose.yaml";
+    const problem = resourceError(
+      "source-missing",
+      "source",
+      `source has no ${missing}`,
+      "Add it, or name the Compose files under files.",
+    );
+    return { model: { ...EMPTY_STACK, problems: [problem] }, paths: [] };
+  }
+  const { project, loader } = loadProject(spec, names, files, variables);
+  const entries = Object.values(composeMap(project.value.services)).flatMap((one) => variableFilesOf(composeMap(one)));
+  const read = entries.map(({ path }) => path);
+  const variableFiles = [...new Set(entries.flatMap(({ key, path }) => (key === "env_file" ? path : [])))];
+  const paths = [...new Set([...loader.paths, ...read])].filter((path) => files.has(path));
+  if (project.value.name !== undefined && project.value.name !== name)
+    loader.problems.push(
+      loader.place(["name"], {
+        code: "compose-invalid",
+        message: `the project is named ${asText(project.value.name)} here, and ${name} in the role`,
+        hint: "Use the name that already runs on the nodes in both places, because its volumes are named after it.",
+      }),
+    );
+  const roots = names.map((file) => `${directory}/${file}`);
+  const first = loader.problems.some(isError)
+    ? project
+    : { ...project, value: firstReading(roots, files, lookUpIn(spec, variables)) };
+  const { services, objects, problems } = chooseReading(spec, project, first, loader);
+  const all = [
+    ...ambiguousOverrideProblems(spec.files === undefined ? OVERRIDE_FILES.filter(isShipped) : []),
+    ...[...new Set(read)].flatMap((path) => files.get(path) ?? []).flatMap(variableFileProblems),
+    ...variableFiles.flatMap((path) => files.get(path) ?? []).flatMap(plainSecretProblems),
+    ...problems,
+  ];
+  const sources = [...paths, `${directory}/.env`];
+  const definitions = Object.values(composeMap(project.value.services)).map(composeMap);
+  const readVariables = [
+    ...new Set([...loader.variables, ...definitions.flatMap((one) => [...variablesNamedBy(one, project)])]),
+  ];
+  const shipped = [...files.keys()];
+  return {
+    model: {
+      files: names,
+      sources,
+      shipped,
+      variables: [...variables.keys()],
+      readVariables,
+      variableFiles,
+      services,
+      objects,
+      claims: services.map((service) => claimsOf(service, project, loader.relativeSources)),
+      problems: withCausesFirst(all),
+    },
+    paths,
+  };
+}
+
+type Reading = Pick<StackModel, "services" | "objects" | "problems">;
+
+/**
+ * Returns the model of a project. If only Compose's rules make it invalid, or give it other containers than `first`
+ * has, a merged stack keeps its first reading and a new one is refused.
+ */
+function chooseReading(spec: ComposeSpec, project: Project, first: Project, loader: ProjectLoader): Reading {
+  const exact = modelOfProject(spec, project, first, loader);
+  const shapeOf = ({ value }: Project): readonly string[] =>
+    activeServices(value, spec.profiles ?? []).map(
+      ([name, one]) => `${name} ${replicasOf(one)} ${isAwaitedAsJob(name, value)}`,
+    );
+  const [now, before] = [shapeOf(project), shapeOf(first)];
+  const shapes = [...now, ...before].filter((one) => now.includes(one) !== before.includes(one));
+  const differing = [...new Set(shapes.map((one) => one.replace(/ .*/, "")))];
+  if (differing.length === 0 && !exact.problems.some(isError)) return exact;
+  const former = modelOfProject(spec, first, first, loader);
+  if (former.problems.some(isError)) return exact;
+  const problems = [
+    ...exact.problems,
+    ...differing.map((name) =>
+      loader.place(["services", name], {
+        code: "compose-unsupported",
+        message: `whether and how often ${name} runs depends on a rare rule of merging`,
+        hint: `Write profiles, scale and depends_on of ${name} in one place, without an empty value or a tag in an anchor.`,
+      }),
+    ),
+  ].map((one) => (isError(one) ? { ...one, ...REFUSED_IF_NEW, about: one.message } : one));
+  return { ...former, problems };
+}
+
+function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loader: ProjectLoader): Reading {
+  const { value } = project;
+  const active = activeServices(value, spec.profiles ?? []);
+  const { builds, problems: unbuilt } = readBuilds(spec, active, project, loader);
+  const services = active.map(([name, definition]) => modelOfService(name, definition, project, first, spec, builds));
+  const found = services.flatMap((model) =>
+    serviceProblems(model, composeMap(composeMap(value.services)[model.name]), project, spec).map(([keys, problem]) =>
+      loader.place(["services", model.name, ...keys], problem),
+    ),
+  );
+  const ambiguous = services.flatMap(({ name }) => loader.ambiguitiesOf(name));
+  const own = distinctProblems([...loader.problems, ...ambiguous, ...unbuilt, ...found]);
+  const problems = own.some(isError)
+    ? own
+    : [
+        ...own,
+        ...selectionProblems(spec, value, services),
+        ...ensuredNetworkProblems(spec, externalNetworksOf(active, project)),
+        ...unlistedDatabaseProblems(services),
+        ...startFirstProblems(spec, services, value, loader),
+      ];
+  return { services, objects: objectsOf(active, project, first), problems };
+}
+
+function isError({ severity }: ResourceProblem): boolean {
+  return severity === "error";
+}
+
+/** The errors of a file that cannot be read as text are only consequences of that. */
+function withCausesFirst(problems: readonly ResourceProblem[]): readonly ResourceProblem[] {
+  const causes = problems.filter(({ code }) => code === "invalid-utf8" || code === "carriage-return");
+  if (causes.length === 0 || !problems.some(isError)) return problems;
+  return causes.map(({ isErrorIfNew: _isErrorIfNew, ...cause }) => ({ ...cause, severity: "error" }));
+}
+
+function ambiguousOverrideProblems(names: readonly string[]): readonly ResourceProblem[] {
+  if (names.length < 2) return [];
+  const message = `source has ${names.join(" and ")}, and Compose would read only one of them`;
+  const hint = `Keep one of ${names.join(" and ")}, or name the Compose files under files.`;
+  return [{ ...resourceError("compose-invalid", "source", message, hint), ...REFUSED_IF_NEW }];
+}
+
+function lookUpIn({ name }: ComposeSpec, variables: ReadonlyMap<string, string>): VariableLookup {
+  return (key) => (key === "COMPOSE_PROJECT_NAME" ? name : variables.get(key));
+}
+
+/** Merges the named Compose files. The loader has their problems, and the paths of all files that it read. */
+export function loadProject(
+  spec: ComposeSpec,
+  names: readonly string[],
+  files: StackFiles,
+  variables: ReadonlyMap<string, string>,
+): { readonly project: Project; readonly loader: ProjectLoader } {
+  const { name, directory } = spec;
+  const loader = new ProjectLoader(files, lookUpIn(spec, variables));
+  const value = loader.load(names.map((file) => `${directory}/${file}`));
+  return { project: { name, directory, value, files, variables }, loader };
+}
+
+type Services = readonly (readonly [name: string, definition: ComposeMap])[];
+
+function activeServices(project: ComposeMap, profiles: readonly string[]): Services {
+  const all = Object.entries(composeMap(project.services)).map(([name, one]) => [name, composeMap(one)] as const);
+  return all.filter(([, service]) => {
+    const own = composeList(service.profiles).map(asText);
+    return replicasOf(service) > 0 && (own.length === 0 || own.some((one) => profiles.includes(one)));
+  });
+}
+
+/** Returns the volumes and networks that Compose creates for these services. Nodes have digests of the first reading. */
+function objectsOf(services: Services, project: Project, first: Project): readonly EngineObject[] {
+  return (["volume", "network"] as const).flatMap((kind) => {
+    const keys = new Set(services.flatMap(([, service]) => usedObjects(service)[`${kind}s`]));
+    return [...keys].flatMap((key) => {
+      const definitionIn = ({ value }: Project): ComposeMap => composeMap(composeMap(value[`${kind}s`])[key]);
+      const { name: _name, labels: _labels, external: _external, ...settings } = definitionIn(first);
+      const { external } = definitionIn(project);
+      const digest = sha256Hex(stableJson(settings)).slice(0, 16);
+      return isTrue(external) ? [] : { kind, name: engineName(project, `${kind}s`, key), digest };
+    });
+  });
+}
+
+function externalNetworksOf(services: Services, project: Project): readonly string[] {
+  const keys = new Set(services.flatMap(([, service]) => usedObjects(service).networks));
+  return [...keys]
+    .filter((key) => isTrue(composeMap(composeMap(project.value.networks)[key]).external))
+    .map((key) => engineName(project, "networks", key));
+}
+
+/** An anchor repeats its problems wherever it is used. */
+function distinctProblems(problems: readonly ResourceProblem[]): readonly ResourceProblem[] {
+  const keyOf = ({ code, message, about, place }: ResourceProblem): string =>
+    [place?.file, message, about, code === "compose-variable" ? "" : place?.line].join();
+  return [...new Map(problems.toReversed().map((problem) => [keyOf(problem), problem])).values()].reverse();
+}
+
+/** Checks the keys of the resource that name services or profiles. */
+function selectionProblems(
+  spec: ComposeSpec,
+  project: ComposeMap,
+  active: readonly ServiceModel[],
+): readonly ResourceProblem[] {
+  const services = composeMap(project.services);
+  const profiles = Object.values(services).flatMap((one) => composeList(composeMap(one).profiles).map(asText));
+  const unknown = (
+    key: "jobs" | "holds_data" | "start_first" | "build" | "profiles",
+    what: string,
+    known: readonly string[],
+  ): ResourceProblem[] =>
+    (spec[key] ?? []).flatMap((name, index) => {
+      const hint = known.length === 0 ? "Remove it." : `It has ${[...new Set(known)].join(", ")}.`;
+      return known.includes(name)
+        ? []
+        : resourceError("invalid-value", `${key}.${index}`, `the stack has no ${what} ${name}`, hint);
+    });
+  const empty = resourceError(
+    "invalid-value",
+    "source",
+    "the stack has no service to run",
+    "Add one, or name its profile under profiles.",
+  );
+  return [
+    ...unknown("jobs", "service", Object.keys(services)),
+    ...unknown("holds_data", "service", Object.keys(services)),
+    ...unknown("start_first", "service", Object.keys(services)),
+    ...unknown("build", "service", Object.keys(services)),
+    ...reloadProblems(spec, Object.keys(services), active),
+    ...unknown("profiles", "profile", profiles),
+    ...(active.length === 0 ? [empty] : []),
+  ];
+}

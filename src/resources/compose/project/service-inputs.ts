@@ -1,0 +1,157 @@
+import { isWithin } from "../../../kit/paths.ts";
+import {
+  asText,
+  type ComposeMap,
+  type ComposeValue,
+  composeList,
+  composeMap,
+  isTrue,
+  resolvePath,
+} from "./compose-value.ts";
+import { networkNames } from "./container-privileges.ts";
+import type { StackFiles } from "./stack-files.ts";
+import type { Mount } from "./stack-model.ts";
+
+/** A merged project with what surrounds it. Secrets are marks. */
+export interface Project {
+  readonly name: string;
+  readonly directory: string;
+  readonly value: ComposeMap;
+  readonly files: StackFiles;
+  /** The content of `.env`. */
+  readonly variables: ReadonlyMap<string, string>;
+}
+
+type ObjectKind = "volumes" | "networks" | "configs" | "secrets";
+
+function objectOf({ value }: Pick<Project, "value">, kind: ObjectKind, key: string): ComposeMap {
+  return composeMap(composeMap(value[kind])[key]);
+}
+
+/** Returns the name that the engine gives a volume or network. */
+export function engineName(
+  project: Pick<Project, "name" | "value">,
+  kind: "volumes" | "networks",
+  key: string,
+): string {
+  const { name, external } = objectOf(project, kind, key);
+  return asText(name ?? composeMap(external).name) || (isTrue(external) ? key : `${project.name}_${key}`);
+}
+
+/** Returns the keys of the project's volumes, networks, configs and secrets that a service uses. */
+export function usedObjects(service: ComposeMap): Readonly<Record<ObjectKind, readonly string[]>> {
+  const sources = (entries: ComposeValue | undefined): string[] =>
+    composeList(entries).map((one) => (typeof one === "string" ? one : asText(composeMap(one).source)));
+  const volumes = Object.values(composeMap(service.volumes)).map(composeMap);
+  return {
+    volumes: volumes.flatMap(({ type, source }) => (type === "volume" && source !== "" ? asText(source) : [])),
+    networks: networkNames(service),
+    configs: sources(service.configs),
+    secrets: sources(service.secrets),
+  };
+}
+
+export function mountsOf(service: ComposeMap, project: Project): readonly Mount[] {
+  const ofPath = (source: string, target: string, isWritable: boolean): Mount => {
+    return { kind: project.files.has(source) ? "shipped" : "path", source, target, isWritable };
+  };
+  const volumes = Object.entries(composeMap(service.volumes)).flatMap(([target, written]): Mount[] => {
+    const { type, read_only } = composeMap(written);
+    const [source, isWritable] = [asText(composeMap(written).source), !isTrue(read_only)];
+    if (type === "bind") return [ofPath(source, target, isWritable)];
+    if (type !== "volume") return [];
+    if (source === "") return [{ kind: "anonymous", source, target, isWritable }];
+    const volume: Mount = { kind: "volume", source: engineName(project, "volumes", source), target, isWritable };
+    // The local driver can put any directory or device of the node behind a volume.
+    const device = asText(composeMap(objectOf(project, "volumes", source).driver_opts).device);
+    return /^[./~]/.test(device) ? [volume, ofPath(resolvePath(device, project.directory), "", isWritable)] : [volume];
+  });
+  const files = (["configs", "secrets"] as const).flatMap((kind) =>
+    usedObjects(service)[kind].flatMap((key) => {
+      const { file } = objectOf(project, kind, key);
+      return file === undefined ? [] : ofPath(asText(file), "", false);
+    }),
+  );
+  return [...volumes, ...files];
+}
+
+/** Returns the entries of `env_file` and `label_file`. */
+export function variableFilesOf(service: ComposeMap): readonly { key: string; path: string; isRequired: boolean }[] {
+  return ["env_file", "label_file"].flatMap((key) =>
+    composeList(service[key]).map((entry) => {
+      const { path, required = "true" } = composeMap(entry);
+      return { key, path: asText(path), isRequired: isTrue(required) };
+    }),
+  );
+}
+
+export interface ServiceInputs {
+  /** Everything that decides how its containers are created. Nodes have digests of this, so its form must not change. */
+  readonly settings: { readonly files: Readonly<Record<string, string | undefined>>; readonly [key: string]: unknown };
+  /** The shipped files that they read. */
+  readonly paths: readonly string[];
+}
+
+export function inputsOf(service: ComposeMap, project: Project): ServiceInputs {
+  const { settings, paths } = firstInputsOf(service, project);
+  const exported = variableFilesOf(service).flatMap(({ path }) =>
+    Array.from(
+      textOf(project.files, path).matchAll(/^[ \t]*export[ \t]+(\w+)\s*$/gm),
+      ([, name = ""]) => project.variables.get(name) ?? null,
+    ),
+  );
+  return { settings: { ...settings, targets: Object.keys(composeMap(service.volumes)), exported }, paths };
+}
+
+/** Keeps only the files that Compose reads when it creates a container. */
+export function withoutMountedFiles({ settings, paths }: ServiceInputs, service: ComposeMap): ServiceInputs {
+  const kept = paths.filter((path) => variableFilesOf(service).some((one) => one.path === path));
+  const files = Object.fromEntries(kept.map((path) => [path, settings.files[path]]));
+  return { settings: { ...settings, files }, paths: kept };
+}
+
+function textOf(files: StackFiles, path: string): string {
+  return new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array());
+}
+
+/** Returns the inputs that version 0.4.0 knew, which lack the order of mounts and `export NAME` in an `env_file`. */
+export function firstInputsOf(service: ComposeMap, project: Project): ServiceInputs {
+  const { directory, files, variables } = project;
+  const { profiles: _profiles, ...definition } = service;
+  const objects = objectsUsedBy(service, project);
+  const mounted = mountsOf(service, project).flatMap(({ source }) => (isWithin(source, directory) ? source : []));
+  const variableFiles = variableFilesOf(service).map(({ path }) => path);
+  const isRead = (path: string): boolean => variableFiles.includes(path) || mounted.some((one) => isWithin(path, one));
+  const named = variablesNamedBy(service, project);
+  const used = [...variables].filter(([name]) => named.has(name) || isRead(`${directory}/.env`));
+  const paths = [...files.keys()].filter(isRead);
+  const hashes = paths.map((path) => [path, files.get(path)?.content.sha256]);
+  return {
+    settings: {
+      directory,
+      definition,
+      objects: Object.fromEntries(objects),
+      variables: Object.fromEntries(used),
+      files: Object.fromEntries(hashes),
+    },
+    paths,
+  };
+}
+
+function objectsUsedBy(service: ComposeMap, project: Project): readonly (readonly [string, ComposeMap])[] {
+  return Object.entries(usedObjects(service)).flatMap(([kind, keys]) =>
+    keys.map((key) => [`${kind} ${key}`, objectOf(project, kind as ObjectKind, key)] as const),
+  );
+}
+
+/** Returns the variables that reach a container by their bare names, or through `${NAME}` in an `env_file`. */
+export function variablesNamedBy(service: ComposeMap, project: Project): ReadonlySet<string> {
+  return new Set([
+    ...Object.entries(composeMap(service.environment)).flatMap(([name, value]) => (value === null ? name : [])),
+    ...objectsUsedBy(service, project).map(([, object]) => asText(object.environment)),
+    ...variableFilesOf(service).flatMap(({ path }) => {
+      const text = textOf(project.files, path);
+      return Array.from(text.matchAll(/\$\{?(\w+)|^\s*(\w+)\s*$/gm), ([, used, bare]) => used ?? bare ?? "");
+    }),
+  ]);
+}

@@ -1,0 +1,132 @@
+import { sha256Hex } from "../../../kit/digest.ts";
+import { stableJson } from "../../../kit/stable-json.ts";
+import { withoutRevisions } from "../../../model/secret/managed-secret.ts";
+import { secretReferences } from "../../../templates/jinja/secret-marks.ts";
+import { composeImageName } from "../build/builds.ts";
+import type { ComposeSpec } from "../compose-spec.ts";
+import { isDatabase } from "../data/data-services.ts";
+import { isStorage } from "../data/mounted-files.ts";
+import { canReload } from "../proxy/reloads.ts";
+import { asText, type ComposeMap, composeList, composeMap, isTrue } from "./compose-value.ts";
+import { grantsOf, privilegesOf, publishedPorts } from "./container-privileges.ts";
+import {
+  firstInputsOf,
+  inputsOf,
+  mountsOf,
+  type Project,
+  type ServiceInputs,
+  withoutMountedFiles,
+} from "./service-inputs.ts";
+import type { ServiceDigest, ServiceModel, StackBuild } from "./stack-model.ts";
+
+export function replicasOf({ scale, deploy }: ComposeMap): number {
+  const count = Number(scale ?? composeMap(deploy).replicas ?? 1);
+  return Number.isInteger(count) ? Math.min(count, 1000) : 1;
+}
+
+/**
+ * Returns the definition without its scale, and with each way of writing this one. Compose's hash leaves the scale out,
+ * but not whether there is a `deploy`.
+ */
+function withScale({ scale: _scale, ...service }: ComposeMap, count: number | null): readonly ComposeMap[] {
+  const { replicas: _replicas, ...deploy } = composeMap(service.deploy);
+  const bare = service.deploy === undefined ? service : { ...service, deploy };
+  if (count === null) return [bare];
+  const replicated =
+    service.deploy === undefined ? [] : [{ ...service, deploy: { ...deploy, replicas: String(count) } }];
+  return [...(count === 1 ? [bare] : []), { ...bare, scale: String(count) }, ...replicated];
+}
+
+/** Returns the digest of a service's inputs, and the secrets in them and in the templates that it reads. */
+function digestOf({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): ServiceDigest {
+  const inputs = stableJson(settings);
+  const templates = paths.filter((path) => spec.templates?.includes(path.slice(spec.directory.length + 1)));
+  const texts = templates.map((path) => new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array()));
+  return {
+    digest: sha256Hex(inputs).slice(0, 16),
+    secrets: secretReferences([inputs, ...texts].join()).map((reference) => ({ secret_ref: reference })),
+  };
+}
+
+function digestWithoutRevisions({ settings, paths }: ServiceInputs, { files }: Project, spec: ComposeSpec): string {
+  const rendered = [".env", ...(spec.templates ?? [])].map((name) => `${spec.directory}/${name}`);
+  const contents = paths.map((path) => {
+    const content = files.get(path)?.content;
+    return [path, content && rendered.includes(path) ? new TextDecoder().decode(content.bytes()) : content?.sha256];
+  });
+  return sha256Hex(withoutRevisions(stableJson({ ...settings, files: Object.fromEntries(contents) }))).slice(0, 16);
+}
+
+export function modelOfService(
+  name: string,
+  service: ComposeMap,
+  project: Project,
+  first: Project,
+  spec: ComposeSpec,
+  builds: ReadonlyMap<string, StackBuild>,
+): ServiceModel {
+  const composeImage = spec.build?.includes(name) ? composeImageName(spec.name, name, service) : asText(service.image);
+  const build = builds.get(composeImage) ?? null;
+  const image = build?.image ?? composeImage;
+  const mounts = mountsOf(service, project);
+  const awaited = Object.entries(composeMap(service.depends_on)).map(
+    ([other, how]) => [other, composeMap(how)] as const,
+  );
+  const joins = ["network_mode", "pid", "ipc"].flatMap((key) => /^service:(.*)/.exec(asText(service[key]))?.[1] ?? []);
+  const sharesWith = [
+    ...joins,
+    ...composeList(service.volumes_from).flatMap((one) => /^(?!container:)[^:]+/.exec(asText(one))?.[0] ?? []),
+  ];
+  const { pull_policy: policy } = service;
+  const inputs = inputsOf({ ...(withScale(service, null)[0] ?? service), ...(build && { image }) }, project);
+  const firstService = composeMap(composeMap(first.value.services)[name]);
+  const firstDigestOf = (definition: ComposeMap): ServiceDigest =>
+    digestOf(firstInputsOf({ ...definition, ...(build && { image }) }, first), first, spec);
+  return {
+    name,
+    image,
+    composeImage,
+    build,
+    containerName: asText(service.container_name) || null,
+    pullPolicy: build === null && (policy === "always" || policy === "never") ? policy : "missing",
+    platform: asText(service.platform) || null,
+    replicas: replicasOf(service),
+    isJob: spec.jobs?.includes(name) === true || isAwaitedAsJob(name, project.value),
+    holdsData: spec.holds_data?.includes(name) ?? isDatabase(image, mounts),
+    isDatabase: isDatabase(image, mounts),
+    ...digestOf(inputs, project, spec),
+    releaseDigest: digestWithoutRevisions(inputs, project, spec),
+    base: canReload(spec, name) ? digestOf(withoutMountedFiles(inputs, service), project, spec) : null,
+    routing: routingOf(service),
+    first: firstDigestOf(firstService),
+    firstDigestsAt: (replicas) => withScale(firstService, replicas).map((one) => firstDigestOf(one).digest),
+    dependsOn: [...awaited.flatMap(([other, { required = "true" }]) => (isTrue(required) ? other : [])), ...sharesWith],
+    sharesWith,
+    joins,
+    restartsWith: awaited.flatMap(([other, { restart }]) => (isTrue(restart) ? other : [])),
+    ports: publishedPorts(service),
+    targets: [
+      ...Object.keys(composeMap(service.volumes)),
+      ...composeList(service.tmpfs).map((one) => asText(one).split(":")[0] ?? ""),
+    ],
+    mounts,
+    storage: mounts.filter((mount) => isStorage(mount, project.files)),
+    privileges: privilegesOf(service, project.value),
+    grants: [
+      ...grantsOf({ ...service, image: composeImage }, project.value, mounts),
+      ...(build === null ? [] : ["no image"]),
+    ],
+  };
+}
+
+function routingOf({ labels }: ComposeMap): string | null {
+  const own = Object.entries(composeMap(labels)).filter(([name]) => /^traefik\./i.test(name));
+  return own.length === 0 ? null : sha256Hex(stableJson(Object.fromEntries(own))).slice(0, 16);
+}
+
+export function isAwaitedAsJob(name: string, project: ComposeMap): boolean {
+  return Object.values(composeMap(project.services)).some(
+    (other) =>
+      composeMap(composeMap(composeMap(other).depends_on)[name]).condition === "service_completed_successfully",
+  );
+}

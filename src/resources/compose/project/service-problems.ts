@@ -1,0 +1,110 @@
+import { isWithin } from "../../../kit/paths.ts";
+import { hasSecretTraces } from "../../../templates/jinja/secret-marks.ts";
+import type { ComposeSpec } from "../compose-spec.ts";
+import { asText, type ComposeMap, composeMap, type FileProblem, type KeyPath } from "./compose-value.ts";
+import { TRUST_KEYS } from "./container-privileges.ts";
+import { outsideSource } from "./load-project.ts";
+import { type Project, usedObjects, variableFilesOf } from "./service-inputs.ts";
+import type { ServiceModel } from "./stack-model.ts";
+
+const IMAGE = /^[a-zA-Z0-9][\w./:-]{0,400}(@sha256:[0-9a-f]{64})?$/;
+
+/** A problem of one service, with the key below the service. */
+type ServiceProblem = readonly [KeyPath, FileProblem];
+
+export function serviceProblems(
+  model: ServiceModel,
+  service: ComposeMap,
+  project: Project,
+  spec: ComposeSpec,
+): readonly ServiceProblem[] {
+  const hidden = secretProblems(service, project);
+  return [
+    ...(hidden.length > 0 ? hidden : imageProblems(model, service)),
+    ...(spec.build?.includes(model.name) || model.build !== null ? [] : ignoredBuildProblems(model, service)),
+    ...restartProblems(model, service),
+    ...referenceProblems(model, service, project),
+  ];
+}
+
+function invalid(key: string | null, message: string, hint: string): ServiceProblem {
+  return [key === null ? [] : [key], { code: "compose-invalid", message, hint }];
+}
+
+function secretProblems(service: ComposeMap, { value }: Project): readonly ServiceProblem[] {
+  const volumes = usedObjects(service).volumes.map(
+    (key) => composeMap(composeMap(composeMap(value.volumes)[key]).driver_opts).device,
+  );
+  const isHidden = (key: string): boolean =>
+    hasSecretTraces(JSON.stringify([service[key], key === "volumes" ? volumes : null]));
+  return TRUST_KEYS.filter(isHidden).map((key) => [
+    [key],
+    {
+      code: "secret-misuse",
+      message: `a secret cannot be used in ${key}`,
+      hint: "A plan shows this key, so write a plain value.",
+    },
+  ]);
+}
+
+function notBuilt(name: string, message: string): FileProblem {
+  const hint = `Build and push the image in CI, name it with image:, and remove build; or declare the stack with build: [${name}].`;
+  return { code: "compose-unsupported", message, hint };
+}
+
+function ignoredBuildProblems({ name, image }: ServiceModel, { build }: ComposeMap): readonly ServiceProblem[] {
+  if (build === undefined || image === "") return [];
+  const message = `${name} is not under the stack's build, so ${image} is pulled from its registry`;
+  return [[["build"], { ...notBuilt(name, message), severity: "warning" }]];
+}
+
+function imageProblems({ name, image }: ServiceModel, { pull_policy, build }: ComposeMap): readonly ServiceProblem[] {
+  if (build !== undefined && image === "")
+    return [[["build"], notBuilt(name, `${name} has no image, and is not under the stack's build`)]];
+  if (pull_policy === "build")
+    return [invalid("pull_policy", "docker compose up would build this image again each time", "Remove it.")];
+  if (image === "") return [invalid(null, `${name} has no image`, "Add image: with a name and a tag.")];
+  return IMAGE.test(image) && !image.endsWith(":")
+    ? []
+    : [invalid("image", `${JSON.stringify(image)} is not an image`, "Write NAME:TAG, or NAME@sha256:DIGEST.")];
+}
+
+function restartProblems({ name, isJob }: ServiceModel, { restart, deploy }: ComposeMap): readonly ServiceProblem[] {
+  const { condition } = composeMap(composeMap(deploy).restart_policy);
+  const restarts = /^(always|unless-stopped)$/.test(asText(restart)) || condition === "any";
+  if (isJob === !restarts) return [];
+  if (isJob) return [invalid("restart", `the job ${name} would be started again whenever it ends`, "Remove restart.")];
+  const isOnFailure = asText(restart).startsWith("on-failure") || condition === "on-failure";
+  const message = isOnFailure
+    ? `${name} is restarted only after a failure, so it may stay down after a reboot`
+    : `${name} has no restart policy, so it stays down after a reboot`;
+  const hint = "Write restart: unless-stopped, or list it under the stack's jobs if it is meant to end.";
+  return [[[], { code: "not-enabled", severity: "warning", message, hint }]];
+}
+
+function referenceProblems(model: ServiceModel, service: ComposeMap, project: Project): readonly ServiceProblem[] {
+  const { directory, files, value } = project;
+  const unread = variableFilesOf(service).filter(({ path, isRequired }) => {
+    if (files.has(path) || path === `${directory}/.env`) return false;
+    return isRequired || !isWithin(path, directory);
+  });
+  const undefinedObjects = Object.entries(usedObjects(service)).flatMap(([kind, keys]) =>
+    keys.flatMap((key) =>
+      Object.hasOwn(composeMap(value[kind]), key) || (kind === "networks" && key === "default")
+        ? []
+        : [
+            invalid(
+              kind,
+              `${key} is not defined under the top-level ${kind}`,
+              key.includes("{{") ? "List this file under the stack's templates." : "Define it there, or fix its name.",
+            ),
+          ],
+    ),
+  );
+  const unknown = model.dependsOn.filter((name) => !Object.hasOwn(composeMap(value.services), name));
+  return [
+    ...unread.map(({ key, path }): ServiceProblem => [[key], outsideSource(path.replace(`${directory}/`, ""))]),
+    ...undefinedObjects,
+    ...unknown.map((name) => invalid("depends_on", `there is no service ${name}`, "Fix its name, or remove it.")),
+  ];
+}

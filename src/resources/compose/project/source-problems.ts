@@ -1,0 +1,60 @@
+import type { ResourceProblem } from "../../contract.ts";
+import { resourceError } from "../../paths/path-problems.ts";
+import { directoriesAbove } from "../../paths/unsafe-path.ts";
+import { type ComposeSpec, projectVariables } from "../compose-spec.ts";
+
+/** The variables that Compose or Docker read themselves. Applications also use names such as `COMPOSE_PORT_HTTP`. */
+const RESERVED_VARIABLE =
+  /^(COMPOSE_(PROJECT_NAME|FILE|PROFILES|PATH_SEPARATOR|ENV_FILES|DISABLE_ENV_FILE|CONVERT_WINDOWS_PATHS|IGNORE_ORPHANS|REMOVE_ORPHANS|PARALLEL_LIMIT|COMPATIBILITY|ANSI|STATUS_STDOUT|PROGRESS|MENU|BAKE|EXPERIMENTAL\w*)|DOCKER_(HOST|CONTEXT|CONFIG|TLS|TLS_VERIFY|CERT_PATH|API_VERSION|DEFAULT_PLATFORM))$/;
+
+/** Checks the keys of a stack that refer to its files, and its variables. `names` are the files within its source. */
+export function fileProblems(
+  spec: ComposeSpec,
+  names: readonly string[],
+  variables: ReadonlyMap<string, string>,
+): readonly ResourceProblem[] {
+  const own: Readonly<Record<string, string>> = { ...projectVariables(spec), COMPOSE_PROJECT_NAME: spec.name };
+  const reserved = [...variables].filter(([name, value]) => RESERVED_VARIABLE.test(name) && own[name] !== value);
+  const unknown = (key: string, listed: readonly string[], known = names): ResourceProblem[] =>
+    listed
+      .filter((name) => !known.includes(name))
+      .map((name) =>
+        resourceError("source-missing", key, `source has no ${name}`, "Name a file by its path within source."),
+      );
+  const directories = names.flatMap((name) => directoriesAbove(`/${name}`)).map((path) => path.slice(1));
+  const paths = [...names, ...directories, ".", ".env"];
+  const odd = (spec.files ?? []).filter(
+    (name, index) => !/^\w[\w./-]*$/.test(name) || (index === 0 && name.includes("/")),
+  );
+  return [
+    ...(names.includes(".env")
+      ? [
+          resourceError(
+            "compose-unsupported",
+            "source",
+            "source has a .env",
+            "Move its variables to env, with secrets as secret_ref, and delete it.",
+          ),
+        ]
+      : []),
+    ...reserved.map(([name]) =>
+      resourceError(
+        "compose-unsupported",
+        `env.${name}`,
+        `${name} would change how Compose runs`,
+        "Use the keys name, files and profiles instead.",
+      ),
+    ),
+    ...unknown("templates", spec.templates ?? []),
+    ...unknown("modes", Object.keys(spec.modes ?? {}), paths),
+    ...unknown("owners", Object.keys(spec.owners ?? {}), paths),
+    ...odd.map((name) =>
+      resourceError(
+        "invalid-value",
+        "files",
+        `${name} cannot be given to Compose`,
+        "Use plain names, and keep the first file directly in source.",
+      ),
+    ),
+  ];
+}

@@ -1,0 +1,136 @@
+import type { ImageBuild } from "../../../model/node/image-build.ts";
+import type { EngineObject } from "../../../model/node/stack-change.ts";
+import type { PublishedPort } from "../../../model/node/stack-facts.ts";
+import type { ResourceProblem } from "../../contract.ts";
+
+/** What the controller reads from a stack's Compose files. */
+export interface StackModel {
+  /** The files that Compose is given, relative to the stack's directory. */
+  readonly files: readonly string[];
+  /** The paths of all files that Compose reads. */
+  readonly sources: readonly string[];
+  /** The paths of the files in the stack's source. */
+  readonly shipped: readonly string[];
+  /** The names in its `.env`. */
+  readonly variables: readonly string[];
+  /** The names that the Compose files take from `.env` if it has them. */
+  readonly readVariables: readonly string[];
+  /** The paths under `env_file` of any service. */
+  readonly variableFiles: readonly string[];
+  /** The services of the active profiles, in the order in which they are written. */
+  readonly services: readonly ServiceModel[];
+  readonly objects: readonly EngineObject[];
+  readonly claims: readonly ServiceClaims[];
+  readonly problems: readonly ResourceProblem[];
+}
+
+export interface ServiceDigest {
+  /**
+   * Covers its definition, its environment and the shipped files that it mounts, with references in place of secrets.
+   * Nodes store it, so a change of its form would recreate every container.
+   */
+  readonly digest: string;
+  readonly secrets: readonly { readonly secret_ref: string }[];
+}
+
+export interface ServiceModel extends ServiceDigest {
+  readonly name: string;
+  /** For an image that the stack builds, the tag of that build. */
+  readonly image: string;
+  /** The name by which Compose knows that image. */
+  readonly composeImage: string;
+  readonly build: StackBuild | null;
+  readonly containerName: string | null;
+  readonly pullPolicy: "missing" | "always" | "never";
+  readonly platform: string | null;
+  readonly replicas: number;
+  readonly isJob: boolean;
+  readonly holdsData: boolean;
+  /** Whether its image or its mounts are those of a well-known database. */
+  readonly isDatabase: boolean;
+  /** What version 0.4.0 computed. It is compared with the record of a container that this version has not created. */
+  readonly first: ServiceDigest;
+  /** Returns what that version computed if the definition had this scale, in each way of writing it. */
+  readonly firstDigestsAt: (replicas: number) => readonly string[];
+  /** A digest that the rotation of a secret does not change. A rollback finds the earlier image by it. */
+  readonly releaseDigest: string;
+  /** For a service under `reload_with`, the digest of all that a reload cannot change: everything but its mounted files. */
+  readonly base: ServiceDigest | null;
+  /** The digest of its labels for Traefik, or null if it has none. */
+  readonly routing: string | null;
+  readonly dependsOn: readonly string[];
+  /** The services whose namespaces or volumes it uses. It has to be created again whenever they are. */
+  readonly sharesWith: readonly string[];
+  /** Those of them whose namespaces it uses. It is cut off when one of them starts again. */
+  readonly joins: readonly string[];
+  /** The services after whose change it restarts, because its `depends_on` says so. */
+  readonly restartsWith: readonly string[];
+  readonly ports: readonly PublishedPort[];
+  /** The paths in its containers that have a mount of any kind. */
+  readonly targets: readonly string[];
+  readonly mounts: readonly Mount[];
+  /** The named volumes and directories among them in which it can keep data. */
+  readonly storage: readonly Mount[];
+  /** What it may do to the node, apart from its mounts. */
+  readonly privileges: readonly string[];
+  /** Its image, privileges and mounts in the form in which the node compares them with what its Compose reads. */
+  readonly grants: readonly string[];
+}
+
+/** An image that a stack builds on its nodes. */
+export interface StackBuild extends ImageBuild {
+  /** Its tag, which ends in a hash of all that goes into it. */
+  readonly image: string;
+  /** The paths on the node of the files that go into it. */
+  readonly paths: readonly string[];
+}
+
+export interface Mount {
+  /** `shipped` is a single file of the stack's source. An anonymous volume has an empty source. */
+  readonly kind: "path" | "shipped" | "volume" | "anonymous";
+  /** A path on the node, or the name that the engine gives the volume. */
+  readonly source: string;
+  readonly target: string;
+  readonly isWritable: boolean;
+}
+
+/** What a service shares with the other stacks of its node, besides its ports. */
+export interface ServiceClaims {
+  readonly service: string;
+  readonly containerNames: readonly string[];
+  readonly networks: readonly JoinedNetwork[];
+  /** The routers and services that its labels define, such as `http.routers.shop`. */
+  readonly traefik: readonly string[];
+  /** The mounts whose relative paths leave the stack's directory. */
+  readonly outsideMounts: readonly Mount[];
+}
+
+export interface JoinedNetwork {
+  readonly key: string;
+  /** The name that the engine gives it. */
+  readonly name: string;
+  readonly isExternal: boolean;
+  /** The service's names there, besides its own. */
+  readonly aliases: readonly string[];
+}
+
+export const EMPTY_STACK: StackModel = {
+  files: [],
+  sources: [],
+  shipped: [],
+  variables: [],
+  readVariables: [],
+  variableFiles: [],
+  services: [],
+  objects: [],
+  claims: [],
+  problems: [],
+};
+
+/** Returns these services and all that they depend on. */
+export function dependenciesOf(roots: readonly string[], services: readonly ServiceModel[]): ReadonlySet<string> {
+  const names = new Set(roots);
+  for (const name of names)
+    for (const other of services.find((one) => one.name === name)?.dependsOn ?? []) names.add(other);
+  return names;
+}

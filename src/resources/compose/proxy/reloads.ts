@@ -1,0 +1,61 @@
+import { commandText, type PlannedContainer } from "../../../model/node/planned-container.ts";
+import type { ServiceReload } from "../../../model/node/stack-change.ts";
+import type { ResourceProblem } from "../../contract.ts";
+import { resourceError } from "../../paths/path-problems.ts";
+import type { ComposeSpec, ContainerCommand } from "../compose-spec.ts";
+import type { ServiceModel } from "../project/stack-model.ts";
+
+function commandsOf({ reload_with = {} }: ComposeSpec, name: string): (typeof reload_with)[string] | undefined {
+  return Object.hasOwn(reload_with, name) ? reload_with[name] : undefined;
+}
+
+export function canReload(spec: ComposeSpec, name: string): boolean {
+  return commandsOf(spec, name) !== undefined;
+}
+
+/** Returns the files of the stack's source that must keep their inode, because a service that reloads mounts them singly. */
+export function filesWrittenInPlace(spec: ComposeSpec, services: readonly ServiceModel[]): readonly string[] {
+  return services
+    .filter(({ name }) => canReload(spec, name))
+    .flatMap(({ mounts }) => mounts.flatMap(({ kind, source }) => (kind === "shipped" ? source : [])));
+}
+
+/** Returns how the node reloads a service that is planned to be reloaded. */
+export function reloadOf(spec: ComposeSpec, service: ServiceModel): ServiceReload | undefined {
+  const commands = commandsOf(spec, service.name);
+  if (commands === undefined) return undefined;
+  const { validate, run } = commands;
+  return {
+    files: filesWrittenInPlace(spec, [service]),
+    validate: validate === undefined ? null : wordsOf(validate),
+    run: wordsOf(run),
+  };
+}
+
+function wordsOf(command: ContainerCommand): readonly string[] {
+  return typeof command === "string" ? ["sh", "-c", command] : command;
+}
+
+/** Adds its commands to the plan of a service that is reloaded. */
+export function withReloadCommands(spec: ComposeSpec, planned: PlannedContainer): PlannedContainer {
+  const commands = planned.action === "reload" ? commandsOf(spec, planned.service) : undefined;
+  if (commands === undefined) return planned;
+  const textOf = (command: ContainerCommand): string => commandText(wordsOf(command));
+  const { validate, run } = commands;
+  return { ...planned, ...(validate !== undefined && { validate: textOf(validate) }), run: textOf(run) };
+}
+
+/** `known` has the names of all services, including those of inactive profiles. */
+export function reloadProblems(
+  { reload_with = {} }: ComposeSpec,
+  known: readonly string[],
+  active: readonly ServiceModel[],
+): readonly ResourceProblem[] {
+  return Object.keys(reload_with).flatMap((name) => {
+    const problem = (message: string, hint: string): ResourceProblem =>
+      resourceError("invalid-value", `reload_with.${name}`, message, hint);
+    if (!known.includes(name)) return problem(`the stack has no service ${name}`, `It has ${known.join(", ")}.`);
+    const isJob = active.some((one) => one.name === name && one.isJob);
+    return isJob ? problem(`${name} is a job, which cannot be reloaded`, "Remove it from reload_with.") : [];
+  });
+}

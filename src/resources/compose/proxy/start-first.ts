@@ -1,0 +1,153 @@
+import type { PlannedContainer } from "../../../model/node/planned-container.ts";
+import type { CallerReload, SwitchCheck } from "../../../model/node/stack-change.ts";
+import type { PublishedPort } from "../../../model/node/stack-facts.ts";
+import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import { dependenciesOf, type ServiceModel } from "../project/stack-model.ts";
+import type { StackOnNode } from "../release/stack-state.ts";
+import { neededReloads, type Surroundings, switchOf, whyCallersAreExposed, whyProxyMayLose } from "./callers.ts";
+import { displacedService } from "./switch-neighbors.ts";
+
+const MAY_REPLACE: ReadonlySet<PlannedContainer["action"]> = new Set(["create", "recreate", "restart", "adopt"]);
+
+export function startsFirst({ start_first }: ComposeSpec, { name }: ServiceModel): boolean {
+  return start_first?.includes(name) === true;
+}
+
+/**
+ * Says of each service under `start_first` that is replaced or restarted whether that happens without interruption, and
+ * of the others which proxies are reloaded after them.
+ */
+export function withStartFirst(
+  spec: ComposeSpec,
+  { record, containers, leftovers = [] }: StackOnNode,
+  planned: readonly PlannedContainer[],
+  around: Surroundings,
+): readonly PlannedContainer[] {
+  const { services } = modelOf(spec);
+  const isStopping = ({ action }: PlannedContainer): boolean => action === "recreate" || action === "restart";
+  const stopping = services.filter(
+    (one) => !one.isJob && planned.some((change) => change.service === one.name && isStopping(change)),
+  );
+  const starting = planned.flatMap((one) => (isStopping(one) || one.action === "create" ? one.service : []));
+  const marked = planned.map((change): PlannedContainer => {
+    const service = services.find(({ name }) => name === change.service);
+    if (service === undefined) return change;
+    if (!startsFirst(spec, service)) return withProxyWarning(change, whyProxyMayLose(spec, service, around, starting));
+    if (!MAY_REPLACE.has(change.action)) return change;
+    const own = containers.filter((one) => one.service === service.name);
+    const holder = containers.find(
+      (one) =>
+        !own.includes(one) &&
+        one.status === "running" &&
+        one.ports.some((port) =>
+          service.ports.some(({ published }) => published === port.published && port.protocol === "tcp"),
+        ),
+    );
+    if (holder !== undefined) return { ...change, interruption: `it takes the port of ${holder.service}` };
+    if (!own.some(({ status }) => status === "running") && !leftovers.includes(service.name)) return change;
+    if (own.some(({ ports }) => portsOnNode(ports) !== portsOnNode(service.ports)))
+      return { ...change, interruption: "its published ports change" };
+    // Traefik drops a route that two containers define differently.
+    if ((record?.services.get(service.name)?.routing ?? service.routing) !== service.routing)
+      return { ...change, interruption: "its Traefik labels change" };
+    const needed = dependenciesOf([service.name], services);
+    const cause = stopping.find(({ name, holdsData }) => name !== service.name && (holdsData || needed.has(name)));
+    const interruption = cause === undefined ? whyCallersAreExposed(spec, service, around) : `${cause.name} stops too`;
+    const { callers } = switchOf(spec, service, around);
+    return { ...change, start_first: true, ...(callers && { callers }), ...(interruption && { interruption }) };
+  });
+  const displaced = displacedService({ planned: marked, services, containers });
+  const warned = record === null ? marked.map((one) => withTakeoverWarning(spec, one, around, stopping)) : marked;
+  return warned.map((one) =>
+    withReloads(
+      spec,
+      one.start_first && displaced !== undefined ? { interruption: `${displaced} stops too`, ...one } : one,
+      around,
+    ),
+  );
+}
+
+function withProxyWarning(change: PlannedContainer, interruption: string | undefined): PlannedContainer {
+  return change.action === "recreate" && interruption !== undefined ? { ...change, interruption } : change;
+}
+
+/** A plan that has never seen the node takes a running project for a new one, so a creation may be a takeover too. */
+function withTakeoverWarning(
+  spec: ComposeSpec,
+  change: PlannedContainer,
+  around: Surroundings,
+  stopping: readonly ServiceModel[],
+): PlannedContainer {
+  const service = modelOf(spec).services.find(({ name }) => name === change.service);
+  const mayBeTakenOver = change.action === "adopt" || change.action === "create";
+  if (service === undefined || !mayBeTakenOver || change.interruption !== undefined) return change;
+  const starting = stopping.map(({ name }) => name);
+  const if_replaced = whyProxyMayLose(spec, service, around, starting);
+  return if_replaced === undefined ? change : { ...change, if_replaced };
+}
+
+/** Adds the proxies that must be reloaded after a service has started. A takeover starts one that differs from its files. */
+export function withReloads(spec: ComposeSpec, change: PlannedContainer, around: Surroundings): PlannedContainer {
+  const service = modelOf(spec).services.find(({ name }) => name === change.service);
+  if (service === undefined || change.action === "reload") return change;
+  const { now, due } = neededReloads(spec, service, around);
+  return {
+    ...change,
+    // A switch runs its own.
+    ...(now.length > 0 && !change.start_first && { reloads: now }),
+    ...(due.length > 0 && { reloads_in_rollback: due }),
+  };
+}
+
+function portsOnNode(ports: readonly PublishedPort[]): string {
+  return [...new Set(ports.map(({ address, published, protocol }) => `${address}:${published}/${protocol}`))]
+    .sort()
+    .join();
+}
+
+/**
+ * Gives each service that starts first a group of its own, after what it depends on. The others come last, so that a
+ * release that never becomes healthy has not touched them.
+ */
+export function splitAtSwitches<Change extends { readonly change: PlannedContainer }>(
+  group: readonly Change[],
+  services: readonly ServiceModel[],
+): readonly (readonly Change[])[] {
+  const neededBy = ({ change }: Change): ReadonlySet<string> => dependenciesOf([change.service], services);
+  const [first] = group
+    .filter(({ change }) => change.start_first)
+    .toSorted((a, b) => neededBy(a).size - neededBy(b).size);
+  if (first === undefined) return [group];
+  const others = group.filter((one) => one !== first);
+  const isEarlier = ({ change }: Change): boolean =>
+    !change.start_first &&
+    (neededBy(first).has(change.service) || services.some((one) => one.name === change.service && one.holdsData));
+  return [
+    others.filter(isEarlier),
+    [first],
+    ...splitAtSwitches(
+      others.filter((one) => !isEarlier(one)),
+      services,
+    ),
+  ];
+}
+
+/** Returns what the node has to test before these services start first, or are installed with that key. */
+export function switchCheck(
+  spec: ComposeSpec,
+  services: readonly ServiceModel[],
+  switched: readonly ServiceModel[],
+  reloads: readonly CallerReload[],
+): SwitchCheck {
+  return {
+    stack: spec.name,
+    reloads: reloads.filter(({ remembersAddresses, changesFirst }) => remembersAddresses && !changesFirst),
+    services: services.map((one) => ({
+      name: one.name,
+      image: one.image,
+      targets: one.targets,
+      hasPorts: one.ports.length > 0,
+      switched: switched.includes(one) ? one.ports : undefined,
+    })),
+  };
+}

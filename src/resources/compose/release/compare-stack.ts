@@ -1,0 +1,293 @@
+import { EARLY_EXITS } from "../../../model/node/crash-watch.ts";
+import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import type { PlannedContainer } from "../../../model/node/planned-container.ts";
+import type { ContainerFact } from "../../../model/node/stack-facts.ts";
+import { STACK_RECORD_VERSION } from "../../../model/node/stack-facts.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding } from "../../contract.ts";
+import { driftFinding } from "../../drift-finding.ts";
+import { warningFinding } from "../../not-in-force.ts";
+import { isDeclaredPresent } from "../../paths/declared-path.ts";
+import { unsatisfiableFinding } from "../../unsatisfiable.ts";
+import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
+import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-services.ts";
+import { describeMovedData } from "../data/moved-data.ts";
+import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
+import type { Surroundings } from "../proxy/callers.ts";
+import { withReloadCommands } from "../proxy/reloads.ts";
+import { withReloads, withStartFirst } from "../proxy/start-first.ts";
+import { describeDifferingNetwork, missingNetworks } from "./ensured-networks.ts";
+import { isListDue } from "./former-files.ts";
+import { isCreating, planContainers, planRepairsInPlace } from "./service-changes.ts";
+import {
+  existsOnNode,
+  hasRestartedAfterCrash,
+  isContainerCrashLooping,
+  isStopped,
+  type StackOnNode,
+  stackOnNode,
+} from "./stack-state.ts";
+import { dueRestarts } from "./stack-triggers.ts";
+import { refuseTakeover } from "./takeover.ts";
+
+/** The parameters of a finding that changes containers. */
+export interface StackParams {
+  readonly containers: readonly PlannedContainer[];
+  readonly untouched: readonly string[];
+  /** Set if an earlier resource may install or configure the engine, so that nothing can be pulled before it. */
+  readonly awaits_engine?: true;
+  /** Set if only the node's Compose can tell which services change, once the new files are in place. */
+  readonly awaits_files?: true;
+  /** The secrets that the change needs and that this run does not have. */
+  readonly secrets?: readonly string[];
+}
+
+/** The assets of resources that may install, start or configure the engine, or make a registry reachable. */
+const ENGINE_ASSET =
+  /^(package|unit|created|unpacked|ansible-role|compose):|^path:\/(etc\/(docker|containers|hosts|resolv|ssl|pki|systemd)|root\/\.docker|usr\/(local\/)?(s?bin|lib|libexec|share\/ca-certificates)\/)/;
+
+const ENGINE_REASONS = {
+  missing: "engine-missing",
+  stopped: "engine-stopped",
+  unreachable: "engine-unreachable",
+} as const;
+
+export function compareStack(
+  resource: DeclaredResource<ComposeSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const { spec } = resource;
+  const { stacks } = facts;
+  if (stacks === undefined) return unsatisfiableFinding("not-observed");
+  const stack = stackOnNode(spec.name, facts);
+  if ((stack.record?.version ?? 0) > STACK_RECORD_VERSION) return unsatisfiableFinding("newer-record");
+  const isGone = spec.state === "absent" && stacks.engine === "missing";
+  if (stacks.engine !== "running" && !mayChangeEngine(context) && !isGone)
+    return unsatisfiableFinding(ENGINE_REASONS[stacks.engine]);
+  if (spec.state === "absent") return isGone ? null : removalFinding(stack);
+  const { everyResource = context.siblings } = context;
+  const isKept = (name: string): boolean =>
+    everyResource.some(
+      (one) => one.spec.type === "compose" && isDeclaredPresent(one) && (one.spec as ComposeSpec).name === name,
+    );
+  const moved = describeMovedData(resource, stacks, isKept);
+  if (moved !== null) return unsatisfiableFinding("data-would-move", moved);
+  const network = describeDifferingNetwork(spec, stacks);
+  if (network !== null) return unsatisfiableFinding("network-differs", network);
+  return refuseTakeover(spec, stack, facts) ?? changeFinding(resource, stack, facts, context);
+}
+
+/** Compares a stack whose secrets must stay as they are on the node. */
+export function compareStackInPlace(
+  { spec }: DeclaredResource<ComposeSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const repairs = facts.stacks?.engine === "running" ? planRepairsInPlace(spec, stackOnNode(spec.name, facts)) : [];
+  const containers = repairs.map((one) => withReloads(spec, one, surroundingsOf(facts, context)));
+  if (containers.length === 0) return null;
+  const lost = neededStorage(spec, containers, facts).filter((need) => isStorageLost(need, facts));
+  if (lost.length > 0) return unsatisfiableFinding("data-missing", describeLostStorage(lost, facts));
+  return driftFinding("start", [...new Set(containers.map(({ reason }) => reason))], {
+    service: spec.name,
+    containers,
+    untouched: [],
+    restart: containers.some(({ action }) => action === "restart" || action === "recreate") || undefined,
+  });
+}
+
+function surroundingsOf(facts: NodeFacts, context: CompareContext): Surroundings {
+  const changesFirst = ({ name }: ComposeSpec): boolean => context.changing.has(stackServiceName(name));
+  return {
+    resources: context.everyResource ?? context.siblings,
+    isDue: ({ stack, service }) => !changesFirst(stack) && dueRestarts(stack, facts, context).has(service.name),
+    changesFirst,
+  };
+}
+
+function changeFinding(
+  resource: DeclaredResource<ComposeSpec>,
+  stack: StackOnNode,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const { spec } = resource;
+  const restarts = dueRestarts(spec, facts, context);
+  // What Compose reads in files that are about to be replaced says nothing about the containers.
+  const replacesSources = modelOf(spec).sources.some((path) => context.changing.has(`path:${path}`));
+  const reread = replacesSources ? [] : (stack.record?.reread ?? []);
+  const planned = planContainers(resource, stack, facts, restarts, reread, context.changing).map((one) =>
+    withDockerfile(spec, withReloadCommands(spec, one)),
+  );
+  const awaitsFiles = replacesSources && hasFirstDigestOnly(spec, stack, planned);
+  const isUnverified = awaitsFiles || (replacesSources && stack.record?.reread === null);
+  const refusal = refuseDataLoss(spec, planned, facts, context);
+  if (refusal !== null) return refusal;
+  // A stopped engine lists no containers, and starts them again by itself.
+  const containers = withStartFirst(spec, stack, planned, surroundingsOf(facts, context)).map((one) =>
+    facts.stacks?.engine !== "running" && one.reason === "container-missing"
+      ? ({ ...one, action: "start", reason: "stopped" } as const)
+      : one,
+  );
+  const isPending = facts.pending.has(stackServiceName(spec.name));
+  if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
+  const reasons = containers.length === 0 ? [isPending ? "restart-due" : "unverified"] : containers.flatMap(reasonsOf);
+  const because = [...new Set([...restarts.values()].flatMap((one) => one.because))];
+  const absent = secretRefsOfStack(spec).filter((reference) => resource.secrets?.valueOf(reference) === null);
+  return driftFinding(existsOnNode(stack) ? "start" : "install", [...new Set(reasons)], {
+    service: spec.name,
+    ...containerParams(spec, containers, facts),
+    data_warning: resource.returning
+      ? undefined
+      : (describeDowngradeRisk(spec, containers) ?? describeIgnoredPassword(spec, containers, stack)),
+    because: because.length === 0 ? undefined : because,
+    awaits_engine: mayChangeEngine(context) || undefined,
+    needs_repair: (reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0) || undefined,
+    awaits_files: awaitsFiles || undefined,
+    secrets: absent.length === 0 ? undefined : absent,
+  });
+}
+
+/** Adds the Dockerfile to the plan of the service that builds a new image. */
+function withDockerfile(spec: ComposeSpec, planned: PlannedContainer): PlannedContainer {
+  const build = modelOf(spec).services.find(({ name }) => name === planned.service)?.build;
+  const isBuilt = build?.service === planned.service && planned.to !== undefined;
+  return isBuilt ? { ...planned, dockerfile: build.dockerfile } : planned;
+}
+
+/** Returns the parameters that say what happens to the containers. */
+function containerParams(spec: ComposeSpec, containers: readonly PlannedContainer[], facts: NodeFacts): object {
+  const running = stackOnNode(spec.name, facts).containers.filter((one) => !isStopped(one));
+  const runs = (name: string): boolean => running.some(({ service }) => service === name);
+  const networks = missingNetworks(spec, facts.stacks).map(({ name }) => name);
+  return {
+    containers,
+    untouched: untouchedBy(containers, spec),
+    networks: containers.length === 0 || networks.length === 0 ? undefined : networks,
+    restart: containers.some((one) => stopsContainers(one) && runs(one.service)) || undefined,
+    reload: containers.some(({ action }) => action === "reload") || undefined,
+  };
+}
+
+function refuseDataLoss(
+  spec: ComposeSpec,
+  planned: readonly PlannedContainer[],
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const downgraded = findDowngradedDatabase(spec, stackOnNode(spec.name, facts), planned);
+  if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
+  const lost = neededStorage(spec, planned, facts).filter(
+    (need) => isStorageLost(need, facts) && !mayProvideStorage(need, facts, context),
+  );
+  return lost.length === 0 ? null : unsatisfiableFinding("data-missing", describeLostStorage(lost, facts));
+}
+
+function unchangedFinding(
+  spec: ComposeSpec,
+  stack: StackOnNode,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  if (!isListDue(spec, facts, context)) return troubleFinding(spec, stack);
+  return driftFinding("start", ["file-list"], { service: spec.name, containers: [], untouched: untouchedBy([], spec) });
+}
+
+function untouchedBy(containers: readonly PlannedContainer[], spec: ComposeSpec): readonly string[] {
+  return modelOf(spec).services.flatMap(({ name, isJob }) =>
+    isJob || containers.some((one) => one.service === name) ? [] : name,
+  );
+}
+
+function stopsContainers({ action, replicas }: PlannedContainer): boolean {
+  return replicas === undefined ? action !== "start" && action !== "reload" : replicas[1] < replicas[0];
+}
+
+function reasonsOf({ service, reason }: PlannedContainer): readonly string[] {
+  if (reason !== "compose-differs") return [reason];
+  return [
+    reason,
+    `the node's Compose sees a change of ${service} that the plan did not show; add a label to it, so that it is recreated`,
+  ];
+}
+
+/** Returns whether a service that seems to stay was recorded by version 0.4.0, whose digest misses some edits. */
+function hasFirstDigestOnly(spec: ComposeSpec, { record }: StackOnNode, planned: readonly PlannedContainer[]): boolean {
+  return modelOf(spec).services.some(
+    ({ name }) =>
+      record?.services.get(name)?.digest === null && !planned.some((one) => one.service === name && isCreating(one)),
+  );
+}
+
+export function secretRefsOfServices(spec: ComposeSpec): readonly string[] {
+  return [...new Set(modelOf(spec).services.flatMap(({ secrets }) => secrets.map(({ secret_ref }) => secret_ref)))];
+}
+
+export function secretRefsOfStack(spec: ComposeSpec): readonly string[] {
+  const passwords = Object.values(spec.registries ?? {}).map(({ password }) => password.secret_ref);
+  return [...new Set([...secretRefsOfServices(spec), ...passwords])];
+}
+
+function mayChangeEngine({ changing, changingIds, siblings }: CompareContext): boolean {
+  return (
+    [...changing].some((asset) => ENGINE_ASSET.test(asset)) ||
+    siblings.some(({ spec }) => changingIds.has(spec.id) && ("run" in spec || "url" in spec))
+  );
+}
+
+/** An earlier step may mount a disk, copy the data or start the engine. The node then checks the storage after it. */
+function mayProvideStorage({ source }: NeededStorage, { stacks }: NodeFacts, context: CompareContext): boolean {
+  if (source === null) return stacks?.engine !== "running";
+  return mayChangeEngine(context) || [...context.changing].some((asset) => asset.startsWith(`path:${source}/`));
+}
+
+/** Returns a service that holds data and would be created from its recorded image, although someone has replaced that. */
+function findDowngradedDatabase(
+  spec: ComposeSpec,
+  { record, containers }: StackOnNode,
+  planned: readonly PlannedContainer[],
+): string | undefined {
+  if (record === null) return undefined;
+  return modelOf(spec).services.find(
+    ({ name, holdsData, isJob }) =>
+      holdsData &&
+      !isJob &&
+      planned.some((one) => one.service === name && isCreating(one) && one.to === undefined) &&
+      containers.some(({ service, imageId }) => service === name && imageId !== record.services.get(name)?.imageId),
+  )?.name;
+}
+
+function describeReplacedImage(service: string): string {
+  return `${service} holds data and was given another image on the node; declare that image by its tag or digest`;
+}
+
+function removalFinding(stack: StackOnNode): ResourceFinding | null {
+  const names = [...new Set(stack.containers.map(({ service }) => service))].sort();
+  const containers = names.map((service): PlannedContainer => ({ service, action: "remove", reason: "exists" }));
+  return existsOnNode(stack) ? driftFinding("remove", ["exists"], { containers }) : null;
+}
+
+/** Reports containers that are as declared and still have a problem, which no step can repair. */
+function troubleFinding(spec: ComposeSpec, stack: StackOnNode): ResourceFinding | null {
+  const { record, containers: all } = stack;
+  const jobs = modelOf(spec).services.flatMap(({ name, isJob }) => (isJob ? name : []));
+  const containers = all.filter(({ service }) => !jobs.includes(service));
+  const looping = containers.find((one) => isContainerCrashLooping(one, stack));
+  if (looping !== undefined) return driftFinding("noop", ["crash-loop", describeLoop(looping)]);
+  const moved = containers.find(({ service, imageId }) => imageId !== record?.services.get(service)?.imageId);
+  if (moved !== undefined) return warningFinding("image-replaced", describeReplacedImage(moved.service));
+  const crashed = containers.find((one) => hasRestartedAfterCrash(one, stack));
+  if (crashed === undefined) return null;
+  const { service, lastExit } = crashed;
+  const what =
+    lastExit === "forgotten"
+      ? "has exited with a status that Docker no longer knows, and was restarted"
+      : "has crashed and was restarted";
+  return warningFinding("has-crashed", `${service} ${what}; see docker compose -p ${spec.name} logs ${service}`);
+}
+
+function describeLoop({ service, lastExit }: ContainerFact): string {
+  return lastExit === "early"
+    ? `${service} ${EARLY_EXITS}; if it is meant to end, list it under jobs`
+    : `${service} keeps crashing`;
+}

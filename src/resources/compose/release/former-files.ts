@@ -1,0 +1,44 @@
+import { isWithin } from "../../../kit/paths.ts";
+import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import { shippedListDigest } from "../../../model/node/stack-facts.ts";
+import type { CompareContext, DeclaredResource, FormerPart } from "../../contract.ts";
+import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+
+/** Returns whether the node's list of the stack's files differs from its source. */
+export function isListOutdated(spec: ComposeSpec, { stacks }: NodeFacts): boolean {
+  return stacks?.shipped?.get(spec.name)?.digest !== shippedListDigest(modelOf(spec).shipped);
+}
+
+/** The list alone is a reason for a step only when the role changes. */
+export function isListDue(spec: ComposeSpec, facts: NodeFacts, { isApplied }: CompareContext): boolean {
+  const list = facts.stacks?.shipped?.get(spec.name);
+  if (list === undefined || !isListOutdated(spec, facts)) return false;
+  return list.digest === null ? isApplied === false : isApplied !== true;
+}
+
+/** Returns the files that have left a stack's source and are still in its directory. One that a service mounts by name stays. */
+export function formerFiles({ spec, role }: DeclaredResource<ComposeSpec>, facts: NodeFacts): readonly FormerPart[] {
+  const list = facts.stacks?.shipped?.get(spec.name);
+  if (list === undefined || spec.state === "absent") return [];
+  const { shipped, services, variableFiles } = modelOf(spec);
+  const used = new Set([
+    ...shipped,
+    ...variableFiles,
+    ...services.flatMap(({ mounts }) => mounts.map(({ source }) => source)),
+  ]);
+  const wasShipped = list.digest === null ? createdParts(spec, role, facts) : null;
+  return [...list.edited]
+    .filter(([path]) => isWithin(path, spec.directory) && !used.has(path) && (wasShipped?.includes(path) ?? true))
+    .map(([path, isEdited]) => ({ path, isEdited }));
+}
+
+/**
+ * Version 0.4.0 kept no list. The node lists what it created in the order of its role, so the stack's files are those
+ * from one that is still in its source up to its `.env`.
+ */
+function createdParts(spec: ComposeSpec, role: string, { owned }: NodeFacts): readonly string[] {
+  const paths = owned.resources.flatMap((one) => (one.role === role ? (one.removal?.path ?? "") : []));
+  const first = paths.findIndex((path) => modelOf(spec).shipped.includes(path));
+  const last = paths.indexOf(`${spec.directory}/.env`);
+  return first < 0 || last < 0 ? [] : paths.slice(first, last);
+}

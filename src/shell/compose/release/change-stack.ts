@@ -1,0 +1,218 @@
+import { groupBy } from "../../../kit/group-by.ts";
+import { buildHashOf } from "../../../model/node/image-build.ts";
+import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import type { Reload } from "../../../model/node/reloads.ts";
+import { recordedDigests, type ServiceChange, type StackChange } from "../../../model/node/stack-change.ts";
+import { encodeTarget, stackRecordHeader } from "../../../model/node/stack-facts.ts";
+import { simulateStackChange } from "../../../simulation/stacks/stack-operations.ts";
+import { defineOperation } from "../../operations/contract.ts";
+import { quote, quoteWords } from "../../text.ts";
+import checkGrantsScript from "../project/check-grants.sh";
+import checkStartFirstScript from "../proxy/check-start-first.sh";
+import reloadServiceScript from "../proxy/reload-service.sh";
+import { checkReloads, cover, START_FIRST_FUNCTIONS } from "../proxy/start-first.ts";
+import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE, yesOrNo } from "../stack-script.ts";
+import changeStackScript from "./change-stack.sh";
+import noteHashesScript from "./note-hashes.sh";
+import { rollbackOfChange } from "./restore-stack.ts";
+import { checkRestarts, MOVE_FUNCTIONS, startServices } from "./start-services.ts";
+
+/** Removed containers stop early, because a new one may need their port, and go last, when nothing has failed. */
+export const changeStack = defineOperation<StackChange>("change-stack", {
+  shell: ({ stack, sources, role, adopts, groups, removals, groupsBeforeRemovals, leftovers }) => {
+    const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
+    const changed = new Set(groups.flat().map(({ name }) => name));
+    const switches = new Set([...leftovers, ...groups.flat().flatMap(({ name, switched }) => (switched ? name : []))]);
+    const serving = new Set(groups.flat().flatMap((one) => (keepsRunning(one) ? one.name : [])));
+    const created = groups.flat().filter(({ action }) => action === "create" || action === "adopt");
+    const steps = groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group, sources, leftovers, adopts))));
+    return inTurn([
+      open(stack),
+      ...(switches.size > 0 ? ["rc_sw_lock"] : []),
+      ...(created.length === 0 ? [] : [`rc_st_check_grants real ${quote(grantLines(created))}`]),
+      ...groups
+        .flat()
+        .flatMap(({ name, neededFiles }) => neededFiles.map((path) => `rc_st_need ${quoteWords(name, path)}`)),
+      ...groups.flat().flatMap(needStorage),
+      ...created.flatMap(({ name, firstDigest, releaseDigest, image, isReturning, keepsImage }) =>
+        isReturning && !keepsImage && buildHashOf(image) === null
+          ? `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest, image)}`
+          : [],
+      ),
+      `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
+      ...steps.slice(0, groupsBeforeRemovals),
+      ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
+      ...steps.slice(groupsBeforeRemovals),
+      ...[...switches].flatMap((name) => (serving.has(name) ? [] : `rc_sw_abandon ${quote(name)}`)),
+      ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
+      ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
+      "rc_st_commit",
+    ]);
+  },
+  functions: [
+    ...COMPOSE,
+    ...STORAGE,
+    ...START_FIRST_FUNCTIONS,
+    ...MOVE_FUNCTIONS,
+    checkGrantsScript,
+    checkStartFirstScript,
+    noteHashesScript,
+    reloadServiceScript,
+    changeStackScript,
+  ],
+  simulate: simulateStackChange,
+  inverse: rollbackOfChange,
+  runsProgram: true,
+  mayStartServices: true,
+  onlyReloads,
+});
+
+function onlyReloads({ stack, groups, removals }: StackChange, facts: NodeFacts): readonly Reload[] | null {
+  const services = groups.flat();
+  if (removals.length > 0 || services.some(({ action }) => action !== "reload")) return null;
+  const containers = facts.stacks?.containers.filter((one) => one.stack === stack.name) ?? [];
+  return services.map(({ name, reload }) => ({
+    by: reload?.run.join(" ") ?? "",
+    invocations: containers.flatMap(({ service, invocation }) => (service === name ? invocation : [])),
+  }));
+}
+
+function keepsRunning({ isJob, replicas }: ServiceChange): boolean {
+  return !isJob && replicas > 0;
+}
+
+function needStorage({ name, neededStorage }: ServiceChange): readonly string[] {
+  return neededStorage.map(
+    ({ source, identity, override }) => `rc_st_need_storage ${quoteWords(name, source, identity, override)}`,
+  );
+}
+
+function noteStorage({ name, storage }: ServiceChange): readonly string[] {
+  const words = storage?.flatMap(({ source, target }) => [encodeTarget(target), source]);
+  return words === undefined ? [] : [`rc_st_note_storage ${quoteWords(name, ...words)}`];
+}
+
+/** A failure is reported, and so rolled back, only when the new databases have had time to initialize. */
+function sparing(services: readonly ServiceChange[], commands: string): string {
+  const names = services.flatMap(({ name, initializes }) => (initializes ? name : []));
+  return names.length === 0
+    ? commands
+    : `{ ${commands} || { rc_st_await_first_start ${quoteWords(...names)}; false; }; }`;
+}
+
+/** Compose is always given the services by name and `--no-deps`, because it would otherwise start finished jobs again. */
+function changeGroup(
+  services: readonly ServiceChange[],
+  sources: readonly string[],
+  leftovers: readonly string[],
+  adopts: boolean,
+): readonly string[] {
+  const having = (...actions: ServiceChange["action"][]): readonly ServiceChange[] =>
+    services.filter(({ action }) => actions.includes(action));
+  const note = (those: readonly ServiceChange[]): readonly string[] => [
+    ...(those.length === 0
+      ? []
+      : [`rc_st_note_hashes ${quoteWords(those.map(({ name }) => name).join(" "), ...sources)}`]),
+    ...those.map(
+      (one) => `rc_st_note ${quoteWords(one.name, one.firstDigest, one.secrets, one.image, recordedDigests(one))}`,
+    ),
+  ];
+  const created = having("create", "adopt");
+  const jobs = services.filter(({ isJob }) => isJob);
+  const started = services.filter(({ isJob, isReturning, action }) =>
+    isJob ? !isReturning && action !== "adopt" : action !== "reload",
+  );
+  const reloaded = having("reload");
+  return [
+    ...services.flatMap((one) =>
+      one.keepsImage && (created.includes(one) || one.switched) ? `{ rc_st_pin_image ${quote(one.name)} || :; }` : [],
+    ),
+    ...services.flatMap((one) => (adopts && one.action === "adopt" ? prepareAdoption(one) : startSwitch(one))),
+    ...created.flatMap(({ name, containerName }) =>
+      containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
+    ),
+    ...createAll(created, adopts),
+    ...note(created.filter(({ isJob }) => !isJob)),
+    ...checkRestarts(
+      having("restart"),
+      started.filter(({ isJob, action }) => !isJob && action !== "restart"),
+    ),
+    ...call("rc_st_compose stop", having("restart"), " || rc_st_refused"),
+    ...call("rc_st_note_restarts", having("adopt", "start")),
+    ...startServices(started, adopts),
+    ...services.flatMap(noteStorage),
+    ...call(`rc_st_settle ${graceOf(services)} ${quote(jobs.map(({ name }) => name).join(" "))}`, started),
+    ...reloaded.flatMap(validateFiles),
+    ...reloaded.flatMap(reload),
+    ...note([...jobs, ...reloaded]),
+    ...call(
+      "rc_sw_uncover",
+      services.filter((one) => keepsRunning(one) && (one.switched || leftovers.includes(one.name))),
+    ),
+  ];
+}
+
+function startSwitch(service: ServiceChange): readonly string[] {
+  const { name, switched, isReturning } = service;
+  return switched ? [...pointTag(service), cover(name, switched, !isReturning)] : [];
+}
+
+/** Only Compose can tell whether a takeover replaces a container. If so, that gets the precautions of a release. */
+function prepareAdoption(service: ServiceChange): readonly string[] {
+  const { name, switched, reloads = [] } = service;
+  const precautions = [...checkReloads(switched?.callers?.reloads ?? reloads), ...startSwitch(service)];
+  return precautions.length === 0
+    ? []
+    : [...pointTag(service), `{ ! rc_st_would_replace ${quote(name)} || { ${inTurn(precautions)}; }; }`];
+}
+
+function validateFiles({ name, reload }: ServiceChange): readonly string[] {
+  const { files = [], validate = null } = reload ?? {};
+  return [
+    ...(files.length === 0 ? [] : [`rc_st_need_current_files ${quoteWords(name, ...files)}`]),
+    ...(validate === null ? [] : [`rc_st_validate_files ${quoteWords(name, ...validate)}`]),
+  ];
+}
+
+function reload({ name, reload }: ServiceChange): readonly string[] {
+  return reload === undefined ? [] : [`rc_st_load_files ${quoteWords(name, ...reload.run)}`];
+}
+
+function call(command: string, services: readonly ServiceChange[], rest = ""): readonly string[] {
+  return services.length === 0 ? [] : [`{ ${command} ${quoteWords(...services.map(({ name }) => name))}${rest}; }`];
+}
+
+function pointTag({ image, foundImageId }: ServiceChange): readonly string[] {
+  if (buildHashOf(image) !== null) return [`rc_st_use_build ${quoteWords(image, foundImageId ?? image)}`];
+  return foundImageId === undefined ? [] : [`rc_st_point_tag ${quoteWords(image, foundImageId)}`];
+}
+
+function createAll(services: readonly ServiceChange[], adopts: boolean): readonly string[] {
+  return roundsOf(services).flatMap((round) => [
+    ...round.flatMap(pointTag),
+    ...call(
+      "rc_st_create --force-recreate",
+      round.filter(({ action }) => action === "create"),
+    ),
+    ...(adopts ? replaceDependencies(round.filter(({ action }) => action === "adopt")) : []),
+    ...call(
+      "rc_st_create",
+      round.filter(({ action }) => action === "adopt"),
+    ),
+  ]);
+}
+
+/** Older versions of Compose recreate a service together with one that it depends on, if they are given both. */
+function replaceDependencies(services: readonly ServiceChange[]): readonly string[] {
+  return services
+    .filter(({ name }) => services.some((other) => other.dependencies.includes(name)))
+    .toSorted((a, b) => a.dependencies.length - b.dependencies.length)
+    .map(({ name }) => `{ ! rc_st_would_replace ${quote(name)} || rc_st_create ${quote(name)}; }`);
+}
+
+/** A tag names one image at a time, so services that run different images under one tag are handled in turn. */
+function roundsOf(services: readonly ServiceChange[]): readonly (readonly ServiceChange[])[] {
+  const roundOf = ({ image, foundImageId }: ServiceChange): number =>
+    [...new Set(services.flatMap((one) => (one.image === image ? [one.foundImageId] : [])))].indexOf(foundImageId);
+  return [...groupBy(services, roundOf).values()];
+}

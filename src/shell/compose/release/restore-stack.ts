@@ -1,0 +1,111 @@
+import type { ServiceBefore, StackChange, StackRollback } from "../../../model/node/stack-change.ts";
+import { stackRecordPath } from "../../../model/node/stack-facts.ts";
+import * as simulated from "../../../simulation/stacks/stack-operations.ts";
+import { defineOperation, type OperationRollback, restoreFile } from "../../operations/contract.ts";
+import { quote, quoteWords } from "../../text.ts";
+import reloadServiceScript from "../proxy/reload-service.sh";
+import { cover, reloadCallers, reloadRestoredCallers, START_FIRST_FUNCTIONS } from "../proxy/start-first.ts";
+import { COMPOSE, inTurn, open, STORAGE, yesOrNo } from "../stack-script.ts";
+import removeStackScript from "./remove-stack.sh";
+import restoreStackScript from "./restore-stack.sh";
+
+/** The record is restored like a file, and then tells the node which images to return to. */
+export function rollbackOfChange({
+  stack,
+  adopts,
+  irreversible,
+  previous,
+  before,
+  groups,
+  leftovers,
+}: StackChange): OperationRollback {
+  if (irreversible !== null) return irreversible;
+  const movesNames = groups.flat().some(({ containerName }) => containerName !== null);
+  return [
+    restoreFile(stackRecordPath(stack.name)),
+    restoreFile(`${stackRecordPath(stack.name)}.earlier`),
+    previous === null
+      ? { phase: "stop", operation: withdrawStack({ name: stack.name }) }
+      : {
+          phase: "service",
+          operation: restoreStack({ stack: previous, services: before, movesNames, wasAdopted: adopts, leftovers }),
+        },
+  ];
+}
+
+const restoreStack = defineOperation<StackRollback>("restore-stack", {
+  shell: ({ stack, services, movesNames, wasAdopted, leftovers }) => {
+    const switched = services.filter((one) => one.switched !== undefined);
+    const covered = [...new Set([...switched.map(({ name }) => name), ...leftovers])];
+    const last = services.filter(({ outlastsSwitches }) => outlastsSwitches);
+    const reloaded = services.filter(({ reload }) => reload !== undefined);
+    const first = services.filter((one) => ![...switched, ...last, ...reloaded].includes(one));
+    const restoreAll = [
+      "rc_st_lost=''",
+      ...[first, ...switched.map((one) => [one]), last, reloaded].flatMap((group) =>
+        group.length === 0 ? [] : `{ ${inTurn(restoreGroup(group, movesNames))} || rc_st_defer_failure; }`,
+      ),
+    ];
+    return inTurn([
+      open(stack),
+      ...(covered.length === 0 ? [] : ["rc_sw_lock"]),
+      ...(wasAdopted ? [`rc_st_assume_record ${quote(foundLines(services))}`] : []),
+      ...restoreAll,
+      // A service that went last may have held a port, name or address that an earlier one needs back.
+      ...(last.length === 0 ? [] : [`{ [ -z "$rc_st_lost" ] || { ${inTurn(restoreAll)}; }; }`]),
+      ...reloadCallers(services),
+      ...(covered.length === 0 ? [] : [`rc_sw_uncover_ready ${quoteWords(...covered)}`, "exec 5>&-"]),
+      ...reloadRestoredCallers(services),
+      ...(wasAdopted ? ['rm -f -- "$rc_st_record"'] : []),
+      "rc_st_report_failure",
+    ]);
+  },
+  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, reloadServiceScript, restoreStackScript],
+  simulate: simulated.restoreStack,
+  inverse: () => [],
+  runsProgram: true,
+  mayStartServices: true,
+});
+
+/** If the earlier version cannot run in a temporary container, it is restored with an interruption. */
+function restoreGroup(services: readonly ServiceBefore[], movesNames: boolean): readonly string[] {
+  return [
+    "rc_st_stops='' rc_st_creates='' rc_st_starts=''",
+    ...services.map(review),
+    ...services.flatMap(({ name, switched }) =>
+      switched === undefined
+        ? []
+        : `{ [ -z "$rc_st_starts" ] || { rc_st_pin_image ${quote(name)} && ${cover(name, switched)}; } || rc_st_forget_failure; }`,
+    ),
+    `rc_st_restore ${yesOrNo(movesNames)}`,
+  ];
+}
+
+function review({ name, invocation, isJob, wasRunning, holdsData, formerReplicas, reload }: ServiceBefore): string {
+  if (formerReplicas !== undefined) return `rc_st_review_scale ${quoteWords(name, yesOrNo(wasRunning))}`;
+  const plain = `rc_st_review ${quoteWords(name, invocation ?? "", ...[isJob, wasRunning, holdsData].map(yesOrNo))}`;
+  if (reload === undefined) return plain;
+  const reloading = inTurn([
+    ...(reload.validate === null ? [] : [`rc_st_validate_files ${quoteWords(name, ...reload.validate)}`]),
+    `rc_st_reload ${quoteWords(name, ...reload.run)}`,
+  ]);
+  return `if rc_st_was_reloaded ${quote(name)}; then rc_st_reload_restored ${quoteWords(name, reloading)}; else ${plain}; fi`;
+}
+
+/** Renders what a takeover found as the lines of a record. */
+function foundLines(services: readonly ServiceBefore[]): string {
+  return services
+    .flatMap(({ name, found }) =>
+      found === undefined ? [] : `service ${name} - - ${found.image} ${found.imageId} - -`,
+    )
+    .join("\n");
+}
+
+/** Rolls back a first install. Without a record, the change has not created anything, and the containers are not its own. */
+const withdrawStack = defineOperation<{ readonly name: string }>("withdraw-stack", {
+  shell: ({ name }) => `[ ! -e "$rc_state"/stack-${quote(name)} ] || rc_st_take_down ${quote(name)}`,
+  functions: [...COMPOSE, ...START_FIRST_FUNCTIONS, removeStackScript],
+  simulate: simulated.withdrawStack,
+  inverse: () => [],
+  runsProgram: true,
+});
