@@ -4,6 +4,8 @@ export interface RebuildNeeds {
   readonly networks: readonly FoundNetwork[];
   /** The images that came from no registry. */
   readonly unpublishedImages: readonly string[];
+  /** False if the engine cannot tell a pulled image from one that `docker build` or `docker load` has made. */
+  readonly knowsImageOrigins: boolean;
   /** The registries for which an account has a stored login. */
   readonly logins: readonly string[];
   /** The cron files and units that pull images. */

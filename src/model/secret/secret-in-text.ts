@@ -26,7 +26,7 @@ function secretInLine(line: string): string | null {
   if (whole !== null) return whole;
   const words = line.split(/[\s"'=,;<>()[\]{}]+/);
   for (const word of words) {
-    const reason = secretReason("", word) ?? formReason(word);
+    const reason = secretFormReason(word);
     if (reason !== null) return reason;
   }
   return (
@@ -36,8 +36,10 @@ function secretInLine(line: string): string | null {
   );
 }
 
-/** Detects password hashes and web tokens, which appear in files but rarely in variables. */
-function formReason(word: string): string | null {
+/** Returns why a word is a secret by its form alone. Password hashes and web tokens appear in files but rarely in variables. */
+export function secretFormReason(word: string): string | null {
+  const reason = secretReason("", word);
+  if (reason !== null) return reason;
   if (/^[^:]{0,64}:?\$(1|2[aby]?|5|6|7|y|gy)\$[./A-Za-z0-9$=,-]{20}/.test(word)) return "the value is a password hash";
   return /^eyJ[A-Za-z0-9_-]{10,2048}\.eyJ[A-Za-z0-9_-]{10}/.test(word) ? "the value is a web token" : null;
 }

@@ -16,6 +16,18 @@ rc_need_engine() {
     [ -z "$images" ] || timeout 20 docker image inspect \
       -f '{{if not .RepoDigests}}{{range .RepoTags}}unpublished {{.}}{{println}}{{end}}{{end}}' $images
   }
+  rc_need_containerd_images
+}
+
+# The containerd store gives every image a digest, so only Compose's label tells that a project here has built one.
+rc_need_containerd_images() {
+  local project
+  timeout 20 docker info -f '{{.DriverStatus}}' | grep -q io.containerd.snapshotter || return 0
+  echo 'store containerd'
+  timeout 20 docker ps -a -n 1000 --format '{{.Label "com.docker.compose.project"}}' | sort -u | while read -r project; do
+    [ -n "$project" ] || continue
+    timeout 20 docker image ls --filter "label=com.docker.compose.project=$project" --format 'unpublished {{.Repository}}:{{.Tag}}'
+  done
 }
 
 rc_need_logins() {

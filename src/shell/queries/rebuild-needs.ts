@@ -14,6 +14,7 @@ export function parseRebuildNeeds(facts: Pick<NodeFacts, "probes">): RebuildNeed
     mounts: valuesFor("mount").flatMap(parseMount),
     networks: valuesFor("network").flatMap(parseNetwork),
     unpublishedImages: valuesFor("unpublished"),
+    knowsImageOrigins: valuesFor("store").length === 0,
     logins: valuesFor("login").map((address) => address.replace(/^https?:\/\/|\/.*/g, "")),
     updaters: valuesFor("updater"),
     programs: valuesFor("program"),

@@ -25,6 +25,7 @@ export const GAP_KINDS = [
   "source",
   "service",
   "program",
+  "origin",
   "other",
 ] as const;
 
@@ -62,6 +63,7 @@ export function findRebuildGaps(state: ImportedState): readonly RebuildGap[] {
     ...named("engine", needs.hasDockerSnap ? ["docker"] : []),
     ...named("network", state.missingNetworks),
     ...imageGaps(state),
+    ...named("origin", imagesOfUnknownOrigin(state)),
     ...named("checkout", undeclared(needs.checkouts)),
     ...state.workloads.flatMap((workload) => workloadGap(workload) ?? []),
     ...state.leftOut.flatMap((item) => leftOutGap(item) ?? []),
@@ -121,6 +123,11 @@ function imageGaps({ needs, stacks }: ImportedState): readonly RebuildGap[] {
     const users = new Set(lacking.flatMap(({ name, detail }) => (name === gap.name ? detail : [])));
     return { ...gap, detail: `for ${[...users].join(", ")}` };
   });
+}
+
+function imagesOfUnknownOrigin({ needs, stacks }: ImportedState): readonly string[] {
+  if (needs.knowsImageOrigins) return [];
+  return stacks.flatMap(pulledImages).filter((image) => !isUnpublished(image, needs.unpublishedImages));
 }
 
 function pulledImages(stack: ComposeSpec): readonly string[] {

@@ -35,10 +35,18 @@ export function variableFileProblems(file: StackFile): readonly ResourceProblem[
   );
 }
 
-/** Warns about the values of an `env_file` that would be refused under `env`. */
+const SOPS_VALUE = /ENC\[AES256_GCM,data:/;
+const SOPS_FILE: FileProblem = {
+  code: "compose-unsupported",
+  message: "the file is encrypted with sops, so the container would get the ciphertext",
+  hint: "Store its values as secrets, and put references here; see rollcall manual secrets. Nothing has leaked.",
+};
+
+/** Refuses an `env_file` of sops, and warns about the values of any other that would be refused under `env`. */
 export function plainSecretProblems(file: StackFile): readonly ResourceProblem[] {
   if (textProblems(file, LONE_CARRIAGE_RETURN).length > 0) return [];
   const text = new TextDecoder().decode(file.content.bytes());
+  if (SOPS_VALUE.test(text)) return [problemAt(file, text.slice(0, text.search(SOPS_VALUE)), SOPS_FILE)];
   return [...text.matchAll(ASSIGNMENT)].flatMap(({ 1: name = "", 2: double, 3: single, 4: bare = "", index }) => {
     const value = double ?? single ?? bare.trim();
     if (single === undefined && /^\$\{?\w+/.test(value)) return [];

@@ -1,4 +1,3 @@
-import { findSuspectedSecretLine } from "../../../model/secret/suspected-secrets.ts";
 import {
   analyzeRole,
   expressionsInValue,
@@ -14,6 +13,7 @@ import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { type RoleUse, resolveRoleDependencies } from "../playbooks/plays.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { ansibleList, ansibleMap, baseName, parentDirectoryOf } from "../playbooks/values.ts";
+import { findSuspectedSecretLine } from "../suspected-secrets.ts";
 import { type CopiedRole, cannotBridge, copyRole, generatedYamlFile } from "./bridged-files.ts";
 import { computedReferences } from "./computed-references.ts";
 import { EarlierAssignments } from "./earlier-assignments.ts";

@@ -1,9 +1,9 @@
-import { findSuspectedSecretLine } from "../../../model/secret/suspected-secrets.ts";
 import { isList, isMap, type TemplateValue } from "../../../templates/jinja/value.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
 import { isConfidential, replaceSecrets } from "../playbooks/secrets.ts";
 import { readTask } from "../playbooks/task.ts";
 import { ansibleMap, containsJinja, isSameJson, mapAnsibleTexts } from "../playbooks/values.ts";
+import { findSuspectedSecretLine } from "../suspected-secrets.ts";
 
 function yamlValue(text: string): TemplateValue {
   const parsed = parseAnsibleYaml(text);

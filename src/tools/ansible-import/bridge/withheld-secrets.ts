@@ -1,6 +1,6 @@
 import { decodeUtf8 } from "../../../kit/text.ts";
 import { MAX_SECRET_BYTES } from "../../../model/secret/secret.ts";
-import { findSuspectedSecretLine, isSecretName } from "../../../model/secret/suspected-secrets.ts";
+import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { byteContent, textContent } from "../../../model/text-content.ts";
 import { hasVaultText } from "../../../resources/ansible-role/analyze-role.ts";
 import { isSecretFileName } from "../../../resources/ansible-role/ansible-role-spec.ts";
@@ -11,6 +11,7 @@ import { findJinjaTags } from "../playbooks/jinja-tags.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
 import { ansibleList, ansibleMap, baseName } from "../playbooks/values.ts";
+import { findSuspectedSecretLine } from "../suspected-secrets.ts";
 import { hasSuspectedTask, hasSuspectedValue, withoutSecretLikeComments } from "./suspected-values.ts";
 
 /** A file of a bridged role, without the secrets that it had. */

@@ -1,5 +1,5 @@
 import { secretInText } from "../../../model/secret/secret-in-text.ts";
-import { isSuspectedSecret } from "../../../model/secret/suspected-secrets.ts";
+import { isSuspectedSecret } from "../suspected-secrets.ts";
 import type { AnsibleVariables } from "./inventory.ts";
 
 /** A stable code for why an Ansible variable cannot be imported as a string. */

@@ -1,7 +1,8 @@
-import { findSuspectedSecretLine, isSecretName } from "../../../model/secret/suspected-secrets.ts";
+import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
+import { findSuspectedSecretLine } from "../suspected-secrets.ts";
 import { findJinjaTags, type PlacedToken, splitAtOutputTags, wholeExpression } from "./jinja-tags.ts";
 import type { AnsibleProject } from "./project.ts";
 import { baseName, containsJinja, toJinjaExpression } from "./values.ts";

@@ -1,6 +1,6 @@
 import { Document, isScalar, Scalar, visit } from "yaml";
-import { findSuspectedSecretLine } from "../../../model/secret/suspected-secrets.ts";
 import { isList, isMap, mapValues, type TemplateValue } from "../../../templates/jinja/value.ts";
+import { findSuspectedSecretLine } from "../suspected-secrets.ts";
 import type { ImportedRoleEntry } from "./arrange-role.ts";
 import type { ImportedResourceFields } from "./modules/module.ts";
 import { isConfidential, replaceSecrets } from "./secrets.ts";

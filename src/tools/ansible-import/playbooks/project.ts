@@ -1,10 +1,10 @@
 import { cached } from "../../../kit/cached.ts";
-import { findSuspectedSecretLine } from "../../../model/secret/suspected-secrets.ts";
 import type { AnsibleSource } from "../../../ports/ansible-source.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { withVaultNames } from "../inventory/vault-names.ts";
+import { findSuspectedSecretLine } from "../suspected-secrets.ts";
 import { type ImportNote, type SourcePlace, type TranslationObstacle, untranslatable } from "./findings.ts";
 import { splitAtOutputTags } from "./jinja-tags.ts";
 import { SecretNames } from "./secrets.ts";

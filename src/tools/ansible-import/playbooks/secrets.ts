@@ -1,7 +1,8 @@
 import { cached } from "../../../kit/cached.ts";
-import { isSecretName, isSuspectedSecret } from "../../../model/secret/suspected-secrets.ts";
+import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { VAULTED_VALUE } from "../inventory/inventory.ts";
+import { isSuspectedSecret } from "../suspected-secrets.ts";
 import type { SecretReport } from "./findings.ts";
 import type { AnsibleTask } from "./task.ts";
 import { availableName, baseName, isAnsibleTrue } from "./values.ts";

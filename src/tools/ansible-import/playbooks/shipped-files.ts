@@ -1,5 +1,5 @@
 import { decodeUtf8 } from "../../../kit/text.ts";
-import { isSecretName } from "../../../model/secret/suspected-secrets.ts";
+import { isSecretName } from "../../../model/secret/secret-names.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
 import { isEncrypted } from "../inventory/inventory.ts";
 import { untranslatable } from "./findings.ts";

@@ -1,5 +1,5 @@
 import { cached } from "../../../kit/cached.ts";
-import { isSecretName } from "../../../model/secret/suspected-secrets.ts";
+import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { hasJinja } from "../../../templates/jinja/template.ts";
 import { isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { builtinVariable, simplifyFacts } from "./builtin-variables.ts";

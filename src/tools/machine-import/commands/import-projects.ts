@@ -17,6 +17,7 @@ import { compareProject } from "../projects/compare-project.ts";
 import { findSecrets } from "../projects/find-secrets.ts";
 import type { NodeFiles } from "../projects/node-files.ts";
 import {
+  buildNotes,
   findBuildObstacle,
   findDifferingContainers,
   listNames,
@@ -206,7 +207,7 @@ async function writeRole(
   const needs = findStackNeeds(match.stack, loaded.work.roles, networks, all);
   const findings = toStackFindings(services, needs, differing === null ? "enforce" : "observe");
   const warnings = own.flatMap(({ code, message }) => (code === "compose-unsupported" ? `Warning: ${message}.` : []));
-  const notes = [...stackNotes(stack, findings, found.guessable), ...warnings];
+  const notes = [...stackNotes(stack, findings, found.guessable), ...buildNotes(project), ...warnings];
   const imported = { ...report(name, "imported", role, summarizeStack(stack)), notes };
   return {
     report: differing === null ? imported : observed(imported, differing),

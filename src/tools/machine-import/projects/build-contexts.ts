@@ -8,14 +8,18 @@ import {
   resolvePath,
 } from "../../../resources/compose/project/compose-value.ts";
 import { mountsOf, type Project } from "../../../resources/compose/project/service-inputs.ts";
-import { type MountObstacle, readCopies } from "./mounted-paths.ts";
+import { type Copies, readCopies, type Uncopied } from "./mounted-paths.ts";
 import type { NodeFiles } from "./node-files.ts";
 
 /** The files that a service's image is built from, or why they cannot be copied. */
 export interface BuildContext {
   readonly service: string;
   readonly path: string;
-  readonly files: ReadonlyMap<string, string> | MountObstacle;
+  /** Whether the service also names an image, and so can run without a build. */
+  readonly hasImage: boolean;
+  readonly files: Copies | Uncopied;
+  /** What Docker would send, and a repository cannot hold: empty directories, and git's own files. */
+  readonly omitted: readonly string[];
 }
 
 interface Surroundings {
@@ -39,8 +43,13 @@ export function readBuildContexts(surroundings: Surroundings, node: NodeFiles): 
     const written = asText(keys.context) || ".";
     const path = written.includes(":") ? written : resolvePath(written, project.directory);
     const dockerfile = resolvePath(asText(keys.dockerfile) || "Dockerfile", path);
-    const files = readContext(path, keys.dockerfile_inline === undefined ? dockerfile : null, surroundings, node);
-    return image !== undefined && typeof files === "string" ? [] : { service, path, files };
+    const read = readContext(path, keys.dockerfile_inline === undefined ? dockerfile : null, surroundings, node);
+    return {
+      service,
+      path,
+      hasImage: image !== undefined,
+      ...("reason" in read ? { files: read, omitted: [] } : read),
+    };
   });
 }
 
@@ -49,25 +58,52 @@ function readContext(
   dockerfile: string | null,
   { project, services, sources }: Surroundings,
   node: NodeFiles,
-): BuildContext["files"] {
+): Pick<BuildContext, "files" | "omitted"> | Uncopied {
   const { directory } = project;
   const top = node.stat(context, directory);
   const entries = typeof top === "string" ? top : node.list(context);
-  if (typeof entries === "string") return entries;
+  if (typeof entries === "string") return { reason: entries, path: context };
   const lists = [...(dockerfile === null ? [] : [`${dockerfile}.dockerignore`]), `${context}/.dockerignore`];
   const list = lists.find((path) => entries.includes(path));
   const patterns = list === undefined ? { text: "" } : node.read(list, directory);
-  if (typeof patterns === "string") return patterns;
+  if (typeof patterns === "string") return { reason: patterns, path: list ?? context };
   const isIgnored = parseDockerIgnore(patterns.text);
-  const used = entries.filter((path) => {
-    const name = path.slice(context.length + 1);
-    // A repository cannot hold the files of another, and an image rarely needs them.
-    return !isIgnored(name) && !/(^|\/)\.git/.test(name);
-  });
+  const sent = entries.filter((path) => !isIgnored(path.slice(context.length + 1)));
+  const ofGit = sent.filter(
+    (path) => GIT_PATH.test(path.slice(context.length)) && !isPlaceholder(path, entries, directory, node),
+  );
+  const used = sent.filter((path) => !ofGit.includes(path));
   const mounts = services.flatMap(([, service]) => mountsOf(service, project));
   const data = mounts.filter(
     ({ kind, source, isWritable }) => kind === "path" && isWritable && isWithin(source, directory),
   );
-  if (used.some((path) => data.some(({ source }) => isWithin(path, source)))) return "writable";
-  return readCopies([...new Set([...used, dockerfile ?? [], list ?? []].flat())], directory, sources, node);
+  const mount = data.find(({ source }) => used.some((path) => isWithin(path, source)));
+  if (mount !== undefined) return { reason: "writable", path: mount.source };
+  const files = readCopies(
+    context,
+    [...new Set([...used, dockerfile ?? [], list ?? []].flat())],
+    directory,
+    sources,
+    node,
+  );
+  if ("reason" in files) return files;
+  const shipped = [...files.keys(), ...sources];
+  const omitted = sent.filter((path) => !shipped.some((file) => isWithin(file, path)));
+  return {
+    files,
+    omitted: omitted.filter((path) => !omitted.some((other) => other !== path && isWithin(path, other))),
+  };
+}
+
+/** In the fleet's repository, these would decide which of the other files git stores, and how. */
+const GIT_PATH = /\/\.git(ignore|attributes|modules)?(\/|$)/i;
+
+/** Returns whether a `.gitignore` only keeps its directory in git. It then hides neither a neighbor nor itself. */
+function isPlaceholder(path: string, entries: readonly string[], directory: string, node: NodeFiles): boolean {
+  const parent = path.replace(/\.gitignore$/, "");
+  if (parent === path || entries.some((other) => other !== path && other.startsWith(parent))) return false;
+  const read = node.read(path, directory);
+  if (typeof read === "string") return false;
+  const patterns = read.text.split(/\r?\n/).filter((line) => line !== "" && !line.startsWith("#"));
+  return patterns.length === 0 || patterns.at(-1) === "!.gitignore";
 }

@@ -1,6 +1,7 @@
 import { secretReason } from "../../../model/secret/secret.ts";
-import { findSuspectedSecretLine, isSecretName } from "../../../model/secret/suspected-secrets.ts";
+import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { composeMap } from "../../../resources/compose/project/compose-value.ts";
+import { findSecretInLine } from "../secrets/secret-in-file.ts";
 import type { Span } from "./dotenv.ts";
 import { hasRandomWord, isHarmlessValue, isSensitiveName } from "./harmless-value.ts";
 import type { Passage } from "./passages.ts";
@@ -212,5 +213,5 @@ const URL_PASSWORD = /^([a-z][\w+]*:\/\/[^\s:@/]*:)(\S+)@/;
 const LOGIN_IN_ADDRESS = /:[^\s:@/$]{2,}@/;
 
 function isSuspectedText(line: string): boolean {
-  return LOGIN_IN_ADDRESS.test(line) || hasRandomWord(line) || findSuspectedSecretLine(` ${line}`) !== null;
+  return LOGIN_IN_ADDRESS.test(line) || hasRandomWord(line) || findSecretInLine(line) !== null;
 }

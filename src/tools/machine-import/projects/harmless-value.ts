@@ -1,5 +1,5 @@
 import { secretReason } from "../../../model/secret/secret.ts";
-import { isSecretName, mayNameSecret } from "../../../model/secret/suspected-secrets.ts";
+import { isSecretName, mayNameSecret } from "../../../model/secret/secret-names.ts";
 
 const SWITCH = /^(|true|false|yes|no|on|off|none|[01])$/i;
 /** Values that are too small or too common to protect anything. */

@@ -3,16 +3,26 @@ import { isSystemPath } from "../../../resources/compose/data/moved-data.ts";
 import { asText, type ComposeMap, composeMap } from "../../../resources/compose/project/compose-value.ts";
 import { mountsOf, type Project } from "../../../resources/compose/project/service-inputs.ts";
 import { ancestorsOf } from "../proposed-role.ts";
-import { findSecretInFile } from "../secret-in-file.ts";
+import { findSecretInFile } from "../secrets/secret-in-file.ts";
 import type { NodeFiles, ReadObstacle } from "./node-files.ts";
 
 /** Why a mounted path stays the node's own. */
 export type MountObstacle = ReadObstacle | "writable" | "private" | "secret" | "certificate";
 
+/** What keeps a mount or a build context from being copied. */
+export interface Uncopied {
+  readonly reason: MountObstacle;
+  /** The path that is the cause, and the place in it if that is known. */
+  readonly path: string;
+  readonly place?: string;
+}
+
+/** The content of files by their paths. */
+export type Copies = ReadonlyMap<string, string>;
+
 export interface MountsRead {
-  /** For each mount that can be copied, the content of its files by their paths. */
-  readonly copied: ReadonlyMap<string, ReadonlyMap<string, string>>;
-  readonly left: ReadonlyMap<string, MountObstacle>;
+  readonly copied: ReadonlyMap<string, Copies>;
+  readonly left: ReadonlyMap<string, Uncopied>;
 }
 
 const MAX_DIRECTORY_BYTES = 1024 * 1024;
@@ -31,69 +41,70 @@ export function readMounts(
   const mounts = services.flatMap((service) => mountsOf(service, project)).filter(({ kind }) => kind === "path");
   const written = mounts.flatMap(({ source, isWritable }) => (isWritable && isWithin(source, directory) ? source : []));
   const secrets = Object.values(composeMap(value.secrets)).map((secret) => asText(composeMap(secret).file));
-  const read = (path: string): ReadonlyMap<string, string> | MountObstacle => {
-    if (!isWithin(path, directory)) return "outside";
+  const read = (path: string): Copies | Uncopied => {
+    if (!isWithin(path, directory)) return { reason: "outside", path };
     const overlaps = (other: string): boolean => other !== "" && (isWithin(path, other) || isWithin(other, path));
-    if (written.some(overlaps) || path === directory) return "writable";
-    return secrets.some(overlaps) ? "secret" : readMount(path, directory, sources, node);
+    if (written.some(overlaps) || path === directory) return { reason: "writable", path };
+    return secrets.some(overlaps) ? { reason: "secret", path } : readMount(path, directory, sources, node);
   };
-  const [copied, left] = [new Map<string, ReadonlyMap<string, string>>(), new Map<string, MountObstacle>()];
+  const [copied, left] = [new Map<string, Copies>(), new Map<string, Uncopied>()];
   for (const path of new Set(mounts.map(({ source }) => source))) {
     if (sources.has(path) || (isSystemPath(path) && !isWithin(path, directory))) continue;
     const result = read(path);
-    if (typeof result === "string") left.set(path, result);
+    if ("reason" in result) left.set(path, result);
     else copied.set(path, result);
   }
   return { copied, left };
 }
 
-function readMount(
-  mount: string,
-  directory: string,
-  sources: ReadonlySet<string>,
-  node: NodeFiles,
-): ReadonlyMap<string, string> | MountObstacle {
+function readMount(mount: string, directory: string, sources: ReadonlySet<string>, node: NodeFiles): Copies | Uncopied {
   const top = node.stat(mount, directory);
-  if (typeof top === "string") return top;
+  if (typeof top === "string") return { reason: top, path: mount };
   const entries = top.type === "directory" ? node.list(mount) : [];
-  if (typeof entries === "string") return entries;
-  return readCopies([mount, ...entries], directory, sources, node);
+  if (typeof entries === "string") return { reason: entries, path: mount };
+  const setting = [mount, ...entries].find((path) => path.endsWith("/.gitignore"));
+  if (setting !== undefined) return { reason: "odd-name", path: setting };
+  return readCopies(mount, [mount, ...entries], directory, sources, node);
 }
 
-/** Reads the files among some paths of a project, if all of them may be committed. */
+/** Reads the files among some paths of a project, if all of them may be committed. `top` is their mount or context. */
 export function readCopies(
+  top: string,
   wanted: readonly string[],
   directory: string,
   sources: ReadonlySet<string>,
   node: NodeFiles,
-): ReadonlyMap<string, string> | MountObstacle {
+): Copies | Uncopied {
   const above = wanted.flatMap(ancestorsOf).filter((path) => isWithin(path, directory) && path !== directory);
   const stats = [...new Set([...above, ...wanted])].map((path) => [path, node.stat(path, directory)] as const);
   const paths: string[] = [];
   let size = 0;
   for (const [path, found] of stats) {
-    if (typeof found === "string") return found;
+    if (typeof found === "string") return { reason: found, path };
     if (sources.has(path)) continue;
     const isDirectory = found.type === "directory";
-    if ((Number.parseInt(found.mode, 8) & (isDirectory ? 1 : 4)) === 0) return "private";
+    if ((Number.parseInt(found.mode, 8) & (isDirectory ? 1 : 4)) === 0) return { reason: "private", path };
     if (!isDirectory) paths.push(path);
     size += isDirectory ? 0 : found.size;
   }
-  if (paths.length === 0) return "missing";
-  return size > MAX_DIRECTORY_BYTES ? "too-large" : readTexts(paths, directory, node);
+  if (paths.length === 0) return { reason: "missing", path: top };
+  return size > MAX_DIRECTORY_BYTES ? { reason: "too-large", path: top } : readTexts(paths, directory, node);
 }
 
-function readTexts(
-  paths: readonly string[],
-  directory: string,
-  node: NodeFiles,
-): ReadonlyMap<string, string> | MountObstacle {
+function readTexts(paths: readonly string[], directory: string, node: NodeFiles): Copies | Uncopied {
   const texts = new Map<string, string>();
   for (const [path, read] of paths.map((one) => [one, node.read(one, directory)] as const)) {
-    if (typeof read === "string") return read;
-    if (findSecretInFile(path, read.text) !== null || /\.env(\.|$)/.test(path.slice(directory.length))) return "secret";
-    if (read.text.includes("-----BEGIN CERTIFICATE-----")) return "certificate";
+    if (typeof read === "string") return { reason: read, path };
+    const place = /\.env(\.|$)/.test(path.slice(directory.length)) ? "by its name" : findSecretInFile(path, read.text);
+    if (place !== null) return { reason: "secret", path, place };
+    if (read.text.includes("-----BEGIN CERTIFICATE-----")) return { reason: "certificate", path };
     texts.set(path, read.text);
   }
   return texts;
+}
+
+/** Returns the first file that repeats one of a project's secrets. */
+export function findKnownSecret(copies: Copies, secrets: readonly string[]): Uncopied | null {
+  const [path] = [...copies].find(([, text]) => secrets.some((value) => text.includes(value))) ?? [];
+  return path === undefined ? null : { reason: "secret", path, place: "it repeats an encrypted value" };
 }

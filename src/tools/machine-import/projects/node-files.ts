@@ -16,12 +16,12 @@ const MAX_PATHS = 5000;
 const MAX_TOTAL_BYTES = 32 * 1024 * 1024;
 
 /** A name becomes a path in the repository, where git gives its own files a meaning. */
-const PLAIN_NAME = /^(?!\.git|\.\.?$)[\w.@+-][\w.@+ -]{0,199}$/i;
+const PLAIN_NAME = /^(?!\.git(attributes|modules)?[. ]*$|\.\.?$)[\w.@+-][\w.@+ -]{0,199}$/i;
 
 const ENTRIES: Probe = {
   name: "entries",
   script: `for rc_path; do
-find "$rc_path" -mindepth 1 | head -n ${MAX_DIRECTORY_ENTRIES + 1} | cut -c1-2000 |
+find "$rc_path" -mindepth 1 -print -name .git -prune | head -n ${MAX_DIRECTORY_ENTRIES + 1} | cut -c1-2000 |
 while IFS= read -r rc_line; do rc_answer "$rc_path" "$rc_line"; done
 done`,
 };

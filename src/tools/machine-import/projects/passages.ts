@@ -1,8 +1,8 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, parseAllDocuments, Scalar, visit } from "yaml";
 import { PARSER_OPTIONS } from "../../../resources/compose/project/compose-file.ts";
 import { aliasTargets } from "../../../resources/compose/project/decode-document.ts";
-import { type CommandWord, splitWords } from "../command-words.ts";
-import { findPasswordArguments } from "../password-arguments.ts";
+import { findPasswords, type Reading } from "../secrets/find-passwords.ts";
+import { splitWords, type Word } from "../secrets/words.ts";
 import type { Dotenv, Span } from "./dotenv.ts";
 import { isSensitiveName } from "./harmless-value.ts";
 
@@ -88,14 +88,17 @@ function valuePassages(text: string, document: Document): readonly Passage[] {
   return [...passages.values(), ...commands.flatMap((scalars) => passwordPassages(text, scalars))];
 }
 
+/** The shell in the container computes these words. Compose's own references are judged later, with their defaults. */
+const COMMAND: Reading = { isReference: (word) => /^(\$\$([({]|[A-Z_][A-Z\d_]*$)|`)/.test(word), hasBareValues: true };
+
 /** The items of a list are judged together, because one item may say that the next is a password. */
 function passwordPassages(text: string, command: readonly Scalar[]): readonly Passage[] {
-  const words = command.map((scalar): CommandWord => {
+  const words = command.map((scalar): Word => {
     const { start, end } = contentOf(text, scalar);
     return { text: text.slice(start, end), start };
   });
   const isList = words.length > 1;
-  return findPasswordArguments(isList ? words : words.flatMap(splitWords)).map(({ name, start, text: password }) => ({
+  return findPasswords(isList ? words : words.flatMap(splitWords), COMMAND).map(({ name, start, text: password }) => ({
     kind: "variable",
     name,
     start,

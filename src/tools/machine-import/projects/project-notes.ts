@@ -1,7 +1,8 @@
 import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
 import type { ServiceModel } from "../../../resources/compose/project/stack-model.ts";
-import type { MountObstacle } from "./mounted-paths.ts";
+import type { BuildContext } from "./build-contexts.ts";
+import { findKnownSecret, type MountObstacle, type Uncopied } from "./mounted-paths.ts";
 import { MAX_DIRECTORY_ENTRIES } from "./node-files.ts";
 import type { ProjectObstacle } from "./project-obstacle.ts";
 import type { ProposedStack } from "./proposed-stack.ts";
@@ -45,17 +46,39 @@ const WHY_NOT_BUILT: Readonly<Record<MountObstacle, string>> = {
 
 /** Returns why an image could not be built from a role. `secrets` are the values that must not be committed. */
 export function findBuildObstacle({ builds }: ReadProject, secrets: readonly string[]): ProjectObstacle | null {
-  for (const { service, path, files } of builds) {
-    const holdsSecret = (text: string): boolean => secrets.some((value) => text.includes(value));
-    const why = typeof files === "string" ? files : [...files.values()].some(holdsSecret) ? "secret" : null;
-    if (why === null) continue;
+  for (const build of builds) {
+    if ("reason" in build.files && build.hasImage) continue;
+    const uncopied = "reason" in build.files ? build.files : findKnownSecret(build.files, secrets);
+    if (uncopied === null) continue;
     return {
       reason: "build",
-      detail: `the build context ${path} of ${service} ${WHY_NOT_BUILT[why]}`,
+      detail: describeUnbuilt(build, uncopied),
       next: "Give the build a directory of its own in the project, or list what it does not need in .dockerignore. Then import again. Or write the role by hand; see rollcall manual compose",
     };
   }
   return null;
+}
+
+function describeUnbuilt({ service, path }: BuildContext, uncopied: Uncopied): string {
+  return `the build context ${path} of ${service} ${WHY_NOT_BUILT[uncopied.reason]}${nameCause(uncopied, path)}`;
+}
+
+/** Names the file and the line that keep `top` from being copied, unless `top` says it all. */
+function nameCause({ path, place }: Uncopied, top: string): string {
+  const parts = [path === top ? [] : nameWithin(path, top), place ?? []].flat();
+  return parts.length === 0 ? "" : ` (${parts.join(", ")})`;
+}
+
+/** Names everything that a new build of the project's images would lack. */
+export function buildNotes({ builds }: ReadProject): string[] {
+  return builds.flatMap((build) => {
+    const { service, path, files, omitted } = build;
+    if ("reason" in files) return `Not built, so a new machine needs its image: ${describeUnbuilt(build, files)}.`;
+    const names = omitted.map((one) => nameWithin(one, path)).join(", ");
+    return omitted.length === 0
+      ? []
+      : `The next build of ${service} lacks what git cannot hold: ${names}. Let the Dockerfile create what it needs.`;
+  });
 }
 
 export function summarizeStack({ directory, source, secrets }: ProposedStack): string {
@@ -69,9 +92,9 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
   const note = (names: readonly string[], text: string): string[] =>
     names.length === 0 ? [] : [text.replace("%", () => listNames(names))];
   return [
-    ...[...groupBy([...stack.left], ([, reason]) => reason)].flatMap(([reason, mounts]) =>
+    ...[...groupBy([...stack.left], ([, { reason }]) => reason)].flatMap(([reason, mounts]) =>
       note(
-        mounts.map(([path]) => shown(path)),
+        mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path)),
         `Stays on the node: %, because ${WHY_LEFT[reason]}.`,
       ),
     ),

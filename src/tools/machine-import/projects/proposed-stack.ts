@@ -4,7 +4,7 @@ import { asText, composeMap } from "../../../resources/compose/project/compose-v
 import { MAIN_FILES, OVERRIDE_FILES } from "../../../resources/compose/project/read-stack.ts";
 import { ancestorsOf } from "../proposed-role.ts";
 import type { ProjectSecrets } from "./find-secrets.ts";
-import type { MountObstacle, MountsRead } from "./mounted-paths.ts";
+import { findKnownSecret, type MountsRead, type Uncopied } from "./mounted-paths.ts";
 import type { FoundPath, NodeFiles } from "./node-files.ts";
 import { contextFilesOf, nameWithin, type ReadProject } from "./read-project.ts";
 import { toStackSource } from "./stack-source.ts";
@@ -31,7 +31,7 @@ export interface ProposedStack {
   /** The plain value of each new secret, by its name. */
   readonly secrets: ReadonlyMap<string, string>;
   /** The mounts that stay the node's own, by their absolute paths. */
-  readonly left: ReadonlyMap<string, MountObstacle>;
+  readonly left: ReadonlyMap<string, Uncopied>;
   /** The variables whose references were rewritten. */
   readonly rewritten: readonly string[];
 }
@@ -84,7 +84,7 @@ export function proposeStack(
     profiles: project.profiles,
     addsVariables: Object.entries(isImplied).some(([key, implied]) => !implied && !project.variables.has(key)),
     jobs: findJobs(project),
-    build: project.builds.map(({ service }) => service),
+    build: project.builds.flatMap(({ service, files }) => ("reason" in files ? [] : service)),
     env: new Map(env),
     source,
     templates: sources.flatMap((one) => (one.isTemplate ? one.name : [])),
@@ -114,12 +114,13 @@ function newSecretName(
 }
 
 function withoutKnownSecrets({ copied, left }: MountsRead, values: readonly string[]): MountsRead {
-  const holdsSecret = (text: string): boolean => values.some((value) => text.includes(value));
-  const secret = [...copied].flatMap(([mount, texts]) => ([...texts.values()].some(holdsSecret) ? mount : []));
-  return {
-    copied: new Map([...copied].filter(([mount]) => !secret.includes(mount))),
-    left: new Map([...left, ...secret.map((mount) => [mount, "secret"] as const)]),
-  };
+  const secret = new Map(
+    [...copied].flatMap(([mount, copies]) => {
+      const found = findKnownSecret(copies, values);
+      return found === null ? [] : [[mount, found] as const];
+    }),
+  );
+  return { copied: new Map([...copied].filter(([mount]) => !secret.has(mount))), left: new Map([...left, ...secret]) };
 }
 
 /** A `.env` that the node lacks gets the attributes of the Compose file, because Compose fails if it cannot read one. */

@@ -193,5 +193,5 @@ export function nameWithin(path: string, directory: string): string {
 
 /** Returns the files of a project's build contexts by their paths. */
 export function contextFilesOf({ builds }: ReadProject): readonly (readonly [path: string, text: string])[] {
-  return builds.flatMap(({ files }) => (typeof files === "string" ? [] : [...files]));
+  return builds.flatMap(({ files }) => ("reason" in files ? [] : [...files]));
 }

@@ -20,6 +20,8 @@ const HEADINGS: Readonly<Record<RebuildGap["kind"], string>> = {
   source: "Package sources. Declare each as a package_repository.",
   service: "Settings of services, packages and scheduled jobs. Declare them.",
   program: "Programs that no package has installed. Declare each as a file or a download.",
+  origin:
+    "Possibly these images. Docker's containerd store does not say where they came from, so check that a registry has them.",
   other: "Other files under /etc that were made or edited on the machine. Most are the installer's.",
 };
 

@@ -57,3 +57,38 @@ it("a second machine shares the role only if its context is equal", async () => 
   const other = await importMachine({ name: "n2", files: { ...files, extra: "1" } }, after);
   expect(other.projects[0]).toMatchObject({ role: "shop-n2", notes: [expect.stringContaining("differs in extra")] });
 });
+
+it("placeholders and other dot files are copied, and what git cannot hold is named", async () => {
+  const copied = { "uploads/.gitkeep": "", "sessions/.gitignore": "*\n!.gitignore\n", ".gitconfig": "[core]\n" };
+  const omitted = { ".gitattributes": "* text\n", ".gitignore": "Dockerfile\n", "logs/.gitignore": "*\n" };
+  const { projects, source } = await importMachine({
+    files: { "compose.yaml": building("build: ."), Dockerfile: DOCKERFILE, ...copied, ...omitted },
+    directories: [".git", "cache", "cache/views", "logs", "uploads"],
+  });
+  expect(Object.keys(copied).map(source)).toEqual(Object.values(copied));
+  expect(Object.keys(omitted).filter((name) => source(name) !== undefined)).toEqual([]);
+  expect(projects[0].notes).toEqual([
+    expect.stringContaining("lacks what git cannot hold: .git, .gitattributes, .gitignore, cache, logs."),
+  ]);
+});
+
+it("a context that cannot be copied is named with the file and line, also if its service has an image", async () => {
+  const files = { "app/Dockerfile": `${DOCKERFILE}RUN true && \\\n  htpasswd -bc /a admin opensesame\n` };
+  const cause = "the build context /opt/shop/app of app seems to hold a secret (Dockerfile, line 4)";
+  const alone = await importMachine({ files: { "compose.yaml": building("build: app"), ...files } });
+  expect(alone.projects[0].detail).toBe(cause);
+  const named = await importMachine({
+    files: { "compose.yaml": composeFile("build: app"), ...files },
+    needs: ["unpublished app:1"],
+  });
+  expect(named.projects[0]).toMatchObject({
+    status: "imported",
+    notes: expect.arrayContaining([expect.stringContaining(cause)]),
+  });
+  expect(named.plain).not.toContain("sesame");
+});
+
+it("in the containerd store, an image that Compose did not build here has an unknown origin", async () => {
+  const { document } = await importMachine({ files: { "compose.yaml": composeFile() }, needs: ["store containerd"] });
+  expect(document.rebuild_lacks).toEqual([{ kind: "origin", name: "app:1", detail: "" }]);
+});

@@ -32,6 +32,7 @@ export interface Machine {
   readonly name?: string;
   /** Relative paths are in /opt/shop. */
   readonly files: Readonly<Record<string, string>>;
+  readonly directories?: readonly string[];
   readonly links?: Readonly<Record<string, string>>;
   readonly modes?: Readonly<Record<string, string>>;
   /** The default is the service `app` of the project `shop`. */
@@ -81,7 +82,9 @@ function transportTo(machine: Machine, read: string[]) {
   for (const [path, target] of links) putLink(node, onNode(path), target);
   for (const [path, mode] of Object.entries(machine.modes ?? {}))
     node.files.put(onNode(path), { ...node.files.get(onNode(path)), mode });
-  const paths = [...Object.keys(files), ...links.map(([path]) => onNode(path))];
+  const directories = (machine.directories ?? []).map(onNode);
+  for (const path of directories) node.files.put(path, node.files.get("/opt/shop"));
+  const paths = [...Object.keys(files), ...directories, ...links.map(([path]) => onNode(path))];
   const answer = ({ probe, key }: ProbeQuery): readonly string[] => {
     if (probe.name === "variables") return printedVariables(files[`${key.split(" ")[1]}/.env`], key, machine);
     if (probe.name === "rebuild") return machine.needs ?? [];

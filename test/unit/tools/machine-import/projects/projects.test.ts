@@ -89,14 +89,14 @@ describe("a mount", () => {
   ])("stays on the node and is named if it is %s", async (_title, mount, files, reason) => {
     const { projects, after } = await mounting(mount, files);
     expect(projects[0].status).toBe("imported");
-    expect(projects[0].notes[0]).toContain(`/conf, because ${reason}`);
+    expect(projects[0].notes[0]).toMatch(new RegExp(`/conf( \\(.+\\))?, because ${reason}`));
     expect(Object.keys(after).join()).not.toContain("conf");
   });
 
   it("is not followed through a link", async () => {
     const links = { "conf/b": "/etc/outside" };
     const { projects, read } = await mounting("./conf:/c:ro", { "conf/a": "", "/etc/outside": "" }, { links });
-    expect(projects[0].notes[0]).toContain("./conf, because it is or holds a link");
+    expect(projects[0].notes[0]).toContain("./conf (b), because it is or holds a link");
     expect(read.join()).not.toMatch(/conf|outside/);
   });
 });

@@ -125,6 +125,10 @@ const COMMANDS = [
   "curl -H Authorization:_Bearer_opensesame http://localhost",
   "wget --header=Authorization:_Basic_opensesame http://localhost",
   "smbclient -U bob%opensesame -L localhost",
+  "mc alias set local http://minio:9000 admin opensesame",
+  "htpasswd -bc /etc/users admin opensesame",
+  "rabbitmqctl add_user bob opensesame",
+  "npm config set //npm.example.org/:_authToken opensesame",
   "-u bob;opensesame",
   "bob:opensesame:1001",
 ].map((command) => command.split(" ").map((word) => word.replaceAll("_B", " B").replace("_open", " open")));

@@ -1,14 +1,7 @@
-import { isOrdinarySetting, secretReason } from "./secret.ts";
-import { secretInText } from "./secret-in-text.ts";
+import { isOrdinarySetting, secretReason } from "../../model/secret/secret.ts";
+import { secretInText } from "../../model/secret/secret-in-text.ts";
+import { isSecretName, mayNameSecret, toSnakeCase } from "../../model/secret/secret-names.ts";
 
-// Imports write files that nobody has read yet, so these rules suspect more than the `inline-secret` warning does.
-const SECRET_WORD =
-  /(pass(wd|word|phrase|code)|secret|token|credential|(api|priv|private|auth|access)key)s?\d*(_|$)|(^|_)(db|root|admin|bind|require|user|auth|smtp|store)?(pw|pwd|pass|psk|salt|pepper|creds)\d*(_|$)|^vault_|masterauth|snmp_?community|r[ow]community/;
-const POSSIBLE_WORD =
-  /(^|_)(keys?|auth|authorization|bearer|seed|cookie|hash|licen[sc]e|webhook|dsn|pin|hmac|otp)\d*(_|$)/;
-const PUBLIC_WORD = /(^|_)(pub|public|authorized|gpg|pgp|apt|repo)_|^key$/;
-const DESCRIPTION =
-  /_(file|filename|path|dir|directory|folder|location|name|user|username|owner|group|mode|type|method|size|length|bits|days|age|ttl|timeout|lifetime|version|port|host|server|enabled|authentication|encryption|algorithm|policy|command|packages?|fingerprint|header|maps|sender|provider|class)$|^(proxy|fastcgi|uwsgi|grpc|scgi)_pass|^server_tokens$|^update_password$/;
 const SWITCH = /^(|true|false|yes|no|on|off|none|null|[01]|[!*]{1,2})$/i;
 const PUBLIC_KEY = /(^|\s)(ssh|ecdsa|sk)-\S+ AAAA|^-----BEGIN (PGP PUBLIC|PUBLIC|CERTIFICATE)/;
 const SYSTEM_PATH = /^\/(etc|var|run|usr|opt|srv|home|root)\//;
@@ -20,22 +13,6 @@ const CODE =
   /^["']?([$@][{(]|\$\w|[%<`]|[{[|>=\\]-?$|\{[a-z_]+\}\)?$)|^[\w.]*[([]|^(process\.env|os\.environ|self|settings)\.\w+$/;
 /** The placeholder for a Jinja expression, whose value is checked for secrets where it is defined. */
 const EXPRESSION = "$_";
-
-function normalized(name: string): string {
-  return name
-    .replace(/([a-z0-9])([A-Z])/g, "$1_$2")
-    .replace(/[\W_]+/g, "_")
-    .toLowerCase();
-}
-
-export function isSecretName(name: string): boolean {
-  return SECRET_WORD.test(normalized(name)) && !DESCRIPTION.test(normalized(name));
-}
-
-export function mayNameSecret(name: string): boolean {
-  const words = normalized(name);
-  return POSSIBLE_WORD.test(words) && !PUBLIC_WORD.test(words) && !DESCRIPTION.test(words);
-}
 
 function looksRandom(value: string): boolean {
   return (value.match(/[A-Za-z0-9+]{16,}/g) ?? []).some((run) => /\d/.test(run) && /[a-z]/i.test(run));
@@ -58,7 +35,7 @@ export function isSuspectedSecret(name: string, written: string): boolean {
   const value = withoutJinja(written).replaceAll(EXPRESSION, "").trim();
   if (SWITCH.test(value) || PUBLIC_KEY.test(value) || SYSTEM_PATH.test(value)) return false;
   if (WEB_ADDRESS.test(value)) return isSecretAddress(name, value);
-  if (isOrdinarySetting(normalized(name), value)) return false;
+  if (isOrdinarySetting(toSnakeCase(name), value)) return false;
   if (isSecretName(name)) return true;
   if (name === "key") return looksRandom(value);
   return (

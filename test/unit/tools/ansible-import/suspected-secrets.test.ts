@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findSuspectedSecretLine } from "../../../../src/model/secret/suspected-secrets.ts";
+import { findSuspectedSecretLine } from "../../../../src/tools/ansible-import/suspected-secrets.ts";
 
 it.each([
   "passwd:     files systemd",

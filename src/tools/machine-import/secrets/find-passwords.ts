@@ -1,0 +1,173 @@
+// One rule serves every syntax. Text is a row of words, each labelled by the word before it. A word is a password if its
+// label says so, or if it looks generated and nothing on its line explains that.
+import { isOrdinarySetting } from "../../../model/secret/secret.ts";
+import { isSecretName, mayNameSecret, toSnakeCase } from "../../../model/secret/secret-names.ts";
+import { findUnnamedPasswords } from "./password-programs.ts";
+import { restOfWord, splitWords, type Word } from "./words.ts";
+
+export interface Password extends Word {
+  /** The label of the password if that says what it is, or else `password`. */
+  readonly name: string;
+}
+
+export interface Reading {
+  /** Returns whether a word stands for a value that is set elsewhere. */
+  readonly isReference: (text: string) => boolean;
+  /** In prose and in programs, a word without quotes or digits is no value. */
+  readonly hasBareValues: boolean;
+}
+
+interface LabelledWord {
+  readonly label: string;
+  readonly value: Word;
+  /** False if the two may just be neighbors, as in a sentence or a list of packages. */
+  readonly isAssigned: boolean;
+}
+
+const MAX_NESTING = 3;
+const END_OF_COMMAND = /^(&&|\|\|?|;)$/;
+const HEXADECIMAL = /^(0x)?[\da-f-]+$/i;
+/** These words announce checksums, commits and public keys, which look like tokens. */
+const EXPLANATION =
+  /sha\d|(?<![a-z])(sha|ref|rev|id|tag|h1)(?![a-z])|md5|sum|digest|hash|integrity|commit|checkout|revision|version|uuid|guid|fingerprint|gpg|pgp|keyserver|apt-key|recv-key|public|pubkey|ssh-(rsa|ed)|ecdsa|cipher/i;
+
+/** Finds the passwords among the words of a line, and in words that are lines themselves, as after `sh -c`. */
+export function findPasswords(words: readonly Word[], reading: Reading): readonly Password[] {
+  return searchLine(words, reading, 0, false);
+}
+
+function searchLine(
+  words: readonly Word[],
+  reading: Reading,
+  depth: number,
+  inChecksums: boolean,
+): readonly Password[] {
+  const hasChecksums = inChecksums || words.some(({ text }) => !looksGenerated(text) && EXPLANATION.test(text));
+  const isExplained = ({ label, value }: LabelledWord): boolean =>
+    HEXADECIMAL.test(value.text) ? hasChecksums : EXPLANATION.test(label);
+  const setsPasswords = words.some(({ text }) => text.endsWith("chpasswd"));
+  const unnamed = (word: Word): Password => ({ ...word, name: "password" });
+  const commands = splitCommands(words);
+  const labelled = commands.flatMap(labelWords);
+  const found = [
+    ...labelled.flatMap((one) => (isNamedPassword(one, reading) ? { ...one.value, name: one.label } : [])),
+    ...labelled.flatMap((one) => passwordOfLogin(one, setsPasswords)).map(unnamed),
+    ...commands.flatMap(findUnnamedPasswords).map(unnamed),
+    ...labelled.flatMap((one) => (looksGenerated(one.value.text) && !isExplained(one) ? unnamed(one.value) : [])),
+  ].filter(({ text }) => /[\p{L}\d]/u.test(text) && !reading.isReference(text));
+  const lines = depth < MAX_NESTING ? words.filter(({ text }) => /\s/.test(text)) : [];
+  const nested = lines.flatMap((line) => searchLine(splitWords(line), reading, depth + 1, hasChecksums));
+  return [...new Map([...nested, ...found].toReversed().map((one) => [one.start, one])).values()];
+}
+
+function splitCommands(words: readonly Word[]): readonly (readonly Word[])[] {
+  const commands: Word[][] = [[]];
+  for (const [index, word] of words.entries()) {
+    const isDefault = word.text === "||" && words[index + 1]?.isQuoted === true;
+    const isOperator = END_OF_COMMAND.test(word.text) && !isDefault;
+    const endsHere = word.isQuoted !== true && word.text.endsWith(";");
+    if (!isOperator) commands.at(-1)?.push(endsHere ? { ...word, text: word.text.slice(0, -1) } : word);
+    if (endsHere || isOperator) commands.push([]);
+  }
+  return commands;
+}
+
+/** These stand between a label and its value. */
+const CONNECTOR = /^(:?=|=>|:|\|\||\?\?|Basic|Bearer|Token|BY)$/;
+const LABEL_AT_END = /([\w.-]+)["'\]]*([:=]?)$/;
+const LABEL_WITHIN = /^(-[uUH])(?=.)|(?<![\w.!-])([\w.-]+)["'\]]*(?:=>|:?=|:-?(?!\/\/|[:?+])|>)(?=.)/g;
+const MAX_LABELS = 20;
+
+/** Pairs each word with the one before it, and each part of a word such as `--env=NAME=VALUE` with the part before it. */
+function labelWords(command: readonly Word[]): readonly LabelledWord[] {
+  const words = command.filter(({ text }) => !CONNECTOR.test(text));
+  const followsConnector = new Set(command.filter((_, index) => CONNECTOR.test(command[index - 1]?.text ?? "")));
+  return words.flatMap((value, index) => {
+    const previous = words[index - 1]?.text ?? "";
+    const [whole, name = "", sign] = LABEL_AT_END.exec(previous.slice(-100)) ?? [];
+    const hasSign = sign === ":" || followsConnector.has(value);
+    // After `NAME=` the value is empty, and a path or a variable that ends in a name labels nothing.
+    const isLabel = hasSign || (sign === "" && (whole === previous || previous.endsWith(`:${whole}`)));
+    const isAssigned = hasSign || name.startsWith("-") || (index === words.length - 1 && index < 8);
+    const parts = [...value.text.matchAll(LABEL_WITHIN)].slice(0, MAX_LABELS).flatMap((match) => {
+      const part = restOfWord(value, match.index + match[0].length);
+      // The words of a quoted line are labelled when that line is split.
+      if (/\s/.test(value.text.slice(0, part.start - value.start + 1))) return [];
+      return { label: match[1] ?? match[2] ?? "", value: withoutClosingTag(part), isAssigned: true };
+    });
+    return [{ label: isLabel ? name : "", value, isAssigned }, ...parts];
+  });
+}
+
+function withoutClosingTag(word: Word): Word {
+  return { ...word, text: word.text.replace(/<\/.*/, "") };
+}
+
+const NOT_A_VALUE =
+  /^(true|false|yes|no|on|off|none|null|nil|undefined|[01]|=?\d+(\.\d+){1,3}|\W+|--?[a-z][\w-]*(=.*)?|[A-Z_]+=.*|(~|\.{0,2})(\/[\w.${}*-]+){2,}\/?)[,;]?$/i;
+const ADDRESS = /^https?:\/\//;
+
+function isNamedPassword({ label, value, isAssigned }: LabelledWord, { hasBareValues }: Reading): boolean {
+  const { text, isQuoted } = value;
+  if (ADDRESS.test(text))
+    return text.split(/[/=]/).some(looksGenerated) && (isSecretName(label) || /hook|dsn/i.test(label + text));
+  if (NOT_A_VALUE.test(text) || isOrdinarySetting(label, text) || /^(Basic|Bearer|Token) /.test(text)) return false;
+  const isStriking = /\d/.test(text) && /[a-z]/i.test(text) && !/[/=]/.test(text);
+  // This is also a program, a package and a line of nsswitch.conf.
+  if (label === "passwd" && (!isAssigned || /^(files|compat)$/.test(text))) return false;
+  if (!namesPassword(label)) return mayNameSecret(label) && !EXPLANATION.test(label) && isAssigned && hasLongRun(text);
+  return isStriking || (isQuoted === true ? isAssigned || !/\s/.test(text) : isAssigned && hasBareValues);
+}
+
+function namesPassword(label: string): boolean {
+  if (/^-*no-?(pass|auth)/i.test(label)) return false;
+  const isHeader = /^(x-.*|cookie|.*authorization)$/i.test(label) && mayNameSecret(label);
+  return (
+    isHeader ||
+    isSecretName(label) ||
+    /^identified$|(api|access|private|signing|encryption)_key$/.test(toSnakeCase(label))
+  );
+}
+
+function hasLongRun(text: string): boolean {
+  return (text.match(/[A-Za-z\d+]{12,}/g) ?? []).some((run) => /\d/.test(run) && /[a-z]/i.test(run));
+}
+
+/** Returns whether a whole word changes between letters, capitals and digits more often than names do. */
+function looksGenerated(text: string): boolean {
+  if (!/^[\w+!#%&*@^~-][\w+/!#%&*@^~-]{9,200}={0,2}$/.test(text) || !/\d/.test(text)) return false;
+  // Packages have names such as `libqt5core5a`.
+  if (text.length < 16 && text === text.toLowerCase()) return false;
+  const parts = text.split(/[^A-Za-z\d]/);
+  const changes = (part: string): number => part.match(/[a-z](?=[A-Z\d])|[A-Z](?=\d)|\d(?=[A-Za-z])/g)?.length ?? 0;
+  const total = parts.reduce((sum, part) => sum + changes(part), 0);
+  return parts.some((part) => changes(part) >= 4) && total * 4 >= text.length;
+}
+
+const LOGIN_OPTION = /^(-[a-zA-Z]*[uU]|--(proxy-)?user|--auth|--login)$/;
+/** Samba separates the password with `;` or `%`. */
+const LOGIN = /^([\w.@\\-]+|\$\{[^}]*\}|(?=:\d*\D))[:;%](?!\/\/)/;
+/** The second group of each is the password. */
+const LOGINS_BY_SHAPE = [
+  /^([a-z][\w+:]*:\/\/[^\s:@/]*:)([^\s/]+)@/i,
+  /^([\w.-]+:)(\S+)@(?:tcp|unix)\(/,
+  // Some servers take a token as the user.
+  /^((?:git\+)?https?:\/\/)([^\s:@/]{10,})@/,
+  // The images that serve SFTP take `NAME:PASSWORD:UID` as an argument.
+  /^(?!tcp|udp|ssl|openssl|socks)([a-z_][\w.-]*:)(?!x:)([^\s:/]*[^\s:/\d][^\s:/]*):(?:e:)?(?:\d+(?::|$)|::)/,
+];
+
+/** Returns the password in a word that also names its user. `1000:1000` and `www-data:www-data` name a user and a group. */
+function passwordOfLogin({ label, value }: LabelledWord, setsPasswords: boolean): readonly Word[] {
+  for (const shape of LOGINS_BY_SHAPE) {
+    const [, before, text] = shape.exec(value.text) ?? [];
+    if (before !== undefined && text !== undefined) return [{ text, start: value.start + before.length }];
+  }
+  if (!LOGIN_OPTION.test(label) && !setsPasswords) return [];
+  const [token] = /^[^\s:$]{10,}(?=:$)/.exec(value.text) ?? [];
+  if (token !== undefined) return [{ ...value, text: token }];
+  const [before, user = ""] = LOGIN.exec(value.text) ?? [];
+  if (before === undefined) return [];
+  const password = restOfWord(value, before.length);
+  return /^\d+$/.test(user) || (password.text === user && !setsPasswords) ? [] : [password];
+}

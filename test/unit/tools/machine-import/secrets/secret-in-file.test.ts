@@ -1,0 +1,97 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Dockerfiles have the same syntax for their variables
+import { describe, expect, it } from "vitest";
+import { findSecretInFile } from "../../../../../src/tools/machine-import/secrets/secret-in-file.ts";
+
+const found = (line: string, name = "Dockerfile") => findSecretInFile(`/srv/${name}`, `# First\n${line}\n`);
+
+/** Something in each line says that `§` is a password. */
+const ANNOUNCED = [
+  "ENV DB_PASSWORD §",
+  "ENV A=1 DB_PASSWORD=§ B=2",
+  'ARG API_KEY="§"',
+  'CMD ["redis-server", "--requirepass", "§"]',
+  'CMD ["app","--password","§","--port","80"]',
+  'CMD ["sh", "-c", "app --token § && true"]',
+  "RUN app --env=DB_PASSWORD=§",
+  "RUN app ${DB_PASSWORD:-§}",
+  "RUN htpasswd -bc /etc/users admin § && true",
+  "RUN htpasswd -nbB admin § > /etc/users",
+  "RUN mc alias set local http://minio:9000 admin § --api S3v4",
+  "RUN echo 'root:§' | chpasswd",
+  "RUN useradd -m -p § bob",
+  "RUN git clone https://§@git.example.org/a.git",
+  "RUN pip install -i https://bob:§@pypi.example.org/simple a",
+  "RUN npm config set //npm.example.org/:_authToken §",
+  "RUN composer config --global http-basic.repo.example.org bob §",
+  'RUN curl -H "Authorization: Bearer §" https://example.org',
+  "RUN mysql -e \"CREATE USER a IDENTIFIED BY '§'\"",
+  "RUN psql -c \"ALTER ROLE a WITH PASSWORD '§' LOGIN\"",
+  "machine example.org login bob password §",
+  "requirepass §",
+  "password = §",
+  "  password: §",
+  "# password = §",
+  "; requirepass §",
+  "PrivateKey = §",
+  "const a = process.env.DB_PASSWORD || '§';",
+  '{"user":"bob","password":"§"}',
+  '  "clientSecret": "§",',
+  "<password>§</password>",
+  '<add user="bob" password="§" />',
+  "define('DB_PASSWORD', '§');",
+  "$config['password'] = '§';",
+  "'pass' => '§',",
+  "dsn = Server=db;User=bob;Password=§;Pooling=true",
+  "url = jdbc:postgresql://db/shop?user=bob&password=§",
+  "url = bob:§@tcp(db:3306)/shop",
+];
+
+describe.each(["opensesame", "Tr0ub4dor3xK9q", "open!sesame#7"])("the password %s", (password) => {
+  it.each(ANNOUNCED)("is found in %s", (line) => expect(found(line.replace("§", password))).toBe("line 2"));
+});
+
+describe.each(["Zx8vLq2mNp4wRt", "9f8e7d6c5b4a39281706f5e4d3c2b1a0", "q7_Lw2-Zr9xKp4Tn6Vb1Hs8Jd3Fm5Gc0Ye"])(
+  "the generated word %s",
+  (word) => {
+    it.each(["dns cloudflare §", 'CMD ["unknown", "§"]', "ENV FLAVOUR=§", "url = https://chat.example.org/hooks/§"])(
+      "is found without a name in %s",
+      (line) => expect(found(line.replace("§", word))).toBe("line 2"),
+    );
+  },
+);
+
+it.each([
+  "ARG DB_PASSWORD",
+  "ENV DB_PASSWORD=$PASSWORD OTHER_PASSWORD=${PASSWORD} THIRD_PASSWORD= A=b",
+  "ENV DB_PASSWORD_FILE /run/secrets/db",
+  "RUN apt-get install -y passwd libqt5core5a openssl",
+  'RUN echo "9f8e7d6c5b4a39281706f5e4d3c2b1a0  a.tgz" | sha256sum -c',
+  "RUN git checkout 9f8e7d6c5b4a39281706f5e4d3c2b1a0",
+  "RUN gpg --recv-keys 9F8E7D6C5B4A39281706F5E4D3C2B1A0",
+  "RUN echo 'git:x:33:' >> /etc/group",
+  "RUN echo 'bob ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/bob",
+  "FROM debian@sha256:9f8e7d6c5b4a39281706f5e4d3c2b1a0",
+  "RUN pip install salt==3002.1",
+  "dns cloudflare {env.CF_API_TOKEN}",
+  "# Change the password below",
+  "passwd:     files systemd",
+  "token_url = https://login.example.org/oauth2/token",
+  "url = mysql://bob:$PASSWORD@db/shop",
+  "ciphers = HIGH:!PSK:!SRP",
+  "proxy_pass http://app:8000;",
+  "PasswordAuthentication no",
+  "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ9f8e7d6c5b4a39281706f5e4d3c2b1a0Zx8vLq2mNp bob",
+])("the line %s has no secret", (line) => expect(found(line)).toBeNull());
+
+it("in a program, only a literal is a password", () => {
+  expect(found("login(user, password=given)\npassword = given", "app.py")).toBeNull();
+  expect(found('login(user, password="given")', "app.py")).toBe("line 2");
+});
+
+it("a file of logins is recognized by its name", () => {
+  expect(found("db:5432:shop:bob:opensesame", ".pgpass")).toBe("by its name");
+});
+
+it("a password is found at the end of a long line", () => {
+  expect(found(`RUN ${"mysql a:b 'c \"d' ".repeat(10_000)}; app --password opensesame`)).toBe("line 2");
+});
