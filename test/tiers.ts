@@ -30,6 +30,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "unit/commands/ci/notifications",
     "unit/commands/ci/rollback-comment",
     "unit/commands/ci/going-back",
+    "unit/commands/ci/going-back-advice",
     "unit/engine/rollback/",
     "unit/engine/run/shared-nodes",
     "unit/engine/visit/isolation",

@@ -1,5 +1,6 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import { readRoleEntry } from "../desired/draft.ts";
+import { type EarlierStages, readEarlierStages } from "../desired/earlier-stages.ts";
 import { overlayWrites } from "../desired/edit/overlay.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import { loadWithCurrentNodes, loadWithPeers } from "../desired/with-current-nodes.ts";
@@ -33,6 +34,7 @@ export function createAncestorReader(
 ): EarlierCommits {
   const ancestors = new Map<string, Promise<DesiredFiles | undefined>>();
   const states = new Map<string, Promise<DesiredState | null>>();
+  const stages = new Map<string, Promise<EarlierStages | null>>();
   const isAncestor = async (commit: string, of: string): Promise<boolean> => {
     const { descends, shallow } = await repository.lineage(of, commit);
     if (descends || !shallow || (await repository.deepen?.(of)) !== true) return descends;
@@ -47,6 +49,11 @@ export function createAncestorReader(
     (names ? loadWithCurrentNodes(files, main.files, names) : loadDesired(files).state);
   return {
     isAncestor,
+    stagesAt: (commit) =>
+      cached(stages, commit, async () => {
+        const files = await filesAt(commit);
+        return files === undefined ? null : readEarlierStages(files);
+      }),
     async rulesOf(commit, role) {
       const files = (await repository.at(commit)) ?? (await filesAt(commit));
       return (files && readRoleEntry(files, role).value?.value) ?? null;

@@ -1,16 +1,15 @@
 import type { MainCommits } from "../engine/releases/release-changes.ts";
 import { cached } from "../kit/cached.ts";
 import { ExpectedError } from "../kit/expected-error.ts";
+import type { PullRequest } from "../model/github/forge.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
-import { MergeHistory, type MergeHistoryPorts, WITHOUT_GITHUB } from "./ci/status/merge-history.ts";
+import { MergeHistory, pullRequestInSubject, WITHOUT_GITHUB } from "./ci/status/merge-history.ts";
 import type { Ports } from "./ports.ts";
+import { revertRange } from "./roster/revert-range.ts";
 
-export type MainCommitPorts = Pick<Ports, "repository"> &
-  Pick<MergeHistoryPorts, "history"> &
-  Partial<Pick<Ports, "forge">>;
-
-/** GitHub writes the number into the subject of a merge commit and of a squashed one. */
-const MERGE_SUBJECT = /^Merge pull request #(\d+) |\(#(\d+)\)$/;
+export type MainCommitPorts = Pick<Ports, "repository"> & {
+  readonly history: Pick<Ports["history"], "commit" | "newestChange" | "merge">;
+} & Partial<Pick<Ports, "forge">>;
 
 /** Reads the commits of main. Without an answer from GitHub, their pull requests come from git and from the logs of runs. */
 export function readMainCommits(
@@ -20,19 +19,36 @@ export function readMainCommits(
 ): MainCommits {
   const merges = new MergeHistory({ repository, history, forge: forge ?? WITHOUT_GITHUB }, main);
   const numbers = new Map<string, Promise<number | null>>();
-  const findPullRequest = async (commit: string): Promise<number | null> => {
+  const askGitHub = async (commit: string): Promise<PullRequest | null | undefined> => {
     try {
-      if (forge) return (await merges.changeOf(commit)).pullRequest;
+      return forge ? await merges.pullRequestOf(commit) : undefined;
     } catch (error) {
       if (!(error instanceof ExpectedError)) throw error;
+      return undefined;
     }
-    const [, merged, squashed] = MERGE_SUBJECT.exec((await history.commit(commit))?.subject ?? "") ?? [];
-    return Number(merged ?? squashed) || reviewedAlone(commit, observedState);
+  };
+  const findPullRequest = async (commit: string): Promise<number | null> => {
+    const pull = await askGitHub(commit);
+    if (pull !== undefined) return pull?.number ?? null;
+    return pullRequestInSubject((await history.commit(commit))?.subject) ?? reviewedAlone(commit, observedState);
   };
   return {
     head: main.commit,
-    from: (commit) => merges.commits(commit),
+    changes: (unit, head, until) => merges.commits({ head, until, units: [unit] }),
     pullRequestOf: (commit) => cached(numbers, commit, () => findPullRequest(commit)),
+    async titleOf(commit) {
+      const pull = await askGitHub(commit);
+      const { subject = "", body = "" } = pull ? {} : ((await history.commit(commit)) ?? {});
+      // GitHub's merge commit has the title below its subject, and a squashed one has the number behind it.
+      return pull?.title ?? (subject.startsWith("Merge pull request #") ? body : subject.replace(/ \(#\d+\)$/, ""));
+    },
+    async canRevert(commit) {
+      const parent = (await history.commit(commit))?.firstParent;
+      const [now, after] = [await repository.at(main.commit), await repository.at(commit)];
+      const before = parent ? await repository.at(parent) : undefined;
+      const revert = now && after && before && (await revertRange(history, now, { before, after }, null));
+      return Boolean(revert && "writes" in revert && revert.writes.length > 0);
+    },
     async resolve(name) {
       const id = (await history.commit(name))?.id;
       return id !== undefined && (await repository.lineage(main.commit, id)).descends ? id : null;

@@ -1,4 +1,4 @@
-import type { Stage } from "./desired-state.ts";
+import type { DesiredState, Stage } from "./desired-state.ts";
 import type { SelectableNode } from "./selectors.ts";
 import { selectorMatchesNode } from "./selectors.ts";
 
@@ -14,4 +14,9 @@ export function stageOf(node: SelectableNode, stages: readonly Stage[], roles: {
         index === stages.length - 1 || match.every((selector) => selectorMatchesNode(selector, node, roles)),
     ),
   );
+}
+
+/** Returns the name of a node's stage, or null if the fleet has no stages. */
+export function stageNameOf(node: SelectableNode, { fleet, roles }: DesiredState): string | null {
+  return fleet.stages[stageOf(node, fleet.stages, roles)]?.name ?? null;
 }

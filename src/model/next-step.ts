@@ -32,6 +32,7 @@ export interface RollBackRoleCommand {
   readonly stage?: string;
   readonly without?: readonly string[];
   readonly allowsIrreversible?: true;
+  readonly dryRun?: true;
 }
 
 export interface VisitCommand {
@@ -209,6 +210,7 @@ export function rollbackWords({
   stage,
   without = [],
   allowsIrreversible,
+  dryRun,
 }: RollBackRoleCommand): readonly string[] {
   return [
     "rollback",
@@ -217,7 +219,7 @@ export function rollbackWords({
     ...(stage === undefined ? [] : ["--stage", stage]),
     ...(without.length === 0 ? [] : ["--without", ...without]),
     ...(allowsIrreversible ? ["--allow-irreversible"] : []),
-    REASON_FLAG,
+    dryRun ? "--dry-run" : REASON_FLAG,
   ];
 }
 

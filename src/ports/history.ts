@@ -30,6 +30,8 @@ export interface Commit {
   readonly firstParent: string | null;
   /** The first line of its message. */
   readonly subject?: string;
+  /** The first line after the subject. */
+  readonly body?: string;
 }
 
 export interface ChangedFile {

@@ -15,8 +15,8 @@ export function gitHistory(directory: string): History {
     async commit(ref) {
       const id = await resolveCommit(root, ref);
       if (id === undefined) return undefined;
-      const subject = /\n\n(.*)/.exec((await commitText(root, id)).toString())?.[1] ?? "";
-      return { id, firstParent: (await parentsOf(root, id))[0] ?? null, subject };
+      const [, subject = "", body = ""] = /\n\n(.*)\n*(.*)/.exec((await commitText(root, id)).toString()) ?? [];
+      return { id, firstParent: (await parentsOf(root, id))[0] ?? null, subject, body };
     },
     before: (head, moment) => newestCommitBefore(root, head, moment),
     async newestChange(paths, head = "HEAD") {

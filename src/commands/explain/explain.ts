@@ -41,8 +41,13 @@ export const CODE_GROUPS: ReadonlyMap<string, Meanings> = new Map<string, Meanin
   ["Codes of earlier versions", RETIRED_CODE_EXPLANATIONS],
 ]);
 
+/** The meanings of this code call for different commands. */
+const BOTH_MEANINGS: Meanings = {
+  "rolled-back": [PENDING_REASON_EXPLANATIONS, OUTCOME_EXPLANATIONS].map((codes) => codes["rolled-back"]).join(" "),
+};
+
 export const CODE_EXPLANATIONS: ReadonlyMap<string, string> = new Map(
-  [REASON_MEANINGS, ...CODE_GROUPS.values()].flatMap((codes) => Object.entries(codes)),
+  [REASON_MEANINGS, ...CODE_GROUPS.values(), BOTH_MEANINGS].flatMap((codes) => Object.entries(codes)),
 );
 
 /** Runs `explain CODE`, which prints the meaning of an error or status code. */

@@ -8,7 +8,7 @@ export const OUTCOME_EXPLANATIONS: Readonly<Record<OutcomeCode, string>> = {
   failed:
     "A step failed. The message has its last output; later steps of the unit did not run. Fix it, or rollcall revert UNIT.",
   "rolled-back":
-    "The change failed, and the node is as it was before, and as healthy. Fix or revert the change; to try the same again: rollcall rollout retry UNIT NODE.",
+    "As the outcome of a visit: the change failed, and the node is as it was before, and as healthy. Fix or revert the change, or try it again with rollcall rollout retry UNIT NODE.",
   "failed-rollback":
     "The change failed, and so did its rollback: part of it is still on the node, or the node is restored and still unhealthy. Fix it there, then fix or revert the change.",
   "not-converged":

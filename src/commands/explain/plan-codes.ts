@@ -55,7 +55,8 @@ export const PENDING_REASON_EXPLANATIONS: Readonly<Record<PendingReason, string>
   "by-hand": "Its steps are for a person. Do them, then: rollcall node claim NODE UNIT --note …",
   "not-qualified": "The node does not run this service, or runs a version that the upgrade does not start from.",
   refused: "The parcel's signature is invalid, so it does not run. Register it again.",
-  "rolled-back": "Somebody put the version before back. Ship a newer version, or: rollcall rollout retry UNIT NODE.",
+  "rolled-back":
+    "On the board: someone ran rollback, and the unit is held. Merge its revert or a correction, or release main as it is with rollcall rollout start UNIT.",
   inconclusive: "verify passed before anything ran, so it does not show that the change works.",
   failed: "The last try failed, and nobody asked for another: fix or revert it, or rollcall rollout retry UNIT.",
   down: "The node is marked down. Runs skip it until rollcall node up NODE, until its recheck passes, or for 30 days.",

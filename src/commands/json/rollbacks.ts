@@ -2,10 +2,11 @@ import { formatAdvice } from "../../model/next-step.ts";
 import type { RollbackView } from "../../render/run/render-rollback.ts";
 import { type JsonObject, pickJsonFields } from "./fields.ts";
 
-export function rollbackJson({ roles, isDryRun, drains, stopped, next }: RollbackView): JsonObject {
+export function rollbackJson({ roles, isDryRun, isUnchanged, drains, stopped, next }: RollbackView): JsonObject {
   return {
     dry_run: isDryRun,
     recorded: !isDryRun,
+    already_returned: isUnchanged,
     units: roles.map((role) => ({
       ...pickJsonFields(role, "unit", "stays", "irreversible"),
       held: role.hold !== null,

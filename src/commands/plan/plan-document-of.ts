@@ -48,6 +48,7 @@ import {
   type PlanShortcut,
   readStoredState,
 } from "./planned-change.ts";
+import { withRollbacks } from "./with-rollbacks.ts";
 
 /** The ports needed to compute a plan. `open` connects to nodes for `--live`, and is null otherwise. */
 export type PlanPorts = Pick<Ports, "repository" | "simulator" | "clock"> & {
@@ -173,10 +174,11 @@ async function planChange(
   const causes = base.side === null ? [] : planCauses(base.side, { state, files: headFiles });
   const answer = await planned(ports, { state, observedState, commits, base, source: { ...source, trust, causes } });
   if ("refusal" in answer) return answer;
-  const unattended =
-    base.side && judgeUnattended(base.side, { state, files: headFiles }, answer.document, observedState);
+  const fleet = { state, observedState, commits };
+  const document = await withRollbacks(answer.document, base.side?.state, fleet);
+  const unattended = base.side && judgeUnattended(base.side, { state, files: headFiles }, document, observedState);
   return {
-    document: { ...answer.document, ...(unattended && { unattended }) },
+    document: { ...document, ...(unattended && { unattended }) },
     made: { state: answer.state, input: answer.input, observed, live, repositoryStatus },
   };
 }

@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { prepareRequest } from "../../engine/rollback/prepare-request.ts";
+import { adviseRevert, prepareRequest } from "../../engine/rollback/prepare-request.ts";
 import type { PreparedRollback } from "../../engine/rollback/prepare-rollback.ts";
 import type { RollbackAsked } from "../../engine/rollback/rollback-request.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
@@ -40,7 +40,7 @@ export async function recordRollback(
   const without = resolveSelectors(state, { ...WHOLE_FLEET, nodes: order.without });
   if ("code" in without) return without;
   const wrong =
-    checkReason(order.reason) ?? checkNames(order, state) ?? (await refuseCopiedFleet(state.fleet, repository));
+    checkReason(order.reason) ?? checkStage(order, state) ?? (await refuseCopiedFleet(state.fleet, repository));
   if (wrong !== null) return wrong;
   const { observed, live } = await store.read();
   const observedState = withCurrentNodeNames(readObservedState(observed, live), state.nodes);
@@ -52,6 +52,13 @@ export async function recordRollback(
   if (refusal !== null) return refusal;
   const commits = createAncestorReader(repository, merged, null, clock.now());
   const fleet = { state, observedState, commits, main: readMainCommits(ports, merged, observedState) };
+  const unknown = findUnknownRole(order, state);
+  if (unknown !== null) {
+    const wasRole = [...observedState.rollouts.keys()].some((id) => id.startsWith(`${unknown.unit}@`));
+    if (!wasRole || parseUnit(unknown.unit)?.kind !== "role") return unknown.refusal;
+    const message = `${unknown.unit} is no longer a role of this fleet`;
+    return adviseRevert({ code: unknown.refusal.code, message }, { ...order, units: [unknown.unit] }, fleet);
+  }
   const prepared = await prepareRequest({ ...order, without: without.flatMap(({ nodes }) => [...nodes]) }, fleet);
   if ("code" in prepared) return prepared;
   const shared = { at: clock.now().toISOString(), run_id: runId, actor };
@@ -73,17 +80,22 @@ function eventsOf({ event, hasEnded }: PreparedRollback, { commit }: MergedState
   return hasEnded ? [event, { event: "rollback-ended", commit, reason: null }] : [event];
 }
 
-function checkNames({ units, stage }: RollbackOrder, { roles, fleet }: DesiredState): Refusal | null {
+function findUnknownRole(
+  { units }: RollbackOrder,
+  { roles }: DesiredState,
+): { readonly unit: string; readonly refusal: Refusal } | null {
   const ids: readonly string[] = [...roles.keys()].map(unitOfOwner);
   const unit = units.find((one) => !ids.includes(one));
-  if (unit !== undefined) {
-    const kind = parseUnit(unit)?.kind;
-    const hint = didYouMeanHint(kind ? unit : unitOfOwner(unit), ids, [
-      { do: "show-board", before: "write role:NAME; ", after: " lists the roles" },
-    ] as const);
-    const message = `${unit} is not a role of this fleet`;
-    return { code: "unknown-unit", message, hint: kind === "parcel" ? [{ do: "rollback", unit }] : hint };
-  }
+  if (unit === undefined) return null;
+  const kind = parseUnit(unit)?.kind;
+  const near = didYouMeanHint(kind ? unit : unitOfOwner(unit), ids, [
+    { do: "show-board", before: "write role:NAME; ", after: " lists the roles" },
+  ] as const);
+  const hint = kind === "parcel" ? ([{ do: "rollback", unit }] as const) : near;
+  return { unit, refusal: { code: "unknown-unit", message: `${unit} is not a role of this fleet`, hint } };
+}
+
+function checkStage({ stage }: RollbackOrder, { fleet }: DesiredState): Refusal | null {
   const names = fleet.stages.map(({ name }) => name);
   if (stage === null || names.includes(stage)) return null;
   const known =

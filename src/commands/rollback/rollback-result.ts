@@ -5,6 +5,8 @@ import type { DriftItem } from "../../model/node/drift-item.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import { plannedContainers, withInterruption } from "../../model/node/planned-container.ts";
 import { itemName } from "../../model/node/resource-name.ts";
+import type { RollbackPin } from "../../model/observed/rollback-events.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
@@ -15,11 +17,31 @@ import { serviceInterruptionOf } from "../../resources/due-restart.ts";
 import { rollbackJson } from "../json/rollbacks.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
+interface ResultOptions {
+  readonly preview: PreviewLog | null;
+  readonly preparesRevert: boolean;
+  /** The commands that go further back, if the request only repeated one that had finished. */
+  readonly further: Advice | null;
+}
+
+/** Returns whether every node had returned before the request was recorded. */
+export function isRepetition(plans: readonly UnitPlan[], ran: ReconcileResult, { states }: ObservedState): boolean {
+  const isUnvisited = (unit: string, [node, { from, visit }]: readonly [string, RollbackPin]): boolean =>
+    from === null || states.get(node)?.markers.find((one) => one.unit === unit)?.run_id === visit;
+  return (
+    ran.outcomes.length === 0 &&
+    plans.every(
+      ({ unit, rollback, deployed }) =>
+        !deployed.some(isReturning) && [...(rollback?.pins ?? [])].every((pin) => isUnvisited(unit.id, pin)),
+    )
+  );
+}
+
 /** Builds the result of `rollback`. It exits with 4 if only nodes that do not answer, or are left out, are missing. */
 export function rollbackResult(
   plans: readonly UnitPlan[],
   ran: ReconcileResult,
-  { preview, preparesRevert }: { readonly preview: PreviewLog | null; readonly preparesRevert: boolean },
+  { preview, preparesRevert, further }: ResultOptions,
 ): CommandResult {
   const roles = plans.flatMap((plan) => summarizeRole(plan, ran, preview) ?? []);
   const states = new Set(roles.flatMap(({ nodes }) => nodes.map(({ state }) => state)));
@@ -32,7 +54,8 @@ export function rollbackResult(
     isDryRun: preview !== null,
     drains: preview?.commands ?? [],
     stopped: ran.stopped?.reason ?? null,
-    next: preview !== null && !hasFailed ? [] : plans.map(adviceOf),
+    isUnchanged: further !== null && exitCode === EXIT.ok,
+    next: [...(further?.length ? [further] : []), ...(preview !== null && !hasFailed ? [] : plans.map(adviceOf))],
   };
   return { exitCode, document: rollbackJson(view), text: (paint) => renderRollback(view, paint) };
 }

@@ -1,6 +1,7 @@
 import { missingSecrets, secretValues } from "../../engine/node/secret-values.ts";
 import { unwrittenStore } from "../../engine/preview/preview-apply.ts";
 import { type PreviewLog, PreviewVisits } from "../../engine/preview/preview-visits.ts";
+import { listChoices } from "../../engine/rollback/prepare-request.ts";
 import { runRollback } from "../../engine/rollback/run-rollback.ts";
 import { Visits } from "../../engine/visit/visits.ts";
 import { currentPlan } from "../../plan/fleet/unit-status.ts";
@@ -9,11 +10,11 @@ import { rollbackNotification } from "../../plan/rollback/rollback-notification.
 import { NO_PROGRESS } from "../../ports/progress.ts";
 import { refuseCopiedFleet } from "../copied-fleet.ts";
 import type { OpenedRun } from "../locked-run.ts";
-import type { MainCommitPorts } from "../main-commits.ts";
+import { type MainCommitPorts, readMainCommits } from "../main-commits.ts";
 import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../main-run.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { type RollbackOrder, recordRollback } from "./record-rollback.ts";
-import { recordedOnly, rollbackResult } from "./rollback-result.ts";
+import { isRepetition, recordedOnly, rollbackResult } from "./rollback-result.ts";
 
 interface RollbackCaller extends Pick<RollbackOrder, "units" | "actor"> {
   /** A description of this process for the fleet lock. */
@@ -29,9 +30,17 @@ type FromComment = "comment" | "pullRequest" | "allowsSeveral";
 export interface RollbackOptions
   extends Omit<RollbackOrder, "runId" | FromComment>,
     Partial<Pick<RollbackOrder, FromComment>>,
-    RollbackCaller {
-  readonly dryRun: boolean;
-}
+    RollbackCaller {}
+
+const PLAIN_REQUEST = {
+  reason: "",
+  to: null,
+  stage: null,
+  without: [],
+  allowsIrreversible: false,
+  comment: null,
+  pullRequest: null,
+} as const;
 
 /** Runs `rollcall rollback`, which records the request and then carries it out. It reads main, never the working tree. */
 export async function runRollbackCommand(ports: RollbackPorts, options: RollbackOptions): Promise<CommandResult> {
@@ -50,21 +59,21 @@ export async function runRollbackCommand(ports: RollbackPorts, options: Rollback
 }
 
 /** Carries out the rollbacks that a comment has recorded. */
-export async function runRecordedRollback(ports: MainRunPorts, caller: RollbackCaller): Promise<CommandResult> {
+export async function runRecordedRollback(ports: RollbackPorts, caller: RollbackCaller): Promise<CommandResult> {
   const fleet = await loadMainRun(ports);
   if ("exitCode" in fleet) return fleet;
   const copied = await refuseCopiedFleet(fleet.merged.state.fleet, ports.repository);
   return copied === null ? runUnderLock(ports, caller, fleet) : refused(copied, EXIT.refused);
 }
 
-async function runUnderLock(ports: MainRunPorts, caller: RollbackCaller, fleet: MainRun): Promise<CommandResult> {
+async function runUnderLock(ports: RollbackPorts, caller: RollbackCaller, fleet: MainRun): Promise<CommandResult> {
   const options = { actor: caller.actor, holder: `${caller.holder}, rollback` };
   const result = await runOnMain(ports, fleet, options, (opened) => runOpened(ports, caller, opened, null));
   return result.exitCode === EXIT.refused ? recordedOnly(caller.units, result) : result;
 }
 
 async function runOpened(
-  ports: MainRunPorts,
+  ports: RollbackPorts,
   { units, actor, preparesRevert = false }: RollbackCaller,
   { merged, run, state, recorder, notifier, commits }: OpenedRun & MainRun,
   preview: PreviewLog | null,
@@ -89,10 +98,12 @@ async function runOpened(
   };
   const ran = await runRollback(new Set(units), request, run);
   const plans = currentPlan(state, recorder.observedState, run.clock.now()).units;
-  const result = rollbackResult(plans.filter(({ unit }) => units.includes(unit.id)).toReversed(), ran, {
-    preview,
-    preparesRevert,
-  });
+  const own = plans.filter(({ unit }) => units.includes(unit.id)).toReversed();
+  const history = { state, observedState, commits, main: readMainCommits(ports, merged, observedState) };
+  const allowsSeveral = !preparesRevert || state.fleet.github?.allow_comments?.includes("rollback-to") === true;
+  const asked = { ...PLAIN_REQUEST, units, allowsSeveral, dryRun: preview !== null };
+  const further = isRepetition(own, ran, observedState) ? await listChoices(asked, history) : null;
+  const result = rollbackResult(own, ran, { preview, preparesRevert, further });
   if (result.exitCode === EXIT.ok) notify("completed");
   return notifier.withDeliveryResult(result);
 }

@@ -3,14 +3,14 @@ import { parseUnit } from "../../model/unit.ts";
 import { logEntries } from "../../plan/rollout/log-entries.ts";
 import { notificationsOf } from "../../plan/rollout/notifications.ts";
 import { renderLog } from "../../render/run/log.ts";
-import { renderReleases } from "../../render/run/releases.ts";
+import { releaseLines } from "../../render/run/releases.ts";
 import { cloudEvent } from "../../render/telemetry/cloud-events.ts";
 import { freezeLogLine, freezeNotifications } from "../freeze/freeze-history.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import type { MainCommitPorts } from "../main-commits.ts";
 import { type BoardPorts, readBoard } from "../plan/read-board.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { readReleaseRows } from "./release-list.ts";
+import { readReleaseRows, releaseJson } from "./release-list.ts";
 
 export interface LogOptions {
   /** The node or unit to show, or null for the whole fleet. */
@@ -47,15 +47,14 @@ export async function runLog(ports: BoardPorts & MainCommitPorts, { about, most 
   return {
     exitCode: EXIT.ok,
     document: {
-      ...(releases && {
-        releases: releases.map((row) =>
-          pickJsonFields(row, "stage", "version", "commit", "pull_requests", "at", "state", "nodes"),
-        ),
-      }),
+      ...(releases && { releases: releases.map(releaseJson) }),
       entries: entries.map((entry) => pickJsonFields(entry, "at", "rollout", "actor", "node", "event", "what")),
       more: found.length - entries.length,
     },
-    text: (paint) => renderReleases(releases ?? [], paint) + renderLog(entries, found.length - entries.length, paint),
+    text: (paint) =>
+      (releases?.length
+        ? [paint.bold("Releases"), ...releaseLines(releases), "", paint.bold("Events"), ""].join("\n")
+        : "") + renderLog(entries, found.length - entries.length, paint),
   };
 }
 

@@ -1,6 +1,10 @@
-import { listReleases } from "../../engine/releases/list-releases.ts";
-import { changesOf } from "../../engine/releases/release-changes.ts";
+import { TODAY } from "../../engine/deployed/earlier-commits.ts";
+import { listReleases, type Release, releaseBefore, type StageReleases } from "../../engine/releases/list-releases.ts";
+import { changesOf, type MergedFleet } from "../../engine/releases/release-changes.ts";
+import { ownerOf } from "../../model/unit.ts";
+import { findImageUpdates } from "../../plan/unattended/image-updates.ts";
 import type { ReleaseRow } from "../../render/run/releases.ts";
+import { pickJsonFields } from "../json/fields.ts";
 import { type MainCommitPorts, readMainCommits } from "../main-commits.ts";
 import type { RecordedFleet } from "../plan/read-board.ts";
 
@@ -22,10 +26,43 @@ export async function readReleaseRows(
         version: release.version,
         commit: release.commit,
         pull_requests: [...new Set(changes.flatMap(({ pull_request }) => pull_request ?? []))],
+        title: await fleet.main.titleOf(changes.at(-1)?.commit ?? release.commit),
+        images: await changedImages(unit, stage, release, fleet),
         at: release.at,
         state: release.state,
+        reason: release.rolledBackBy?.request.reason ?? null,
         nodes: release.nodes.map(({ node }) => node.name),
       });
     }
   return rows;
+}
+
+export function releaseJson(row: ReleaseRow): object {
+  return {
+    ...pickJsonFields(row, "stage", "version", "commit", "pull_requests", "title", "at", "state", "reason", "nodes"),
+    images: row.images.map((one) => pickJsonFields(one, "service", "from", "to")),
+  };
+}
+
+/** Compares a release with the one that its stage ran before. */
+async function changedImages(
+  unit: string,
+  stage: StageReleases,
+  release: Release,
+  { commits }: MergedFleet,
+): Promise<ReleaseRow["images"]> {
+  const earlier = releaseBefore(stage, release);
+  const [before, after] = [
+    earlier && (await commits.load(earlier.commit, unit, TODAY)),
+    await commits.load(release.commit, unit, TODAY),
+  ];
+  if (!before || !after) return [];
+  const names = new Set(stage.nodes.map(({ name }) => name));
+  const inStage = { ...after, nodes: after.nodes.filter(({ name }) => names.has(name)) };
+  const updates = findImageUpdates(before, inStage, ownerOf(unit)).map(({ service, from, to }) => ({
+    service,
+    from,
+    to: to.image,
+  }));
+  return [...new Map(updates.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -9,6 +9,7 @@ import { renderAlike, renderingOf } from "../../plan/releases/rendering.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { UnitReverter } from "../../units/contract.ts";
+import { MergeHistory, type Search, WITHOUT_GITHUB } from "../ci/status/merge-history.ts";
 import type { Ports } from "../ports.ts";
 
 type HistoryPorts = Pick<Ports, "repository" | "history">;
@@ -25,23 +26,12 @@ interface Change {
   readonly after: DesiredFiles;
 }
 
-/** The maximum number of commits to inspect in the history of a set of files. */
-const DEPTH = 12;
-
-async function* changesOf(
-  paths: readonly string[],
-  head: string,
-  { repository, history }: HistoryPorts,
-): AsyncGenerator<Change> {
-  let from = head;
-  for (let count = 0; count < DEPTH && paths.length > 0; count++) {
-    const commit = await history.newestChange(paths, from);
-    const parent = commit === null ? null : ((await history.commit(commit))?.firstParent ?? null);
-    if (commit === null || parent === null) return;
-    const [before, after] = [await repository.at(parent), await repository.at(commit)];
-    if (before === undefined || after === undefined) return;
-    yield { commit, before, after };
-    from = parent;
+async function* changesOf(search: Search, ports: HistoryPorts): AsyncGenerator<Change> {
+  const merges = new MergeHistory({ ...ports, forge: WITHOUT_GITHUB }, { branch: "", commit: "HEAD" });
+  for await (const { id, firstParent } of search.paths?.length === 0 ? [] : merges.commits(search)) {
+    const [before, after] = [firstParent && (await ports.repository.at(firstParent)), await ports.repository.at(id)];
+    if (!before || !after) return;
+    yield { commit: id, before, after };
   }
 }
 
@@ -65,7 +55,7 @@ export async function findChangeOutsideRoleFiles(
   const isGiven = groups.some(({ value }) => value.roles.includes(ownerOf(unit)));
   if (!isGiven && !roles.some(({ stem, value }) => stem === ownerOf(unit) && value.syntax === "jinja")) return null;
   const nodesIn = (state: DesiredState | null) => state?.nodes.filter((node) => renderingOf(state, unit, node)) ?? [];
-  for await (const { commit, before, after } of changesOf(["roster/", ...earlier.files(name, now)], "HEAD", ports)) {
+  for await (const { commit, before, after } of changesOf({ units: [unit] }, ports)) {
     const [had, has] = [loadDesired(before).state, loadDesired(after).state];
     if (isGiven && nodesIn(had).length === 0 && nodesIn(has).length > 0)
       return { why: `a group gave ${unit} to its nodes`, commits: [commit] };
@@ -78,6 +68,9 @@ export async function findChangeOutsideRoleFiles(
   return null;
 }
 
+/** How many earlier versions of a unit are compared with its present one. */
+const MAX_VERSIONS = 12;
+
 /** Refuses to restore a version that was itself reverted, or one that has only ever failed. */
 export async function findDoubtfulVersion(
   { unit, name, earlier, observedState }: RevertedUnit,
@@ -89,8 +82,9 @@ export async function findDoubtfulVersion(
   if (digest === null || current === null || current === restored) return null;
   const paths = earlier.files(name, now);
   const newest = (await ports.history.newestChange(paths)) ?? commit;
+  let count = 0;
   const rollout = foldRollout(observedState.rollouts.get(rolloutId(unit, digest)) ?? []);
-  for await (const change of changesOf(paths, commit, ports)) {
+  for await (const change of changesOf({ paths, head: commit }, ports)) {
     const previous = earlier.content(name, change.before);
     if (previous === restored) continue;
     const commits = [newest, change.commit];
@@ -101,6 +95,7 @@ export async function findDoubtfulVersion(
         why: `${unit} has already been reverted, and another revert would bring the reverted version back`,
         commits,
       };
+    if (++count === MAX_VERSIONS) break;
   }
   return null;
 }
@@ -118,7 +113,7 @@ export async function findDoubtfulReplacement(
   const broughtBy = new Map<string, string>();
   const rolesIn = (files: DesiredFiles): ReadonlyMap<string, readonly string[]> =>
     new Map(readDraft(files).nodes.map(({ stem, value }) => [stem, value.roles]));
-  for await (const { commit, before, after } of changesOf([...open].map(nodeFile), "HEAD", ports)) {
+  for await (const { commit, before, after } of changesOf({ paths: [...open].map(nodeFile) }, ports)) {
     const [had, has, hadUnit] = [rolesIn(before), rolesIn(after), new Set(earlier.nodes(name, before))];
     for (const node of [...open].filter((one) => !hadUnit.has(one))) {
       const lost = without(had.get(node), has.get(node));

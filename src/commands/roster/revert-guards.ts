@@ -1,12 +1,16 @@
+import type { HoldCheck } from "../../desired/desired-state.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
+import { roleOfPath } from "../../desired/edit/revert-role.ts";
 import { changedPaths } from "../../desired/generation-fence.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { checkHold } from "../../engine/releases/check-hold.ts";
-import type { FleetHistory } from "../../engine/releases/list-releases.ts";
+import type { FleetHistory } from "../../engine/releases/fleet-history.ts";
+import { findRestoredReleases } from "../../engine/releases/restored-releases.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
+import { unitOfOwner } from "../../model/unit.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { findRestoredAccess } from "../../plan/deployed/restored-access.ts";
 import { renderAlike } from "../../plan/releases/rendering.ts";
@@ -19,7 +23,7 @@ import { createAncestorReader } from "../earlier-commits.ts";
 import type { Ports } from "../ports.ts";
 import { withoutRestoredAccess } from "./revert-access.ts";
 import type { RevertWrites } from "./revert-range.ts";
-import { findRestoredReleases, withReleasesUndone } from "./revert-releases.ts";
+import { withReleasesUndone } from "./revert-releases.ts";
 
 type HistoryPorts = Pick<Ports, "repository" | "history">;
 
@@ -56,7 +60,12 @@ export async function guardRevert<Revert extends RevertWrites>(
   const stateAfter = (writes: readonly FileWrite[]) => loadDesired(overlayWrites(now, writes)).state;
   const [fleet, first] = [await historyOf(ports, now, known), stateAfter(revert.writes)];
   if (fleet === null || first === null) return { ...revert, remarks: [] };
-  const spans = await findRestoredReleases(first, fleet);
+  const restored = await findRestoredReleases({ main: fleet.state, changed: first }, fleet);
+  const spans = restored.map(({ unit, release, before }) => ({
+    unit,
+    target: before.latest.commit,
+    releases: [release.commit],
+  }));
   const extended = await withReleasesUndone(ports, now, revert, spans);
   const texts = spans.map(
     ({ unit, releases: [commit = ""] }) =>
@@ -89,21 +98,34 @@ export async function describeHoldsAfter(
   const held = [...rollbacksByUnit(known)].filter(([, [last]]) => last?.endedBy === null);
   const fleet = held.length === 0 ? null : await historyOf(ports, overlayWrites(now, writes), known);
   if (fleet === null) return [];
-  const hasWrites = changedPaths(now, overlayWrites(now, writes)).length > 0;
+  const edited = changedPaths(now, overlayWrites(now, writes));
   const remarks: RevertRemark[] = [];
   for (const [unit, history] of held) {
     if (!named.includes(unit) && renderAlike([loadDesired(now).state, fleet.state], unit, fleet.state.nodes)) continue;
-    const { remains = [], heirs = [] } = (await checkHold(history, fleet)) ?? {};
+    const check: Partial<HoldCheck> = (await checkHold(history, fleet)) ?? {};
+    const { heirs = [] } = check;
     const changes = history[0]?.span.changes ?? [];
     remarks.push(
-      heirs.length > 0 ? describeHeirs(unit, changes, heirs) : describeHold(unit, changes, remains, hasWrites),
+      heirs.length > 0
+        ? describeHeirs(unit, changes, heirs, edited)
+        : describeHold(unit, changes, check, edited.length > 0),
     );
   }
   return remarks;
 }
 
-function describeHeirs(unit: string, changes: readonly RoleChange[], heirs: readonly string[]): RevertRemark {
+function describeHeirs(
+  unit: string,
+  changes: readonly RoleChange[],
+  heirs: readonly string[],
+  edited: readonly string[],
+): RevertRemark {
   const held = phrase`${code(unit)} stays held by the rollback of ${nameRoleChanges(changes)}`;
+  if (edited.some((path) => heirs.includes(unitOfOwner(roleOfPath(path) ?? ""))))
+    return {
+      text: phrase`${held}, because its resources have moved to ${list(heirs.map(code))}. The revert edits them there.`,
+      advice: [{ do: "start", unit, before: "Merge it, and then use " }],
+    };
   return {
     text: phrase`${held}. Its resources have moved to ${list(heirs.map(code))}, where ${strong("nothing is reverted")}.`,
     advice: [{ do: "start", unit, before: "Merge the correction there, and only then use " }],
@@ -113,10 +135,15 @@ function describeHeirs(unit: string, changes: readonly RoleChange[], heirs: read
 function describeHold(
   unit: string,
   changes: readonly RoleChange[],
-  causes: readonly string[],
+  { remains: causes = [], isCorrected }: Partial<HoldCheck>,
   hasWrites: boolean,
 ): RevertRemark {
   if (hasWrites && causes.length === 0) return { text: phrase`Its merge ends the hold of ${code(unit)}.`, advice: [] };
+  if (isCorrected)
+    return {
+      text: phrase`These files already end the hold of ${code(unit)}, with the first run that has them.`,
+      advice: [],
+    };
   const cause =
     causes.length === 0 ? [] : phrase`, because main differs from the earlier version in ${list(causes.map(code))}`;
   const before = hasWrites ? "If that is intended, merge it, and then use " : "If that is intended, use ";

@@ -1,16 +1,14 @@
-import { planCommitRevert, type RevertConflict } from "../../desired/edit/revert-commit.ts";
+import { overlayWrites } from "../../desired/edit/overlay.ts";
+import { planCommitRevert, type RangeFiles, type RevertConflict } from "../../desired/edit/revert-commit.ts";
 import { restoredRole, roleOfPath } from "../../desired/edit/revert-role.ts";
 import { revertValues, valueOfKey } from "../../desired/edit/revert-values.ts";
+import { changedPaths } from "../../desired/generation-fence.ts";
 import { fileKind } from "../../desired/layout.ts";
 import { unitId } from "../../model/unit.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { History } from "../../ports/history.ts";
-
-export interface RangeFiles {
-  readonly before: DesiredFiles;
-  readonly after: DesiredFiles;
-}
+import { revertMovedFiles, rolesIn } from "./revert-moved.ts";
 
 /** A part of a file that returns to its earlier value, although later changes have set it again. */
 export interface OverwrittenPart {
@@ -35,15 +33,50 @@ export interface RevertWrites {
 }
 
 /**
- * Undoes the changes between two commits in the files `now`. With `returnTo`, a role whose files conflict with later
- * changes returns to that commit as a whole, and so does a key of the roster. Returns null if nothing has changed.
+ * Undoes the changes between two commits in the files `now`, also where a role has been renamed or split since. With
+ * `returnTo`, a role whose files conflict with later changes returns to that commit as a whole, and so does a key of the
+ * roster. Returns null if nothing has changed.
  */
 export async function revertRange(
   history: Pick<History, "merge">,
   now: DesiredFiles,
+  range: RangeFiles,
+  returnTo: string | null,
+): Promise<RevertResult> {
+  const { before, after } = range;
+  const plain = await revertInPlace(history, now, range, null);
+  const conflicts = plain !== null && "conflicts" in plain ? plain.conflicts.map(({ path }) => path) : [];
+  const gone = rolesIn(after).filter((role) => rolesIn(before).includes(role) && !rolesIn(now).includes(role));
+  const isGone = (path: string): boolean => gone.includes(roleOfPath(path) ?? "");
+  const displaced = changedPaths(before, after).filter(
+    (path) => isGone(path) || (roleOfPath(path) !== null && conflicts.includes(path)),
+  );
+  const moved = displaced.length === 0 ? null : revertMovedFiles(displaced, range, now);
+  if (moved !== null) {
+    const isInPlace = (path: string): boolean => !displaced.includes(path);
+    const others = { before: onlyPaths(before, isInPlace), after: onlyPaths(after, isInPlace) };
+    const rest = await revertInPlace(history, overlayWrites(now, moved), others, returnTo);
+    if (rest !== null && "writes" in rest && rest.returning) return { conflicts: displaced.map(movedAndChanged) };
+    return rest && "conflicts" in rest ? rest : { ...rest, writes: joinWrites(moved, rest?.writes ?? []) };
+  }
+  // Restoring a role that no node has would change nothing, and look like a revert.
+  const lost = displaced.filter(isGone).map((path) => ({ path, why: "its role has been renamed or removed since" }));
+  if (lost.length > 0) return { conflicts: lost };
+  return conflicts.length === 0 || returnTo === null ? plain : revertInPlace(history, now, range, returnTo);
+}
+
+function movedAndChanged(path: string): RevertConflict {
+  return { path, why: "its lines have moved to another role, and other files of the change conflict" };
+}
+
+type RevertResult = RevertWrites | { readonly conflicts: readonly RevertConflict[] } | null;
+
+async function revertInPlace(
+  history: Pick<History, "merge">,
+  now: DesiredFiles,
   { before, after }: RangeFiles,
   returnTo: string | null,
-): Promise<RevertWrites | { readonly conflicts: readonly RevertConflict[] } | null> {
+): Promise<RevertResult> {
   const { writes, merges, conflicts, empty } = planCommitRevert(before, after, now);
   if (empty) return null;
   const merged: FileWrite[] = [];

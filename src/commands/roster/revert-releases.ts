@@ -1,22 +1,13 @@
-import type { DesiredState } from "../../desired/desired-state.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
+import type { RangeFiles } from "../../desired/edit/revert-commit.ts";
 import { roleOfPath } from "../../desired/edit/revert-role.ts";
 import { changedVariables, revertValues } from "../../desired/edit/revert-values.ts";
 import { changedPaths } from "../../desired/generation-fence.ts";
 import { fileKind } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
-import { TODAY } from "../../engine/deployed/earlier-commits.ts";
-import {
-  type FleetHistory,
-  listReleases,
-  releaseBefore,
-  type StageReleases,
-} from "../../engine/releases/list-releases.ts";
 import { unreadableVersion } from "../../engine/rollback/rollback-request.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { containsRelease } from "../../plan/releases/compare-release.ts";
-import { renderAlike, renderingOf } from "../../plan/releases/rendering.ts";
-import { rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
+import { renderAlike } from "../../plan/releases/rendering.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Ports } from "../ports.ts";
@@ -27,7 +18,6 @@ import {
   type OverwrittenPart,
   onlyPaths,
   overwrittenKey,
-  type RangeFiles,
   type RevertWrites,
   revertRange,
 } from "./revert-range.ts";
@@ -55,7 +45,7 @@ export async function withReleasesUndone(
       const [before, after] = [await repository.at(target), await repository.at(commit)];
       if (before === undefined || after === undefined) throw unreadableVersion(unit, before ? commit : target);
       const isOwn = (path: string): boolean => roleOfPath(path) === ownerOf(unit);
-      const own = { before: onlyPaths(before, isOwn), after: onlyPaths(after, isOwn) };
+      const own = { before: onlyPaths(before, isOwn), after: onlyPaths(after, isOwn), whole: after };
       revert = joinReverts(revert, await revertRoleFiles(history, overlayWrites(now, revert.writes), own, target));
       const span = { unit, target, named };
       revert = joinReverts(revert, revertVariables(overlayWrites(now, revert.writes), { before, after }, span));
@@ -158,45 +148,4 @@ function revertVariables(
     if (state !== null && (whole === null || renderAlike([whole, state], unit, state.nodes))) names.delete(name);
   }
   return revert(names);
-}
-
-/** Returns the rolled-back releases that main no longer has, and that the state `reverted` would bring back. */
-export async function findRestoredReleases(
-  reverted: DesiredState,
-  fleet: FleetHistory,
-): Promise<readonly ReleaseSpan[]> {
-  const { state, observedState } = fleet;
-  const spans = new Map<string, ReleaseSpan>();
-  for (const unit of rollbacksByUnit(observedState).keys()) {
-    if (renderAlike([state, reverted], unit, state.nodes)) continue;
-    for (const stage of await listReleases(unit, fleet))
-      for (const span of await findRestoredInStage(unit, stage, reverted, fleet))
-        spans.set(`${unit} ${span.releases}`, span);
-  }
-  return [...spans.values()];
-}
-
-async function findRestoredInStage(
-  unit: string,
-  stage: StageReleases,
-  reverted: DesiredState,
-  { state, commits }: FleetHistory,
-): Promise<readonly ReleaseSpan[]> {
-  const spans: ReleaseSpan[] = [];
-  for (const [index, release] of stage.releases.entries()) {
-    const before = release.state === "rolled-back" ? releaseBefore(stage, release) : undefined;
-    if (before === undefined) continue;
-    // A release that has been verified again since is as good as any other.
-    const since = stage.releases.slice(0, index).filter((one) => one.state === "verified");
-    const loaded = await Promise.all([before, release, ...since].map((one) => commits.load(one.commit, unit, TODAY)));
-    const isRestored = stage.nodes.some((node) => {
-      const [result, main, earlier, own, ...later] = [reverted, state, ...loaded].map(
-        (one) => one && renderingOf(one, unit, node),
-      );
-      const has = (one: typeof result): boolean => Boolean(one && earlier && own && containsRelease(one, earlier, own));
-      return has(result) && ![main, ...later].some(has);
-    });
-    if (isRestored) spans.push({ unit, target: before.latest.commit, releases: [release.commit] });
-  }
-  return spans;
 }

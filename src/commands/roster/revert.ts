@@ -3,7 +3,7 @@ import type { EditOutcome, EditRequest } from "../../desired/edit/guarded-edit.t
 import { incrementVersions } from "../../desired/edit/increment-versions.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { withdrawParcel } from "../../desired/edit/parcel-edits.ts";
-import type { RevertConflict } from "../../desired/edit/revert-commit.ts";
+import type { RangeFiles, RevertConflict } from "../../desired/edit/revert-commit.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import { fileKind, registrationFile } from "../../desired/layout.ts";
 import { fileDiagnostic } from "../../desired/problem-at.ts";
@@ -32,7 +32,7 @@ import { type RevertWithRemovals, withRemovedAdditions } from "./revert-addition
 import type { RevertAmbiguity, RevertedUnit } from "./revert-ambiguity.ts";
 import { findChangeOutsideRoleFiles, findDoubtfulReplacement, findDoubtfulVersion } from "./revert-ambiguity.ts";
 import { describeHoldsAfter, guardRevert, type RevertRemark } from "./revert-guards.ts";
-import { joinWrites, onlyPaths, type RangeFiles, type RevertWrites, revertRange } from "./revert-range.ts";
+import { joinWrites, onlyPaths, type RevertWrites, revertRange } from "./revert-range.ts";
 import { withReleasesUndone } from "./revert-releases.ts";
 import { findLastGoodRelease } from "./revert-source.ts";
 

@@ -9,6 +9,14 @@ import { readYaml } from "../yaml/read-yaml.ts";
 import { executableBitOf } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
 
+/** The files before and after the commits that are reverted. */
+export interface RangeFiles {
+  readonly before: DesiredFiles;
+  readonly after: DesiredFiles;
+  /** All files of the later commit, if `after` has only some. */
+  readonly whole?: DesiredFiles;
+}
+
 /** The changes needed to revert one commit on top of the current files. */
 export interface CommitRevert {
   /**

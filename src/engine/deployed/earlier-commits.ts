@@ -1,4 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import type { EarlierStages } from "../../desired/earlier-stages.ts";
 import type { Surroundings } from "../../plan/deployed/deployed-version.ts";
 import type { AvailabilityRules } from "../../plan/waves/role-versions.ts";
 
@@ -21,5 +22,7 @@ export interface EarlierCommits {
    * so the result may only be compared. Returns null if the role cannot be read there.
    */
   rulesOf(commit: string, role: string): Promise<AvailabilityRules | null>;
+  /** Reads who was in which stage at an ancestor of main, or returns null if that cannot be read. */
+  stagesAt(commit: string): Promise<EarlierStages | null>;
   isAncestor(commit: string, of: string): Promise<boolean>;
 }

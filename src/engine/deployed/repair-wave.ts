@@ -1,7 +1,9 @@
-import { stageOf } from "../../desired/stage-of.ts";
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { stageNameOf, stageOf } from "../../desired/stage-of.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
+import { parseUnit } from "../../model/unit.ts";
 import {
   type DeployedVersion,
   describeUnreadable,
@@ -18,6 +20,7 @@ import { planRepair } from "../../plan/waves/plan-repair.ts";
 import { visitKey } from "../../plan/waves/purpose.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { nodeIn } from "../../units/assignment-in.ts";
 import type { Unit } from "../../units/contract.ts";
 import { announceWave } from "../run/announce-wave.ts";
 import type { DrainContext, FinishedVisit, RolloutRun } from "../run/rollout-run.ts";
@@ -73,6 +76,7 @@ export async function runRepairWave(
     ...context,
     state,
     commit: version.proof.commit,
+    moved: await findMovedNodes(versions, commits, context.state),
     visits,
     drains: { ...drains, visits },
     overrides: new Map(),
@@ -94,6 +98,22 @@ export async function runRepairWave(
   // A node that does not answer must not keep a bad release on the others.
   const hasFailed = unit.isReturning ? outcomes.some(isFinalFailure) : running.hasFailed;
   return hasFailed ? [...names] : wave.nodes.filter((node) => repair.visited.has(visitKey(unit.id, node)));
+}
+
+/** A repair of a node's own version is left out, because the log already has that node with that commit. */
+async function findMovedNodes(
+  versions: readonly DeployedVersion[],
+  commits: EarlierCommits,
+  state: DesiredState,
+): Promise<readonly string[]> {
+  const moved: string[] = [];
+  for (const { node: name, unit, proof } of versions.filter((one) => one.isInstall || isReturning(one))) {
+    const [node, then] = [nodeIn(state, name), await commits.stagesAt(proof.commit)];
+    const former = node && [name, ...node.aliases].find((one) => then?.hasNode(one));
+    if (!then || !former || parseUnit(unit)?.kind !== "role") continue;
+    if (!then.includes(stageNameOf(node, state), former)) moved.push(name);
+  }
+  return moved;
 }
 
 /** A rollback begins with the nodes that are out of service, which hold the others, and then with the last stage. */

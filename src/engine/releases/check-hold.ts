@@ -11,7 +11,7 @@ import { assetsOf } from "../../resources/assets.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
-import type { FleetHistory } from "./list-releases.ts";
+import type { FleetHistory } from "./fleet-history.ts";
 
 /** A node with what main and the rolled-back commits declare for it. */
 interface Compared {

@@ -1,20 +1,16 @@
-import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import type { Node } from "../../desired/desired-state.ts";
 import { stageOf } from "../../desired/stage-of.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
-import { type Attempt, attemptsOf, MAX_RELEASES } from "../../plan/releases/attempts.ts";
+import { withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { type Attempt, MAX_RELEASES } from "../../plan/releases/attempts.ts";
 import { renderAlike } from "../../plan/releases/rendering.ts";
 import { type RunningVersion, runningVersions } from "../../plan/releases/running-versions.ts";
-import { rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
-import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
+import type { LoggedRollback } from "../../plan/rollback/rollback-log.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
 import { type EarlierCommits, TODAY } from "../deployed/earlier-commits.ts";
-
-export interface FleetHistory {
-  readonly state: DesiredState;
-  readonly observedState: ObservedState;
-  readonly commits: EarlierCommits;
-}
+import type { FleetHistory } from "./fleet-history.ts";
+import { type RecordedCommit, StageRecord } from "./stage-record.ts";
 
 /** A version of a role that a stage has got, or was getting. A new peer or a rotated secret makes none. */
 export interface Release {
@@ -26,7 +22,12 @@ export interface Release {
   /** The last time that a node verified it, or else the last attempt. */
   readonly latest: Attempt;
   readonly isVerified: boolean;
+  /** Set if the record cannot tell whether this stage verified it, or another one. */
+  readonly isDoubtful: boolean;
   readonly state: "verified" | "failed" | "unfinished" | "rolled-back";
+  readonly rolledBackBy: LoggedRollback | undefined;
+  /** Whether a node has since got other secrets or peers with it. */
+  readonly hasChangedSince: boolean;
   /** The nodes that have it, or a part of it. */
   readonly nodes: readonly RunningVersion[];
 }
@@ -41,13 +42,6 @@ export interface StageReleases {
   readonly releases: readonly Release[];
 }
 
-/** The attempts that one commit, or one release, had in a stage. */
-interface Group {
-  readonly commit: string;
-  readonly attempts: readonly Attempt[];
-  readonly isRolledBack: boolean;
-}
-
 /** Lists the releases of a role for each stage. Each costs loading a commit, so `depth` limits the verified ones. */
 export async function listReleases(
   unit: string,
@@ -55,16 +49,19 @@ export async function listReleases(
   depth: number = MAX_RELEASES,
 ): Promise<readonly StageReleases[]> {
   const { state } = fleet;
-  const running = runningVersions(unit, state, withCurrentNodeNames(fleet.observedState, state.nodes));
-  const reader = new ReleaseReader(unit, await readAttempts(unit, running, fleet), fleet);
-  const nodes = state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
-  const byStage = groupBy(nodes, (node) => stageOf(node, state.fleet.stages, state.roles));
+  const all = runningVersions(unit, state, withCurrentNodeNames(fleet.observedState, state.nodes));
+  const reader = new ReleaseReader(unit, await StageRecord.read(unit, all, fleet), fleet);
+  const members = state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
+  const byStage = groupBy(members, (node) => stageOf(node, state.fleet.stages, state.roles));
   const stages: StageReleases[] = [];
-  for (const [index, members] of [...byStage].sort(([a], [b]) => a - b)) {
-    const own = new Set(members);
-    const stage = { nodes: members, running: running.filter(({ node }) => own.has(node)) };
-    const releases = await reader.releasesOf(index, stage, depth);
-    stages.push({ ...stage, name: state.fleet.stages[index]?.name ?? null, releases });
+  for (const [index, nodes] of [...byStage].sort(([a], [b]) => a - b)) {
+    const own = new Set(nodes);
+    const stage = {
+      name: state.fleet.stages[index]?.name ?? null,
+      nodes,
+      running: all.filter((one) => own.has(one.node)),
+    };
+    stages.push({ ...stage, releases: await reader.releasesOf(stage, depth) });
   }
   return stages;
 }
@@ -90,156 +87,102 @@ export function releaseBefore({ releases }: StageReleases, release: Release): Re
   return releases.slice(releases.indexOf(release) + 1).find(({ state }) => state === "verified");
 }
 
-/** A marker can name a commit that no log has, because that was compacted, or its round began at an earlier one. */
-async function readAttempts(
-  unit: string,
-  running: readonly RunningVersion[],
-  { observedState, commits }: FleetHistory,
-): Promise<readonly Attempt[]> {
-  const attempts = [...attemptsOf(observedState.rollouts, unit)];
-  const generations = new Map(attempts.map(({ commit, generation }) => [commit, generation]));
-  const logged = new Set(attempts.map(({ node, commit }) => `${node} ${commit}`));
-  for (const { node, marker } of running) {
-    const {
-      commit = null,
-      unit_digest: unitDigest = "",
-      digest = "",
-      run_id: runId = "",
-      at = "",
-    } = marker.proved ?? {};
-    if (commit === null || [node.name, ...node.aliases].some((name) => logged.has(`${name} ${commit}`))) continue;
-    const generation = generations.get(commit) ?? (await commits.load(commit, unit, TODAY))?.fleet.generation ?? 0;
-    attempts.push({ node: node.name, commit, generation, unitDigest, digest, runId, at, result: "verified" });
-  }
-  return attempts.sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
+/** The commits of one release, oldest first. */
+type Commits = readonly [RecordedCommit, ...RecordedCommit[]];
+
+function rollbackOf(commits: Commits | undefined): LoggedRollback | undefined {
+  return commits?.at(-1)?.rolledBackBy;
 }
 
 class ReleaseReader {
   readonly #unit: string;
-  readonly #fleet: FleetHistory;
-  /** The attempts of each commit, in the order of main. */
-  readonly #byCommit: ReadonlyMap<string, readonly Attempt[]>;
-  readonly #order: ReadonlyMap<string, number>;
-  readonly #nodes: ReadonlyMap<string, Node>;
-  /** The place in that order of the first commit that each node verified. */
-  readonly #installed = new Map<string, number>();
+  readonly #record: StageRecord;
+  readonly #commits: EarlierCommits;
+  readonly #installs: ReadonlyMap<string, number>;
 
-  constructor(unit: string, attempts: readonly Attempt[], fleet: FleetHistory) {
+  constructor(unit: string, record: StageRecord, { commits }: FleetHistory) {
     this.#unit = unit;
-    this.#fleet = fleet;
-    const groups = [...groupBy(attempts, ({ commit }) => commit)];
-    this.#byCommit = new Map(groups.sort(([, a], [, b]) => (a[0]?.generation ?? 0) - (b[0]?.generation ?? 0)));
-    this.#order = new Map([...this.#byCommit.keys()].map((commit, index) => [commit, index]));
-    this.#nodes = new Map(fleet.state.nodes.flatMap((node) => [...node.aliases, node.name].map((one) => [one, node])));
-    for (const [index, own] of [...this.#byCommit.values()].entries())
-      for (const name of own.flatMap(({ node, result }) => (result === "verified" ? this.#nameOf(node) : [])))
-        if (!this.#installed.has(name)) this.#installed.set(name, index);
+    this.#record = record;
+    this.#commits = commits;
+    this.#installs = record.installs();
   }
 
-  async releasesOf(
-    index: number,
-    stage: Pick<StageReleases, "nodes" | "running">,
-    depth: number,
-  ): Promise<readonly Release[]> {
-    const commits = [...this.#byCommit.keys()];
-    const groups: Group[] = [];
-    for (let wanted = depth + 1; ; wanted += depth) {
-      while (groups.length < wanted && commits.length > 0)
-        groups.unshift(...(await this.#groupOf(commits.pop() ?? "", index)));
-      const merged = await this.#merge(groups, stage.nodes);
-      const releases = (await Promise.all(merged.map((one) => this.#describe(one, stage.running)))).flat().reverse();
+  async releasesOf(stage: Omit<StageReleases, "releases">, depth: number): Promise<readonly Release[]> {
+    const read: RecordedCommit[] = [];
+    let joined: readonly Commits[] = [];
+    const verified = () => joined.filter((one) => this.#stateOf(one) === "verified");
+    for await (const commit of this.#record.commitsOf(stage.name, stage.running)) {
+      if (read.unshift(commit) % (depth + 1) !== 0) continue;
+      joined = await this.#join(read, stage.nodes);
       // The oldest one may have begun at a commit that has not been read.
-      const verified = releases.filter(({ state }) => state === "verified");
-      const last = verified[depth - 1];
-      if (commits.length === 0 || (last !== undefined && last !== releases.at(-1)))
-        return last === undefined ? releases : releases.slice(0, releases.indexOf(last) + 1);
+      if (verified().length > depth) break;
     }
-  }
-
-  async #groupOf(commit: string, stage: number): Promise<readonly Group[]> {
-    const attempts: Attempt[] = [];
-    for (const one of this.#byCommit.get(commit) ?? [])
-      if ((await this.#stageOf(one.node, commit)) === stage) attempts.push(one);
-    const last = attempts.at(-1);
-    return last === undefined ? [] : [{ commit, attempts, isRolledBack: await this.#isRolledBack(last, stage) }];
-  }
-
-  /** A commit is rolled back if its stage returned to an older one, and has not got it again since the hold ended. */
-  async #isRolledBack({ commit, at }: Attempt, stage: number): Promise<boolean> {
-    const place = (one: string): number => this.#order.get(one) ?? Number.POSITIVE_INFINITY;
-    for (const { request, endedAt } of rollbacksByUnit(this.#fleet.observedState).get(this.#unit) ?? []) {
-      // An older request has ended too, at the latest with this one.
-      if (endedAt !== null && Date.parse(endedAt) <= Date.parse(at)) return false;
-      for (const { node, from, to, secrets } of request.pins)
-        if (from !== null && place(to.commit) < place(commit) && (await this.#stageOf(node, secrets)) === stage)
-          return true;
-    }
-    return false;
+    joined = await this.#join(read, stage.nodes);
+    const last = verified().at(-depth);
+    const listed = joined.slice(last === undefined ? 0 : joined.indexOf(last)).toReversed();
+    return (await Promise.all(listed.map((one) => this.#describe(one, stage.running)))).flat();
   }
 
   /** Joins the commits that declare the same. One that only undoes failed or rolled-back releases joins the one before them. */
-  async #merge(groups: readonly Group[], nodes: readonly Node[]): Promise<readonly Group[]> {
-    const merged: Group[] = [];
-    for (const group of groups) {
-      const last = merged.at(-1);
-      const base = merged.findLast((one) => !one.isRolledBack && this.#resultOf(one) === "verified");
-      let same: Group | undefined;
-      for (const one of [last?.isRolledBack === group.isRolledBack ? last : undefined, base])
-        if (one && !same && (await declareAlike(this.#unit, nodes, [one.commit, group.commit], this.#fleet.commits)))
+  async #join(commits: readonly RecordedCommit[], nodes: readonly Node[]): Promise<readonly Commits[]> {
+    const joined: Commits[] = [];
+    for (const next of commits) {
+      // After `start`, a release runs again, whether with its own commit or with a later one.
+      const last = [joined.at(-1)].find((one) => !rollbackOf(one) === !next.rolledBackBy || one?.at(-1)?.wasStarted);
+      let same: Commits | undefined;
+      for (const one of [last, joined.findLast((other) => this.#stateOf(other) === "verified")])
+        if (one && !same && (await declareAlike(this.#unit, nodes, [one[0].commit, next.commit], this.#commits)))
           same = one;
-      if (same === undefined) merged.push(group);
-      else merged[merged.indexOf(same)] = { ...same, attempts: [...same.attempts, ...group.attempts] };
+      if (same === undefined) joined.push([next]);
+      else joined[joined.indexOf(same)] = [...same, next];
     }
-    return merged;
+    return joined;
+  }
+
+  #stateOf(commits: Commits): Release["state"] {
+    return rollbackOf(commits) === undefined ? this.#resultOf(commits) : "rolled-back";
   }
 
   /** A new machine that fails says nothing about a release that the others have verified. */
-  #resultOf({ commit, attempts }: Group): "verified" | "failed" | "unfinished" {
+  #resultOf(commits: Commits): "verified" | "failed" | "unfinished" {
+    const attempts = commits.flatMap((one) => one.attempts);
     const nodesWith = (result: Attempt["result"]): readonly string[] =>
-      attempts.flatMap((one) => (one.result === result ? this.#nameOf(one.node) : []));
+      attempts.flatMap((one) => (one.result === result ? this.#record.nameOf(one.node) : []));
     const verified = new Set(nodesWith("verified"));
     const failed = nodesWith("failed").filter((node) => !verified.has(node));
     if (verified.size === 0) return failed.length > 0 ? "failed" : "unfinished";
-    const place = this.#order.get(commit) ?? 0;
-    return failed.some((node) => (this.#installed.get(node) ?? place) < place) ? "failed" : "verified";
+    const [{ generation }] = commits;
+    return failed.some((node) => (this.#installs.get(node) ?? generation) < generation) ? "failed" : "verified";
   }
 
-  async #describe(group: Group, running: readonly RunningVersion[]): Promise<readonly Release[]> {
-    const { commit, attempts, isRolledBack } = group;
-    const result = this.#resultOf(group);
-    const commits = new Set(attempts.map((one) => one.commit));
-    const nodes = running.filter((one) => commits.has(one.commit));
+  async #describe(commits: Commits, running: readonly RunningVersion[]): Promise<readonly Release[]> {
+    const nodes = running.filter((one) => commits.some(({ commit }) => commit === one.commit));
+    const own = commits.flatMap((one) => one.attempts);
+    const attempts = own.length > 0 ? own : this.#record.attemptsAt(commits[0].commit);
     const [first] = attempts;
     const latest = attempts.findLast((one) => one.result === "verified") ?? attempts.at(-1);
+    const result = this.#resultOf(commits);
     if (first === undefined || latest === undefined || (result === "unfinished" && nodes.length === 0)) return [];
-    const declared = await this.#fleet.commits.load(commit, this.#unit, TODAY);
+    const { commit, generation, at } = first;
+    const byNode = groupBy(
+      own.filter((one) => one.result === "verified"),
+      ({ node }) => this.#record.nameOf(node),
+    );
+    const declared = await this.#commits.load(commit, this.#unit, TODAY);
     return [
       {
         commit,
-        generation: first.generation,
-        at: first.at,
+        generation,
+        at,
         version: declared?.roles.get(ownerOf(this.#unit))?.version ?? null,
         latest,
         isVerified: result === "verified",
-        state: isRolledBack ? "rolled-back" : result,
+        isDoubtful: commits.every((one) => one.isDoubtful || one.attempts.length === 0) && own.length > 0,
+        state: this.#stateOf(commits),
+        rolledBackBy: rollbackOf(commits),
+        hasChangedSince: [...byNode.values()].some((all) => all[0]?.digest !== all.at(-1)?.digest),
         nodes,
       },
     ];
-  }
-
-  #nameOf(logged: string): string {
-    return this.#nodes.get(logged)?.name ?? logged;
-  }
-
-  /** A node that has left the roster belongs to the stage that it had at the commit. */
-  async #stageOf(name: string, commit: string): Promise<number | undefined> {
-    const { state, commits } = this.#fleet;
-    const { stages } = state.fleet;
-    if (stages.length === 0) return 0;
-    const node = this.#nodes.get(name);
-    if (node !== undefined) return stageOf(node, stages, state.roles);
-    const then = await commits.load(commit, this.#unit);
-    const former = then && nodeIn(then, name);
-    return former ? stageOf(former, stages, then.roles) : undefined;
   }
 }

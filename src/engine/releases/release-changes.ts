@@ -1,22 +1,31 @@
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
-import { declareAlike, type FleetHistory, type Release, type StageReleases } from "./list-releases.ts";
+import { containsRelease } from "../../plan/releases/compare-release.ts";
+import { renderingOf } from "../../plan/releases/rendering.ts";
+import { type EarlierCommits, TODAY } from "../deployed/earlier-commits.ts";
+import type { FleetHistory } from "./fleet-history.ts";
+import { declareAlike, type Release, releaseBefore, type StageReleases } from "./list-releases.ts";
 
 /** The commits of main, and their pull requests. */
 export interface MainCommits {
   readonly head: string;
-  /** Yields the commits that changed the fleet, from this one backwards. */
-  from(commit: string): AsyncIterable<{ readonly id: string; readonly firstParent: string | null }>;
+  /** Yields the commits that can have changed a role, from `head` back to the one after `until`. */
+  changes(
+    unit: string,
+    head: string,
+    until?: string,
+  ): AsyncIterable<{ readonly id: string; readonly firstParent: string | null }>;
   /** Returns the full id of a commit of main, or null if there is no such commit. */
   resolve(name: string): Promise<string | null>;
   pullRequestOf(commit: string): Promise<number | null>;
+  /** Returns the title of a commit's pull request, or else its subject. */
+  titleOf(commit: string): Promise<string>;
+  /** Returns whether `revert` can undo a commit on main without a conflict. */
+  canRevert(commit: string): Promise<boolean>;
 }
 
 export interface MergedFleet extends FleetHistory {
   readonly main: MainCommits;
 }
-
-/** Each searched commit has to be loaded. */
-const MAX_SEARCHED = 30;
 
 /** Returns the commits that made a release differ from the one before it in its stage, oldest first. */
 export async function changesOf(
@@ -25,12 +34,10 @@ export async function changesOf(
   release: Release,
   { commits, main }: MergedFleet,
 ): Promise<readonly RoleChange[]> {
-  const before = stage.releases[stage.releases.indexOf(release) + 1];
+  const before = await predecessorOf(unit, stage, release, commits);
   const isAlike = (one: string, other: string) => declareAlike(unit, stage.nodes, [one, other], commits);
   const found: string[] = [];
-  let count = 0;
-  for await (const { id, firstParent } of main.from(release.commit)) {
-    if (count++ === MAX_SEARCHED) break;
+  for await (const { id, firstParent } of main.changes(unit, release.commit, before?.commit)) {
     if (firstParent !== null && (await isAlike(id, firstParent))) continue;
     found.unshift(id);
     if (firstParent === null || before === undefined || (await isAlike(firstParent, before.commit))) break;
@@ -39,6 +46,26 @@ export async function changesOf(
   for (const commit of found.length === 0 ? [release.commit] : found)
     changes.push({ commit, pull_request: await main.pullRequestOf(commit) });
   return changes;
+}
+
+/** A rolled-back release is passed over if a later one has brought its change to the stage again. */
+async function predecessorOf(
+  unit: string,
+  stage: StageReleases,
+  release: Release,
+  commits: EarlierCommits,
+): Promise<Release | undefined> {
+  for (const one of stage.releases.slice(stage.releases.indexOf(release) + 1)) {
+    const base = one.rolledBackBy && one.rolledBackBy !== release.rolledBackBy ? releaseBefore(stage, one) : undefined;
+    if (base === undefined) return one;
+    const states = await Promise.all([release, base, one].map(({ commit }) => commits.load(commit, unit, TODAY)));
+    const isContained = stage.nodes.some((node) => {
+      const [later, earlier, own] = states.map((state) => state && renderingOf(state, unit, node));
+      return later && earlier && own && containsRelease(later, earlier, own);
+    });
+    if (!isContained) return one;
+  }
+  return undefined;
 }
 
 /** Names a release for people, as in `version 3 (0123456)`. */

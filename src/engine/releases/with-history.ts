@@ -8,7 +8,8 @@ import { assignmentIn } from "../../units/assignment-in.ts";
 import { type EarlierCommits, TODAY } from "../deployed/earlier-commits.ts";
 import { withEarlierRoles } from "../deployed/earlier-roles.ts";
 import { checkHold } from "./check-hold.ts";
-import { type FleetHistory, listReleases, releaseBefore, runningRelease } from "./list-releases.ts";
+import type { FleetHistory } from "./fleet-history.ts";
+import { listReleases, releaseBefore, runningRelease } from "./list-releases.ts";
 
 /** Adds to the desired state what the planner must know of earlier commits. Every command that plans needs it. */
 export async function withHistory<State extends DesiredState>(

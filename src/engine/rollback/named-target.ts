@@ -1,10 +1,13 @@
+import type { Advice } from "../../model/next-step.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { MAX_RELEASES } from "../../plan/releases/attempts.ts";
+import { nameChanges } from "../../plan/rollback/role-rollback.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
 import { type Release, runningRelease, type StageReleases } from "../releases/list-releases.ts";
 import { changesOf, describeRelease, type MergedFleet } from "../releases/release-changes.ts";
-import type { RollbackRefusal } from "./rollback-request.ts";
-import { describeStage, findAlike, type RoleReleases, type Targets } from "./select-targets.ts";
+import { offerReverts } from "./other-causes.ts";
+import { describeStage, findAlike, type RoleReleases, type Targets } from "./role-releases.ts";
+import { ambiguous, type RollbackRefusal } from "./rollback-request.ts";
 
 /** Returns the commit that `--to` names: `v3`, `pr:5` or a commit of main. */
 export async function resolveRelease(
@@ -35,25 +38,39 @@ export async function targetsAt(
     if (running === undefined) continue;
     const earlier = stage.releases.slice(stage.releases.indexOf(running)).filter(({ isVerified }) => isVerified);
     const target = await findAlike(role, stage, earlier, commit);
-    if (target === undefined) return unknown(await explainMissing(role, stage, commit, written));
+    if (target === undefined) return refuseMissing(role, stage, commit, written);
     targets.set(stage, target);
   }
   return targets;
 }
 
-async function explainMissing(
+async function refuseMissing(
   role: RoleReleases,
   stage: StageReleases,
   commit: string,
   written: string,
-): Promise<string> {
+): Promise<RollbackRefusal> {
   const [release, place] = [await findAlike(role, stage, stage.releases, commit), describeStage(stage)];
-  if (release?.isVerified) return `${describeRelease(release)} of ${role.unit} is newer than what ${place} runs`;
+  if (release?.isVerified) {
+    const refusal = unknown(`${describeRelease(release)} of ${role.unit} is newer than what ${place} runs`);
+    return role.last?.endedBy === null ? { ...refusal, hint: await adviseForward(role, stage, release) } : refusal;
+  }
   const generation = (await role.fleet.commits.load(commit, role.unit, TODAY))?.fleet.generation ?? 0;
   const isOld = release === undefined && generation < (stage.releases.at(-1)?.generation ?? 0);
-  return isOld
-    ? notListed(written, `${role.unit} in ${place}`)
-    : `${place} has not verified ${written} of ${role.unit}`;
+  return unknown(
+    isOld ? notListed(written, `${role.unit} in ${place}`) : `${place} has not verified ${written} of ${role.unit}`,
+  );
+}
+
+/** A hold that went too far back ends with `start`, once main has lost what followed the wanted release. */
+async function adviseForward({ unit, fleet }: RoleReleases, stage: StageReleases, wanted: Release): Promise<Advice> {
+  const later = stage.releases.slice(0, stage.releases.indexOf(wanted)).toReversed();
+  const changes = (await Promise.all(later.map((one) => changesOf(unit, stage, one, fleet)))).flat();
+  const lead = changes.length === 0 ? "" : `once main has lost ${nameChanges(changes)}: `;
+  return [
+    ...(await offerReverts(changes, fleet)),
+    { do: "start", unit, before: lead, effect: "releases main as it is" },
+  ];
 }
 
 /** A variable makes a release without a new number, and a number can change without a release. */
@@ -67,8 +84,7 @@ async function commitOfVersion(version: number, role: RoleReleases): Promise<str
     }
   const [first, other] = found;
   if (other === undefined) return first?.commit ?? unknown(notListed(`v${version}`, role.unit));
-  const message = `${found.length} releases of ${role.unit} have version ${version}`;
-  return { code: "ambiguous-rollback", message, hint: null };
+  return ambiguous(`${found.length} releases of ${role.unit} have version ${version}`);
 }
 
 async function commitOfPull(
@@ -90,5 +106,5 @@ function notListed(written: string, of: string): string {
 }
 
 function unknown(message: string): RollbackRefusal {
-  return { code: "unknown-release", message, hint: null };
+  return { code: "unknown-release", message };
 }

@@ -1,5 +1,5 @@
 import { ExpectedError } from "../../kit/expected-error.ts";
-import type { Hint } from "../../model/next-step.ts";
+import type { Advice, Hint } from "../../model/next-step.ts";
 import { damagedLogs } from "../../observed/damage.ts";
 import { MAX_RELEASES } from "../../plan/releases/attempts.ts";
 import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
@@ -9,9 +9,11 @@ import { listReleases } from "../releases/list-releases.ts";
 import type { MergedFleet } from "../releases/release-changes.ts";
 import { resolveRelease, targetsAt } from "./named-target.ts";
 import { offerChoices } from "./offer-choices.ts";
+import { findHandover, type Handover, offerReverts } from "./other-causes.ts";
 import { type PreparedRollback, prepareRollback } from "./prepare-rollback.ts";
+import { inStage, type RoleReleases } from "./role-releases.ts";
 import { NOTHING_TO_ROLL_BACK, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
-import { type RoleReleases, selectTargets } from "./select-targets.ts";
+import { selectTargets } from "./select-targets.ts";
 
 /** A request without `--to` needs the running release and the one before it. */
 const USUAL_DEPTH = 2;
@@ -20,33 +22,78 @@ const USUAL_DEPTH = 2;
 export async function prepareRequest(
   asked: RollbackAsked,
   fleet: MergedFleet,
-): Promise<readonly PreparedRollback[] | (RollbackRefusal & { readonly hint: Hint })> {
-  const units = unitsOf(fleet.state, fleet.observedState).filter(({ id }) => asked.units.includes(id));
-  const readRoles = (depth: number) => Promise.all(units.map(({ id }) => readRole(id, fleet, depth)));
+): Promise<readonly PreparedRollback[] | AdvisedRefusal> {
   try {
-    const prepared = await prepareRoles(units, await readRoles(asked.to ? MAX_RELEASES : USUAL_DEPTH), asked, fleet);
+    const prepared = await prepareRoles(
+      await readRoles(asked, fleet, asked.to ? MAX_RELEASES : USUAL_DEPTH),
+      asked,
+      fleet,
+    );
     if (!("code" in prepared)) return prepared;
-    if (prepared.hint !== null) return { ...prepared, hint: prepared.hint };
-    const roles = (await readRoles(MAX_RELEASES)).map((role) => inScope(role, asked));
-    const choices = await offerChoices(roles, asked, fleet);
-    return { ...prepared, hint: choices.length > 0 ? choices : "merge a correction instead" };
+    const { code, message, hint, alternative = [] } = prepared;
+    if (hint !== undefined) return { code, message, hint };
+    const choices = [...alternative, ...(await listChoices(asked, fleet))];
+    return choices.length > 0 ? { code, message, hint: choices } : await adviseRevert(prepared, asked, fleet);
   } catch (error) {
-    if (!(error instanceof ExpectedError)) throw error;
-    return { code: error.code, message: error.message, hint: error.hint };
+    return refusalOf(error);
   }
 }
 
-async function readRole(unit: string, fleet: MergedFleet, depth: number): Promise<RoleReleases> {
-  const last = roleRollbacks(fleet.state, fleet.observedState).get(unit);
-  return { unit, stages: await listReleases(unit, fleet, depth), last, fleet };
+/** Returns the commands with `--to` that would be accepted in place of a request. */
+export async function listChoices(asked: RollbackAsked, fleet: MergedFleet): Promise<Advice> {
+  const roles = await readRoles(asked, fleet, MAX_RELEASES);
+  return offerChoices(roles, asked, async (choice) => {
+    const own = roles.filter(({ unit }) => choice.units.includes(unit));
+    const result = await prepareRoles(own, choice, fleet).catch(refusalOf);
+    return "code" in result ? result : null;
+  });
 }
 
-function inScope(role: RoleReleases, { stage }: RollbackAsked): RoleReleases {
-  return { ...role, stages: role.stages.filter(({ name }) => (stage ?? name) === name) };
+type AdvisedRefusal = RollbackRefusal & { readonly hint: Hint };
+
+function refusalOf(error: unknown): AdvisedRefusal {
+  if (!(error instanceof ExpectedError)) throw error;
+  return { code: error.code, message: error.message, hint: error.hint };
+}
+
+/** Completes a refusal for which no rollback would be accepted. It names a rename that is in the way. */
+export async function adviseRevert(
+  { code, message }: RollbackRefusal,
+  { units, pullRequest }: RollbackAsked,
+  fleet: MergedFleet,
+): Promise<AdvisedRefusal> {
+  let handover: Handover | undefined;
+  for (const unit of units) handover ??= await findHandover(unit, fleet);
+  const own = pullRequest && handover?.commit !== pullRequest.after ? pullRequest : null;
+  const reverts: Advice =
+    own && (await fleet.main.canRevert(own.after))
+      ? [{ do: "revert", unit: "", effect: `reverts #${own.number}` }]
+      : await offerReverts(handover?.earlier ?? [], fleet);
+  const rollbacks = roleRollbacks(fleet.state, fleet.observedState);
+  const held = units.find((unit) => rollbacks.get(unit)?.endedBy === null);
+  const otherwise: Hint = held === undefined ? "merge a correction instead" : [{ do: "revert", unit: held }];
+  return {
+    code,
+    message: handover === undefined ? message : `${message}; ${handover.message}`,
+    hint: reverts.length > 0 ? reverts : otherwise,
+  };
+}
+
+/** Returns the roles in run order. */
+function readRoles({ units }: RollbackAsked, fleet: MergedFleet, depth: number): Promise<readonly RoleReleases[]> {
+  const rollbacks = roleRollbacks(fleet.state, fleet.observedState);
+  const ids = unitsOf(fleet.state, fleet.observedState).flatMap(({ id }) => (units.includes(id) ? id : []));
+  return Promise.all(
+    ids.map(async (unit) => ({
+      unit,
+      stages: await listReleases(unit, fleet, depth),
+      last: rollbacks.get(unit),
+      fleet,
+    })),
+  );
 }
 
 async function prepareRoles(
-  units: readonly Unit[],
   roles: readonly RoleReleases[],
   asked: RollbackAsked,
   fleet: MergedFleet,
@@ -54,7 +101,7 @@ async function prepareRoles(
   const commit = asked.to === null ? null : await resolveRelease(asked.to, roles, fleet);
   if (commit !== null && typeof commit !== "string") return commit;
   const results: (PreparedRollback | RollbackRefusal)[] = [];
-  for (const unit of units)
+  for (const unit of unitsOf(fleet.state, fleet.observedState))
     for (const role of roles.filter((one) => one.unit === unit.id))
       results.push(await prepareRole(unit, role, commit, asked, fleet));
   const refusals = results.filter((one) => "code" in one);
@@ -76,7 +123,7 @@ async function prepareRole(
   if (damage !== undefined) return { code: "paused", message: damage.detail, hint: damage.advice };
   if (!unit.enforced)
     return { code: NOTHING_TO_ROLL_BACK, message: `${unit.id} is only observed`, hint: [{ do: "revert-commit" }] };
-  const scope = inScope(role, asked);
+  const scope = inStage(role, asked.stage);
   const targets = await (commit === null
     ? selectTargets(scope, asked.pullRequest)
     : targetsAt(scope, commit, asked.to ?? commit));

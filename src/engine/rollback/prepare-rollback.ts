@@ -1,15 +1,16 @@
 import { compareText } from "../../kit/compare-text.ts";
-import type { NextStep } from "../../model/next-step.ts";
-import type { RollbackPin, RollbackSpan } from "../../model/observed/rollback-events.ts";
+import type { RoleChange, RollbackPin, RollbackSpan } from "../../model/observed/rollback-events.ts";
+import { changesOnlyRules } from "../../model/observed/rollback-events.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
+import type { RunningVersion } from "../../plan/releases/running-versions.ts";
 import { nameChanges } from "../../plan/rollback/role-rollback.ts";
 import type { Unit } from "../../units/contract.ts";
-import { declareAlike, runningRelease, type StageReleases } from "../releases/list-releases.ts";
-import { describeRelease, type MergedFleet } from "../releases/release-changes.ts";
-import { releasesAfter, undoneChanges } from "./offer-choices.ts";
+import { declareAlike, type Release, runningRelease, type StageReleases } from "../releases/list-releases.ts";
+import { changesOf, describeRelease, type MergedFleet } from "../releases/release-changes.ts";
+import { crossesHandover } from "./other-causes.ts";
 import { type Move, type ReviewedMoves, reviewMoves } from "./review-moves.ts";
-import { NOTHING_TO_ROLL_BACK, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
-import { describeStage, type RoleReleases, returnedTo, type Targets } from "./select-targets.ts";
+import { describeStage, type RoleReleases, returnedTo, type Targets } from "./role-releases.ts";
+import { commandOf, NOTHING_TO_ROLL_BACK, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
 
 /** A request that may be recorded, in the log with this digest. */
 export interface PreparedRollback {
@@ -33,11 +34,14 @@ export async function prepareRollback(
 ): Promise<PreparedRollback | RollbackRefusal> {
   const { last } = role;
   const kept = keptPins(role);
-  const reviewed = await reviewMoves(unit, await selectMoves(unit.id, targets, kept, fleet), fleet);
+  const moves = await selectMoves(unit.id, targets, kept, fleet);
+  const reviewed = await reviewMoves(unit, moves, fleet);
   const pins = [...new Map([...kept, ...reviewed.pins.map((pin) => [pin.node, pin] as const)]).values()];
   pins.sort((a, b) => compareText(a.node, b.node));
   const log = pins.find(({ from }) => from !== null)?.from?.unit_digest;
   if (log === undefined || targets.size === 0) return nothingToRollBack(unit.id, asked);
+  // During the hold, a script may repeat its command until that succeeds. Afterwards it can only be a new request.
+  if (last?.endedBy !== null && isFinished(role, moves, kept)) return alreadyReturned(unit.id, targets);
   const undone = [...targets].map(([stage, target]) => releasesAfter(stage, target));
   const isNew = undone.flat().some(({ state }) => state !== "rolled-back");
   const earlier = kept.size > 0 && (last?.endedBy === null || !isNew) ? last : undefined;
@@ -46,6 +50,11 @@ export async function prepareRollback(
   const isSeveral = undone.some((releases) => releases.filter(({ state }) => state === "verified").length > 1);
   const refusal = refuseSeveral(isSeveral, asked, span) ?? refuseUnsafe(unit.id, asked, reviewed, isContinued);
   if (refusal !== null) return refusal;
+  if (isNew && reviewed.hasOtherResources && (await crossesHandover(unit.id, span.changes, asked.units, fleet)))
+    return {
+      code: "not-restorable",
+      message: `resources have moved between ${unit.id} and another role since its earlier version`,
+    };
   const withEarlier = (key: "changed" | "stays" | "kept" | "irreversible" | "without", more: readonly string[]) => [
     ...new Set([...(kept.size > 0 ? (last?.request[key] ?? []) : []), ...more]),
   ];
@@ -71,6 +80,40 @@ export async function prepareRollback(
       irreversible: withEarlier("irreversible", reviewed.irreversible),
     },
   };
+}
+
+/** Returns the releases that a stage leaves for a target, oldest first. */
+function releasesAfter(stage: StageReleases, target: Release): readonly Release[] {
+  const running = runningRelease(stage);
+  return running ? stage.releases.slice(stage.releases.indexOf(running), stage.releases.indexOf(target)).reverse() : [];
+}
+
+/** Returns the changes that going to these targets takes off the nodes. Earlier rollbacks have undone their own. */
+export async function undoneChanges(
+  unit: string,
+  targets: Targets,
+  fleet: MergedFleet,
+): Promise<readonly RoleChange[]> {
+  const changes = new Map<string, RoleChange>();
+  for (const [stage, target] of targets)
+    for (const release of releasesAfter(stage, target).filter((one) => one.state !== "rolled-back" || one.nodes[0]))
+      for (const change of await changesOf(unit, stage, release, fleet)) changes.set(change.commit, change);
+  return [...changes.values()].sort((a, b) => (a.pull_request ?? 0) - (b.pull_request ?? 0));
+}
+
+function isFinished({ stages }: RoleReleases, moves: readonly Move[], kept: ReadonlyMap<string, RollbackPin>): boolean {
+  const running = stages.flatMap((stage) => stage.running);
+  return moves.every(({ step }) => step === null) && running.every((one) => hasReturned(one, kept.get(one.node.name)));
+}
+
+/** Returns whether a node has nothing left to do for its pin. One that has been replaced gets the release like any new machine. */
+function hasReturned({ marker, commit }: RunningVersion, pin: RollbackPin | undefined): boolean {
+  return (
+    !pin?.from ||
+    (marker.result === "converged" &&
+      !marker.drained &&
+      (commit === pin.to.commit || (marker.digest === pin.to.digest && !changesOnlyRules(pin))))
+  );
 }
 
 /** Returns the pins of the stages that have returned. They name the latest visits, so that failed nodes are tried again. */
@@ -153,21 +196,27 @@ function nothingToRollBack(unit: string, { stage, to, pullRequest }: RollbackAsk
     to === null
       ? `no node${place} runs ${release} with an earlier version to return to`
       : `no node${place} runs a later release of ${unit} than ${to}`;
-  return { code: NOTHING_TO_ROLL_BACK, message, hint: null };
+  return { code: NOTHING_TO_ROLL_BACK, message };
+}
+
+function alreadyReturned(unit: string, targets: Targets): RollbackRefusal {
+  const places = [...targets].map(
+    ([stage, target]) => `${describeStage(stage)} already runs ${describeRelease(target)}`,
+  );
+  return { code: NOTHING_TO_ROLL_BACK, message: `nothing changed: ${places.join(", and ")} of ${unit}` };
 }
 
 function refuseSeveral(isSeveral: boolean, { allowsSeveral }: RollbackAsked, span: Span): RollbackRefusal | null {
   if (!isSeveral || allowsSeveral) return null;
   return {
     code: "comment-not-allowed",
-    message: `this fleet does not allow a comment to go back several releases, as undoing ${nameChanges(span.changes)} would`,
-    hint: "go back one release at a time, use the command line, or add rollback-to to github.allow_comments in roster/fleet.yaml",
+    message: `this fleet does not allow a comment to go back several releases, as undoing ${nameChanges(span.changes)} would; that needs the command line, or rollback-to in github.allow_comments`,
   };
 }
 
 function refuseUnsafe(
   unit: string,
-  { units, to, stage, allowsIrreversible }: RollbackAsked,
+  asked: RollbackAsked,
   { unrestorable, irreversible, restoresAny, stays }: ReviewedMoves,
   isContinued: boolean,
 ): RollbackRefusal | null {
@@ -175,24 +224,16 @@ function refuseUnsafe(
     return {
       code: "not-restorable",
       message: `the earlier version of ${unit} cannot be restored: ${unrestorable.join("; ")}`,
-      hint: "merge a correction instead",
     };
   // The first request has passed the remaining checks.
   if (isContinued) return null;
   if (!restoresAny && stays.length > 0)
-    return { code: NOTHING_TO_ROLL_BACK, message: `nothing of ${unit} can go back: ${stays.join("; ")}`, hint: null };
-  if (irreversible.length === 0 || allowsIrreversible) return null;
-  const override: NextStep = {
-    do: "roll-back-role",
-    unit: units.join(" "),
-    ...(to !== null && { to }),
-    ...(stage !== null && { stage }),
-    allowsIrreversible: true,
-    before: "if the earlier version can work with the result: ",
-  };
+    return { code: NOTHING_TO_ROLL_BACK, message: `nothing of ${unit} can go back: ${stays.join("; ")}` };
+  if (irreversible.length === 0 || asked.allowsIrreversible) return null;
+  const override = commandOf({ ...asked, allowsIrreversible: true });
   return {
     code: "irreversible-release",
     message: `the release of ${unit} has a step without rollback: ${irreversible.join("; ")}`,
-    hint: [override],
+    hint: [{ ...override, before: "if the earlier version can work with the result: " }],
   };
 }

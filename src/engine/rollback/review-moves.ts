@@ -41,6 +41,8 @@ export interface ReviewedMoves {
   readonly unrestorable: readonly string[];
   /** Whether any resource goes back. */
   readonly restoresAny: boolean;
+  /** Whether one version has a resource that the other lacks. */
+  readonly hasOtherResources: boolean;
 }
 
 /** Loads both versions for every node that goes back, exactly as a run will, and compares them. */
@@ -77,6 +79,7 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
     kept: distinct(remarks.flatMap(({ kept }) => kept)),
     irreversible: distinct([...pairs, ...(await pairsInBetween(moves, byNode, fleet))].map(whyIrreversible)),
     unrestorable: distinct(changed.map((pair) => whyUnrestorable(pair, fleet))),
+    hasOtherResources: changed.some(({ earlier, later }) => earlier === undefined || later === undefined),
     restoresAny: changed.some((pair) => whatStays(pair) === null),
   };
 }

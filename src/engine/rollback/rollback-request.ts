@@ -1,5 +1,5 @@
 import { ExpectedError } from "../../kit/expected-error.ts";
-import type { Hint } from "../../model/next-step.ts";
+import type { Advice, Hint, RollBackRoleCommand } from "../../model/next-step.ts";
 
 /** What an operator asks of a rollback. */
 export interface RollbackAsked {
@@ -10,6 +10,7 @@ export interface RollbackAsked {
   readonly stage: string | null;
   readonly without: readonly string[];
   readonly allowsIrreversible: boolean;
+  readonly dryRun: boolean;
   /** Whether a stage may go back by more than one release. */
   readonly allowsSeveral: boolean;
   /** The id of the comment that asks for it, or null on the command line. */
@@ -21,8 +22,14 @@ export interface RollbackAsked {
 export interface RollbackRefusal {
   readonly code: string;
   readonly message: string;
-  /** Null stands for the commands with `--to` that the releases allow. */
-  readonly hint: Hint | null;
+  /** Without it, the refusal gets the commands with `--to` that would be accepted. */
+  readonly hint?: Hint;
+  /** A further reading of the request, which is offered before those commands. */
+  readonly alternative?: Advice;
+}
+
+export function ambiguous(message: string): RollbackRefusal {
+  return { code: "ambiguous-rollback", message };
 }
 
 export const NOTHING_TO_ROLL_BACK = "nothing-to-roll-back";
@@ -32,4 +39,24 @@ export function unreadableVersion(unit: string, commit: string): ExpectedError {
     code: "unreadable-version",
     hint: "fetch the whole history of main; if it was rewritten, merge a correction instead",
   });
+}
+
+/** Returns the command for a request. It keeps the options, so that advice never turns a dry run into a real one. */
+export function commandOf({
+  units,
+  to,
+  stage,
+  without,
+  allowsIrreversible,
+  dryRun,
+}: RollbackAsked): RollBackRoleCommand {
+  return {
+    do: "roll-back-role",
+    unit: units.join(" "),
+    without,
+    ...(to !== null && { to }),
+    ...(stage !== null && { stage }),
+    ...(allowsIrreversible && { allowsIrreversible }),
+    ...(dryRun && { dryRun }),
+  };
 }

@@ -1,28 +1,16 @@
-import { isRevert } from "../../plan/releases/compare-release.ts";
-import { renderingOf } from "../../plan/releases/rendering.ts";
-import type { RoleRollback } from "../../plan/rollback/role-rollback.ts";
-import { TODAY } from "../deployed/earlier-commits.ts";
-import {
-  declareAlike,
-  type FleetHistory,
-  type Release,
-  releaseBefore,
-  runningRelease,
-  type StageReleases,
-} from "../releases/list-releases.ts";
+import { type Release, releaseBefore, runningRelease, type StageReleases } from "../releases/list-releases.ts";
 import { describeRelease } from "../releases/release-changes.ts";
-import type { RollbackAsked, RollbackRefusal } from "./rollback-request.ts";
-
-/** The releases of a role in the stages that a request concerns. */
-export interface RoleReleases {
-  readonly unit: string;
-  readonly stages: readonly StageReleases[];
-  readonly last: RoleRollback | undefined;
-  readonly fleet: FleetHistory;
-}
-
-/** The release that shall run in each stage. A stage without an entry stays as it is. */
-export type Targets = ReadonlyMap<StageReleases, Release>;
+import { refuseOtherChange } from "./other-causes.ts";
+import {
+  describeStage,
+  findAlike,
+  isAlike,
+  type RoleReleases,
+  returnedTo,
+  reverts,
+  type Targets,
+} from "./role-releases.ts";
+import { ambiguous, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
 
 type PullRequest = NonNullable<RollbackAsked["pullRequest"]>;
 
@@ -35,57 +23,22 @@ export async function selectTargets(role: RoleReleases, pull: PullRequest | null
     const release = runningRelease(stage);
     return release === undefined ? [] : [[stage, release] as const];
   });
-  const failed = await refuseAfterFailure(role, running, pull);
-  if (failed !== null) return failed;
-  const returned = new Map<StageReleases, Release>();
-  for (const [stage] of running) {
-    const target = returnedTo(stage, role.last);
-    if (target !== undefined && (pull === null || (await hasLeftBehind(role, stage, target, pull))))
-      returned.set(stage, target);
-  }
-  const followed = returned.size > 0 ? await followReturned(role, running, returned, pull) : returned;
-  if ("code" in followed) return followed;
-  if (pull === null) return followed.size > 0 ? followed : undoNewest(role, running);
-  // A stage that the pull request never changed can look as if it had returned from it, while others still run it.
-  const without = new Map<StageReleases, Release>();
-  for (const [stage, target] of followed) if (!(await contains(role, target, pull))) without.set(stage, target);
-  const others = await undoPullRequest(
-    role,
-    running.filter(([stage]) => !without.has(stage)),
-    pull,
+  const targets = await (pull === null ? undoLastChange(role, running) : undoPullRequest(role, running, pull));
+  const [stage, target] = ("code" in targets ? undefined : [...targets].find(([, one]) => one.isDoubtful)) ?? [];
+  if (stage === undefined || target === undefined) return targets;
+  return ambiguous(
+    `the record cannot tell whether ${describeStage(stage)} verified ${describeRelease(target)} of ${role.unit}`,
   );
-  return "code" in others ? others : new Map([...without, ...others]);
 }
 
-/** Returns the release to which the last rollback took a stage, unless the stage has got another one since. */
-export function returnedTo({ releases }: StageReleases, last: RoleRollback | undefined): Release | undefined {
-  const hasReturned = last !== undefined && last.endedBy !== "operator" && releases[0]?.state === "rolled-back";
-  return hasReturned ? releases.find(({ state }) => state === "verified") : undefined;
-}
-
-export function describeStage({ name }: StageReleases): string {
-  return name ?? "the fleet";
-}
-
-/** The failed release may have been a bad one, or the fix for a bad one. */
-async function refuseAfterFailure(
-  role: RoleReleases,
-  running: readonly Running[],
-  pull: PullRequest | null,
-): Promise<RollbackRefusal | null> {
-  for (const [stage, release] of running) {
-    const [newest = release] = stage.releases;
-    if (newest === release || newest.state !== "failed") continue;
-    if (pull !== null && !(await contains(role, newest, pull))) continue;
-    const isOwn = pull !== null && (await isAlike(role, stage, newest.commit, pull.after));
-    if (isOwn && (await stagesWith(role, running, pull)).length > 0) continue;
-    return {
-      code: "ambiguous-rollback",
-      message: `${describeRelease(newest)} of ${role.unit} failed, and ${describeStage(stage)} still runs ${describeRelease(release)}`,
-      hint: null,
-    };
-  }
-  return null;
+async function undoLastChange(role: RoleReleases, running: readonly Running[]): Promise<Targets | RollbackRefusal> {
+  const failed = running.find(hasFailedSince);
+  if (failed !== undefined) return refuseAfterFailure(role, failed);
+  const returned = running.flatMap(([stage]) => {
+    const target = returnedTo(stage, role.last);
+    return target === undefined ? [] : [[stage, target] as const];
+  });
+  return returned.length > 0 ? followReturned(role, running, new Map(returned)) : undoNewest(role, running);
 }
 
 /** The other stages follow if they run what was rolled back. Once that is over, a later release in one of them leaves a choice. */
@@ -93,30 +46,25 @@ async function followReturned(
   role: RoleReleases,
   running: readonly Running[],
   returned: Targets,
-  pull: PullRequest | null,
 ): Promise<Targets | RollbackRefusal> {
   const targets = new Map(returned);
-  const isOver =
-    role.last?.endedBy !== null && [...returned].every(([stage, target]) => runningRelease(stage) === target);
-  for (const [stage, release] of running.filter(([one]) => !returned.has(one))) {
+  const isOver = role.last?.endedBy !== null && [...returned].every(([stage, one]) => runningRelease(stage) === one);
+  for (const [stage, release] of running.filter(([one]) => !returned.has(one)))
     for (const [leader, target] of returned) {
       if (await isAlike(role, stage, release.commit, target.commit)) continue;
-      const undone = leader.releases.slice(0, leader.releases.indexOf(target));
-      if (await findAlike(role, stage, undone, release.commit)) {
+      if (await findAlike(role, stage, leader.releases.slice(0, leader.releases.indexOf(target)), release.commit)) {
         const verified = stage.releases.filter(({ state }) => state === "verified");
         const own = (await findAlike(role, stage, verified, target.commit)) ?? releaseBefore(stage, release);
         if (own !== undefined) targets.set(stage, own);
-      } else if (isOver && pull === null && release.generation > target.generation)
-        return ambiguousStage(role, running);
+      } else if (isOver && release.generation > target.generation) return ambiguousStage(role, running);
     }
-  }
   return targets;
 }
 
 async function undoNewest(role: RoleReleases, running: readonly Running[]): Promise<Targets | RollbackRefusal> {
   const [lead, ...others] = running.toSorted(([, a], [, b]) => b.generation - a.generation);
-  const before = lead && releaseBefore(...lead);
   if (lead === undefined) return new Map();
+  const before = releaseBefore(...lead);
   const targets = new Map(before === undefined ? [] : [[lead[0], before]]);
   for (const [stage, release] of others) {
     const own = releaseBefore(stage, release);
@@ -128,7 +76,8 @@ async function undoNewest(role: RoleReleases, running: readonly Running[]): Prom
     const hasReturned = own && (await reverts(role, stage, [own.commit, release.commit, lead[1].commit]));
     return hasReturned ? undoNewest(role, others) : ambiguousStage(role, running);
   }
-  return targets;
+  const changed = running.find(([stage, { hasChangedSince }]) => hasChangedSince && targets.has(stage));
+  return changed === undefined ? targets : refuseOtherChange(role, ...changed);
 }
 
 async function undoPullRequest(
@@ -137,88 +86,52 @@ async function undoPullRequest(
   pull: PullRequest,
 ): Promise<Targets | RollbackRefusal> {
   const targets = new Map<StageReleases, Release>();
-  for (const [stage, release] of await stagesWith(role, running, pull)) {
-    const before = releaseBefore(stage, release);
-    if (before === undefined) continue;
-    if (!(await isAlike(role, stage, release.commit, pull.after)) || (await contains(role, before, pull)))
-      return {
-        code: "ambiguous-rollback",
-        message: `#${pull.number} is not the newest change of ${role.unit} that ${describeStage(stage)} runs`,
-        hint: null,
-      };
-    targets.set(stage, before);
-  }
-  return targets;
-}
-
-/** Returns the stages that run what a pull request has changed. */
-async function stagesWith(
-  role: RoleReleases,
-  running: readonly Running[],
-  pull: PullRequest,
-): Promise<readonly Running[]> {
-  const { before, after } = pull;
-  const found: Running[] = [];
+  const failed: Running[] = [];
   for (const [stage, release] of running) {
-    if (before === null || !(await contains(role, release, pull)) || (await isAlike(role, stage, before, after)))
+    const [newest = release] = stage.releases;
+    if (!(await contains(role, newest, pull)) || (await isAlike(role, stage, pull.before ?? pull.after, pull.after)))
       continue;
-    if (!(await reverts(role, stage, [before, after, release.commit]))) found.push([stage, release]);
+    if (hasFailedSince([stage, release])) {
+      if (!(await isAlike(role, stage, newest.commit, pull.after))) return refuseAfterFailure(role, [stage, release]);
+      failed.push([stage, release]);
+    }
+    const target = await releaseWithout(role, [stage, release], pull);
+    if (target !== undefined && "code" in target) return target;
+    if (target !== undefined) targets.set(stage, target);
   }
-  return found;
+  return targets.size === 0 && failed[0] !== undefined ? refuseAfterFailure(role, failed[0]) : targets;
 }
 
-/** Returns whether a stage has returned from a pull request. */
-async function hasLeftBehind(
+/** Returns where a stage goes to lose a pull request, or undefined if it does not run that. */
+async function releaseWithout(
   role: RoleReleases,
-  { releases: [newest] }: StageReleases,
-  target: Release,
+  [stage, release]: Running,
   pull: PullRequest,
-): Promise<boolean> {
-  return newest !== undefined && (await contains(role, newest, pull)) && !(await contains(role, target, pull));
+): Promise<Release | RollbackRefusal | undefined> {
+  const { number, before, after } = pull;
+  const [returned, target] = [returnedTo(stage, role.last), releaseBefore(stage, release)];
+  if (returned !== undefined && !(await contains(role, returned, pull))) return returned;
+  if (target === undefined || !(await contains(role, release, pull))) return undefined;
+  if (await reverts(role, stage, [before ?? after, after, release.commit])) return undefined;
+  if ((await isAlike(role, stage, release.commit, after)) && !(await contains(role, target, pull))) return target;
+  return ambiguous(`#${number} is not the newest change of ${role.unit} that ${describeStage(stage)} runs`);
 }
 
 function contains({ fleet }: RoleReleases, { commit }: Release, { after }: PullRequest): Promise<boolean> {
   return fleet.commits.isAncestor(after, commit);
 }
 
-function isAlike(
-  { unit, fleet }: RoleReleases,
-  { nodes }: StageReleases,
-  one: string,
-  other: string,
-): Promise<boolean> {
-  return declareAlike(unit, nodes, [one, other], fleet.commits);
+function hasFailedSince([{ releases }, release]: Running): boolean {
+  return releases[0] !== release && releases[0]?.state === "failed";
 }
 
-/** Returns the first of the releases that declares the same for a stage as a commit does. */
-export async function findAlike(
-  role: RoleReleases,
-  stage: StageReleases,
-  releases: readonly Release[],
-  commit: string,
-): Promise<Release | undefined> {
-  for (const release of releases) if (await isAlike(role, stage, release.commit, commit)) return release;
-  return undefined;
-}
-
-/** Returns whether the last of three commits undoes, for a stage, what the second changed in the first. */
-async function reverts(
-  { unit, fleet }: RoleReleases,
-  { nodes }: StageReleases,
-  commits: readonly [string, string, string],
-): Promise<boolean> {
-  const states = await Promise.all(commits.map((commit) => fleet.commits.load(commit, unit, TODAY)));
-  return nodes.every((node) => {
-    const [earlier, release, later] = states.map((state) => state && renderingOf(state, unit, node));
-    return earlier && release && later && (earlier.key === release.key || isRevert(later, earlier, release));
-  });
+/** The failed release may have been a bad one, or the fix for a bad one. */
+function refuseAfterFailure({ unit }: RoleReleases, [stage, release]: Running): RollbackRefusal {
+  const [failed, running] = [stage.releases[0] ?? release, release].map(describeRelease);
+  return ambiguous(`${failed} of ${unit} failed, and ${describeStage(stage)} still runs ${running}`);
 }
 
 function ambiguousStage({ unit }: RoleReleases, running: readonly Running[]): RollbackRefusal {
   const versions = running.map(([stage, release]) => `${describeStage(stage)} ${describeRelease(release)}`);
-  return {
-    code: "ambiguous-stage",
-    message: `the stages run different releases of ${unit}: ${versions.join(", ")}`,
-    hint: null,
-  };
+  return { code: "ambiguous-stage", message: `the stages run different releases of ${unit}: ${versions.join(", ")}` };
 }

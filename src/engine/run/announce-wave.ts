@@ -69,7 +69,7 @@ export function nextWaveNodes({ asked, next }: StartingPlan): readonly string[] 
 
 /** Logs a new round of waves and returns the number of its first wave. */
 function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
-  const { commit, actor, state, overrides, reviews, recorder } = context;
+  const { commit, actor, state, overrides, reviews, recorder, moved = [] } = context;
   const { round, strategy, targets, waves, reasons, leftOut } = next;
   recorder.append(unit.id, unit.digest, {
     event: "created",
@@ -84,6 +84,7 @@ function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
     waves: waves.map((wave) => [...wave]),
     reasons,
     left_out: [...leftOut],
+    ...(moved.length > 0 && { moved: [...moved] }),
   });
   if (reviews.length > 0) recorder.append(unit.id, unit.digest, { event: "reviewed", pull_requests: reviews });
   const bypass = overrides.get(unit.id);

@@ -30,6 +30,8 @@ export interface RolloutRun {
   readonly findCompanions?: (node: string) => readonly CompanionVisit[];
   /** Returns whether the run is still going to visit a node for another unit. */
   readonly isDue?: (node: string, unit: string) => boolean;
+  /** The nodes that have changed their stage since `commit`, and get that version for the first time. */
+  readonly moved?: readonly string[];
   /** The gate overrides, keyed by unit. */
   readonly overrides: ReadonlyMap<string, PreRolloutOverride>;
   /** The pull requests that were merged since the previous run. */

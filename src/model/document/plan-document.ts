@@ -212,7 +212,7 @@ const plannedUnit = z.strictObject({
   /** The units that are applied before this one on a shared node. */
   after: z.array(unitIdSchema),
   /** The unfinished units that must come first, each with the nodes that wait for it. Absent if there are none. */
-  awaited: z.array(z.strictObject({ unit: unitIdSchema, nodes: names })).optional(),
+  awaited: z.array(z.strictObject({ unit: unitIdSchema, nodes: names, held: z.literal(true).optional() })).optional(),
   /** What the change can break before any result is known. */
   blast_radius: z.strictObject({
     nodes: names,
@@ -247,7 +247,17 @@ const plannedUnit = z.strictObject({
   /** Present if the unit is due without this change, and this change does not touch it. */
   unrelated: z.literal(true).optional(),
   /** Present while a rollback holds the unit. `groups` then has what `rollout start` of the role `unit` would release. */
-  held: z.strictObject({ unit: z.string(), reason: z.string(), changes: z.array(roleChangeSchema) }).optional(),
+  held: z
+    .strictObject({
+      unit: z.string(),
+      reason: z.string(),
+      changes: z.array(roleChangeSchema),
+      /** The lines of its diffs that this change adds or removes. All others are held. */
+      own_lines: z.array(z.strictObject({ resource: z.string(), lines: z.array(z.string()) })).optional(),
+    })
+    .optional(),
+  /** The rolled-back releases that this change brings back, each with the reason of its rollback. */
+  brings_back: z.array(z.strictObject({ changes: z.array(roleChangeSchema), reason: z.string() })).optional(),
   /** The changes that the role's last rollback has undone, as long as a node has the release before them. */
   rolled_back: z.array(roleChangeSchema).optional(),
   /** The closed stage whose nodes would also get an earlier change of the unit. Absent if there is none. */

@@ -99,6 +99,8 @@ const BODIES = [
     waves: z.array(z.array(name).min(1)),
     reasons: waveReasonsSchema,
     left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: storedMessage })),
+    /** The targets that get an earlier commit, at which they were in another stage. They verify nothing for that stage. */
+    moved: z.array(name).optional(),
   }),
   /** An operator bypassed a gate before the rollout, which may therefore do more than was reviewed. */
   z.strictObject({ event: z.literal("escape"), gate: label, reason: storedMessage }),

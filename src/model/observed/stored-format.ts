@@ -10,7 +10,7 @@ import { FORMAT_6 } from "./format-6.ts";
 export const RELEASED_FORMATS = [FORMAT_1, FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6] as const;
 
 /** The newest stored format that this build reads and writes, in git and on nodes. */
-export const NEWEST_FORMAT = 6;
+export const NEWEST_FORMAT = 7;
 
 /** The `v` field of a stored document. */
 export const formatVersion = z.int().min(1).max(NEWEST_FORMAT);

@@ -99,7 +99,9 @@ export function withVersionConditions(
     const version = drifted.get(cell.node);
     if (version === undefined || cell.state !== "pending") return cell;
     if (isReturning(version) && cell.reason !== "rolled-back") return cell;
-    return { ...cell, detail: [describeCondition(version), cell.detail].filter(Boolean).join("; ") };
+    const detail = [describeCondition(version), cell.detail].filter(Boolean).join("; ");
+    // Programs match on the reason, so a node that may still run the release must not count as rolled back.
+    return { ...cell, detail, ...(isReturning(version) && { reason: "unfinished" as const }) };
   });
 }
 

@@ -65,7 +65,10 @@ export class StageVersions<Verified extends Version> {
       const version = this.#verifiedOn(target.node);
       return version === null ? [] : { target, version };
     });
-    having.sort((a, b) => Date.parse(a.version.proof.at) - Date.parse(b.version.proof.at));
+    const generations = new Map<string, number>();
+    const generationOf = ({ unit, proof }: Version): number =>
+      cached(generations, `${unit} ${proof.unit_digest} ${proof.commit}`, () => this.#generationOf(unit, proof));
+    having.sort((a, b) => generationOf(a.version) - generationOf(b.version));
     const isOutdated = ({ target, version }: (typeof having)[number]): boolean =>
       version.unit !== this.#unit.id ||
       version.proof.digest !== target.digest ||
@@ -83,6 +86,12 @@ export class StageVersions<Verified extends Version> {
       ]),
     );
     return { byCohort, first };
+  }
+
+  /** A round may have begun at an earlier commit than the one that a node verified. A deleted log is older than all others. */
+  #generationOf(unit: string, { unit_digest, commit }: Version["proof"]): number {
+    const rounds = (this.#logs.get(rolloutId(unit, unit_digest)) ?? []).filter((one) => one.event === "created");
+    return (rounds.find((one) => one.commit === commit) ?? rounds.at(-1))?.generation ?? 0;
   }
 }
 

@@ -17,7 +17,7 @@ import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
 import type { Companion } from "../fleet/companions.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
 import { adoptionNotes } from "../keep/adoption-notes.ts";
-import { rollbackFields, rollbackNotes } from "../rollback/rollback-status.ts";
+import { returnsToPins, rollbackFields, rollbackNotes } from "../rollback/rollback-status.ts";
 import { appliedProof } from "../stages/carried-change.ts";
 import type { Availability } from "../waves/availability.ts";
 import { rolloutHoursOf } from "../waves/holds.ts";
@@ -64,6 +64,12 @@ export interface UnitContext {
   readonly before: ReadonlyMap<string, readonly string[]>;
   /** A grouping key for each unit. Units with the same key are applied to a node in one visit. */
   readonly shared: ReadonlyMap<string, string | null>;
+}
+
+/** A revert during a hold only confirms what the rollback has verified. */
+function unknownStateNotes(plan: UnitPlan, nodes: readonly string[]): readonly string[] {
+  if (nodes.length === 0 || returnsToPins(plan)) return [];
+  return [`the state of ${abbreviateList(nodes)} is unknown: every resource is checked, and corrected if it differs`];
 }
 
 export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
@@ -116,7 +122,13 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     pending: pendingOf(plan, new Set(plan.heldBy ? [] : reviewedNodes(plan))),
     ...rollbackFields(plan),
     after: context.order.filter((one) => before.has(one) && !isBeside(one)),
-    ...(awaited.length > 0 && { awaited: awaited.map((one) => ({ unit: one.unit, nodes: [...one.nodes] })) }),
+    ...(awaited.length > 0 && {
+      awaited: awaited.map((one) => ({
+        unit: one.unit,
+        nodes: [...one.nodes],
+        ...(one.isRolledBack && { held: true as const }),
+      })),
+    }),
     blast_radius: { ...blastRadius(waves, groups, context.healthy), reboots: unit.reboot !== "never" },
     rollback: {
       ...rollbackOf(unit, changesOnlyValues(plan, context) ? "COMMIT" : unit.id),
@@ -133,11 +145,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ...adoptionNotes(unit.id, context.state, context.observedState),
       ...repairs.flatMap(({ version, groups }) => groups.map((group) => repairNote(version, group))),
       ...predicted.flatMap(({ refusal }) => refusal ?? []),
-      ...(rechecked.length === 0
-        ? []
-        : [
-            `the state of ${abbreviateList(rechecked)} is unknown: every resource is checked, and corrected if it differs`,
-          ]),
+      ...unknownStateNotes(plan, rechecked),
       ...changedRulesNotes(plan, context),
       ...unit.notes,
       ...missingRestartWarnings(unit.id, context.state, groups),

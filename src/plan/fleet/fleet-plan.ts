@@ -76,6 +76,8 @@ export interface PlanOptions {
 export interface AwaitedUnit {
   readonly unit: string;
   readonly nodes: readonly string[];
+  /** Set if a rollback holds it. */
+  readonly isRolledBack?: boolean;
 }
 
 export interface UndeclaredRollout {

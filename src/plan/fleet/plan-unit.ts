@@ -116,7 +116,11 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     proved,
     asked: options.nodes === undefined ? null : planSelectedNodes(next, options.nodes, due),
     after: requiringOf(unit, all, context),
-    ...(blockers.size > 0 && { awaited: listAwaitedUnits(unit.id, blockers) }),
+    ...(blockers.size > 0 && {
+      awaited: listAwaitedUnits(unit.id, blockers).map((one) =>
+        holds.rollbackHolding(one.unit) ? { ...one, isRolledBack: true } : one,
+      ),
+    }),
     stages,
     packageLists: packageLists(unit, stages, context.staging),
     uncompared: unit.targets

@@ -14,17 +14,20 @@ export interface Attempt {
   readonly unitDigest: string;
   readonly digest: string;
   readonly runId: string;
+  /** For display only, because the clocks of controllers differ. */
   readonly at: string;
+  /** Set if the node had changed its stage since the commit. */
+  readonly hasMoved?: true;
   /** A node whose rollout was canceled before it was reached counts as failed. One that did not answer stays open. */
   readonly result: "verified" | "failed" | "open";
 }
 
 type Planned = Omit<Attempt, "runId" | "at" | "result">;
 
-/** Returns what the logs of a unit have tried, oldest first. */
+/** Returns what the logs of a unit have tried, by generation. The attempts of one commit are in the order of their log. */
 export function attemptsOf(rollouts: ObservedState["rollouts"], unit: string): readonly Attempt[] {
   const attempts = [...rollouts].flatMap(([id, events]) => (id.startsWith(`${unit}@`) ? attemptsIn(events) : []));
-  return attempts.sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
+  return attempts.sort((a, b) => a.generation - b.generation);
 }
 
 function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
@@ -77,7 +80,10 @@ function meaningOf(
 function plannedTargets(created: Extract<RolloutEvent, { event: "created" }>): readonly Planned[] {
   const { commit, generation, digest: unitDigest } = created;
   if (commit === null) return [];
+  const moved = new Set(created.moved);
   return created.targets.flatMap(({ node, action, digest }) =>
-    action === "converge" ? { node, commit, generation, unitDigest, digest } : [],
+    action === "converge"
+      ? { node, commit, generation, unitDigest, digest, ...(moved.has(node) && { hasMoved: true as const }) }
+      : [],
   );
 }

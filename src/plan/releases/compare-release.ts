@@ -61,12 +61,26 @@ export function isPlainRevert(later: Rendering, earlier: Rendering, release: Ren
 
 /** Returns whether a later version has a line that a release added, or a resource exactly as the release left it. */
 export function containsRelease(later: Rendering, earlier: Rendering, release: Rendering): boolean {
-  const linesOf = (text: ResourceText | undefined): ReadonlySet<string> => new Set(text?.text.split("\n"));
   return changedBy({ earlier, releases: [release] }).some((id) => {
     const [before, own, now] = [textOf(id, earlier), textOf(id, release), textOf(id, later)];
     const [old, present] = [linesOf(before), linesOf(now)];
     return isSame(own, now) || [...linesOf(own)].some((line) => !old.has(line) && present.has(line));
   });
+}
+
+/** Returns whether a later version has undone the lines that a release edited, even if it also differs in others. */
+export function revertsLines(later: Rendering, earlier: Rendering, release: Rendering): boolean {
+  const ids = changedBy({ earlier, releases: [release] });
+  const isBack = (id: string): boolean => {
+    const [before, own, now] = [textOf(id, earlier), textOf(id, release), textOf(id, later)];
+    const [kept, present] = [linesOf(own), linesOf(now)];
+    return before?.binary === now?.binary && [...linesOf(before)].every((line) => kept.has(line) || present.has(line));
+  };
+  return ids.length > 0 && ids.every(isBack) && !containsRelease(later, earlier, release);
+}
+
+function linesOf(text: ResourceText | undefined): ReadonlySet<string> {
+  return new Set(text?.text.split("\n"));
 }
 
 /** An addition may have been renamed and edited, so every new resource of its type may be what is left of it. */

@@ -16,7 +16,8 @@ export interface LoggedRollback {
   readonly request: RollbackRequest;
   readonly span: Omit<RollbackSpan, "main">;
   readonly endedBy: "merge" | "operator" | null;
-  readonly endedAt: string | null;
+  /** The commit whose merge ended it. */
+  readonly endedWith: string | null;
 }
 
 /** Logs only grow, so their length tells whether a cached result still holds. */
@@ -39,10 +40,10 @@ function readLog(id: string, events: readonly RolloutEvent[]): readonly LoggedRo
   const found: LoggedRollback[] = [];
   for (const event of events) {
     if (event.event === "rollback-requested")
-      found.push({ unit, log, request: event, span: event.span ?? spanOfPins(event), endedBy: null, endedAt: null });
+      found.push({ unit, log, request: event, span: event.span ?? spanOfPins(event), endedBy: null, endedWith: null });
     if (event.event !== "rollback-ended") continue;
     const last = found.pop();
-    if (last) found.push({ ...last, endedBy: event.commit === null ? "operator" : "merge", endedAt: event.at });
+    if (last) found.push({ ...last, endedBy: event.commit === null ? "operator" : "merge", endedWith: event.commit });
   }
   return found;
 }
@@ -61,13 +62,11 @@ function spanOfPins({ pins, pull_request }: RollbackRequest): LoggedRollback["sp
 
 /** Returns what a proof was rendered with, if a rollback has made that differ from its own commit. */
 export function surroundingsOf(
-  { commit, digest, at }: Pick<Proof, "commit" | "digest" | "at">,
+  { commit, digest, spec }: Pick<Proof, "commit" | "digest"> & { readonly spec?: string },
   rollbacks: readonly LoggedRollback[],
 ): Surroundings | undefined {
-  const pins = rollbacks.flatMap(({ request }) =>
-    request.pins.flatMap((pin) => (pin.to.commit === commit ? { ...pin, at: request.at } : [])),
-  );
-  // A machine that joined after the request has another digest than any pin.
-  const pin = pins.find(({ to }) => to.digest === digest) ?? pins.find((one) => Date.parse(one.at) <= Date.parse(at));
+  const pins = rollbacks.flatMap(({ request }) => request.pins.filter(({ to }) => to.commit === commit));
+  // A machine that joined after the request has a digest of its own, and the spec of the pin that it followed.
+  const pin = pins.find(({ to }) => to.digest === digest) ?? pins.find(({ to }) => to.spec === spec);
   return pin && { secrets: pin.secrets, peers: pin.peers };
 }

@@ -50,7 +50,7 @@ export function nodesThatReturnFirst(
 /** Returns the command that continues an unfinished rollback. It offers to go on without the nodes that do not answer. */
 export function continueRollbackAdvice(
   { unit, deployed }: Pick<UnitPlan, "unit" | "deployed">,
-  { request }: RoleRollback,
+  { request, isHolding }: RoleRollback,
   { facts, availability }: PlanContext,
 ): Advice {
   const isSilent = (node: string): boolean => facts.get(node)?.missedLastContact === true;
@@ -63,7 +63,9 @@ export function continueRollbackAdvice(
     waiting.map(({ node }) => node),
   );
   const without = peers.filter((node) => isSilent(node) && !request.without.includes(node));
-  return [{ do: "roll-back-role", unit: unit.id, without }];
+  const again = { do: "roll-back-role", unit: unit.id, without } as const;
+  if (!isHolding || !waiting.some(({ condition }) => condition === "failed")) return [again];
+  return [again, { do: "start", unit: unit.id, effect: "gives up the rollback, and releases main as it is" }];
 }
 
 export function rollbackFields({
@@ -78,11 +80,19 @@ export function rollbackFields({
   };
 }
 
+/** Returns whether a change ends a hold by declaring exactly what the rollback has brought to the nodes. */
+export function returnsToPins({ rollback, unit }: Pick<UnitPlan, "rollback" | "unit">): boolean {
+  if (rollback === undefined || rollback.endedBy !== null || rollback.isHolding) return false;
+  return unit.targets.every(({ node, digest }) => rollback.pins.get(node)?.to.digest === digest);
+}
+
 /** Says in a plan that the change ends the hold. A change that does not is shown as stopped. */
-export function rollbackNotes({ rollback }: Pick<UnitPlan, "rollback">): readonly string[] {
+export function rollbackNotes({ rollback, unit }: Pick<UnitPlan, "rollback" | "unit">): readonly string[] {
   if (rollback === undefined || rollback.endedBy !== null || rollback.isHolding) return [];
   const changed = abbreviateList(rollback.request.changed);
   const name = `${nameChanges(rollback.span.changes)} (${rollback.request.reason})`;
+  if (returnsToPins({ rollback, unit }))
+    return [`main returns to what the nodes run, which ends the hold of the rollback of ${name}`];
   return [`this ends the hold of the rollback of ${name}, so check that it corrects ${changed}`];
 }
 

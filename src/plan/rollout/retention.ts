@@ -44,7 +44,6 @@ function keptOf(unit: string, aged: readonly Aged[], logs: Logs): readonly strin
   const byClock = byGeneration.toSorted((a, b) => a.lastMs - b.lastMs);
   const newest = [...byGeneration.slice(-1), ...byClock.slice(-1)];
   const verified = attemptsOf(logs, unit).filter(({ result }) => result === "verified");
-  verified.sort((a, b) => a.generation - b.generation);
   const releases = [...groupBy(verified.toReversed(), ({ node }) => node).values()].flatMap((attempts) =>
     // Only a role can return to more than the version before.
     [...new Set(attempts.map(({ unitDigest }) => unitDigest))].slice(

@@ -22,10 +22,12 @@ export interface ImageUpdate {
   readonly isChecked: boolean;
 }
 
-/** Lists the services that both revisions have, and whose image differs on some node. */
-export function findImageUpdates(base: DesiredState, head: DesiredState): readonly ImageUpdate[] {
+/** Lists the services that both revisions have, and whose image differs on some node. `only` limits that to one role. */
+export function findImageUpdates(base: DesiredState, head: DesiredState, only?: string): readonly ImageUpdate[] {
   const hasStacks = ({ resources = [] }: Role): boolean => resources.some(({ spec }) => resourceType(spec.type).images);
-  const roles = [...head.roles.values()].filter(hasStacks).map(({ name }) => name);
+  const roles = [...head.roles.values()].flatMap((role) =>
+    role.name === (only ?? role.name) && hasStacks(role) ? role.name : [],
+  );
   return pairRoles(base, head, roles).flatMap(([before, after]) => {
     if (!isRendered(after)) return [];
     const [old, services] = [servicesOf(before), servicesOf(after)];

@@ -2,6 +2,7 @@ import type { DecisionCode, PlanDocument } from "../../model/document/plan-docum
 import type { UnattendedObstacle, UnattendedVerdict } from "../../model/document/unattended-verdict.ts";
 import { unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { nameChanges } from "../rollback/role-rollback.ts";
 import { rollbacksByUnit } from "../rollback/rollback-log.ts";
 import { mountGrantsAccess } from "../trust/container-facts.ts";
 import type { TrustSource } from "../trust/trust-changes.ts";
@@ -81,6 +82,9 @@ function planObstacles(
   const messages = [
     ...blocks.map(({ code }) => `the plan is blocked by ${code}`),
     ...trust.map(({ code, subject }) => `trust changes: ${code} ${subject}`.trim()),
+    ...units.flatMap(({ brings_back: restored = [] }) =>
+      restored.map(({ changes }) => `it brings back ${nameChanges(changes)}, which was rolled back`),
+    ),
     // A new version would also restart a change that has failed, or that someone has paused.
     ...own.flatMap(({ unit, carries, supersedes }) =>
       carries !== undefined || supersedes.length > 0 ? `an earlier change of ${unit} is unfinished` : [],

@@ -1,4 +1,5 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { FORGE_BODY_LIMIT } from "../../model/github/forge.ts";
 import type { Hint } from "../../model/next-step.ts";
 import type { Freeze } from "../../observed/freeze.ts";
@@ -186,6 +187,23 @@ export function renderRevertedStatus(revert: number): string {
     ["A node that has this change keeps it until the revert reaches it. The status there shows the progress."],
     ["---"],
   );
+}
+
+/** Renders the comment that tells the author of a pull request that it was reverted along with others. */
+export function renderRevertedComment(
+  revert: number,
+  others: readonly number[],
+  merge: { readonly before: string | null; readonly after: string } | null,
+): string {
+  const range = merge?.before ? [merge.before, merge.after].map((commit) => commit.slice(0, 12)).join(" ") : null;
+  const again =
+    range === null
+      ? "open it again"
+      : `run ${markdownCode(`git diff --binary ${range} | git apply --3way`)} on a new branch`;
+  return paragraphs([
+    ACTION_COMMENT_MARKER,
+    `**#${revert} has reverted this pull request together with ${abbreviateList(others.map((one) => `#${one}`))}.** If it was not at fault, ${again} to land it once more.`,
+  ]);
 }
 
 /** Whoever promotes a later merge must know that it contains an earlier one, which nobody may have approved. */

@@ -1,7 +1,10 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
-import type { Paint } from "../text/colour.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import { parseImage } from "../../plan/unattended/version-edits.ts";
 import { alignColumns } from "../text/columns.ts";
 import { formatNodeNames } from "../text/node-names.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import { truncateText } from "../text/truncate-text.ts";
 
 /** One release of a role in one stage. */
 export interface ReleaseRow {
@@ -10,15 +13,22 @@ export interface ReleaseRow {
   readonly version: number | null;
   readonly commit: string;
   readonly pull_requests: readonly number[];
+  /** The title of its last pull request, or else the subject of its commit. */
+  readonly title: string;
+  /** The images that differ from those of the release before. */
+  readonly images: readonly { readonly service: string; readonly from: string; readonly to: string }[];
   readonly at: string;
   readonly state: string;
+  /** Why it was rolled back, or null if it was not. */
+  readonly reason: string | null;
   /** The nodes that run it. */
   readonly nodes: readonly string[];
 }
 
-/** Renders the releases with which `history` of a role starts. */
-export function renderReleases(rows: readonly ReleaseRow[], paint: Paint): string {
-  if (rows.length === 0) return "";
+const MAX_TEXT = 72;
+
+/** Renders a line for each release, and below it what people know it by. */
+export function releaseLines(rows: readonly ReleaseRow[]): readonly string[] {
   const lines = alignColumns(
     rows.map(({ stage, version, commit, pull_requests, at, state, nodes }) => [
       ...(stage === null ? [] : [stage]),
@@ -30,5 +40,17 @@ export function renderReleases(rows: readonly ReleaseRow[], paint: Paint): strin
       nodes.length === 0 ? "" : `runs on ${formatNodeNames(nodes)}`,
     ]),
   );
-  return [paint.bold("Releases"), ...lines, "", paint.bold("Events"), ""].join("\n");
+  return rows.flatMap(({ title, images, reason }, index) => {
+    const words = [title, abbreviateList(images.map(describeImage)), reason === null ? "" : `rolled back: ${reason}`];
+    const text = words.flatMap((one) => (one === "" ? [] : truncateText(escapeUnprintable(one), MAX_TEXT))).join(" · ");
+    return [lines[index] ?? "", ...(text === "" ? [] : [`  ${text}`])];
+  });
+}
+
+/** Names only the tags if the repository is the same, as in `shop/app 1.4.1 → 1.4.2`. */
+function describeImage({ service: id, from, to }: ReleaseRow["images"][number]): string {
+  const service = id.replace(/^compose:/, "");
+  const [before, after] = [parseImage(from), parseImage(to)];
+  const isNewTag = before.repository === after.repository && before.tag !== after.tag;
+  return isNewTag ? `${service} ${before.tag || "latest"} → ${after.tag || "latest"}` : `${service} → ${to}`;
 }

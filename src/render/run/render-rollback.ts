@@ -36,6 +36,8 @@ export interface RolledBackRole {
 export interface RollbackView {
   readonly roles: readonly RolledBackRole[];
   readonly isDryRun: boolean;
+  /** Whether every node had returned before the request. */
+  readonly isUnchanged: boolean;
   /** The drain commands that a dry run would have run. */
   readonly drains: readonly { readonly on: string; readonly what: string }[];
   /** Why the run ended early, or null if it did not. */
@@ -44,11 +46,15 @@ export interface RollbackView {
 }
 
 /** Renders the plan or the result of `rollback`. Nodes with the same result share their lines. */
-export function renderRollback({ roles, isDryRun, drains, stopped, next }: RollbackView, paint: Paint): string {
+export function renderRollback(
+  { roles, isDryRun, isUnchanged, drains, stopped, next }: RollbackView,
+  paint: Paint,
+): string {
   const holds = new Set(roles.flatMap((role) => role.hold ?? []));
   const hold = [...holds].map((text) => `${escapeUnprintable(text)}. Merge its revert or a correction.`);
   const steps = new Set(next.map((advice) => adviceText(advice, paint)).filter(Boolean));
   const lines = [
+    ...(isUnchanged ? [paint.yellow("Nothing changed: every node had already returned.")] : []),
     ...roles.flatMap((role) => roleLines(role, isDryRun, paint)),
     ...drains.map(({ on, what }) => `would run ${what} on ${on}`),
     ...(stopped === null ? [] : [paint.red(`the run ended early (${stopped}); the next one continues`)]),

@@ -253,6 +253,28 @@ if (isDeep) {
   });
 }
 
+it("after a node has left, a rollback of the example stack serves the earlier release, as its dry run listed", async () => {
+  const path = "host-roles/web/files/nginx.conf.j2";
+  await stack.succeed("node", "remove", "web-02");
+  await expectApplied();
+  const before = [await answers("core"), await answers("staging")];
+  await expectApplied({ [path]: repository.read(path).replace("proxy_pass", 'return 200 "wrong\\n"; proxy_pass') });
+  expect(await answers("core")).toEqual(["wrong"]);
+  const rollBack = async (...words) => {
+    const { code, stdout } = await stack.rollcall("rollback", "role:web", "--json", ...words);
+    expect(code, stdout).toBe(0);
+    return JSON.parse(stdout).units[0].nodes.map(({ node, changes }) => [node, changes]);
+  };
+  const listed = await rollBack("--dry-run");
+  expect(listed).toContainEqual([
+    "web-01",
+    ["write file:/etc/nginx/sites-available/shop", "reload systemd_unit:nginx.service"],
+  ]);
+  expect(await answers("core")).toEqual(["wrong"]);
+  expect(await rollBack("--reason", "wrong page")).toEqual(listed);
+  expect([await answers("core"), await answers("staging")]).toEqual(before);
+});
+
 it("the example stack's secrets appear in no output or git object", () => {
   expect((stack.printed + repository.git("cat-file", "--batch-all-objects", "--batch")).match(/.*zq-.*/g)).toBeNull();
 });

@@ -66,6 +66,11 @@ export const COMMENT_SYNTAX = {
     does: "show status, reason and next command",
     read: ({ operands }: CommentArguments) => ({ kind: "status", units: operands }) as const,
   },
+  history: {
+    usage: "history [role:NAME…]",
+    does: "list the releases of each stage, with their titles and tags",
+    read: ({ operands }: CommentArguments) => ({ kind: "history", units: [...new Set(operands)] }) as const,
+  },
   promote: {
     ...signal(
       "promote",

@@ -17,6 +17,7 @@ import { type CommentOutcome, needsPullRequestOutcome, printedOutcome, refusedOu
 import { COMMENT_SYNTAX, type CommandOfKind, type ValidCommand } from "./comment-syntax.ts";
 import { forwardToReconcile, startReconcile } from "./dispatch-comment.ts";
 import { recordFreeze } from "./freeze-comment.ts";
+import { answerHistory } from "./history-comment.ts";
 import { registerParcels } from "./register-comment.ts";
 import { repostPlan } from "./repost-plan.ts";
 import { prepareRevert } from "./revert-comment.ts";
@@ -48,6 +49,7 @@ const HANDLERS: { readonly [Kind in ValidCommand["kind"]]: Handler<CommandOfKind
   register: onPullRequest(registerParcels),
   accept: acceptPlan,
   status: answerStatus,
+  history: answerHistory,
   signal: recordSignals,
   freeze: recordFreeze,
   unfreeze: recordFreeze,

@@ -100,7 +100,10 @@ export async function runRequestedCommand(
 
 function outcomeOf(asked: string, command: ValidCommand, result: CommandResult): CommentOutcome {
   const isRepair = command.kind === "run" && command.verb === "apply" && !command.about.some(isUnitOperand);
-  const ended = result.exitCode === EXIT.ok ? "is done" : `ended with exit code ${result.exitCode}`;
+  const isUnchanged =
+    command.kind === "rollback" && (result.document as { already_returned?: boolean }).already_returned;
+  const done = isUnchanged ? "changed nothing" : "is done";
+  const ended = result.exitCode === EXIT.ok ? done : `ended with exit code ${result.exitCode}`;
   return (
     (isRepair ? repairedExceptWaiting(result) : null) ?? printedOutcome(`${markdownCode(asked)} ${ended}:`, result)
   );

@@ -8,7 +8,7 @@ import type { CommandResult } from "../../result.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
 import { type PlannedRevert, planMergeRevert, planRevert, writeRevert } from "../../roster/revert.ts";
 import { repositoryAtCommit } from "../plan/recomputed-plan.ts";
-import { MAX_SEARCHED_COMMITS, MergeHistory } from "../status/merge-history.ts";
+import { MergeHistory } from "../status/merge-history.ts";
 import { authorshipOf, type CommentEvent } from "./comment-event.ts";
 import { type CommentOutcome, refusedOutcome } from "./comment-outcome.ts";
 import { pinMain, readCommentScope } from "./comment-scope.ts";
@@ -67,7 +67,8 @@ export async function prepareRevert(
   }
   const what = named ?? (scope?.replaced.size === 0 ? scope.units[0] : undefined);
   if (what === undefined) {
-    const message = `without an argument, revert works on the issue of a current rollout, and on the last ${MAX_SEARCHED_COMMITS} merged pull requests that changed the fleet`;
+    const message =
+      "without an argument, revert works on the issue of a current rollout, and on a merged pull request that changed the fleet";
     return refusedOutcome({ code: "unclear", message, hint: "write /rollcall revert UNIT, or name a commit" });
   }
   const unit = parseUnit(what);

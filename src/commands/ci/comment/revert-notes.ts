@@ -38,11 +38,9 @@ async function describeOverwritten(
   repository: Pick<Repository, "at">,
   { path, key, commit, valueIn }: OverwrittenPart,
 ): Promise<Phrase> {
-  const end = (await merges.fleetCommitAt(commit))?.id;
   const valueAt = async (id: string | null) => valueIn((await repository.at(id ?? commit))?.read(path)?.bytes());
   const undone: EarlierChange[] = [];
-  for await (const { id, firstParent } of merges.commits()) {
-    if (id === end) break;
+  for await (const { id, firstParent } of merges.commits({ until: commit })) {
     if ((await valueAt(id)) !== (await valueAt(firstParent))) undone.push(await merges.changeOf(id));
   }
   const part = key === null ? phrase`${code(path)} to its content` : phrase`${code(key)} in ${code(path)} to its value`;
@@ -50,10 +48,8 @@ async function describeOverwritten(
 }
 
 async function describeReturn(merges: MergeHistory, unit: string, commit: string): Promise<Phrase> {
-  const end = (await merges.fleetCommitAt(commit))?.id;
   const undone: EarlierChange[] = [];
-  for await (const { id, firstParent } of merges.commits()) {
-    if (id === end) break;
+  for await (const { id, firstParent } of merges.commits({ until: commit, units: [unit] })) {
     const merge = { before: firstParent, after: id };
     if ((await merges.unitsOf(merge)).includes(unit) && (await merges.retargetedNodes(unit, merge)) === null)
       undone.push(await merges.changeOf(id));

@@ -1,5 +1,6 @@
 import { unwrittenStore } from "../../../engine/preview/preview-apply.ts";
-import { REASON_FLAG, rollbackWords } from "../../../model/next-step.ts";
+import { commandOf } from "../../../engine/rollback/rollback-request.ts";
+import { rollbackWords } from "../../../model/next-step.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { markdownCode } from "../../../render/text/markdown-text.ts";
 import { loadMergedState, type MergedState } from "../../merged-state.ts";
@@ -49,7 +50,8 @@ export async function requestRollback(
   // A dry run is refused here like the request itself, which saves a job.
   const units = await recordRollback(ports, merged, command.dryRun ? unwrittenStore(await store.read()) : store, order);
   if ("code" in units) return refusedOutcome(units);
-  const words = (command.dryRun ? dryRunWords(command, order.units) : ["rollback", ...units]).join(" ");
+  // The request has been checked, so its values are single words.
+  const words = (command.dryRun ? rollbackWords(commandOf(order)) : ["rollback", ...units]).join(" ");
   const inputs = { instead: words, answer_to: `${event.number} ${event.comment} ${event.author}` };
   const outcome = await dispatchFromComment(
     ports,
@@ -87,19 +89,6 @@ function orderOf(
     actor: author,
     runId: `comment-${comment}`,
   };
-}
-
-/** The request has been checked, so its values are single words. */
-function dryRunWords({ to, stage, without, allowsIrreversible }: RollbackCommand, units: readonly string[]): string[] {
-  const step = {
-    do: "roll-back-role",
-    unit: units.join(" "),
-    without,
-    ...(to !== null && { to }),
-    ...(stage !== null && { stage }),
-    ...(allowsIrreversible && { allowsIrreversible }),
-  } as const;
-  return rollbackWords(step).map((word) => (word === REASON_FLAG ? "--dry-run" : word));
 }
 
 async function signalUpgrades(

@@ -140,8 +140,9 @@ async function groupByChange(merges: MergeHistory, arrivals: readonly Arrival[])
     traced.push({ arrival, change: await merges.changeOf(origin) });
   }
   const newestFirst: string[] = [];
+  const wanted = await Promise.all(traced.map(({ change }) => merges.fleetCommitAt(change.commit)));
   for await (const { id } of merges.commits()) {
-    if (traced.every(({ change }) => newestFirst.includes(change.commit))) break;
+    if (wanted.every((commit) => commit === undefined || newestFirst.includes(commit.id))) break;
     newestFirst.push(id);
   }
   const rankOf = ({ arrival, change }: (typeof traced)[number]): number =>

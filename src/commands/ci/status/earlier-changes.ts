@@ -43,11 +43,10 @@ export async function findUnreleasedChanges(merges: MergeHistory, release: Relea
   const cohorts = await cohortsOf(merges, release);
   const included: EarlierChange[] = [];
   const undone: EarlierChange[] = [];
-  for await (const { id, firstParent } of merges.commits(head)) {
-    for (const cohort of cohorts) cohort.isReached ||= cohort.end === id;
-    const lacking = cohorts.filter(({ isReached, nodes }) => !isReached && nodes.length > 0);
+  for await (const { id, firstParent } of merges.commits({ head })) {
+    const lacking = await cohortsThatLack(merges, cohorts, id);
     if (lacking.length === 0) break;
-    if (!(await merges.unitsOf({ before: firstParent, after: id })).includes(unit)) continue;
+    if (!(await merges.changesUnit(unit, { id, firstParent }))) continue;
     const change = {
       before: firstParent === null ? null : await merges.stateAt(firstParent),
       after: await merges.stateAt(id),
@@ -65,6 +64,12 @@ export async function findUnreleasedChanges(merges: MergeHistory, release: Relea
   const isWaiting = ({ commit, pullRequest }: EarlierChange): boolean =>
     !release.rolledBack.some((one) => one.commit === commit || (pullRequest ?? 0) === one.pull_request);
   return { included: included.filter(isWaiting), undone: undone.filter(isWaiting) };
+}
+
+async function cohortsThatLack(merges: MergeHistory, cohorts: readonly Cohort[], commit: string): Promise<Cohort[]> {
+  for (const cohort of cohorts)
+    cohort.isReached ||= cohort.end !== null && (await merges.hasReached(commit, cohort.end));
+  return cohorts.filter(({ isReached, nodes }) => !isReached && nodes.length > 0);
 }
 
 /** Returns whether a release contains anything of a change that is not on main yet. */

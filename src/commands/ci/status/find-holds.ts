@@ -19,10 +19,10 @@ export async function findHeldChanges(
 ): Promise<readonly HeldChange[]> {
   const held: HeldChange[] = [];
   for (const { unit, awaited = [] } of own)
-    for (const { unit: id, nodes } of awaited) {
+    for (const { unit: id, nodes, isRolledBack = false } of awaited) {
       const other = plans.find((plan) => plan.unit.id === id);
       if (other !== undefined)
-        held.push({ unit: unit.id, nodes, awaited: id, changes: await findOrigin(merges, other) });
+        held.push({ unit: unit.id, nodes, awaited: id, isRolledBack, changes: await findOrigin(merges, other) });
     }
   return held;
 }

@@ -1,9 +1,12 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import { roleInputDigests } from "../../../desired/expansion/input-digests.ts";
+import { generationOf } from "../../../desired/generation-fence.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { cached } from "../../../kit/cached.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { DESIRED_DIRECTORIES } from "../../../model/desired-directories.ts";
 import type { PullRequest } from "../../../model/github/forge.ts";
+import { ownerOf, parseUnit } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import {
   changedUnits,
@@ -13,7 +16,7 @@ import {
   unitDigestsOf,
 } from "../../../plan/fleet/changed-units.ts";
 import type { Forge } from "../../../ports/forge.ts";
-import type { History } from "../../../ports/history.ts";
+import type { Commit, History } from "../../../ports/history.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { hasNode } from "../../../units/assignment-in.ts";
 
@@ -34,10 +37,7 @@ export interface MergeHistoryPorts {
 }
 
 /** A first-parent commit of main that changed the fleet's files. */
-interface FleetCommit {
-  readonly id: string;
-  readonly firstParent: string | null;
-}
+type FleetCommit = Commit;
 
 /** What one pull request brought to main. A rebase merge has several commits. */
 export interface Merge {
@@ -58,8 +58,28 @@ export const WITHOUT_GITHUB: MergeHistoryPorts["forge"] = { pullRequestsOf: asyn
 /** How many loaded fleets stay in memory. The units of one merge ask for the same few, and each can be large. */
 const MAX_CACHED_STATES = 6;
 
-/** How many commits are searched. Each costs a request to GitHub, or loading the fleet. */
-export const MAX_SEARCHED_COMMITS = 100;
+/** How many commits a search without a known end examines. Each costs a request to GitHub, or loading the fleet. */
+const MAX_EXAMINED = 100;
+
+/** GitHub writes the number into the subject of a merge commit and of a squashed one. */
+const MERGE_SUBJECT = /^Merge pull request #(\d+) |\(#(\d+)\)$/;
+
+export function pullRequestInSubject(subject = ""): number | null {
+  const [, merged, squashed] = MERGE_SUBJECT.exec(subject) ?? [];
+  return Number(merged ?? squashed) || null;
+}
+
+/** Which commits of main a search yields. */
+export interface Search {
+  /** The newest one. By default, it is the tip of main. */
+  readonly head?: string | undefined;
+  /** The search ends before this commit. */
+  readonly until?: string | undefined;
+  /** Only those that changed one of these paths. */
+  readonly paths?: readonly string[];
+  /** Only those that can have changed one of these units. Passing over any other costs no rendering. */
+  readonly units?: readonly string[];
+}
 
 /**
  * Relates units to the pull requests that changed them. It reads git and GitHub, so that nothing has to be stored. Its
@@ -78,15 +98,38 @@ export class MergeHistory {
     this.#main = main;
   }
 
-  /** Yields the commits that changed the fleet, from `head` backwards. */
-  async *commits(head: string = this.#main.commit): AsyncGenerator<FleetCommit> {
-    let next: string | null = head;
-    for (let count = 0; next !== null && count < MAX_SEARCHED_COMMITS; count++) {
-      const commit = await this.fleetCommitAt(next);
-      if (commit === undefined) return;
-      yield commit;
+  /** Yields the commits that changed the fleet, newest first. Every search of main uses it, and it has no limit of its own. */
+  async *commits({ head = this.#main.commit, until, paths, units }: Search = {}): AsyncGenerator<FleetCommit> {
+    const end = until === undefined ? undefined : await this.fleetCommitAt(until);
+    for (let next: string | null = head; next !== null; ) {
+      const commit = await this.fleetCommitAt(next, paths);
+      if (commit === undefined || (end !== undefined && (await this.hasReached(commit.id, end.id)))) return;
+      if (units === undefined || (await this.#mayChange(units, commit))) yield commit;
       next = commit.firstParent;
     }
+  }
+
+  /** Returns whether a search has arrived at `end`, or has passed it because a local merge took it off the first parents. */
+  async hasReached(commit: string, end: string): Promise<boolean> {
+    if (commit === end) return true;
+    const files = [await this.#ports.repository.at(commit), await this.#ports.repository.at(end)];
+    const [own, last] = files.map((one) => one && generationOf(one)?.generation);
+    return own !== undefined && last !== undefined && own < last;
+  }
+
+  async changesUnit(unit: string, commit: FleetCommit): Promise<boolean> {
+    const merge = { before: commit.firstParent, after: commit.id };
+    return (await this.#mayChange([unit], commit)) && (await this.unitsOf(merge)).includes(unit);
+  }
+
+  /** Compares only what the rendering of a role can read. Any other kind of unit may always have changed. */
+  async #mayChange(units: readonly string[], { id, firstParent }: FleetCommit): Promise<boolean> {
+    const { repository } = this.#ports;
+    if (firstParent === null || units.some((unit) => parseUnit(unit)?.kind !== "role")) return true;
+    const [before, after] = [await repository.at(firstParent), await repository.at(id)];
+    if (before === undefined || after === undefined) return true;
+    const [old, now] = [roleInputDigests(before), roleInputDigests(after)];
+    return units.map(ownerOf).some((role) => old.get(role) !== now.get(role));
   }
 
   /** Returns the merged pull request that brought a commit to main, or null for a direct push. */
@@ -102,11 +145,13 @@ export class MergeHistory {
     return found;
   }
 
-  /** Finds a pull request's commits on main. Returns null if it changed no fleet file, or is too old. */
+  /** Finds a pull request's commits on main. Returns null if it changed no fleet file, or is an old rebase merge. */
   async mergeOf(number: number): Promise<Merge | null> {
     let after: string | null = null;
     let before: string | null = null;
-    for await (const { id, firstParent } of this.commits()) {
+    let count = 0;
+    for await (const { id, firstParent, subject } of this.commits()) {
+      if (after === null && count++ >= MAX_EXAMINED && pullRequestInSubject(subject) !== number) continue;
       if ((await this.pullRequestOf(id))?.number === number) [after, before] = [after ?? id, firstParent];
       else if (after !== null) break;
     }
@@ -137,12 +182,15 @@ export class MergeHistory {
 
   /**
    * Returns the commits that a unit's rollout to these nodes comes from, newest first. A commit that only changes which
-   * nodes have the unit explains those nodes alone, so the search continues behind it for the others.
+   * nodes have the unit explains those nodes alone, so the search continues behind it for the others. Callers show an
+   * empty list as an unknown origin.
    */
   async originsOf(unit: string, nodes: readonly string[], head?: string): Promise<readonly string[]> {
     const origins: string[] = [];
     const unexplained = new Set(nodes);
-    for await (const { id, firstParent } of this.commits(head)) {
+    let count = 0;
+    for await (const { id, firstParent } of this.commits({ head, units: [unit] })) {
+      if (count++ === MAX_EXAMINED) break;
       const merge = { before: firstParent, after: id };
       if (!(await this.unitsOf(merge)).includes(unit)) continue;
       origins.push(id);
@@ -161,12 +209,12 @@ export class MergeHistory {
   async replacements(units: readonly string[], until?: string): Promise<ReadonlyMap<string, Replacement>> {
     const found = new Map<string, Replacement>();
     const wanted = new Set(units);
-    for await (const { id, firstParent } of this.commits()) {
-      if (wanted.size === 0 || id === until) break;
+    for await (const { id, firstParent } of wanted.size === 0 ? [] : this.commits({ until, units })) {
       const merge = { before: firstParent, after: id };
       for (const unit of await this.unitsOf(merge))
         if (wanted.has(unit) && (await this.retargetedNodes(unit, merge)) === null && wanted.delete(unit))
           found.set(unit, await this.changeOf(id));
+      if (wanted.size === 0) break;
     }
     return found;
   }
@@ -184,11 +232,11 @@ export class MergeHistory {
     return state;
   }
 
-  /** Returns the newest commit at or before `head` that changed the fleet. */
-  fleetCommitAt(head: string): Promise<FleetCommit | undefined> {
+  /** Returns the newest commit at or before `head` that changed the fleet, or else these paths. */
+  fleetCommitAt(head: string, paths: readonly string[] = DESIRED_DIRECTORIES): Promise<FleetCommit | undefined> {
     const { history } = this.#ports;
-    return cached(this.#commits, head, async () => {
-      const id = await history.newestChange(DESIRED_DIRECTORIES, head);
+    return cached(this.#commits, [head, ...paths].join("\n"), async () => {
+      const id = await history.newestChange(paths, head);
       return id === null ? undefined : history.commit(id);
     });
   }

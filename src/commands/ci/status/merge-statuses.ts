@@ -7,7 +7,7 @@ import { activeFreeze } from "../../../observed/freeze.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { currentPlan, isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
-import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
+import { nameChanges, rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
 import type { RollbackHoldView } from "../../../render/github/hold-paragraphs.ts";
 import { leftoverLines, readLeftoverLines } from "../../../render/github/leftovers.ts";
 import {
@@ -17,6 +17,7 @@ import {
   renderActionComment,
   renderDoneComment,
   renderMergeStatus,
+  renderRevertedComment,
   renderRevertedStatus,
   withMergeStatus,
 } from "../../../render/github/merge-status.ts";
@@ -88,6 +89,7 @@ export class MergeStatuses {
       const plans = earlier === null ? [] : currentPlan(earlier, fleet.observedState, this.#ports.clock.now()).units;
       for (const plan of plans.filter((one) => !isSettledStatus(unitStatus(one)) && one.unit.recurrence === undefined))
         await this.#followCommits(history, await history.originsOf(plan.unit.id, pendingNodes(plan), head));
+      for (const plan of plans) await this.#followRolledBack(history, plan);
       if (head === fleet.commit) return;
       let count = 0;
       for await (const { id } of history.commits()) {
@@ -105,6 +107,7 @@ export class MergeStatuses {
       for (const plan of wanted) {
         const origins = await history.originsOf(plan.unit.id, pendingNodes(plan));
         if (plan.rollback?.isHolding) await this.#reopen(history, plan.rollback.span.changes);
+        await this.#followRolledBack(history, plan);
         await this.#followCommits(history, origins, isNew);
         this.#searched.add(plan.unit.id);
       }
@@ -277,8 +280,14 @@ export class MergeStatuses {
     const merge = await this.#follow(history, number, true);
     if (merge === null) return;
     if (merge.leftovers.length === 0) merge.leftovers = describeLeftovers(fleet, merge);
-    for (const reverted of await findRevertedPullRequests(history, this.#ports.repository, merge))
-      await this.#markReverted(reverted, number);
+    const reverted = await findRevertedPullRequests(history, this.#ports.repository, merge);
+    for (const one of reverted)
+      await this.#markReverted(
+        one,
+        number,
+        reverted.filter((other) => other !== one),
+        history,
+      );
   }
 
   /** Follows a release again that was rolled back after its status had become final. */
@@ -292,14 +301,30 @@ export class MergeStatuses {
     }
   }
 
-  async #markReverted(number: number, revert: number): Promise<void> {
+  /** The statuses of rolled-back releases show the hold, so they have to learn of its end. */
+  async #followRolledBack(history: MergeHistory, plan: UnitPlan): Promise<void> {
+    if (plan.rollback === undefined || isSettledStatus(unitStatus(plan))) return;
+    await this.#followCommits(
+      history,
+      rolledBackChanges(plan.rollback).map(({ commit }) => commit),
+    );
+  }
+
+  /** `others` are the pull requests that the same merge has reverted. This one may have been innocent. */
+  async #markReverted(number: number, revert: number, others: readonly number[], history: MergeHistory): Promise<void> {
     this.#followed.set(number, null);
     await this.#ports.reporter.report(`the status on #${number}`, async (forge) => {
       const found = await forge.findComment(number, PLAN_COMMENT_MARKER);
       if (found.kind === "failed" || found.value === null) return found;
       const { id, body } = found.value;
       const mark = { isFinal: true, notified: NOT_NOTIFIED };
-      return forge.updateComment(id, withMergeStatus(body, renderRevertedStatus(revert), mark));
+      const status = renderRevertedStatus(revert);
+      if (others.length > 0 && !body.includes(status)) {
+        const text = renderRevertedComment(revert, others, await history.mergeOf(number));
+        const posted = await forge.createComment(number, text);
+        if (posted.kind === "failed") return posted;
+      }
+      return forge.updateComment(id, withMergeStatus(body, status, mark));
     });
   }
 

@@ -1,12 +1,12 @@
 import { changedPaths } from "../../../desired/generation-fence.ts";
-import { isRevert } from "../../../plan/releases/compare-release.ts";
+import { isRevert, revertsLines } from "../../../plan/releases/compare-release.ts";
 import { renderingOf } from "../../../plan/releases/rendering.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import type { Merge, MergeHistory } from "./merge-history.ts";
 
-/** A revert rarely reaches further back. */
-const MAX_SEARCHED = 20;
+/** How many earlier changes of the same files are compared. A revert of an older one leaves its status as it is. */
+const MAX_COMPARED = 20;
 
 /** Returns the pull requests of which a merge takes the last part out of main, whatever it calls itself. */
 export async function findRevertedPullRequests(
@@ -16,9 +16,10 @@ export async function findRevertedPullRequests(
 ): Promise<readonly number[]> {
   const own = await readLineChanges(repository, revert);
   const found = new Set<number>();
+  if (revert.before === null || own.paths.length === 0) return [];
   let count = 0;
-  for await (const { id, firstParent } of revert.before === null ? [] : merges.commits(revert.before)) {
-    if (count++ === MAX_SEARCHED) break;
+  for await (const { id, firstParent } of merges.commits({ head: revert.before, paths: own.paths })) {
+    if (count++ === MAX_COMPARED) break;
     // Loading a commit is expensive, so its lines are compared first.
     const { added, removed } = await readLineChanges(repository, { before: firstParent, after: id });
     const [lines, undoing] = removed.size > 0 ? [removed, own.added] : [added, own.removed];
@@ -36,9 +37,9 @@ export async function findRevertedPullRequests(
 async function readLineChanges(
   repository: Pick<Repository, "at">,
   merge: Merge,
-): Promise<Record<"added" | "removed", ReadonlySet<string>>> {
+): Promise<Record<"added" | "removed", ReadonlySet<string>> & { readonly paths: readonly string[] }> {
   const [before, after] = [merge.before && (await repository.at(merge.before)), await repository.at(merge.after)];
-  if (!before || !after) return { added: new Set(), removed: new Set() };
+  if (!before || !after) return { added: new Set(), removed: new Set(), paths: [] };
   const paths = changedPaths(before, after);
   const linesIn = (files: DesiredFiles): ReadonlySet<string> =>
     new Set(
@@ -52,7 +53,9 @@ async function readLineChanges(
   const [old, now] = [linesIn(before), linesIn(after)];
   const without = (all: ReadonlySet<string>, others: ReadonlySet<string>) =>
     new Set([...all].filter((one) => !others.has(one)));
-  return { added: without(now, old), removed: without(old, now) };
+  const [added, removed] = [without(now, old), without(old, now)];
+  const lines = [...added, ...removed];
+  return { added, removed, paths: paths.filter((path) => lines.some((line) => line.startsWith(`${path} `))) };
 }
 
 async function isUndoneIn(merges: MergeHistory, merge: Merge, commit: string | null): Promise<boolean> {
@@ -63,7 +66,8 @@ async function isUndoneIn(merges: MergeHistory, merge: Merge, commit: string | n
     later.nodes.every((node) => {
       const [earlier, release, now] = [before, after, later].map((state) => renderingOf(state, unit, node));
       if (earlier?.key === release?.key) return true;
-      return earlier && release && now ? isRevert(now, earlier, release) : now?.key === earlier?.key;
+      if (!earlier || !release || !now) return now?.key === earlier?.key;
+      return isRevert(now, earlier, release) || revertsLines(now, earlier, release);
     }),
   );
 }

@@ -10,10 +10,8 @@ export function undoesMerge({ span }: RoleRollback, { number, after }: Merge & {
 /** Describes a hold for the status of a merge, with all changes of the role that main has and the nodes lack. */
 export async function describeRollbackHold(merges: MergeHistory, rollback: RoleRollback): Promise<RollbackHoldView> {
   const { unit, span, request } = rollback;
-  const end = (await merges.fleetCommitAt(span.target))?.id;
   const waiting: RoleChange[] = [];
-  for await (const { id, firstParent } of merges.commits()) {
-    if (id === end) break;
+  for await (const { id, firstParent } of merges.commits({ until: span.target, units: [unit] })) {
     const merge = { before: firstParent, after: id };
     if (!(await merges.unitsOf(merge)).includes(unit) || (await merges.onlyAddsNodes(unit, merge))) continue;
     waiting.unshift({ commit: id, pull_request: (await merges.changeOf(id)).pullRequest });

@@ -12,6 +12,7 @@ import {
   unitNames,
   unitsOfEffects,
 } from "./effects.ts";
+import { nameRoleChanges } from "./other-changes.ts";
 import { code, list, nodeNames, type Phrase, phrase, strong } from "./phrase.ts";
 import { changeKey, linesWithSign, shortDiff } from "./short-diff.ts";
 
@@ -21,6 +22,8 @@ export interface ShownDiff {
   readonly lines: readonly string[];
   /** The {@link changeKey} of the diff. */
   readonly key: string;
+  /** Set for lines that wait behind a rollback, and are no part of the planned change. */
+  readonly isHeld?: boolean;
 }
 
 /** Why nodes change. */
@@ -139,7 +142,7 @@ function shownDiffs(effects: readonly Effect[]): readonly ShownDiff[] {
   );
   return alike
     .toSorted((a, b) => Number(a[0].item.kind === "create") - Number(b[0].item.kind === "create"))
-    .map((those) => {
+    .flatMap((those) => {
       const { item, unit, nodes } = those[0];
       const example = item.example === undefined ? [] : phrase`, as on ${code(item.example.name)}`;
       const on = (variants.get(item.resource) ?? 0) > 1 ? phrase` on ${nodeNames(nodesOf(those))}` : example;
@@ -149,12 +152,31 @@ function shownDiffs(effects: readonly Effect[]): readonly ShownDiff[] {
           ? ", together with the earlier change"
           : "";
       const state = item.kind === "create" ? "new, " : "";
-      return {
+      const diff = {
         title: phrase`${code(item.resource.replace(/^file:/, ""))} (${state}${unitsOfEffects(those)})${on}${origin}`,
         lines: shortDiff(diffOf(item) ?? ""),
         key: keyOf(those[0]),
       };
-    });
+      return separateHeldLines(diff, those[0]);
+    })
+    .toSorted((a, b) => Number(a.isHeld === true) - Number(b.isHeld === true));
+}
+
+/** Shows the lines of the planned change apart from those that a rollback holds. */
+function separateHeldLines(diff: ShownDiff, { unit: { held }, item }: Effect): readonly ShownDiff[] {
+  if (held?.own_lines === undefined) return [diff];
+  const own = new Set(held.own_lines.find(({ resource }) => resource === item.resource)?.lines);
+  const isChanged = (line: string): boolean => /^[-+]/.test(line);
+  const [mine, others] = [true, false].map((isOwn) =>
+    diff.lines.filter((line) => isChanged(line) && own.has(line) === isOwn),
+  );
+  const ofChange = { ...diff, title: phrase`${diff.title}, from this change` };
+  const ofHold = { ...diff, title: phrase`${diff.title}, held with ${nameRoleChanges(held.changes)}`, isHeld: true };
+  if (!mine?.length || !others?.length) return [mine?.length ? ofChange : ofHold];
+  return [
+    { ...ofChange, lines: mine },
+    { ...ofHold, lines: others },
+  ];
 }
 
 function isCommand({ verb, runs }: PlannedItem): boolean {

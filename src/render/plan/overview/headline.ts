@@ -90,7 +90,14 @@ export function headlineOf(
     units.flatMap(({ held }) => held ?? []),
     ({ changes }) => changes,
   ).map(([{ changes, reason }]) => phrase`Held by the rollback of ${nameRoleChanges(changes)} (${reason}) · `);
-  const lead = [...holds.flat(), ...(leaving === null ? [] : phrase`${leaving} · `)];
+  const restored = groupAlike(
+    units.flatMap(({ brings_back }) => brings_back ?? []),
+    ({ changes }) => changes,
+  ).map(
+    ([{ changes, reason }]) => phrase`Brings back ${nameRoleChanges(changes)}, which was rolled back (${reason}) · `,
+  );
+  const history = [...restored, ...holds].flat();
+  const lead = [...history, ...(leaving === null ? [] : phrase`${leaving} · `)];
   if (areNew) return { ...flags, action: phrase`${lead}${actionOf(clauses, active, nodes.length, "new node")}` };
   if (nodes.length > 0) {
     const { action, otherStacks } = actionWithStacks(stacks, clauses, active, nodes.length);
@@ -101,7 +108,7 @@ export function headlineOf(
     return { ...flags, action: phrase`Schedules ${names} on ${plural(nodesOf(schedules).length, "node")}` };
   }
   const rest = leaving ?? actionWithoutVisits(document, units.length === 0 && trust.length === 0);
-  return { ...flags, action: [...holds.flat(), ...rest] };
+  return { ...flags, action: [...history, ...rest] };
 }
 
 function assurancesOf(

@@ -10,6 +10,8 @@ export interface HeldChange {
   readonly awaited: string;
   /** Where the awaited change comes from. It is empty if that is not known. */
   readonly changes: readonly EarlierChange[];
+  /** Whether a rollback holds the awaited unit, whose rollout nobody should then finish. */
+  readonly isRolledBack: boolean;
 }
 
 /** Returns what holds the units of a planned change, apart from each other. */
@@ -18,10 +20,19 @@ export function heldChangesOf(units: readonly PlannedUnit[], earlier: EarlierCha
   return own.flatMap(({ unit, awaited = [] }) =>
     awaited
       .filter((other) => !own.some((one) => one.unit === other.unit))
-      .map((other) => ({ unit, nodes: other.nodes, awaited: other.unit, changes: earlier.get(other.unit) ?? [] })),
+      .map((other) => ({
+        unit,
+        nodes: other.nodes,
+        awaited: other.unit,
+        changes: earlier.get(other.unit) ?? [],
+        isRolledBack: other.held === true,
+      })),
   );
 }
 
-export function describeHeldChange({ unit, nodes, awaited, changes }: HeldChange): Phrase {
-  return phrase`${strong("Held:")} ${unitNames([unit])} cannot reach ${nodeNames(nodes)} before ${unitNames([awaited])}, from ${nameChanges(changes)}. Finish that rollout, or revert it.`;
+export function describeHeldChange({ unit, nodes, awaited, changes, isRolledBack }: HeldChange): Phrase {
+  const advice = isRolledBack
+    ? "That was rolled back, so merge its revert or a correction."
+    : "Finish that rollout, or revert it.";
+  return phrase`${strong("Held:")} ${unitNames([unit])} cannot reach ${nodeNames(nodes)} before ${unitNames([awaited])}, from ${nameChanges(changes)}. ${advice}`;
 }

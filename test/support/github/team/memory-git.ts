@@ -22,6 +22,7 @@ const isFleetPath = (path: string): boolean => /^(roster|host-roles|parcels)\//.
 export class MemoryGit {
   main = "";
   readonly branches = new Map<string, string>();
+  readonly subjects = new Map<string, string>();
   readonly #commits = new Map<string, Commit>();
   readonly #loaded = new Map<string, ReturnType<typeof textFiles>>();
 
@@ -110,10 +111,19 @@ export class MemoryGit {
     const history: History = {
       commit: async (ref) => {
         const commit = resolve(ref);
-        return commit && { id: commit.id, firstParent: commit.parents[0] ?? null };
+        return (
+          commit && { id: commit.id, firstParent: commit.parents[0] ?? null, subject: this.subjects.get(commit.id) }
+        );
       },
       before: async () => null,
-      newestChange: async (_paths, head = checkout) => changes(head)[0]?.id ?? null,
+      newestChange: async (paths, head = checkout) => {
+        const isNamed = (path: string) =>
+          paths.some((one) => path === one || path.startsWith(one.replace(/\/?$/, "/")));
+        let commit = resolve(head);
+        while (commit && !this.#changed(commit.parents[0] ?? "", commit.id).some(isNamed))
+          commit = this.#commits.get(commit.parents[0] ?? "");
+        return commit?.id ?? null;
+      },
       changes: async (since, head, max) => {
         const known = this.#ancestors(since);
         return changes(head)

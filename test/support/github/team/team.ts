@@ -58,6 +58,8 @@ export class Team {
   /** The values of the environment's secrets, by reference. */
   readonly secrets: Record<string, string> = {};
   readonly #seen = new Map<string | null, ObservedFiles>();
+  /** How far the clock of the runners is ahead of GitHub's. */
+  skewMs = 0;
   #runs = 0;
 
   constructor(files: Edits, world = new World(START), forge = memoryForge(world)) {
@@ -118,6 +120,7 @@ export class Team {
     const merge = this.git.merged(this.git.main, pull.headSha);
     if (merge === null) return false;
     this.git.main = merge;
+    this.git.subjects.set(merge, `Merge pull request #${number} from acme/${pull.headBranch}`);
     const closed = { state: "closed", updatedAt: this.world.now, pull: { ...pull, merged: true, commits: [merge] } };
     Object.assign(this.world.issues.get(number), closed);
     return true;
@@ -201,7 +204,7 @@ export class Team {
   job(event: string, payload: object, checkout = this.git.main, { faults = [], afterChange }: RunOptions = {}) {
     const { git, world } = this;
     world.now += 2000;
-    const clock = { now: () => new Date(world.now) };
+    const clock = { now: () => new Date(world.now + this.skewMs) };
     const observed = snapshotBranch(this.record.observed);
     this.#seen.set(observed.commit, observed);
     for (const path of Object.keys(git.files())) {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import { file, Staged } from "../run/staged-fleet.ts";
 
 const WEB = "role:web";
@@ -94,3 +95,134 @@ it.each([
     expect([sites(fleet), fleet.text("p1", path)]).toEqual(["good good good", "x"]);
   },
 );
+
+describe("a node that changes its stage", () => {
+  const STAGES = [
+    { name: "staging", match: ["label:env=staging"] },
+    { name: "production", approval: "manual" },
+  ];
+  const placed = (fleet, env, ...names) => fleet.nodeFiles({ roles: ["web"], labels: { env } }, names);
+  const releases = async ({ desk }) =>
+    (await desk.log(WEB)).document.releases.map(({ stage, version, state }) => `${stage} v${version} ${state}`);
+
+  /** Only staging gets the version `two`. */
+  async function history(staging, text = (tag) => tag) {
+    const fleet = new Staged({ stages: STAGES });
+    const groups = Object.fromEntries(
+      ["staging", "production"].map((env) => [
+        `roster/groups/${env}.yaml`,
+        `match: ["label:env=${env}"]\nvars: { db: ${env} }\n`,
+      ]),
+    );
+    const nodes = { ...placed(fleet, "production", "s", "p1", "p2"), ...placed(fleet, "staging", ...staging) };
+    await fleet.release({ ...site(fleet, text("one")), ...groups, ...nodes });
+    await fleet.stage(site(fleet, text("two")));
+    return fleet;
+  }
+
+  it("takes no release into production's list", async () => {
+    const fleet = await history(["s", "p2"]);
+    await fleet.release(site(fleet, "three"));
+    const before = await releases(fleet);
+    await fleet.stage(placed(fleet, "production", "p2"));
+    expect(await releases(fleet)).toEqual(before);
+    await rollBack(fleet);
+    expect(sites(fleet)).toBe("two one one");
+  });
+
+  it("goes back from a release that its new stage never got", async () => {
+    const fleet = await history(["s", "p2"]);
+    await fleet.stage(placed(fleet, "production", "p2"));
+    await rollBack(fleet);
+    expect(sites(fleet)).toBe("one one one");
+  });
+
+  it("goes back with the variables of its new stage", async () => {
+    const fleet = await history(["s", "p2"], (tag) => `${tag}@{{ db }}`);
+    await fleet.release({ ...site(fleet, "three@{{ db }}"), ...placed(fleet, "production", "p2") });
+    await rollBack(fleet, { to: "v1" });
+    expect(sites(fleet)).toBe("one@staging one@production one@production");
+  });
+
+  it("gives no new machine of production its release", async () => {
+    const fleet = await history(["s", "p2"]);
+    await fleet.stage(placed(fleet, "production", "p2"));
+    await fleet.stage(site(fleet, "three"));
+    fleet.edit("p1", "/etc/site");
+    await fleet.desk.audit();
+    fleet.install("p3");
+    await fleet.desk.reconcile();
+    await fleet.stage(placed(fleet, "production", "p3"));
+    expect(sites(fleet, ["p1", "p3"])).toBe("one one");
+  });
+
+  async function returnedInStaging() {
+    const fleet = await history(["s"]);
+    await fleet.stage({ ...site(fleet, "three"), ...placed(fleet, "staging", "p2") });
+    await rollBack(fleet, { stage: "staging" });
+    expect(sites(fleet)).toBe("two one two");
+    await fleet.release(site(fleet, "four"));
+    return fleet;
+  }
+
+  it("verifies nothing for production by going back in staging", async () => {
+    const fleet = await returnedInStaging();
+    await leave(fleet, "p2");
+    await rollBack(fleet);
+    expect(sites(fleet, ["s", "p1"])).toBe("two one");
+  });
+
+  it("needs --to if an earlier format did not record that", async () => {
+    const fleet = await returnedInStaging();
+    const { observed } = await new MemoryStore(fleet.desk.refs, { now: () => new Date() }).read();
+    const marked = observed.paths.filter((path) => observed.read(path).includes('"moved"'));
+    for (const path of marked)
+      await fleet.desk.editObserved(
+        path,
+        observed
+          .read(path)
+          .replace(/"moved":\[[^\]]*\],?/, "")
+          .replace(",}", "}"),
+      );
+    const { exit, text } = await fleet.desk.rollBack(WEB);
+    expect([marked.length, exit, text]).toEqual([
+      1,
+      2,
+      expect.stringContaining("cannot tell whether production verified"),
+    ]);
+    expect(text).toContain("--to v1");
+  });
+});
+
+it("a clock that is ahead at the end of a hold does not make later releases count as rolled back", async () => {
+  const fleet = new Staged({ stages: undefined });
+  for (const text of ["one", "two"]) await fleet.stage(site(fleet, text));
+  await rollBack(fleet);
+  fleet.desk.nowMs += 3_600_000;
+  await fleet.desk.signal("start", WEB);
+  fleet.desk.nowMs -= 3_600_000;
+  await fleet.desk.reconcile();
+  for (const text of ["three", "four"]) await fleet.stage(site(fleet, text));
+  await rollBack(fleet);
+  expect(sites(fleet)).toBe("three three three");
+  const { releases } = (await fleet.desk.log(WEB)).document;
+  expect(releases.map(({ state }) => state)).toEqual(["rolled-back", "verified", "verified", "verified"]);
+});
+
+it("a release that ran after 150 other commits is still named by its own", async () => {
+  const fleet = new Staged({ stages: undefined });
+  const other = (version) => ({
+    "host-roles/other.yaml": JSON.stringify({
+      role: "other",
+      version: String(version),
+      description: "O.",
+      resources: [],
+    }),
+  });
+  await fleet.stage({ ...site(fleet, "good"), ...other(1) });
+  fleet.merge(site(fleet, "bad"));
+  for (let version = 2; version <= 151; version++) fleet.merge(other(version));
+  await fleet.desk.reconcile();
+  const { document } = await rollBack(fleet);
+  expect(document.units[0].undoes.map(({ commit }) => commit)).toEqual([fleet.desk.commitBefore(150)]);
+});

@@ -51,7 +51,7 @@ describe("a rollback", () => {
     const { text } = await rollBack(fleet);
     expect(text).toMatch(/3 of 3 nodes rolled back\n.*version 3 .* → version 2 /);
     expect(steps(fleet).map(({ node }) => node)).toEqual(["p1", "p2", "s"]);
-    await rollBack(fleet);
+    expect((await rollBack(fleet)).text).toMatch(/^Nothing changed.*next:\s+rollcall rollback role:web --to v1/s);
     expect(sites(fleet)).toBe("good good good");
     expect((await fleet.desk.board()).text).toContain("Held by the rollback of commit cccccccccccc (it is wrong)");
     expect((await fleet.desk.log(WEB)).text).toContain("rollback of p1, p2, s requested: it is wrong");
@@ -302,7 +302,9 @@ describe("a rollback", () => {
     fleet.desk.faults = [
       { node: "p1", fault: "effect-fails", step: 0, operation: 0, code: "disk-full", detail: "", done: false },
     ];
-    expect((await rollBack(fleet, {}, 1)).next).toEqual([`rollcall rollback ${WEB} --reason "…"`]);
+    expect((await rollBack(fleet, {}, 1)).next).toEqual([
+      expect.stringContaining(`rollcall rollback ${WEB} --reason "…", or rollcall rollout start ${WEB} (gives up`),
+    ]);
     fleet.desk.faults = [];
     await fleet.desk.reconcile();
     expect(fleet.text("p1", "/etc/site")).toBe("bad");
@@ -489,9 +491,9 @@ describe("after a rollback", () => {
     await rollBack(fleet);
     fleet.desk.sent.length = 0;
     fleet.merge(fleet.role(site("good")));
-    expect((await fleet.desk.plan()).text).toContain("this ends the hold of the rollback");
+    expect((await fleet.desk.plan()).text).toContain("main returns to what the nodes run, which ends the hold");
     expect(await fleet.desk.reconcile()).toMatchObject({ exit: 0 });
-    await rollBack(fleet);
+    await rollBack(fleet, {}, 2);
     expect(steps(fleet)).toEqual([]);
     await fleet.release(fleet.role(site("bad")));
     await fleet.stage(fleet.role(site("next")));
@@ -504,7 +506,7 @@ describe("after a rollback", () => {
     await fleet.stage(fleet.role(site("fixed")));
     expect(sites(fleet)).toBe("fixed good good");
     await expectRefusal(fleet, "ambiguous-stage");
-    await rollBack(fleet, PRODUCTION);
+    expect((await rollBack(fleet, PRODUCTION, 2)).text).toContain("nothing changed: production already runs version 1");
     expect(sites(fleet)).toBe("fixed good good");
     await fleet.release({});
     await rollBack(fleet);
@@ -584,7 +586,7 @@ describe("the rollback of a stack", () => {
     await fleet.release({ ...version("1"), ...rotate("first-password") });
     await fleet.release(version("2"));
     await fleet.release(rotate("second-password"));
-    const { document, text } = await rollBack(fleet);
+    const { document, text } = await rollBack(fleet, { to: "v1" });
     expect(document.units[0].nodes[0].from.commit).toBe(fleet.desk.commitBefore(1));
     expect(text).toContain(`next: rollcall revert ${WEB} (undoes`);
     fleet.edit("p1", "/opt/shop/.env");

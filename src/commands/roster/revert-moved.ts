@@ -1,0 +1,62 @@
+import { executableBitOf, overlayWrites } from "../../desired/edit/overlay.ts";
+import type { RangeFiles } from "../../desired/edit/revert-commit.ts";
+import { roleOfPath } from "../../desired/edit/revert-role.ts";
+import { changedPaths } from "../../desired/generation-fence.ts";
+import { fileKind, roleFilesDirectory } from "../../desired/layout.ts";
+import { decodeUtf8 } from "../../kit/text.ts";
+import { revertMovedLines } from "../../plan/releases/moved-lines.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
+
+/**
+ * Undoes the changes of these files of one role in the roles that were added since, as by a rename or a split. Returns null
+ * unless each has exactly one place there or in its own file.
+ */
+export function revertMovedFiles(
+  paths: readonly string[],
+  { before, after, whole = after }: RangeFiles,
+  now: DesiredFiles,
+): readonly FileWrite[] | null {
+  const heirs = rolesIn(now).filter((role) => !rolesIn(whole).includes(role));
+  const moved = changedPaths(whole, now).filter((path) => heirs.includes(roleOfPath(path) ?? ""));
+  const writes = new Map<string, FileWrite>();
+  for (const path of heirs.length === 0 ? [] : paths) {
+    const own = revertMovedFile(path, { before, after }, overlayWrites(now, [...writes.values()]), { heirs, moved });
+    if (own === null) return null;
+    for (const write of own) writes.set(write.path, write);
+  }
+  return [...writes.keys()].some((path) => heirs.includes(roleOfPath(path) ?? "")) ? [...writes.values()] : null;
+}
+
+export function rolesIn({ paths }: DesiredFiles): readonly string[] {
+  return paths.map(fileKind).flatMap((file) => (file.kind === "role" ? file.name : []));
+}
+
+function revertMovedFile(
+  path: string,
+  { before, after }: RangeFiles,
+  now: DesiredFiles,
+  { heirs, moved }: Record<"heirs" | "moved", readonly string[]>,
+): readonly FileWrite[] | null {
+  const [old, changed] = [before.read(path), after.read(path)];
+  const restored = (to: string): FileWrite => ({ path: to, text: old?.bytes() ?? null, ...executableBitOf(old) });
+  const isManifest = fileKind(path).kind === "role";
+  const [copy, otherCopy] = moved.filter((one) => changed !== undefined && now.read(one)?.sha256 === changed.sha256);
+  if (copy !== undefined && otherCopy === undefined) return [restored(copy)];
+  const [heir, otherHeir] = heirs;
+  if (changed === undefined && !isManifest && heir !== undefined && otherHeir === undefined)
+    return [restored(roleFilesDirectory(heir) + path.slice(roleFilesDirectory(roleOfPath(path) ?? "").length))];
+  // Counters only rise, so a manifest's `version` is no part of the change.
+  const [earlier, later] = [old, changed].map((one) => {
+    const text = one && decodeUtf8(one.bytes());
+    return isManifest ? text?.replace(/^version:.*$/m, "version:") : text;
+  });
+  if (earlier === undefined || later === undefined) return null;
+  const candidates = [path, ...moved].flatMap((one) => {
+    const content = now.read(one);
+    const text = content && decodeUtf8(content.bytes());
+    return text === undefined ? [] : [[one, text] as const];
+  });
+  const edited = revertMovedLines({ before: earlier, after: later }, new Map(candidates));
+  return edited && [...edited].map(([one, text]) => ({ path: one, text }));
+}

@@ -1,0 +1,30 @@
+import type { DesiredFiles } from "../ports/desired-files.ts";
+import { readDraft } from "./draft.ts";
+import { stageOf } from "./stage-of.ts";
+
+/** The stages of an earlier commit. Nodes go by the names that they had there. */
+export interface EarlierStages {
+  readonly generation: number;
+  hasNode(node: string): boolean;
+  /**
+   * Returns whether a node was in one of today's stages. A stage that did not exist yet inherits the last one, whose releases
+   * have passed every gate. So does null, which stands for a fleet without stages.
+   */
+  includes(stage: string | null, node: string): boolean;
+}
+
+/** Reads only the roster, and renders nothing. Returns null if fleet.yaml is not valid. */
+export function readEarlierStages(files: DesiredFiles): EarlierStages | null {
+  const { fleet, nodes, names } = readDraft(files);
+  if (fleet === null) return null;
+  const { stages, generation } = fleet.value;
+  const indexes = new Map(nodes.map(({ stem, value }) => [stem, stageOf(value, stages, names.roles)]));
+  return {
+    generation,
+    hasNode: (node) => indexes.has(node),
+    includes(stage, node) {
+      const index = stages.findIndex(({ name }) => name === stage);
+      return indexes.get(node) === (index === -1 ? Math.max(0, stages.length - 1) : index);
+    },
+  };
+}

@@ -1,0 +1,177 @@
+import type { Node } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import type { RollbackPin } from "../../model/observed/rollback-events.ts";
+import { type Attempt, attemptsOf } from "../../plan/releases/attempts.ts";
+import type { RunningVersion } from "../../plan/releases/running-versions.ts";
+import { type LoggedRollback, rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
+import type { FleetHistory } from "./fleet-history.ts";
+
+/** What a stage has got of one commit. */
+export interface RecordedCommit {
+  readonly commit: string;
+  readonly generation: number;
+  /** In the order of their log. It is empty if a node has only brought the commit along from another stage. */
+  readonly attempts: readonly Attempt[];
+  /** The request that took it off the stage, unless the stage has got it again. */
+  readonly rolledBackBy: LoggedRollback | undefined;
+  /** Set if `start` has ended the hold of that request. */
+  readonly wasStarted: boolean;
+  /** Set if the record cannot tell whether its nodes were in this stage when they got it. */
+  readonly isDoubtful: boolean;
+}
+
+/** Reads from the logs and from git what each stage has got of a role. Neither today's roster nor a clock decides that. */
+export class StageRecord {
+  readonly #fleet: FleetHistory;
+  readonly #attempts: Map<string, readonly Attempt[]>;
+  readonly #rollbacks: readonly LoggedRollback[];
+  readonly #nodes: ReadonlyMap<string, Node>;
+
+  private constructor(unit: string, fleet: FleetHistory) {
+    this.#fleet = fleet;
+    this.#attempts = new Map(groupBy(attemptsOf(fleet.observedState.rollouts, unit), ({ commit }) => commit));
+    this.#rollbacks = rollbacksByUnit(fleet.observedState).get(unit) ?? [];
+    this.#nodes = new Map(fleet.state.nodes.flatMap((node) => [...node.aliases, node.name].map((one) => [one, node])));
+  }
+
+  /** A marker can name a commit that no log has, because that was compacted, or its round began at an earlier one. */
+  static async read(unit: string, running: readonly RunningVersion[], fleet: FleetHistory): Promise<StageRecord> {
+    const record = new StageRecord(unit, fleet);
+    const logged = new Set([...record.#attempts.values()].flat().map((one) => record.#visitOf(one.node, one.commit)));
+    for (const { node, marker } of running) {
+      if (!marker.proved?.commit || logged.has(record.#visitOf(node.name, marker.proved.commit))) continue;
+      const { commit, unit_digest: unitDigest, digest, run_id: runId, at } = marker.proved;
+      const generation = await record.#generationOf(commit);
+      const attempt = { node: node.name, commit, generation, unitDigest, digest, runId, at } as const;
+      record.#attempts.set(commit, [...(record.#attempts.get(commit) ?? []), { ...attempt, result: "verified" }]);
+    }
+    return record;
+  }
+
+  /** Returns the name that a logged node has today. */
+  nameOf(logged: string): string {
+    return this.#nodes.get(logged)?.name ?? logged;
+  }
+
+  attemptsAt(commit: string): readonly Attempt[] {
+    return this.#attempts.get(commit) ?? [];
+  }
+
+  /** Returns the generation of the first commit that each node verified. */
+  installs(): ReadonlyMap<string, number> {
+    const verified = [...this.#attempts.values()].flat().filter(({ result }) => result === "verified");
+    verified.sort((a, b) => b.generation - a.generation);
+    return new Map(verified.map(({ node, generation }) => [this.nameOf(node), generation]));
+  }
+
+  /** Yields the commits that a stage has got, and those that its nodes run, newest first. */
+  async *commitsOf(stage: string | null, running: readonly RunningVersion[]): AsyncGenerator<RecordedCommit> {
+    const inUse = new Set(running.map(({ commit }) => commit));
+    for await (const commit of this.#newestFirst()) {
+      const attempts: Attempt[] = [];
+      for (const one of this.attemptsAt(commit))
+        if (!one.hasMoved && (await this.#wasIn(stage, one.node, commit))) attempts.push(one);
+      if (attempts.length === 0 && !inUse.has(commit)) continue;
+      yield {
+        commit,
+        generation: await this.#generationOf(commit),
+        attempts,
+        ...(await this.#findRollback(stage, commit, attempts)),
+        isDoubtful: await this.#isDoubtful(stage, commit, attempts),
+      };
+    }
+  }
+
+  /** Generations order the commits of main. Only those that share one cost a question to git. */
+  async *#newestFirst(): AsyncGenerator<string> {
+    const byGeneration = groupBy([...this.#attempts], ([, [first]]) => first?.generation ?? 0);
+    for (const [, entries] of [...byGeneration].sort(([a], [b]) => b - a)) {
+      const ordered: string[] = [];
+      for (const [commit] of entries) {
+        let index = 0;
+        while (index < ordered.length && (await this.#isBefore(commit, ordered[index] ?? ""))) index++;
+        ordered.splice(index, 0, commit);
+      }
+      yield* ordered;
+    }
+  }
+
+  async #findRollback(
+    stage: string | null,
+    commit: string,
+    attempts: readonly Attempt[],
+  ): Promise<Pick<RecordedCommit, "rolledBackBy" | "wasStarted">> {
+    for (const rollback of this.#rollbacks) {
+      const end = this.#endOf(rollback);
+      for (const pin of rollback.request.pins) {
+        if (!(await this.#covers(pin, commit, end)) || !(await this.#wasIn(stage, pin.node, rosterOf(pin)))) continue;
+        const wasStarted = end?.endedBy === "operator";
+        return { rolledBackBy: wasStarted && this.#hasRunAgain(attempts, end) ? undefined : rollback, wasStarted };
+      }
+    }
+    return { rolledBackBy: undefined, wasStarted: false };
+  }
+
+  /** Returns the request with which a hold ended. A later request continues the hold of an earlier one. */
+  #endOf(rollback: LoggedRollback): LoggedRollback | undefined {
+    return this.#rollbacks.slice(0, this.#rollbacks.indexOf(rollback) + 1).findLast(({ endedBy }) => endedBy !== null);
+  }
+
+  /**
+   * A pin covers the commits after its target: all of them during the hold, and those before the merge that ended it. After
+   * `start` it covers what its node had, which is the release `from` or a later commit that changed only peers or `secrets`.
+   */
+  async #covers({ from, to, secrets }: RollbackPin, commit: string, end: LoggedRollback | undefined): Promise<boolean> {
+    if (from === null || !(await this.#isBefore(to.commit, commit))) return false;
+    if (end === undefined) return true;
+    if (end.endedWith !== null) return this.#isBefore(commit, end.endedWith);
+    return !(await this.#isBefore(secrets, commit)) || !(await this.#isBefore(from.commit, commit));
+  }
+
+  /** Each pin names the node's last visit before its request, so a later one in the same log has followed `start`. */
+  #hasRunAgain(attempts: readonly Attempt[], end: LoggedRollback): boolean {
+    const pins = this.#rollbacks.flatMap((one) => (this.#endOf(one) === end ? one.request.pins : []));
+    const visits = new Set(pins.map(({ node, visit }) => this.#visitOf(node, visit)));
+    const last = attempts.findLastIndex(({ node, runId }) => visits.has(this.#visitOf(node, runId)));
+    return last !== -1 && attempts.slice(last + 1).some(({ runId }) => runId !== attempts[last]?.runId);
+  }
+
+  /** Up to format 6, a rollback did not record that its node had come from this stage. */
+  async #isDoubtful(stage: string | null, commit: string, attempts: readonly Attempt[]): Promise<boolean> {
+    const pins = this.#rollbacks.flatMap(({ request }) => request.pins.filter((one) => one.to.commit === commit));
+    const known = new Set(this.attemptsAt(commit).flatMap(({ node, hasMoved }) => (hasMoved ? this.nameOf(node) : [])));
+    for (const name of attempts.map(({ node }) => this.nameOf(node))) {
+      const pin = pins.find(({ node, from }) => from !== null && this.nameOf(node) === name);
+      if (pin === undefined || known.has(name) || (await this.#wasIn(stage, pin.node, rosterOf(pin)))) return false;
+    }
+    return attempts.length > 0;
+  }
+
+  /** A commit that cannot be read counts for every stage, so that a rollback stops at it and does not skip it. */
+  async #wasIn(stage: string | null, logged: string, commit: string): Promise<boolean> {
+    const then = await this.#fleet.commits.stagesAt(commit);
+    const node = this.#nodes.get(logged);
+    const name = [logged, ...(node ? [node.name, ...node.aliases] : [])].find((one) => then?.hasNode(one));
+    return then === null || (name !== undefined && then.includes(stage, name));
+  }
+
+  async #isBefore(one: string, other: string): Promise<boolean> {
+    if (one === other) return false;
+    const difference = (await this.#generationOf(one)) - (await this.#generationOf(other));
+    return difference === 0 ? this.#fleet.commits.isAncestor(one, other) : difference < 0;
+  }
+
+  async #generationOf(commit: string): Promise<number> {
+    const logged = this.attemptsAt(commit)[0]?.generation;
+    return logged ?? (await this.#fleet.commits.stagesAt(commit))?.generation ?? 0;
+  }
+
+  #visitOf(node: string, what: string): string {
+    return `${this.nameOf(node)} ${what}`;
+  }
+}
+
+/** Returns the commit whose roster was in force at a pin's request. */
+function rosterOf({ peers, secrets }: RollbackPin): string {
+  return peers ?? secrets;
+}

@@ -1,0 +1,119 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import type { Advice } from "../../model/next-step.ts";
+import type { RoleChange } from "../../model/observed/rollback-events.ts";
+import { ownerOf, unitOfOwner } from "../../model/unit.ts";
+import { nameChanges } from "../../plan/rollback/role-rollback.ts";
+import { assetsOf } from "../../resources/assets.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
+import type { Release, StageReleases } from "../releases/list-releases.ts";
+import { describeRelease, type MergedFleet } from "../releases/release-changes.ts";
+import { describeStage, type RoleReleases } from "./role-releases.ts";
+import { ambiguous, type RollbackRefusal } from "./rollback-request.ts";
+
+/** A commit of main with the fleet before and after it, each with its own nodes and secrets. */
+interface LoadedChange extends RoleChange {
+  readonly before: DesiredState;
+  readonly after: DesiredState;
+}
+
+/** Offers the reverts of these changes, newest first. One that conflicts with main is left out. */
+export async function offerReverts(changes: readonly RoleChange[], { main }: MergedFleet): Promise<Advice> {
+  const steps: Advice[number][] = [];
+  for (const change of changes.toReversed())
+    if (await main.canRevert(change.commit))
+      steps.push({ do: "revert", unit: change.commit.slice(0, 12), effect: `reverts ${nameChanges([change])}` });
+  return steps;
+}
+
+/** Refuses to undo a release after which its nodes have got other secrets or peers, because those may be the cause. */
+export async function refuseOtherChange(
+  { unit, fleet }: RoleReleases,
+  stage: StageReleases,
+  release: Release,
+): Promise<RollbackRefusal> {
+  const revises = ({ before, after }: LoadedChange): boolean =>
+    stage.nodes.some(({ name }) => {
+      const [old, now] = [before, after].map((state) => assignmentIn(state, unit, name)?.digest);
+      return old !== undefined && now !== undefined && old !== now;
+    });
+  const change = await findChange(unit, [release.latest.commit, release.commit], revises, fleet);
+  const name = change === undefined ? "a change of secrets or nodes" : nameChanges([change]);
+  return {
+    ...ambiguous(
+      `after ${describeRelease(release)} of ${unit}, ${describeStage(stage)} got ${name}, which is no release and would stay`,
+    ),
+    alternative: await offerReverts(change === undefined ? [] : [change], fleet),
+  };
+}
+
+/** A change that moved resources from one role to another, as a rename or a split does. */
+export interface Handover {
+  readonly commit: string;
+  readonly message: string;
+  /** The last change of the role that had the resources before. */
+  readonly earlier: readonly RoleChange[];
+}
+
+/** Returns the handover that gave a role its newest version, or deleted it. No rollback crosses one. */
+export async function findHandover(unit: string, fleet: MergedFleet): Promise<Handover | undefined> {
+  const edits = (role: string) => (one: LoadedChange) =>
+    one.before.roles.get(role)?.digest !== one.after.roles.get(role)?.digest;
+  const change = await findChange(unit, [fleet.main.head], edits(ownerOf(unit)), fleet);
+  const move = change && findMoves(change).find((roles) => roles.includes(ownerOf(unit)));
+  if (change === undefined || move === undefined) return undefined;
+  const [from, to] = [unitOfOwner(move[0]), unitOfOwner(move[1])];
+  const isEarlier = (one: LoadedChange): boolean =>
+    one.commit !== change.commit && one.before.roles.has(move[0]) && edits(move[0])(one);
+  const earlier = await findChange(from, [change.commit], isEarlier, fleet);
+  return {
+    commit: change.commit,
+    message: `${nameChanges([change])} moved resources from ${from} to ${to}, and a rollback cannot cross that`,
+    earlier: earlier === undefined ? [] : [earlier],
+  };
+}
+
+/** Returns whether one of these changes moved resources between a role and another that does not go back with it. */
+export async function crossesHandover(
+  unit: string,
+  changes: readonly RoleChange[],
+  asked: readonly string[],
+  fleet: MergedFleet,
+): Promise<boolean> {
+  for (const { commit } of changes) {
+    const change = await findChange(unit, [commit], () => true, fleet);
+    const goesBack = (role: string): boolean =>
+      asked.includes(unitOfOwner(role)) && change?.before.roles.has(role) === true;
+    if (change && findMoves(change).some((roles) => roles.includes(ownerOf(unit)) && !roles.every(goesBack)))
+      return true;
+  }
+  return false;
+}
+
+function findMoves({ before, after }: LoadedChange): readonly (readonly [from: string, to: string])[] {
+  const ownersIn = ({ roles }: DesiredState): readonly (readonly [string, string])[] =>
+    [...roles.values()].flatMap(({ name, resources = [] }) =>
+      resources.flatMap(assetsOf).map((asset) => [asset, name] as const),
+    );
+  const [old, now] = [ownersIn(before), ownersIn(after)];
+  const [had, has] = [old, now].map((owners) => new Set(owners.map(String)));
+  const gained = new Map(now.filter((one) => !had?.has(String(one))));
+  return old.flatMap(([asset, from]) => {
+    const to = has?.has(String([asset, from])) ? undefined : gained.get(asset);
+    return to === undefined ? [] : [[from, to] as const];
+  });
+}
+
+/** Returns the newest commit from `head` back to `until` that can have changed the role, and passes the test. */
+async function findChange(
+  unit: string,
+  [head, until]: readonly [head: string, until?: string],
+  isWanted: (change: LoadedChange) => boolean,
+  { main, commits }: MergedFleet,
+): Promise<LoadedChange | undefined> {
+  for await (const { id, firstParent } of main.changes(unit, head, until)) {
+    const [before, after] = [firstParent && (await commits.load(firstParent, unit)), await commits.load(id, unit)];
+    if (before && after && isWanted({ commit: id, pull_request: null, before, after }))
+      return { commit: id, pull_request: await main.pullRequestOf(id), before, after };
+  }
+  return undefined;
+}
