@@ -1,4 +1,5 @@
 import { stableJson } from "../../../src/kit/stable-json.ts";
+import type { FleetEvent } from "../../invariants/fleet-events.ts";
 import { adviceOf } from "../../invariants/laws/advice.ts";
 import { randomNumbers } from "../../invariants/laws/days.ts";
 import { BY_HAND, leftovers, lies } from "../../invariants/laws/honesty.ts";
@@ -34,7 +35,7 @@ const DEATHS = [
 export async function realDay(world: RealWorld, seed: number, length: number): Promise<Day> {
   const random = randomNumbers(seed);
   const pick = <Value>(values: readonly Value[]): Value => values[Math.floor(random() * values.length)] as Value;
-  const kinds = operationsOf(world);
+  const kinds = operationsOf(world).map(([, operations]) => operations);
   const path: string[] = [];
   const [first] = world.history;
   if (first !== undefined && stableJson(first.nodes) !== stableJson(world.declared.nodes)) {
@@ -61,36 +62,39 @@ function isDue(world: RealWorld): boolean {
 }
 
 /** Groups the events by kind, so that a kind with few variants is not picked less often. */
-function operationsOf(world: RealWorld): readonly (readonly Operation[])[] {
+export function operationsOf(world: RealWorld): readonly (readonly [FleetEvent, readonly Operation[]])[] {
   const nodes = Object.keys(world.declared.nodes);
   const roles = Object.keys(world.declared.roles);
   const of = (name: string, run: Operation["run"]): Operation => ({ name, run });
   const both = nodes.flatMap((node) => roles.map((role) => [node, role] as const));
-  return [
-    [of("audit", () => world.rollcall("audit"))],
-    roles.map((role) => of(`edit ${role}`, () => editRole(world, role, "good"))),
-    roles.flatMap((role) =>
-      (["fails", "dies", "cuts", "picky"] as const).map((operation) =>
-        of(`${operation} ${role}`, () => editRole(world, role, operation)),
-      ),
+  const harmful = roles.flatMap((role) =>
+    (["fails", "dies", "cuts", "picky"] as const).map((operation) =>
+      of(`${operation} ${role}`, () => editRole(world, role, operation)),
     ),
-    roles.map((role) => of(`revert ${role}`, () => revertRole(world, role))),
-    nodes.map((node) => of(`off or on ${node}`, () => world.offOrOn(node))),
-    nodes.map((node) => of(`repair ${node}`, () => repair(world, node))),
-    nodes.map((node) => of(`apply ${node}`, () => world.rollcall("apply", node))),
-    both.map(([node, role]) => of(`tamper ${role} on ${node}`, () => tamper(world, node, role))),
-    [
-      ...both.map(([node, role]) => of(`move ${role} on ${node}`, () => moveRole(world, node, role))),
-      ...roles.map((role) => of(`delete or restore ${role}`, () => deleteOrRestore(world, role))),
-      of("swap n1 and n2", () => swapAddresses(world)),
-    ],
-    roles.map((role) => of(`retry ${role}`, () => retry(world, role))),
-    [
-      ...DEATHS.map(([moment, push]) =>
-        of(`killed ${moment} ${push}`, () => isDue(world) && world.reconcileKilledAt(moment, push)),
-      ),
-      ...nodes.map((node) => of(`killed on ${node}`, () => isDue(world) && world.reconcileKilledOn(node))),
-    ],
+  );
+  const moves = [
+    ...both.map(([node, role]) => of(`move ${role} on ${node}`, () => moveRole(world, node, role))),
+    ...roles.map((role) => of(`delete or restore ${role}`, () => deleteOrRestore(world, role))),
+    of("swap n1 and n2", () => swapAddresses(world)),
+  ];
+  const kills = [
+    ...DEATHS.map(([moment, push]) =>
+      of(`killed ${moment} ${push}`, () => isDue(world) && world.reconcileKilledAt(moment, push)),
+    ),
+    ...nodes.map((node) => of(`killed on ${node}`, () => isDue(world) && world.reconcileKilledOn(node))),
+  ];
+  return [
+    ["runs", [of("audit", () => world.rollcall("audit"))]],
+    ["versions", roles.map((role) => of(`edit ${role}`, () => editRole(world, role, "good")))],
+    ["services", harmful],
+    ["versions", roles.map((role) => of(`revert ${role}`, () => revertRole(world, role)))],
+    ["power", nodes.map((node) => of(`off or on ${node}`, () => world.offOrOn(node)))],
+    ["power", nodes.map((node) => of(`repair ${node}`, () => repair(world, node)))],
+    ["applies", nodes.map((node) => of(`apply ${node}`, () => world.rollcall("apply", node)))],
+    ["hands", both.map(([node, role]) => of(`tamper ${role} on ${node}`, () => tamper(world, node, role)))],
+    ["roles", moves],
+    ["signals", roles.map((role) => of(`retry ${role}`, () => retry(world, role)))],
+    ["killed", kills],
   ];
 }
 

@@ -1,8 +1,22 @@
 import type { Edits } from "../../support/github/team/memory-git.ts";
-import { role } from "../../support/github/team/shop.ts";
+import { PRODUCTION, role, STAGING } from "../../support/github/team/shop.ts";
 import type { Team } from "../../support/github/team/team.ts";
+import type { FleetEvent } from "../fleet-events.ts";
 import type { Change, Oracle } from "./oracle.ts";
-import { ACCOUNTS, CONF, encrypted, MANIFEST, replaced, SETTINGS, webNode, withSetting } from "./site.ts";
+import {
+  ACCOUNTS,
+  CONF,
+  encrypted,
+  MANIFEST,
+  movedNode,
+  nodePath,
+  rebuild,
+  renamedNode,
+  replaced,
+  SETTINGS,
+  webNode,
+  withSetting,
+} from "./site.ts";
 
 /** The files of one pull request. A change that the oracle can follow to the nodes has `change`. */
 export interface Draft {
@@ -11,10 +25,24 @@ export interface Draft {
   readonly change?: Change;
   /** Is called when it is merged. */
   readonly merged?: () => void;
+  /** Happens instead of a pull request. */
+  readonly happens?: () => void;
 }
 
 export const DEFECTS = [...Object.keys(SETTINGS), "deleted line", "added file"];
-export const NOISE = ["setting", "bot", "other role", "new node", "rotation", "offboarding", "renamed node"];
+/** What else happens to the site, each with its kind of event. */
+export const NOISE: Readonly<Record<string, FleetEvent>> = {
+  setting: "versions",
+  bot: "versions",
+  "other role": "versions",
+  rotation: "secrets",
+  offboarding: "offboardings",
+  "new node": "roster",
+  "leaving node": "roster",
+  "renamed node": "node-renames",
+  "moved node": "stages",
+  "rebuilt node": "rebuilds",
+};
 /** These touch what was rolled back, and correct nothing. */
 export const DISGUISES = ["comment", "indentation", "renamed file", "renamed addition"];
 
@@ -79,13 +107,16 @@ export class Author {
       case "other role":
         return { name, edits: role("api", { limit: word }) };
       case "new node":
-        return { name, edits: webNode(`web-1${this.#words}`) };
+        return { name, edits: webNode(`web-1${this.#words}`, this.pick(["staging", "production"])) };
       case "rotation":
         return { name, edits: encrypted(team, `secret-${word}-`), merged: () => (oracle.password = `secret-${word}-`) };
       case "offboarding":
         return this.#offboarding();
+      case "leaving node":
       case "renamed node":
-        return this.#renamedNode();
+      case "moved node":
+      case "rebuilt node":
+        return this.#changeOfNode(name);
       case "comment":
         return { name, edits: replaced(team, CONF, /^( *release=\S+).*$/m, `$1 # ${word}x`) };
       case "indentation":
@@ -104,20 +135,17 @@ export class Author {
     return { name: "offboarding", edits, merged: () => oracle.offboarded.push(account) };
   }
 
-  #renamedNode(): Draft {
+  /** The first node of each stage stays, so that both stages always have one. */
+  #changeOfNode(kind: string): Draft {
     const { team, oracle } = this;
-    const [from, to] = ["web-02", "web-03"];
-    const text = team.git.files()[`roster/nodes/${from}.yaml`];
-    if (text === undefined) return { name: "renamed node", edits: {} };
-    const renamed = `${text.replace(`name: ${from}`, `name: ${to}`)}aliases: [${from}]\n`;
-    return {
-      name: "renamed node",
-      edits: { [`roster/nodes/${from}.yaml`]: null, [`roster/nodes/${to}.yaml`]: renamed },
-      merged: () => {
-        team.nodes.set(to, team.nodes.get(from));
-        team.nodes.delete(from);
-        oracle.renamed(from, to);
-      },
-    };
+    const node = this.pick(oracle.nodes.filter((one) => one !== STAGING && one !== PRODUCTION[0]));
+    const name = `${kind} ${node}`;
+    if (node === undefined) return { name, edits: {} };
+    if (kind === "leaving node") return { name, edits: { [nodePath(node)]: null } };
+    if (kind === "moved node") return { name, edits: movedNode(team, node), merged: () => oracle.moved(node) };
+    if (kind === "rebuilt node") return { name, edits: {}, happens: () => rebuild(team, node) };
+    const to = `web-2${this.#words}`;
+    const { edits, merged } = renamedNode(team, node, to);
+    return { name, edits, merged: () => [merged(), oracle.renamed(node, to)] };
   }
 }

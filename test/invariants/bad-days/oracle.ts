@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import type { Team } from "../../support/github/team/team.ts";
-import { MANIFEST } from "./site.ts";
+import { MANIFEST, nodesOf, stageOf } from "./site.ts";
 
 /** What one pull request changed, as its author knows it. */
 export interface Change {
@@ -17,19 +17,24 @@ export class Oracle {
   readonly offboarded: string[] = [];
   password = "first-password";
   readonly #team: Team;
-  readonly #passwords = new Map<string, Set<string>>();
+  readonly #passwords = new Map<object, Set<string>>();
+  readonly #installed = new Set();
   readonly #removedAccounts = new Set<string>();
   /** The bad changes that were rolled back, each with the nodes that still had it when last seen. */
   readonly #banned = new Map<Change, Set<string>>();
 
-  constructor(team: Team) {
+  /** What main had at each approval, and what nodes had when they came to production. */
+  readonly #approved = new Set([""]);
+  readonly #needsApproval: boolean;
+
+  constructor(team: Team, needsApproval: boolean) {
     this.#team = team;
+    this.#needsApproval = needsApproval;
   }
 
-  /** The machines of the roster. A renamed one is listed under its present name. */
+  /** The machines of the site. A renamed one is listed under its present name. */
   get nodes(): string[] {
-    const paths = Object.keys(this.#team.git.files());
-    return paths.flatMap((path) => /^roster\/nodes\/(.*)\.yaml$/.exec(path)?.[1] ?? []);
+    return nodesOf(this.#team, "web");
   }
 
   textOn(node: string): string {
@@ -59,7 +64,16 @@ export class Oracle {
     return this.#banned.has(change);
   }
 
+  approve(): void {
+    this.#approved.add(this.#versionIn(this.declared));
+  }
+
+  moved(node: string): void {
+    this.#approved.add(`${node} ${this.#versionIn(this.textOn(node))}`);
+  }
+
   renamed(from: string, to: string): void {
+    for (const one of [...this.#approved]) if (one.startsWith(`${from} `)) this.#approved.add(one.replace(from, to));
     for (const nodes of this.#banned.values()) if (nodes.delete(from)) nodes.add(to);
   }
 
@@ -75,6 +89,7 @@ export class Oracle {
     }
     for (const node of this.nodes.filter((name) => this.#team.nodes.has(name))) {
       this.#watchPassword(node);
+      this.#watchVersion(node);
       for (const name of this.offboarded) {
         const key = `${node} ${name}`;
         if (!this.#hasAccount(node, name)) this.#removedAccounts.add(key);
@@ -110,12 +125,30 @@ export class Oracle {
     }
   }
 
+  /** Names the changes in a text, apart from those that only some nodes get. */
+  #versionIn(text: string): string {
+    const shared = this.changes.filter(({ kind }) => kind !== "disk" && kind !== "tier");
+    return shared.flatMap(({ isIn, number }) => (isIn(text) ? `#${number}` : [])).join();
+  }
+
+  /** A machine never loses the site, and in production it has only what someone has approved. */
+  #watchVersion(node: string): void {
+    const [machine, text] = [this.#team.nodes.get(node), this.textOn(node)];
+    if (!text.includes("release="))
+      return void expect(this.#installed.has(machine), `${node} has lost the site`).toBe(false);
+    this.#installed.add(machine);
+    if (!this.#needsApproval || stageOf(this.#team, node) !== "production") return;
+    const version = this.#versionIn(text);
+    const isApproved = this.#approved.has(version) || this.#approved.has(`${node} ${version}`);
+    expect(isApproved, `${node} has ${version}, which nobody approved`).toBe(true);
+  }
+
   #watchPassword(node: string): void {
     const value = /password=(\S+)/.exec(this.textOn(node))?.[1];
     if (value === undefined) return;
-    const seen = this.#passwords.get(node) ?? new Set<string>();
+    const seen = this.#passwords.get(this.#team.nodes.get(node)) ?? new Set<string>();
     expect(seen.has(value) && [...seen].at(-1) !== value, `${node} has an earlier password again`).toBe(false);
-    this.#passwords.set(node, seen.add(value));
+    this.#passwords.set(this.#team.nodes.get(node), seen.add(value));
   }
 
   #hasAccount(node: string, name: string): boolean {

@@ -1,12 +1,15 @@
 import { expect } from "vitest";
-import { failsOn, PRODUCTION, STAGING } from "../../support/github/team/shop.ts";
+import { failsOn, PRODUCTION } from "../../support/github/team/shop.ts";
 import { HOUR, MINUTE, type RunOptions, type Team } from "../../support/github/team/team.ts";
 import { randomNumbers } from "../laws/days.ts";
 import { Author, DEFECTS, DISGUISES, type Draft, NOISE } from "./edits.ts";
 import { type Change, Oracle } from "./oracle.ts";
-import { runningSite, STAGES } from "./site.ts";
+import { Outcomes } from "./outcomes.ts";
+import { runningSite, STAGES, stageOf } from "./site.ts";
+import { UNRELATED } from "./unrelated.ts";
 
 const ROLLBACK = '/rollcall rollback --reason "the site is broken"';
+const EVENTS = Object.keys(NOISE);
 const [OFFLINE] = PRODUCTION;
 
 /** Returns the comments that a text offers, each with the words that follow it. */
@@ -30,25 +33,41 @@ export class People {
   #author: Author;
   #isOffline = false;
 
-  constructor(seed: number) {
+  outcomes: Outcomes;
+  /** Chooses the unrelated events, or is null if there are none. */
+  readonly #unrelated: (() => number) | null;
+  #inserted = 0;
+
+  /** With `hasUnrelated`, the same story is played, and unrelated events happen in its pauses. */
+  constructor(seed: number, hasUnrelated = false) {
     this.#random = randomNumbers(seed * 7919);
+    this.#unrelated = hasUnrelated ? randomNumbers(seed * 104_729) : null;
   }
 
   async play(): Promise<void> {
-    const stages = this.#pick(Object.keys(STAGES));
-    this.story.push(`stages: ${stages}`);
-    this.#team = await runningSite(stages);
-    this.#oracle = new Oracle(this.#team);
+    const site = {
+      stages: this.#pick(Object.keys(STAGES)),
+      allowed: this.#chance(0.25) ? ["rollback"] : ["rollback", "rollback-to"],
+      third: this.#pick(["staging", "production"]),
+    };
+    this.story.push(JSON.stringify(site));
+    this.#team = await runningSite(site);
+    this.#oracle = new Oracle(this.#team, site.stages === "approval");
     this.#author = new Author(this.#team, this.#oracle, (items) => this.#pick(items));
+    this.outcomes = new Outcomes(this.#team);
     await this.#ship(this.#author.change("release", false));
-    await this.#sometimes(0.4, () => this.#ship(this.#noise(NOISE)));
+    await this.#sometimes(0.5, () => this.#ship(this.#noise(EVENTS)));
     await this.#sometimes(0.15, () => this.#rollBackFailedRelease());
+    await this.#sometimes(0.2, () => this.#raiseFalseAlarm());
+    // Production never gets this version on its own.
+    await this.#sometimes(0.4, () => this.#land(this.#author.noise("setting")));
     const defect = await this.#shipDefect();
     const early = this.#chance(0.25) ? this.#author.noise("bot") : null;
-    const opened = early && (await this.#team.open(early.edits, "renovate[bot]"));
+    const opened = early && (await this.#open(early, "renovate[bot]"));
     await this.#sometimes(0.15, () => this.#shipDefect());
+    await this.#sometimes(0.25, () => this.#ship(this.#author.noise("moved node")));
     await this.#sometimes(0.4, () =>
-      this.#chance(0.6) ? this.#ship(this.#noise(NOISE)) : this.#land(this.#noise(NOISE)),
+      this.#chance(0.6) ? this.#ship(this.#noise(EVENTS)) : this.#land(this.#noise(EVENTS)),
     );
     await this.#sometimes(0.25, () => this.#guessWrong(defect));
     await this.#rollBack(defect);
@@ -57,7 +76,28 @@ export class People {
     this.#isOffline = false;
     await this.#sometimes(0.15, () => this.#shipBadFix(defect));
     await this.#fix();
+    await this.#sometimes(0.3, () => this.#ship(this.#noise(EVENTS)));
     await this.#finish();
+  }
+
+  /** An innocent release is rolled back, and then released again. */
+  async #raiseFalseAlarm(): Promise<void> {
+    const number = await this.#ship(this.#author.noise("setting"));
+    if ((await this.#comment(number, ROLLBACK)).exitCode !== 0) return;
+    await this.#pause();
+    await this.#comment(number, "/rollcall start role:web");
+    if (this.#team.status(number).includes("/rollcall promote")) await this.#comment(number, "/rollcall promote");
+  }
+
+  /** A scheduled run passes, before which something unrelated may happen. A wrong clock lasts for the next job. */
+  async #pause(): Promise<void> {
+    const random = this.#unrelated;
+    const pick = (items) => items[Math.floor(random() * items.length)];
+    const name = random !== null && random() < 0.5 ? pick([...Object.keys(UNRELATED), "roster", "skews"]) : null;
+    const happen = async () => this.story.push(`(${await UNRELATED[name](this.#team, pick, `u${++this.#inserted}`)})`);
+    if (name !== null && name !== "skews") await happen();
+    await this.#run(name === "versions" ? { accept: "mail is pushed directly" } : {});
+    if (name === "skews") await happen();
   }
 
   async #shipDefect(): Promise<Change> {
@@ -74,6 +114,7 @@ export class People {
     const texts = () => this.#oracle.nodes.map((node) => this.#oracle.textOn(node));
     const before = texts();
     const { number: issue } = this.#team.world.issue("octocat", { title: "The run is red" });
+    this.outcomes.name(issue);
     await this.#comment(issue, '/rollcall rollback role:web --reason "the run is red"');
     expect(texts(), "a rollback after a failed release has changed nodes").toEqual(before);
     await this.#comment(number, "/rollcall retry");
@@ -89,7 +130,9 @@ export class People {
   async #rollBack(defect: Change): Promise<void> {
     this.#isOffline = this.#chance(0.2);
     if (this.#isOffline) this.story.push(`${OFFLINE} goes offline`);
+    await this.#pause();
     await this.#askForRollback(defect, defect);
+    await this.#comment(defect.number, "/rollcall history role:web");
     const having = this.#oracle.nodesWith(defect).filter((node) => !(this.#isOffline && node === OFFLINE));
     expect(having, `the advice has not removed #${defect.number}`).toEqual([]);
     for (const change of this.#oracle.defects) this.#oracle.ban(change);
@@ -101,20 +144,25 @@ export class People {
     const running = () => oracle.nodesWith(suspect).filter((node) => !(this.#isOffline && node === OFFLINE));
     const earlier = oracle.changes.filter((one) => one.number < suspect.number && oracle.nodesWith(one).length > 0);
     let comment = ROLLBACK;
-    for (let count = 0; count < 5 && comment !== undefined; count++) {
+    let isStep = false;
+    for (let count = 0; count < 12 && comment !== undefined; count++) {
       const isCanceled = count === 0 && this.#chance(0.1);
       const { exitCode, reply } = await (isCanceled
         ? this.#cancelJobOf(suspect.number, comment)
         : this.#comment(suspect.number, comment));
       if (exitCode !== 2) for (const number of numbersIn(reply)) this.#undone.add(number);
-      if (exitCode === 0 && !isCanceled && !comment.includes("--stage"))
+      if (exitCode === 0 && !isCanceled && !isStep && !comment.includes("--stage"))
         expect(oracle.nodesWith(suspect), `"${comment}" is done:\n${reply}`).toEqual([]);
       if (running().length === 0) break;
       const helpful = offers(reply).filter(
-        (one) => one.comment.includes(" rollback") && (exitCode !== 2 || numbersIn(one.words).includes(suspect.number)),
+        (one) =>
+          one.comment.includes(" rollback") &&
+          (exitCode !== 2 || numbersIn(one.words).includes(suspect.number) || one.words.includes("then repeat")),
       );
-      const isForStaging = ({ comment }) => comment.includes("--stage staging") === running().includes(STAGING);
+      const isForStaging = ({ comment }) =>
+        comment.includes("--stage staging") === running().some((node) => stageOf(this.#team, node) === "staging");
       const next = helpful.find((one) => !one.comment.includes("--stage")) ?? helpful.find(isForStaging) ?? helpful[0];
+      isStep = next?.words.includes("then repeat") === true;
       comment = next?.comment ?? (exitCode === 2 ? undefined : ROLLBACK);
     }
     const lost = earlier.filter((one) => oracle.nodesWith(one).length === 0 && !this.#undone.has(one.number));
@@ -133,10 +181,13 @@ export class People {
   }
 
   async #workDuringHold(): Promise<void> {
-    const number = await this.#ship(this.#noise(this.#chance(0.5) ? NOISE : DISGUISES));
+    const number = await this.#ship(this.#noise(this.#chance(0.6) ? EVENTS : DISGUISES));
     if (number !== null)
       expect(this.#team.status(number), "an innocent pull request is blamed").not.toMatch(/Rollout: rolled back/);
-    await this.#sometimes(0.3, () => this.#team.audit(this.#options()));
+    await this.#sometimes(0.3, () => this.#audit());
+    await this.#sometimes(0.15, () =>
+      this.#comment(this.#merged[0], '/rollcall restart role:web --reason "it is slow"'),
+    );
     expect(this.#team.issues().length, "open issues").toBeLessThanOrEqual(2);
   }
 
@@ -176,7 +227,10 @@ export class People {
       lost.map(({ number }) => number).filter((number) => !numbersIn(reply).includes(number)),
       `the revert undoes other changes without naming them:\n${reply}`,
     ).toEqual([]);
-    await this.#merge(await team.openBranch(head, "octocat", branch), { name: "the prepared revert", edits: {} });
+    await this.#merge(this.#planned(await team.openBranch(head, "octocat", branch)), {
+      name: "the prepared revert",
+      edits: {},
+    });
   }
 
   /** Main is correct now, so the people take any step that does not undo something. */
@@ -197,7 +251,8 @@ export class People {
     const { exitCode, text } = await this.#run();
     expect(exitCode, text).toBe(0);
     this.#oracle.judgeEnd();
-    await this.#team.audit();
+    await this.#comment(this.#merged[0], "/rollcall history role:web");
+    await this.#audit();
     expect(this.#team.issues().filter(({ title }) => title !== "The run is red")).toEqual([]);
   }
 
@@ -221,14 +276,34 @@ export class People {
 
   async #promote(number: number): Promise<void> {
     this.#team.world.now += 40 * MINUTE;
-    await this.#run();
+    await this.#pause();
     if (this.#team.status(number).includes("/rollcall promote")) await this.#comment(number, "/rollcall promote");
   }
 
+  async #audit(): Promise<void> {
+    this.outcomes.addMentions("audit", (await this.#team.audit(this.#options())).body);
+  }
+
+  async #open({ edits }: Draft, author?: string): Promise<number> {
+    return this.#planned(await this.#team.open(edits, author));
+  }
+
+  #planned(number: number): number {
+    this.outcomes.name(number);
+    this.outcomes.addPlan(number);
+    return number;
+  }
+
   async #land(draft: Draft, options: RunOptions = {}): Promise<number | null> {
+    if (draft.happens) {
+      this.story.push(draft.name);
+      draft.happens();
+      await this.#audit();
+      await this.#run();
+    }
     const files = this.#team.git.files();
     if (Object.entries(draft.edits).every(([path, text]) => files[path] === text)) return null;
-    return this.#merge(await this.#team.open(draft.edits), draft, options);
+    return this.#merge(await this.#open(draft), draft, options);
   }
 
   async #merge(number: number, { name, change, merged }: Draft, options: RunOptions = {}): Promise<number | null> {
@@ -243,16 +318,35 @@ export class People {
 
   async #run(options: RunOptions = {}) {
     const ran = await this.#team.reconcile({ isScheduled: true, ...this.#options(), ...options });
-    this.#oracle.watch();
+    this.outcomes.addMentions("run", ran.text);
+    this.#afterJob();
     return ran;
   }
 
+  #afterJob(): void {
+    this.#team.skewMs = 0;
+    this.#oracle.watch();
+    for (const node of this.#oracle.nodes) this.outcomes.add(node, this.#oracle.textOn(node));
+  }
+
   async #comment(number: number, body: string) {
+    if (body.includes(" promote")) this.#oracle.approve();
     const answer = await this.#team.command(number, body, this.#options());
     this.story.push(`${body} on #${number}: exit ${answer.exitCode}`);
     if (answer.exitCode !== 0) this.story.push(answer.reply);
-    this.#oracle.watch();
+    this.outcomes.add(body.split(" ")[1], `exit ${answer.exitCode}\n${answer.reply}`);
+    this.#afterJob();
+    if (body.includes(" rollback")) await this.#tryOffers(number, answer.reply);
     return answer;
+  }
+
+  /** Types each rollback and revert that a reply offers, in a form that changes no node. */
+  async #tryOffers(number: number, reply: string): Promise<void> {
+    const lines = reply.split("\n").filter((line) => line.includes("next:"));
+    for (const { comment } of offers(lines.join("\n")).filter((one) => / (rollback|revert)/.test(one.comment))) {
+      const typed = await this.#team.comment(number, comment.replace('--reason "advised"', "--dry-run"));
+      expect(typed.exitCode, `"${comment}" was offered, and is refused:\n${reply}\n${typed.reply}`).toBe(0);
+    }
   }
 
   #options(): RunOptions {

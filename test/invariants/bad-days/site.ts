@@ -1,3 +1,4 @@
+import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
 import type { Edits } from "../../support/github/team/memory-git.ts";
 import { all, node, PRODUCTION, role, STAGING, settings } from "../../support/github/team/shop.ts";
@@ -62,7 +63,51 @@ const STACK = `services:
     restart: always
 `;
 
-export const webNode = (name: string): Edits => node(name, ["api", "web"]);
+export const nodePath = (name: string): string => `roster/nodes/${name}.yaml`;
+
+export function placedNode(name: string, roles: readonly string[], stage: string): Edits {
+  return { [nodePath(name)]: node(name, roles)[nodePath(name)].replace(/env: \w+/, `env: ${stage}`) };
+}
+
+export const webNode = (name: string, stage = "production"): Edits => placedNode(name, ["api", "web"], stage);
+
+/** Returns the nodes of main that have a role. */
+export function nodesOf(team: Team, role: string): string[] {
+  return Object.entries(team.git.files()).flatMap(([path, text]) =>
+    new RegExp(`^roles: .*\\b${role}\\b`, "m").test(text) ? (/^roster\/nodes\/(.*)\.yaml$/.exec(path)?.[1] ?? []) : [],
+  );
+}
+
+export const stageOf = (team: Team, name: string): string => /env: (\w+)/.exec(team.git.files()[nodePath(name)])[1];
+
+export function movedNode(team: Team, name: string): Edits {
+  return replaced(
+    team,
+    nodePath(name),
+    /env: \w+/,
+    `env: ${stageOf(team, name) === "staging" ? "production" : "staging"}`,
+  );
+}
+
+/** Returns the edits that give a node another name. Its machine is then known by that name. */
+export function renamedNode(team: Team, from: string, to: string): { edits: Edits; merged: () => void } {
+  const text = team.git.files()[nodePath(from)].replace(`name: ${from}`, `name: ${to}`);
+  const renamed = text.includes("aliases: [")
+    ? text.replace("aliases: [", `aliases: [${from}, `)
+    : `${text}aliases: [${from}]\n`;
+  return {
+    edits: { [nodePath(from)]: null, [nodePath(to)]: renamed },
+    merged: () => {
+      team.nodes.set(to, team.nodes.get(from));
+      team.nodes.delete(from);
+    },
+  };
+}
+
+/** Replaces a machine with an empty one. */
+export function rebuild(team: Team, name: string): void {
+  team.nodes.set(name, debianNode({ name: `${name}-${team.world.now}` }));
+}
 
 export function encrypted(team: Team, value: string): Edits {
   const text = `-----BEGIN AGE ENCRYPTED FILE-----\n${btoa(`age-encryption.org/v1\n${value}`)}\n-----END AGE ENCRYPTED FILE-----\n`;
@@ -70,20 +115,31 @@ export function encrypted(team: Team, value: string): Edits {
   return { "roster/secrets/password.age": text };
 }
 
-function fleetFile(stages: readonly object[]): Edits {
-  const { "roster/fleet.yaml": text } = settings({ stages, github: { allow_comments: ALLOWED } });
+function fleetFile(stages: readonly object[], allowed: readonly string[]): Edits {
+  const { "roster/fleet.yaml": text } = settings({ stages, github: { allow_comments: [...allowed, "restart"] } });
   return { "roster/fleet.yaml": `${text}vars:\n  pool: w0\n` };
 }
 
-const ALLOWED = ["rollback", "rollback-to"];
+export interface Site {
+  readonly stages: keyof typeof STAGES;
+  readonly allowed: readonly string[];
+  /** The stage of the third node. */
+  readonly third: string;
+}
 
-/** Returns a team whose site runs on one staging node and two production nodes. */
-export async function runningSite(stages: keyof typeof STAGES): Promise<Team> {
-  const nodes = all(...[STAGING, ...PRODUCTION].map(webNode));
-  const team = new Team(fleetFile([]));
+/** Returns a team whose site runs on three nodes. A further one has only the role `mail`. */
+export async function runningSite({ stages, allowed, third }: Site): Promise<Team> {
+  const nodes = all(
+    webNode(STAGING, "staging"),
+    webNode(PRODUCTION[0]),
+    webNode(PRODUCTION[1], third),
+    placedNode("mail-01", ["mail"], "production"),
+  );
+  const team = new Team(fleetFile([], allowed));
   team.push({
     ...nodes,
     ...role("api"),
+    ...role("mail"),
     ...encrypted(team, "first-password"),
     [SETTINGS.disk]: `${nodes[SETTINGS.disk]}vars:\n  disk: w0\n`,
     [SETTINGS.tier]: 'match: ["label:env=production"]\nvars:\n  tier: w0\n',
@@ -94,7 +150,7 @@ export async function runningSite(stages: keyof typeof STAGES): Promise<Team> {
   const installed = await team.reconcile({ accept: "the first run" });
   if (installed.exitCode !== 0) throw new Error(installed.text);
   if (stages === "none") return team;
-  team.push(fleetFile(STAGES[stages]));
+  team.push(fleetFile(STAGES[stages], allowed));
   await team.reconcile({ accept: "the test adds stages" });
   return team;
 }

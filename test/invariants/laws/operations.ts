@@ -1,4 +1,5 @@
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import type { FleetEvent } from "../fleet-events.ts";
 import { drainOperations, hasDrains, newNameOf } from "./availability.ts";
 import { applyAsPreviewed } from "./dry-runs.ts";
 import { FREEZE_OPERATIONS } from "./freezes.ts";
@@ -28,52 +29,7 @@ export interface Operation {
   readonly run: (world: World) => Promise<boolean> | boolean;
 }
 
-export type Kind =
-  /** Scheduled runs and audits; new versions, good and bad, and reverts. */
-  | "runs"
-  | "versions"
-  /** Versions that fail on some nodes only, or whose service dies after its start. */
-  | "services"
-  /** A version that makes every machine that it touches unreachable. */
-  | "cuts"
-  | "power"
-  | "roster"
-  | "roles"
-  /** Marking nodes down, declining units and claiming them. */
-  | "words"
-  | "signals"
-  | "applies"
-  | "unmerged"
-  /** Changes made outside rollcall, such as an edited file or a new disk. */
-  | "hands"
-  | "addresses"
-  | "secrets"
-  | "days"
-  /** Nodes on which rollback fails, and nodes that receive a confirmation only after they have rolled back. */
-  | "undo"
-  /** Runs that are killed. */
-  | "killed"
-  /** Runs that lose the answer of a node. */
-  | "lost"
-  /** Versions that fail their health check, and a mistyped secret. */
-  | "health"
-  /** A load balancer that is switched off or marked down. */
-  | "balancers"
-  /** Restarts and reboots, and those that are killed or lose an answer. */
-  | "restarts"
-  | "killed-restarts"
-  /** Versions whose `drain.in` fails or is corrected, and a role that gets another name. */
-  | "drains"
-  | "renames"
-  | "freezes"
-  | "promotions"
-  | "rollbacks"
-  | "killed-rollbacks"
-  /** A version of a that overwrites the file of b. */
-  | "spoilers"
-  /** The clock of a fleet with a recurring parcel, its failures and its signals. */
-  | "clock"
-  | "rounds";
+export type Kind = FleetEvent;
 
 const HOUR_MS = 3_600_000;
 
