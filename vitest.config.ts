@@ -13,8 +13,8 @@ const LONGEST = [
   "laws/days",
   "slow/stack/stack",
   "slow/github/act",
+  "full-fleet-releases/0.6.0",
   "full-fleet-releases/0.5.0",
-  "full-fleet-releases/0.4.0",
 ].map((name) => `${name}.test.ts`);
 
 /** The other files start suite by suite, because a worker that changes its suite is replaced and must compile everything again. */
@@ -22,6 +22,7 @@ const SUITE_ORDER = ["invariants", "slow", "fleet"];
 
 /** These files start first in their suite. */
 const LONG = [
+  "full-fleet-releases/0.4.0",
   "full-fleet-releases/0.3.0",
   "full-fleet-releases/0.2.0",
   "fleet/pairs/pairs",

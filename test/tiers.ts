@@ -116,7 +116,13 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "fleet/resources/exotic-files",
     "fleet/resources/reloads",
     "fleet/resources/resources-cases",
+    "fleet/rollout/earlier-releases",
+    // CI keeps the newest two releases.
+    "fleet/rollout/full-fleet-releases/0.2.0",
+    "fleet/rollout/full-fleet-releases/0.3.0",
+    "fleet/rollout/full-fleet-releases/0.4.0",
     "fleet/rollout/github-loop",
+    "fleet/rollout/shards",
     "fleet/rollout/two-fleets",
     "fleet/ssh/large-files",
     "fleet/ssh/slow-login",

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { expect, it } from "vitest";
+import { RELEASE_COMMITS } from "../compatibility/releases/fixture.ts";
 import { isBelow, isDeep, PATHS, SUITES, sampled, tierOf } from "../tiers.ts";
 
 const files = readdirSync("test", { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".test.ts"));
@@ -20,8 +21,15 @@ it("CI keeps a test file of every directory that has a deep one", () => {
   expect(files.filter((file) => !inCi.has(dirname(file)))).toEqual([]);
 });
 
-it("no test of compatibility with earlier releases is left to the deep tier", () => {
-  const compatibility = files.filter((file) => /compatibility\/|earlier-releases|full-fleet-releases/.test(file));
+it("CI upgrades real nodes from the newest two releases, and from no other", () => {
+  const inCi = Object.keys(RELEASE_COMMITS).filter((version) =>
+    files.some((file) => file.endsWith(`full-fleet-releases/${version}.test.ts`) && tierOf(file) === "ci"),
+  );
+  expect(inCi).toEqual(Object.keys(RELEASE_COMMITS).slice(-2));
+});
+
+it("no test of compatibility that needs no nodes is left to the deep tier", () => {
+  const compatibility = files.filter((file) => file.includes("compatibility/"));
   expect(compatibility.length).toBeGreaterThan(0);
   const isSampled = (file) => readFileSync(`test/${file}`, "utf8").includes("/tiers.ts");
   expect(compatibility.filter((file) => tierOf(file) === "deep" || isSampled(file))).toEqual([]);
