@@ -15,6 +15,7 @@ import {
   SECRETS,
   STORED_FORMATS,
 } from "../releases/fixture.ts";
+import { START_EDGE } from "./built-stack.ts";
 import { START_FRONT } from "./rolled-back-roles.ts";
 import { SERVED_PACKAGES, SERVED_SUITE, START_STACK, START_TIMERS } from "./served-node.ts";
 
@@ -23,6 +24,7 @@ const IMAGES = {
   "0.3.0": { extraPackages: CONTRACT_PACKAGES },
   "0.4.0": { extraPackages: [...CONTRACT_PACKAGES, ...SERVED_PACKAGES], suite: SERVED_SUITE },
   "0.5.0": { extraPackages: [...CONTRACT_PACKAGES, ...SERVED_PACKAGES], suite: SERVED_SUITE },
+  "0.6.0": { extraPackages: [...CONTRACT_PACKAGES, ...SERVED_PACKAGES], suite: SERVED_SUITE },
 };
 
 /** Three real nodes at the fixture's addresses, and a repository with a new signing key. n1 is staging. */
@@ -115,6 +117,7 @@ apt-get update -q; sysctl -p /etc/sysctl.d/zz-*; systemctl daemon-reload; system
     await this.nodes[0]?.exec("cd /etc/systemd/system && systemctl start rollcall-agent*.service");
     if (this.hasFormat(5)) await this.onServedNode(START_FRONT);
     if (this.hasFormat(4)) await this.onServedNode(`${START_STACK}\n${START_TIMERS}`);
+    if (this.hasFormat(6)) await this.onServedNode(START_EDGE);
     repository.git("fetch", "-q", "--update-head-ok", fixturePath(this.release, "repository.bundle"), "refs/*:refs/*");
     repository.git("reset", "-q", "--hard");
     await this.merge({

@@ -67,9 +67,17 @@ const SINCE_0_5: CommandGroups = [
   ],
 ];
 
+const SINCE_0_6: CommandGroups = [
+  ["history role:listed", "rollback role:listed --to v1 --dry-run", "check n3 --role edge", "logs role:edge --failed"],
+  ["agent status", "agent doctor", "agent verify", "manual", "manual secrets#rotation", "manual rotate key"],
+  ["restart role:store --service app --dry-run", "revert role:listed"],
+  ["parcel proof true", "parcel new later --kind patch", "parcel register later"],
+];
+
 export const JSON_COMMANDS: Readonly<Record<ReleaseVersion, CommandGroups>> = {
   "0.2.0": SINCE_0_2,
   "0.3.0": [...SINCE_0_3, ...SINCE_0_2],
   "0.4.0": [...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
   "0.5.0": [...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
+  "0.6.0": [...SINCE_0_6, ...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
 };

@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { trustingAuthority } from "../../fleet/authority.ts";
 import { bringService, program } from "../../fleet/parcels/upgrade-fleet.ts";
 import { addressOf, fixturePath, PORT, type ReleaseVersion } from "../releases/fixture.ts";
+import { edgeFiles, SAVE_BUILT_IMAGE } from "./built-stack.ts";
 import {
   BRIDGED_ROLE,
   baseRole,
@@ -132,6 +133,25 @@ async function useFormat5(): Promise<void> {
   await rollOut("role:corrected");
 }
 
+/**
+ * Leaves a built stack that was reloaded, a restart of a single service, and the role `listed`, which had four releases
+ * and is held at the second.
+ */
+async function useFormat6(): Promise<void> {
+  repository.write({ ...edgeFiles("cache", "old"), ...priceRole("listed", 1) });
+  for (const { name } of fleet.nodes) await fleet.succeeds("node", "set", name, "roles+=listed");
+  await fleet.succeeds("node", "set", "n3", "roles+=edge");
+  repository.commit();
+  await rollOut("role:edge", "role:listed");
+  for (const price of [2, 3, 4]) {
+    await fleet.merge({ ...edgeFiles("cache", "shop"), ...priceRole("listed", price) });
+    await rollOut("role:edge", "role:listed");
+  }
+  await fleet.succeeds("rollback", "role:listed", "--to", "v2", "--reason", "both prices are wrong");
+  await fleet.succeeds("restart", "role:store", "--service", "app", "--reason", "it leaks memory");
+  await fleet.onServedNode(SAVE_BUILT_IMAGE);
+}
+
 async function save(): Promise<void> {
   repository.git("bundle", "create", "-q", fixturePath(release, "repository.bundle"), "--all");
   for (const node of fleet.nodes) {
@@ -145,6 +165,7 @@ async function save(): Promise<void> {
     board: await fleet.json("board"),
     rollouts: await fleet.json("rollout", "list", "--all"),
     log: await fleet.json("log", "--most", "1000"),
+    ...(fleet.hasFormat(6) && { releases: await fleet.json("history", "role:listed") }),
   };
   writeFileSync(fixturePath(release, "printed.json"), `${JSON.stringify(printed)}\n`);
 }
@@ -166,6 +187,7 @@ try {
   if (fleet.hasFormat(3)) await useFormat3();
   if (fleet.hasFormat(4)) await useFormat4();
   if (fleet.hasFormat(5)) await useFormat5();
+  if (fleet.hasFormat(6)) await useFormat6();
 
   await fleet.merge({
     "host-roles/waiting.yaml": fileRole("waiting", 2),

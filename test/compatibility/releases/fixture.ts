@@ -13,6 +13,7 @@ export const RELEASE_COMMITS = {
   "0.3.0": "244d970d",
   "0.4.0": "15b91e3c",
   "0.5.0": "e47b3af6",
+  "0.6.0": "74424224",
 } as const;
 export type ReleaseVersion = keyof typeof RELEASE_COMMITS;
 export const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = {
@@ -20,8 +21,9 @@ export const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = {
   "0.3.0": 3,
   "0.4.0": 4,
   "0.5.0": 5,
+  "0.6.0": 6,
 };
-const RELEASES = [...EARLY_RELEASES, ...Object.values(RELEASE_COMMITS)] as const;
+export const RELEASES = [...EARLY_RELEASES, ...Object.values(RELEASE_COMMITS)] as const;
 export type Release = (typeof RELEASES)[number];
 
 export const SECRETS = { APP_KEY: "a-value-for-tests" };
@@ -36,6 +38,8 @@ export interface Printed {
   readonly rollouts: { readonly rollouts: readonly Record<string, unknown>[] };
   /** This is null for release 6bb5089, which has no `log` command. */
   readonly log: unknown;
+  /** The releases of the role `listed`, since 0.6.0. */
+  readonly releases?: object;
   /** The result of {@link printedFields}. */
   readonly fields: readonly string[];
   /** The board after the first run, with its timestamp. */

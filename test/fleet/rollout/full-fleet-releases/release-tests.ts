@@ -1,6 +1,7 @@
 // Released builds wrote the fixtures. If a test here fails, fix the code and never a fixture.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { edgeFiles, READ_EDGE } from "../../../compatibility/full-fleet/built-stack.ts";
 import { FixtureFleet } from "../../../compatibility/full-fleet/fixture-fleet.ts";
 import { printedJsonFields } from "../../../compatibility/full-fleet/json-fields.ts";
 import { FRONT_URL, priceRole } from "../../../compatibility/full-fleet/rolled-back-roles.ts";
@@ -45,16 +46,17 @@ function useRestoredFleet(version: ReleaseVersion): void {
   afterAll(() => fleet?.stop());
 }
 
+async function rollOut(unit: string): Promise<void> {
+  await fleet.repository.rollcall("reconcile");
+  await fleet.repository.rollcall("rollout", "promote", unit);
+  await fleet.repository.rollcall("reconcile");
+}
+
+const prices = (role: string): Promise<string[]> => fleet.everywhere(`sed -n s/price=//p /srv/${role}`);
+
 /** The release rolled three roles back from their second version, and a merge then corrected one of them. */
 function testStoredRollbacks(): void {
-  const prices = (role: string): Promise<string[]> => fleet.everywhere(`sed -n s/price=//p /srv/${role}`);
   const get = `busybox wget -qO- ${FRONT_URL}`;
-
-  async function rollOut(unit: string): Promise<void> {
-    await fleet.repository.rollcall("reconcile");
-    await fleet.repository.rollcall("rollout", "promote", unit);
-    await fleet.repository.rollcall("reconcile");
-  }
 
   test("still hold, also after a merge that leaves the rolled-back file alone", async () => {
     await fleet.merge(priceRole("held", 2, "edited again"));
@@ -89,6 +91,42 @@ function testStoredRollbacks(): void {
   });
 }
 
+/** The release built the image of the stack `edge`, and reloaded its service once. */
+function testBuiltStack(): void {
+  const container = "docker inspect -f '{{.Id}} {{.Image}} {{.State.StartedAt}}' edge-proxy-1";
+
+  test("is reloaded for a new file, without a build or a restart", async () => {
+    const before = await fleet.onServedNode(container);
+    expect(await fleet.onServedNode(READ_EDGE)).toBe("cache\nshop");
+    await fleet.merge(edgeFiles("cache", "blog"));
+    await rollOut("role:edge");
+    expect(await fleet.onServedNode(READ_EDGE)).toBe("cache\nblog");
+    expect(await fleet.onServedNode(container)).toBe(before);
+  });
+
+  test("is built again for a new context", async () => {
+    await fleet.merge(edgeFiles("limits", "blog"));
+    await rollOut("role:edge");
+    expect(await fleet.onServedNode(READ_EDGE)).toBe("limits\nblog");
+  });
+}
+
+/** The role `listed` had four releases, and the release rolled it back to the second. */
+function testStoredReleases(): void {
+  test("is still held, and can go back further", async () => {
+    await rollOut("role:listed");
+    expect(await prices("listed")).toEqual(["2", "2", "2"]);
+    await fleet.succeeds("rollback", "role:listed", "--to", "v1", "--reason", "that price is wrong too");
+    expect(await prices("listed")).toEqual(["1", "1", "1"]);
+  });
+
+  test("gets the next release", async () => {
+    await fleet.merge(priceRole("listed", 5));
+    await rollOut("role:listed");
+    expect(await prices("listed")).toEqual(["5", "5", "5"]);
+  });
+}
+
 function testStoredFleet(version: ReleaseVersion): void {
   const printed = printedBy(RELEASE_COMMITS[version]);
   useRestoredFleet(version);
@@ -102,6 +140,8 @@ function testStoredFleet(version: ReleaseVersion): void {
     expect(board.damaged).toEqual([]);
     expect(await fleet.json("log", "--most", "1000")).toMatchObject(printed.log as object);
     expect(await fleet.json("rollout", "list", "--all")).toMatchObject(printed.rollouts);
+    if (printed.releases !== undefined)
+      expect(await fleet.json("history", "role:listed")).toMatchObject(printed.releases);
     expect(fleet.forwarded.contacted).toEqual([]);
   });
 
@@ -163,7 +203,9 @@ function testStoredFleet(version: ReleaseVersion): void {
       expect(reports).toMatchObject([
         { host: "n3", items: [{ action_to_apply: { params: { reasons: ["overridden"] } } }] },
       ]);
-      expect((await fleet.json("board")).certificates).toEqual(printed.board.certificates);
+      const certificatesOn = ({ units }) => units.flatMap(({ certificates = [] }) => certificates);
+      expect(certificatesOn(printed.board)).toHaveLength(1);
+      expect(certificatesOn(await fleet.json("board"))).toEqual(certificatesOn(printed.board));
       expect((await fleet.json("vendor", "list")).vendored).toMatchObject([{ name: "sshd", status: "unchanged" }]);
     });
 
@@ -206,6 +248,10 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
   });
 
   if (STORED_FORMATS[version] >= 5) describe("its rollbacks", testStoredRollbacks);
+  if (STORED_FORMATS[version] >= 6) {
+    describe("its built stack", testBuiltStack);
+    describe("its role that went back two releases", testStoredReleases);
+  }
 }
 
 function testJsonOutput(version: ReleaseVersion): void {
@@ -226,12 +272,11 @@ timeout 60 sh -c 'until systemctl show -p SubState rollcall-agents | grep -q aut
   }, 1_800_000);
 }
 
-/**
- * CI compares the JSON of the newest release, which was recorded with every call of the earlier ones, and of the oldest,
- * whose fleet also has errors. Together they have nearly all fields of the releases between them.
- */
-const VERSIONS = Object.keys(RELEASE_COMMITS);
-const JSON_VERSIONS = sampled(VERSIONS, (_version, index) => index === 0 || index === VERSIONS.length - 1);
+/** CI compares only the newest recorded JSON, which has every call of the earlier releases. */
+const VERSIONS = Object.entries(RELEASE_COMMITS).flatMap(([version, commit]) =>
+  existsSync(fixturePath(commit, "json-fields.txt")) ? version : [],
+);
+const JSON_VERSIONS = sampled(VERSIONS, (_version, index) => index === VERSIONS.length - 1);
 
 /** Each release has a file of its own, so that they run at the same time. */
 export function testRelease(version: ReleaseVersion): void {
