@@ -37,6 +37,7 @@ const LONG = [
   "slow/compose/everyday-events",
   "slow/ansible/differential/differential",
   "slow/docs/guides",
+  "slow/docs/data-recipes",
   "slow/compose/engines",
   "slow/docker-host/releases",
   "slow/docker-host/reloads",

@@ -143,6 +143,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/docker-host/field-reports",
     "slow/docker-host/guide",
     "slow/docker-host/rebuild",
+    "slow/docs/data-recipes",
     "slow/docs/guides",
     "slow/failures/containers",
     "slow/github/install",

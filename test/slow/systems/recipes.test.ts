@@ -73,6 +73,8 @@ const STAND_INS: readonly (readonly [RegExp, string])[] = [
   [/proxy\.example\.org/g, "127.0.0.1"],
   [/\[smtp\.example\.org\]:587/g, "[localhost]:587\n      smtp_host_lookup = native"],
   [/s3:https:\/\/s3\.example\.org/g, "/var/local"],
+  [/docker compose -p shop exec -T db/g, "runuser -u postgres --"],
+  [/docker compose -p shop stop app/g, "systemctl stop shop"],
   [/, redis-server/g, ""],
   [/age:shop_(db|token)/g, "env:APP_KEY"],
   [/age:smtp_login/g, "env:SMTP_LOGIN"],
@@ -190,12 +192,15 @@ it("mail reaches a relay that demands TLS and a login", async () => {
   await expect.poll(logs, { timeout: 15_000 }).toContain("Subject: relayed");
 });
 
-it("the backup creates its repository, runs again, and restores the dump", async () => {
-  const restore = codeBlocks("docs/guides/backups.md").find(({ language }) => language === "sh").text;
-  await sh("runuser -u postgres -- createdb orders; systemctl start backup.service");
-  await sh(restore);
+it("the backup of a packaged PostgreSQL creates its repository, runs again, and is restored", async () => {
+  const [list, ...steps] = codeBlocks("docs/guides/backups.md").filter(({ language }) => language === "sh");
+  await sh("mkdir -p /srv/shop/uploads; runuser -u postgres -- createdb orders; systemctl start backup.service");
+  await sh("systemctl start backup.service");
   expect(await sh("systemctl show -P Result backup.service; stat -c %a /var/backups/db.sql")).toBe("success\n600");
-  expect(await sh("cat /var/tmp/restored/var/backups/db.sql")).toContain("CREATE DATABASE orders");
+  await sh("runuser -u postgres -- dropdb orders");
+  const restore = [list.text, "snapshot=latest", ...steps.map(({ text }) => withStandIns(text))].join("\n");
+  expect(await sh(`bash 2>&1 <<'END'\n${restore}\nEND`)).toContain("restored; the earlier data");
+  expect(await sh("runuser -u postgres -- psql -Atl; systemctl start shop backup.timer")).toMatch(/^orders\|/m);
 });
 
 it("the database of the recipe accepts only the new password after a rotation", async () => {

@@ -29,8 +29,9 @@ build() {
   install -D "$here/image-app.sh" "$work/app/bin/app"
   ln -s /bin/app "$work/app/www/cgi-bin/index.cgi"
 
-  copy postgres "$bin"/{postgres,initdb} "$lib"/{plpgsql,dict_snowball}.so /usr/share/postgresql/17 /usr/share/zoneinfo/{UTC,Etc}
+  copy postgres "$bin"/{postgres,initdb,pg_dump,pg_dumpall} "$lib"/{plpgsql,dict_snowball}.so /usr/share/postgresql/17 /usr/share/zoneinfo/{UTC,Etc}
   install -D "$here/image-postgres.sh" "$work/postgres/bin/start-postgres"
+  ln -s "$bin/pg_dumpall" "$work/postgres/bin/"
 
   for layer in base app postgres; do
     tar -C "$work/$layer" --sort=name --mtime=@0 --owner=0 --group=0 -cf "$work/$layer.tar" .
