@@ -22,7 +22,7 @@ const MEANING = {
     "The share of attempted nodes that may fail before the rollout stops. One failure after the canaries never stops it.",
   health_wait: "How long a service must keep the same process after a start or restart.",
   health_timeout:
-    "How long a role's `health` checks are retried after a change. If it is set, a service that keeps crashing gets all of it.",
+    "How long a role's `health` checks are retried after a change. If it is set, a service that keeps crashing and a container that has not been healthy yet get all of it.",
 };
 
 /** The schema of `rollout` in fleet.yaml, with the default values. */

@@ -152,9 +152,14 @@ rc_st_up() { rc_st_compose up -d --no-deps --no-build --pull never --no-recreate
 
 # SERVICE...: Compose starts them in the order of `depends_on`. If a container is why it gives up, that one is quoted.
 rc_st_start() {
-  local failed
+  local failed began
+  began=$(date +%s)
   rc_st_up "$@" && return 0
   rc_st_recreate_stranded "$@" && rc_st_up "$@" && return 0
+  # Compose gives up on a dependency as soon as that is unhealthy.
+  while rc_st_await_recovery "$began"; do
+    rc_st_up "$@" && return 0
+  done
   # A container that the engine refuses to start still has the status of its last run.
   case $rc_st_said in *'Error response from daemon'*) rc_st_is_about_owner "$rc_st_said" || rc_st_refused || return ;; esac
   failed=$(rc_st_containers "$@" | rc_st_containers_awk '
@@ -164,6 +169,28 @@ rc_st_start() {
     }')
   [ -n "$failed" ] || failed=$(rc_st_crashed_owner "$rc_st_said")
   if [ -n "$failed" ]; then rc_st_explain $failed; else rc_st_refused; fi
+}
+
+# Succeeds once the container that Compose has called unhealthy is healthy, if that happens while the role is patient.
+rc_st_await_recovery() {
+  local began="$1" name
+  name=$(printf '%s\n' "$rc_st_said" | sed -n 's/.*container \([^ ]*\) is unhealthy.*/\1/p')
+  [ -n "$name" ] || return 1
+  while rc_st_is_patient "$began"; do
+    sleep 1
+    case $(rc_ct_ask "$name" '{{.State.Status}} {{.State.Health.Status}}' 2>/dev/null) in
+      'running healthy') return 0 ;;
+      'running '*) ;;
+      *) return 1 ;;
+    esac
+  done
+  return 1
+}
+
+# Succeeds while a container that was started at this time may still crash or be unhealthy.
+rc_st_is_patient() {
+  local began="$1"
+  [ $(($(date +%s) - began)) -lt "${rc_start_patience:-0}" ]
 }
 
 # A container cannot join the namespaces of one that crashes, which may be running again by now. If that is what
@@ -185,7 +212,7 @@ rc_st_is_about_owner() {
 rc_st_explain() {
   local id="$1" service="$2" status="$3" health="$4" exit_status="$5" problem
   case "$status $health $exit_status" in
-    'running unhealthy '*) problem='is unhealthy' ;;
+    'running unhealthy '*) problem="is unhealthy; if it only starts slowly, raise the start_period of its healthcheck or its role's health_timeout" ;;
     'running starting '*) problem="did not become healthy in time; compare the interval and start_period of its healthcheck with the stack's timeout" ;;
     'running '* | 'restarting '*)
       problem='keeps crashing'
@@ -207,12 +234,13 @@ rc_st_note_restarts() {
 }
 
 # LENIENT_SECONDS JOBS SERVICE...: waits until the jobs have succeeded, and the other services run and are healthy. At
-# first a service may crash and be restarted, because another one that it needs may still be starting.
+# first a service may crash and be restarted, because another one that it needs may still be starting. While the role is
+# patient, one that has never been healthy may also be unhealthy.
 rc_st_settle() {
   local lenient_seconds="$1" jobs="$2" seen="${rc_st_earlier_restarts-}" calm_rounds=0 began age own counts is_lenient
   shift 2
   began=$(date +%s)
-  rc_seen_exits=''
+  rc_seen_exits='' rc_st_once_healthy=''
   while :; do
     own=$(rc_st_containers "$@") || rc_st_fail_engine || return
     rc_st_count_crashes "$own"
@@ -220,13 +248,13 @@ rc_st_settle() {
     age=$(($(date +%s) - began))
     is_lenient=no
     if [ "$age" -lt "$lenient_seconds" ] && rc_st_has_survivor "$own"; then is_lenient=yes; fi
-    [ "$age" -ge "${rc_start_patience:-0}" ] || is_lenient=yes
+    if rc_st_is_patient "$began"; then is_lenient=patient; fi
     rc_st_judge "$own" "$jobs" "$is_lenient" "$seen" || return
     counts=$(printf '%s\n' "$own" | rc_st_containers_awk '{ print id, restarts }')
     if [ "$counts" = "$seen" ]; then calm_rounds=$((calm_rounds + 1)); else calm_rounds=0; fi
     seen=$counts
     if [ -n "$rc_st_waiting" ]; then
-      [ "$age" -lt "$rc_timeout" ] || rc_st_fail_late "$jobs" $rc_st_waiting || return
+      [ "$age" -lt "$rc_timeout" ] || [ "$is_lenient" = patient ] || rc_st_fail_late "$jobs" $rc_st_waiting || return
     elif [ "$lenient_seconds" = 0 ] || [ "$calm_rounds" -ge 2 ]; then
       return 0
     fi
@@ -260,7 +288,7 @@ rc_st_has_survivor() {
 }
 
 # Fails if one of these containers has failed. Sets rc_st_waiting to the arguments of `rc_st_explain` for the last one
-# that is not ready yet.
+# that is not ready yet. IS_LENIENT is no, yes or patient.
 rc_st_judge() {
   local containers="$1" jobs="$2" is_lenient="$3" seen_restarts="$4" id service status health restarts exit_status kind
   rc_st_waiting=''
@@ -270,9 +298,14 @@ rc_st_judge() {
     if [ "$kind $is_lenient" = 'service no' ] && [ "$restarts" != 0 ]; then
       case $seen_restarts in *"$id $restarts"*) ;; *) rc_st_explain "$id" "$service" restarting - 1 || return ;; esac
     fi
+    case "$health $is_lenient $rc_st_once_healthy" in
+      healthy*) rc_st_once_healthy="$rc_st_once_healthy $id" ;;
+      *" $id"*) ;;
+      'unhealthy patient '*) health=starting ;;
+    esac
     case "$kind $status $health $exit_status $is_lenient" in
       'job exited '*' 0 '*) ;;
-      'job running '* | 'job restarting '* | 'service running starting '* | 'service restarting '*' yes')
+      'job running '* | 'job restarting '* | 'service running starting '* | 'service restarting '*' yes' | 'service restarting '*' patient')
         rc_st_waiting="$id $service $status $health $exit_status"
         ;;
       'service running unhealthy '*) rc_st_explain "$id" "$service" "$status" "$health" "$exit_status" || return ;;

@@ -118,7 +118,7 @@ function centiseconds(ms: number): number {
   return Math.ceil(ms / 10);
 }
 
-/** Returns shell that tells the steps for how many seconds a container may crash, because it may be waiting for something. */
+/** Returns shell that tells the steps for how many seconds a container may crash or be unhealthy, because it may still be starting. */
 export function renderStartPatience({ healthWait }: ChangeRequest): string {
   const { watch, checks } = healthWait ?? {};
   const ms = watch?.isPatient ? Math.max(watch.startMs, checks?.alwaysWaits ? checks.timeoutMs : 0) : 0;

@@ -5,7 +5,7 @@ import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { type ComposeFleet, startComposeFleet } from "./support/compose-fleet.ts";
 import { sh } from "./support/docker-node.ts";
 import { logIn } from "./support/registry.ts";
-import { container, unit, WORKLOADS, type Workload } from "./support/workloads.ts";
+import { container, migrating, unit, WORKLOADS, type Workload } from "./support/workloads.ts";
 
 let fleet: ComposeFleet;
 let node: FleetNode;
@@ -35,10 +35,10 @@ afterAll(async () => {
 });
 
 /** Commits a new version of a role, and returns its number. */
-function commit(name: string, { role, services }: Pick<Workload, "role" | "services">): number {
+function commit(name: string, { role, services, stack }: Partial<Workload>): number {
   const version = ++versions;
   const { resources = [], ...keys }: { resources?: object[] } = role?.(version) ?? {};
-  const stack = services === undefined ? [] : [{ type: "compose", name, source: name }];
+  const stacks = services === undefined ? [] : [{ type: "compose", name, source: name, ...stack }];
   const manifest = { role: name, description: "Test.", version, on_release: "remove", ...keys };
   repository.write({
     "roster/fleet.yaml": `version: 2
@@ -46,7 +46,7 @@ generation: ${version}
 defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
 rollout: { health_wait: 7s }
 `,
-    [`host-roles/${name}.yaml`]: JSON.stringify({ ...manifest, resources: [...resources, ...stack] }),
+    [`host-roles/${name}.yaml`]: JSON.stringify({ ...manifest, resources: [...resources, ...stacks] }),
     [`host-roles/${name}/files/${name}/compose.yaml`]: JSON.stringify({ services: services?.(version) ?? {} }),
   });
   repository.commit();
@@ -91,6 +91,14 @@ describe("a bad change still fails", () => {
   ])("if its container %s", async (_what, script, message) => {
     commit("work", { services: (version) => ({ worker: container(script, version) }) });
     expect(await run(1, "reconcile")).toMatch(message);
+  });
+
+  it.each([
+    ["no health_timeout", {}],
+    ["too short a health_timeout", { rollout: { health_timeout: "5s" } }],
+  ])("if its container stays unhealthy, and its role has %s", async (_what, keys) => {
+    commit("work", { role: () => keys, services: (version) => ({ web: migrating(version) }) });
+    expect(await run(1, "reconcile")).toMatch(/web is unhealthy.*start_period.*health_timeout/);
   });
 
   it.each([

@@ -81,13 +81,13 @@ rc_sw_hand_over() {
   rc_sw_direct_callers starting || return
   rc_sw_start_temporary "$@" || return
   rc_sw_direct_callers own || return
-  rc_sw_await_temporary || return
+  rc_sw_await_temporary "$(date +%s)" || return
   rc_sw_await_listener "$is_release" "$@" || return
   rc_sw_redirect "$@" || return
   rc_sw_direct_callers temporary || return
   rc_sw_reload_callers
   rc_sw_drain_own "$@"
-  rc_sw_await_temporary
+  rc_sw_await_temporary 0
 }
 
 # PUBLISHED:TARGET...
@@ -114,14 +114,16 @@ rc_sw_start_temporary() {
   rc_st_compose run -d -T --no-deps --name "$rc_sw_name" $options "$rc_sw_service" </dev/null || rc_st_refused
 }
 
+# BEGAN: the time of its start, or 0 if it has been healthy already.
 rc_sw_await_temporary() {
-  local template='{{.State.Status}} {{with .State.Health}}{{.Status}}{{else}}-{{end}} {{.State.ExitCode}}' deadline state
+  local began="$1" template='{{.State.Status}} {{with .State.Health}}{{.Status}}{{else}}-{{end}} {{.State.ExitCode}}' deadline state
   deadline=$(($(date +%s) + rc_timeout))
   while :; do
     state=$(rc_ct_ask "$rc_sw_name" "$template" 2>/dev/null)
     case $state in
       'running healthy '*) return 0 ;;
-      'running starting '*) [ "$(date +%s)" -lt "$deadline" ] || break ;;
+      'running starting '*) [ "$(date +%s)" -lt "$deadline" ] || rc_st_is_patient "$began" || break ;;
+      'running unhealthy '*) rc_st_is_patient "$began" || break ;;
       'running - '*) rc_fail container-failed "$rc_sw_service has no health check; give its healthcheck a test" || return ;;
       '') rc_fail container-failed "the temporary container of $rc_sw_service is gone, or the engine does not answer" || return ;;
       *) break ;;

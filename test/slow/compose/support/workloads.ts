@@ -5,6 +5,8 @@ export interface Workload {
   readonly title: string;
   /** The keys of its role at a version, without the stack. */
   readonly role?: (version: number) => object;
+  /** More keys of its stack. */
+  readonly stack?: object;
   /** The services of its stack at a version. */
   readonly services?: (version: number) => object;
   /** Shell that waits until the workload has done its unusual thing at that version, and fails if it does not work. */
@@ -12,6 +14,7 @@ export interface Workload {
 }
 
 const APP = `${REGISTRY}/app:1`;
+const IDLE = "sleep 86400 & wait";
 const until = (condition: string): string => `until ${condition}; do sleep 0.3; done`;
 
 export function container(script: string, version: number, more: object = {}): object {
@@ -51,6 +54,25 @@ ${until(`[ "$(${systemctl} show -P NRestarts worker)" -gt 0 ] || ${systemctl} is
   };
 }
 
+/** Docker calls it unhealthy after three seconds, and it listens after twelve. */
+export function migrating(version: number): object {
+  const script = "sleep 12; echo $VERSION >/tmp/migrated; httpd -f -p 8000 -h /tmp & wait";
+  const healthcheck = { test: "wget -qO- 127.0.0.1:8000/migrated", interval: "1s", retries: 2, start_period: "1s" };
+  return container(script, version, { healthcheck });
+}
+
+function migration(title: string, others: (version: number) => object, stack: object = {}): Workload {
+  return {
+    title: `a slow migration ${title}`,
+    role: () => ({ rollout: { health_timeout: "2m" } }),
+    stack,
+    services: (version) => ({ web: migrating(version), ...others(version) }),
+    proof: (version) => `[ "$(docker exec work-web-1 wget -qO- 127.0.0.1:8000/migrated)" = ${version} ]
+[ -z "$(docker ps -q --filter status=created)" ]`,
+  };
+}
+
+const AFTER_WEB = { depends_on: { web: { condition: "service_healthy" } } };
 const HEALTHY = { healthcheck: { test: "true", interval: "1s" } };
 
 export const WORKLOADS: readonly Workload[] = [
@@ -62,4 +84,7 @@ export const WORKLOADS: readonly Workload[] = [
   unitWorker("ends with a status that it calls a success", "sleep 3; exit 75", "SuccessExitStatus=75"),
   unitWorker("prepares each of its runs", "sleep 3", "ExecStartPre=/bin/sleep 2"),
   unitWorker("belongs to a user and ends after a time limit", "sleep 3", "RestartSec=1", "deploy"),
+  migration("before its container listens", () => ({})),
+  migration("for which another container waits", (version) => ({ queue: container(IDLE, version, AFTER_WEB) })),
+  migration("under start_first", () => ({}), { start_first: ["web"] }),
 ];
