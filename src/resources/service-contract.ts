@@ -25,6 +25,7 @@ export interface Service {
   restart(
     resources: NodeResources,
     parts: readonly string[],
+    facts: NodeFacts,
   ): {
     readonly validation: readonly NodeOperation[];
     readonly operations: readonly NodeOperation[];

@@ -49,6 +49,8 @@ export interface NodeSimulationInput {
   readonly left: readonly Marker[];
   /** Resources of the node's roles that already existed and were not created by rollcall. */
   readonly adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[];
+  /** The proxy that the node has found in each `STACK/SERVICE`. */
+  readonly proxies: readonly (readonly [service: string, server: string])[];
   /** The names of the roles to simulate, or null for all. */
   readonly roles: ReadonlySet<string> | null;
 }
@@ -93,6 +95,7 @@ export async function simulateNode(
   const names = [...input.sources, input.head].flatMap(({ nodes }) => nodes.get(node.name)?.name ?? []);
   const run = simulatedRun(input.simulator.transport(new Map(names.map((name) => [name, machine])), []), input.now);
   const beyond = await applyKnownVersions(simulated, input, run);
+  for (const [service, server] of simulated.proxies) machine.node.engine.proxies.set(service, server);
   machine.owns(owned, simulated.adopted);
   forgetPreservedAttributes(machine.node, before, after);
   for (const { resource, declared, observed, action_to_apply } of simulated.grounds.flatMap(({ drift }) => drift))

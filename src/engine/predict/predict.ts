@@ -1,7 +1,7 @@
 import { cached } from "../../kit/cached.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { baselineAssignments, type RoleBaseline, roleBaselines, validMarkers } from "./known-state.ts";
+import { baselineAssignments, type RoleBaseline, reportedProxies, roleBaselines, validMarkers } from "./known-state.ts";
 import { isSimulated, type NodeSimulationInput, predictNode, resourcesLeftBehind } from "./predict-node.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 import { relatedRoles } from "./related-roles.ts";
@@ -59,7 +59,7 @@ export function wholeNodeInput(
   ))
     if (Array.isArray(action.params?.reasons) && action.params.reasons.includes("missing"))
       adopted.push({ role, ...resource });
-  return { node, visits, grounds, left, adopted, roles: null };
+  return { node, visits, grounds, left, adopted, proxies: reportedProxies(node, observedState), roles: null };
 }
 
 function withRelatedRoles(whole: NodeSimulationInput, { head, sources }: PredictionInput): NodeSimulationInput {
@@ -75,7 +75,7 @@ function withRelatedRoles(whole: NodeSimulationInput, { head, sources }: Predict
   });
   if (roles === null) return whole;
   const isKept = ({ role }: { readonly role: string }): boolean => roles.has(role);
-  return { node, visits, grounds: grounds.filter(isKept), left: [], adopted: adopted.filter(isKept), roles };
+  return { ...whole, grounds: grounds.filter(isKept), left: [], adopted: adopted.filter(isKept), roles };
 }
 
 function simulationKey(simulated: NodeSimulationInput, { head, sources }: PredictionInput): string {
@@ -97,6 +97,7 @@ function simulationKey(simulated: NodeSimulationInput, { head, sources }: Predic
     grounds.map(baselineKey),
     resources,
     adopted,
+    simulated.proxies,
     head.state.upgradePaths?.nodes.get(node),
   ]);
 }

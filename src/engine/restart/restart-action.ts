@@ -90,14 +90,14 @@ async function restartServices(
 
 /** All validators run first, so that a broken configuration leaves every service running. */
 function restartSteps(
-  { work }: ObservedNode,
+  { work, facts }: ObservedNode,
   targetsOf: (role: Assignment) => readonly RestartTarget[],
 ): readonly Step[] {
   const resources = work.everyRole.flatMap((role) => role.resources);
   return work.roles.flatMap((role) => {
     const restarts = targetsOf(role).map(({ service, parts }) => ({
       id: service.id,
-      ...service.restart(resources, parts),
+      ...service.restart(resources, parts, facts),
     }));
     const step = (resource: string, action: string, operations: Step["operations"]): readonly Step[] =>
       operations.length === 0 ? [] : [{ role: role.name, resource, action, needs: [role.name], operations }];

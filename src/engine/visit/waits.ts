@@ -1,6 +1,6 @@
 import { watchAfterRollback } from "../../model/node/crash-watch.ts";
 import type { ChangeRequest, HealthWait } from "../../model/node/node-operation.ts";
-import { provesItsReload, RELOAD_TIMEOUT_MS, type Reload } from "../../model/node/reloads.ts";
+import { RELOAD_TIMEOUT_MS, type Reload } from "../../model/node/reloads.ts";
 import { runningInvocations } from "../../model/node/watched-processes.ts";
 import { reloadsOf } from "../../shell/operations/index.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
@@ -29,7 +29,7 @@ export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }:
     alwaysWaits: own.length > 0,
   };
   const { crashWatch: watch, deferral, inheritedWait } = work;
-  const reloaded = reloads.flatMap((one) => (one === null || provesItsReload(one) ? [] : one.invocations));
+  const reloaded = reloads.flatMap((one) => (one === null || one.isProven ? [] : one.invocations));
   return {
     healthWait: {
       ms: Math.max(inheritedWait?.ms ?? 0, ...roles.map(({ healthWaitMs }) => healthWaitMs)),
@@ -47,7 +47,7 @@ function isInForceAtOnce(work: NodeWork, own: readonly string[], reloads: readon
   const { crashWatch, health, inheritedWait, everyRole } = work;
   if (crashWatch?.isPatient !== false || inheritedWait || everyRole.some((role) => role.hasOwnTimeout)) return false;
   const hasPassed = own.every((id) => health?.passed.has(id));
-  return hasPassed && reloads.length > 0 && reloads.every((one) => one !== null && provesItsReload(one));
+  return hasPassed && reloads.length > 0 && reloads.every((one) => one?.isProven);
 }
 
 /** Returns the wait that follows a rollback. The services that it restarts are watched as long as after a change. */

@@ -4,6 +4,7 @@ import type { OwnedFact } from "./owned-resource.ts";
 import type { ProbeAnswers } from "./probe.ts";
 import type { UndoRecord } from "./rollback-state.ts";
 import type { SavedCopy } from "./saved-copy.ts";
+import type { RunningServer } from "./servers.ts";
 import type { StackFacts } from "./stack-facts.ts";
 import type { Terminals } from "./terminals.ts";
 
@@ -149,6 +150,8 @@ export interface UnitFact {
   readonly restarts: number;
   /** How its process last ended, if systemd has restarted it or is about to. */
   readonly lastExit?: ExitVerdict;
+  /** The server that its main process is, or null. A simulated node does not say. */
+  readonly server?: RunningServer | null;
   /** systemd's invocation id of the latest start, or empty if the unit never started. */
   readonly invocation: string;
   /** Whether the unit's process exited and was replaced by another during the health wait. */

@@ -1,5 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { ExitVerdict } from "./crash-watch.ts";
+import type { RunningServer } from "./servers.ts";
 import { STATE_DIRECTORY } from "./state-directory.ts";
 
 /** The Compose projects of a node. It lists all of them, because a renamed stack must find its former containers. */
@@ -87,6 +88,8 @@ export interface ContainerFact {
   readonly restarts: number;
   /** How its process last ended, if the engine has restarted it or is about to. */
   readonly lastExit?: ExitVerdict | undefined;
+  /** The server that runs in it, or null. It is unknown if the container does not run, or on a simulated node. */
+  readonly server?: RunningServer | null | undefined;
   readonly exitCode: number;
   /** The milliseconds since it last started. */
   readonly ageMs: number;

@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { PlannedGroup } from "../../model/document/plan-document.ts";
-import { provesItsReload } from "../../model/node/reloads.ts";
+import { guessServer, provesItsReload } from "../../model/node/servers.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -60,7 +60,7 @@ export function expectedDuration(
 }
 
 function isWatched({ verb, params, resource }: PlannedGroup["items"][number]): boolean {
-  return verb === "start" && (params.reload !== true || !provesItsReload({ by: resource }));
+  return verb === "start" && (params.reload !== true || !provesItsReload(guessServer(resource)));
 }
 
 function durationsIn(events: readonly RolloutEvent[]): number[] {

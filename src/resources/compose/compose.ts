@@ -8,14 +8,14 @@ import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.t
 import type { DeclaredResource, ResourceProblem, ResourceType } from "../contract.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
-import type { NodeResources, Service } from "../service-contract.ts";
+import type { Service } from "../service-contract.ts";
 import { imagesOfDockerfile } from "./build/dockerfile-images.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
 import { whyReleaseIsIrreversible } from "./data/irreversible-release.ts";
 import { missingMountProblems } from "./data/mounted-files.ts";
 import type { ServiceModel } from "./project/stack-model.ts";
-import { neededReloads, switchOf } from "./proxy/callers.ts";
+import { neededReloads, type Surroundings, switchOf } from "./proxy/callers.ts";
 import { reloadOf } from "./proxy/reloads.ts";
 import { startsFirst, switchCheck } from "./proxy/start-first.ts";
 import { compareStack, compareStackInPlace, secretRefsOfServices, secretRefsOfStack } from "./release/compare-stack.ts";
@@ -137,11 +137,11 @@ function stackService(spec: ComposeSpec): Service {
     isStarted: spec.state === "present",
     runsCode: true,
     state: (facts) => stackState(spec, facts),
-    restart: (resources, parts) =>
+    restart: (resources, parts, facts) =>
       stackRestart(
         spec,
         services.filter(({ name }) => parts.includes(name)),
-        resources,
+        { resources, containers: facts.stacks?.containers ?? [] },
       ),
     stack: {
       name: spec.name,
@@ -166,18 +166,18 @@ function withFollowers(services: readonly ServiceModel[], isSelected: (service: 
 function stackRestart(
   spec: ComposeSpec,
   services: readonly ServiceModel[],
-  resources: NodeResources,
+  around: Surroundings,
 ): ReturnType<Service["restart"]> {
   const switched = services.filter((one) => startsFirst(spec, one));
   const restarted = services.map((one) => {
     const { name, image, holdsData } = one;
     const validate = reloadOf(spec, one)?.validate;
     return switched.includes(one)
-      ? { name, image, holdsData, validate, switched: switchOf(spec, one, { resources }) }
-      : { name, image, holdsData, validate, reloads: neededReloads(spec, one, { resources }).now };
+      ? { name, image, holdsData, validate, switched: switchOf(spec, one, around) }
+      : { name, image, holdsData, validate, reloads: neededReloads(spec, one, around).now };
   });
   // A service that stops first may be down already, which keeps its proxy from reloading.
-  const reloads = switched.flatMap((one) => neededReloads(spec, one, { resources }).now);
+  const reloads = switched.flatMap((one) => neededReloads(spec, one, around).now);
   return {
     validation: switched.length === 0 ? [] : [checkSwitches(switchCheck(spec, switched, switched, reloads))],
     operations: [restartStack({ stack: placeOf(spec), services: restarted })],

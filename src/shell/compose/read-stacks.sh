@@ -9,6 +9,14 @@ rc_st_read() {
   rc_st_print_records || rc_st_engine=unreachable
   printf 'engine %s %s\n' "$rc_st_engine" "$(date +%s)"
   rc_st_print_logs "$@"
+  [ -z "$rc_st_found" ] || rc_st_print_servers
+}
+
+rc_st_print_servers() {
+  local id pid
+  rc_list_container_servers | while read -r id pid; do
+    if rc_select_server "$pid"; then rc_print_server "$id" "$pid"; fi
+  done
 }
 
 # Compose's hash of a configuration covers secrets, so it is compared here and never printed.

@@ -16,7 +16,6 @@ import { renderBuild } from "./build/build-image.ts";
 import checkGrantsScript from "./project/check-grants.sh";
 import listFilesScript from "./project/list-files.sh";
 import checkStartFirstScript from "./proxy/check-start-first.sh";
-import reloadServiceScript from "./proxy/reload-service.sh";
 import { checkReloads, cover, START_FIRST_FUNCTIONS } from "./proxy/start-first.ts";
 import networksScript from "./release/networks.sh";
 import noteHashesScript from "./release/note-hashes.sh";
@@ -24,7 +23,7 @@ import prepareStackScript from "./release/prepare-stack.sh";
 import removeStackScript from "./release/remove-stack.sh";
 import stackImagesScript from "./release/stack-images.sh";
 import { checkRestarts, MOVE_FUNCTIONS, startServices } from "./release/start-services.ts";
-import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE } from "./stack-script.ts";
+import { COMPOSE, graceOf, grantLines, inTurn, open, RELOAD_FUNCTIONS, STORAGE } from "./stack-script.ts";
 
 /** It never fails, because the files on the node may be broken, and the change may be what repairs them. */
 export const noteHashes = defineOperation<StackHashes>("note-stack-hashes", {
@@ -102,7 +101,7 @@ export const checkSwitches = defineOperation<SwitchCheck>("check-start-first", {
       ]),
       ...checkReloads(reloads),
     ]),
-  functions: [...COMPOSE, ...START_FIRST_FUNCTIONS, checkStartFirstScript],
+  functions: [...COMPOSE, ...START_FIRST_FUNCTIONS, ...RELOAD_FUNCTIONS, checkStartFirstScript],
   simulate: () => null,
   inverse: () => [],
   flush: "itself",
@@ -153,7 +152,7 @@ export const restartStack = defineOperation<StackRestart>("restart-stack", {
       ),
     ]);
   },
-  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, ...MOVE_FUNCTIONS, reloadServiceScript],
+  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, ...MOVE_FUNCTIONS, ...RELOAD_FUNCTIONS],
   simulate: simulated.simulateStackRestart,
   inverse: () => "restarts a stack",
   runsProgram: true,

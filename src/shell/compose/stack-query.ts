@@ -15,6 +15,7 @@ import {
 import { EXCERPT_FUNCTION } from "../failures/excerpt.ts";
 import { DOCKER_FUNCTIONS } from "../functions/containers.ts";
 import { EXIT_FUNCTIONS, parseExitVerdicts } from "../services/judge-exits.ts";
+import { parseServers, SERVER_FUNCTIONS } from "../services/servers.ts";
 import { cleanLogLine } from "../services/service-logs.ts";
 import { latin1ToText, quoteWords } from "../text.ts";
 import readStorage from "./data/read-storage.sh";
@@ -51,7 +52,7 @@ export function renderStackQuery({
     ...Object.entries(stackStorage).map(([name, own]) => `rc_st_print_storage ${quoteWords(name, ...own)}`),
     ...(stackNetworks.length === 0 ? [] : [networks, `rc_st_print_networks ${quoteWords(...stackNetworks)}`]),
   ];
-  return [STACK_INSPECTION, readStacks, shippedFile, readSource, readStorage, ...calls].join("\n");
+  return [STACK_INSPECTION, SERVER_FUNCTIONS, readStacks, shippedFile, readSource, readStorage, ...calls].join("\n");
 }
 
 /** The functions with which a health wait follows containers. */
@@ -79,10 +80,11 @@ export function parseStacks(section: string): StackFacts {
     }),
   );
   const listed = lines.filter((line) => line.startsWith("container "));
-  const exits = parseExitVerdicts(lines);
+  const [exits, servers] = [parseExitVerdicts(lines), parseServers(lines)];
   const containers = listed
     .flatMap((line) => parseContainer(line, Number(now) * 1000, logs) ?? [])
-    .map((one) => withLastExit(one, exits.get(one.id)));
+    .map((one) => withLastExit(one, exits.get(one.id)))
+    .map((one) => (one.status === "running" ? { ...one, server: servers.get(one.id) ?? null } : one));
   if (containers.length < listed.length) return { engine: "unreachable", containers: [], records, storage: new Map() };
   return {
     engine: engine as StackFacts["engine"],

@@ -1,13 +1,16 @@
 import type { ServiceGrants, StackPlace } from "../../model/node/stack-change.ts";
 import { START_GRACE_SECONDS } from "../../model/node/stack-facts.ts";
+import { SERVER_FUNCTIONS } from "../services/servers.ts";
 import { quoteWords } from "../text.ts";
 import keepStorageScript from "./data/keep-storage.sh";
 import readStorageScript from "./data/read-storage.sh";
+import reloadServiceScript from "./proxy/reload-service.sh";
 import lostNetworksScript from "./release/lost-networks.sh";
 import runComposeScript from "./run-compose.sh";
 import { STACK_INSPECTION } from "./stack-query.ts";
 
 export const COMPOSE = [STACK_INSPECTION, runComposeScript, lostNetworksScript];
+export const RELOAD_FUNCTIONS = [SERVER_FUNCTIONS, reloadServiceScript];
 export const STORAGE = [readStorageScript, keepStorageScript];
 
 export function inTurn(commands: readonly string[]): string {

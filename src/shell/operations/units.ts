@@ -2,6 +2,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { UnitName } from "../../model/node/node-query.ts";
 import { unitKey } from "../../model/node/node-query.ts";
+import { guessServer, provesItsReload } from "../../model/node/servers.ts";
 import * as simulatedCommands from "../../simulation/commands.ts";
 import * as simulatedUnits from "../../simulation/units/unit-operations.ts";
 import type { OperationBlock } from "../block.ts";
@@ -10,6 +11,7 @@ import { UNIT_FUNCTIONS } from "../functions/units.ts";
 import { runValidation } from "../functions/validation.ts";
 import { formatPendingRestart, pendingFile } from "../pending-record.ts";
 import proveReloadScript from "../services/prove-reload.sh";
+import { SERVER_FUNCTIONS } from "../services/servers.ts";
 import { quote, quoteWords } from "../text.ts";
 import type { OperationDefinitions, OperationRollback, RollbackStep } from "./contract.ts";
 
@@ -157,7 +159,7 @@ export const UNIT_OPERATIONS = {
   },
   "restart-unit": {
     shell: restartUnit,
-    functions: [UNIT_FUNCTIONS, proveReloadScript],
+    functions: [UNIT_FUNCTIONS, SERVER_FUNCTIONS, proveReloadScript],
     simulate: (node, { unit }) => simulatedUnits.loadChangedFiles(node, unit) ?? simulatedUnits.restartUnit(node, unit),
     inverse: activityBefore,
     runsProgram: true,
@@ -166,11 +168,13 @@ export const UNIT_OPERATIONS = {
   },
   "reload-unit": {
     shell: reloadUnit,
-    functions: [UNIT_FUNCTIONS, proveReloadScript],
+    functions: [UNIT_FUNCTIONS, SERVER_FUNCTIONS, proveReloadScript],
     simulate: (node, { unit }) => simulatedUnits.loadChangedFiles(node, unit) ?? simulatedUnits.reloadUnit(node, unit),
     onlyReloads: ({ unit }, facts) => {
       const fact = facts.units.get(unitKey(unit));
-      return fact?.subState === "running" ? [{ by: unit.name, invocations: [fact.invocation] }] : null;
+      if (fact?.subState !== "running") return null;
+      const { server = guessServer(unit.name), invocation } = fact;
+      return [{ isProven: provesItsReload(server), invocations: [invocation] }];
     },
     inverse: activityBefore,
     runsProgram: true,

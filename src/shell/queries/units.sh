@@ -21,6 +21,7 @@ rc_units() {
     case "${rc_restarts:-0} $rc_active" in
       *auto-restart* | [1-9]*) echo "exit $rc_number $(unset IFS; rc_judge_unit_exit "$rc_manager" "$rc_id")" ;;
     esac
+    if rc_select_server "$rc_pid"; then rc_print_server "$rc_number" "$rc_pid"; fi
     case $rc_source in /etc/init.d/* | /etc/rc.d/init.d/*) rc_note_init_script "$rc_number" "${rc_source##*/}" ;; esac
     # is-enabled stops at a unit whose file is gone, and runs init scripts for generated ones.
     case $rc_file in '' | /run/systemd/generator*) continue ;; esac
@@ -54,7 +55,7 @@ rc_note_init_script() {
 
 # PROPERTY=VALUE...: parses the properties of one unit into variables.
 rc_read_unit() {
-  rc_id='' rc_active=/ rc_restarts='' rc_up='' rc_invocation='' rc_file='' rc_file_state='' rc_outdated='' rc_source=''
+  rc_id='' rc_active=/ rc_restarts='' rc_up='' rc_invocation='' rc_file='' rc_file_state='' rc_outdated='' rc_source='' rc_pid=0
   for rc_line in "$@"; do
     case $rc_line in
       Id=*) rc_id=${rc_line#*=} ;;
@@ -62,6 +63,7 @@ rc_read_unit() {
       SubState=*) rc_active=$rc_active${rc_line#*=} ;;
       NRestarts=*) rc_restarts=${rc_line#*=} ;;
       ActiveEnterTimestampMonotonic=*) rc_up=${rc_line#*=} ;;
+      MainPID=*) rc_pid=${rc_line#*=} ;;
       InvocationID=*) rc_invocation=${rc_line#*=} ;;
       FragmentPath=*) rc_file=${rc_line#*=} ;;
       SourcePath=*) rc_source=${rc_line#*=} ;;

@@ -2,8 +2,10 @@ import { addToGroup } from "../../kit/group-by.ts";
 import type { ExitVerdict } from "../../model/node/crash-watch.ts";
 import { UNKNOWN_UNIT, type UnitFact } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
+import type { RunningServer } from "../../model/node/servers.ts";
 import type { QueryBlock } from "../block.ts";
 import { EXIT_FUNCTIONS, parseExitVerdicts } from "../services/judge-exits.ts";
+import { parseServers, SERVER_FUNCTIONS } from "../services/servers.ts";
 import { FAILED_SERVICE_FUNCTIONS } from "../services/service-logs.ts";
 import { DEPENDENT_PROPERTIES, groupUnitsByManager, renderForEachManager } from "../services/service-managers.ts";
 import { latin1ToText } from "../text.ts";
@@ -16,12 +18,19 @@ import unitQuery from "./units.sh";
  *     manager <index> <uptime in seconds>
  *     <Property>=<value> (for each unit in turn; properties may repeat)
  *     exit <number> <verdict> (for each unit that systemd restarts)
+ *     server <number> <name> <has workers> <is a proxy> (for each unit that runs one)
  *     shown <number>… (units whose links match the cached state)
  *     enabled <number>… (units whose `is-enabled` results follow, one per line)
  */
 export const unitsQueryBlock: QueryBlock<UnitName, UnitFact> = {
   render: (names) =>
-    [FAILED_SERVICE_FUNCTIONS, EXIT_FUNCTIONS, SHOW, renderForEachManager(names, "rc_units_and_dependents")].join("\n"),
+    [
+      FAILED_SERVICE_FUNCTIONS,
+      EXIT_FUNCTIONS,
+      SERVER_FUNCTIONS,
+      SHOW,
+      renderForEachManager(names, "rc_units_and_dependents"),
+    ].join("\n"),
   parse(section, names) {
     const asked = groupUnitsByManager(names);
     const answers = readAnswers(section);
@@ -61,6 +70,7 @@ const PROPERTIES = [
   "RemainAfterExit",
   "Result",
   "NRestarts",
+  "MainPID",
   "InvocationID",
   "NeedDaemonReload",
   "EnvironmentFiles",
@@ -87,6 +97,7 @@ interface Answer {
   readonly enabled: ReadonlyMap<number, string | null>;
   /** By the unit's number, which starts at 1. */
   readonly exits: ReadonlyMap<string, ExitVerdict>;
+  readonly servers: ReadonlyMap<string, RunningServer>;
 }
 
 function readAnswers(section: string): Map<string, Answer> {
@@ -100,6 +111,7 @@ function readAnswers(section: string): Map<string, Answer> {
       uptimeMs: uptime === "" ? null : Math.round(Number(uptime) * 1000),
       blocks: readBlocks(lines.slice(0, list)),
       exits: parseExitVerdicts(lines),
+      servers: parseServers(lines),
       enabled: new Map([
         ...numbersIn(lines[list]).map((number) => [number, null] as const),
         ...readEnabled(lines.slice(list + 1)),
@@ -166,6 +178,7 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
   return {
     reachable: true,
     ...(lastExit && { lastExit }),
+    ...(value("MainPID") === "" ? {} : { server: answer.servers.get(String(number + 1)) ?? null }),
     ...(dependents.length === 0 ? {} : { dependents, parts: services("ConsistsOf") }),
     ...(services("Triggers").length === 0 ? {} : { triggers: services("Triggers") }),
     id: value("Id"),

@@ -2,7 +2,7 @@
 
 # Reloads a unit, and fails if the service refuses. A unit that is started or restarted instead needs no evidence.
 rc_my_reload_unit() {
-  local user="$1" unit="$2" before pid invocation workers
+  local user="$1" unit="$2" before pid invocation workers=''
   rc_my_manager "$user" || return
   before=$(rc_my_ask show -p ActiveState,CanReload,InvocationID,MainPID -- "$unit" 2>/dev/null)
   pid=$(rc_my_property MainPID "$before")
@@ -11,11 +11,10 @@ rc_my_reload_unit() {
     'active yes '[1-9]* | 'reloading yes '[1-9]*) ;;
     *) rc_my_run "$user" reload-or-restart "$unit"; return ;;
   esac
-  rc_my_select_server "$pid"
-  workers=$(rc_my_workers "$pid")
+  if rc_select_server "$pid" && [ -n "$rc_server_command" ]; then workers=$(rc_list_workers "$pid"); fi
   rc_my_mark_log "$pid"
   rc_my_run "$user" reload-or-restart "$unit" || return
-  if [ -n "$rc_my_server" ] && [ -n "$workers" ]; then
+  if [ -n "$workers" ]; then
     rc_my_await_workers "$unit" "$invocation" "$workers"
   else
     rc_my_watch_log "$unit"
@@ -27,8 +26,7 @@ rc_my_reload_unit() {
 rc_my_guard_server() {
   local user="$1" unit="$2" command="$3" refusal
   rc_my_manager "$user" || return
-  rc_my_select_server "$(rc_my_ask show -p MainPID --value -- "$unit" 2>/dev/null)"
-  [ -n "$rc_my_server" ] || return 0
+  rc_select_server "$(rc_my_ask show -p MainPID --value -- "$unit" 2>/dev/null)" || return 0
   refusal=$(rc_timed /bin/sh -c "$command" 2>&1) && return 0
   refusal=$(printf '%s\n' "$refusal" | tail -n 3 | rc_tail 1500 | rc_my_join_lines)
   rc_fail config-refused "$unit keeps running with the change, because it refuses its earlier files: $refusal"
@@ -43,42 +41,11 @@ rc_my_property() {
   printf '%s\n' "$properties" | sed -n "s/^$name=//p"
 }
 
-# Sets rc_my_server to the name of a program that starts new workers only for files that it accepts, or to nothing. Its log
-# lines match rc_my_gave_up once it has refused, rc_my_cause if they say why, and rc_my_resumed once it has accepted.
-rc_my_select_server() {
-  local pid="$1"
-  rc_my_server=$(cat "/proc/$pid/comm" 2>/dev/null)
-  rc_my_gave_up='' rc_my_resumed=''
-  case $rc_my_server in
-    nginx)
-      # A port that is in use, error 98, is tried five times before "still could not bind()".
-      rc_my_gave_up='\[emerg\] ([^(]|\([^9]|\(9[^8])*$'
-      rc_my_cause='\[emerg\]'
-      ;;
-    haproxy)
-      rc_my_gave_up='Loading failure|Failed to load worker|Master process in waitpid mode'
-      rc_my_cause='\[ALERT\].*(Binding|Starting|config|[Cc]annot)'
-      ;;
-    apache2 | httpd)
-      # Apache exits if it refuses. If it accepts, old workers may still occupy every slot.
-      rc_my_resumed='resuming normal operations'
-      rc_my_cause='make_sock|Syntax error|:(emerg|alert|crit)\]|Configuration Failed|^\([0-9]+\)'
-      ;;
-    *) rc_my_server='' ;;
-  esac
-}
-
-# Prints one line for each child of this process that runs the server's own program.
-rc_my_workers() {
-  local pid="$1"
-  [ -n "$rc_my_server" ] || return 0
-  grep -lsx "PPid:[[:space:]]*$pid" /proc/[0-9]*/status | xargs -r grep -lsx "Name:[[:space:]]*$rc_my_server"
-}
-
 # Notes where the logs end now. Debian's nginx and Apache write to the file that is their standard error, not to the journal.
 rc_my_mark_log() {
   local pid="$1"
-  rc_my_log_time=$(date +%s.%6N)
+  # Some releases of uutils drop the leading zeros if %N has a width.
+  rc_my_log_time=$(date +%s.%N)
   rc_my_log_file=$(readlink "/proc/$pid/fd/2")
   rc_my_log_size=0
   [ ! -f "$rc_my_log_file" ] || rc_my_log_size=$(stat -Lc %s -- "$rc_my_log_file")
@@ -103,15 +70,15 @@ rc_my_await_workers() {
   while :; do
     now=$(rc_my_ask show -p ActiveState,InvocationID,MainPID -- "$unit" 2>/dev/null)
     earlier=$fresh
-    fresh=$(rc_my_workers "$(rc_my_property MainPID "$now")" | grep -vxF -- "$old")
+    fresh=$(rc_list_workers "$(rc_my_property MainPID "$now")" | grep -vxF -- "$old")
     case "$(rc_my_property ActiveState "$now") $(rc_my_property InvocationID "$now")" in
       "active $invocation") [ -z "$earlier" ] || [ -z "$fresh" ] || return 0 ;;
       "reloading $invocation" | ' ') ;;
       *) rc_my_fail_reload "$unit" "exited when it was reloaded"; return ;;
     esac
     if [ -z "$fresh" ]; then
-      ! rc_my_logged "$unit" "$rc_my_resumed" >/dev/null || return 0
-      ! rc_my_logged "$unit" "$rc_my_gave_up" >/dev/null || rc_my_fail_reload "$unit" "keeps its earlier configuration" || return
+      ! rc_my_logged "$unit" "$rc_server_resumed" >/dev/null || return 0
+      ! rc_my_logged "$unit" "$rc_server_gave_up" >/dev/null || rc_my_fail_reload "$unit" "keeps its earlier configuration" || return
     fi
     [ "$(date +%s)" -lt "$deadline" ] || rc_my_fail_reload "$unit" "has no new worker $rc_timeout seconds after its reload" || return
     sleep 0.1
@@ -120,7 +87,7 @@ rc_my_await_workers() {
 
 rc_my_fail_reload() {
   local unit="$1" what="$2" cause
-  cause=$(rc_my_logged "$unit" "$rc_my_cause" || rc_my_logged "$unit" "$rc_my_gave_up")
+  cause=$(rc_my_logged "$unit" "$rc_server_cause" || rc_my_logged "$unit" "$rc_server_gave_up")
   case $cause in *'(98: '*) cause="$cause; if nginx itself has that port on another address, this change needs a restart" ;; esac
   rc_fail reload-refused "$unit $what${cause:+: $cause}"
 }

@@ -63,6 +63,7 @@ export function recordedService(
 export function containerFact(node: MemoryNode, container: StackContainer): ContainerFact {
   const { id, stack, service, directory, imageId, configuration, isRunning, startedMs, start } = container;
   const crash = isRunning ? node.engine.crashing.get(imageId) : undefined;
+  const proxy = node.engine.proxies.get(`${stack}/${service}`);
   const lifeMs = Math.max(1, crash?.afterMs ?? Number.POSITIVE_INFINITY);
   const restarts = Math.floor((node.nowMs - startedMs) / lifeMs);
   return {
@@ -73,6 +74,7 @@ export function containerFact(node: MemoryNode, container: StackContainer): Cont
     status: !isRunning ? "exited" : crash?.afterMs === 0 ? "restarting" : "running",
     health: null,
     restarts,
+    ...(proxy !== undefined && { server: { name: proxy, hasWorkers: true, isProxy: true } }),
     exitCode: 0,
     ageMs: (node.nowMs - startedMs) % lifeMs,
     invocation: `${id}@${start}.${restarts}`,

@@ -64,14 +64,23 @@ describe("the health wait of a started service", () => {
   });
 
   test("is skipped when the service proves its reload or is unaffected", async () => {
-    const first = roleOf("caddy", lasting, ', reload_on: ["file:/etc/caddy.conf"]');
-    expect((await applied("caddy", first)).outcome).toBe("converged");
+    await node.exec("cp /bin/sleep /usr/local/bin/caddy");
+    const lines = ["ExecStart=/usr/local/bin/caddy infinity", "ExecReload=/bin/true"];
+    const first = roleOf("edge", lines, ', reload_on: ["file:/etc/edge.conf"]');
+    expect((await applied("edge", first)).outcome).toBe("converged");
     const role = withEndlessWait(first).replace('"one"', '"two"');
-    const reloaded = await applied("caddy", role);
+    const reloaded = await applied("edge", role);
     expect(reloaded.outcome).toBe("converged");
-    const other = `${role}  - { type: file, path: /etc/caddy.other, content: x }\n`;
-    const untouched = await applied("caddy", other);
+    const other = `${role}  - { type: file, path: /etc/edge.other, content: x }\n`;
+    const untouched = await applied("edge", other);
     expect(untouched.outcome).toBe("converged");
+  });
+
+  test("follows the reload of a program that only its unit's name calls a server", async () => {
+    const dies = "ExecReload=/usr/bin/systemd-run -q --on-active=2 --timer-property=AccuracySec=10ms kill -9 $MAINPID";
+    const role = roleOf("nginx", ["ExecStart=/bin/sleep infinity", dies], ', reload_on: ["file:/etc/nginx.conf"]');
+    expect((await applied("nginx", role.replace(`${WAIT_MS}ms`, "100ms"))).outcome).toBe("converged");
+    expect((await applied("nginx", role.replace('"one"', '"two"'))).message).toContain("did not start or stay up");
   });
 
   test("is skipped for a oneshot service", async () => {

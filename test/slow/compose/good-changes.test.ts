@@ -1,24 +1,36 @@
 // Each workload is installed, released, and then the neighbor of another role's change. Nothing may raise an alarm.
+import { copyFileSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { type ComposeFleet, startComposeFleet } from "./support/compose-fleet.ts";
 import { sh } from "./support/docker-node.ts";
-import { logIn } from "./support/registry.ts";
-import { container, migrating, unit, WORKLOADS, type Workload } from "./support/workloads.ts";
+import { logIn, REGISTRY } from "./support/registry.ts";
+import {
+  behindProxy,
+  container,
+  migrating,
+  PROXIES,
+  type ProxyName,
+  unit,
+  WORKLOADS,
+  type Workload,
+} from "./support/workloads.ts";
 
 let fleet: ComposeFleet;
 let node: FleetNode;
 let repository: FleetRepository;
-let versions = 0;
+let commits = 0;
 
 beforeAll(async () => {
-  fleet = await startComposeFleet("good-changes", 1, ["caddy", "nginx"]);
+  fleet = await startComposeFleet("good-changes", 1, ["nginx", "haproxy", "apache2"]);
   [node] = fleet.nodes;
   await Promise.all([fleet.registry.pushApp("1"), logIn(node)]);
+  copyFileSync(new URL("support/image-servers.sh", import.meta.url), `${node.root}/root/image-servers.sh`);
   await sh(
     node,
-    `systemctl -q disable --now caddy nginx
+    `systemctl -q disable --now nginx haproxy apache2
+sh /root/image-servers.sh ${REGISTRY}
 mkdir -p /etc/systemd/system/user@.service.d
 printf '[Service]\\nEnvironment=XDG_RUNTIME_DIR=/run/user/%%i\\n' >/etc/systemd/system/user@.service.d/test.conf
 systemctl daemon-reload
@@ -34,23 +46,25 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
-/** Commits a new version of a role, and returns its number. */
-function commit(name: string, { role, services, stack }: Partial<Workload>): number {
-  const version = ++versions;
+/** Commits a version of a workload as a role. */
+function commit(name: string, { role, services, stack, files }: Partial<Workload>, version = 1): void {
+  const generation = ++commits;
+  const source = `host-roles/${name}/files/${name}`;
+  rmSync(`${repository.directory}/${source}`, { recursive: true, force: true });
   const { resources = [], ...keys }: { resources?: object[] } = role?.(version) ?? {};
   const stacks = services === undefined ? [] : [{ type: "compose", name, source: name, ...stack }];
-  const manifest = { role: name, description: "Test.", version, on_release: "remove", ...keys };
+  const manifest = { role: name, description: "Test.", version: generation, on_release: "remove", ...keys };
   repository.write({
     "roster/fleet.yaml": `version: 2
-generation: ${version}
+generation: ${generation}
 defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
 rollout: { health_wait: 7s }
 `,
     [`host-roles/${name}.yaml`]: JSON.stringify({ ...manifest, resources: [...resources, ...stacks] }),
-    [`host-roles/${name}/files/${name}/compose.yaml`]: JSON.stringify({ services: services?.(version) ?? {} }),
+    ...Object.fromEntries(Object.entries(files?.(version) ?? {}).map(([path, text]) => [`${source}/${path}`, text])),
+    [`${source}/compose.yaml`]: JSON.stringify({ services: services?.(version) ?? {} }),
   });
   repository.commit();
-  return version;
 }
 
 async function run(code: number, ...words: string[]): Promise<string> {
@@ -64,21 +78,49 @@ async function removeWork(): Promise<void> {
   await run(0, "reconcile");
 }
 
-describe.each(WORKLOADS)("$title", (workload) => {
-  let version: number;
+describe.each(WORKLOADS.map((one) => [one.title, one] as const))("%s", (_title, workload) => {
   afterAll(removeWork);
 
-  it.each(["installed", "released"])("is %s", async () => {
-    version = commit("work", workload);
+  it.each([
+    ["installed", 1],
+    ["released", 2],
+  ])("is %s", async (_what, version) => {
+    commit("work", workload, version);
     await run(0, "reconcile");
     await sh(node, workload.proof(version));
   });
 
   it("is not blamed on another role's change, and passes the audit", async () => {
-    commit("other", { role: (number) => ({ resources: unit("other", "sleep infinity", number, "") }) });
+    commit("other", { role: () => ({ resources: unit("other", "sleep infinity", commits, "") }) });
     await run(0, "reconcile");
-    await sh(node, workload.proof(version));
-    expect(await run(0, "audit")).not.toMatch(/crash/);
+    await sh(node, workload.proof(2));
+    expect(await run(0, "audit")).not.toMatch(/crash|reload_with/);
+  });
+});
+
+function commitProxy(name: ProxyName, version: number, text: string, stack: object = {}): void {
+  commit("work", { stack, files: () => ({ "conf/server": text }), services: () => behindProxy(name, version) });
+}
+
+describe.each(Object.keys(PROXIES) as ProxyName[])("%s under another name", (name) => {
+  const { text, run: reload } = PROXIES[name];
+  afterAll(removeWork);
+
+  it("is named by the audit and by the plan of a release, while it has no reload_with", async () => {
+    commitProxy(name, 1, text(80));
+    await run(0, "reconcile");
+    expect(await run(0, "audit")).toContain(`web runs ${name}; if it calls work/backend, give it reload_with`);
+    commitProxy(name, 2, text(80));
+    expect(await run(0, "plan")).toContain("because work/web may remember its address");
+  });
+
+  it("fails a change whose files it refuses after a bare signal", async () => {
+    const stack = { reload_with: { web: { run: reload } } };
+    commitProxy(name, 1, text(80), stack);
+    await run(0, "reconcile");
+    commitProxy(name, 1, `${text(80)}nonsense;\n`, stack);
+    expect(await run(1, "reconcile")).toMatch(/has not loaded its new files.*\[rolled-back\]/);
+    expect(await sh(node, "docker exec work-web-1 wget -qO- 127.0.0.1/version")).toBe("1");
   });
 });
 

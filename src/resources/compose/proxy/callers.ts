@@ -1,15 +1,14 @@
 // Other containers call a service by its name, which leads to another address when the service is replaced.
 
 import { isWithin } from "../../../kit/paths.ts";
+import { guessServer, type RunningServer, serverNamed } from "../../../model/node/servers.ts";
 import type { CallerReload, Switch } from "../../../model/node/stack-change.ts";
+import type { ContainerFact } from "../../../model/node/stack-facts.ts";
 import type { NodeResources } from "../../service-contract.ts";
 import { lastBaseImage } from "../build/dockerfile-images.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import { dependenciesOf, type ServiceClaims, type ServiceModel } from "../project/stack-model.ts";
 import { reloadOf } from "./reloads.ts";
-
-/** These look a name up only when they load their configuration, or get addresses in a way that was not tried. */
-const REMEMBERS_ADDRESSES = /nginx|openresty|swag|haproxy|httpd|apache|varnish|caddy-docker-proxy/i;
 
 interface Neighbor {
   readonly stack: ComposeSpec;
@@ -19,6 +18,8 @@ interface Neighbor {
 /** What else the node of a service has. */
 export interface Surroundings {
   readonly resources: NodeResources;
+  /** The containers of all stacks. */
+  readonly containers: readonly ContainerFact[];
   /** Returns whether a service has new files that it has yet to validate and load. */
   readonly isDue?: (neighbor: Neighbor) => boolean;
   /** Returns whether the same visit changes a stack earlier. */
@@ -29,13 +30,19 @@ function claimsOf({ stack, service }: Neighbor): ServiceClaims | undefined {
   return modelOf(stack).claims.find((one) => one.service === service.name);
 }
 
+/** Returns the services of a stack, and then those of the node's other stacks. */
+function servicesOf(first: ComposeSpec, resources: NodeResources): readonly Neighbor[] {
+  const others = resources.flatMap(({ spec }) => (spec.type === "compose" ? (spec as ComposeSpec) : []));
+  return [first, ...others.filter(({ name }) => name !== first.name)].flatMap((stack) =>
+    modelOf(stack).services.map((service) => ({ stack, service })),
+  );
+}
+
 /** Returns the services of the node that share a network with this one, apart from databases and its dependencies. */
 function neighborsOf(own: Neighbor, resources: NodeResources): readonly Neighbor[] {
   const networks = claimsOf(own)?.networks.map(({ name }) => name) ?? [];
   const needed = dependenciesOf([own.service.name], modelOf(own.stack).services);
-  const others = resources.flatMap(({ spec }) => (spec.type === "compose" ? (spec as ComposeSpec) : []));
-  return [own.stack, ...others.filter(({ name }) => name !== own.stack.name)]
-    .flatMap((stack) => modelOf(stack).services.map((service) => ({ stack, service })))
+  return servicesOf(own.stack, resources)
     .filter(
       ({ stack, service }) =>
         !service.isJob && !service.isDatabase && !(stack === own.stack && needed.has(service.name)),
@@ -43,15 +50,33 @@ function neighborsOf(own: Neighbor, resources: NodeResources): readonly Neighbor
     .filter((one) => claimsOf(one)?.networks.some(({ name }) => networks.includes(name)));
 }
 
-function isProxy({ stack, service }: Neighbor): boolean {
-  return (
-    (service.ports.length > 0 && !stack.start_first?.includes(service.name)) || reloadOf(stack, service) !== undefined
-  );
+function containersOf({ stack, service }: Neighbor, { containers }: Surroundings): readonly ContainerFact[] {
+  return containers.filter((one) => one.stack === stack.name && one.service === service.name);
 }
 
-function remembersAddresses({ stack, service }: Neighbor): boolean {
-  const base = service.build === null ? service.image : lastBaseImage(service.build);
-  return REMEMBERS_ADDRESSES.test([base, ...(reloadOf(stack, service)?.run ?? [])].join(" "));
+/**
+ * Returns the proxy that a service runs. Its image and its reload stand in if the node cannot say. They also count for a
+ * service with `reload_with`, because a needless reload does less harm than a missing one.
+ */
+function proxyOf(one: Neighbor, around: Surroundings): RunningServer | null {
+  const { stack, service } = one;
+  const reported = containersOf(one, around).find(({ server }) => server !== undefined)?.server;
+  if (reported?.isProxy) return reported;
+  const run = reloadOf(stack, service)?.run;
+  if (reported !== undefined && run === undefined) return null;
+  const image = service.build === null ? service.image : lastBaseImage(service.build);
+  const repository = image.replace(/@.*/, "").replace(/.*\//, "").replace(/:.*/, "");
+  return guessServer([repository, ...(run ?? [])].join(" "));
+}
+
+function isProxy(one: Neighbor, around: Surroundings): boolean {
+  const { stack, service } = one;
+  if (reloadOf(stack, service) !== undefined || proxyOf(one, around) !== null) return true;
+  return service.ports.length > 0 && !stack.start_first?.includes(service.name);
+}
+
+function remembersAddresses(one: Neighbor, around: Surroundings): boolean {
+  return serverNamed(proxyOf(one, around)?.name)?.remembersAddresses === true;
 }
 
 /** Returns the neighbors of a service that can be reloaded, and either are due or are not. */
@@ -65,7 +90,7 @@ function reloadsOf(own: Neighbor, around: Surroundings, areDue = false): readonl
       stack: one.stack.name,
       isOwnStack: one.stack === own.stack,
       ...(changesFirst?.(one.stack) && { changesFirst: true }),
-      remembersAddresses: remembersAddresses(one),
+      remembersAddresses: remembersAddresses(one, around),
       service: one.service.name,
       run,
       files: modelOf(one.stack).shipped.filter(isMounted),
@@ -93,7 +118,8 @@ export function neededReloads(
 export function switchOf(stack: ComposeSpec, service: ServiceModel, around: Surroundings): Switch {
   const { ports } = service;
   const own = { stack, service };
-  if (ports.length > 0 && !neighborsOf(own, around.resources).some(isProxy)) return { ports, callers: null };
+  if (ports.length > 0 && !neighborsOf(own, around.resources).some((one) => isProxy(one, around)))
+    return { ports, callers: null };
   const claims = claimsOf(own);
   const networks = claims?.networks.map(({ key }) => key) ?? [];
   return { ports, callers: { networks, aliases: claims?.containerNames ?? [], reloads: reloadsOf(own, around) } };
@@ -103,34 +129,62 @@ export function switchOf(stack: ComposeSpec, service: ServiceModel, around: Surr
 export function whyCallersAreExposed(
   stack: ComposeSpec,
   service: ServiceModel,
-  { resources, isDue }: Surroundings,
+  around: Surroundings,
 ): string | undefined {
-  const neighbors = neighborsOf({ stack, service }, resources);
+  const neighbors = neighborsOf({ stack, service }, around.resources);
   if (service.ports.length === 0 && neighbors.length === 0) return "no stack of the node declares its proxy";
-  const stale = neighbors.find((one) => isStaleProxy(one) || (isProxy(one) && remembersAddresses(one) && isDue?.(one)));
-  return stale && describeStaleProxy(stale);
+  const stale = neighbors.find(
+    (one) => isStaleProxy(one, around) || (remembersAddresses(one, around) && around.isDue?.(one)),
+  );
+  if (stale !== undefined) return describeStaleProxy(stale);
+  const unknown = neighbors.find((one) => !around.containers.some((other) => other.stack === one.stack.name));
+  return unknown && `the node has not reported what ${nameOf(unknown)} runs`;
 }
 
 /** Returns why the replacement of a service may cut it off from a proxy for good, or undefined. */
 export function whyProxyMayLose(
   stack: ComposeSpec,
   service: ServiceModel,
-  { resources }: Surroundings,
+  around: Surroundings,
   starting: readonly string[],
 ): string | undefined {
-  if (service.isJob || service.isDatabase) return undefined;
   const startsToo = (one: Neighbor): boolean => one.stack === stack && starting.includes(one.service.name);
-  const stale = neighborsOf({ stack, service }, resources).find((one) => isStaleProxy(one) && !startsToo(one));
+  const stale = staleProxiesOf({ stack, service }, around).find((one) => !startsToo(one));
   return stale && describeStaleProxy(stale);
 }
 
-function isStaleProxy(one: Neighbor): boolean {
-  return isProxy(one) && remembersAddresses(one) && reloadOf(one.stack, one.service) === undefined;
+/** Describes the first service of a stack in which the node has found a proxy that a release may cut off, or returns null. */
+export function describeReportedProxy(stack: ComposeSpec, around: Surroundings): string | null {
+  const serverIn = (service: string): RunningServer | null | undefined =>
+    around.containers.find((one) => one.stack === stack.name && one.service === service && one.server)?.server;
+  if (!modelOf(stack).services.some(({ name }) => serverIn(name))) return null;
+  for (const called of servicesOf(stack, around.resources)) {
+    const proxy = staleProxiesOf(called, around).find(
+      (one) => one.stack.name === stack.name && serverIn(one.service.name),
+    );
+    if (proxy === undefined) continue;
+    const { name } = proxy.service;
+    return `${name} runs ${serverIn(name)?.name}; if it calls ${nameOf(called)}, give it reload_with, or a release can cut it off`;
+  }
+  return null;
+}
+
+function staleProxiesOf(own: Neighbor, around: Surroundings): readonly Neighbor[] {
+  if (own.service.isJob || own.service.isDatabase) return [];
+  return neighborsOf(own, around.resources).filter((one) => isStaleProxy(one, around));
+}
+
+function isStaleProxy(one: Neighbor, around: Surroundings): boolean {
+  return remembersAddresses(one, around) && reloadOf(one.stack, one.service) === undefined;
 }
 
 function describeStaleProxy(one: Neighbor): string {
-  const problem = `${one.stack.name}/${one.service.name} may remember its address`;
-  return isStaleProxy(one)
+  const problem = `${nameOf(one)} may remember its address`;
+  return reloadOf(one.stack, one.service) === undefined
     ? `${problem} until you reload it, and has no reload_with`
     : `${problem}, and loads its new files only afterwards`;
+}
+
+function nameOf({ stack, service }: Neighbor): string {
+  return `${stack.name}/${service.name}`;
 }

@@ -56,6 +56,10 @@ export function reloadProblems(
       resourceError("invalid-value", `reload_with.${name}`, message, hint);
     if (!known.includes(name)) return problem(`the stack has no service ${name}`, `It has ${known.join(", ")}.`);
     const isJob = active.some((one) => one.name === name && one.isJob);
-    return isJob ? problem(`${name} is a job, which cannot be reloaded`, "Remove it from reload_with.") : [];
+    if (isJob) return problem(`${name} is a job, which cannot be reloaded`, "Remove it from reload_with.");
+    const run = wordsOf(reload_with[name]?.run ?? []).join(" ");
+    if (!/\bcaddy\b.* reload\b/.test(run) || / (--force|-f)\b/.test(run)) return [];
+    const message = "caddy reload ignores new certificates and other files if the configuration is the same";
+    return { ...problem(message, "Add --force."), severity: "warning" };
   });
 }

@@ -1,8 +1,7 @@
 import { EARLY_EXITS } from "../../../model/node/crash-watch.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
-import type { ContainerFact } from "../../../model/node/stack-facts.ts";
-import { STACK_RECORD_VERSION } from "../../../model/node/stack-facts.ts";
+import { type ContainerFact, STACK_RECORD_VERSION } from "../../../model/node/stack-facts.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../contract.ts";
 import { driftFinding } from "../../drift-finding.ts";
 import { warningFinding } from "../../not-in-force.ts";
@@ -12,7 +11,7 @@ import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts"
 import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-services.ts";
 import { describeMovedData } from "../data/moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
-import type { Surroundings } from "../proxy/callers.ts";
+import { describeReportedProxy, type Surroundings } from "../proxy/callers.ts";
 import { withReloadCommands } from "../proxy/reloads.ts";
 import { withReloads, withStartFirst } from "../proxy/start-first.ts";
 import { describeDifferingNetwork, missingNetworks } from "./ensured-networks.ts";
@@ -100,6 +99,7 @@ function surroundingsOf(facts: NodeFacts, context: CompareContext): Surroundings
   const changesFirst = ({ name }: ComposeSpec): boolean => context.changing.has(stackServiceName(name));
   return {
     resources: context.everyResource ?? context.siblings,
+    containers: facts.stacks?.containers ?? [],
     isDue: ({ stack, service }) => !changesFirst(stack) && dueRestarts(stack, facts, context).has(service.name),
     changesFirst,
   };
@@ -189,8 +189,14 @@ function unchangedFinding(
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
-  if (!isListDue(spec, facts, context)) return troubleFinding(spec, stack);
+  if (!isListDue(spec, facts, context)) return troubleFinding(spec, stack) ?? proxyFinding(spec, facts, context);
   return driftFinding("start", ["file-list"], { service: spec.name, containers: [], untouched: untouchedBy([], spec) });
+}
+
+/** The report keeps this warning, which is also how a plan learns what the service runs. */
+function proxyFinding(spec: ComposeSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
+  const text = describeReportedProxy(spec, surroundingsOf(facts, context));
+  return text === null ? null : warningFinding("remembers-addresses", text);
 }
 
 function untouchedBy(containers: readonly PlannedContainer[], spec: ComposeSpec): readonly string[] {

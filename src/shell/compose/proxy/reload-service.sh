@@ -100,44 +100,69 @@ rc_st_load_files() {
 
 # SERVICE WORD...: sets rc_st_has_loaded once one of the service's containers has loaded the files.
 rc_st_reload() {
-  local service="$1" id pid root workers since
+  local service="$1" id
   shift
   rc_st_find_running "$service" || return
   for id in $rc_st_ids; do
-    pid=$(rc_ct_ask "$id" '{{.State.Pid}}')
-    root=/proc/$pid/root
-    rc_sw_keep_connections "$pid"
-    workers=$(rc_st_nginx_workers "$root")
-    since=$(date +%s)
-    rc_st_exec container-failed "the reload of $service" "$id" "$@" || return
-    if [ -n "$workers" ] && ! rc_st_await_new_worker "$root" "$workers"; then
-      rc_fail config-refused "nginx in $service has not loaded its new files
-$(rc_st_nginx_refusal "$id" "$since")"
-      return
-    fi
+    rc_st_reload_container "$service" "$id" "$@" || return
     rc_st_has_loaded=yes
   done
 }
 
-# Prints one line for each worker of nginx in the container with this root directory.
-rc_st_nginx_workers() {
-  local root="$1"
-  grep -alsz '^nginx: worker process' "$root"/proc/[0-9]*/cmdline
-}
-
-# nginx takes a reload as a signal, whose sender learns nothing. It starts new workers only if it accepts the files.
-rc_st_await_new_worker() {
-  local root="$1" old_workers="$2" deadline
-  deadline=$(($(date +%s) + rc_st_grace))
-  until rc_st_nginx_workers "$root" | grep -qvxF -- "$old_workers"; do
-    [ "$(date +%s)" -lt "$deadline" ] || return 1
-    sleep 0.2
+# STACK SERVICE WORD...: reloads a proxy of any stack, and prints why it has refused.
+rc_st_try_reload() {
+  local stack="$1" service="$2" rc_st_record="$rc_state/stack-$1" id
+  shift 2
+  for id in $(rc_sw_list_running "$stack" "$service"); do
+    rc_st_reload_container "$service" "$id" "$@" >/dev/null && continue
+    printf '%s\n' "$rc_detail"
+    return 1
   done
 }
 
-rc_st_nginx_refusal() {
-  local id="$1" since="$2"
-  rc_ct logs --since "$since" "$id" 2>&1 | grep -F '[emerg]' | head -n 1 | rc_tail 1500
+# SERVICE ID WORD...: a reload is often only a signal, whose sender learns nothing, so a server must start a new worker.
+rc_st_reload_container() {
+  local service="$1" id="$2" pid master workers='' since
+  shift 2
+  rc_sw_keep_connections "$(rc_ct_ask "$id" '{{.State.Pid}}')"
+  for pid in $(rc_list_container_servers | sed -n "s/^$id //p"); do
+    rc_select_server "$pid" && [ -n "$rc_server_command" ] || continue
+    printf '%s\n' "$*" | grep -qE -- "$rc_server_command" || continue
+    master=$pid workers=$(rc_list_workers "$pid")
+    [ -z "$workers" ] || break
+  done
+  since=$(date +%s.%N)
+  rc_st_exec container-failed "the reload of $service" "$id" "$@" || return
+  [ -n "$workers" ] || return 0
+  rc_st_await_worker "$id" "$since" "$master" "$workers" && return 0
+  rc_fail config-refused "$rc_server_name in $service has not loaded its new files
+$(rc_st_logged "$id" "$since" "$rc_server_cause" || rc_st_logged "$id" "$since" "$rc_server_gave_up")"
+}
+
+# Waits for a worker that is not among the old ones. It must be seen twice, because HAProxy 3.1 and later start it before
+# they read the files. The command may also have replaced the whole server.
+rc_st_await_worker() {
+  local id="$1" since="$2" master="$3" old="$4" deadline earlier fresh='' pid
+  deadline=$(($(date +%s) + rc_st_grace))
+  while [ "$(date +%s)" -lt "$deadline" ]; do
+    earlier=$fresh
+    [ -d "/proc/$master" ] || [ -n "$(rc_ct ps -q --filter "id=$id" --filter status=running)" ] || return 1
+    fresh=$(for pid in $(rc_list_container_servers | sed -n "s/^$id //p"); do rc_list_workers "$pid"; done | grep -vxF -- "$old")
+    if [ -n "$earlier" ] && printf '%s\n' "$fresh" | grep -qxF -- "$earlier"; then return 0; fi
+    if [ -z "$fresh" ]; then
+      ! rc_st_logged "$id" "$since" "$rc_server_resumed" >/dev/null || return 0
+      ! rc_st_logged "$id" "$since" "$rc_server_gave_up" >/dev/null || return 1
+    fi
+    sleep 0.2
+  done
+  return 1
+}
+
+# Prints the first line that a container has logged since then and that matches, and fails if there is none.
+rc_st_logged() {
+  local id="$1" since="$2" pattern="$3"
+  [ -n "$pattern" ] || return 1
+  rc_ct logs --since "$since" "$id" 2>&1 | grep -aE -m 1 -- "$pattern" | rc_tail 1500 | grep -a .
 }
 
 # SERVICE RELOAD: runs the shell RELOAD in a rollback. Only a service that does not run is left for `rc_st_restore` to

@@ -71,8 +71,10 @@ export function reloadRestoredCallers(services: readonly ServiceBefore[]): strin
 
 /** Renders the tests of those reloads without which a change could take a site down. */
 export function checkReloads(reloads: readonly CallerReload[]): string[] {
-  const check = (one: CallerReload): string =>
-    `rc_sw_check_reload ${quoteWords(one.stack, one.service, renderIsSettled(one), renderRun(one))}`;
+  const check = (one: CallerReload): string => {
+    const reload = `rc_st_try_reload ${quoteWords(one.stack, one.service, ...one.run)}`;
+    return `rc_sw_check_reload ${quoteWords(one.stack, one.service, renderIsSettled(one), reload)}`;
+  };
   return [...new Set(reloads.filter(({ remembersAddresses }) => remembersAddresses).map(check))];
 }
 

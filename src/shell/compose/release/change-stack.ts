@@ -2,6 +2,7 @@ import { groupBy } from "../../../kit/group-by.ts";
 import { buildHashOf } from "../../../model/node/image-build.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { Reload } from "../../../model/node/reloads.ts";
+import { guessServer, provesItsReload } from "../../../model/node/servers.ts";
 import { recordedDigests, type ServiceChange, type StackChange } from "../../../model/node/stack-change.ts";
 import { encodeTarget, stackRecordHeader } from "../../../model/node/stack-facts.ts";
 import { simulateStackChange } from "../../../simulation/stacks/stack-operations.ts";
@@ -9,9 +10,8 @@ import { defineOperation } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
 import checkGrantsScript from "../project/check-grants.sh";
 import checkStartFirstScript from "../proxy/check-start-first.sh";
-import reloadServiceScript from "../proxy/reload-service.sh";
 import { checkReloads, cover, START_FIRST_FUNCTIONS } from "../proxy/start-first.ts";
-import { COMPOSE, graceOf, grantLines, inTurn, open, STORAGE, yesOrNo } from "../stack-script.ts";
+import { COMPOSE, graceOf, grantLines, inTurn, open, RELOAD_FUNCTIONS, STORAGE, yesOrNo } from "../stack-script.ts";
 import changeStackScript from "./change-stack.sh";
 import noteHashesScript from "./note-hashes.sh";
 import { rollbackOfChange } from "./restore-stack.ts";
@@ -57,7 +57,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     checkGrantsScript,
     checkStartFirstScript,
     noteHashesScript,
-    reloadServiceScript,
+    ...RELOAD_FUNCTIONS,
     changeStackScript,
   ],
   simulate: simulateStackChange,
@@ -71,10 +71,14 @@ function onlyReloads({ stack, groups, removals }: StackChange, facts: NodeFacts)
   const services = groups.flat();
   if (removals.length > 0 || services.some(({ action }) => action !== "reload")) return null;
   const containers = facts.stacks?.containers.filter((one) => one.stack === stack.name) ?? [];
-  return services.map(({ name, reload }) => ({
-    by: reload?.run.join(" ") ?? "",
-    invocations: containers.flatMap(({ service, invocation }) => (service === name ? invocation : [])),
-  }));
+  return services.map(({ name, reload }) => {
+    const own = containers.filter(({ service }) => service === name);
+    const command = reload?.run.join(" ") ?? "";
+    return {
+      isProven: own.every(({ server = guessServer(command) }) => provesItsReload(server, command)),
+      invocations: own.map(({ invocation }) => invocation),
+    };
+  });
 }
 
 function keepsRunning({ isJob, replicas }: ServiceChange): boolean {

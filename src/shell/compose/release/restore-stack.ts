@@ -3,9 +3,8 @@ import { stackRecordPath } from "../../../model/node/stack-facts.ts";
 import * as simulated from "../../../simulation/stacks/stack-operations.ts";
 import { defineOperation, type OperationRollback, restoreFile } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
-import reloadServiceScript from "../proxy/reload-service.sh";
 import { cover, reloadCallers, reloadRestoredCallers, START_FIRST_FUNCTIONS } from "../proxy/start-first.ts";
-import { COMPOSE, inTurn, open, STORAGE, yesOrNo } from "../stack-script.ts";
+import { COMPOSE, inTurn, open, RELOAD_FUNCTIONS, STORAGE, yesOrNo } from "../stack-script.ts";
 import removeStackScript from "./remove-stack.sh";
 import restoreStackScript from "./restore-stack.sh";
 
@@ -60,7 +59,7 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
       "rc_st_report_failure",
     ]);
   },
-  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, reloadServiceScript, restoreStackScript],
+  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, ...RELOAD_FUNCTIONS, restoreStackScript],
   simulate: simulated.restoreStack,
   inverse: () => [],
   runsProgram: true,

@@ -7,6 +7,8 @@ export interface Workload {
   readonly role?: (version: number) => object;
   /** More keys of its stack. */
   readonly stack?: object;
+  /** The other files of its stack at a version. */
+  readonly files?: (version: number) => Readonly<Record<string, string>>;
   /** The services of its stack at a version. */
   readonly services?: (version: number) => object;
   /** Shell that waits until the workload has done its unusual thing at that version, and fails if it does not work. */
@@ -72,6 +74,69 @@ function migration(title: string, others: (version: number) => object, stack: ob
   };
 }
 
+const APACHE_MODULES = ["mpm_prefork", "authz_core", "proxy", "proxy_http"]
+  .map((name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so\n`)
+  .join("");
+
+/** The images of `image-servers.sh`. Each passes requests on a port to `backend`, and is reloaded by a bare signal. */
+export const PROXIES = {
+  nginx: {
+    image: "frontend:1",
+    run: "kill -HUP 1",
+    text: (port: number) =>
+      `user root; pid /tmp/pid; error_log stderr; events {} http { server { listen ${port}; location / { proxy_pass http://backend:8000; } } }\n`,
+  },
+  haproxy: {
+    image: "balancer:1",
+    run: "kill -USR2 1",
+    text: (port: number) =>
+      `global\n maxconn 50\nlisten site\n bind :${port}\n timeout client 5s\n timeout server 5s\n timeout connect 1s\n server one backend:8000\n`,
+  },
+  apache: {
+    image: "portal:1",
+    run: "kill -USR1 1",
+    text: (port: number) =>
+      `${APACHE_MODULES}ServerName site\nUser #33\nGroup #33\nPidFile /tmp/pid\nErrorLog /dev/stderr\nListen ${port}\nProxyPass / http://backend:8000/\n`,
+  },
+};
+
+export type ProxyName = keyof typeof PROXIES;
+
+/** Version 2 adds a dependency of the backend, which starts first and takes the backend's address. */
+export function behindProxy(name: ProxyName, version: number): object {
+  const serve = "echo $VERSION >/tmp/version; httpd -f -p 8000 -h /tmp & wait";
+  const { image } = PROXIES[name];
+  return {
+    backend: container(serve, version, version === 1 ? {} : { depends_on: ["queue"] }),
+    ...(version > 1 && { queue: container(IDLE, version) }),
+    web: { image, restart: "unless-stopped", depends_on: ["backend"], volumes: ["./conf:/conf:ro"] },
+  };
+}
+
+const answers = (port: number, version: number): string =>
+  `[ "$(docker exec work-web-1 wget -qO- 127.0.0.1:${port}/version)" = ${version} ]`;
+
+function proxyWorkloads(name: ProxyName): readonly Workload[] {
+  const { run, text } = PROXIES[name];
+  const stack = { reload_with: { web: { run } } };
+  return [
+    {
+      title: `a backend of ${name} under another name`,
+      stack,
+      files: () => ({ "conf/server": text(80) }),
+      services: (version) => behindProxy(name, version),
+      proof: (version) => answers(80, version),
+    },
+    {
+      title: `the configuration of ${name} under another name`,
+      stack,
+      files: (version) => ({ "conf/server": text(80 + version) }),
+      services: () => behindProxy(name, 1),
+      proof: (version) => answers(80 + version, 1),
+    },
+  ];
+}
+
 const AFTER_WEB = { depends_on: { web: { condition: "service_healthy" } } };
 const HEALTHY = { healthcheck: { test: "true", interval: "1s" } };
 
@@ -87,4 +152,12 @@ export const WORKLOADS: readonly Workload[] = [
   migration("before its container listens", () => ({})),
   migration("for which another container waits", (version) => ({ queue: container(IDLE, version, AFTER_WEB) })),
   migration("under start_first", () => ({}), { start_first: ["web"] }),
+  ...Object.keys(PROXIES).flatMap(proxyWorkloads),
+  {
+    title: "a file that another program beside Apache reloads",
+    stack: { reload_with: { web: { run: "cp /conf/page /tmp/page" } } },
+    files: (version) => ({ "conf/server": PROXIES.apache.text(80), "conf/page": `${version}\n` }),
+    services: () => behindProxy("apache", 1),
+    proof: (version) => `${answers(80, 1)}\n[ ${version} = 1 ] || docker exec work-web-1 grep -qx ${version} /tmp/page`,
+  },
 ];

@@ -180,6 +180,8 @@ it.each<[string, object, object, object, string]>([
     "because shop/edge may remember its address until you reload it, and has no reload_with",
   ],
   ["nginx, beside a loopback port", { ports: ["127.0.0.1:3001:8000"] }, edge("nginx:1"), {}, "has no reload_with"],
+  ["nginx without a port", {}, edge("nginx:1", { ports: undefined }), {}, "has no reload_with"],
+  ["an image whose tag names Apache", {}, edge("wordpress:6-apache"), {}, "without interruption"],
   ["nginx on another network", {}, edge("nginx:1", { networks: ["own"] }), {}, "without interruption"],
   ["an unknown proxy", { networks: ["own"] }, {}, {}, "because no stack of the node declares its proxy"],
 ])("the plan of a release behind %s says whether it is protected", async (_what, app, others, stack, expected) => {
@@ -192,6 +194,14 @@ it.each<[string, object, object, object, string]>([
   expect(plan.at(-1)).toContain(expected);
   const reload = { step: "apply", text: "nginx -s reload", as: "the container shop/edge" };
   expect(items.at(-1).runs).toEqual(stack === RELOADS ? [reload] : []);
+});
+
+it("a plan warns of the proxy that the node has reported, whatever its image is called", async () => {
+  const shop = await installed({ services: { app: web({ ports: undefined }), ...edge("frontend:1") } });
+  shop.engine.proxies.set("shop/edge", "nginx");
+  await shop.change({ stack: { start_first: ["app"] } });
+  const { plan } = await shop.planned({ env: { TAG: "2" } });
+  expect(plan.at(-1)).toContain("because shop/edge may remember its address");
 });
 
 it("a service stops first if its Traefik labels change, and only then", async () => {
