@@ -12,11 +12,12 @@ esac
 }
 ${findServers}`;
 
-function renderRow({ name, programs, proxyLibrary, reload }: Server): string {
-  const { gaveUp, cause, resumed } = reload?.workers ?? {};
-  const command = reload?.workers && reload.command;
-  const columns = Object.entries({ name, library: proxyLibrary, command, gave_up: gaveUp, cause, resumed });
-  return `${programs.join(" | ")}) ${columns.map(([key, value = ""]) => `rc_server_${key}=${quote(value)}`).join(" ")} ;;`;
+function renderRow({ name, programs, proxyLibrary = "", reload }: Server): string {
+  const { gaveUp = "", cause = "", resumed = "" } = reload?.workers ?? {};
+  const command = reload?.workers === undefined ? "" : reload.command;
+  return `${programs.join(" | ")})
+rc_server_name=${name} rc_server_library=${quote(proxyLibrary)} rc_server_command=${quote(command)}
+rc_server_gave_up=${quote(gaveUp)} rc_server_cause=${quote(cause)} rc_server_resumed=${quote(resumed)} ;;`;
 }
 
 /** Parses the lines of `rc_print_server`, by their keys. Of several servers in one container, the table's first counts. */
