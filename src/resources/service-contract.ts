@@ -75,6 +75,8 @@ export interface ServiceState {
   readonly isHalfStarted?: boolean;
   /** The service itself or the first of its parts that has crashed, or null. */
   readonly crashed: ServicePart | null;
+  /** Says which of its parts has exited and how, if the reason `stopped` leaves that open. */
+  readonly exit?: string | undefined;
   /** The names of the parts that are down or keep crashing, for a service whose parts fail independently. */
   readonly failingParts?: readonly string[];
   /** The last lines that it and its parts logged, if they failed. Secrets in them are not masked yet. */

@@ -21,6 +21,7 @@ rc_timed() {
 }
 
 rc_fail() {
+  if [ "$1" = write-failed ] && rc_disk_full "$rc_state" 64; then set -- disk-full "${2-}"; fi
   [ "$rc_code" = step-timeout ] || { rc_code=$1 rc_detail=${2-}; }
   return 1
 }

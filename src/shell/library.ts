@@ -1,3 +1,4 @@
+import diskSpaceScript from "./disk-space.sh";
 import { EXCERPT_FUNCTION } from "./failures/excerpt.ts";
 import flushScript from "./flush.sh";
 import timedScript from "./library-timed.sh";
@@ -36,9 +37,10 @@ ${flushScript}`;
 
 /**
  * Defines `rc_timed` and `rc_fail`. Statuses 124 and 137 can also come from the program itself, so the elapsed time
- * decides whether it timed out.
+ * decides whether it timed out. A write that fails while the disk of rollcall's state is full gets the code `disk-full`.
  */
 const TIMED = `rc_kill_after_seconds=${KILL_AFTER_SECONDS}
+${diskSpaceScript}
 ${timedScript}`;
 
 /** Returns the shell library that every operation may use. `timeoutSeconds` is how long one program may run. */

@@ -18,6 +18,7 @@ import {
 } from "../../plan/drift/requirements.ts";
 import { actionableEntries } from "../../plan/drift/steps.ts";
 import { WITHHELD } from "../../plan/drift/withheld.ts";
+import { isInCrashLoop } from "../../plan/isolation/faults.ts";
 import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import { declaredService } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -245,11 +246,19 @@ function stillDiffers(entry: DriftEntry, done: AppliedStepResults): string {
   const unchanged =
     logged === "" ? `${id} still differs after apply` : `${id.replace(/^\w+:/, "")} did not start or stay up`;
   const what = done.steps.length === 0 ? `${id} differs` : unchanged;
-  const why = entry.finding.reasons.map((reason) =>
-    done.steps.length === 0 ? reason : (AFTER_STEPS[reason] ?? reason),
-  );
-  const differs = `${what}: ${why.join(", ")}${explainError(entry)}${laterCause(entry, done)}`;
+  const exit = declaredService(entry.resource.spec)?.state(done.after.facts)?.exit;
+  const explained: typeof AFTER_STEPS = { ...AFTER_STEPS, ...(exit && { stopped: exit }) };
+  const why = entry.finding.reasons.map((reason) => (done.steps.length === 0 ? reason : (explained[reason] ?? reason)));
+  const differs = `${what}: ${why.join(", ")}${explainError(entry)}${laterCause(entry, done)}${earlyEndAdvice(entry, done)}`;
   return logged === "" ? differs : `${differs}; its log ends with: ${logged}`;
+}
+
+/** A service that exits until something else answers would have needed more time than a crash is given by default. */
+function earlyEndAdvice(entry: DriftEntry, { after: { work, facts } }: AppliedStepResults): string {
+  const isEarly = facts.endedWait !== undefined && !work.roles.some(({ hasOwnTimeout }) => hasOwnTimeout);
+  return isEarly && isInCrashLoop(entry)
+    ? "; the wait ended early, so set health_timeout if it needs time to settle"
+    : "";
 }
 
 /** Names the packages and commands that ran after a resource's own step, since they may have changed it again. */

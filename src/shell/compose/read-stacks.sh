@@ -52,7 +52,9 @@ rc_st_print_logs() {
     [ -z "$verdict" ] || echo "exit $id $verdict"
     case "$status $health $restarts $exit_status $verdict" in
       'running unhealthy '*) ;;
-      'running '*' 0 0 ' | 'exited '*' 0 0 ' | *' intended') continue ;;
+      'running '*' 0 0 ' | *' intended') continue ;;
+      # Only a change has to explain such an exit.
+      'exited '*' 0 0 ') [ -n "${rc_began-}" ] || continue ;;
     esac
     rc_st_log "$id" 2>/dev/null | sed "s/^/log $id /"
   done <<RC_ALL

@@ -14,6 +14,7 @@ rc_st_open() {
     esac
   done
   rc_st_await_engine || return
+  rc_st_engine_pid=$(cat /run/docker.pid 2>/dev/null)
   rc_st_find_compose
   case $rc_st_version in
     '') rc_fail no-compose "Compose is not installed; declare its package above the stack, such as docker-compose on Debian 13 or docker-compose-v2 on Ubuntu" ;;
@@ -33,7 +34,17 @@ rc_st_await_engine() {
   done
 }
 
-rc_st_fail_engine() { rc_fail no-compose "the container engine stopped answering"; }
+rc_st_fail_engine() { rc_st_need_same_engine && rc_fail no-compose "the container engine stopped answering"; }
+
+# Fails if Docker has been stopped or restarted since `rc_st_open`, which is then why containers have ended.
+rc_st_need_same_engine() {
+  [ -n "${rc_st_engine_pid-}" ] || return 0
+  case $(systemctl is-active docker.service 2>/dev/null) in
+    deactivating) ;;
+    *) [ "$(cat /run/docker.pid 2>/dev/null)" != "$rc_st_engine_pid" ] || return 0 ;;
+  esac
+  rc_fail no-compose "Docker was stopped or restarted during the change, so that says nothing about the release; retry it"
+}
 
 rc_st_forget_failure() { rc_code='' rc_detail=''; }
 
@@ -55,6 +66,7 @@ rc_st_compose() {
 
 # Fails with the message in rc_st_said.
 rc_st_refused() {
+  rc_st_need_same_engine || return
   case $rc_st_said in
     *'no space left'*) rc_fail disk-full "$rc_st_said" ;;
     *'address already in use'* | *'port is already allocated'*) rc_fail container-failed "$rc_st_said$(rc_st_name_listener "$rc_st_said")" ;;
@@ -211,11 +223,13 @@ rc_st_is_about_owner() {
 # Fails with the state of a container and the end of its log.
 rc_st_explain() {
   local id="$1" service="$2" status="$3" health="$4" exit_status="$5" problem
+  rc_st_need_same_engine || return
   case "$status $health $exit_status" in
     'running unhealthy '*) problem="is unhealthy; if it only starts slowly, raise the start_period of its healthcheck or its role's health_timeout" ;;
     'running starting '*) problem="did not become healthy in time; compare the interval and start_period of its healthcheck with the stack's timeout" ;;
     'running '* | 'restarting '*)
       problem='keeps crashing'
+      [ "${rc_start_patience:-0}" != 0 ] || problem="$problem; the wait ended early, so set health_timeout if it needs time to settle"
       [ "$(rc_judge_container_exit docker "$id")" != early ] ||
         problem="keeps exiting with status 0 within $rc_least_run_seconds seconds; if it is meant to end, list it under jobs"
       ;;

@@ -45,8 +45,18 @@ rc_fl_save() {
   [ "$rc_fl_count" -le "$rc_fl_most_sources" ] || return 0
   {
     printf '%s %s\n' "$kind" "$source"
-    timeout -s KILL "$rc_fl_seconds" "$@" 2>&1 | rc_tail "$rc_fl_bytes" | tail -n "$rc_fl_lines"
+    rc_fl_read "$@" | rc_tail "$rc_fl_bytes" | tail -n "$rc_fl_lines"
   } >"$((100 + rc_fl_count))" &
+}
+
+# COMMAND...: a log that took too long must not pass for that of a silent program.
+rc_fl_read() {
+  (exec timeout -s KILL "$rc_fl_seconds" "$@" 2>&1)
+  case $? in 124 | 137) printf '\n%s\n' "$(rc_fl_describe_cut)" ;; esac
+}
+
+rc_fl_describe_cut() {
+  echo "rollcall: this log was cut off, because the node took more than $rc_fl_seconds seconds to read it"
 }
 
 # Takes over output that the run has set aside, and removes it there.
@@ -81,7 +91,8 @@ RC_ALL
 rc_fl_save_stack() {
   local stack="$1" label=com.docker.compose containers id name
   containers=$(timeout -s KILL "$rc_fl_seconds" docker ps -a --filter "label=$label.project=$stack" \
-    --format "{{.ID}} {{.Label \"$label.service\"}}-{{.Label \"$label.container-number\"}}") || return 0
+    --format "{{.ID}} {{.Label \"$label.service\"}}-{{.Label \"$label.container-number\"}}")
+  case $? in 124 | 137) rc_fl_save text "$stack" echo "$(rc_fl_describe_cut)" ;; esac
   while read -r id name; do
     [ -z "$id" ] || rc_fl_save container "$stack/$name" docker logs --timestamps --tail "$rc_fl_lines" "$id"
   done <<RC_ALL

@@ -13,6 +13,7 @@ it.each([
   ["port is already allocated", "port is already allocated"],
 ])("if a start fails with %j while a crashed service runs again, the message is %j", (error, message) => {
   const script = `${INSPECT}\n${RUN}
+rc_start_patience=9
 rc_st_compose() { rc_st_said='${error}'; return 1; }
 rc_st_inspect() { echo container aaaaaaaaaaaa shop app created - 0 0; echo container ${VPN.slice(0, 12)} shop vpn running - 2 0; }
 rc_st_recreate_stranded() { return 1; }; rc_judge_container_exit() { echo crash; }

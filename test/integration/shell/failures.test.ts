@@ -1,8 +1,12 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { expect, it } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
 import { errorSummary } from "../../../src/engine/visit/service-failures.ts";
 import { EXCERPT_FUNCTION } from "../../../src/shell/failures/excerpt.ts";
 import { parseSavedFailure } from "../../../src/shell/failures/read-failure.ts";
+import SAVE_LOGS from "../../../src/shell/failures/save-logs.sh";
 
 function summaryOf(log: string): string {
   const excerpt = execFileSync("sh", ["-c", `${EXCERPT_FUNCTION}\nrc_excerpt 7`], { input: log, encoding: "utf8" });
@@ -64,4 +68,21 @@ it("a line of a saved log cannot pass for a header, and further lines of a messa
     ],
   });
   expect(parseSavedFailure([])).toBeNull();
+});
+
+it.each([
+  ["a container's log", "case $1 in ps) echo 1 app-1 ;; *) echo started; exec sleep 30 ;; esac", "shop/app-1"],
+  ["the list of containers", "exec sleep 30", "shop"],
+])("a saved failure says so if %s took too long to read", (_what, docker, source) => {
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-logs-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(`${directory}/docker`, `#!/bin/sh\n${docker}\n`, { mode: 0o755 });
+  const script = `${SAVE_LOGS}
+PATH=${directory}:$PATH rc_fl_seconds=1 rc_fl_count=0 rc_fl_most_sources=9 rc_fl_lines=9
+rc_tail() { cat; }
+rc_fl_save_stack shop; wait
+echo time 1; sed '1!s/^/ /' 101`;
+  const saved = execFileSync("sh", ["-c", script], { cwd: directory, encoding: "utf8", stdio: "pipe" });
+  const { entries } = parseSavedFailure(saved.trim().split("\n"));
+  expect(entries.at(-1)).toMatchObject({ source, text: expect.stringContaining("this log was cut off") });
 });

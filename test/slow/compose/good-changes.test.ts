@@ -135,6 +135,18 @@ describe("a bad change still fails", () => {
     expect(await run(1, "reconcile")).toMatch(message);
   });
 
+  it("if a container ends during the wait, which is named with its log", async () => {
+    commit("work", { services: () => ({ init: container("sleep 6; echo seeded", 1, { restart: "no" }) }) });
+    expect(await run(1, "reconcile")).toMatch(/init exited with status 0; if it is meant to end.*ends with: seeded/);
+  });
+
+  it("if Docker is restarted during it, which is named as the cause", async () => {
+    commit("work", { role: () => ({ rollout: { health_timeout: "2m" } }), services: () => ({ web: migrating(1) }) });
+    const running = run(1, "reconcile");
+    await sh(node, "until docker ps | grep -q work-web; do sleep 0.2; done; systemctl restart docker");
+    expect(await running).toContain("Docker was stopped or restarted during the change");
+  });
+
   it.each([
     ["no health_timeout", {}],
     ["too short a health_timeout", { rollout: { health_timeout: "5s" } }],

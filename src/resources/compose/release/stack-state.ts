@@ -99,6 +99,7 @@ export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | 
     (one) => hasJustCrashed(one) || one.health === "unhealthy" || (isStopped(one) && one.exitCode !== 0),
   );
   const looping = containers.find((one) => isContainerCrashLooping(one, stack));
+  const exited = containers.find(({ status }) => status === "exited");
   const hasContainer = (name: string): boolean => containers.some(({ service }) => service === name);
   const failing = containers.filter(
     (one) => isStopped(one) || one.health === "unhealthy" || isContainerCrashLooping(one, stack),
@@ -114,9 +115,14 @@ export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | 
     instance: containers.map(({ invocation }) => invocation).sort()[0] ?? "",
     isHalfStarted: (stack.record?.moving.length ?? 0) > 0,
     crashed: crashed === undefined ? null : { name: `${crashed.service} of compose:${spec.name}`, log: crashed.said },
-    log: (crashed ?? looping)?.said ?? [],
+    exit: exited && describeExit(exited),
+    log: (crashed ?? looping ?? exited)?.said ?? [],
     bootAdvice: containers.some(isStopped) ? "give each of its services restart: unless-stopped" : null,
   };
+}
+
+function describeExit({ service, exitCode }: ContainerFact): string {
+  return `${service} exited with status ${exitCode}${exitCode === 0 ? "; if it is meant to end, list it under jobs" : ""}`;
 }
 
 /** Returns what reports show of a stack. Restart counts and container ids are left out, because they change by themselves. */

@@ -125,7 +125,7 @@ rc_sw_await_temporary() {
       'running starting '*) [ "$(date +%s)" -lt "$deadline" ] || rc_st_is_patient "$began" || break ;;
       'running unhealthy '*) rc_st_is_patient "$began" || break ;;
       'running - '*) rc_fail container-failed "$rc_sw_service has no health check; give its healthcheck a test" || return ;;
-      '') rc_fail container-failed "the temporary container of $rc_sw_service is gone, or the engine does not answer" || return ;;
+      '') rc_st_need_same_engine && rc_fail container-failed "the temporary container of $rc_sw_service is gone, or the engine does not answer" || return ;;
       *) break ;;
     esac
     sleep 0.2

@@ -118,3 +118,14 @@ it.each([
   const { diagnostics } = loadDesired(stackFiles({ files, stack: { reload_with, jobs: ["migrate"] } }));
   expect(diagnostics.map(({ message, hint }) => `${message}. ${hint}`)).toEqual([expect.stringContaining(expected)]);
 });
+
+it.each([
+  ["caddy reload --config /etc/caddy/Caddyfile", ["warning: Add --force."]],
+  [["caddy", "reload"], ["warning: Add --force."]],
+  ["caddy reload --force --config /etc/caddy/Caddyfile", []],
+  ["caddy reload -f", []],
+])("the reload %j gets a warning if it would keep an old certificate", (run, expected) => {
+  const files = { "compose.yaml": { services: { app: service("app:1") } } };
+  const { diagnostics } = loadDesired(stackFiles({ files, stack: { reload_with: { app: { run } } } }));
+  expect(diagnostics.map(({ severity, hint }) => `${severity}: ${hint}`)).toEqual(expected);
+});
