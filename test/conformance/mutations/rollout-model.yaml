@@ -217,7 +217,7 @@
   replace: if (false)
 - rows: [5.verify-fails-message]
   file: src/engine/visit/determine-node-outcome.ts
-  find: AFTER_STEPS[reason] ?? reason
+  find: explained[reason] ?? reason
   replace: reason
 - rows: [5.already-true]
   file: src/engine/visit/markers.ts

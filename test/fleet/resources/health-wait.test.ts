@@ -104,9 +104,7 @@ describe("the health wait of a started service", () => {
     const role = roleOf("loops", [dying("no database", 1.6), "Restart=always", "RestartSec=100ms"]);
     const { outcome, message } = await applied("loops", role);
     expect(outcome).toBe("not-converged");
-    expect(message).toMatch(
-      /^loops.service did not start or stay up: crash-loop.*health_timeout.*ends with: .*no database/,
-    );
+    expect(message).toMatch(/^loops.service did not start or stay up: crash-loop.*; its log ends with: .*no database/);
     // Outside the health wait, only a second restart makes it a loop.
     await node.exec('until [ "$(systemctl show -P NRestarts loops)" -ge 2 ]; do sleep 0.1; done');
     const again = await applied("loops", role);

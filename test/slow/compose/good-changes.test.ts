@@ -140,8 +140,14 @@ describe("a bad change still fails", () => {
     expect(await run(1, "reconcile")).toMatch(/init exited with status 0; if it is meant to end.*ends with: seeded/);
   });
 
+  it("if a service exits until something else answers, and the advice names health_timeout", async () => {
+    commit("work", { role: () => ({ resources: unit("worker", "sleep 1; exit 1", 1, "Restart=always") }) });
+    expect(await run(1, "reconcile")).toMatch(/crash-loop.*the wait ended early, so set health_timeout/);
+  });
+
   it("if Docker is restarted during it, which is named as the cause", async () => {
-    commit("work", { role: () => ({ rollout: { health_timeout: "2m" } }), services: () => ({ web: migrating(1) }) });
+    const web = { ...migrating(1), restart: "no" };
+    commit("work", { role: () => ({ rollout: { health_timeout: "2m" } }), services: () => ({ web }) });
     const running = run(1, "reconcile");
     await sh(node, "until docker ps | grep -q work-web; do sleep 0.2; done; systemctl restart docker");
     expect(await running).toContain("Docker was stopped or restarted during the change");
