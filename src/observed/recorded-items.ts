@@ -116,6 +116,7 @@ const NEWLY_DETECTED: ReadonlySet<unknown> = new Set([
   "part-failed",
   "oneshot-stopped",
   "init-script",
+  "ignore-rules",
 ]);
 
 /**

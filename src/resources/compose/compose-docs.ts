@@ -61,6 +61,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "a Compose file changes, and the node has to find out whether a service does",
     },
     {
+      codes: ["ignore-rules"],
+      severity: "drift",
+      means: "version 0.6.0 built the image from other files than Docker would; a commit or `apply` builds it again",
+    },
+    {
       codes: ["same-tag"],
       severity: "drift",
       means: "another service pulls the same tag again, with `pull_policy: always`",

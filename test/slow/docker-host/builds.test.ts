@@ -1,5 +1,7 @@
 import { chmodSync } from "node:fs";
+import fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { parseDockerIgnore } from "../../../src/resources/compose/build/docker-ignore.ts";
 import { isDeep } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { LOGIN, REGISTRY } from "../compose/support/registry.ts";
@@ -46,11 +48,85 @@ it("a failed build quotes its error, and changes nothing", async () => {
   expect(await sh(host.node, "cat /srv/edge/image/motd; find /var/lib/rollcall -name '*.build'")).toBe("second");
 });
 
+const NAMES = ["a", "b", "ab", "a.c", ".c"];
+const PARTS = [...NAMES, "*", "**", "?", "a*", "*.c", "**.c", "**b", "a**", "[ab]", "[^a]*", "a\\.c", "./a", "b/../a"];
+const treePath = fc.array(fc.constantFrom(...NAMES), { minLength: 1, maxLength: 3 }).map((names) => names.join("/"));
+const ignoreLine = fc
+  .tuple(
+    fc.constantFrom("", "", "", "!", "!", "/", "! /", " "),
+    fc.array(fc.constantFrom(...PARTS), { minLength: 1, maxLength: 3, size: "xsmall" }),
+    fc.constantFrom("", "", "/", "\r"),
+  )
+  .map(([start, parts, end]) => start + parts.join("/") + end);
+
+/** Builds an image of each context with BuildKit, and returns the files that each got. */
+async function filesSentByDocker(contexts): Promise<string[][]> {
+  const services = Object.fromEntries(
+    contexts.map((_, index) => [`s${index}`, { build: { context: `${index}`, dockerfile: "../Dockerfile" } }]),
+  );
+  const writes = contexts.map(
+    ({ list, files }, index) => `for file in ${files.join(" ")}; do install -D /dev/null ${index}/$file; done
+printf %s '${list}' >${index}/.dockerignore`,
+  );
+  const output = await sh(
+    host.node,
+    `rm -rf /run/ignoring; mkdir /run/ignoring; cd /run/ignoring
+${writes.join("\n")}
+printf 'FROM scratch\\nCOPY . /sent/\\n' >Dockerfile
+echo '${JSON.stringify({ services })}' >compose.yaml
+docker compose build -q >&2
+for name in ${Object.keys(services).join(" ")}; do
+  id=$(docker create ignoring-$name true)
+  echo $name $(docker export $id | tar t | sed -n '/[.]dockerignore$/d; s,^sent/\\(.*[^/]\\)$,\\1,p')
+  docker rm $id >/dev/null
+done`,
+  );
+  return output.split("\n").map((line) => line.split(" ").slice(1).sort());
+}
+
+it("Docker and rollcall ignore the same files of generated trees", async () => {
+  const context = fc.record({
+    list: fc.array(ignoreLine, { minLength: 1, maxLength: 5 }).map((lines) => lines.join("\n")),
+    files: fc
+      .uniqueArray(treePath, { minLength: 30, maxLength: 30 })
+      .map((paths) => paths.filter((path) => !paths.some((other) => other.startsWith(`${path}/`))).sort()),
+  });
+  const oddities = { list: "a/b\n!a\n**.c", files: ["a/a", "a/b", "b/a.c"] };
+  const contexts = [oddities, ...fc.sample(context, { seed: 1, numRuns: isDeep ? 59 : 4 })];
+  for (let start = 0; start < contexts.length; start += 10) {
+    const batch = contexts.slice(start, start + 10);
+    const sent = await filesSentByDocker(batch);
+    for (const [index, { list, files }] of batch.entries())
+      expect
+        .soft(
+          files.filter((path) => !parseDockerIgnore(list)(path)),
+          list,
+        )
+        .toEqual(sent[index]);
+  }
+});
+
 if (isDeep) {
+  it("a Dockerfile's own list replaces the context's .dockerignore", async () => {
+    const lists = { ".dockerignore": "*.txt\n", "Dockerfile.dockerignore": "*.bak\n" };
+    commitImage({
+      ...lists,
+      "a.txt": "",
+      "a.bak": "",
+      Dockerfile: `${FROM}COPY motd /etc/motd\nCOPY . /context\n`,
+      motd: "second\n",
+    });
+    await host.run(0, "reconcile");
+    expect(await sh(host.node, "docker exec edge-proxy-1 sh -c 'echo /context/a.*'")).toBe("/context/a.txt");
+    const removed = Object.fromEntries([...Object.keys(lists), "a.txt", "a.bak"].map((name) => [name, undefined]));
+    commitImage({ ...removed, Dockerfile: `${FROM}COPY motd /etc/motd\n` });
+    await host.run(0, "reconcile");
+  });
+
   it("a build that fails the role's health check is rolled back to the same image", async () => {
     const before = await image();
     const Dockerfile = `${FROM}COPY motd /etc/motd\n`;
-    commitImage({ Dockerfile }, { health: ["docker exec edge-proxy-1 grep second /etc/motd"] });
+    commitImage({ Dockerfile, motd: "third\n" }, { health: ["docker exec edge-proxy-1 grep second /etc/motd"] });
     expect(await host.run(1, "reconcile")).toContain("[rolled-back]");
     expect(await image()).toBe(before);
     await expectUntouched(() => sh(host.node, "cd /srv/edge; docker compose up -d 2>&1"));

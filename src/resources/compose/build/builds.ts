@@ -11,7 +11,7 @@ import type { ProjectLoader } from "../project/load-project.ts";
 import { assignments } from "../project/normalize-service.ts";
 import type { Project } from "../project/service-inputs.ts";
 import type { StackBuild } from "../project/stack-model.ts";
-import { parseDockerIgnore } from "./docker-ignore.ts";
+import { parseDockerIgnore, parseFormerDockerIgnore } from "./docker-ignore.ts";
 import { imagesOfDockerfile } from "./dockerfile-images.ts";
 
 /** The others reach the node's files, network or other images. */
@@ -98,18 +98,24 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
   const keys = isComposeMap(definition.build) ? definition.build : { context: definition.build };
   const written = asText(keys.context) || ".";
   const context = resolvePath(written, directory);
-  if (!isWithin(context, directory) || /^[/~]|:/.test(written))
-    return { why: `its context ${written} is not in source`, hint: "Move it there, and write a relative path." };
+  if (!isWithin(context, directory) || /^[/~]|:/.test(written)) {
+    const hint = written.includes(":")
+      ? "Let that repository's CI push an image, and name it with image: instead of build."
+      : "Move it there, and write a relative path. To share a Dockerfile with other stacks, put a link to it in source.";
+    return { why: `its context ${written} is not in source`, hint };
+  }
   const dockerfilePath = resolvePath(asText(keys.dockerfile) || "Dockerfile", context);
   const inline = keys.dockerfile_inline === undefined ? undefined : textContent(asText(keys.dockerfile_inline));
   const dockerfile = inline ?? files.get(dockerfilePath)?.content;
   if (dockerfile === undefined)
     return { why: `source has no ${dockerfilePath.replace(`${directory}/`, "")}`, hint: "Add it, or fix its name." };
-  const paths = contextPaths(context, dockerfilePath, project);
-  const shipped = paths.flatMap((path) => {
-    const content = files.get(path)?.content;
-    return content === undefined ? [] : { name: path.slice(context.length + 1), content };
-  });
+  const filesAt = (some: readonly string[]): StackBuild["files"] =>
+    some.flatMap((path) => {
+      const content = files.get(path)?.content;
+      return content === undefined ? [] : { name: path.slice(context.length + 1), content };
+    });
+  const paths = contextPaths(context, dockerfilePath, project, parseDockerIgnore);
+  const shipped = filesAt(paths);
   if (paths.length > MAX_FILES || shipped.reduce((sum, one) => sum + one.content.size, 0) > MAX_MEBIBYTES * 2 ** 20)
     return {
       why: `its context has more than ${MAX_FILES} files or ${MAX_MEBIBYTES} MiB`,
@@ -128,12 +134,17 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
       hint: "Give it to the container instead, and list a template with secrets in .dockerignore.",
     };
   const platform = asText(definition.platform) || undefined;
-  const sums = shipped.map(({ name, content }) => [name, content.sha256, content.isExecutable === true]);
-  // Nodes have images under this hash, so a change of its form would rebuild and recreate them all.
-  const hash = sha256Hex(stableJson({ settings, platform, dockerfile: dockerfile.sha256, files: sums }));
+  const imageOf = (some: StackBuild["files"]): string => {
+    const sums = some.map(({ name, content }) => [name, content.sha256, content.isExecutable === true]);
+    // Nodes have images under this hash, so a change of its form would rebuild and recreate them all.
+    const hash = sha256Hex(stableJson({ settings, platform, dockerfile: dockerfile.sha256, files: sums }));
+    return builtImageName(composeImageName(spec.name, service, definition), hash);
+  };
+  const formerPaths = contextPaths(context, dockerfilePath, project, parseFormerDockerIgnore);
   return {
     service,
-    image: builtImageName(composeImageName(spec.name, service, definition), hash),
+    image: imageOf(shipped),
+    formerImage: formerPaths.join("\0") === paths.join("\0") ? null : imageOf(filesAt(formerPaths)),
     dockerfile: contentText(dockerfile),
     files: shipped,
     settings,
@@ -143,9 +154,14 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
 }
 
 /** Returns the shipped files in a context that are not ignored. A Dockerfile can have its own list. */
-function contextPaths(context: string, dockerfile: string, { files }: Project): readonly string[] {
+function contextPaths(
+  context: string,
+  dockerfile: string,
+  { files }: Project,
+  parse: typeof parseDockerIgnore,
+): readonly string[] {
   const list = files.get(`${dockerfile}.dockerignore`) ?? files.get(`${context}/.dockerignore`);
-  const isIgnored = parseDockerIgnore(list === undefined ? "" : contentText(list.content));
+  const isIgnored = parse(list === undefined ? "" : contentText(list.content));
   return [...files.keys()].filter((path) => isWithin(path, context) && !isIgnored(path.slice(context.length + 1)));
 }
 

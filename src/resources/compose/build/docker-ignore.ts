@@ -1,30 +1,54 @@
 /** One element of a pattern: it returns the positions in a path at which it can end if it starts at `at`. */
 type Token = (path: string, at: number) => readonly number[];
 
+interface Rule {
+  readonly isException: boolean;
+  readonly pattern: string;
+}
+
 /**
- * Returns the test of whether a `.dockerignore` excludes a path of its context. As in Docker, a pattern also matches
- * everything below a directory, and the last one that matches decides.
+ * Returns the test of whether a `.dockerignore` excludes a path of its context. A pattern also matches everything below
+ * a directory, and the last one that matches decides. Docker walks down from the context, and tries a pattern only where
+ * it would change the result. So `!a` after `a/b` does not bring `a/b` back.
  */
 export function parseDockerIgnore(text: string): (path: string) => boolean {
-  const rules = text
-    .replace(/^\ufeff/, "")
-    .split("\n")
+  const rules = rulesOf(text).map(({ isException, pattern }) => ({
+    isException,
+    // Before plain text, two leading stars match any start of a path, and not only whole directories.
+    tokens: /^\*\*[^*?[\]\\/][^*?[\]\\]*$/.test(pattern)
+      ? [endsFrom, ...tokensOf(pattern.slice(2))]
+      : tokensOf(pattern),
+  }));
+  return (path) => {
+    const matched = new Set<number>();
+    let [walked, isIgnored] = ["", false];
+    for (const name of path.split("/")) {
+      walked = walked === "" ? name : `${walked}/${name}`;
+      isIgnored = false;
+      for (const [index, { isException, tokens }] of rules.entries()) {
+        if (isException === isIgnored && endsOfMatches(tokens, walked).includes(walked.length)) matched.add(index);
+        if (matched.has(index)) isIgnored = !isException;
+      }
+    }
+    return isIgnored;
+  };
+}
+
+/** Returns the test of version 0.6.0, which lacked both of Docker's oddities. Nodes have images that it selected. */
+export function parseFormerDockerIgnore(text: string): (path: string) => boolean {
+  const rules = rulesOf(text).map(({ isException, pattern }) => ({ isException, tokens: tokensOf(pattern) }));
+  return (path) => {
+    const endsName = (at: number): boolean => at === path.length || path[at] === "/";
+    return rules.findLast(({ tokens }) => endsOfMatches(tokens, path).some(endsName))?.isException === false;
+  };
+}
+
+function rulesOf(text: string): readonly Rule[] {
+  const lines = text.replace(/^\ufeff/, "").split("\n");
+  return lines
     .filter((line) => !line.startsWith("#") && line.trim() !== "")
-    .map((line) => {
-      const isException = line.trim().startsWith("!");
-      return {
-        isException,
-        tokens: tokensOf(
-          cleanPattern(
-            line
-              .trim()
-              .slice(isException ? 1 : 0)
-              .trim(),
-          ),
-        ),
-      };
-    });
-  return (path) => rules.findLast(({ tokens }) => matches(tokens, path))?.isException === false;
+    .map((line) => line.trim())
+    .map((line) => ({ isException: line.startsWith("!"), pattern: cleanPattern(line.replace(/^!\s*/, "")) }));
 }
 
 function cleanPattern(pattern: string): string {
@@ -37,16 +61,18 @@ function cleanPattern(pattern: string): string {
 }
 
 /** All positions advance together, because backtracking would take exponential time for many stars. */
-function matches(tokens: readonly Token[], path: string): boolean {
+function endsOfMatches(tokens: readonly Token[], path: string): readonly number[] {
   let positions: readonly number[] = [0];
   for (const token of tokens) positions = [...new Set(positions.flatMap((at) => token(path, at)))];
-  return positions.some((at) => at === path.length || path[at] === "/");
+  return positions;
+}
+
+function endsFrom(path: string, at: number): readonly number[] {
+  return Array.from({ length: path.length - at + 1 }, (_, length) => at + length);
 }
 
 function tokensOf(pattern: string): readonly Token[] {
   return (pattern.match(/\*\*\/?|\[\^?[^\]]+\]|\\.|./gs) ?? []).map((word, index, all): Token => {
-    const endsFrom = (path: string, at: number): number[] =>
-      Array.from({ length: path.length - at + 1 }, (_, length) => at + length);
     if (word.startsWith("**") && index === all.length - 1) return endsFrom;
     if (word.startsWith("**"))
       return (path, at) => endsFrom(path, at).filter((end) => end === at || path[end - 1] === "/");

@@ -81,6 +81,8 @@ export interface ServiceModel extends ServiceDigest {
 export interface StackBuild extends ImageBuild {
   /** Its tag, which ends in a hash of all that goes into it. */
   readonly image: string;
+  /** The tag that version 0.6.0 gave it, if that version read its `.dockerignore` differently. */
+  readonly formerImage: string | null;
   /** The paths on the node of the files that go into it. */
   readonly paths: readonly string[];
 }

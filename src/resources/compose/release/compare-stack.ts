@@ -134,18 +134,30 @@ function changeFinding(
   const reasons = containers.length === 0 ? [isPending ? "restart-due" : "unverified"] : containers.flatMap(reasonsOf);
   const because = [...new Set([...restarts.values()].flatMap((one) => one.because))];
   const absent = secretRefsOfStack(spec).filter((reference) => resource.secrets?.valueOf(reference) === null);
-  return driftFinding(existsOnNode(stack) ? "start" : "install", [...new Set(reasons)], {
-    service: spec.name,
-    ...containerParams(spec, containers, facts),
-    data_warning: resource.returning
-      ? undefined
-      : (describeDowngradeRisk(spec, containers) ?? describeIgnoredPassword(spec, containers, stack)),
-    because: because.length === 0 ? undefined : because,
-    awaits_engine: mayChangeEngine(context) || undefined,
-    needs_repair: (reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0) || undefined,
-    awaits_files: awaitsFiles || undefined,
-    secrets: absent.length === 0 ? undefined : absent,
-  });
+  return driftFinding(
+    existsOnNode(stack) ? "start" : "install",
+    [...new Set([...reasons, ...formerBuildReasons(spec, stack)])],
+    {
+      service: spec.name,
+      ...containerParams(spec, containers, facts),
+      data_warning: resource.returning
+        ? undefined
+        : (describeDowngradeRisk(spec, containers) ?? describeIgnoredPassword(spec, containers, stack)),
+      because: because.length === 0 ? undefined : because,
+      awaits_engine: mayChangeEngine(context) || undefined,
+      needs_repair: (reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0) || undefined,
+      awaits_files: awaitsFiles || undefined,
+      secrets: absent.length === 0 ? undefined : absent,
+    },
+  );
+}
+
+/** This reason keeps an automatic repair from rebuilding an image only because rollcall was upgraded. */
+function formerBuildReasons(spec: ComposeSpec, { record }: StackOnNode): readonly string[] {
+  const isFormer = modelOf(spec).services.some(
+    ({ name, build }) => build?.formerImage != null && record?.services.get(name)?.image === build.formerImage,
+  );
+  return isFormer ? ["ignore-rules"] : [];
 }
 
 /** Adds the Dockerfile to the plan of the service that builds a new image. */

@@ -42,18 +42,23 @@ rc_st_run_build() {
   case $output in
     *'no space left'*) rc_fail disk-full "the build of $service failed; docker system df shows what takes the space
 $output" ;;
+    *'requires BuildKit'* | *'requires buildx'*)
+      rc_fail container-failed "the build of $service needs a current buildx; install docker-buildx-plugin
+$output" ;;
     *) rc_fail container-failed "the build of $service failed
 $output" ;;
   esac
 }
 
 # Prints the last lines of the failed instruction, which BuildKit repeats between two rules, and the builder's own last line.
+# The classic builder repeats nothing, so its log ends with them.
 rc_st_build_error() {
   awk '
     $0 == "------" { is_quoted = !is_quoted; next }
     is_quoted && $1 != ">" { sub(/^[0-9]+\.[0-9]+ /, ""); lines[++count] = $0 }
-    NF && !is_quoted { last = $0 }
+    NF && !is_quoted { plain[++total] = last = $0 }
     END {
+      if (!count) for (at = total > 5 ? total - 4 : 1; at < total; at++) print plain[at]
       for (at = count > 4 ? count - 3 : 1; at <= count; at++) print lines[at]
       print last
     }'

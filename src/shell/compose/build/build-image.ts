@@ -3,8 +3,8 @@ import { quote, quoteWords } from "../../text.ts";
 import { printContent } from "../../upload.ts";
 
 /**
- * Renders the build of one image. Compose runs it, because without buildx `docker build` lacks BuildKit. It gets a file
- * of its own with only what the plan has read.
+ * Renders the build of one image. Compose runs it, because Compose 2 has BuildKit even without buildx. It gets a file of
+ * its own with only what the plan has read.
  */
 export function renderBuild(stack: string, image: string, build: ImageBuild, login: string | null): string {
   const { service, dockerfile, files, settings, platform } = build;
@@ -13,6 +13,8 @@ export function renderBuild(stack: string, image: string, build: ImageBuild, log
   const writes = [
     `printf %s ${quote(project)} >compose.json`,
     `printf %s ${quote(dockerfile)} >Dockerfile`,
+    // The context is filtered already, perhaps by another list than the `.dockerignore` in it.
+    "echo '#' >Dockerfile.dockerignore",
     ...files.map(({ name, content }) => {
       const words = quoteWords(`context/${name}`, content.isExecutable === true ? "755" : "644");
       return `{\n${printContent(content)}\n} | rc_st_stage_file ${words}`;
