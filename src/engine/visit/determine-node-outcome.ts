@@ -254,8 +254,10 @@ function stillDiffers(entry: DriftEntry, done: AppliedStepResults): string {
 }
 
 /** A service that exits until something else answers would have needed more time than a crash is given by default. */
-function earlyEndAdvice(entry: DriftEntry, { after: { work, facts } }: AppliedStepResults): string {
-  const isEarly = facts.endedWait !== undefined && !work.roles.some(({ hasOwnTimeout }) => hasOwnTimeout);
+function earlyEndAdvice(entry: DriftEntry, { after: { work, facts }, steps }: AppliedStepResults): string {
+  // Without patience, a service that is never seen running gets no wait at all.
+  const isCutShort = facts.endedWait !== undefined || (steps.length > 0 && work.crashWatch?.isPatient === false);
+  const isEarly = isCutShort && !work.roles.some(({ hasOwnTimeout }) => hasOwnTimeout);
   return isEarly && isInCrashLoop(entry)
     ? "; the wait ended early, so set health_timeout if it needs time to settle"
     : "";

@@ -39,7 +39,9 @@ until [ -S "/run/user/$(id -u deploy)/systemd/private" ]; do sleep 0.1; done`,
   );
   repository = new FleetRepository(fleet);
   repository.writeFleet({ work: "", other: "" });
+  // New roles would share one visit, which never ends a wait early.
   commit("other", {});
+  await removeWork();
 });
 afterAll(async () => {
   repository?.remove();
@@ -141,7 +143,7 @@ describe("a bad change still fails", () => {
   });
 
   it("if a service exits until something else answers, and the advice names health_timeout", async () => {
-    commit("work", { role: () => ({ resources: unit("worker", "sleep 1; exit 1", 1, "Restart=always") }) });
+    commit("work", { role: () => ({ resources: unit("worker", "exit 1", 1, "Restart=always\nRestartSec=3") }) });
     expect(await run(1, "reconcile")).toMatch(/crash-loop.*the wait ended early, so set health_timeout/);
   });
 
