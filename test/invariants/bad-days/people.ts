@@ -60,12 +60,13 @@ export class People {
     await this.#sometimes(0.15, () => this.#rollBackFailedRelease());
     await this.#sometimes(0.2, () => this.#raiseFalseAlarm());
     // Production never gets this version on its own.
-    await this.#sometimes(0.4, () => this.#land(this.#author.noise("setting")));
+    const isSkipped = this.#chance(0.4);
+    if (isSkipped) await this.#land(this.#author.noise("setting"));
     const defect = await this.#shipDefect();
     const early = this.#chance(0.25) ? this.#author.noise("bot") : null;
     const opened = early && (await this.#open(early, "renovate[bot]"));
     await this.#sometimes(0.15, () => this.#shipDefect());
-    await this.#sometimes(0.25, () => this.#ship(this.#author.noise("moved node")));
+    await this.#sometimes(isSkipped ? 0.6 : 0.15, () => this.#ship(this.#author.noise("moved node")));
     await this.#sometimes(0.4, () =>
       this.#chance(0.6) ? this.#ship(this.#noise(EVENTS)) : this.#land(this.#noise(EVENTS)),
     );
@@ -84,16 +85,16 @@ export class People {
   async #raiseFalseAlarm(): Promise<void> {
     const number = await this.#ship(this.#author.noise("setting"));
     if ((await this.#comment(number, ROLLBACK)).exitCode !== 0) return;
-    await this.#pause();
+    await this.#pause(["skews", "skews", "skews", "versions"]);
     await this.#comment(number, "/rollcall start role:web");
     if (this.#team.status(number).includes("/rollcall promote")) await this.#comment(number, "/rollcall promote");
   }
 
   /** A scheduled run passes, before which something unrelated may happen. A wrong clock lasts for the next job. */
-  async #pause(): Promise<void> {
+  async #pause(events = [...Object.keys(UNRELATED), "roster", "skews"]): Promise<void> {
     const random = this.#unrelated;
     const pick = (items) => items[Math.floor(random() * items.length)];
-    const name = random !== null && random() < 0.5 ? pick([...Object.keys(UNRELATED), "roster", "skews"]) : null;
+    const name = random !== null && random() < 0.5 ? pick(events) : null;
     const happen = async () => this.story.push(`(${await UNRELATED[name](this.#team, pick, `u${++this.#inserted}`)})`);
     if (name !== null && name !== "skews") await happen();
     await this.#run(name === "versions" ? { accept: "mail is pushed directly" } : {});
