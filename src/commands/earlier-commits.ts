@@ -52,7 +52,7 @@ export function createAncestorReader(
     stagesAt: (commit) =>
       cached(stages, commit, async () => {
         const files = await filesAt(commit);
-        return files === undefined ? null : readEarlierStages(files);
+        return files === undefined ? null : readEarlierStages(files, main.files);
       }),
     async rulesOf(commit, role) {
       const files = (await repository.at(commit)) ?? (await filesAt(commit));

@@ -3,6 +3,7 @@ import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { DesiredState } from "./desired-state.ts";
 import { type DraftEntry, type FleetDraft, readDraft } from "./draft.ts";
 import { renderRole, validateDraft } from "./load-desired.ts";
+import { withGroups } from "./node-groups.ts";
 import type { NodeFile } from "./schema/node.ts";
 import { stageOf } from "./stage-of.ts";
 
@@ -37,19 +38,54 @@ export function loadWithCurrentNodes(
 export function loadWithPeers(earlier: DesiredFiles, later: DesiredFiles, role: string): DesiredState | null {
   const [draft, today] = [readDraft(earlier), readDraft(later)];
   const stageIn = (node: NodeFile): number => stageOf(node, today.fleet?.value.stages ?? [], today.names.roles);
+  // A node that got the role, its stage or its address later needs the variables that came with it.
+  const isNew = (node: NodeEntry): boolean => {
+    const before = earlierSelf(node, draft);
+    if (before === undefined) return true;
+    const gotRole = node.value.roles.includes(role) && !before.roles.includes(role);
+    return gotRole || stageIn(before) !== stageIn(node.value) || before.address !== node.value.address;
+  };
+  const groups = withGroupsOfNewNodes(draft, today, isNew);
+  const names = { ...draft.names, groups: new Set(groups.map(({ stem }) => stem)) };
+  const combined = { ...draft, groups, names };
   const nodes = today.nodes.map((node) => {
     const before = earlierSelf(node, draft);
-    // A node that got the role or its stage later needs the variables that came with it.
-    const gotRole = node.value.roles.includes(role) && before?.roles.includes(role) === false;
-    const isNew = before === undefined || gotRole || stageIn(before) !== stageIn(node.value);
     // A template may select its peers by a role that has been renamed since.
     const former = before?.roles.filter((one) => !today.names.roles.has(one)) ?? [];
     const value = { ...node.value, roles: [...node.value.roles, ...former] };
-    return withEarlierValues({ ...node, value }, draft, isNew ? undefined : before);
+    if (!isNew(node)) return withEarlierValues({ ...node, value }, draft, before);
+    return withEarlierValues({ ...node, value: { ...value, groups: groupsOf(node, combined, today) } }, combined);
   });
+  // Selecting a role that has gone with all its nodes must be an error, because it would empty a list of peers.
+  const hasNodes = (name: string, all: readonly NodeEntry[]): boolean =>
+    all.some((one) => one.value.roles.includes(name));
+  const roles = [...names.roles].filter(
+    (one) => one === role || today.names.roles.has(one) || hasNodes(one, nodes) || !hasNodes(one, draft.nodes),
+  );
   // The earlier files may still name a node that has left.
-  const names = { ...draft.names, nodes: new Set([...draft.names.nodes, ...today.names.nodes]) };
-  return renderRole({ ...draft, nodes, names }, role);
+  const known = new Set([...names.nodes, ...today.names.nodes]);
+  return renderRole({ ...combined, nodes, names: { ...names, nodes: known, roles: new Set(roles) } }, role);
+}
+
+/** Adds the groups that came with new nodes. A new group that also has other nodes is a change that a rollback undoes. */
+function withGroupsOfNewNodes(
+  draft: FleetDraft,
+  today: FleetDraft,
+  isNew: (node: NodeEntry) => boolean,
+): FleetDraft["groups"] {
+  const ofOthers = new Set(today.nodes.flatMap((node) => (isNew(node) ? [] : node.value.groups)));
+  const added = today.groups.filter(({ stem }) => !draft.names.groups.has(stem) && !ofOthers.has(stem));
+  return [...draft.groups, ...added].sort((a, b) => (a.stem < b.stem ? -1 : 1));
+}
+
+/** A new node keeps its present groups, and joins those that select it and were renamed or deleted since. */
+function groupsOf(node: NodeEntry, { groups, names }: FleetDraft, today: FleetDraft): string[] {
+  const gone = groups.filter(({ stem }) => !today.names.groups.has(stem));
+  const own = new Set([...node.value.groups, ...withGroups(node, gone, names.roles).value.groups]);
+  return groups
+    .filter(({ stem }) => own.has(stem))
+    .sort((a, b) => a.value.priority - b.value.priority)
+    .map(({ stem }) => stem);
 }
 
 const nodesByName = new WeakMap<FleetDraft, ReadonlyMap<string, NodeFile>>();

@@ -23,7 +23,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "irreversible-release":
     "The release may have changed data. If the earlier version can work with that, add --allow-irreversible.",
   "unreadable-version":
-    "A commit that nodes were verified with is not in main's history. Fetch the whole history, or merge a correction.",
+    "A commit that nodes were verified with is not in main's history, or cannot be rendered with today's nodes. Fetch the whole history, or merge a correction.",
   "request-expired":
     "The comment that asked for a restart or reboot is too old, or its request has ended. Write a new one.",
   "no-container-engine": "A rehearsal needs Podman or Docker. Install one, or start the one that is installed.",

@@ -56,7 +56,10 @@ interface States {
   readonly releases: readonly (DesiredState | null)[];
 }
 
-/** Returns null if main cannot be rendered for a node, or the earlier commits for any. */
+/**
+ * Returns null if main cannot be rendered for a node, or the earlier commits for any. It also does if today's nodes show
+ * no trace of the releases, because then they cannot show a correction either.
+ */
 function compareNodes(unit: string, nodes: readonly Node[], states: States): readonly Compared[] | null {
   const compared: Compared[] = [];
   for (const node of nodes) {
@@ -68,7 +71,10 @@ function compareNodes(unit: string, nodes: readonly Node[], states: States): rea
     if (earlier !== undefined)
       compared.push({ node, main, versions: { earlier, releases, stays: staysTest(earlier, releases) } });
   }
-  return compared.length === 0 && nodes.length > 0 ? null : compared;
+  const hasTrace = compared.some(({ versions: { earlier, releases } }) =>
+    releases.some(({ key }) => key !== earlier.key),
+  );
+  return hasTrace || nodes.length === 0 ? compared : null;
 }
 
 /** A rollback leaves some additions, and restores no revoked access. What did not go back keeps no hold. */

@@ -50,7 +50,7 @@ export async function listReleases(
 ): Promise<readonly StageReleases[]> {
   const { state } = fleet;
   const all = runningVersions(unit, state, withCurrentNodeNames(fleet.observedState, state.nodes));
-  const reader = new ReleaseReader(unit, await StageRecord.read(unit, all, fleet), fleet);
+  const record = await StageRecord.read(unit, all, fleet);
   const members = state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
   const byStage = groupBy(members, (node) => stageOf(node, state.fleet.stages, state.roles));
   const stages: StageReleases[] = [];
@@ -61,7 +61,7 @@ export async function listReleases(
       nodes,
       running: all.filter((one) => own.has(one.node)),
     };
-    stages.push({ ...stage, releases: await reader.releasesOf(stage, depth) });
+    stages.push({ ...stage, releases: await new ReleaseReader(unit, stage, record, fleet).read(depth) });
   }
   return stages;
 }
@@ -96,18 +96,21 @@ function rollbackOf(commits: Commits | undefined): LoggedRollback | undefined {
 
 class ReleaseReader {
   readonly #unit: string;
+  readonly #stage: Omit<StageReleases, "releases">;
   readonly #record: StageRecord;
   readonly #commits: EarlierCommits;
   readonly #installs: ReadonlyMap<string, number>;
 
-  constructor(unit: string, record: StageRecord, { commits }: FleetHistory) {
+  constructor(unit: string, stage: Omit<StageReleases, "releases">, record: StageRecord, { commits }: FleetHistory) {
     this.#unit = unit;
+    this.#stage = stage;
     this.#record = record;
     this.#commits = commits;
     this.#installs = record.installs();
   }
 
-  async releasesOf(stage: Omit<StageReleases, "releases">, depth: number): Promise<readonly Release[]> {
+  async read(depth: number): Promise<readonly Release[]> {
+    const stage = this.#stage;
     const read: RecordedCommit[] = [];
     let joined: readonly Commits[] = [];
     const verified = () => joined.filter((one) => this.#stateOf(one) === "verified");
@@ -143,7 +146,7 @@ class ReleaseReader {
     return rollbackOf(commits) === undefined ? this.#resultOf(commits) : "rolled-back";
   }
 
-  /** A new machine that fails says nothing about a release that the others have verified. */
+  /** A new machine that fails says nothing about a release that others have verified, nor a departed one if all have. */
   #resultOf(commits: Commits): "verified" | "failed" | "unfinished" {
     const attempts = commits.flatMap((one) => one.attempts);
     const nodesWith = (result: Attempt["result"]): readonly string[] =>
@@ -152,7 +155,11 @@ class ReleaseReader {
     const failed = nodesWith("failed").filter((node) => !verified.has(node));
     if (verified.size === 0) return failed.length > 0 ? "failed" : "unfinished";
     const [{ generation }] = commits;
-    return failed.some((node) => (this.#installs.get(node) ?? generation) < generation) ? "failed" : "verified";
+    const wasInstalled = (node: string): boolean => (this.#installs.get(node) ?? generation) < generation;
+    const isComplete = (): boolean => this.#stage.nodes.every(({ name }) => verified.has(name) || !wasInstalled(name));
+    return failed.some((node) => wasInstalled(node) && !(this.#record.hasLeft(node) && isComplete()))
+      ? "failed"
+      : "verified";
   }
 
   async #describe(commits: Commits, running: readonly RunningVersion[]): Promise<readonly Release[]> {

@@ -26,12 +26,20 @@ export class StageRecord {
   readonly #attempts: Map<string, readonly Attempt[]>;
   readonly #rollbacks: readonly LoggedRollback[];
   readonly #nodes: ReadonlyMap<string, Node>;
+  /** Maps an attempt that repeats what its node had verified to the attempt that did so. */
+  readonly #firstTries = new Map<Attempt, Attempt>();
 
   private constructor(unit: string, fleet: FleetHistory) {
     this.#fleet = fleet;
     this.#attempts = new Map(groupBy(attemptsOf(fleet.observedState.rollouts, unit), ({ commit }) => commit));
     this.#rollbacks = rollbacksByUnit(fleet.observedState).get(unit) ?? [];
     this.#nodes = new Map(fleet.state.nodes.flatMap((node) => [...node.aliases, node.name].map((one) => [one, node])));
+    const verified = new Map<string, Attempt>();
+    for (const attempt of [...this.#attempts.values()].flat()) {
+      const last = verified.get(this.nameOf(attempt.node));
+      if (last?.digest === attempt.digest) this.#firstTries.set(attempt, last);
+      else if (attempt.result === "verified") verified.set(this.nameOf(attempt.node), attempt);
+    }
   }
 
   /** A marker can name a commit that no log has, because that was compacted, or its round began at an earlier one. */
@@ -53,6 +61,10 @@ export class StageRecord {
     return this.#nodes.get(logged)?.name ?? logged;
   }
 
+  hasLeft(logged: string): boolean {
+    return !this.#nodes.has(logged);
+  }
+
   attemptsAt(commit: string): readonly Attempt[] {
     return this.#attempts.get(commit) ?? [];
   }
@@ -69,8 +81,7 @@ export class StageRecord {
     const inUse = new Set(running.map(({ commit }) => commit));
     for await (const commit of this.#newestFirst()) {
       const attempts: Attempt[] = [];
-      for (const one of this.attemptsAt(commit))
-        if (!one.hasMoved && (await this.#wasIn(stage, one.node, commit))) attempts.push(one);
+      for (const one of this.attemptsAt(commit)) if (await this.#countsFor(stage, one)) attempts.push(one);
       if (attempts.length === 0 && !inUse.has(commit)) continue;
       yield {
         commit,
@@ -80,6 +91,14 @@ export class StageRecord {
         isDoubtful: await this.#isDoubtful(stage, commit, attempts),
       };
     }
+  }
+
+  /** A repair of what a node has brought along from another stage has passed no gate of this one. */
+  async #countsFor(stage: string | null, attempt: Attempt): Promise<boolean> {
+    const { node, commit, hasMoved } = attempt;
+    if (hasMoved || !(await this.#wasIn(stage, node, commit))) return false;
+    const first = this.#firstTries.get(attempt);
+    return first === undefined || this.#wasIn(stage, first.node, first.commit);
   }
 
   /** Generations order the commits of main. Only those that share one cost a question to git. */

@@ -21,7 +21,7 @@ import { AssignmentIndex } from "../deployed/assignment-index.ts";
 import { type LoadedVersion, loadDeployedFleet } from "../deployed/deployed-fleet.ts";
 import type { Release } from "../releases/list-releases.ts";
 import type { MergedFleet } from "../releases/release-changes.ts";
-import { unreadableVersion } from "./rollback-request.ts";
+import { unfitVersion, unreadableVersion } from "./rollback-request.ts";
 
 /** A node that goes back, or that stays at its version if `step` is null. */
 export interface Move {
@@ -55,7 +55,12 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
     names,
     fleet.commits,
   );
-  if (unreadable[0] !== undefined) throw unreadableVersion(unit.id, unreadable[0].proof.commit);
+  // A version that cannot be rendered with today's nodes is loaded with its own, which suits only a repair.
+  const unfit = unreadable[0] ?? loaded.find(({ source }) => !hasSameNodes(source, fleet.state))?.version;
+  if (unfit !== undefined) {
+    const { commit } = unfit.proof;
+    throw ((await fleet.commits.load(commit, unit.id)) ? unfitVersion : unreadableVersion)(unit.id, commit);
+  }
   const byNode = new Map(loaded.map((one) => [one.version.node, one]));
   const pairs = loaded.flatMap(({ assignment, later = assignment }) =>
     pairResources(assignment, later).filter(({ id }) => !assignment.spared?.some(({ spec }) => spec.id === id)),
@@ -83,6 +88,14 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
     restoresAny: changed.some((pair) => whatStays(pair) === null),
   };
 }
+
+function hasSameNodes(one: DesiredState, other: DesiredState): boolean {
+  const names = ({ nodes }: DesiredState): string =>
+    cached(nodeNames, nodes, () => nodes.map(({ name }) => name).join());
+  return names(one) === names(other);
+}
+
+const nodeNames = new WeakMap<DesiredState["nodes"], string>();
 
 const PURGED_LATER = "; purge removes it once main no longer declares it";
 
@@ -186,7 +199,9 @@ function whatStays({ id, earlier, later }: ResourcePair): string | null {
 function describeSpared({ marker }: RunningVersion, loaded: LoadedVersion | undefined): readonly string[] {
   const present = new Set(marker.proved?.resources.map(({ id }) => id));
   return (loaded?.assignment.spared ?? []).flatMap(({ spec: { id } }) =>
-    present.has(id) ? `${id} is not removed, because the earlier release declared it for the nodes of its time` : [],
+    present.has(id)
+      ? `${id} is not removed and stays as it is, because the earlier commit declared it in another role or for other nodes`
+      : [],
   );
 }
 

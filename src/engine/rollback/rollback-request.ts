@@ -41,6 +41,13 @@ export function unreadableVersion(unit: string, commit: string): ExpectedError {
   });
 }
 
+export function unfitVersion(unit: string, commit: string): ExpectedError {
+  return new ExpectedError(`${unit} of commit ${commit.slice(0, 12)} cannot be rendered with today's nodes`, {
+    code: "unreadable-version",
+    hint: "its templates need a role, label or variable that the nodes no longer have; merge a correction instead",
+  });
+}
+
 /** Returns the command for a request. It keeps the options, so that advice never turns a dry run into a real one. */
 export function commandOf({
   units,
