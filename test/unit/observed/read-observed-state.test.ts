@@ -113,7 +113,7 @@ describe("readObservedState", () => {
   it("distinguishes a file from a newer rollcall from a corrupt one", () => {
     const path = nodeStatePath("web-01");
     const newer = JSON.stringify({ ...STATE, v: 99, proofs: [] });
-    const message = "it is of version 99, this rollcall reads up to version 6";
+    const message = "it is of version 99, this rollcall reads up to version 7";
     expect(readObservedState(observedFiles({ [path]: newer }), NONE).damaged).toEqual([{ path, message, newer: true }]);
   });
 
