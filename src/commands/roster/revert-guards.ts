@@ -88,6 +88,14 @@ export async function guardRevert<Revert extends RevertWrites>(
   return { ...revert, ...extended, writes, remarks: texts.map((text) => ({ text, advice: [] })) };
 }
 
+/** Names the roles that a revert edits in place of the one that the change edited. */
+export function describeEditedHeirs({ heirs = [] }: RevertWrites): readonly RevertRemark[] {
+  return heirs.map((unit) => ({
+    text: phrase`It edits ${code(unit)}, which has taken over resources of the changed role.`,
+    advice: [],
+  }));
+}
+
 /** Says for each held role that a revert concerns whether its merge ends the hold. */
 export async function describeHoldsAfter(
   ports: HistoryPorts,

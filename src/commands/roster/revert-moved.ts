@@ -7,25 +7,29 @@ import { decodeUtf8 } from "../../kit/text.ts";
 import { revertMovedLines } from "../../plan/releases/moved-lines.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import type { Succession } from "./revert-heirs.ts";
 
 /**
- * Undoes the changes of these files of one role in the roles that were added since, as by a rename or a split. Returns null
- * unless each has exactly one place there or in its own file.
+ * Undoes the changes of these files in the heirs of their roles, as after a rename or a split. Returns null unless each has
+ * exactly one place there or in its own file.
  */
 export function revertMovedFiles(
   paths: readonly string[],
   { before, after, whole = after }: RangeFiles,
   now: DesiredFiles,
+  successions: readonly Succession[],
 ): readonly FileWrite[] | null {
-  const heirs = rolesIn(now).filter((role) => !rolesIn(whole).includes(role));
-  const moved = changedPaths(whole, now).filter((path) => heirs.includes(roleOfPath(path) ?? ""));
+  const editedSince = changedPaths(whole, now);
   const writes = new Map<string, FileWrite>();
-  for (const path of heirs.length === 0 ? [] : paths) {
+  for (const path of paths) {
+    const heirs = successions.find(({ role }) => role === roleOfPath(path))?.heirs ?? [];
+    if (heirs.length === 0) return null;
+    const moved = editedSince.filter((one) => heirs.includes(roleOfPath(one) ?? ""));
     const own = revertMovedFile(path, { before, after }, overlayWrites(now, [...writes.values()]), { heirs, moved });
     if (own === null) return null;
     for (const write of own) writes.set(write.path, write);
   }
-  return [...writes.keys()].some((path) => heirs.includes(roleOfPath(path) ?? "")) ? [...writes.values()] : null;
+  return [...writes.values()];
 }
 
 export function rolesIn({ paths }: DesiredFiles): readonly string[] {
@@ -44,8 +48,10 @@ function revertMovedFile(
   const [copy, otherCopy] = moved.filter((one) => changed !== undefined && now.read(one)?.sha256 === changed.sha256);
   if (copy !== undefined && otherCopy === undefined) return [restored(copy)];
   const [heir, otherHeir] = heirs;
-  if (changed === undefined && !isManifest && heir !== undefined && otherHeir === undefined)
-    return [restored(roleFilesDirectory(heir) + path.slice(roleFilesDirectory(roleOfPath(path) ?? "").length))];
+  if (changed === undefined && !isManifest && heir !== undefined && otherHeir === undefined) {
+    const target = roleFilesDirectory(heir) + path.slice(roleFilesDirectory(roleOfPath(path) ?? "").length);
+    return now.read(path) === undefined && now.read(target) === undefined ? [restored(target)] : null;
+  }
   // Counters only rise, so a manifest's `version` is no part of the change.
   const [earlier, later] = [old, changed].map((one) => {
     const text = one && decodeUtf8(one.bytes());

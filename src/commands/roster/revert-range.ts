@@ -8,6 +8,7 @@ import { unitId } from "../../model/unit.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { History } from "../../ports/history.ts";
+import { editsChangedResources, findSuccessions, missesMovedResource, type Succession } from "./revert-heirs.ts";
 import { revertMovedFiles, rolesIn } from "./revert-moved.ts";
 
 /** A part of a file that returns to its earlier value, although later changes have set it again. */
@@ -30,6 +31,8 @@ export interface RevertWrites {
   /** The units whose files return as a whole to a commit, so that all their later changes are undone. */
   readonly returning?: { readonly units: readonly string[]; readonly commit: string };
   readonly overwritten?: readonly OverwrittenPart[];
+  /** The units that are edited because they have taken over resources of a role that the change edited. */
+  readonly heirs?: readonly string[];
 }
 
 /**
@@ -48,21 +51,52 @@ export async function revertRange(
   const conflicts = plain !== null && "conflicts" in plain ? plain.conflicts.map(({ path }) => path) : [];
   const gone = rolesIn(after).filter((role) => rolesIn(before).includes(role) && !rolesIn(now).includes(role));
   const isGone = (path: string): boolean => gone.includes(roleOfPath(path) ?? "");
+  const successions = findSuccessions(range, now);
+  const plainWrites = plain !== null && "writes" in plain ? plain.writes : null;
+  // Lines can merge cleanly in a role that no longer has their resource.
+  const missed = successions.filter((one) => plainWrites !== null && missesMovedResource(one, now, plainWrites));
   const displaced = changedPaths(before, after).filter(
-    (path) => isGone(path) || (roleOfPath(path) !== null && conflicts.includes(path)),
+    (path) =>
+      isGone(path) ||
+      missed.some(({ role }) => role === roleOfPath(path)) ||
+      (roleOfPath(path) !== null && conflicts.includes(path)),
   );
-  const moved = displaced.length === 0 ? null : revertMovedFiles(displaced, range, now);
-  if (moved !== null) {
-    const isInPlace = (path: string): boolean => !displaced.includes(path);
-    const others = { before: onlyPaths(before, isInPlace), after: onlyPaths(after, isInPlace) };
-    const rest = await revertInPlace(history, overlayWrites(now, moved), others, returnTo);
-    if (rest !== null && "writes" in rest && rest.returning) return { conflicts: displaced.map(movedAndChanged) };
-    return rest && "conflicts" in rest ? rest : { ...rest, writes: joinWrites(moved, rest?.writes ?? []) };
-  }
-  // Restoring a role that no node has would change nothing, and look like a revert.
-  const lost = displaced.filter(isGone).map((path) => ({ path, why: "its role has been renamed or removed since" }));
+  if (displaced.length === 0 && conflicts.length === 0) return plain;
+  const concerned = successions.filter(({ role }) => displaced.some((path) => roleOfPath(path) === role));
+  const inHeirs = await revertInHeirs(history, now, range, returnTo, { displaced, successions: concerned });
+  if (inHeirs !== null) return inHeirs;
+  // Restoring a role that has lost its nodes or the changed resources would only look like a revert.
+  const lost = displaced.flatMap((path) => {
+    const succession = concerned.find(({ role, moved }) => role === roleOfPath(path) && moved.length > 0);
+    if (isGone(path)) return { path, why: "its role has been renamed or removed since" };
+    if (succession === undefined) return [];
+    const units = succession.heirs.map((heir) => unitId("role", heir)).join(", ");
+    return { path, why: `its resources have moved to ${units}, where the changed lines cannot be identified` };
+  });
   if (lost.length > 0) return { conflicts: lost };
-  return conflicts.length === 0 || returnTo === null ? plain : revertInPlace(history, now, range, returnTo);
+  return returnTo === null ? plain : revertInPlace(history, now, range, returnTo);
+}
+
+/** Undoes the changes of the `displaced` files in the heirs, and the others in place. Returns null if no heir has them. */
+async function revertInHeirs(
+  history: Pick<History, "merge">,
+  now: DesiredFiles,
+  range: RangeFiles,
+  returnTo: string | null,
+  { displaced, successions }: { readonly displaced: readonly string[]; readonly successions: readonly Succession[] },
+): Promise<RevertResult> {
+  const moved = revertMovedFiles(displaced, range, now, successions) ?? [];
+  const heirs = [...new Set(successions.flatMap((one) => one.heirs))]
+    .filter((heir) => moved.some(({ path }) => roleOfPath(path) === heir))
+    .map((heir) => unitId("role", heir));
+  if (heirs.length === 0) return null;
+  const isInPlace = (path: string): boolean => !displaced.includes(path);
+  const others = { before: onlyPaths(range.before, isInPlace), after: onlyPaths(range.after, isInPlace) };
+  const rest = await revertInPlace(history, overlayWrites(now, moved), others, returnTo);
+  if (rest !== null && "conflicts" in rest) return rest;
+  if (rest?.returning) return { conflicts: displaced.map(movedAndChanged) };
+  const writes = joinWrites(moved, rest?.writes ?? []);
+  return editsChangedResources(successions, now, writes) ? { ...rest, writes, heirs } : null;
 }
 
 function movedAndChanged(path: string): RevertConflict {

@@ -99,6 +99,7 @@ function joinReverts(first: RevertWrites, second: RevertWrites): RevertWrites {
   return {
     writes: joinWrites(first.writes, second.writes),
     overwritten: [...new Map(keys.map((one) => [`${one.path} ${one.key}`, one])).values()],
+    heirs: [...new Set([first, second].flatMap(({ heirs = [] }) => heirs))],
     ...(returning && { returning: { ...returning, units } }),
   };
 }

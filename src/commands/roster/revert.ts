@@ -31,7 +31,7 @@ import { withReplacedRoles } from "./replaced-roles.ts";
 import { type RevertWithRemovals, withRemovedAdditions } from "./revert-additions.ts";
 import type { RevertAmbiguity, RevertedUnit } from "./revert-ambiguity.ts";
 import { findChangeOutsideRoleFiles, findDoubtfulReplacement, findDoubtfulVersion } from "./revert-ambiguity.ts";
-import { describeHoldsAfter, guardRevert, type RevertRemark } from "./revert-guards.ts";
+import { describeEditedHeirs, describeHoldsAfter, guardRevert, type RevertRemark } from "./revert-guards.ts";
 import { joinWrites, onlyPaths, type RevertWrites, revertRange } from "./revert-range.ts";
 import { withReleasesUndone } from "./revert-releases.ts";
 import { findLastGoodRelease } from "./revert-source.ts";
@@ -114,7 +114,7 @@ export async function planMergeRevert(
   const others = await ofRange(
     ports,
     now,
-    { before: withoutParcels(before), after: withoutParcels(after) },
+    { before: withoutParcels(before), after: withoutParcels(after), whole: after },
     range.after,
     range.before,
   );
@@ -159,12 +159,20 @@ async function complete(
   // A commit can be reverted while the remote is down.
   const why = `${prepared.from.why}; what it added stays on the nodes, because observed state cannot be read`;
   if (known === null)
-    return { ...prepared, from: { ...prepared.from, why }, removed: [], staying: [], remarks: [], now };
+    return {
+      ...prepared,
+      from: { ...prepared.from, why },
+      removed: [],
+      staying: [],
+      remarks: describeEditedHeirs(prepared),
+      now,
+    };
   try {
     const guarded = await guardRevert(ports, now, { revert: prepared, isExact: prepared.isExact }, known);
     const whole = { ...guarded, ...withRemovedAdditions(now, guarded.writes, known), now };
     const held = prepared.rollbacks?.map(({ unit }) => unit) ?? [];
-    return { ...whole, remarks: [...guarded.remarks, ...(await describeHoldsAfter(ports, whole, held, known))] };
+    const holds = await describeHoldsAfter(ports, whole, held, known);
+    return { ...whole, remarks: [...describeEditedHeirs(guarded), ...guarded.remarks, ...holds] };
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
     return refused(error, EXIT.failed);
@@ -396,7 +404,7 @@ function answerOf(outcome: EditOutcome, revert: PlannedRevert, hasRemote: boolea
     ...describeLostChanges(revert),
     ...remarks.map(({ text, advice }) => `${phraseText(text)} ${formatAdvice(advice)}`.trim()),
   ];
-  const next = changed.length === 0 ? [] : [...alsoDue, ...nextCommands(from, hasRemote)];
+  const next = changed.length === 0 ? [] : [...alsoDue, ...nextCommands(revert, hasRemote)];
   return {
     exitCode: EXIT.ok,
     document: {
@@ -426,12 +434,13 @@ function describeLostChanges({ overwritten = [], returning, rollbacks }: Planned
   return [...roles, ...parts].map((place) => `It also undoes other changes of ${place}. Read the diff.`);
 }
 
-function nextCommands({ commit: id, subject }: Source, hasRemote: boolean): readonly string[] {
+function nextCommands({ from, heirs = [] }: Prepared, hasRemote: boolean): readonly string[] {
+  const subject = heirs.length === 0 ? from.subject : `${from.subject} in ${heirs.join(", ")}`;
   const commit = ["git add -A roster host-roles", `git commit -m "revert: ${subject}"`];
   if (!hasRemote) return [formatCommand("validate"), ...commit, formatCommand("reconcile")];
   return [
     formatCommand("validate"),
-    `git switch -c revert-${id.slice(0, 12)}`,
+    `git switch -c revert-${from.commit.slice(0, 12)}`,
     ...commit,
     "git push -u origin HEAD   # then open a pull request: it is reviewed and rolled out like every other change",
   ];
