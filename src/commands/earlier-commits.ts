@@ -43,7 +43,7 @@ export function createAncestorReader(
   const readAncestor = async (commit: string): Promise<DesiredFiles | undefined> =>
     main.commit !== null && (await isAncestor(commit, main.commit)) ? repository.at(commit) : undefined;
   const filesAt = (commit: string) => cached(ancestors, commit, () => readAncestor(commit));
-  const peerFiles = async (commit: string) => (commit === TODAY.peers ? main.files : filesAt(commit));
+  const filesOrMain = async (commit: string) => (commit === TODAY.peers ? main.files : filesAt(commit));
   const loadFiles = (files: DesiredFiles, later: DesiredFiles | undefined, unit: string, names?: ReadonlySet<string>) =>
     (later && loadWithPeers(files, names ? main.files : later, ownerOf(unit))) ??
     (names ? loadWithCurrentNodes(files, main.files, names) : loadDesired(files).state);
@@ -59,8 +59,8 @@ export function createAncestorReader(
       return (files && readRoleEntry(files, role).value?.value) ?? null;
     },
     async load(commit, unit, { currentNodes, secrets = commit, peers } = {}) {
-      const [own, deployed] = [await filesAt(commit), await filesAt(secrets)];
-      const later = peers === undefined ? undefined : await peerFiles(peers);
+      const [own, deployed] = [await filesOrMain(commit), await filesOrMain(secrets)];
+      const later = peers === undefined ? undefined : await filesOrMain(peers);
       if (own === undefined || deployed === undefined || (peers !== undefined && later === undefined)) return null;
       const source = peers === TODAY.peers || later === undefined ? deployed : usableSecrets(deployed, later, unit);
       const rotated = own === source ? [] : rotatedSecretFiles(own, source);

@@ -1,5 +1,6 @@
 import { cached } from "../kit/cached.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
+import type { DesiredState } from "./desired-state.ts";
 import { readDraft } from "./draft.ts";
 import { stageOf } from "./stage-of.ts";
 
@@ -8,13 +9,13 @@ export interface EarlierStages {
   readonly generation: number;
   hasNode(node: string): boolean;
   /**
-   * Returns whether a node was in one of today's stages. A stage that has taken the place of another continues it. Any other
+   * Returns whether a node was in one of today's stages. A stage with the `match` of one that has gone continues it. Any other
    * new one inherits the last one, whose releases have passed every gate. So does null, which stands for no stages.
    */
   includes(stage: string | null, node: string): boolean;
 }
 
-const stageNames = new WeakMap<DesiredFiles, readonly string[]>();
+const stagesOfMain = new WeakMap<DesiredFiles, DesiredState["fleet"]["stages"]>();
 
 /** Reads only the roster, and renders nothing. Returns null if fleet.yaml is not valid. */
 export function readEarlierStages(files: DesiredFiles, main: DesiredFiles): EarlierStages | null {
@@ -22,11 +23,11 @@ export function readEarlierStages(files: DesiredFiles, main: DesiredFiles): Earl
   if (fleet === null) return null;
   const { stages, generation } = fleet.value;
   const indexes = new Map(nodes.map(({ stem, value }) => [stem, stageOf(value, stages, names.roles)]));
-  const today = cached(stageNames, main, () => readDraft(main).fleet?.value.stages.map(({ name }) => name) ?? []);
-  const current = stages.map(({ name }, index) => {
-    const successor = today.length === stages.length ? today[index] : undefined;
-    const isRenamed = !today.includes(name) && !stages.some((other) => other.name === successor);
-    return (isRenamed && successor) || name;
+  const today = cached(stagesOfMain, main, () => readDraft(main).fleet?.value.stages ?? []);
+  const added = today.filter(({ name }) => !stages.some((other) => other.name === name));
+  const current = stages.map(({ name, match }) => {
+    const hasGone = !today.some((other) => other.name === name);
+    return (hasGone && added.find((other) => String(other.match) === String(match))?.name) || name;
   });
   return {
     generation,

@@ -3,7 +3,6 @@ import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { DesiredState } from "./desired-state.ts";
 import { type DraftEntry, type FleetDraft, readDraft } from "./draft.ts";
 import { renderRole, validateDraft } from "./load-desired.ts";
-import { withGroups } from "./node-groups.ts";
 import type { NodeFile } from "./schema/node.ts";
 import { stageOf } from "./stage-of.ts";
 
@@ -38,14 +37,15 @@ export function loadWithCurrentNodes(
 export function loadWithPeers(earlier: DesiredFiles, later: DesiredFiles, role: string): DesiredState | null {
   const [draft, today] = [readDraft(earlier), readDraft(later)];
   const stageIn = (node: NodeFile): number => stageOf(node, today.fleet?.value.stages ?? [], today.names.roles);
-  // A node that got the role, its stage or its address later needs the variables that came with it.
+  // A node that got the role or its stage later needs the variables that came with it.
   const isNew = (node: NodeEntry): boolean => {
     const before = earlierSelf(node, draft);
     if (before === undefined) return true;
     const gotRole = node.value.roles.includes(role) && !before.roles.includes(role);
-    return gotRole || stageIn(before) !== stageIn(node.value) || before.address !== node.value.address;
+    return gotRole || stageIn(before) !== stageIn(node.value);
   };
-  const groups = withGroupsOfNewNodes(draft, today, isNew);
+  const older = today.nodes.filter((node) => node.value.roles.includes(role) && !isNew(node));
+  const { groups, standIns } = earlierGroups(draft, today, older);
   const names = { ...draft.names, groups: new Set(groups.map(({ stem }) => stem)) };
   const combined = { ...draft, groups, names };
   const nodes = today.nodes.map((node) => {
@@ -54,7 +54,9 @@ export function loadWithPeers(earlier: DesiredFiles, later: DesiredFiles, role: 
     const former = before?.roles.filter((one) => !today.names.roles.has(one)) ?? [];
     const value = { ...node.value, roles: [...node.value.roles, ...former] };
     if (!isNew(node)) return withEarlierValues({ ...node, value }, draft, before);
-    return withEarlierValues({ ...node, value: { ...value, groups: groupsOf(node, combined, today) } }, combined);
+    const own = new Set(value.groups.flatMap((name) => standIns.get(name) ?? name));
+    const ordered = groups.flatMap(({ stem }) => (own.has(stem) ? stem : []));
+    return withEarlierValues({ ...node, value: { ...value, groups: ordered } }, combined);
   });
   // Selecting a role that has gone with all its nodes must be an error, because it would empty a list of peers.
   const hasNodes = (name: string, all: readonly NodeEntry[]): boolean =>
@@ -67,25 +69,25 @@ export function loadWithPeers(earlier: DesiredFiles, later: DesiredFiles, role: 
   return renderRole({ ...combined, nodes, names: { ...names, nodes: known, roles: new Set(roles) } }, role);
 }
 
-/** Adds the groups that came with new nodes. A new group that also has other nodes is a change that a rollback undoes. */
-function withGroupsOfNewNodes(
+/**
+ * Returns the groups that new nodes can have in the earlier commit, by priority. A new group of only such nodes came with
+ * them. One that has `older` nodes stands for the groups which all of those had instead: its former name, or none.
+ */
+function earlierGroups(
   draft: FleetDraft,
   today: FleetDraft,
-  isNew: (node: NodeEntry) => boolean,
-): FleetDraft["groups"] {
-  const ofOthers = new Set(today.nodes.flatMap((node) => (isNew(node) ? [] : node.value.groups)));
-  const added = today.groups.filter(({ stem }) => !draft.names.groups.has(stem) && !ofOthers.has(stem));
-  return [...draft.groups, ...added].sort((a, b) => (a.stem < b.stem ? -1 : 1));
-}
-
-/** A new node keeps its present groups, and joins those that select it and were renamed or deleted since. */
-function groupsOf(node: NodeEntry, { groups, names }: FleetDraft, today: FleetDraft): string[] {
-  const gone = groups.filter(({ stem }) => !today.names.groups.has(stem));
-  const own = new Set([...node.value.groups, ...withGroups(node, gone, names.roles).value.groups]);
-  return groups
-    .filter(({ stem }) => own.has(stem))
-    .sort((a, b) => a.value.priority - b.value.priority)
-    .map(({ stem }) => stem);
+  older: readonly NodeEntry[],
+): { readonly groups: FleetDraft["groups"]; readonly standIns: ReadonlyMap<string, readonly string[]> } {
+  const added = today.groups.filter(({ stem }) => !draft.names.groups.has(stem));
+  const gone = [...draft.names.groups].filter((name) => !today.names.groups.has(name));
+  const standIns = new Map<string, readonly string[]>();
+  for (const { stem } of added) {
+    const members = older.filter(({ value }) => value.groups.includes(stem));
+    const hadAll = (name: string): boolean => members.every((one) => earlierSelf(one, draft)?.groups.includes(name));
+    if (members.length > 0) standIns.set(stem, gone.filter(hadAll));
+  }
+  const groups = [...draft.groups, ...added.filter(({ stem }) => !standIns.has(stem))];
+  return { groups: groups.sort((a, b) => a.value.priority - b.value.priority || (a.stem < b.stem ? -1 : 1)), standIns };
 }
 
 const nodesByName = new WeakMap<FleetDraft, ReadonlyMap<string, NodeFile>>();

@@ -17,7 +17,6 @@ import { pairResources } from "../../plan/rollback/changed-resources.ts";
 import { withOnlyUpgrade } from "../../plan/upgrades/recorded-paths.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
-import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf, type PinnedState, unitsOf } from "../../units/index.ts";
 import { unitTarget } from "../../units/unit-target.ts";
@@ -117,14 +116,10 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
   };
   const hasOtherPeers = first.surroundings?.peers !== undefined;
   const original = hasOtherPeers ? await context.commits.load(first.proof.commit, first.unit) : null;
-  const release = first.returnsFrom && (await context.commits.load(first.returnsFrom, first.unit, first.surroundings));
-  const later = release ? new AssignmentIndex(release, first.unit, nodes) : null;
-  const laterOn = (node: string): readonly Assignment[] =>
-    [later?.of(node), assignmentIn(context.main, first.unit, node)].flatMap((one) => one ?? []);
   const found = versions.flatMap((version) => {
     const [rendered, node] = [assignmentOf(version), nodes.get(version.node)];
     if (rendered?.mode !== "enforce" || node === undefined) return [];
-    const spared = hasOtherPeers ? findSparedResources(rendered, node, original, laterOn(node.name)) : [];
+    const spared = hasOtherPeers ? findSparedResources(rendered, node, original) : [];
     if (spared === null) return [];
     const assignment = spared.length === 0 ? rendered : { ...rendered, spared };
     return { version, assignment, target: unitTarget(node, "converge", assignment.digest) };
@@ -134,6 +129,8 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
   const unit = { ...declared, digest, spec, version: number, targets, startsByHand: false, mustFailFirst: false };
   const read = found.map(({ version, assignment }) => ({ version, waiting: waiting.id, unit, assignment, source }));
   if (first.returnsFrom === undefined) return read;
+  const release = await context.commits.load(first.returnsFrom, first.unit, first.surroundings);
+  const later = release && new AssignmentIndex(release, first.unit, nodes);
   return read.flatMap((one) => (later === null ? [] : returningFrom(later.of(one.version.node) ?? later.any(), one)));
 }
 

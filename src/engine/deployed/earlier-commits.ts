@@ -8,7 +8,7 @@ export interface LoadOptions extends Partial<Surroundings> {
   readonly currentNodes?: ReadonlySet<string> | undefined;
 }
 
-/** Stands for main itself as the commit of the peers, also if it is a working tree. */
+/** Names main itself, as the commit of the peers or the one to load, also if it is a working tree. */
 export const TODAY = { peers: "main" } as const;
 
 export interface EarlierCommits {

@@ -1,5 +1,6 @@
 import type { DesiredState, HoldCheck, Node } from "../../desired/desired-state.ts";
 import { cached } from "../../kit/cached.ts";
+import { RULES } from "../../model/observed/rollback-events.ts";
 import { ownerOf, parseUnit } from "../../model/unit.ts";
 import { indexResources, restoresAccess } from "../../plan/deployed/revoked-resources.ts";
 import { MAX_RELEASES } from "../../plan/releases/attempts.ts";
@@ -10,7 +11,7 @@ import type { LoggedRollback } from "../../plan/rollback/rollback-log.ts";
 import { assetsOf } from "../../resources/assets.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { TODAY } from "../deployed/earlier-commits.ts";
+import { type EarlierCommits, type LoadOptions, TODAY } from "../deployed/earlier-commits.ts";
 import type { FleetHistory } from "./fleet-history.ts";
 
 /** A node with what main and the rolled-back commits declare for it. */
@@ -26,28 +27,63 @@ interface Compared {
  */
 export async function checkHold(history: readonly LoggedRollback[], fleet: FleetHistory): Promise<HoldCheck | null> {
   const { state, observedState, commits } = fleet;
-  const [last] = history;
+  const [last, ...before] = history;
   if (last === undefined || last.endedBy !== null || state.roles.get(ownerOf(last.unit))?.nodeDigests) return null;
   const { unit, span, request } = last;
-  const loadAll = (all: readonly string[]) => Promise.all(all.map((commit) => commits.load(commit, unit, TODAY)));
-  const [earlier = null, ...releases] = await loadAll([span.target, ...span.releases]);
-  const nodes = state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
+  const nodes = nodesWith(unit, state);
   // A role that has lost its last node may get another one.
-  const isUnassigned = nodes.length === 0 && state.roles.has(ownerOf(unit));
-  const compared = isUnassigned ? null : compareNodes(unit, nodes, { main: state, earlier, releases });
+  if (nodes.length === 0 && state.roles.has(ownerOf(unit))) {
+    const heirs = findHeirs(unit, [], fleet);
+    return { number: request.number, isCorrected: false, remains: ["the nodes that have the role"], heirs };
+  }
+  const today = await compareWith(state, TODAY, [last, ...before], commits);
+  const compared = today?.compared ?? null;
   const heirs = findHeirs(unit, compared ?? [], fleet);
-  const unknown = isUnassigned ? ["the nodes that have the role"] : request.changed;
-  let remains = compared === null ? unknown : remainsOn(compared, undefined);
-  if (compared !== null && remains.length > 0) {
-    // What main had at the request was merged before anybody knew of the fault, and is no answer to it.
-    const older = [request.span?.main ?? [], ...history.slice(1).map((one) => one.span.releases)].flat();
-    const rejected = await loadAll([...new Set(older)].slice(0, MAX_RELEASES));
-    remains = remainsOn(compared, (node) => rejected.flatMap((one) => (one && renderingOf(one, unit, node)) ?? []));
+  const remains = [...(today?.remains ?? request.changed)];
+  const unseen = compared === null || nodes.length === 0 ? [] : withoutTrace(request.changed, compared);
+  if (unseen.length > 0) {
+    // Today's nodes cannot show whether these are corrected, so the nodes of the request have to.
+    const roster = { peers: request.span?.main ?? span.releases.at(-1) ?? span.target };
+    const main = await commits.load(TODAY.peers, unit, roster);
+    const then = main && (await compareWith(main, roster, [last, ...before], commits));
+    remains.push(...unseen.filter((id) => !remains.includes(id) && (then?.remains.includes(id) ?? true)));
   }
   // Upgrading rollcall alone must not end a hold that the earlier version has kept.
   const isJudged = request.span === undefined && state.fleet.generation <= (observedState.reconciled?.generation ?? 0);
   const isCorrected = compared !== null && remains.length + heirs.length === 0 && !isJudged;
   return { number: request.number, isCorrected, remains, heirs };
+}
+
+function nodesWith(unit: string, state: DesiredState): readonly Node[] {
+  return state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
+}
+
+/** Renders the rolled-back commits with one roster, and returns what `main` still has of them, or null if it cannot tell. */
+async function compareWith(
+  main: DesiredState,
+  roster: LoadOptions,
+  [{ unit, span, request }, ...before]: readonly [LoggedRollback, ...LoggedRollback[]],
+  commits: EarlierCommits,
+): Promise<{ readonly compared: readonly Compared[]; readonly remains: readonly string[] } | null> {
+  const loadAll = (all: readonly string[]) => Promise.all(all.map((commit) => commits.load(commit, unit, roster)));
+  const [earlier = null, ...releases] = await loadAll([span.target, ...span.releases]);
+  const compared = compareNodes(unit, nodesWith(unit, main), { main, earlier, releases });
+  if (compared === null) return null;
+  if (remainsOn(compared, undefined).length === 0) return { compared, remains: [] };
+  // What main had at the request was merged before anybody knew of the fault, and is no answer to it.
+  const older = [request.span?.main ?? [], ...before.map((one) => one.span.releases)].flat();
+  const rejected = await loadAll([...new Set(older)].slice(0, MAX_RELEASES));
+  const rejectedOn = (node: Node) => rejected.flatMap((one) => (one && renderingOf(one, unit, node)) ?? []);
+  return { compared, remains: remainsOn(compared, rejectedOn) };
+}
+
+/** Returns the resources in which the releases do not differ from the earlier version on any of these nodes. */
+function withoutTrace(ids: readonly string[], compared: readonly Compared[]): readonly string[] {
+  const distinct = new Map(
+    compared.map(({ versions }) => [[versions.earlier, ...versions.releases].map(({ key }) => key).join(), versions]),
+  );
+  const seen = new Set([RULES, ...[...distinct.values()].flatMap(changedBy)]);
+  return ids.filter((id) => !seen.has(id));
 }
 
 interface States {
@@ -56,10 +92,7 @@ interface States {
   readonly releases: readonly (DesiredState | null)[];
 }
 
-/**
- * Returns null if main cannot be rendered for a node, or the earlier commits for any. It also does if today's nodes show
- * no trace of the releases, because then they cannot show a correction either.
- */
+/** Returns null if main cannot be rendered for a node, or the earlier commits for any. */
 function compareNodes(unit: string, nodes: readonly Node[], states: States): readonly Compared[] | null {
   const compared: Compared[] = [];
   for (const node of nodes) {
@@ -71,10 +104,7 @@ function compareNodes(unit: string, nodes: readonly Node[], states: States): rea
     if (earlier !== undefined)
       compared.push({ node, main, versions: { earlier, releases, stays: staysTest(earlier, releases) } });
   }
-  const hasTrace = compared.some(({ versions: { earlier, releases } }) =>
-    releases.some(({ key }) => key !== earlier.key),
-  );
-  return hasTrace || nodes.length === 0 ? compared : null;
+  return compared.length === 0 && nodes.length > 0 ? null : compared;
 }
 
 /** A rollback leaves some additions, and restores no revoked access. What did not go back keeps no hold. */

@@ -156,10 +156,14 @@ class ReleaseReader {
     if (verified.size === 0) return failed.length > 0 ? "failed" : "unfinished";
     const [{ generation }] = commits;
     const wasInstalled = (node: string): boolean => (this.#installs.get(node) ?? generation) < generation;
-    const isComplete = (): boolean => this.#stage.nodes.every(({ name }) => verified.has(name) || !wasInstalled(name));
-    return failed.some((node) => wasInstalled(node) && !(this.#record.hasLeft(node) && isComplete()))
-      ? "failed"
-      : "verified";
+    const blamed = failed.filter(wasInstalled);
+    if (blamed.length === 0) return "verified";
+    // A node may have verified it in the stage that it was in before.
+    const successes = commits
+      .flatMap(({ commit }) => this.#record.attemptsAt(commit))
+      .filter(({ result }) => result === "verified");
+    const has = new Set(successes.map(({ node }) => this.#record.nameOf(node)));
+    return this.#stage.nodes.every(({ name }) => has.has(name) || !wasInstalled(name)) ? "verified" : "failed";
   }
 
   async #describe(commits: Commits, running: readonly RunningVersion[]): Promise<readonly Release[]> {

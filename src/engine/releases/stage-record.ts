@@ -61,10 +61,6 @@ export class StageRecord {
     return this.#nodes.get(logged)?.name ?? logged;
   }
 
-  hasLeft(logged: string): boolean {
-    return !this.#nodes.has(logged);
-  }
-
   attemptsAt(commit: string): readonly Attempt[] {
     return this.#attempts.get(commit) ?? [];
   }

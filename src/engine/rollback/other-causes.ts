@@ -1,10 +1,11 @@
-import type { DesiredState } from "../../desired/desired-state.ts";
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import { nameChanges } from "../../plan/rollback/role-rollback.ts";
 import { assetsOf } from "../../resources/assets.ts";
-import { assignmentIn } from "../../units/assignment-in.ts";
+import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
+import { assignmentsOf } from "../../units/index.ts";
 import type { Release, StageReleases } from "../releases/list-releases.ts";
 import { describeRelease, type MergedFleet } from "../releases/release-changes.ts";
 import { describeStage, type RoleReleases } from "./role-releases.ts";
@@ -72,35 +73,60 @@ export async function findHandover(unit: string, fleet: MergedFleet): Promise<Ha
   };
 }
 
-/** Returns whether one of these changes moved resources between a role and another that does not go back with it. */
+/** Returns whether one of the undone releases moved resources between a role and another that does not go back with it. */
 export async function crossesHandover(
   unit: string,
-  changes: readonly RoleChange[],
+  steps: readonly { readonly from: Release; readonly to: Release }[],
   asked: readonly string[],
   fleet: MergedFleet,
 ): Promise<boolean> {
-  for (const { commit } of changes) {
-    const change = await findChange(unit, [commit], () => true, fleet);
+  const { commits, state } = fleet;
+  for (const { from, to } of steps) {
+    // One run may apply several commits, and the first of them may have dropped what the last adds.
+    const before = await commits.load((await findRunBefore(from, fleet)) ?? to.commit, unit);
+    const after = await commits.load(from.commit, unit);
     const goesBack = (role: string): boolean =>
-      asked.includes(unitOfOwner(role)) && change?.before.roles.has(role) === true;
-    if (change && findMoves(change).some((roles) => roles.includes(ownerOf(unit)) && !roles.every(goesBack)))
-      return true;
+      asked.includes(unitOfOwner(role)) &&
+      before?.roles.has(role) === true &&
+      state.nodes.some(({ name }) => assignmentIn(state, unitOfOwner(role), name) !== undefined);
+    const moves = before && after ? findMoves({ before, after }) : [];
+    if (moves.some((roles) => roles.includes(ownerOf(unit)) && !roles.every(goesBack))) return true;
   }
   return false;
 }
 
-function findMoves({ before, after }: LoadedChange): readonly (readonly [from: string, to: string])[] {
-  const ownersIn = ({ roles }: DesiredState): readonly (readonly [string, string])[] =>
-    [...roles.values()].flatMap(({ name, resources = [] }) =>
-      resources.flatMap(assetsOf).map((asset) => [asset, name] as const),
+/** Returns the last commit before a release from which a run has changed nodes. */
+async function findRunBefore(release: Release, { observedState, commits }: MergedFleet): Promise<string | undefined> {
+  const earlier = [...observedState.rollouts.values()]
+    .flat()
+    .flatMap((one) => (one.event === "created" && one.commit ? { commit: one.commit, generation: one.generation } : []))
+    .filter(({ commit, generation }) => commit !== release.commit && generation <= release.generation);
+  let found: (typeof earlier)[number] | undefined;
+  for (const run of earlier.sort((a, b) => b.generation - a.generation)) {
+    if (found !== undefined && run.generation < found.generation) break;
+    const isLater = found === undefined || (await commits.isAncestor(found.commit, run.commit));
+    if (isLater && (await commits.isAncestor(run.commit, release.commit))) found = run;
+  }
+  return found?.commit;
+}
+
+/** Returns the pairs of roles of which, on some node, the second has got a resource that the first has lost. */
+function findMoves({ before, after }: Pick<LoadedChange, "before" | "after">): readonly (readonly [string, string])[] {
+  const ownersOn = (state: DesiredState, node: Node | undefined): readonly (readonly [string, string])[] =>
+    (node === undefined ? [] : assignmentsOf(node, state)).flatMap(({ unit, name, resources }) =>
+      unit === unitOfOwner(name) ? resources.flatMap(assetsOf).map((asset) => [asset, name] as const) : [],
     );
-  const [old, now] = [ownersIn(before), ownersIn(after)];
-  const [had, has] = [old, now].map((owners) => new Set(owners.map(String)));
-  const gained = new Map(now.filter((one) => !had?.has(String(one))));
-  return old.flatMap(([asset, from]) => {
-    const to = has?.has(String([asset, from])) ? undefined : gained.get(asset);
-    return to === undefined ? [] : [[from, to] as const];
+  const moves = after.nodes.flatMap((node) => {
+    const self = [node.name, ...node.aliases].map((name) => nodeIn(before, name)).find(Boolean);
+    const [old, now] = [ownersOn(before, self), ownersOn(after, node)];
+    const [had, has] = [old, now].map((owners) => new Set(owners.map(String)));
+    const gained = new Map(now.filter((one) => !had?.has(String(one))));
+    return old.flatMap(([asset, from]) => {
+      const to = has?.has(String([asset, from])) ? undefined : gained.get(asset);
+      return to === undefined ? [] : [[from, to] as const];
+    });
   });
+  return [...new Map(moves.map((pair) => [String(pair), pair])).values()];
 }
 
 /** Returns the newest commit from `head` back to `until` that can have changed the role, and passes the test. */

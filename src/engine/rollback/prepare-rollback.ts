@@ -50,7 +50,8 @@ export async function prepareRollback(
   const isSeveral = undone.some((releases) => releases.filter(({ state }) => state === "verified").length > 1);
   const refusal = refuseSeveral(isSeveral, asked, span) ?? refuseUnsafe(unit.id, asked, reviewed, isContinued);
   if (refusal !== null) return refusal;
-  if (isNew && reviewed.hasOtherResources && (await crossesHandover(unit.id, span.changes, asked.units, fleet)))
+  const steps = [...targets].flatMap(([stage, to]) => releasesAfter(stage, to).map((from) => ({ from, to })));
+  if (isNew && reviewed.hasOtherResources && (await crossesHandover(unit.id, steps, asked.units, fleet)))
     return {
       code: "not-restorable",
       message: `resources have moved between ${unit.id} and another role since its earlier version`,

@@ -91,7 +91,7 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
 
 function hasSameNodes(one: DesiredState, other: DesiredState): boolean {
   const names = ({ nodes }: DesiredState): string =>
-    cached(nodeNames, nodes, () => nodes.map(({ name }) => name).join());
+    cached(nodeNames, nodes, () => nodes.map(({ name, address }) => [name, address]).join());
   return names(one) === names(other);
 }
 
@@ -200,7 +200,7 @@ function describeSpared({ marker }: RunningVersion, loaded: LoadedVersion | unde
   const present = new Set(marker.proved?.resources.map(({ id }) => id));
   return (loaded?.assignment.spared ?? []).flatMap(({ spec: { id } }) =>
     present.has(id)
-      ? `${id} is not removed and stays as it is, because the earlier commit declared it in another role or for other nodes`
+      ? `${id} is not removed and stays as it is, because the earlier commit declared it for the nodes of its time`
       : [],
   );
 }

@@ -74,7 +74,9 @@ function replayedSystemctl(node): string {
     if (!changes.has(blocks.join("\n"))) changes.set(blocks.join("\n"), ms / 10);
     advanceTime(node, TICK_MS);
   }
-  const answers = [...changes].map(([text, at]) => `if [ "$rc_last_woken" -ge ${at} ]; then echo '${text}'; return; fi`);
+  const answers = [...changes].map(
+    ([text, at]) => `if [ "$rc_last_woken" -ge ${at} ]; then echo '${text}'; return; fi`,
+  );
   return `systemctl() {\n${answers.toReversed().join("\n")}\n}`;
 }
 

@@ -42,34 +42,46 @@ async function rollBack({ desk }, more = {}) {
   return answer;
 }
 
-describe("a file that web has taken over from another role", () => {
+describe("a file that another role had", () => {
   const [PROXY, OTHER] = [file("/etc/proxy", "conf"), file("/etc/other", "other")];
-  const first = (fleet) => ({
-    ...site(fleet, "one"),
-    ...role("proxy", 1, [PROXY, OTHER]),
-    ...web(fleet, { roles: ["web", "proxy"] }),
-  });
+
+  /** The other role gets the file only after web's earlier release. */
+  async function withProxy() {
+    const fleet = flat();
+    await ship(fleet, site(fleet, "one"));
+    await ship(fleet, { ...role("proxy", 1, [PROXY, OTHER]), ...web(fleet, { roles: ["web", "proxy"] }) });
+    return fleet;
+  }
 
   it.each([
     ["that role left the nodes", (fleet) => [{ ...site(fleet, "two", PROXY), ...web(fleet, {}) }]],
     ["it was dropped there first", (fleet) => [role("proxy", 2, [OTHER]), site(fleet, "two", PROXY)]],
     ["it was added to web first", (fleet) => [site(fleet, "two", PROXY), role("proxy", 2, [OTHER])]],
-  ])("stays and is named, if %s", async (_, commits) => {
-    const fleet = flat();
-    await ship(fleet, first(fleet));
+  ])("is not removed by a rollback, if %s", async (_, commits) => {
+    const fleet = await withProxy();
     for (const files of commits(fleet)) fleet.merge(files);
     await fleet.desk.reconcile();
-    expect((await rollBack(fleet)).text).toContain("file:/etc/proxy is not removed");
-    expect([texts(fleet), texts(fleet, undefined, "/etc/proxy")]).toEqual(["one one one", "conf conf conf"]);
+    const { exit, text } = await fleet.desk.rollBack(WEB);
+    expect(text).toContain("resources have moved between role:web and another role");
+    expect([exit, texts(fleet, undefined, "/etc/proxy")]).toEqual([2, "conf conf conf"]);
   });
 
-  it("does not keep that role from removing its other files during the hold", async () => {
-    const fleet = flat();
-    await ship(fleet, first(fleet));
-    await ship(fleet, site(fleet, "two"));
+  it("is removed, if an earlier run had already taken it off the nodes", async () => {
+    const fleet = await withProxy();
+    await ship(fleet, role("proxy", 2, [OTHER]));
+    await ship(fleet, site(fleet, "one", PROXY));
     await rollBack(fleet);
-    await ship(fleet, role("proxy", 2, [PROXY]));
-    expect(texts(fleet, undefined, "/etc/other")).toBe("null null null");
+    expect(texts(fleet, undefined, "/etc/proxy")).toBe("null null null");
+  });
+
+  it("is removed, if that role had it on other nodes", async () => {
+    const fleet = flat();
+    fleet.install("d1");
+    const d1 = fleet.nodeFiles({ roles: ["proxy"] }, ["d1"]);
+    await ship(fleet, { ...site(fleet, "one"), ...role("proxy", 1, [PROXY, OTHER]), ...d1 });
+    await ship(fleet, { ...role("proxy", 2, [OTHER]), ...site(fleet, "two", PROXY) });
+    await rollBack(fleet);
+    expect(texts(fleet, undefined, "/etc/proxy")).toBe("null null null");
   });
 });
 
@@ -100,13 +112,14 @@ describe("a hold continues", () => {
     expect(texts(fleet, ["p2"])).toBe("good");
   });
 
-  it("while no node has the label of the resource that was rolled back", async () => {
+  it("while no node has the label of a resource that was rolled back, although the rest is reverted", async () => {
     const fleet = flat();
-    const primary = (text) => site(fleet, "same", file("/etc/x", text, { only: ["label:env=primary"] }));
-    await ship(fleet, { ...primary("good"), ...label(fleet, "primary", ["p2"]) });
-    await ship(fleet, primary("bad"));
+    const both = (text, own) => site(fleet, text, file("/etc/x", own, { only: ["label:env=primary"] }));
+    await ship(fleet, { ...both("good", "good"), ...label(fleet, "primary", ["p2"]) });
+    await ship(fleet, both("bad", "bad"));
     await rollBack(fleet);
     await ship(fleet, label(fleet, "replica", ["p2"]));
+    await ship(fleet, both("good", "bad"));
     expect((await ship(fleet, label(fleet, "primary", ["p1"]))).text).toContain("Held by the rollback");
     expect(texts(fleet, ["p1"], "/etc/x")).not.toBe("bad");
   });
@@ -124,41 +137,66 @@ describe("a hold continues", () => {
   });
 });
 
+it("a hold ends with a revert that also takes the label of its resource off the last node", async () => {
+  const fleet = flat();
+  await ship(fleet, site(fleet, "one"));
+  const trial = file("/etc/x", "bad", { only: ["label:env=canary"] });
+  await ship(fleet, { ...site(fleet, "one", trial), ...label(fleet, "canary", ["p2"]) });
+  await rollBack(fleet);
+  await ship(fleet, { ...site(fleet, "one"), ...web(fleet, {}, ["p2"]) });
+  await ship(fleet, site(fleet, "next"));
+  expect(texts(fleet)).toBe("next next next");
+});
+
+it("a node with a new address goes back to its earlier variables", async () => {
+  const fleet = flat();
+  await ship(fleet, { ...site(fleet, "good@{{ db }}"), ...web(fleet, { vars: { db: "live" } }) });
+  await ship(fleet, { ...site(fleet, "bad@{{ database }}"), ...web(fleet, { vars: { database: "live" } }) });
+  await ship(fleet, web(fleet, { address: "p2-new.example.org", vars: { database: "live" } }, ["p2"]));
+  await rollBack(fleet);
+  expect(texts(fleet)).toBe("good@live good@live good@live");
+});
+
+it("a stage that replaces staging inherits none of its releases", async () => {
+  const fleet = new Staged({ stages: STAGES });
+  await fleet.release({ ...site(fleet, "one"), ...label(fleet, "staging", ["s"]) });
+  await fleet.stage(site(fleet, "untested"));
+  fleet.fleet.stages = [{ name: "canary", match: ["p1"], approval: "manual" }, STAGES[1]];
+  await ship(fleet, site(fleet, "three"), "roster/nodes/s.yaml");
+  for (const _ of fleet.fleet.stages) {
+    await fleet.desk.signal("promote", WEB);
+    await fleet.desk.reconcile();
+  }
+  await rollBack(fleet);
+  expect(texts(fleet, ["p1", "p2"])).toBe("one one");
+});
+
 describe("a new machine makes no release", () => {
   const LIVE = { match: ["label:env=live"] };
 
   async function withBadRelease() {
     const fleet = flat();
     await ship(fleet, { ...site(fleet, "good@{{ db }}"), ...label(fleet, "live"), ...group("live", LIVE, "live") });
-    await ship(fleet, site(fleet, "bad@{{ db }}"));
+    fleet.install("d1");
+    await ship(fleet, { ...site(fleet, "bad@{{ db }}"), ...fleet.nodeFiles({ roles: [] }, ["d1"]) });
     return fleet;
   }
 
-  it("if it brings a group, which it keeps", async () => {
+  it("if it brings a group, which it keeps although a node of another role is in it too", async () => {
     const fleet = await withBadRelease();
     fleet.install("p3");
-    await ship(fleet, { ...web(fleet, {}, ["p3"]), ...group("us", { nodes: ["p3"] }, "us") });
+    await ship(fleet, { ...web(fleet, {}, ["p3"]), ...group("us", { nodes: ["p3", "d1"] }, "us") });
     await rollBack(fleet);
     expect(texts(fleet, ["p1", "p3"])).toBe("good@live good@us");
   });
 
-  it("if it joins a group that was renamed", async () => {
+  it.each([LIVE, { nodes: ["s", "p1", "p2", "p3"] }])("if it joins a group that was renamed: %j", async (members) => {
     const fleet = await withBadRelease();
-    await ship(fleet, group("production", LIVE, "live"), "roster/groups/live.yaml");
     fleet.install("p3");
-    await ship(fleet, label(fleet, "live", ["p3"]));
+    const files = { ...label(fleet, "live", ["p3"]), ...group("production", members, "live") };
+    await ship(fleet, files, "roster/groups/live.yaml");
     await rollBack(fleet);
     expect(texts(fleet, ["p1", "p3"])).toBe("good@live good@live");
-  });
-
-  it("if it has the name of an earlier one, with another address and other variables", async () => {
-    const fleet = await withBadRelease();
-    await ship(fleet, {}, "roster/nodes/p2.yaml");
-    fleet.install("p2");
-    await ship(fleet, web(fleet, { address: "p2-new.example.org", vars: { db: "new" } }, ["p2"]));
-    expect((await fleet.desk.rollBack(WEB)).text).toContain("which is no release and would stay");
-    await rollBack(fleet, { to: "v1" });
-    expect(texts(fleet, ["p1", "p2"])).toBe("good@live good@new");
   });
 });
 
@@ -191,13 +229,16 @@ it.each([
   expect([exit, texts(fleet)]).toEqual([2, "bad bad bad"]);
 });
 
-it("a release that failed only on a node that has left is verified once the others have it", async () => {
+it.each([
+  ["has left", (fleet) => ship(fleet, {}, "roster/nodes/s.yaml")],
+  ["has lost the role", (fleet) => ship(fleet, fleet.nodeFiles({ roles: [] }, ["s"]))],
+])("a release that failed only on a node that %s is verified once the others have it", async (_, giveUp) => {
   const fleet = flat();
   const blocked = file("/etc/blocked", "x");
   await ship(fleet, site(fleet, "one"));
   fleet.edit("s", "/etc/blocked/inner");
   await ship(fleet, site(fleet, "two", blocked));
-  await ship(fleet, {}, "roster/nodes/s.yaml");
+  await giveUp(fleet);
   await ship(fleet, site(fleet, "three", blocked));
   await rollBack(fleet);
   expect(texts(fleet, ["p1", "p2"])).toBe("two two");
