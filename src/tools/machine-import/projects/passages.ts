@@ -89,7 +89,7 @@ function valuePassages(text: string, document: Document): readonly Passage[] {
 }
 
 /** The shell in the container computes these words. Compose's own references are judged later, with their defaults. */
-const COMMAND: Reading = { isReference: (word) => /^(\$\$([({]|[A-Z_][A-Z\d_]*$)|`)/.test(word), hasBareValues: true };
+const COMMAND: Reading = { isReference: ({ text }) => /^(\$\$([({]|[A-Z_][A-Z\d_]*$)|`)/.test(text), kind: "settings" };
 
 /** The items of a list are judged together, because one item may say that the next is a password. */
 function passwordPassages(text: string, command: readonly Scalar[]): readonly Passage[] {

@@ -3,7 +3,7 @@
 import { isOrdinarySetting } from "../../../model/secret/secret.ts";
 import { isSecretName, mayNameSecret, toSnakeCase } from "../../../model/secret/secret-names.ts";
 import { findUnnamedPasswords } from "./password-programs.ts";
-import { restOfWord, splitWords, type Word } from "./words.ts";
+import { restOfWord, splitQuotedLine, type Word } from "./words.ts";
 
 export interface Password extends Word {
   /** The label of the password if that says what it is, or else `password`. */
@@ -12,9 +12,9 @@ export interface Password extends Word {
 
 export interface Reading {
   /** Returns whether a word stands for a value that is set elsewhere. */
-  readonly isReference: (text: string) => boolean;
-  /** In prose and in programs, a word without quotes or digits is no value. */
-  readonly hasBareValues: boolean;
+  readonly isReference: (word: Word) => boolean;
+  /** A word without quotes or digits is no value in a program, and in prose only after a sign. */
+  readonly kind: "settings" | "prose" | "program";
 }
 
 interface LabelledWord {
@@ -22,6 +22,8 @@ interface LabelledWord {
   readonly value: Word;
   /** False if the two may just be neighbors, as in a sentence or a list of packages. */
   readonly isAssigned: boolean;
+  /** True if a sign such as `=` or `:` joins the two. */
+  readonly hasSign: boolean;
 }
 
 const MAX_NESTING = 3;
@@ -54,9 +56,9 @@ function searchLine(
     ...labelled.flatMap((one) => passwordOfLogin(one, setsPasswords)).map(unnamed),
     ...commands.flatMap(findUnnamedPasswords).map(unnamed),
     ...labelled.flatMap((one) => (looksGenerated(one.value.text) && !isExplained(one) ? unnamed(one.value) : [])),
-  ].filter(({ text }) => /[\p{L}\d]/u.test(text) && !reading.isReference(text));
+  ].filter((word) => /[\p{L}\d]/u.test(word.text) && !reading.isReference(word));
   const lines = depth < MAX_NESTING ? words.filter(({ text }) => /\s/.test(text)) : [];
-  const nested = lines.flatMap((line) => searchLine(splitWords(line), reading, depth + 1, hasChecksums));
+  const nested = lines.flatMap((line) => searchLine(splitQuotedLine(line), reading, depth + 1, hasChecksums));
   return [...new Map([...nested, ...found].toReversed().map((one) => [one.start, one])).values()];
 }
 
@@ -74,29 +76,48 @@ function splitCommands(words: readonly Word[]): readonly (readonly Word[])[] {
 
 /** These stand between a label and its value. */
 const CONNECTOR = /^(:?=|=>|:|\|\||\?\?|Basic|Bearer|Token|BY)$/;
-const LABEL_AT_END = /([\w.-]+)["'\]]*([:=]?)$/;
+const LABEL_AT_END = /([\w.-]+)["'\]]*(::?|=|)$/;
 const LABEL_WITHIN = /^(-[uUH])(?=.)|(?<![\w.!-])([\w.-]+)["'\]]*(?:=>|:?=|:-?(?!\/\/|[:?+])|>)(?=.)/g;
 const MAX_LABELS = 20;
 
 /** Pairs each word with the one before it, and each part of a word such as `--env=NAME=VALUE` with the part before it. */
 function labelWords(command: readonly Word[]): readonly LabelledWord[] {
-  const words = command.filter(({ text }) => !CONNECTOR.test(text));
-  const followsConnector = new Set(command.filter((_, index) => CONNECTOR.test(command[index - 1]?.text ?? "")));
+  const connects = command.map((_, index) => isConnector(command, index));
+  const words = command.filter((_, index) => !connects[index]);
+  const followsConnector = new Set(command.filter((_, index) => connects[index - 1]));
+  const listsPackages = words.some(({ text }) => text === "install");
   return words.flatMap((value, index) => {
     const previous = words[index - 1]?.text ?? "";
     const [whole, name = "", sign] = LABEL_AT_END.exec(previous.slice(-100)) ?? [];
-    const hasSign = sign === ":" || followsConnector.has(value);
-    // After `NAME=` the value is empty, and a path or a variable that ends in a name labels nothing.
-    const isLabel = hasSign || (sign === "" && (whole === previous || previous.endsWith(`:${whole}`)));
-    const isAssigned = hasSign || name.startsWith("-") || (index === words.length - 1 && index < 8);
+    const hasSign = sign?.startsWith(":") === true || followsConnector.has(value);
+    const isLast = index === words.length - 1 && index < 8;
+    // A path or a variable that ends in a name labels nothing, and neither does a package or a file such as `token.py`.
+    const isName = (whole === previous || previous.endsWith(`:${whole}`)) && !isFileName(name);
+    const isNeighbor = isName && (!listsPackages || name.startsWith("-"));
+    // Within a command, the value after `NAME=` is empty.
+    const isLabel = hasSign || (sign === "=" ? isLast : isNeighbor);
+    const isAssigned = hasSign || name.startsWith("-") || isLast;
     const parts = [...value.text.matchAll(LABEL_WITHIN)].slice(0, MAX_LABELS).flatMap((match) => {
       const part = restOfWord(value, match.index + match[0].length);
       // The words of a quoted line are labelled when that line is split.
       if (/\s/.test(value.text.slice(0, part.start - value.start + 1))) return [];
-      return { label: match[1] ?? match[2] ?? "", value: withoutClosingTag(part), isAssigned: true };
+      return { label: match[1] ?? match[2] ?? "", value: withoutClosingTag(part), isAssigned: true, hasSign: true };
     });
-    return [{ label: isLabel ? name : "", value, isAssigned }, ...parts];
+    return [{ label: isLabel ? name : "", value, isAssigned, hasSign }, ...parts];
   });
+}
+
+/** Ordinary words connect only in their place, as in `Authorization: token x`, `identified by 'x'` and `pass: str = "x"`. */
+function isConnector(command: readonly Word[], index: number): boolean {
+  const text = command[index]?.text ?? "";
+  const next = command[index + 1];
+  if (/^(bearer|token)$/.test(text)) return /authorization:$/i.test(command[index - 1]?.text ?? "");
+  if (/^(by|str|string)$/.test(text)) return next?.isQuoted === true || next?.text === "=";
+  return CONNECTOR.test(text);
+}
+
+function isFileName(name: string): boolean {
+  return name.includes(".") && !namesPassword(name.slice(name.lastIndexOf(".") + 1)) && !/key$/i.test(name);
 }
 
 function withoutClosingTag(word: Word): Word {
@@ -104,24 +125,36 @@ function withoutClosingTag(word: Word): Word {
 }
 
 const NOT_A_VALUE =
-  /^(true|false|yes|no|on|off|none|null|nil|undefined|[01]|=?\d+(\.\d+){1,3}|\W+|--?[a-z][\w-]*(=.*)?|[A-Z_]+=.*|(~|\.{0,2})(\/[\w.${}*-]+){2,}\/?)[,;]?$/i;
+  /^(true|false|yes|no|on|off|none|null|nil|undefined|[01]|=?\d+(\.\d+){1,3}|(~|\.{0,2})(\/[\w.${}*-]+){2,}\/?)[,;]?$/i;
+/** Without a sign, a label may have no value, so that the next option or variable follows it. */
+const NEXT_SETTING = /^((--[a-z][\w-]*|-[a-z][a-z_-]*)(=.*)?|[a-z_]+=([^=].*)?)[,;]?$/i;
+/** Such as `ldappass`. Without a sign it is more likely a program, such as `sshpass`. */
+const JOINED_NAME = /(?<!by|com)pass$/;
 const ADDRESS = /^https?:\/\//;
 
-function isNamedPassword({ label, value, isAssigned }: LabelledWord, { hasBareValues }: Reading): boolean {
+function isNamedPassword({ label, value, isAssigned, hasSign }: LabelledWord, { kind }: Reading): boolean {
   const { text, isQuoted } = value;
-  if (ADDRESS.test(text))
-    return text.split(/[/=]/).some(looksGenerated) && (isSecretName(label) || /hook|dsn/i.test(label + text));
+  if (ADDRESS.test(text)) return isSecretAddress(label, text);
+  if (!hasSign && isQuoted !== true && NEXT_SETTING.test(text)) return false;
   if (NOT_A_VALUE.test(text) || isOrdinarySetting(label, text) || /^(Basic|Bearer|Token) /.test(text)) return false;
   const isStriking = /\d/.test(text) && /[a-z]/i.test(text) && !/[/=]/.test(text);
   // This is also a program, a package and a line of nsswitch.conf.
   if (label === "passwd" && (!isAssigned || /^(files|compat)$/.test(text))) return false;
-  if (!namesPassword(label)) return mayNameSecret(label) && !EXPLANATION.test(label) && isAssigned && hasLongRun(text);
-  return isStriking || (isQuoted === true ? isAssigned || !/\s/.test(text) : isAssigned && hasBareValues);
+  if (!namesPassword(label) && !(hasSign && JOINED_NAME.test(label)))
+    return (label === "key" || mayNameSecret(label)) && !EXPLANATION.test(label) && isAssigned && hasLongRun(text);
+  const isBareValue = kind === "prose" ? hasSign : kind === "settings" && isAssigned;
+  return isStriking || (isQuoted === true ? isAssigned || !/\s/.test(text) : isBareValue);
+}
+
+function isSecretAddress(label: string, address: string): boolean {
+  const hasToken = /[A-Za-z\d]{16}/.test(address) || address.split(/[/=]/).some(looksGenerated);
+  return hasToken && (isSecretName(label) || /hook|dsn/i.test(label + address));
 }
 
 function namesPassword(label: string): boolean {
   if (/^-*no-?(pass|auth)/i.test(label)) return false;
-  const isHeader = /^(x-.*|cookie|.*authorization)$/i.test(label) && mayNameSecret(label);
+  const isHeader =
+    (/^(x-.*|cookie|.*authorization)$/i.test(label) || /^[A-Z]\w*-[A-Z]/.test(label)) && mayNameSecret(label);
   return (
     isHeader ||
     isSecretName(label) ||
@@ -149,7 +182,7 @@ const LOGIN_OPTION = /^(-[a-zA-Z]*[uU]|--(proxy-)?user|--auth|--login)$/;
 const LOGIN = /^([\w.@\\-]+|\$\{[^}]*\}|(?=:\d*\D))[:;%](?!\/\/)/;
 /** The second group of each is the password. */
 const LOGINS_BY_SHAPE = [
-  /^([a-z][\w+:]*:\/\/[^\s:@/]*:)([^\s/]+)@/i,
+  /^((?:.*,)?[a-z][\w+:]*:\/\/[^\s:@/]*:)([^\s/]+)@/i,
   /^([\w.-]+:)(\S+)@(?:tcp|unix)\(/,
   // Some servers take a token as the user.
   /^((?:git\+)?https?:\/\/)([^\s:@/]{10,})@/,

@@ -9,7 +9,7 @@ interface PasswordProgram {
   readonly isAttached?: boolean;
 }
 
-const program = (pattern: string): RegExp => new RegExp(`(^|[ /(])(${pattern})( |$)`);
+const program = (pattern: string): RegExp => new RegExp(`(^(\\w+=)?|[ /(;&|$\`])(${pattern})( |$)`, "i");
 
 const PROGRAMS: readonly PasswordProgram[] = [
   { command: program("(redis|valkey|keydb)-(cli|benchmark)"), option: "-a" },

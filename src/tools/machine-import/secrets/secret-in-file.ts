@@ -1,17 +1,25 @@
 import { secretFormReason } from "../../../model/secret/secret-in-text.ts";
 import { isSecretName } from "../../../model/secret/secret-names.ts";
-import { findPasswords } from "./find-passwords.ts";
-import { splitWords } from "./words.ts";
+import { findPasswords, type Reading } from "./find-passwords.ts";
+import { splitWords, type Word } from "./words.ts";
 
 /** Programs read logins from these files, in formats that do not name them. */
 const LOGIN_FILE = /^[._](netrc|pgpass|git-credentials)$/;
 const PROGRAM = /\.([cm]?[jt]sx?|py|rb|php|go|rs|java|kt|cs|c|h|cpp|lua|pl|ex|vue|html?|css|md)$/;
-/** A comment that has more words than a disabled setting. */
-const PROSE = /^\s*(#|;|\/\/|\/?\*)(?!\s*(export )?[^\s=]+(\s*=\s*|\s+)\S+\s*$)/;
+/** A unit's description, or a comment that has more words than a disabled setting. A cron line also starts with `*`. */
+const PROSE = /^Description=|^\s*(#|;|\/\/|\/\*|\*(?![\s/]*[\d*]))(?!\s*(export )?[^\s=]+(\s*=\s*|\s+)\S+\s*$)/;
 const KEY_BLOCK = /PRIVATE KEY( BLOCK)?-----|AGE-SECRET-KEY-|OpenVPN Static key|\$apr1\$|\$argon2/;
 const PUBLIC_BLOCK = /-----BEGIN (CERTIFICATE|[A-Z ]*PUBLIC KEY|DH PARAMETERS)[^-]*-----[^-]*/g;
-/** Such as `$x`, `{{ x }}`, `<x>`, `read(…)` or `process.env.X`. A default, as in `${X:-value}`, is a value. */
-const REFERENCE = /^(\\?\$(?!\{\w+:?-[^$}])|[%<`{[(]|@[{(]|[\w.$:>-]+[([]|(process\.env|os\.environ|self|settings)\.)/;
+/** A password may start with any character, so the first one alone does not make a word a placeholder. */
+const PLACEHOLDERS = [
+  // A default, as in `${X:-value}`, is a value.
+  /^\\?\$+(\{(?!\w+:?-[^$}])|\(|([A-Z_][A-Z\d_]*|[A-Za-z_]+|\d)($|[-\s./:,;)}"'\\@&|$[]))/,
+  /^(%[({]|%[a-z]\b|%[\w.():]+%|@[{(])/,
+  /^<([%?<]|[\w .-]+(>|$))/,
+  /^\{([{%$"']|[\w.:/]+($|\}(?![\w$+/])))/,
+];
+/** Such as `read(…)`, `[a]` or `process.env.X`. Within quotes, these are text. */
+const CODE = /^(`|[\w.$:>-]*[([](["'$]|(.*[([)\],;])?$)|(process\.env|os\.environ|self|settings)\.)/;
 
 /** Returns where a file seems to hold a secret, or null. */
 export function findSecretInFile(path: string, text: string): string | null {
@@ -19,7 +27,7 @@ export function findSecretInFile(path: string, text: string): string | null {
   const lines = text.replace(PUBLIC_BLOCK, (block) => block.replace(/./g, "")).split(/(?<!\\\r?)\n/);
   let number = 1;
   for (const line of lines) {
-    const at = findSecretInLine(line, !PROGRAM.test(name));
+    const at = findSecretInLine(line, PROGRAM.test(name));
     if (at !== null) return `line ${number + countLineEnds(line.slice(0, at))}`;
     number += countLineEnds(line) + 1;
   }
@@ -27,15 +35,16 @@ export function findSecretInFile(path: string, text: string): string | null {
 }
 
 /** Returns the offset of something that seems to be a secret, or null. The line may be continued with backslashes. */
-export function findSecretInLine(line: string, hasBareValues = true): number | null {
+export function findSecretInLine(line: string, isProgram = false): number | null {
   const parts = line.split(/[\s"'=,;<>()[\]{}/]+/);
   if (KEY_BLOCK.test(line) || parts.some((part) => secretFormReason(part) !== null)) return 0;
-  const reading = { isReference, hasBareValues: hasBareValues && !PROSE.test(line) };
+  const kind = PROSE.test(line) ? "prose" : "settings";
+  const reading: Reading = { isReference, kind: isProgram ? "program" : kind };
   return findPasswords(splitWords({ text: line, start: 0 }), reading)[0]?.start ?? null;
 }
 
-function isReference(text: string): boolean {
-  return REFERENCE.test(text);
+function isReference({ text, isQuoted }: Word): boolean {
+  return PLACEHOLDERS.some((shape) => shape.test(text)) || (isQuoted !== true && CODE.test(text));
 }
 
 function countLineEnds(text: string): number {

@@ -95,3 +95,62 @@ it("a file of logins is recognized by its name", () => {
 it("a password is found at the end of a long line", () => {
   expect(found(`RUN ${"mysql a:b 'c \"d' ".repeat(10_000)}; app --password opensesame`)).toBe("line 2");
 });
+
+describe.each(["cGFzcw==", "key=val9", "-dash99", "пароль", "$ecret99", "%pass99", "pa(ss)99", "(pass99", "<x9K!b"])(
+  "the password %s, which starts like something else,",
+  (password) => {
+    it.each(["password=§", "password = §", '"password": "§",', "define( 'DB_PASSWORD', '§' );", "mysql -p'§' shop"])(
+      "is found in %s",
+      (line) => expect(found(line.replace("§", () => password))).toBe("line 2"),
+    );
+  },
+);
+
+it.each([
+  ["my.cnf", "password= opensesame"],
+  ["my.cnf", "# old password: opensesame"],
+  ["redis.conf", "requirepass -dash99"],
+  ["fstab", "//nas/a /mnt/a cifs username=bob,password=opensesame,uid=1000 0 0"],
+  ["crontab", "*/5 * * * * root app --password opensesame"],
+  ["crontab", "0 3 * * * root cd /srv;mysqldump -popensesame shop"],
+  ["backup.sh", "zcat a.gz|mysql -popensesame shop"],
+  ["backup.sh", "TABLES=`mysql -popensesame shop`"],
+  ["backup.sh", 'TABLES="$(mysql -popensesame shop)"'],
+  ["backup.sh", "$MYSQL -popensesame shop"],
+  ["backup.sh", 'curl -H "Auth-Key: opensesame" https://example.org'],
+  ["backup.sh", 'curl -H "Cookie: sid=opensesame" https://example.org'],
+  ["backup.sh", 'curl -H "Authorization: bearer opensesame" https://example.org'],
+  ["backup.service", "ExecStart=mysqldump -popensesame shop"],
+  ["web.config", '<add connectionString="Server=db;User Id=bob;Password=opensesame;" />'],
+  ["slapd.conf", "rootpw {SSHA}opensesame"],
+  ["users.ldif", "userPassword:: b3BlbnNlc2FtZQ=="],
+  ["app.ini", "ldappass = opensesame"],
+  ["app.ini", "PASSWD = `opensesame`"],
+  ["app.ini", "key = abcdefghijklmnop7"],
+  ["app.ini", "servers = a,amqp://bob:opensesame@mq"],
+  ["app.yml", "url: https://hooks.slack.com/services/T0/B0/abcdefghijklmnopqrstuvWX"],
+  ["init.sql", "create user bob identified by 'opensesame';"],
+  ["settings.py", 'password: str = "opensesame"'],
+  ["settings.py", "SECRET_KEY = b'opensesame'"],
+  ["settings.py", "SECRET_KEY = 'open(sesame)'"],
+  ["wp-config.php", "define( 'DB_PASSWORD', 'open sesame' );"],
+])("a password is found in %s: %s", (name, line) => expect(found(line, name)).toBe("line 2"));
+
+it.each([
+  "Description=Vaultwarden password manager",
+  "After=systemd-ask-password-wall.service network.target",
+  "COPY token.py app.py",
+  "RUN npm install jsonwebtoken express",
+  "RUN apt-get install -y sshpass curl",
+  "RUN app --ask-pass --verbose",
+  "RUN docker run --name=mongo -p 27017:27017 image",
+  "proxy_set_header Authorization $http_authorization;",
+  "cache_bypass = cookies",
+  'RUN curl -H "Authorization: token $TOKEN" https://example.org',
+  '# Proxies are identified by the "Via" header.',
+  "password = %(db_password)s",
+  "password = <your password>",
+  'password = "{{ db_password }}"',
+  "password = read_password()",
+  "PASSWORD=`cat /etc/db`",
+])("the line %s only mentions a secret", (line) => expect(found(line)).toBeNull());
