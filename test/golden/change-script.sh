@@ -177,6 +177,15 @@ rc_replace_record "$@" || return 1
 sync "${rc_to%/*}" || { [ ! -d "${rc_to%/*}" ] && sync "${rc_to%/*/*}"; }
 }
 rc_kill_after_seconds=10
+# Succeeds if the file system of the directory $1 has less than $2 KiB free, or no free inode.
+rc_disk_full() {
+  [ -d "$1" ] || set -- "${1%/*}/" "$2"
+  # shellcheck disable=SC2046
+  set -- "$2" $(stat -f -c '%a %S %c %d' -- "$1" 2>/dev/null)
+  [ $# = 5 ] || return 1
+  [ $(($2 * $3 / 1024)) -lt "$1" ] || { [ "$4" != 0 ] && [ "$5" = 0 ]; }
+}
+
 rc_clock() {
   rc_now=
   { read -r rc_now rc_rest </proc/uptime; } 2>/dev/null
@@ -200,6 +209,7 @@ rc_timed() {
 }
 
 rc_fail() {
+  if [ "$1" = write-failed ] && rc_disk_full "$rc_state" 64; then set -- disk-full "${2-}"; fi
   [ "$rc_code" = step-timeout ] || { rc_code=$1 rc_detail=${2-}; }
   return 1
 }

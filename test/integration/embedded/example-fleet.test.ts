@@ -48,13 +48,16 @@ describe("the example fleet on embedded demo nodes", () => {
   });
 });
 
-/** Drops the facts that only one side models: directory sizes, numeric ids, boot ids and times. */
+/** Drops the facts that only one side models: directory sizes, numeric ids, boot ids, times and the processes of units. */
 function comparable(facts: NodeFacts) {
   const paths = [...facts.paths].map(([path, { found }]) => {
     if (found === null) return [path, null];
     const { uid: _uid, gid: _gid, size, ...rest } = found;
     return [path, { ...rest, size: found.type === "directory" ? null : size }];
   });
-  const units = [...facts.units].map(([key, unit]) => [key, { ...unit, activeForMs: unit.activeForMs !== null }]);
+  const units = [...facts.units].map(([key, unit]) => [
+    key,
+    { ...unit, server: null, activeForMs: unit.activeForMs !== null },
+  ]);
   return { identity: { ...facts.identity, bootId: null }, packages: facts.packages, paths, units: new Map(units) };
 }

@@ -81,7 +81,7 @@ export function wordsOf({ text }: PrintedCommand, program: Command): readonly st
     // The names of facts are plain words, which would otherwise be taken for prose.
     const isFact = words.join() === "ask";
     const isArgument = isFact || /^-|^["']|[\uE000\d…=:/~<]|^[A-Z]+$|\.\w|\w[-_]\w/u.test(word);
-    if (/^(&&|\|\|?|#|>>?|<|→|·)$/.test(written) || (verb === undefined && !isValue && !isArgument)) break;
+    if (/^(&&|\|\|?|#|>>?|>&2|<|→|·)$/.test(written) || (verb === undefined && !isValue && !isArgument)) break;
     words.push(word.replaceAll(FILLED, "1").replace(/["']/g, ""));
     command = verb ?? command;
     if (word !== written) break;
