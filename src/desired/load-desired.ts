@@ -44,12 +44,17 @@ export function validateDraft(draft: FleetDraft, omitted: readonly ValidationRul
   return { state: hasErrors(diagnostics) ? null : assembleDesiredState(draft, expansion), generation, diagnostics };
 }
 
+export interface RenderedRole extends Pick<RoleExpansion, "emptySelections"> {
+  readonly state: DesiredState;
+}
+
 /** Renders one role, and applies only the rules that concern it alone. Returns null if it or any file has an error. */
-export function renderRole(draft: FleetDraft, role: string): DesiredState | null {
+export function renderRole(draft: FleetDraft, role: string): RenderedRole | null {
   const own = { ...draft, roles: draft.roles.filter(({ stem }) => stem === role) };
   if (hasErrors([...draft.diagnostics, ...checkSizeLimits(draft)])) return null;
   const expansion = expandRoles(own);
-  return hasErrors(checkRolesAlone(own, expansion)) ? null : assembleDesiredState(draft, expansion);
+  const state = hasErrors(checkRolesAlone(own, expansion)) ? null : assembleDesiredState(draft, expansion);
+  return state && { state, emptySelections: expansion.emptySelections };
 }
 
 function withStoredPath(diagnostic: Diagnostic, files: DesiredFiles): Diagnostic {

@@ -4,6 +4,7 @@ import type { DesiredState } from "./desired-state.ts";
 import { type DraftEntry, type FleetDraft, readDraft } from "./draft.ts";
 import { renderRole, validateDraft } from "./load-desired.ts";
 import type { NodeFile } from "./schema/node.ts";
+import { selectorMatchesNode } from "./selectors.ts";
 import { stageOf } from "./stage-of.ts";
 
 type NodeEntry = DraftEntry<NodeFile>;
@@ -49,24 +50,41 @@ export function loadWithPeers(earlier: DesiredFiles, later: DesiredFiles, role: 
   const names = { ...draft.names, groups: new Set(groups.map(({ stem }) => stem)) };
   const combined = { ...draft, groups, names };
   const nodes = today.nodes.map((node) => {
-    const before = earlierSelf(node, draft);
-    // A template may select its peers by a role that has been renamed since.
-    const former = before?.roles.filter((one) => !today.names.roles.has(one)) ?? [];
-    const value = { ...node.value, roles: [...node.value.roles, ...former] };
-    if (!isNew(node)) return withEarlierValues({ ...node, value }, draft, before);
-    const own = new Set(value.groups.flatMap((name) => standIns.get(name) ?? name));
+    if (!isNew(node)) return withEarlierValues(node, draft, earlierSelf(node, draft));
+    const own = new Set(node.value.groups.flatMap((name) => standIns.get(name) ?? name));
     const ordered = groups.flatMap(({ stem }) => (own.has(stem) ? stem : []));
-    return withEarlierValues({ ...node, value: { ...value, groups: ordered } }, combined);
+    return withEarlierValues({ ...node, value: { ...node.value, groups: ordered } }, combined);
   });
-  // Selecting a role that has gone with all its nodes must be an error, because it would empty a list of peers.
-  const hasNodes = (name: string, all: readonly NodeEntry[]): boolean =>
-    all.some((one) => one.value.roles.includes(name));
-  const roles = [...names.roles].filter(
-    (one) => one === role || today.names.roles.has(one) || hasNodes(one, nodes) || !hasNodes(one, draft.nodes),
-  );
   // The earlier files may still name a node that has left.
-  const known = new Set([...names.nodes, ...today.names.nodes]);
-  return renderRole({ ...combined, nodes, names: { ...names, nodes: known, roles: new Set(roles) } }, role);
+  const known = { ...names, nodes: new Set([...names.nodes, ...today.names.nodes]) };
+  const render = (all: readonly NodeEntry[]): DesiredState | null => {
+    const rendered = renderRole({ ...combined, nodes: all, names: known }, role);
+    const lost = rendered?.emptySelections.filter((selectors) => selectsAny(selectors, draft)) ?? [];
+    // A list of peers may have become empty only if the later role has the same empty list.
+    const accepted = lost.length === 0 ? [] : (renderRole(today, role)?.emptySelections.map(String) ?? []);
+    return rendered && lost.every((selectors) => accepted.includes(String(selectors))) ? rendered.state : null;
+  };
+  return render(nodes) ?? render(withFormerNames(nodes, draft, role));
+}
+
+function selectsAny(selectors: readonly string[], { nodes, names }: FleetDraft): boolean {
+  return nodes.some(({ value }) => selectors.every((one) => selectorMatchesNode(one, value, names.roles)));
+}
+
+/** Gives the nodes back their other roles and their labels that no node has any more, as after a rename. */
+function withFormerNames(nodes: readonly NodeEntry[], draft: FleetDraft, role: string): readonly NodeEntry[] {
+  const roles = new Set([role, ...nodes.flatMap(({ value }) => value.roles)]);
+  const labels = new Set(nodes.flatMap(({ value }) => Object.keys(value.labels)));
+  return nodes.map((node) => {
+    const before = earlierSelf(node, draft) ?? node.value;
+    const formerLabels = Object.fromEntries(Object.entries(before.labels).filter(([key]) => !labels.has(key)));
+    const value = {
+      ...node.value,
+      roles: [...node.value.roles, ...before.roles.filter((one) => !roles.has(one))],
+      labels: { ...formerLabels, ...node.value.labels },
+    };
+    return { ...node, value };
+  });
 }
 
 /**

@@ -36,6 +36,8 @@ export interface RoleExpansion {
   readonly diagnostics: readonly Diagnostic[];
   /** Their warnings are not among `diagnostics`. */
   readonly ambiguousUses: readonly AmbiguousVariableUse[];
+  /** The arguments of each call of `nodes()` that has found none. */
+  readonly emptySelections: readonly (readonly string[])[];
 }
 
 /** Expands every role with `syntax: jinja` for each of its nodes. No later layer sees a variable, a loop or a condition. */
@@ -55,8 +57,8 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
     const findings = problems.count + uses.size;
     const variants = expandRole(role, draft, scopes, problems, uses);
     const expanded = { variants, usedFiles: scopes.renderer.filesUsedBy(role.stem) };
-    // A finding has a place in a file that may change without changing the result.
-    if (problems.count + uses.size === findings) earlier.keep(role, expanded);
+    // A finding has a place in a file that may change without changing the result. A cached role selects no nodes again.
+    if (problems.count + uses.size === findings && scopes.emptySelections.length === 0) earlier.keep(role, expanded);
     return expanded;
   };
   const expanded = roles.map((role) => ({ name: role.stem, ...(earlier.find(role) ?? expand(role)) }));
@@ -65,6 +67,7 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
     usedFiles: expanded.flatMap(({ usedFiles }) => usedFiles),
     diagnostics: problems.list(),
     ambiguousUses: [...uses.values()],
+    emptySelections: scopes.emptySelections,
   };
 }
 

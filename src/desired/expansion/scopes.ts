@@ -11,6 +11,8 @@ import { type VariableLayer, VariableScope } from "./scope.ts";
 /** Creates the variable scopes of a fleet's nodes. All scopes share one renderer. */
 export class VariableScopeFactory {
   readonly renderer: TemplateRenderer;
+  /** The arguments of each call of `nodes()` that has found none. */
+  readonly emptySelections: (readonly string[])[] = [];
   readonly #draft: FleetDraft;
   readonly #groups: ReadonlyMap<string, VariableLayer>;
   readonly #layers: readonly VariableLayer[];
@@ -43,6 +45,7 @@ export class VariableScopeFactory {
       const fitting = new Set(fits);
       nodes = nodes.filter((node) => fitting.has(node));
     }
+    if (nodes.length === 0) this.emptySelections.push(selectors);
     return nodes
       .toSorted((a, b) => compareText(a.stem, b.stem))
       .map((node) => cached(this.#peers, node, () => this.of(node, null, true).describe()));

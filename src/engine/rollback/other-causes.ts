@@ -1,11 +1,10 @@
-import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
+import { type AssetMove, findMoves } from "../../plan/releases/moved-resources.ts";
 import { nameChanges } from "../../plan/rollback/role-rollback.ts";
-import { assetsOf } from "../../resources/assets.ts";
-import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
-import { assignmentsOf } from "../../units/index.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Release, StageReleases } from "../releases/list-releases.ts";
 import { describeRelease, type MergedFleet } from "../releases/release-changes.ts";
 import { describeStage, type RoleReleases } from "./role-releases.ts";
@@ -60,11 +59,11 @@ export async function findHandover(unit: string, fleet: MergedFleet): Promise<Ha
   const edits = (role: string) => (one: LoadedChange) =>
     one.before.roles.get(role)?.digest !== one.after.roles.get(role)?.digest;
   const change = await findChange(unit, [fleet.main.head], edits(ownerOf(unit)), fleet);
-  const move = change && findMoves(change).find((roles) => roles.includes(ownerOf(unit)));
+  const move = change && findMoves([change.before, change.after]).find((one) => rolesOf(one).includes(ownerOf(unit)));
   if (change === undefined || move === undefined) return undefined;
-  const [from, to] = [unitOfOwner(move[0]), unitOfOwner(move[1])];
+  const [from, to] = [unitOfOwner(move.from), unitOfOwner(move.to)];
   const isEarlier = (one: LoadedChange): boolean =>
-    one.commit !== change.commit && one.before.roles.has(move[0]) && edits(move[0])(one);
+    one.commit !== change.commit && one.before.roles.has(move.from) && edits(move.from)(one);
   const earlier = await findChange(from, [change.commit], isEarlier, fleet);
   return {
     commit: change.commit,
@@ -89,10 +88,14 @@ export async function crossesHandover(
       asked.includes(unitOfOwner(role)) &&
       before?.roles.has(role) === true &&
       state.nodes.some(({ name }) => assignmentIn(state, unitOfOwner(role), name) !== undefined);
-    const moves = before && after ? findMoves({ before, after }) : [];
+    const moves = before && after ? findMoves([before, after]).map(rolesOf) : [];
     if (moves.some((roles) => roles.includes(ownerOf(unit)) && !roles.every(goesBack))) return true;
   }
   return false;
+}
+
+function rolesOf({ from, to }: AssetMove): readonly string[] {
+  return [from, to];
 }
 
 /** Returns the last commit before a release from which a run has changed nodes. */
@@ -108,25 +111,6 @@ async function findRunBefore(release: Release, { observedState, commits }: Merge
     if (isLater && (await commits.isAncestor(run.commit, release.commit))) found = run;
   }
   return found?.commit;
-}
-
-/** Returns the pairs of roles of which, on some node, the second has got a resource that the first has lost. */
-function findMoves({ before, after }: Pick<LoadedChange, "before" | "after">): readonly (readonly [string, string])[] {
-  const ownersOn = (state: DesiredState, node: Node | undefined): readonly (readonly [string, string])[] =>
-    (node === undefined ? [] : assignmentsOf(node, state)).flatMap(({ unit, name, resources }) =>
-      unit === unitOfOwner(name) ? resources.flatMap(assetsOf).map((asset) => [asset, name] as const) : [],
-    );
-  const moves = after.nodes.flatMap((node) => {
-    const self = [node.name, ...node.aliases].map((name) => nodeIn(before, name)).find(Boolean);
-    const [old, now] = [ownersOn(before, self), ownersOn(after, node)];
-    const [had, has] = [old, now].map((owners) => new Set(owners.map(String)));
-    const gained = new Map(now.filter((one) => !had?.has(String(one))));
-    return old.flatMap(([asset, from]) => {
-      const to = has?.has(String([asset, from])) ? undefined : gained.get(asset);
-      return to === undefined ? [] : [[from, to] as const];
-    });
-  });
-  return [...new Map(moves.map((pair) => [String(pair), pair])).values()];
 }
 
 /** Returns the newest commit from `head` back to `until` that can have changed the role, and passes the test. */

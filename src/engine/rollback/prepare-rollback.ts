@@ -76,7 +76,7 @@ export async function prepareRollback(
       left: await describeLeftStages(role, targets),
       without: withEarlier("without", asked.without),
       changed: withEarlier("changed", reviewed.changed),
-      stays: withEarlier("stays", reviewed.stays),
+      stays: withEarlier("stays", [...reviewed.stays, ...reviewed.newSecrets]),
       kept: withEarlier("kept", reviewed.kept),
       irreversible: withEarlier("irreversible", reviewed.irreversible),
     },

@@ -21,6 +21,7 @@ import { AssignmentIndex } from "../deployed/assignment-index.ts";
 import { type LoadedVersion, loadDeployedFleet } from "../deployed/deployed-fleet.ts";
 import type { Release } from "../releases/list-releases.ts";
 import type { MergedFleet } from "../releases/release-changes.ts";
+import { describeNewSecrets, describeReplacedMachines } from "./lasting-changes.ts";
 import { unfitVersion, unreadableVersion } from "./rollback-request.ts";
 
 /** A node that goes back, or that stays at its version if `step` is null. */
@@ -35,9 +36,11 @@ export interface ReviewedMoves {
   readonly pins: readonly RollbackPin[];
   readonly changed: readonly string[];
   readonly stays: readonly string[];
+  /** One sentence for each secret that keeps a value which the earlier release never had. */
+  readonly newSecrets: readonly string[];
   readonly kept: readonly string[];
   readonly irreversible: readonly string[];
-  /** One sentence for each changed resource that cannot be restored. */
+  /** One sentence for each changed resource or node that cannot be restored. */
   readonly unrestorable: readonly string[];
   /** Whether any resource goes back. */
   readonly restoresAny: boolean;
@@ -73,6 +76,12 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
     const remark = whatStays(pair) ?? describePreexisting(pair, moves);
     return { remark, kept: pathsToKeep(pair, remark !== null, purged) };
   });
+  const returning = moves.flatMap(({ running: { node }, step }) => (step === null ? [] : { node, target: step.to }));
+  const returned = loaded.map(({ version: { node, proof }, assignment }) => ({
+    node,
+    commit: proof.commit,
+    assignment,
+  }));
   const restoresRules = changed.length === 0 && loaded.length > 0;
   return {
     pins,
@@ -83,7 +92,11 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
     ]),
     kept: distinct(remarks.flatMap(({ kept }) => kept)),
     irreversible: distinct([...pairs, ...(await pairsInBetween(moves, byNode, fleet))].map(whyIrreversible)),
-    unrestorable: distinct(changed.map((pair) => whyUnrestorable(pair, fleet))),
+    newSecrets: await describeNewSecrets(unit.id, returned, fleet),
+    unrestorable: distinct([
+      ...changed.map((pair) => whyUnrestorable(pair, fleet)),
+      ...(await describeReplacedMachines(unit.id, returning, fleet)),
+    ]),
     hasOtherResources: changed.some(({ earlier, later }) => earlier === undefined || later === undefined),
     restoresAny: changed.some((pair) => whatStays(pair) === null),
   };

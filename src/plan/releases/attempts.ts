@@ -16,6 +16,8 @@ export interface Attempt {
   readonly runId: string;
   /** For display only, because the clocks of controllers differ. */
   readonly at: string;
+  /** The start of the id of the machine that answered, if it is known. */
+  readonly machine?: string | undefined;
   /** Set if the node had changed its stage since the commit. */
   readonly hasMoved?: true;
   /** A node whose rollout was canceled before it was reached counts as failed. One that did not answer stays open. */
@@ -34,10 +36,12 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
   const planned = new Map<string, Planned>();
   let waiting = new Set<string>();
   const found = new Map<string, Attempt>();
+  const machines = new Map<string, string | undefined>();
   const note = (node: string, result: Attempt["result"], { run_id: runId, at }: RolloutEvent): void => {
     const version = planned.get(node);
     // A version can still fail on a node after its wave, so the last event of a visit decides.
-    if (version !== undefined) found.set(`${node} ${runId} ${version.commit}`, { ...version, runId, at, result });
+    if (version !== undefined)
+      found.set(`${node} ${runId} ${version.commit}`, { ...version, runId, at, result, machine: machines.get(node) });
   };
   for (const event of events) {
     if (event.event === "created") {
@@ -46,6 +50,7 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
       for (const target of targets) planned.set(target.node, target);
       waiting = new Set(targets.map(({ node }) => node));
     }
+    if (event.event === "node-started") machines.set(event.node, event.machine ?? undefined);
     const { nodes, result } = meaningOf(event, waiting);
     for (const node of nodes) note(node, result, event);
     if (event.event === "node-succeeded") waiting.delete(event.node);

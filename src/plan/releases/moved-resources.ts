@@ -1,29 +1,44 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { addToGroup, groupBy } from "../../kit/group-by.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { assetsOf } from "../../resources/assets.ts";
-import { type RenderedResource, type Rendering, renderingOf } from "./rendering.ts";
+import { type Rendering, renderingOf } from "./rendering.ts";
 
 type States = readonly [earlier: DesiredState, later: DesiredState];
 
-/**
- * Returns the roles that have taken over assets of a role, with those assets. The role must have lost an asset on all
- * nodes, and the other must have gained it on a node where the role had it.
- */
-export function findTakenAssets([earlier, later]: States, role: string): ReadonlyMap<string, ReadonlySet<string>> {
-  const assetsOn = (state: DesiredState, name: string, node: Node): readonly string[] =>
-    resourcesOn(state, name, node).flatMap(({ resource }) => assetsOf(resource));
+/** On some node, one role has lost an asset, such as a path or a package, and another has gained it. */
+export interface AssetMove {
+  readonly asset: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+export function findMoves([earlier, later]: States): readonly AssetMove[] {
+  const moves = later.nodes.flatMap((node) => {
+    const [old, now] = [ownersOn(earlier, node), ownersOn(later, node)];
+    return [...old].flatMap(([asset, had]) => {
+      const has = now.get(asset) ?? [];
+      const gainers = has.filter((role) => !had.includes(role));
+      return had.flatMap((from) => (has.includes(from) ? [] : gainers.map((to) => ({ asset, from, to }))));
+    });
+  });
+  return [...new Map(moves.map((move) => [JSON.stringify(move), move])).values()];
+}
+
+/** Returns the roles that have taken over assets which a role no longer has on any node, with those assets. */
+export function findTakenAssets(states: States, role: string): ReadonlyMap<string, ReadonlySet<string>> {
+  const [, later] = states;
   const kept = new Set(later.nodes.flatMap((node) => assetsOn(later, role, node)));
-  const taken = new Map<string, Set<string>>();
-  for (const node of later.nodes) {
-    const lost = new Set(assetsOn(earlier, role, node).filter((asset) => !kept.has(asset)));
-    if (lost.size === 0) continue;
-    for (const other of later.roles.keys()) {
-      const had = assetsOn(earlier, other, node);
-      for (const asset of assetsOn(later, other, node))
-        if (lost.has(asset) && !had.includes(asset)) taken.set(other, (taken.get(other) ?? new Set()).add(asset));
-    }
-  }
-  return taken;
+  const taken = findMoves(states).filter(({ from, asset }) => from === role && !kept.has(asset));
+  return new Map([...groupBy(taken, ({ to }) => to)].map(([to, all]) => [to, new Set(all.map(({ asset }) => asset))]));
+}
+
+/** Returns the roles that declare each asset of a node. */
+function ownersOn(state: DesiredState, node: Node): ReadonlyMap<string, readonly string[]> {
+  const owners = new Map<string, string[]>();
+  for (const role of state.roles.keys())
+    for (const asset of assetsOn(state, role, node)) addToGroup(owners, asset, role);
+  return owners;
 }
 
 /**
@@ -50,6 +65,7 @@ function differingAssets(earlier: Rendering, later: Rendering): readonly string[
   });
 }
 
-function resourcesOn(state: DesiredState, role: string, node: Node): readonly RenderedResource[] {
-  return [...(renderingOf(state, unitOfOwner(role), node)?.resources.values() ?? [])];
+function assetsOn(state: DesiredState, role: string, node: Node): readonly string[] {
+  const resources = renderingOf(state, unitOfOwner(role), node)?.resources.values() ?? [];
+  return [...resources].flatMap(({ resource }) => assetsOf(resource));
 }

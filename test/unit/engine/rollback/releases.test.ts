@@ -220,10 +220,18 @@ describe("a rollback and a secret", () => {
     expect([sites(fleet), (await fleet.desk.audit()).exit]).toEqual(["good-second good-second good-second", 0]);
   });
 
+  it("a value that came with the release stays, and is named", async () => {
+    const fleet = await released();
+    await fleet.stage({ ...withPassword(fleet, "worse"), ...rotate(fleet, "pw", "mistyped") });
+    const { text } = await rollBack(fleet);
+    expect(sites(fleet)).toBe("bad-mistyped bad-mistyped bad-mistyped");
+    expect(text).toContain("stays: the secret age:pw keeps its newer value");
+  });
+
   it("a rotation that is merged and not released does not keep it from going back", async () => {
     const fleet = await released();
     fleet.merge(rotate(fleet, "pw", "second"));
-    await rollBack(fleet);
+    expect((await rollBack(fleet)).text).not.toContain("keeps its newer value");
     expect(sites(fleet)).toBe("good-first good-first good-first");
   });
 

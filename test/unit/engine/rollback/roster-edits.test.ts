@@ -212,6 +212,7 @@ it("a new machine does not keep a new group of the whole fleet that is rolled ba
 
 it.each([
   ["selects a role that has gone with its nodes", "pg", ["host-roles/db.yaml"]],
+  ["selects a role whose nodes have gone, and main does not", "pg", []],
   ["reads a label that its new peer lacks", "db", []],
 ])("a rollback is refused if the earlier template %s", async (_, peerRole, deleted) => {
   const fleet = flat();
@@ -242,4 +243,65 @@ it.each([
   await ship(fleet, site(fleet, "three", blocked));
   await rollBack(fleet);
   expect(texts(fleet, ["p1", "p2"])).toBe("two two");
+});
+
+describe("the earlier template gets its peers", () => {
+  const PEERS = '{% for one in nodes("role:db") %}{{ one.name }}{{ one.labels.zone }}{% endfor %}';
+  const d1 = (fleet, roles, labels) => fleet.nodeFiles({ roles, labels }, ["d1"]);
+
+  async function withPeer() {
+    const fleet = flat();
+    for (const name of ["d1", "other"]) fleet.install(name);
+    await ship(fleet, { ...site(fleet, `good:${PEERS}`), ...role("db", 1), ...d1(fleet, ["db"], { zone: "a" }) });
+    return fleet;
+  }
+
+  it.each([
+    ["their role was replaced, and its manifest stays", ["pg"], { zone: "a" }],
+    ["their label was renamed", ["db"], { az: "a" }],
+  ])("if %s, although an unrelated node has joined", async (_, roles, labels) => {
+    const fleet = await withPeer();
+    await ship(fleet, { ...site(fleet, "bad"), ...role("pg", 1), ...d1(fleet, roles, labels) });
+    await ship(fleet, fleet.nodeFiles({ roles: [] }, ["other"]));
+    await rollBack(fleet);
+    expect(texts(fleet, ["p1"])).toBe("good:d1a");
+  });
+
+  it("as an empty list, if main has the same empty list", async () => {
+    const fleet = await withPeer();
+    await ship(fleet, { ...site(fleet, `bad:${PEERS}`), ...d1(fleet, [], {}) });
+    await rollBack(fleet);
+    expect(texts(fleet, ["p1"])).toBe("good:");
+  });
+});
+
+describe("a node that gets another machine", () => {
+  async function withBadRelease() {
+    const fleet = flat();
+    await ship(fleet, { ...site(fleet, "good@{{ db }}"), ...web(fleet, { vars: { db: "old" } }, ["p2"]) });
+    await ship(fleet, site(fleet, "bad@{{ db }}"));
+    return fleet;
+  }
+
+  it.each([true, false])("never gets the variables of the earlier one; it left in between: %s", async (hasLeft) => {
+    const fleet = await withBadRelease();
+    if (hasLeft) await ship(fleet, {}, "roster/nodes/p2.yaml");
+    fleet.install("p2");
+    await ship(fleet, web(fleet, { vars: { db: "new" } }, ["p2"]));
+    for (const asked of [{}, { to: "v1" }]) {
+      const { exit, text } = await fleet.desk.rollBack(WEB, asked);
+      expect([exit, texts(fleet, ["p2"])], text).toEqual([2, "bad@new"]);
+      expect(text).toContain("p2 is another machine now");
+    }
+  });
+
+  it("goes back to its earlier variables, if those changed on the earlier machine", async () => {
+    const fleet = await withBadRelease();
+    await ship(fleet, web(fleet, { vars: { db: "wrong" } }, ["p2"]));
+    fleet.install("p2");
+    await fleet.desk.audit();
+    await fleet.desk.reconcile();
+    await rollBack(fleet);
+    expect(texts(fleet, ["p2"])).toBe("bad@old");
+  });
 });

@@ -1,0 +1,73 @@
+import type { Node } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import { withoutRevision } from "../../model/secret/managed-secret.ts";
+import { type Attempt, attemptsOf } from "../../plan/releases/attempts.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
+import type { Assignment } from "../../units/contract.ts";
+import type { FleetHistory } from "../releases/fleet-history.ts";
+import { declareAlike, type Release } from "../releases/list-releases.ts";
+
+/** A node with the release that it returns to. */
+export interface ReturningNode {
+  readonly node: Node;
+  readonly target: Release;
+}
+
+/**
+ * Names the nodes that have got another machine since their target, together with other variables of their own. The earlier
+ * values may describe the earlier machine, as an address or a disk does.
+ */
+export async function describeReplacedMachines(
+  unit: string,
+  returning: readonly ReturningNode[],
+  fleet: FleetHistory,
+): Promise<readonly string[]> {
+  const attempts = attemptsOf(fleet.observedState.rollouts, unit).filter(({ machine }) => machine !== undefined);
+  const byName = groupBy(attempts, ({ node }) => node);
+  const found: string[] = [];
+  for (const { node, target } of returning) {
+    const own = [...node.aliases, node.name].flatMap((name) => byName.get(name) ?? []);
+    for (const [index, next] of own.entries()) {
+      const last = own[index - 1];
+      if (last === undefined || last.machine === next.machine || next.generation <= target.latest.generation) continue;
+      if (await changesOwnValues(unit, node, [last, next], fleet))
+        found.push(`${node.name} is another machine now, and would get the variables of the earlier one`);
+    }
+  }
+  return found;
+}
+
+async function changesOwnValues(
+  unit: string,
+  node: Node,
+  [last, next]: readonly [Attempt, Attempt],
+  { commits }: FleetHistory,
+): Promise<boolean> {
+  if (await declareAlike(unit, [node], [last.commit, next.commit], commits)) return false;
+  const valuesAt = async (attempt: Attempt): Promise<string> => {
+    const state = await commits.load(attempt.commit, unit);
+    const then = state && nodeIn(state, attempt.node);
+    return stableJson([then?.vars ?? null, then?.groups ?? null]);
+  };
+  return (await valuesAt(last)) !== (await valuesAt(next));
+}
+
+/** Names the secrets that have got another value since the earlier release was verified. No rollback restores a value. */
+export async function describeNewSecrets(
+  unit: string,
+  returned: readonly { readonly node: string; readonly commit: string; readonly assignment: Assignment }[],
+  { commits }: FleetHistory,
+): Promise<readonly string[]> {
+  const names = new Set<string>();
+  for (const { node, commit, assignment } of returned) {
+    const references = new Set(assignment.resources.flatMap(secretRefsOf));
+    const state = references.size === 0 ? null : await commits.load(commit, unit);
+    const earlier = (state && assignmentIn(state, unit, node)?.resources.flatMap(secretRefsOf)) ?? [];
+    const used = new Set([...references].map(withoutRevision));
+    for (const one of earlier)
+      if (!references.has(one) && used.has(withoutRevision(one))) names.add(withoutRevision(one));
+  }
+  return [...names].map((name) => `the secret ${name} keeps its newer value; if that is wrong, revert it`);
+}
