@@ -87,7 +87,9 @@ export class People {
     if ((await this.#comment(number, ROLLBACK)).exitCode !== 0) return;
     await this.#pause(["skews", "skews", "skews", "versions"]);
     await this.#comment(number, "/rollcall start role:web");
-    if (this.#team.status(number).includes("/rollcall promote")) await this.#comment(number, "/rollcall promote");
+    await this.#approve(number);
+    // The work that has waited for the hold follows within minutes.
+    await this.#approve(await this.#land(this.#author.noise("setting")));
   }
 
   /** A scheduled run passes, before which something unrelated may happen. A wrong clock lasts for the next job. */
@@ -278,6 +280,10 @@ export class People {
   async #promote(number: number): Promise<void> {
     this.#team.world.now += 40 * MINUTE;
     await this.#pause();
+    await this.#approve(number);
+  }
+
+  async #approve(number: number): Promise<void> {
     if (this.#team.status(number).includes("/rollcall promote")) await this.#comment(number, "/rollcall promote");
   }
 
