@@ -3,8 +3,9 @@ import { readRoleEntry } from "../desired/draft.ts";
 import { type EarlierStages, readEarlierStages } from "../desired/earlier-stages.ts";
 import { overlayWrites } from "../desired/edit/overlay.ts";
 import { loadDesired } from "../desired/load-desired.ts";
-import { loadWithCurrentNodes, loadWithPeers } from "../desired/with-current-nodes.ts";
-import { type EarlierCommits, TODAY } from "../engine/deployed/earlier-commits.ts";
+import { loadWithCurrentNodes } from "../desired/with-current-nodes.ts";
+import { loadWithPeers } from "../desired/with-peers.ts";
+import { type EarlierCommits, type LoadOptions, TODAY } from "../engine/deployed/earlier-commits.ts";
 import { cached } from "../kit/cached.ts";
 import { managedSecret, SECRETS_DIRECTORY, secretFile } from "../model/secret/managed-secret.ts";
 import { ownerOf, parseUnit } from "../model/unit.ts";
@@ -22,6 +23,14 @@ interface Main {
   readonly files: DesiredFiles;
 }
 
+/** An earlier commit with its secrets in place, the commit of its peers, and that of those secrets. */
+interface Sources {
+  readonly key: string;
+  readonly files: DesiredFiles;
+  readonly later: DesiredFiles | undefined;
+  readonly deployed: DesiredFiles;
+}
+
 /**
  * Reads the commits that nodes were last verified with. Observed state names them, and anyone who can write it could name
  * an unreviewed commit, so only ancestors of main are read. Without `signatures`, parcels are not verified.
@@ -33,7 +42,7 @@ export function createAncestorReader(
   now: Date,
 ): EarlierCommits {
   const ancestors = new Map<string, Promise<DesiredFiles | undefined>>();
-  const states = new Map<string, Promise<DesiredState | null>>();
+  const states = new Map<string, DesiredState | null>();
   const stages = new Map<string, Promise<EarlierStages | null>>();
   const isAncestor = async (commit: string, of: string): Promise<boolean> => {
     const { descends, shallow } = await repository.lineage(of, commit);
@@ -44,9 +53,25 @@ export function createAncestorReader(
     main.commit !== null && (await isAncestor(commit, main.commit)) ? repository.at(commit) : undefined;
   const filesAt = (commit: string) => cached(ancestors, commit, () => readAncestor(commit));
   const filesOrMain = async (commit: string) => (commit === TODAY.peers ? main.files : filesAt(commit));
-  const loadFiles = (files: DesiredFiles, later: DesiredFiles | undefined, unit: string, names?: ReadonlySet<string>) =>
-    (later && loadWithPeers(files, names ? main.files : later, ownerOf(unit))) ??
-    (names ? loadWithCurrentNodes(files, main.files, names) : loadDesired(files).state);
+  const render = (
+    { key, files, later, deployed }: Sources,
+    unit: string,
+    options: LoadOptions,
+  ): DesiredState | null => {
+    const { currentNodes: names, secrets, peers, needsPeers } = options;
+    const own = [key, ...(names ?? [])].join(" ");
+    // Comparisons name no secrets, and a rotation must make no difference to them.
+    const keys = secrets === undefined ? later : deployed;
+    const withPeers =
+      later &&
+      cached(states, `${own} with ${peers} ${unit} ${secrets === undefined}`, () =>
+        loadWithPeers(files, names ? main.files : later, ownerOf(unit), keys),
+      );
+    if (withPeers || needsPeers) return withPeers ?? null;
+    return cached(states, own, () =>
+      names ? loadWithCurrentNodes(files, main.files, names) : loadDesired(files).state,
+    );
+  };
   return {
     isAncestor,
     stagesAt: (commit) =>
@@ -58,15 +83,16 @@ export function createAncestorReader(
       const files = (await repository.at(commit)) ?? (await filesAt(commit));
       return (files && readRoleEntry(files, role).value?.value) ?? null;
     },
-    async load(commit, unit, { currentNodes, secrets = commit, peers } = {}) {
+    async load(commit, unit, options = {}) {
+      const { secrets = commit, peers } = options;
       const [own, deployed] = [await filesOrMain(commit), await filesOrMain(secrets)];
       const later = peers === undefined ? undefined : await filesOrMain(peers);
       if (own === undefined || deployed === undefined || (peers !== undefined && later === undefined)) return null;
       const source = peers === TODAY.peers || later === undefined ? deployed : usableSecrets(deployed, later, unit);
       const rotated = own === source ? [] : rotatedSecretFiles(own, source);
       const files = rotated.length === 0 ? own : overlayWrites(own, rotated);
-      const key = [commit, rotated.length === 0 ? "" : secrets, later && `${peers} ${unit}`, ...(currentNodes ?? [])];
-      const state = await cached(states, key.join(" "), async () => loadFiles(files, later, unit, currentNodes));
+      const key = `${commit} ${rotated.length === 0 ? "" : secrets}`;
+      const state = render({ key, files, later, deployed: rotated.length === 0 ? own : deployed }, unit, options);
       if (state === null || signatures === null || parseUnit(unit)?.kind !== "parcel") return state;
       const trust = { files, trusted: main.files, verifier: signatures, now, observedState: null, named: unit };
       return withTrustedParcels(state, trust);

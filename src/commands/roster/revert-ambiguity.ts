@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { nodeFile } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
-import { loadWithPeers } from "../../desired/with-current-nodes.ts";
+import { loadWithPeers } from "../../desired/with-peers.ts";
 import { ownerOf, rolloutId, unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { renderAlike, renderingOf } from "../../plan/releases/rendering.ts";

@@ -155,8 +155,12 @@ function describeHold(
   const cause =
     causes.length === 0 ? [] : phrase`, because main differs from the earlier version in ${list(causes.map(code))}`;
   const before = hasWrites ? "If that is intended, merge it, and then use " : "If that is intended, use ";
+  // The release may lie outside the role's files and variables, as the members of a group do.
+  const reverts = hasWrites
+    ? []
+    : changes.toReversed().map(({ commit }) => ({ do: "revert", unit: commit.slice(0, 12) }) as const);
   return {
     text: phrase`${code(unit)} stays held by the rollback of ${nameRoleChanges(changes)}${cause}.`,
-    advice: [{ do: "start", unit, before }],
+    advice: [...reverts, { do: "start", unit, before: reverts.length === 0 ? before : before.toLowerCase() }],
   };
 }

@@ -6,6 +6,8 @@ import type { AvailabilityRules } from "../../plan/waves/role-versions.ts";
 export interface LoadOptions extends Partial<Surroundings> {
   /** The nodes that are taken from main. */
   readonly currentNodes?: ReadonlySet<string> | undefined;
+  /** By default, a commit that cannot be rendered with `peers` is loaded with its own nodes, which suits only a repair. */
+  readonly needsPeers?: true;
 }
 
 /** Names main itself, as the commit of the peers or the one to load, also if it is a working tree. */

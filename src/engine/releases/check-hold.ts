@@ -46,7 +46,11 @@ export async function checkHold(history: readonly LoggedRollback[], fleet: Fleet
     const roster = { peers: request.span?.main ?? span.releases.at(-1) ?? span.target };
     const main = await commits.load(TODAY.peers, unit, roster);
     const then = main && (await compareWith(main, roster, [last, ...before], commits));
-    remains.push(...unseen.filter((id) => !remains.includes(id) && (then?.remains.includes(id) ?? true)));
+    // An earlier version of rollcall may have rolled back what no longer counts as a release, such as a peer's variable.
+    const isVisible = then?.compared.some(({ versions }) =>
+      versions.releases.some(({ key }) => key !== versions.earlier.key),
+    );
+    remains.push(...unseen.filter((id) => !remains.includes(id) && (!isVisible || then?.remains.includes(id))));
   }
   // Upgrading rollcall alone must not end a hold that the earlier version has kept.
   const isJudged = request.span === undefined && state.fleet.generation <= (observedState.reconciled?.generation ?? 0);

@@ -58,6 +58,8 @@ async function predecessorOf(
   for (const one of stage.releases.slice(stage.releases.indexOf(release) + 1)) {
     const base = one.rolledBackBy && one.rolledBackBy !== release.rolledBackBy ? releaseBefore(stage, one) : undefined;
     if (base === undefined) return one;
+    // The stage has verified its revert since.
+    if (one.generation < base.latest.generation && base.latest.generation < release.generation) return base;
     const states = await Promise.all([release, base, one].map(({ commit }) => commits.load(commit, unit, TODAY)));
     const isContained = stage.nodes.some((node) => {
       const [later, earlier, own] = states.map((state) => state && renderingOf(state, unit, node));

@@ -16,7 +16,7 @@ export interface ReturningNode {
 }
 
 /**
- * Names the nodes that have got another machine since their target, together with other variables of their own. The earlier
+ * Names the nodes that have got another machine since their target, and with it or later other variables of their own. The earlier
  * values may describe the earlier machine, as an address or a disk does.
  */
 export async function describeReplacedMachines(
@@ -32,7 +32,7 @@ export async function describeReplacedMachines(
     for (const [index, next] of own.entries()) {
       const last = own[index - 1];
       if (last === undefined || last.machine === next.machine || next.generation <= target.latest.generation) continue;
-      if (await changesOwnValues(unit, node, [last, next], fleet))
+      if (await changesOwnValues(unit, node, [last, own.at(-1) ?? next], fleet))
         found.push(`${node.name} is another machine now, and would get the variables of the earlier one`);
     }
   }

@@ -58,8 +58,7 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
     names,
     fleet.commits,
   );
-  // A version that cannot be rendered with today's nodes is loaded with its own, which suits only a repair.
-  const unfit = unreadable[0] ?? loaded.find(({ source }) => !hasSameNodes(source, fleet.state))?.version;
+  const unfit = unreadable[0] ?? (await findUnfitVersion(deployed, fleet));
   if (unfit !== undefined) {
     const { commit } = unfit.proof;
     throw ((await fleet.commits.load(commit, unit.id)) ? unfitVersion : unreadableVersion)(unit.id, commit);
@@ -102,13 +101,15 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
   };
 }
 
-function hasSameNodes(one: DesiredState, other: DesiredState): boolean {
-  const names = ({ nodes }: DesiredState): string =>
-    cached(nodeNames, nodes, () => nodes.map(({ name, address }) => [name, address]).join());
-  return names(one) === names(other);
+async function findUnfitVersion(
+  versions: readonly DeployedVersion[],
+  { commits }: MergedFleet,
+): Promise<DeployedVersion | undefined> {
+  for (const one of versions)
+    if ((await commits.load(one.proof.commit, one.unit, { ...one.surroundings, needsPeers: true })) === null)
+      return one;
+  return undefined;
 }
-
-const nodeNames = new WeakMap<DesiredState["nodes"], string>();
 
 const PURGED_LATER = "; purge removes it once main no longer declares it";
 

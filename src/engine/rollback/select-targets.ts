@@ -69,7 +69,11 @@ async function undoNewest(role: RoleReleases, running: readonly Running[]): Prom
   for (const [stage, release] of others) {
     const own = releaseBefore(stage, release);
     if (await isAlike(role, stage, release.commit, lead[1].commit)) {
-      if (own && !(before && (await isAlike(role, stage, release.commit, before.commit)))) targets.set(stage, own);
+      if (own === undefined || (before && (await isAlike(role, stage, release.commit, before.commit)))) continue;
+      // An older release that changed nothing for the leading stage is another change.
+      const isOther =
+        release.generation < lead[1].generation && (await isAlike(role, lead[0], own.commit, release.commit));
+      if (!isOther) targets.set(stage, own);
       continue;
     }
     // A stage that runs the revert has already returned.

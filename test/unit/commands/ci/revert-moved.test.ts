@@ -157,3 +157,20 @@ describe("the revert of a held role", () => {
     expect(reply).toContain("nothing is reverted");
   });
 });
+
+it("the revert of a held role offers that of the commit, if the release added a node to a group", async () => {
+  const group = (...nodes) => ({ "roster/groups/small.yaml": JSON.stringify({ nodes, vars: { limit: "0" } }) });
+  const cart = `role: cart
+description: Test.
+syntax: jinja
+vars: { limit: "1" }
+resources: [{ type: file, path: /etc/cart, template: true, content: "limit={{ limit }}" }]
+`;
+  const files = all({ "host-roles/cart.yaml": cart }, assigned("cart"), group(STAGING));
+  const team = await shop({ fleet: { github: { allow_comments: ["rollback"] } }, files });
+  const number = await team.land(group(STAGING, PRODUCTION[0]));
+  const commit = team.git.main.slice(0, 12);
+  await team.command(number, "/rollcall promote");
+  await team.command(number, '/rollcall rollback role:cart --reason "the limit is 0"');
+  expect((await team.command(number, "/rollcall revert role:cart")).reply).toContain(`/rollcall revert ${commit}`);
+});

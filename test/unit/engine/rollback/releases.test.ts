@@ -228,6 +228,21 @@ describe("a rollback and a secret", () => {
     expect(text).toContain("stays: the secret age:pw keeps its newer value");
   });
 
+  it("the public half of a rotated key pair stays with its private one", async () => {
+    const fleet = new Staged({ stages: undefined });
+    const pair = (name) => ({
+      ...fleet.nodeFiles({ roles: ["web"], vars: { key: secret("key"), key_public: `${name}.pub` } }),
+      ...rotate(fleet, "key", name),
+    });
+    const version = (tag) => fleet.role([file("/etc/site", `${tag}-{{ key }}-{{ key_public }}`, TEMPLATE)], JINJA);
+    await fleet.stage({ ...version("good"), ...pair("first") });
+    await fleet.stage(version("bad"));
+    await fleet.stage(pair("second"));
+    await expectRefusal(fleet, "ambiguous-rollback");
+    await rollBack(fleet, { to: "v1" });
+    expect(fleet.text("p1", "/etc/site")).toBe("good-second-second.pub");
+  });
+
   it("a rotation that is merged and not released does not keep it from going back", async () => {
     const fleet = await released();
     fleet.merge(rotate(fleet, "pw", "second"));

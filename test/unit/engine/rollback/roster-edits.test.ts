@@ -295,6 +295,15 @@ describe("a node that gets another machine", () => {
     }
   });
 
+  it("keeps a variable that was corrected for it afterwards", async () => {
+    const fleet = await withBadRelease();
+    fleet.install("p2");
+    await fleet.desk.audit();
+    await fleet.desk.reconcile();
+    await ship(fleet, web(fleet, { vars: { db: "new" } }, ["p2"]));
+    expect((await fleet.desk.rollBack(WEB, { to: "v1" })).text).toContain("p2 is another machine now");
+  });
+
   it("goes back to its earlier variables, if those changed on the earlier machine", async () => {
     const fleet = await withBadRelease();
     await ship(fleet, web(fleet, { vars: { db: "wrong" } }, ["p2"]));
@@ -304,4 +313,98 @@ describe("a node that gets another machine", () => {
     await rollBack(fleet);
     expect(texts(fleet, ["p2"])).toBe("bad@old");
   });
+});
+
+describe("a peer without the role stays as it is today", () => {
+  const db = (fleet, name, more) => fleet.nodeFiles({ roles: ["db"], ...more }, [name]);
+  const primary = (name) => group("primary", { nodes: [name] }, "x");
+  const PEERS = '{% for one in nodes("group:primary") %}{{ one.name }} {{ one.vars.ip }}{% endfor %}';
+
+  async function withBadRelease() {
+    const fleet = flat();
+    for (const name of ["d1", "d2"]) fleet.install(name);
+    const nodes = { ...db(fleet, "d1", { vars: { ip: "old" } }), ...db(fleet, "d2", { vars: { ip: "spare" } }) };
+    await ship(fleet, { ...site(fleet, `good ${PEERS}`), ...role("db", 1), ...nodes, ...primary("d1") });
+    await ship(fleet, site(fleet, `bad ${PEERS}`));
+    return fleet;
+  }
+
+  it.each([
+    ["its variable", (fleet) => db(fleet, "d1", { vars: { ip: "new" } }), "good d1 new"],
+    ["its group", () => primary("d2"), "good d2 spare"],
+  ])("with %s, whose change is no release", async (_, edit, expected) => {
+    const fleet = await withBadRelease();
+    await ship(fleet, edit(fleet));
+    expect((await fleet.desk.rollBack(WEB)).text).toContain("which is no release and would stay");
+    await rollBack(fleet, { to: "v1" });
+    expect(texts(fleet, ["p1"])).toBe(expected);
+  });
+
+  it("and its change during a hold does not keep a revert from ending that", async () => {
+    const fleet = await withBadRelease();
+    await rollBack(fleet);
+    await ship(fleet, db(fleet, "d1", { vars: { ip: "new" } }));
+    await ship(fleet, site(fleet, `good ${PEERS}`));
+    expect(texts(fleet, ["p1"])).toBe("good d1 new");
+  });
+});
+
+describe("after the nodes' own variable was renamed, a new node", () => {
+  async function withNewNode(valueOn) {
+    const fleet = flat();
+    const nodes = (key) =>
+      Object.assign({}, ...["s", "p1", "p2"].map((name) => web(fleet, { vars: { [key]: valueOn(name) } }, [name])));
+    await ship(fleet, { ...site(fleet, "good@{{ db }}"), ...nodes("db") });
+    await ship(fleet, { ...site(fleet, "good@{{ database }}"), ...nodes("database") });
+    await ship(fleet, site(fleet, "bad@{{ database }}"));
+    fleet.install("p3");
+    await ship(fleet, web(fleet, { vars: { database: valueOn("p3") } }, ["p3"]));
+    return fleet;
+  }
+
+  it("goes back with the value that all others had", async () => {
+    const fleet = await withNewNode(() => "live");
+    await rollBack(fleet);
+    expect(texts(fleet, ["p1", "p3"])).toBe("good@live good@live");
+  });
+
+  it("never gets the role's default, if each had its own value", async () => {
+    const fleet = await withNewNode((name) => name);
+    expect((await fleet.desk.rollBack(WEB)).text).toContain("cannot be rendered with today's nodes");
+    expect(texts(fleet, ["p1", "p3"])).toBe("bad@p1 bad@p3");
+  });
+});
+
+it("a rollback never falls back to the peers of its time", async () => {
+  const fleet = flat();
+  const peers = (value) => `{% for one in nodes("label:env=${value}") %}{{ one.name }}{% endfor %}`;
+  await ship(fleet, { ...site(fleet, `good ${peers("master")}`), ...label(fleet, "master", ["p1"]) });
+  await ship(fleet, {
+    ...site(fleet, `bad ${peers("primary")}`),
+    ...label(fleet, "replica", ["p1"]),
+    ...label(fleet, "primary", ["p2"]),
+  });
+  expect((await fleet.desk.rollBack(WEB)).text).toContain("cannot be rendered with today's nodes");
+});
+
+it("a later rollback does not name the revert of an earlier one as undone", async () => {
+  const fleet = flat();
+  for (const text of ["good", "bad"]) await ship(fleet, site(fleet, text));
+  await rollBack(fleet);
+  await ship(fleet, site(fleet, "good"));
+  await ship(fleet, site(fleet, "good", file("/etc/x", "worse")));
+  expect((await rollBack(fleet)).document.units[0].undoes).toHaveLength(1);
+});
+
+it("the rollback of a production variable leaves an earlier change of a staging variable", async () => {
+  const fleet = new Staged();
+  await fleet.release({
+    ...site(fleet, "{{ db }}"),
+    ...group("staging", { nodes: ["s"] }, "a"),
+    ...group("live", { nodes: ["p1", "p2"] }, "good"),
+  });
+  await fleet.stage(group("staging", { nodes: ["s"] }, "b"));
+  await fleet.release(group("live", { nodes: ["p1", "p2"] }, "bad"));
+  await rollBack(fleet);
+  expect(texts(fleet)).toBe("b good good");
 });
