@@ -3,6 +3,7 @@ import { changedPaths, generationOf, STALE_GENERATION } from "../desired/generat
 import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
 import { refuseNewWarnings } from "../desired/refuse-new-warnings.ts";
 import { checkRoleVersions } from "../desired/roles/role-versions.ts";
+import { checkUntrackedBits } from "../desired/roles/untracked-bits.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import { type Advice, formatAdvice, formatCommand } from "../model/next-step.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
@@ -112,6 +113,7 @@ export async function checkImmutableContent(
   const hint = formatAdvice(bumpSince(reconciled.commit));
   const fence = [
     ...checkRoleVersions(last, files, "merged").map((one) => ({ ...one, hint })),
+    ...checkUntrackedBits(last, files),
     ...checkParcelsImmutable(last, files),
   ];
   const isRestored = ({ code, file }: Diagnostic) =>

@@ -5,6 +5,7 @@ import { parcelDirectory, parcelManifestPath } from "../desired/layout.ts";
 import { checkParcelsImmutable } from "../desired/parcels/parcel-fence.ts";
 import { fileDiagnostic } from "../desired/problem-at.ts";
 import { checkRoleVersions } from "../desired/roles/role-versions.ts";
+import { checkUntrackedBits } from "../desired/roles/untracked-bits.ts";
 import { signatureProblems } from "../engine/parcels/signature-problems.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import { startsWithCommand } from "../model/combine-advice.ts";
@@ -29,6 +30,7 @@ export async function validateAgainstBase(
   const fences = [
     ...(await withoutSharedGenerationError(repository, base, files, checkGenerationIncremented(base, files))),
     ...checkRoleVersions(base, files, stage),
+    ...checkUntrackedBits(base, files),
     ...checkParcelsImmutable(base, files),
     ...validateNewRegistrations(base, draft),
   ];

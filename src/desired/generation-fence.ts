@@ -3,6 +3,7 @@ import type { FileContent } from "../model/file-content.ts";
 import { formatCommand } from "../model/next-step.ts";
 import { positiveInteger } from "../model/scalar.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
+import { tracksExecutableBits } from "./executable-bits.ts";
 import { FLEET_FILE } from "./layout.ts";
 import { problemAt } from "./problem-at.ts";
 import { readYaml, type YamlSource } from "./yaml/read-yaml.ts";
@@ -52,11 +53,11 @@ export function changedPaths(base: DesiredFiles, head: DesiredFiles, directory =
 
 /** Lists all changed paths. Object identity and size are compared first, so few files need to be hashed. */
 function allChanged(base: DesiredFiles, head: DesiredFiles): readonly string[] {
+  const countsBits = tracksExecutableBits(head);
   const isChanged = (path: string) => {
     const [a, b] = [base.read(path), head.read(path)];
-    return a === undefined
-      ? b !== undefined
-      : b === undefined || (a !== b && (a.size !== b.size || a.sha256 !== b.sha256));
+    if (a === b || a === undefined || b === undefined) return a !== b;
+    return a.size !== b.size || a.sha256 !== b.sha256 || (countsBits && !a.isExecutable !== !b.isExecutable);
   };
   const near = base.alike !== undefined && base.alike.of === head.alike?.of ? [base.alike.but, head.alike.but] : null;
   const paths = near?.flatMap((but) => [...but.keys()]) ?? [...base.paths, ...head.paths];

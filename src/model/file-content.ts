@@ -10,7 +10,7 @@ export interface FileContent {
   /** The size in bytes. */
   readonly size: number;
   readonly bytes: () => Uint8Array;
-  /** Whether git stores it as executable. It is known only for the files that roles ship, and is in no digest. */
+  /** Whether git stores it as executable. It is known only for the files that roles ship, and is not in `sha256`. */
   readonly isExecutable?: boolean | undefined;
   /** Reads a byte range without loading the rest. Available only for content that is backed by a file. */
   readonly range?: (offset: number, length: number) => Uint8Array;

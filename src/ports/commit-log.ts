@@ -37,9 +37,11 @@ export interface CommitChanges extends LoggedCommit {
   readonly files: readonly FileChange[];
 }
 
-/** A desired-state file whose content changed. Links and `.yml` names are resolved as in `DesiredFiles`. */
+/** A desired-state file whose content or executable bit changed. Links and `.yml` names are resolved as in `DesiredFiles`. */
 export interface FileChange {
   readonly path: string;
   readonly exists: boolean;
+  /** True if only its executable bit changed. */
+  readonly hasSameContent?: boolean;
   readonly content: FileContent | undefined;
 }

@@ -55,6 +55,8 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly files?: ShippedFiles;
   /** Selectors for the nodes that get the resource. If omitted, all nodes with the role get it. */
   readonly only?: readonly string[];
+  /** True if git stores its source as executable, and the fleet tracks that. */
+  readonly hasTrackedBit?: true;
   /** True for a directory that a composite resource only needs, so that its role may declare it differently. */
   readonly isImplied?: true;
   /** For a part of a composite resource, the keys of the manifest from which its own keys come. */

@@ -1,5 +1,5 @@
 import { cached } from "../../kit/cached.ts";
-import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES, isShippedByRole } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { CommitChanges, LoggedCommit } from "../../ports/commit-log.ts";
 import { type DesiredEntry, followLinks, manifestNamesOf } from "../files/desired-entries.ts";
@@ -10,6 +10,14 @@ import { parseCatFileResponse } from "./object-reader.ts";
 
 type Entry = Pick<TreeEntry, "mode" | "id" | "path">;
 
+interface ChangedFile {
+  readonly path: string;
+  /** The new blob, or undefined for a deleted file. */
+  readonly id: string | undefined;
+  readonly hasSameContent: boolean;
+}
+
+const EXECUTABLE = "100755";
 const LINK = "120000";
 const DELETED = "000000";
 
@@ -48,9 +56,10 @@ async function readSlice(
   return commits.map((commit, index) => ({
     id: commit.id,
     parent: commit.parent,
-    files: (changed[index] ?? []).map(({ path, id }) => ({
+    files: (changed[index] ?? []).map(({ path, id, hasSameContent }) => ({
       path,
       exists: id !== undefined,
+      hasSameContent,
       content: id !== undefined && needsContent(path) ? contents.get(id) : undefined,
     })),
   }));
@@ -104,7 +113,7 @@ async function readContents(
 
 /** The desired-state files while commits are applied in order. A link changes whenever its target does. */
 class ReplayedTree {
-  readonly #entries = new Map<string, DesiredEntry & { readonly id: string }>();
+  readonly #entries = new Map<string, DesiredEntry & { readonly id: string; readonly mode?: string }>();
   readonly #names = new Map<string, readonly string[]>();
   readonly #links = new Set<string>();
   readonly #linkTargets: ReadonlyMap<string, FileContent>;
@@ -114,17 +123,20 @@ class ReplayedTree {
     for (const entry of entries) this.#set(entry);
   }
 
-  /** Applies one commit, and returns the files whose content changed. `id` is undefined for a deleted file. */
-  apply(entries: readonly Entry[]): readonly { readonly path: string; readonly id: string | undefined }[] {
+  /** Applies one commit, and returns the files whose content or executable bit changed. */
+  apply(entries: readonly Entry[]): readonly ChangedFile[] {
     if (entries.length === 0) return [];
     const candidates = [...entries.map(({ path }) => path), ...this.#links];
-    const before = new Map<string, string | undefined>();
+    const before = new Map<string, Partial<Entry> | undefined>();
     for (const candidate of candidates)
       for (const path of this.#namesOf(candidate)) before.set(path, this.#blobAt(path));
     for (const entry of entries) this.#set(entry);
-    return [...before.keys()]
-      .map((path) => ({ path, id: this.#blobAt(path) }))
-      .filter(({ path, id }) => id !== before.get(path));
+    return [...before].flatMap(([path, old]) => {
+      const now = this.#blobAt(path);
+      const hasSameContent = now?.id === old?.id;
+      const hasSameBit = (now?.mode === EXECUTABLE) === (old?.mode === EXECUTABLE) || !isShippedByRole(path);
+      return hasSameContent && hasSameBit ? [] : { path, id: now?.id, hasSameContent };
+    });
   }
 
   #namesOf(path: string): readonly string[] {
@@ -134,7 +146,7 @@ class ReplayedTree {
   #set({ mode, id, path }: Entry): void {
     this.#links.delete(path);
     if (mode === DELETED) this.#entries.delete(path);
-    else if (mode.startsWith("100")) this.#entries.set(path, { kind: "file", id });
+    else if (mode.startsWith("100")) this.#entries.set(path, { kind: "file", id, mode });
     else if (mode !== LINK) this.#entries.set(path, { kind: "other", what: "a submodule", id });
     else {
       this.#links.add(path);
@@ -147,10 +159,10 @@ class ReplayedTree {
   }
 
   /** A manifest is listed under its `.yaml` name, whichever of its names it is stored under. */
-  #blobAt(path: string): string | undefined {
+  #blobAt(path: string): Partial<Entry> | undefined {
     const names = this.#namesOf(path);
     const stored = names.filter((name) => this.#entries.has(name))[names.indexOf(path)];
     const found = stored === undefined ? undefined : followLinks(stored, this.#entries);
-    return found !== undefined && "path" in found ? this.#entries.get(found.path)?.id : undefined;
+    return found !== undefined && "path" in found ? this.#entries.get(found.path) : undefined;
   }
 }

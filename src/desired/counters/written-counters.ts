@@ -24,6 +24,11 @@ export function readCounterMode(content: FileContent | undefined): "derived" | "
   return isWritten ? "written" : null;
 }
 
+/** Returns whether a fleet.yaml has `executable_bits: tracked`. */
+export function readTracksBits(content: FileContent | undefined): boolean {
+  return content !== undefined && readTopLevelValue(content, "executable_bits") === "tracked";
+}
+
 /** Reads the number that a manifest states, or 0 if it states none. */
 export function readWrittenNumber(content: FileContent | undefined, key: keyof typeof PLAIN_LINES): number {
   const value = content === undefined ? undefined : readTopLevelValue(content, key);
@@ -32,6 +37,7 @@ export function readWrittenNumber(content: FileContent | undefined, key: keyof t
 
 const PLAIN_LINES = {
   counters: /^counters: +(\w+)(?: +#.*| *)$/m,
+  executable_bits: /^executable_bits: +(\w+)(?: +#.*| *)$/m,
   generation: /^generation: +(\w+)(?: +#.*| *)$/m,
   version: /^version: +(\w+)(?: +#.*| *)$/m,
 };

@@ -26,6 +26,8 @@ fleet: { id: ${formatYamlString(id)}${home === null ? "" : `, home: ${formatYaml
 # rollcall counts changes in git history, so the generation below is only where the count starts.
 counters: derived
 generation: 1
+# chmod +x of a stack's file is a change like any other.
+executable_bits: tracked
 # Everyone with write access may roll back releases with a comment.
 github: { allow_comments: [rollback, rollback-to] }
 # How to log in to nodes. The account needs sudo without a password; become: none for root.

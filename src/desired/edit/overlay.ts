@@ -10,7 +10,7 @@ const contents = new WeakMap<FileWrite, FileContent | undefined>();
 
 /** Returns a view of the files as they would be after the writes. */
 export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {
-  const written = new Map(writes.map((write) => [write.path, cached(contents, write, () => contentOf(write))]));
+  const written = new Map(writes.map((write) => [write.path, cached(contents, write, () => contentOf(write, files))]));
   const paths = new Set([...files.paths, ...written.keys()]);
   for (const { path, text } of writes) if (text === null) paths.delete(path);
   return {
@@ -24,11 +24,15 @@ export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[])
 }
 
 /** Returns the part of a write that restores a file's executable bit. */
-export function executableBitOf(content: FileContent | undefined): Pick<FileWrite, "isExecutable"> {
-  return content?.isExecutable ? { isExecutable: true } : {};
+export function executableBitOf(
+  wanted: FileContent | undefined,
+  present?: FileContent,
+): Pick<FileWrite, "isExecutable"> {
+  return wanted?.isExecutable || present?.isExecutable ? { isExecutable: wanted?.isExecutable === true } : {};
 }
 
-function contentOf({ text, isExecutable = false }: FileWrite): FileContent | undefined {
+function contentOf(write: FileWrite, files: DesiredFiles): FileContent | undefined {
+  const { path, text, isExecutable = files.read(path)?.isExecutable === true } = write;
   if (text === null) return undefined;
   if (typeof text === "string") return withExecutableBit(textContent(text), isExecutable);
   return withExecutableBit({ sha256: sha256Hex(text), size: text.length, bytes: () => text }, isExecutable);

@@ -45,9 +45,13 @@ export function planCommitRevert(before: DesiredFiles, after: DesiredFiles, now:
   for (const path of changed) {
     const [old, base, ours] = withEqualCounters(path, [before.read(path), after.read(path), now.read(path)]);
     const why = whyNotRevertible(path, old);
+    const [hadBit, gotBit, hasBit] = [before, after, now].map((files) => files.read(path)?.isExecutable === true);
+    const bit = executableBitOf(before.read(path), after.read(path));
     if (why !== null) conflicts.push({ path, why });
+    else if (same(old, base) && ours !== null && hadBit !== gotBit && hasBit === gotBit)
+      writes.push({ path, text: ours, ...bit });
     else if (same(ours, old)) continue;
-    else if (same(ours, base)) writes.push({ path, text: old, ...executableBitOf(before.read(path)) });
+    else if (same(ours, base)) writes.push({ path, text: old, ...bit });
     else if (old === null || base === null || ours === null) conflicts.push({ path, why: goneWhy(ours) });
     else merges.push({ path, base, ours, theirs: old });
   }

@@ -10,7 +10,11 @@ import { executableBitOf, overlayWrites } from "./overlay.ts";
 /** Returns the writes that restore a role's manifest and files to their content in `then`. */
 export function restoredRole(name: string, then: DesiredFiles, now: DesiredFiles): readonly FileWrite[] {
   const changed = changedPaths(then, now).filter((path) => isOf(path, name));
-  return changed.map((path) => ({ path, text: then.read(path)?.bytes() ?? null, ...executableBitOf(then.read(path)) }));
+  return changed.map((path) => ({
+    path,
+    text: then.read(path)?.bytes() ?? null,
+    ...executableBitOf(then.read(path), now.read(path)),
+  }));
 }
 
 /** Returns the writes that delete a role and remove it from every node that lists it. */

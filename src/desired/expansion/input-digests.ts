@@ -4,6 +4,7 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { addToGroup } from "../../kit/group-by.ts";
 import { contentText } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { fileDigest } from "../executable-bits.ts";
 import { FLEET_FILE, fileKind } from "../layout.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
 
@@ -36,7 +37,7 @@ export function roleOfFile(path: string): string | undefined {
 
 function entryOf(path: string, files: DesiredFiles): string {
   const content = files.read(path);
-  if (path !== FLEET_FILE || content === undefined) return `${path} ${content?.sha256}`;
+  if (path !== FLEET_FILE || content === undefined) return `${path} ${fileDigest(files, path)}`;
   // The generation changes with every merge, and no template can read it. The text counts beside the values, because
   // quotes decide what is ambiguous.
   const values = { ...readYaml(path, content).source?.value, generation: null };

@@ -2,11 +2,14 @@ import * as z from "zod";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
 
 /** Returns a resource's declaration in the form that is hashed into digests. */
-export function specForDigest({ derived: _derived, ...spec }: ResourceSpec): Readonly<Record<string, unknown>> {
+export function specForDigest(whole: ResourceSpec): Readonly<Record<string, unknown>> {
+  const { derived: _derived, ...spec } = whole;
   const { alwaysHashed = [], schema } = resourceType(spec.type);
-  return omitDefaultsForDigest(alwaysHashed, schema, spec);
+  const fields = omitDefaultsForDigest(alwaysHashed, schema, spec);
+  return partAttributesOf(whole)?.isBitTracked ? { ...fields, executable: true } : fields;
 }
 
 /**

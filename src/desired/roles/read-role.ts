@@ -4,6 +4,7 @@ import type { DeclaredResource, ResourceType } from "../../resources/contract.ts
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { mapValues } from "../../templates/jinja/value.ts";
+import { fileDigest, tracksExecutableBits } from "../executable-bits.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import { problemAt } from "../problem-at.ts";
 import { type ValidationResult, validateAgainstSchema } from "../schema/check.ts";
@@ -160,9 +161,7 @@ export function withShippedFiles(
   };
   if (manifest.unexpanded !== undefined) {
     const directory = roleFilesDirectory(role);
-    const own = files.paths
-      .filter((path) => path.startsWith(directory))
-      .map((path) => [path, files.read(path)?.sha256]);
+    const own = files.paths.filter((path) => path.startsWith(directory)).map((path) => [path, fileDigest(files, path)]);
     return { value: { ...value, unexpanded: { ...manifest.unexpanded, files: Object.fromEntries(own) } }, diagnostics };
   }
   if (manifest.resources.every(({ spec }) => !("source" in spec))) rolesWithoutFiles.set(manifest, value);
@@ -181,8 +180,9 @@ function shippedResources(
   );
   const resources = expanded.flatMap(({ index, spec, only }): IndexedResource[] => {
     const { problem, ...shipped } = packResource(spec, role, files) ?? readResourceContent(spec, role, files);
+    const bit = tracksExecutableBits(files) && shipped.content?.isExecutable ? ({ hasTrackedBit: true } as const) : {};
     if (problem === null)
-      return [{ index, declared: { role, spec, ...shipped, ...(only === undefined ? {} : { only }) } }];
+      return [{ index, declared: { role, spec, ...shipped, ...bit, ...(only === undefined ? {} : { only }) } }];
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem));
     return [];
   });

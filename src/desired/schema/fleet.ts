@@ -56,6 +56,10 @@ const fleetKeys = z.strictObject({
   generation: positiveInteger.describe(
     "With derived counters, a lower bound. Otherwise every change must increment it: `rollcall generation bump`.",
   ),
+  executable_bits: z
+    .enum(["ignored", "tracked"])
+    .default("ignored")
+    .describe("tracked: `chmod` of a stack's file is [a change of its role](stacks.md#files-modes-and-owners)."),
   observed_branch: branch.default("observed").describe("The branch that stores observed state."),
   defaults: z
     .strictObject({

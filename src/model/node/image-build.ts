@@ -6,6 +6,8 @@ export interface ImageBuild {
   readonly dockerfile: string;
   /** The files of its context. */
   readonly files: readonly { readonly name: string; readonly content: FileContent }[];
+  /** The directories of its context that are not ignored, although all of their files are. */
+  readonly emptyDirectories: readonly string[];
   /** The other keys of Compose's `build`. */
   readonly settings: {
     readonly args: Readonly<Record<string, string>>;

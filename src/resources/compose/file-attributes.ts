@@ -23,6 +23,7 @@ export function withAttributes(part: DeclaredResource, spec: ComposeSpec, model:
   const derived: PartAttributes = {
     unstated: (["owner", "group", "mode"] as const).filter((key) => !(key in stated)),
     isExecutable: part.content?.isExecutable === true,
+    isBitTracked: part.hasTrackedBit === true,
     readWith: name === ".env" || isEnvFile ? `${spec.directory}/${model.files[0]}` : null,
     isPrivate: hasSecrets || isEnvFile,
     keepsInode: filesWrittenInPlace(spec, model.services).includes(path),

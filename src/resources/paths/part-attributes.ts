@@ -8,13 +8,15 @@ import { type FileAttribute, type PreservingSpec, preservedAttributes } from "./
 
 /**
  * How a file or directory of a stack gets the attributes that the stack does not state. It is the part's `derived`, so
- * that it is in no digest.
+ * that it is in no digest, apart from a tracked bit.
  */
 export interface PartAttributes {
   /** The attributes that a path keeps if rollcall has not created it. */
   readonly unstated: readonly FileAttribute[];
   /** Whether git stores the file as executable. */
   readonly isExecutable: boolean;
+  /** Whether it is executable, and the fleet counts that as a part of the role. */
+  readonly isBitTracked: boolean;
   /**
    * For a file of variables, the stack's first Compose file. If rollcall has not created that, its owner runs Compose
    * by hand, and has to be able to read the variables too.

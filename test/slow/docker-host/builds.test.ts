@@ -1,7 +1,7 @@
 import { chmodSync } from "node:fs";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { parseDockerIgnore } from "../../../src/resources/compose/build/docker-ignore.ts";
+import { parseDockerIgnore, selectEntries } from "../../../src/resources/compose/build/docker-ignore.ts";
 import { isDeep } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { LOGIN, REGISTRY } from "../compose/support/registry.ts";
@@ -59,7 +59,7 @@ const ignoreLine = fc
   )
   .map(([start, parts, end]) => start + parts.join("/") + end);
 
-/** Builds an image of each context with BuildKit, and returns the files that each got. */
+/** Builds an image of each context with BuildKit, and returns the files that each got, and its directories without any. */
 async function filesSentByDocker(contexts): Promise<string[][]> {
   const services = Object.fromEntries(
     contexts.map((_, index) => [`s${index}`, { build: { context: `${index}`, dockerfile: "../Dockerfile" } }]),
@@ -77,11 +77,15 @@ echo '${JSON.stringify({ services })}' >compose.yaml
 docker compose build -q >&2
 for name in ${Object.keys(services).join(" ")}; do
   id=$(docker create ignoring-$name true)
-  echo $name $(docker export $id | tar t | sed -n '/[.]dockerignore$/d; s,^sent/\\(.*[^/]\\)$,\\1,p')
+  echo $name $(docker export $id | tar t | sed -n '/[.]dockerignore$/d; s,^sent/\\(..*\\)$,\\1,p')
   docker rm $id >/dev/null
 done`,
   );
-  return output.split("\n").map((line) => line.split(" ").slice(1).sort());
+  return output.split("\n").map((line) => {
+    const names = line.split(" ").slice(1).sort();
+    const holdsFile = (name: string) => names.some((other) => other.startsWith(name) && !other.endsWith("/"));
+    return names.filter((name) => !name.endsWith("/") || !holdsFile(name));
+  });
 }
 
 it("Docker and rollcall ignore the same files of generated trees", async () => {
@@ -96,13 +100,10 @@ it("Docker and rollcall ignore the same files of generated trees", async () => {
   for (let start = 0; start < contexts.length; start += 10) {
     const batch = contexts.slice(start, start + 10);
     const sent = await filesSentByDocker(batch);
-    for (const [index, { list, files }] of batch.entries())
-      expect
-        .soft(
-          files.filter((path) => !parseDockerIgnore(list)(path)),
-          list,
-        )
-        .toEqual(sent[index]);
+    for (const [index, { list, files }] of batch.entries()) {
+      const own = selectEntries(files, parseDockerIgnore(list));
+      expect.soft([...own.files, ...own.emptyDirectories.map((name) => `${name}/`)].sort(), list).toEqual(sent[index]);
+    }
   }
 });
 
@@ -153,7 +154,7 @@ if (isDeep) {
   it("the image gets the files that Docker would send, with its arguments and the stack's login", async () => {
     await sh(host.node, "docker image prune -af; docker builder prune -af; mv /root/.docker /root/.docker.off");
     host.secrets.TOKEN = LOGIN.password;
-    const names = ["a.md", "keep.md", "run.sh", "it's odd", "docs/a.md", "docs/b", "tmp/a", "src/tmp/a", "src/b.log"];
+    const names = ["a.md", "keep.md", "run.sh", "it's odd", "docs/a.md", "docs/b", "tmp/a", "src/tmp/a", "logs/b.log"];
     commitImage({
       ...Object.fromEntries(names.map((name) => [name, name])),
       large: "x".repeat(300_000),
@@ -167,12 +168,28 @@ if (isDeep) {
     host.repository.commit();
     await host.run(0, "reconcile");
     expect(await motd()).toBe("$it's");
-    const list = "find /context -type f -exec stat -c '%n %a %s' {} + | sort";
+    const list = "find /context -type d -print -o -exec stat -c '%n %a %s' {} + | sort";
     const byHand = `mv /root/.docker.off/config.json /tmp; docker --config /tmp build -q -t by-hand /srv/edge/image >/dev/null
 docker run --rm by-hand sh -c "${list}"`;
     const own = await sh(host.node, `docker exec edge-proxy-1 sh -c "${list}"`);
-    expect(own).toContain("/context/run.sh 755");
+    expect(own).toMatch(/^\/context\/logs$.*run.sh 755/ms);
     expect(own).toBe(await sh(host.node, byHand));
+  });
+
+  it("chmod alone is a release, which can be rolled back and reverted", async () => {
+    const mode = () => sh(host.node, "docker exec edge-proxy-1 stat -c %a /context/run.sh");
+    host.commit({ edge: {} });
+    expect(await host.run(0, "plan", "--base", "HEAD~1")).toContain("proxy recreated from the build");
+    await host.run(0, "reconcile");
+    expect(await mode()).toBe("644");
+    await host.run(0, "rollback", "role:edge", "--reason", "it no longer runs");
+    await host.repository.rollcall("reconcile");
+    expect(await mode()).toBe("755");
+    await host.run(0, "revert", "role:edge");
+    host.repository.commit();
+    await host.run(0, "reconcile");
+    await host.run(0, "board");
+    expect(await mode()).toBe("755");
   });
 
   it("the removal of the stack removes its builds", async () => {

@@ -11,7 +11,7 @@ import type { ProjectLoader } from "../project/load-project.ts";
 import { assignments } from "../project/normalize-service.ts";
 import type { Project } from "../project/service-inputs.ts";
 import type { StackBuild } from "../project/stack-model.ts";
-import { parseDockerIgnore, parseFormerDockerIgnore } from "./docker-ignore.ts";
+import { parseDockerIgnore, parseFormerDockerIgnore, selectEntries } from "./docker-ignore.ts";
 import { imagesOfDockerfile } from "./dockerfile-images.ts";
 
 /** The others reach the node's files, network or other images. */
@@ -114,7 +114,7 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
       const content = files.get(path)?.content;
       return content === undefined ? [] : { name: path.slice(context.length + 1), content };
     });
-  const paths = contextPaths(context, dockerfilePath, project, parseDockerIgnore);
+  const { paths, emptyDirectories } = selectContext(context, dockerfilePath, project, parseDockerIgnore);
   const shipped = filesAt(paths);
   if (paths.length > MAX_FILES || shipped.reduce((sum, one) => sum + one.content.size, 0) > MAX_MEBIBYTES * 2 ** 20)
     return {
@@ -134,35 +134,40 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
       hint: "Give it to the container instead, and list a template with secrets in .dockerignore.",
     };
   const platform = asText(definition.platform) || undefined;
-  const imageOf = (some: StackBuild["files"]): string => {
+  const imageOf = (some: StackBuild["files"], empty: readonly string[]): string => {
     const sums = some.map(({ name, content }) => [name, content.sha256, content.isExecutable === true]);
+    const inputs = { settings, platform, dockerfile: dockerfile.sha256, files: sums };
     // Nodes have images under this hash, so a change of its form would rebuild and recreate them all.
-    const hash = sha256Hex(stableJson({ settings, platform, dockerfile: dockerfile.sha256, files: sums }));
+    const hash = sha256Hex(stableJson(empty.length === 0 ? inputs : { ...inputs, empty }));
     return builtImageName(composeImageName(spec.name, service, definition), hash);
   };
-  const formerPaths = contextPaths(context, dockerfilePath, project, parseFormerDockerIgnore);
+  const image = imageOf(shipped, emptyDirectories);
+  const former = imageOf(filesAt(selectContext(context, dockerfilePath, project, parseFormerDockerIgnore).paths), []);
   return {
     service,
-    image: imageOf(shipped),
-    formerImage: formerPaths.join("\0") === paths.join("\0") ? null : imageOf(filesAt(formerPaths)),
+    image,
+    formerImage: former === image ? null : former,
     dockerfile: contentText(dockerfile),
     files: shipped,
+    emptyDirectories,
     settings,
     platform,
     paths: inline === undefined ? [...paths, dockerfilePath] : paths,
   };
 }
 
-/** Returns the shipped files in a context that are not ignored. A Dockerfile can have its own list. */
-function contextPaths(
+/** Returns what is not ignored of a context's shipped files and directories. A Dockerfile can have its own list. */
+function selectContext(
   context: string,
   dockerfile: string,
   { files }: Project,
   parse: typeof parseDockerIgnore,
-): readonly string[] {
+): { readonly paths: readonly string[]; readonly emptyDirectories: readonly string[] } {
   const list = files.get(`${dockerfile}.dockerignore`) ?? files.get(`${context}/.dockerignore`);
   const isIgnored = parse(list === undefined ? "" : contentText(list.content));
-  return [...files.keys()].filter((path) => isWithin(path, context) && !isIgnored(path.slice(context.length + 1)));
+  const names = [...files.keys()].flatMap((path) => (isWithin(path, context) ? path.slice(context.length + 1) : []));
+  const sent = selectEntries(names, isIgnored);
+  return { paths: sent.files.map((name) => `${context}/${name}`), emptyDirectories: sent.emptyDirectories };
 }
 
 /** A name without a value takes that of the variable, and is left out if there is none. */

@@ -43,6 +43,18 @@ export function parseFormerDockerIgnore(text: string): (path: string) => boolean
   };
 }
 
+/** Returns what Docker sends of a tree with these files. A directory that is not ignored is sent even if all of its files are. */
+export function selectEntries(
+  names: readonly string[],
+  isIgnored: (path: string) => boolean,
+): { readonly files: readonly string[]; readonly emptyDirectories: readonly string[] } {
+  const parentsOf = (name: string): string[] => [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index));
+  const files = names.filter((name) => !isIgnored(name));
+  const filled = new Set(files.flatMap(parentsOf));
+  const directories = [...new Set(names.flatMap(parentsOf))].sort();
+  return { files, emptyDirectories: directories.filter((name) => !filled.has(name) && !isIgnored(name)) };
+}
+
 function rulesOf(text: string): readonly Rule[] {
   const lines = text.replace(/^\ufeff/, "").split("\n");
   return lines

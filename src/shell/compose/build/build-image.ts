@@ -7,7 +7,7 @@ import { printContent } from "../../upload.ts";
  * its own with only what the plan has read.
  */
 export function renderBuild(stack: string, image: string, build: ImageBuild, login: string | null): string {
-  const { service, dockerfile, files, settings, platform } = build;
+  const { service, dockerfile, files, emptyDirectories, settings, platform } = build;
   const definition = { image, platform, build: { context: "context", dockerfile: "../Dockerfile", ...settings } };
   const project = JSON.stringify({ name: stack, services: { [service]: definition } }).replaceAll("$", () => "$$");
   const writes = [
@@ -15,6 +15,7 @@ export function renderBuild(stack: string, image: string, build: ImageBuild, log
     `printf %s ${quote(dockerfile)} >Dockerfile`,
     // The context is filtered already, perhaps by another list than the `.dockerignore` in it.
     "echo '#' >Dockerfile.dockerignore",
+    ...emptyDirectories.map((name) => `mkdir -p ${quote(`context/${name}`)}`),
     ...files.map(({ name, content }) => {
       const words = quoteWords(`context/${name}`, content.isExecutable === true ? "755" : "644");
       return `{\n${printContent(content)}\n} | rc_st_stage_file ${words}`;

@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { parcelSigner } from "../../../../src/adapters/signatures/sign-parcel.ts";
@@ -55,6 +55,27 @@ it("a switch to derived counters continues the written numbers and changes no di
   fleet.commit({ [WEB]: web("1") });
   expect(await numbersOf(fleet)).toEqual([14, 8]);
 });
+
+it.each([
+  ["", [1, 1], ["untracked-bit"]],
+  ["executable_bits: tracked\n", [2, 2], []],
+])(
+  "with %j, chmod in a build context gives the numbers %j, and the problems %j",
+  async (setting, numbers, problems) => {
+    const fleet = fleetWith({
+      [FLEET]: derived() + setting,
+      [WEB]: "role: web\ndescription: Site.\nresources: [{ type: compose, name: web, source: web, build: [app] }]\n",
+      "host-roles/web/files/web/compose.yaml": "services: { app: { build: ., restart: always } }\n",
+      "host-roles/web/files/web/Dockerfile": "FROM base:1\n",
+    });
+    const digestOf = async () => (await stateOf(fleet)).roles.get("web")?.digest;
+    const before = await digestOf();
+    chmodSync(join(fleet.root, "host-roles/web/files/web/Dockerfile"), 0o755);
+    expect([await numbersOf(fleet), await problemsOf(fleet)]).toEqual([numbers, problems]);
+    fleet.commit();
+    expect([await numbersOf(fleet), (await digestOf()) === before]).toEqual([numbers, setting === ""]);
+  },
+);
 
 it("a branch has one provisional number however many commits it has, and its digest survives a later merge", async () => {
   const fleet = fleetWith();

@@ -15,9 +15,11 @@ export interface StackText {
   readonly nodes?: readonly string[];
   /** The files that git stores as executable. */
   readonly executable?: readonly string[];
+  /** More keys of the fleet. */
+  readonly fleet?: object;
 }
 
-export function stackFiles({ files, stack, role, above = [], nodes = ["n1"], executable = [] }: StackText) {
+export function stackFiles({ files, stack, role, above = [], nodes = ["n1"], executable = [], fleet }: StackText) {
   const resources = [...above, { type: "compose", name: "shop", source: "shop", ...stack }];
   const node = (name: string, index: number) => ({
     name,
@@ -26,7 +28,7 @@ export function stackFiles({ files, stack, role, above = [], nodes = ["n1"], exe
     roles: ["shop"],
   });
   const all = {
-    "roster/fleet.yaml": { version: 2, generation: 1, secrets: { env: ["PASSWORD", "LOGIN"] } },
+    "roster/fleet.yaml": { version: 2, generation: 1, secrets: { env: ["PASSWORD", "LOGIN"] }, ...fleet },
     ...Object.fromEntries(nodes.map((name, index) => [`roster/nodes/${name}.yaml`, node(name, index)])),
     "host-roles/shop.yaml": { role: "shop", version: 1, description: "The shop.", resources, ...role },
     ...Object.fromEntries(Object.entries(files).map(([name, text]) => [`host-roles/shop/files/shop/${name}`, text])),

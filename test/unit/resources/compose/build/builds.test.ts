@@ -30,6 +30,8 @@ it("a new Dockerfile is built once, and the plan shows it", async () => {
 it.each<[string, Settings, number, string[]]>([
   ["a file of its context", { more: { ...FILES, "image/a": "b" } }, 2, ["web"]],
   ["an executable bit, with another change", { executable: ["image/a"], conf: "two" }, 2, ["proxy", "web"]],
+  ["a tracked executable bit", { executable: ["image/a"], fleet: { executable_bits: "tracked" } }, 2, ["web"]],
+  ["the setting that tracks bits", { fleet: { executable_bits: "tracked" } }, 1, []],
   ["an argument", { services: { web: built({ context: "image", args: ["A=1"] }) } }, 2, ["web"]],
   ["an ignored file", { more: { ...FILES, "image/notes": "m" } }, 1, []],
   ["a file outside its context", { conf: "two" }, 1, ["proxy"]],
@@ -53,6 +55,13 @@ it("an image that version 0.6.0 built from other files is recognized, and no aut
   };
   expect(await isHeld(listing("**.sql"))).toBe(true);
   expect(await isHeld({ ...listing("**.sql"), "image/a": "b" })).toBe(false);
+});
+
+it("a new directory whose files are all ignored is built into the image, but not by an automatic repair", async () => {
+  const more = { ...FILES, "image/.dockerignore": "**/.gitkeep" };
+  const shop = await installed({ ...BUILDING, more });
+  const { touched, items } = await shop.planned({ more: { ...more, "image/uploads/.gitkeep": "" } });
+  expect([touched, items.at(-1).reasons]).toEqual([["web"], ["image", "ignore-rules"]]);
 });
 
 it("an argument without a value follows its variable", async () => {

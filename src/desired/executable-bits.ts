@@ -1,0 +1,20 @@
+import { cached } from "../kit/cached.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
+import { readTracksBits } from "./counters/written-counters.ts";
+import { FLEET_FILE } from "./layout.ts";
+
+const tracking = new WeakMap<DesiredFiles, boolean>();
+
+/**
+ * Returns whether executable bits enter digests. The files have to ask for that, because observed state has the digests that
+ * earlier releases computed without them, and the digest of a commit must never change.
+ */
+export function tracksExecutableBits(files: DesiredFiles): boolean {
+  return cached(tracking, files, () => readTracksBits(files.read(FLEET_FILE)));
+}
+
+/** Returns the digest of a file's content, with its executable bit if that is tracked. */
+export function fileDigest(files: DesiredFiles, path: string): string | undefined {
+  const content = files.read(path);
+  return tracksExecutableBits(files) && content?.isExecutable ? `${content.sha256}+x` : content?.sha256;
+}
