@@ -15,7 +15,8 @@ export function toSnakeCase(name: string): string {
 }
 
 export function isSecretName(name: string): boolean {
-  return SECRET_WORD.test(toSnakeCase(name)) && !DESCRIPTION.test(toSnakeCase(name));
+  const words = toSnakeCase(name);
+  return SECRET_WORD.test(words) && !DESCRIPTION.test(words);
 }
 
 export function mayNameSecret(name: string): boolean {

@@ -78,6 +78,7 @@ function splitCommands(words: readonly Word[]): readonly (readonly Word[])[] {
 const CONNECTOR = /^(:?=|=>|:|\|\||\?\?|Basic|Bearer|Token|BY)$/;
 const LABEL_AT_END = /([\w.-]+)["'\]]*(::?|=|)$/;
 const LABEL_WITHIN = /^(-[uUH])(?=.)|(?<![\w.!-])([\w.-]+)["'\]]*(?:=>|:?=|:-?(?!\/\/|[:?+])|>)(?=.)/g;
+const COMMENT = /^(#|\/\/)/;
 const MAX_LABELS = 20;
 
 /** Pairs each word with the one before it, and each part of a word such as `--env=NAME=VALUE` with the part before it. */
@@ -89,21 +90,26 @@ function labelWords(command: readonly Word[]): readonly LabelledWord[] {
   return words.flatMap((value, index) => {
     const previous = words[index - 1]?.text ?? "";
     const [whole, name = "", sign] = LABEL_AT_END.exec(previous.slice(-100)) ?? [];
-    const hasSign = sign?.startsWith(":") === true || followsConnector.has(value);
-    const isLast = index === words.length - 1 && index < 8;
+    const hasSign = sign?.startsWith(":") === true || followsConnector.has(value) || /^=\w/.test(value.text);
+    const isLast = index < 8 && (index === words.length - 1 || COMMENT.test(words[index + 1]?.text ?? ""));
     // A path or a variable that ends in a name labels nothing, and neither does a package or a file such as `token.py`.
     const isName = (whole === previous || previous.endsWith(`:${whole}`)) && !isFileName(name);
     const isNeighbor = isName && (!listsPackages || name.startsWith("-"));
     // Within a command, the value after `NAME=` is empty.
-    const isLabel = hasSign || (sign === "=" ? isLast : isNeighbor);
-    const isAssigned = hasSign || name.startsWith("-") || isLast;
-    const parts = [...value.text.matchAll(LABEL_WITHIN)].slice(0, MAX_LABELS).flatMap((match) => {
-      const part = restOfWord(value, match.index + match[0].length);
-      // The words of a quoted line are labelled when that line is split.
-      if (/\s/.test(value.text.slice(0, part.start - value.start + 1))) return [];
-      return { label: match[1] ?? match[2] ?? "", value: withoutClosingTag(part), isAssigned: true, hasSign: true };
-    });
-    return [{ label: isLabel ? name : "", value, isAssigned, hasSign }, ...parts];
+    const isSetting = isLast || (index === 1 && sign === "=");
+    const isLabel = hasSign || (sign === "=" ? isSetting : isNeighbor);
+    const isAssigned = hasSign || name.startsWith("-") || isSetting;
+    return [{ label: isLabel ? name : "", value, isAssigned, hasSign }, ...labelParts(value)];
+  });
+}
+
+function labelParts(word: Word): readonly LabelledWord[] {
+  if (!/^-[uUH]|[=:>]/.test(word.text) || word.text.startsWith("$PWD:")) return [];
+  return [...word.text.matchAll(LABEL_WITHIN)].slice(0, MAX_LABELS).flatMap((match) => {
+    const part = restOfWord(word, match.index + match[0].length);
+    // The words of a quoted line are labelled when that line is split.
+    if (/\s/.test(word.text.slice(0, part.start - word.start + 1))) return [];
+    return { label: match[1] ?? match[2] ?? "", value: withoutClosingTag(part), isAssigned: true, hasSign: true };
   });
 }
 
@@ -113,7 +119,7 @@ function isConnector(command: readonly Word[], index: number): boolean {
   const next = command[index + 1];
   if (/^(bearer|token)$/.test(text)) return /authorization:$/i.test(command[index - 1]?.text ?? "");
   if (/^(by|str|string)$/.test(text)) return next?.isQuoted === true || next?.text === "=";
-  return CONNECTOR.test(text);
+  return CONNECTOR.test(text) && next !== undefined;
 }
 
 function isFileName(name: string): boolean {
@@ -127,7 +133,7 @@ function withoutClosingTag(word: Word): Word {
 const NOT_A_VALUE =
   /^(true|false|yes|no|on|off|none|null|nil|undefined|[01]|=?\d+(\.\d+){1,3}|(~|\.{0,2})(\/[\w.${}*-]+){2,}\/?)[,;]?$/i;
 /** Without a sign, a label may have no value, so that the next option or variable follows it. */
-const NEXT_SETTING = /^((--[a-z][\w-]*|-[a-z][a-z_-]*)(=.*)?|[a-z_]+=([^=].*)?)[,;]?$/i;
+const NEXT_SETTING = /^((--[a-z][\w-]*|-[a-z][a-z_-]*)(=.*)?|[A-Z_]+=([^=].*)?)[,;]?$/;
 /** Such as `ldappass`. Without a sign it is more likely a program, such as `sshpass`. */
 const JOINED_NAME = /(?<!by|com)pass$/;
 const ADDRESS = /^https?:\/\//;
@@ -177,7 +183,7 @@ function looksGenerated(text: string): boolean {
   return parts.some((part) => changes(part) >= 4) && total * 4 >= text.length;
 }
 
-const LOGIN_OPTION = /^(-[a-zA-Z]*[uU]|--(proxy-)?user|--auth|--login)$/;
+const LOGIN_OPTION = /^(-[a-zA-Z]*[uU]|--(proxy-)?user|--login|(.*[_.-])?auth)$/;
 /** Samba separates the password with `;` or `%`. */
 const LOGIN = /^([\w.@\\-]+|\$\{[^}]*\}|(?=:\d*\D))[:;%](?!\/\/)/;
 /** The second group of each is the password. */
@@ -202,5 +208,5 @@ function passwordOfLogin({ label, value }: LabelledWord, setsPasswords: boolean)
   const [before, user = ""] = LOGIN.exec(value.text) ?? [];
   if (before === undefined) return [];
   const password = restOfWord(value, before.length);
-  return /^\d+$/.test(user) || (password.text === user && !setsPasswords) ? [] : [password];
+  return /^\d+$/.test(user) || (password.text === user && label.startsWith("-")) ? [] : [password];
 }

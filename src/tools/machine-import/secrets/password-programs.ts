@@ -13,6 +13,7 @@ const program = (pattern: string): RegExp => new RegExp(`(^(\\w+=)?|[ /(;&|$\`])
 
 const PROGRAMS: readonly PasswordProgram[] = [
   { command: program("(redis|valkey|keydb)-(cli|benchmark)"), option: "-a" },
+  { command: program(String.raw`(set)?user \S+ (on|off|reset)`), option: ">", isAttached: true },
   { command: program(String.raw`(mysql|mariadb)[\w-]*`), option: "-p", isAttached: true },
   { command: program(String.raw`mongo\w*|sshpass|cqlsh|cypher-shell|rabbitmqadmin|amqp-\w+|\w+ login`), option: "-p" },
   { command: program("useradd|usermod"), option: "-p" },
@@ -24,11 +25,13 @@ const PROGRAMS: readonly PasswordProgram[] = [
   { command: program(String.raw`composer config( -\S+)* (http-basic|bearer|\w+-oauth)\.\S+ \S+`) },
 ];
 
+const ANY_PROGRAM = new RegExp(PROGRAMS.map(({ command }) => command.source).join("|"), "i");
 const REDIRECTION = /^\d?[<>]/;
 
 /** Finds the passwords of one command that only its program's manual reveals. */
 export function findUnnamedPasswords(command: readonly Word[]): readonly Word[] {
   const line = command.map(({ text }) => text.replaceAll(" ", "_")).join(" ");
+  if (!ANY_PROGRAM.test(line)) return [];
   return PROGRAMS.flatMap(({ command: pattern, option, isAttached }) => {
     const match = pattern.exec(line);
     if (match === null) return [];

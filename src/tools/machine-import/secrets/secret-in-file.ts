@@ -4,8 +4,9 @@ import { findPasswords, type Reading } from "./find-passwords.ts";
 import { splitWords, type Word } from "./words.ts";
 
 /** Programs read logins from these files, in formats that do not name them. */
-const LOGIN_FILE = /^[._](netrc|pgpass|git-credentials)$/;
-const PROGRAM = /\.([cm]?[jt]sx?|py|rb|php|go|rs|java|kt|cs|c|h|cpp|lua|pl|ex|vue|html?|css|md)$/;
+const LOGIN_FILE = /^([._](netrc|pgpass|git-credentials)|userlist\.txt)$/;
+const PROGRAM = /\.([cm]?[jt]sx?|py|rb|php|go|rs|java|kt|cs|c|h|cpp|lua|pl|ex|vue|html?|css)$/;
+const DOCUMENT = /\.(md|rst)$/;
 /** A unit's description, or a comment that has more words than a disabled setting. A cron line also starts with `*`. */
 const PROSE = /^Description=|^\s*(#|;|\/\/|\/\*|\*(?![\s/]*[\d*]))(?!\s*(export )?[^\s=]+(\s*=\s*|\s+)\S+\s*$)/;
 const KEY_BLOCK = /PRIVATE KEY( BLOCK)?-----|AGE-SECRET-KEY-|OpenVPN Static key|\$apr1\$|\$argon2/;
@@ -25,9 +26,10 @@ const CODE = /^(`|[\w.$:>-]*[([](["'$]|(.*[([)\],;])?$)|(process\.env|os\.enviro
 export function findSecretInFile(path: string, text: string): string | null {
   const name = path.slice(path.lastIndexOf("/") + 1);
   const lines = text.replace(PUBLIC_BLOCK, (block) => block.replace(/./g, "")).split(/(?<!\\\r?)\n/);
+  const kind = PROGRAM.test(name) ? "program" : DOCUMENT.test(name) ? "prose" : "settings";
   let number = 1;
   for (const line of lines) {
-    const at = findSecretInLine(line, PROGRAM.test(name));
+    const at = findSecretInLine(line, kind);
     if (at !== null) return `line ${number + countLineEnds(line.slice(0, at))}`;
     number += countLineEnds(line) + 1;
   }
@@ -35,11 +37,10 @@ export function findSecretInFile(path: string, text: string): string | null {
 }
 
 /** Returns the offset of something that seems to be a secret, or null. The line may be continued with backslashes. */
-export function findSecretInLine(line: string, isProgram = false): number | null {
+export function findSecretInLine(line: string, kind: Reading["kind"] = "settings"): number | null {
   const parts = line.split(/[\s"'=,;<>()[\]{}/]+/);
   if (KEY_BLOCK.test(line) || parts.some((part) => secretFormReason(part) !== null)) return 0;
-  const kind = PROSE.test(line) ? "prose" : "settings";
-  const reading: Reading = { isReference, kind: isProgram ? "program" : kind };
+  const reading: Reading = { isReference, kind: kind === "settings" && PROSE.test(line) ? "prose" : kind };
   return findPasswords(splitWords({ text: line, start: 0 }), reading)[0]?.start ?? null;
 }
 

@@ -124,6 +124,15 @@ it.each([
   ["web.config", '<add connectionString="Server=db;User Id=bob;Password=opensesame;" />'],
   ["slapd.conf", "rootpw {SSHA}opensesame"],
   ["users.ldif", "userPassword:: b3BlbnNlc2FtZQ=="],
+  ["redis.conf", "requirepass key=val9"],
+  ["redis.conf", "requirepass opensesame # for all clients"],
+  ["redis.conf", "requirepass Token"],
+  ["users.acl", "user bob on >opensesame ~* +@all"],
+  ["haproxy.cfg", "stats auth admin:admin"],
+  ["my.cnf", "password= correct horse battery"],
+  ["my.cnf", "password =correct horse battery"],
+  ["config.php", 'define("DB_PASSWORD", "correct horse battery"); // from the hoster'],
+  ["README.md", "password: opensesame"],
   ["app.ini", "ldappass = opensesame"],
   ["app.ini", "PASSWD = `opensesame`"],
   ["app.ini", "key = abcdefghijklmnop7"],
@@ -136,10 +145,15 @@ it.each([
   ["wp-config.php", "define( 'DB_PASSWORD', 'open sesame' );"],
 ])("a password is found in %s: %s", (name, line) => expect(found(line, name)).toBe("line 2"));
 
+it("PgBouncer's list of users is withheld by its name", () => {
+  expect(findSecretInFile("/srv/db/userlist.txt", '"bob" "opensesame"\n')).toBe("by its name");
+});
+
 it.each([
   "Description=Vaultwarden password manager",
   "After=systemd-ask-password-wall.service network.target",
   "COPY token.py app.py",
+  "RUN docker run -v $PWD:/data image",
   "RUN npm install jsonwebtoken express",
   "RUN apt-get install -y sshpass curl",
   "RUN app --ask-pass --verbose",
