@@ -15,7 +15,7 @@ vars_schema:
     minItems: 1
     items: { type: string }
   docker_settings:
-    description: "The content of daemon.json, besides `log-driver: local` and `live-restore: true`. The value `\"{{ none }}\"` leaves a key out. A change restarts the engine, and containers keep running unless live restore is turned off"
+    description: "The content of daemon.json, besides `log-driver: local` and `live-restore: true`. The value `\"{{ none }}\"` leaves a key out. A change restarts the engine, and containers keep running unless live restore is turned off. New log settings apply only to new containers, so the role names those whose logs have no limit. With the containerd image store, `data-root` moves volumes and logs, while images stay in `/var/lib/containerd`"
     examples: [{ data-root: /data/docker }]
     access: true
     type: object
@@ -70,3 +70,9 @@ resources:
     undo: docker-settings prepare-rollback
     restarts: [docker.service]
   - { type: systemd_unit, name: docker.service, state: started, enabled: true }
+  - type: assert
+    name: container logs have a limit
+    when: docker_all_settings.get('log-driver', 'json-file') != 'json-file' or 'max-size' in docker_all_settings.get('log-opts', {})
+    source: unlimited-logs.sh
+    template: false
+    severity: warn

@@ -1,5 +1,5 @@
 // Runs a tier of tests (tiers.ts), and prints a summary with the CPU time of each stage.
-//   node test/run.mjs TIER [STAGE...] [--shard=1/2]
+//   node test/run.mjs TIER [STAGE...] [--shard=1/2] [test/PATH...]
 // Every stage runs even if an earlier one failed. With ROLLCALL_TEST_STRICT=1, a test that was skipped or could not run is a failure.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -15,8 +15,8 @@ const TSC = "node_modules/typescript-native/bin/tsc";
 const SUITES = ["unit", "integration", "invariants", "browser", "fleet", "slow"];
 const STAGES = { quick: ["types", "unit", "integration"], ci: ["lint", ...SUITES], deep: SUITES };
 const [tier, ...words] = process.argv.slice(2);
-const shard = words.filter((word) => word.startsWith("--shard="));
-const named = words.filter((word) => !shard.includes(word));
+const selection = words.filter((word) => word.startsWith("--shard=") || word.startsWith("test/"));
+const named = words.filter((word) => !selection.includes(word));
 refuseUnknown("tier", [tier], Object.keys(STAGES));
 refuseUnknown("stage", named, STAGES[tier]);
 const wanted = named.length > 0 ? named : STAGES[tier];
@@ -103,7 +103,7 @@ async function vitest(projects) {
   const folder = join(reports, projects.join("-"));
   mkdirSync(folder);
   const report = join(folder, "report.json");
-  const args = ["run", ...projects.flatMap((name) => ["--project", name]), ...shard];
+  const args = ["run", ...projects.flatMap((name) => ["--project", name]), ...selection];
   const { code, cpu } = await execute(bin("vitest"), [...args, `--outputFile.json=${report}`], {
     timeout: (tier === "deep" ? 720 : 120) * minutes,
     env: { ROLLCALL_TEST_CPU: folder },

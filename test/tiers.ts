@@ -139,7 +139,6 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/compose/power-cuts",
     "slow/compose/takeover",
     "slow/docker-host/addresses",
-    "slow/docker-host/containerd-import",
     "slow/docker-host/field-reports",
     "slow/docker-host/guide",
     "slow/docker-host/rebuild",

@@ -18,6 +18,9 @@ jobs:
       fail-fast: false
       matrix:
         part: [unit integration invariants browser, fleet --shard=1/2, fleet --shard=2/2, slow --shard=1/2, slow --shard=2/2]
+        store: [classic]
+        include:
+          - { part: slow test/slow/compose/ test/slow/docker-host/ test/slow/rollback/stack, store: containerd }
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -32,6 +35,7 @@ jobs:
       - name: Install Debian's keys, which a test of apt needs
         run: sudo apt-get update -qq && sudo apt-get install -y -qq debian-archive-keyring
       # Real nodes need root. sudo resets PATH, so it is passed on.
-      - run: sudo env "PATH=$PATH" bash .ci/run deep $PART
+      - run: sudo env "PATH=$PATH" "ROLLCALL_TEST_IMAGE_STORE=$STORE" bash .ci/run deep $PART
         env:
           PART: ${{ matrix.part }}
+          STORE: ${{ matrix.store }}

@@ -162,6 +162,7 @@ export interface ServiceChange extends ServiceGrants {
   readonly image: string;
   /** Whether it gets the recorded image again, wherever its tag points by now. */
   readonly keepsImage: boolean;
+  readonly hasVolumes: boolean;
   /** Set in a rollback of its role. It gets the image that it had with `releaseDigest`, and a job is created but not run. */
   readonly isReturning?: true;
   readonly digest: string;

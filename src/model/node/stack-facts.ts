@@ -7,6 +7,8 @@ import { STATE_DIRECTORY } from "./state-directory.ts";
 export interface StackFacts {
   /** Whether the container engine answered. If it did not, `containers` is empty although there may be some. */
   readonly engine: "running" | "missing" | "stopped" | "unreachable";
+  /** Whether Docker is there as a snap, which counts as missing. */
+  readonly hasSnap?: boolean;
   readonly containers: readonly ContainerFact[];
   /** What rollcall has deployed, by the stack's name. */
   readonly records: ReadonlyMap<string, StackRecord>;
@@ -128,6 +130,17 @@ export interface StackRecord {
   readonly reread: readonly string[] | null;
   /** The services whose change has ended before their proxies were reloaded. */
   readonly moving: readonly string[];
+  readonly hidden: readonly HiddenFile[];
+}
+
+/** A file in a service's volume that is older than the one which an image has at that place. */
+export interface HiddenFile {
+  readonly service: string;
+  readonly imageId: string;
+  /** Where the volume is mounted. */
+  readonly target: string;
+  /** Its path on the node. */
+  readonly file: string;
 }
 
 /** What the containers of one service were created from. A job is recorded once it has succeeded. */
@@ -203,7 +216,13 @@ export function parseStackRecord(lines: readonly string[]): StackRecord | null {
     storage: valuesOf("storage").map(parseStorage),
     reread,
     moving: valuesOf("moving"),
+    hidden: valuesOf("hidden").map(parseHiddenFile),
   };
+}
+
+function parseHiddenFile(line: string): HiddenFile {
+  const [service = "", imageId = "", target = "", ...file] = line.split(" ");
+  return { service, imageId, target, file: file.join(" ") };
 }
 
 function parseStorage(line: string): RecordedStorage {

@@ -12,6 +12,7 @@ import type { Service } from "../service-contract.ts";
 import { imagesOfDockerfile } from "./build/dockerfile-images.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
+import { describeHiddenFiles } from "./data/hidden-files.ts";
 import { whyReleaseIsIrreversible } from "./data/irreversible-release.ts";
 import { missingMountProblems } from "./data/mounted-files.ts";
 import type { ServiceModel } from "./project/stack-model.ts";
@@ -62,6 +63,7 @@ export const compose: ResourceType<ComposeSpec> = {
   compare: compareStack,
   compareInPlace: compareStackInPlace,
   actions: stackActions,
+  remarks: ({ spec }, facts) => describeHiddenFiles(spec, stackOnNode(spec.name, facts)),
   describe: (_spec, finding) => describeContainers(finding),
   seed: (node, { name, directory }, isLeaving) => {
     if (isLeaving) putFile(node, stackRecordPath(name), stackRecordHeader({ role: "-", directory, files: [] }));

@@ -132,6 +132,7 @@ export const DROP_IN_DIRECTORIES: readonly DropInDirectory[] = [
   { directory: /^\/etc\/ld\.so\.conf\.d$/, reader: "ldconfig", name: CONF },
   { directory: /^\/etc\/modprobe\.d$/, reader: "modprobe", name: CONF },
   { directory: /^\/etc\/udev\/rules\.d$/, reader: "udev", name: extension(".rules") },
+  { directory: /^\/etc\/systemd\/ntp-units\.d$/, reader: "timedatectl", name: extension(".list") },
   {
     directory: /^\/etc\/((sysctl|tmpfiles|sysusers|modules-load|binfmt|environment)\.d|systemd\/.*\.d)$/,
     reader: "systemd",

@@ -8,6 +8,7 @@ rc_st_read() {
   fi
   rc_st_print_records || rc_st_engine=unreachable
   printf 'engine %s %s\n' "$rc_st_engine" "$(date +%s)"
+  [ ! -e /snap/bin/docker ] || echo snap
   rc_st_print_logs "$@"
   [ -z "$rc_st_found" ] || rc_st_print_servers
 }
@@ -26,6 +27,7 @@ rc_st_print_records() {
   for path in "$rc_state"/stack-*; do
     case ${path##*/} in
       *.switch-*) echo "switch ${path##*/stack-}" ;;
+      *.hidden) rc_st_list_hidden "$path" | sed "s/^/record $(basename "${path##*/stack-}" .hidden) hidden /" ;;
       *.*) ;;
       *) [ ! -f "$path" ] || set -- "$@" "$path" ;;
     esac

@@ -109,8 +109,14 @@ rc_st_pin_image() {
 rc_st_point_tag() {
   local image="$1" image_id="$2"
   case $image in *@*) return 0 ;; esac
-  rc_ct tag "$image_id" "$image" 2>/dev/null || return
-  case $image in *-rollcall-????????????) rc_ct tag "$image_id" "${image%-rollcall-*}" ;; esac
+  case $image in
+    *-rollcall-????????????)
+      # A container that was taken over may run an image that is gone, for which the tag of its build then stands.
+      rc_ct tag "$image_id" "$image" 2>/dev/null || :
+      rc_ct tag "$image" "${image%-rollcall-*}" 2>/dev/null
+      ;;
+    *) rc_ct tag "$image_id" "$image" 2>/dev/null ;;
+  esac
 }
 
 # [OPTION] SERVICE...
@@ -375,9 +381,9 @@ rc_st_store() {
 rc_st_note_configurations() {
   local service found
   for service; do
-    found=$(rc_st_containers "$service" | rc_st_containers_awk '{ print configuration; exit }')
+    found=$(rc_st_containers "$service" | rc_st_containers_awk '{ print image, configuration; exit }')
     [ -n "$found" ] || continue
-    rc_st_set_line "$service" "$(rc_st_service_awk "$service" '{ $8 = "'"$found"'"; print }')" || return
+    rc_st_set_line "$service" "$(rc_st_service_awk "$service" '{ $6 = "'"${found% *}"'"; $8 = "'"${found#* }"'"; print }')" || return
   done
 }
 

@@ -18,6 +18,7 @@ import { EXIT_FUNCTIONS, parseExitVerdicts } from "../services/judge-exits.ts";
 import { parseServers, SERVER_FUNCTIONS } from "../services/servers.ts";
 import { cleanLogLine } from "../services/service-logs.ts";
 import { latin1ToText, quoteWords } from "../text.ts";
+import listHidden from "./data/list-hidden.sh";
 import readStorage from "./data/read-storage.sh";
 import inspectStacks from "./inspect-stacks.sh";
 import askCompose from "./project/ask-compose.sh";
@@ -52,7 +53,16 @@ export function renderStackQuery({
     ...Object.entries(stackStorage).map(([name, own]) => `rc_st_print_storage ${quoteWords(name, ...own)}`),
     ...(stackNetworks.length === 0 ? [] : [networks, `rc_st_print_networks ${quoteWords(...stackNetworks)}`]),
   ];
-  return [STACK_INSPECTION, SERVER_FUNCTIONS, readStacks, shippedFile, readSource, readStorage, ...calls].join("\n");
+  return [
+    STACK_INSPECTION,
+    SERVER_FUNCTIONS,
+    readStacks,
+    shippedFile,
+    readSource,
+    readStorage,
+    listHidden,
+    ...calls,
+  ].join("\n");
 }
 
 /** The functions with which a health wait follows containers. */
@@ -88,6 +98,7 @@ export function parseStacks(section: string): StackFacts {
   if (containers.length < listed.length) return { engine: "unreachable", containers: [], records, storage: new Map() };
   return {
     engine: engine as StackFacts["engine"],
+    ...(lines.includes("snap") && { hasSnap: true }),
     containers,
     records,
     storage: new Map(lines.flatMap(parseStorage)),

@@ -13,7 +13,7 @@ rc_engine_is_up() {
 # Prints "container ENGINE/NAME RESTART_POLICY PROJECT" for the containers that are meant to stay. Those that remove themselves are jobs,
 # and orchestrators and units manage their own.
 rc_describe_running_containers() {
-  local engine
+  local PATH="$PATH:/snap/bin" engine
   for engine in docker podman; do
     command -v "$engine" >/dev/null || continue
     rc_engine_is_up "$engine" || continue
@@ -30,7 +30,7 @@ rc_describe_running_containers() {
 # Prints "STATE CONTAINER [FILE]" for each container of its input that is down, with the states of rc_list_down_units. FILE changes
 # when the engine restarts.
 rc_list_down_containers() {
-  local engine container state
+  local PATH="$PATH:/snap/bin" engine container state
   while IFS=/ read -r engine container; do
     [ -n "$container" ] || continue
     state=''
@@ -54,7 +54,7 @@ rc_list_down_containers() {
 
 # Prints the end of a container's log, and what keeps its engine from starting it.
 rc_print_container_log() {
-  local container="$1"
+  local PATH="$PATH:/snap/bin" container="$1"
   if ! rc_engine_is_up "${container%/*}"; then
     echo "${container%/*} is not running"
     return

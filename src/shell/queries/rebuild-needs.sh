@@ -1,7 +1,7 @@
 # The probe of rebuild-needs.ts. It prints names and paths, and nothing of a login, a crontab or a remote's address.
 
 rc_need_engine() {
-  local containers networks images
+  local PATH="$PATH:/snap/bin" containers networks images
   [ ! -e /snap/bin/docker ] || echo 'snap docker'
   command -v docker >/dev/null 2>&1 || return 0
   containers=$(timeout 20 docker ps -q -n 1000) || return 0

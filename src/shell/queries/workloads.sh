@@ -1,4 +1,5 @@
 # The probe of workloads.ts. It prints no line of a crontab and no command of a container, which may hold secrets.
+PATH=$PATH:/snap/bin
 if command -v docker >/dev/null 2>&1; then
   if rc_said=$(timeout 20 docker ps -aq -n 1000); then
     rc_line='{{json .Name}},{{json .Config.Image}},{{json .State.Status}},{{json .State.ExitCode}}'

@@ -17,6 +17,10 @@ const SERVICE_KEYS = new Set(
 
 const REFUSED_KEYS: ReadonlyMap<string, Omit<FileProblem, "code">> = new Map([
   ["provider", { message: "a provider runs a program on the node", hint: "Declare that program as a systemd_unit." }],
+  [
+    "pre_start",
+    { message: "pre_start is not supported", hint: "Make each step a service, and list it under the stack's jobs." },
+  ],
   ["models", { message: "models are not supported", hint: "Run the model server as an ordinary service." }],
 ]);
 

@@ -50,6 +50,9 @@ const ENGINE_REASONS = {
   unreachable: "engine-unreachable",
 } as const;
 
+const SNAP =
+  "Docker is a snap here, which stacks cannot use; move its volumes to Docker from a package, and remove the snap";
+
 export function compareStack(
   resource: DeclaredResource<ComposeSpec>,
   facts: NodeFacts,
@@ -61,6 +64,8 @@ export function compareStack(
   const stack = stackOnNode(spec.name, facts);
   if ((stack.record?.version ?? 0) > STACK_RECORD_VERSION) return unsatisfiableFinding("newer-record");
   const isGone = spec.state === "absent" && stacks.engine === "missing";
+  // A package above the stack would install a second engine.
+  if (stacks.engine === "missing" && stacks.hasSnap && !isGone) return unsatisfiableFinding("engine-missing", SNAP);
   if (stacks.engine !== "running" && !mayChangeEngine(context) && !isGone)
     return unsatisfiableFinding(ENGINE_REASONS[stacks.engine]);
   if (spec.state === "absent") return isGone ? null : removalFinding(stack);

@@ -224,6 +224,7 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     storage: service.holdsData && !isJob ? service.storage : null,
     image,
     keepsImage: change.to === undefined,
+    hasVolumes: service.mounts.some(({ kind }) => kind === "volume" || kind === "anonymous"),
     ...(resource.returning && { isReturning: true }),
     grants,
     digest,

@@ -73,10 +73,26 @@ rc_st_return_image() {
 rc_st_use_build() {
   local image="$1" running_id="$2"
   if ! rc_ct image inspect "$image" >/dev/null 2>&1; then
+    running_id=$(rc_st_found_image "$running_id" "${image%-rollcall-*}") || return
     rc_ct tag "$running_id" "$image" || return
     printf '%s %s\n' "$running_id" "$image" >>"$rc_state/stack-$rc_st_name.pulled"
   fi
   rc_st_point_tag "$image" "$image"
+}
+
+# ID NAME: prints the id of the image that a takeover adopts. The containerd store drops an image when its name is built
+# again, even if a container uses it.
+rc_st_found_image() {
+  local id="$1" name="$2"
+  rc_ct image inspect "$id" >/dev/null 2>&1 || id=$name
+  rc_ct image inspect -f '{{.ID}}' "$id"
+}
+
+# NAME ID: points a name at the image that a container had before its takeover.
+rc_st_use_found() {
+  local name="$1" id="$2"
+  id=$(rc_st_found_image "$id" "$name") || return
+  rc_st_point_tag "$name" "$id"
 }
 
 rc_st_need() {

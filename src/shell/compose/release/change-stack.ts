@@ -8,6 +8,8 @@ import { encodeTarget, stackRecordHeader } from "../../../model/node/stack-facts
 import { simulateStackChange } from "../../../simulation/stacks/stack-operations.ts";
 import { defineOperation } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
+import hiddenFilesScript from "../data/hidden-files.sh";
+import listHiddenScript from "../data/list-hidden.sh";
 import checkGrantsScript from "../project/check-grants.sh";
 import checkStartFirstScript from "../proxy/check-start-first.sh";
 import { checkReloads, cover, START_FIRST_FUNCTIONS } from "../proxy/start-first.ts";
@@ -40,6 +42,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
           : [],
       ),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
+      ...created.flatMap(noteHiddenFiles),
       ...steps.slice(0, groupsBeforeRemovals),
       ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
       ...steps.slice(groupsBeforeRemovals),
@@ -57,6 +60,8 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     checkGrantsScript,
     checkStartFirstScript,
     noteHashesScript,
+    listHiddenScript,
+    hiddenFilesScript,
     ...RELOAD_FUNCTIONS,
     changeStackScript,
   ],
@@ -89,6 +94,11 @@ function needStorage({ name, neededStorage }: ServiceChange): readonly string[] 
   return neededStorage.map(
     ({ source, identity, override }) => `rc_st_need_storage ${quoteWords(name, source, identity, override)}`,
   );
+}
+
+function noteHiddenFiles({ name, image, action, isJob, keepsImage, hasVolumes }: ServiceChange): readonly string[] {
+  const mayHide = action === "create" && hasVolumes && !isJob && !keepsImage;
+  return mayHide ? [`rc_st_note_hidden ${quoteWords(name, image)}`] : [];
 }
 
 function noteStorage({ name, storage }: ServiceChange): readonly string[] {
@@ -188,7 +198,7 @@ function call(command: string, services: readonly ServiceChange[], rest = ""): r
 
 function pointTag({ image, foundImageId }: ServiceChange): readonly string[] {
   if (buildHashOf(image) !== null) return [`rc_st_use_build ${quoteWords(image, foundImageId ?? image)}`];
-  return foundImageId === undefined ? [] : [`rc_st_point_tag ${quoteWords(image, foundImageId)}`];
+  return foundImageId === undefined ? [] : [`rc_st_use_found ${quoteWords(image, foundImageId)}`];
 }
 
 function createAll(services: readonly ServiceChange[], adopts: boolean): readonly string[] {

@@ -71,6 +71,11 @@ export function proposeStack(
   const usual = [MAIN_FILES, OVERRIDE_FILES].flatMap((files) => files.filter((file) => source.has(file)));
   const files = names.join() === usual.join() && MAIN_FILES.includes(names[0] ?? "") ? null : names;
   const attributes = [...attributesOf(project, [...source.keys()], node)];
+  // A file with variables or secrets has a stricter default.
+  const guarded = [".env", ...sources.flatMap((one) => (one.isTemplate || !names.includes(one.name) ? one.name : []))];
+  const hasOwnMode = ([path, { type, mode }]: readonly [string, FoundPath]): boolean =>
+    guarded.includes(path) || mode !== (type === "directory" ? "0755" : "0644");
+  const owners = attributes.map(([path, { owner, group }]) => [path, `${owner}:${group}`] as const);
   const isImplied = {
     COMPOSE_PROJECT_NAME: directory.endsWith(`/${name}`),
     COMPOSE_FILE: files === null,
@@ -89,8 +94,8 @@ export function proposeStack(
     source,
     templates: sources.flatMap((one) => (one.isTemplate ? one.name : [])),
     templateSecrets,
-    modes: new Map(attributes.map(([path, { mode }]) => [path, mode])),
-    owners: new Map(attributes.map(([path, { owner, group }]) => [path, `${owner}:${group}`])),
+    modes: new Map(attributes.filter(hasOwnMode).map(([path, { mode }]) => [path, mode])),
+    owners: new Map(owners.filter(([, owner]) => owner !== "root:root")),
     secrets: new Map([...secretOf].map(([value, secret]) => [secret, value])),
     left,
     rewritten: [...new Set(sources.flatMap(({ rewritten }) => rewritten))],

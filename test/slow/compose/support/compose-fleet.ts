@@ -6,6 +6,9 @@ import { buildLayers, REGISTRY, Registry, serveRegistry } from "./registry.ts";
 const DOCKER = ["docker.io", "docker-cli", "docker-compose", "iptables", "docker-registry"];
 const PODMAN = ["podman", "crun", "netavark", "aardvark-dns"];
 
+/** `ROLLCALL_TEST_IMAGE_STORE=containerd` runs every test of these fleets in the default store of new Docker installations. */
+const IMAGE_STORE = process.env.ROLLCALL_TEST_IMAGE_STORE ?? "classic";
+
 export interface ComposeFleet extends Fleet {
   readonly registry: Registry;
   /** The extra node that serves the registry. It is not one of `nodes`. */
@@ -18,6 +21,7 @@ export async function startComposeFleet(
   count: number,
   packages: readonly string[] = [],
   disk: FleetOptions["disk"] = undefined,
+  store = IMAGE_STORE,
 ): Promise<ComposeFleet> {
   const layers = await buildLayers();
   const fleet = await startFleet({
@@ -30,18 +34,27 @@ export async function startComposeFleet(
   const [nodes, registryNode] = [fleet.nodes.slice(0, count), fleet.nodes[count]];
   try {
     const [address] = (await sh(registryNode, "hostname -I")).split(" ");
-    await Promise.all([serveRegistry(registryNode), ...nodes.map((node) => sh(node, trustRegistry(address)))]);
+    await Promise.all([serveRegistry(registryNode), ...nodes.map((node) => sh(node, trustRegistry(address, store)))]);
   } catch (error) {
     await fleet.stop();
     throw error;
   }
-  return { ...fleet, nodes, registryNode, registry: new Registry(registryNode.address, layers) };
+  return {
+    ...fleet,
+    nodes,
+    registryNode,
+    registry: new Registry(registryNode.address, layers, store === "containerd"),
+  };
 }
 
-function trustRegistry(address: string): string {
+function trustRegistry(address: string, store: string): string {
+  const settings = {
+    "insecure-registries": [REGISTRY],
+    features: { "containerd-snapshotter": store === "containerd" },
+  };
   return `systemctl -q disable --now docker-registry
 echo '${address} ${REGISTRY.split(":")[0]}' >>/etc/hosts
-echo '{"insecure-registries": ["${REGISTRY}"]}' >/etc/docker/daemon.json
+echo '${JSON.stringify(settings)}' >/etc/docker/daemon.json
 printf '[[registry]]\\nlocation = "${REGISTRY}"\\ninsecure = true\\n' >/etc/containers/registries.conf.d/test.conf
 # Nodes have no cgroup controllers, so Podman's default limit on processes would fail.
 printf '[containers]\\npids_limit = 0\\n' >/etc/containers/containers.conf

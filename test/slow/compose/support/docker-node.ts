@@ -41,9 +41,9 @@ export async function listContainers(node: FleetNode, project: string): Promise<
 export async function useFillableDisk(node: FleetNode): Promise<void> {
   await sh(
     node,
-    `systemctl stop docker.socket docker
+    `systemctl stop docker.socket docker containerd
 mkdir /run/fillable && mount -t tmpfs -o size=2g tmpfs /run/fillable
-cp -a /var/lib/docker/. /run/fillable && mount --bind /run/fillable /var/lib/docker
+for name in docker containerd; do cp -a /var/lib/$name /run/fillable && mount --bind /run/fillable/$name /var/lib/$name; done
 systemctl start docker`,
   );
 }

@@ -64,9 +64,11 @@ export async function logIn(node: FleetNode): Promise<void> {
 export class Registry {
   readonly #origin: string;
   readonly #layers: string;
+  readonly #isForContainerd: boolean;
 
-  /** `address` is where this machine reaches the registry's node. */
-  constructor(address: string, layers: string) {
+  /** `address` is where this machine reaches the registry's node. The containerd store identifies an image by its manifest. */
+  constructor(address: string, layers: string, isForContainerd = false) {
+    this.#isForContainerd = isForContainerd;
     this.#origin = `http://${address}:5000`;
     this.#layers = layers;
   }
@@ -100,7 +102,8 @@ export class Registry {
     const mediaType = "application/vnd.docker.distribution.manifest.v2+json";
     const manifest = toJson({ schemaVersion: 2, mediaType, config, layers });
     await this.#request("PUT", `/v2/${name}/manifests/${tag}`, manifest, mediaType);
-    return { reference: `${REGISTRY}/${name}:${tag}`, id: config.digest, digest: digestOf(manifest) };
+    const digest = digestOf(manifest);
+    return { reference: `${REGISTRY}/${name}:${tag}`, id: this.#isForContainerd ? digest : config.digest, digest };
   }
 
   async #upload(name: string, mediaType: string, bytes: Buffer) {

@@ -54,6 +54,13 @@ it("a swarm is refused until live restore is off and every container can come ba
   expect(JSON.parse(await server.sh(`cat ${FILE}`))["log-opts"].tag).toBe("{{.Name}}, {{.ID}}");
 });
 
+it("a container whose log has no limit is named until it is recreated", async () => {
+  await server.sh("docker run -d --name early --log-driver json-file app:1.0");
+  expect((await server.apply()).text.replace(/\s+/g, " ")).toMatch(/no limit until they are recreated, .*: early/);
+  await server.sh("docker rm -f early");
+  expect((await server.apply()).text).not.toContain("no limit");
+});
+
 it.each([
   [{ "data-root": undefined }, "containers and volumes are in /data/docker"],
   [{ "storage-driver": "vfs" }, "would hide all containers"],

@@ -68,14 +68,8 @@ describe("a mount", () => {
     const modes = { "conf/run.sh": "0755", "compose.yaml": "0640" };
     const { source, stack } = await mounting("./conf:/c:ro", { "conf/run.sh": "true\n", "conf/a/b": "b" }, { modes });
     expect([source("conf/run.sh"), source("conf/a/b")]).toEqual(["true\n", "b"]);
-    expect(stack().modes).toEqual({
-      ...modes,
-      ".": "0755",
-      ".env": "0640",
-      conf: "0755",
-      "conf/a": "0755",
-      "conf/a/b": "0644",
-    });
+    expect(stack().modes).toEqual({ ...modes, ".env": "0640" });
+    expect(stack().owners).toBeUndefined();
   });
 
   it.each([
