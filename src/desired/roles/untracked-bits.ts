@@ -28,5 +28,5 @@ export function checkUntrackedBits(base: DesiredFiles, head: DesiredFiles): read
 
 function buildsImages({ resources, unexpanded }: RoleFile): boolean {
   const all = unexpanded?.resources ?? resources.map(({ declared }) => declared.spec);
-  return all.some((one) => one.type === "compose" && "build" in one);
+  return all.some((one) => "build" in one);
 }
