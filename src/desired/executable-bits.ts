@@ -1,4 +1,5 @@
 import { cached } from "../kit/cached.ts";
+import { isShippedByRole } from "../model/desired-directories.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { readTracksBits } from "./counters/written-counters.ts";
 import { FLEET_FILE } from "./layout.ts";
@@ -17,4 +18,12 @@ export function tracksExecutableBits(files: DesiredFiles): boolean {
 export function fileDigest(files: DesiredFiles, path: string): string | undefined {
   const content = files.read(path);
   return tracksExecutableBits(files) && content?.isExecutable ? `${content.sha256}+x` : content?.sha256;
+}
+
+/** Returns the paths that both sets of files have, with different executable bits. */
+export function changedBits(base: DesiredFiles, head: DesiredFiles): readonly string[] {
+  return head.paths.filter(isShippedByRole).filter((path) => {
+    const before = base.read(path);
+    return before !== undefined && !before.isExecutable !== !head.read(path)?.isExecutable;
+  });
 }

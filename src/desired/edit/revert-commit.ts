@@ -3,6 +3,7 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { MergeTexts } from "../../ports/history.ts";
+import { changedBits, tracksExecutableBits } from "../executable-bits.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { FLEET_FILE, fileKind } from "../layout.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
@@ -38,18 +39,19 @@ export interface RevertConflict {
 
 /** Computes how to revert a commit. `before` and `after` are the files of its first parent and of the commit itself. */
 export function planCommitRevert(before: DesiredFiles, after: DesiredFiles, now: DesiredFiles): CommitRevert {
-  const changed = changedPaths(before, after);
+  // The two ends may be only a role's files, which do not say whether bits count.
+  const bits = tracksExecutableBits(now) ? changedBits(before, after) : [];
+  const changed = [...new Set([...changedPaths(before, after), ...bits])];
   const writes: FileWrite[] = [];
   const merges: ({ path: string } & MergeTexts)[] = [];
   const conflicts: RevertConflict[] = [];
   for (const path of changed) {
     const [old, base, ours] = withEqualCounters(path, [before.read(path), after.read(path), now.read(path)]);
     const why = whyNotRevertible(path, old);
-    const [hadBit, gotBit, hasBit] = [before, after, now].map((files) => files.read(path)?.isExecutable === true);
     const bit = executableBitOf(before.read(path), after.read(path));
+    const keepsBit = bits.includes(path) && !now.read(path)?.isExecutable === !after.read(path)?.isExecutable;
     if (why !== null) conflicts.push({ path, why });
-    else if (same(old, base) && ours !== null && hadBit !== gotBit && hasBit === gotBit)
-      writes.push({ path, text: ours, ...bit });
+    else if (keepsBit && ours !== null && same(old, base)) writes.push({ path, text: ours, ...bit });
     else if (same(ours, old)) continue;
     else if (same(ours, base)) writes.push({ path, text: old, ...bit });
     else if (old === null || base === null || ours === null) conflicts.push({ path, why: goneWhy(ours) });

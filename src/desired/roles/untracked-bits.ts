@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readRoleEntry } from "../draft.ts";
-import { tracksExecutableBits } from "../executable-bits.ts";
+import { changedBits, tracksExecutableBits } from "../executable-bits.ts";
 import { FLEET_FILE, roleOfFile } from "../layout.ts";
 import { fileDiagnostic } from "../problem-at.ts";
 import type { RoleFile } from "./read-role.ts";
@@ -10,11 +10,7 @@ import { roleContentDigest } from "./role-digest.ts";
 /** Refuses a change of nothing but executable bits in a role that builds an image, if no run would notice it. */
 export function checkUntrackedBits(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
   if (tracksExecutableBits(head)) return [];
-  const hasOtherBit = (path: string): boolean => {
-    const before = base.read(path);
-    return before !== undefined && !before.isExecutable !== !head.read(path)?.isExecutable;
-  };
-  const changed = head.paths.filter((path) => roleOfFile(path) !== null && hasOtherBit(path));
+  const changed = changedBits(base, head);
   return [...new Map(changed.map((path) => [roleOfFile(path) ?? "", path]))].flatMap(([role, path]) => {
     const [before, now] = [base, head].map((files) => readRoleEntry(files, role).value?.value);
     if (!before || !now || !buildsImages(now) || roleContentDigest(before) !== roleContentDigest(now)) return [];

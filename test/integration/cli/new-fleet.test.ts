@@ -170,6 +170,7 @@ it("init --example copies the example's roles into a valid fleet with its own id
   const copy = parse(readFileSync(join(directory, "example/roster/fleet.yaml"), "utf8"));
   expect(copy).toEqual({
     ...ours,
+    executable_bits: "tracked",
     github: { allow_comments: ["rollback", "rollback-to"] },
     generation: 1,
     fleet: { id: expect.not.stringContaining(ours.fleet.id) },

@@ -2,6 +2,8 @@ import { chmodSync, statSync } from "node:fs";
 import { expect, it } from "vitest";
 import { desiredEditor } from "../../../../src/adapters/files/desired-editor.ts";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
+import { onlyPaths } from "../../../../src/commands/roster/revert-range.ts";
+import { guardedEdit } from "../../../../src/desired/edit/guarded-edit.ts";
 import { planCommitRevert } from "../../../../src/desired/edit/revert-commit.ts";
 import { gitFleet } from "../../../support/desired/git-fleet.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";
@@ -45,4 +47,21 @@ it("a revert brings a deleted script back as executable", async () => {
     result: null,
   }));
   expect([SCRIPT, TWIN].map((path) => statSync(`${fleet.root}/${path}`).mode & 0o777)).toEqual([0o755, 0o644]);
+});
+
+it("where bits are tracked, a revert undoes chmod in both directions", async () => {
+  const fleet = fleetWithScript();
+  const role = "role: shop\nversion: 1\ndescription: Shop.\nresources: []\n";
+  fleet.commit({ "roster/fleet.yaml": "version: 2\ngeneration: 1\nexecutable_bits: tracked\n", "host-roles/shop.yaml": role });
+  chmodSync(`${fleet.root}/${SCRIPT}`, 0o644);
+  chmodSync(`${fleet.root}/${TWIN}`, 0o755);
+  fleet.commit({});
+  const repository = gitRepository(fleet.root);
+  const ends = await Promise.all(["HEAD~1", "HEAD"].map((ref) => repository.at(ref)));
+  const [before, after] = ends.map((files) => onlyPaths(files, (path) => path.startsWith("host-roles/")));
+  await desiredEditor(fleet.root).exclusively((now, id) => ({
+    writes: guardedEdit(now, { generation: null }, () => planCommitRevert(before, after, now), id).writes,
+    result: null,
+  }));
+  expect(bitsOf(await gitRepository(fleet.root).workingTree())).toEqual([true, false]);
 });

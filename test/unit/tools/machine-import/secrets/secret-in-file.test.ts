@@ -1,6 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Dockerfiles have the same syntax for their variables
 import { describe, expect, it } from "vitest";
 import { findSecretInFile } from "../../../../../src/tools/machine-import/secrets/secret-in-file.ts";
+import { expectLinearGrowth } from "../../../../support/linear-growth.ts";
 
 const found = (line: string, name = "Dockerfile") => findSecretInFile(`/srv/${name}`, `# First\n${line}\n`);
 
@@ -168,3 +169,7 @@ it.each([
   "password = read_password()",
   "PASSWORD=`cat /etc/db`",
 ])("the line %s only mentions a secret", (line) => expect(found(line)).toBeNull());
+
+it.each(["'a b' ", "a=", "f(a,b){return a.c=b};"])("one long line of %s takes linear time", (part) => {
+  expectLinearGrowth(10_000, (size) => () => found(part.repeat(size)));
+});
