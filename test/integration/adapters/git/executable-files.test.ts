@@ -52,7 +52,10 @@ it("a revert brings a deleted script back as executable", async () => {
 it("where bits are tracked, a revert undoes chmod in both directions", async () => {
   const fleet = fleetWithScript();
   const role = "role: shop\nversion: 1\ndescription: Shop.\nresources: []\n";
-  fleet.commit({ "roster/fleet.yaml": "version: 2\ngeneration: 1\nexecutable_bits: tracked\n", "host-roles/shop.yaml": role });
+  fleet.commit({
+    "roster/fleet.yaml": "version: 2\ngeneration: 1\nexecutable_bits: tracked\n",
+    "host-roles/shop.yaml": role,
+  });
   chmodSync(`${fleet.root}/${SCRIPT}`, 0o644);
   chmodSync(`${fleet.root}/${TWIN}`, 0o755);
   fleet.commit({});
