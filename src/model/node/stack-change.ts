@@ -145,7 +145,7 @@ export interface ServiceChange extends ServiceGrants {
   readonly dependencies: readonly string[];
   /** Set if its action is `reload`. */
   readonly reload?: ServiceReload | undefined;
-  /** For a restart, the `validate` of its `reload_with`. */
+  /** The `validate` of its `reload_with`, which must pass before its running container is stopped. */
   readonly validate?: ServiceReload["validate"] | undefined;
   /** In a takeover, the image that it runs under the declared name. Its tag is pointed at that. */
   readonly foundImageId?: string | undefined;
@@ -210,6 +210,8 @@ export interface ServiceBefore {
   readonly outlastsSwitches?: true;
   /** Set if the change reloads it. */
   readonly reload?: ServiceReload | undefined;
+  /** Set if the change does more than reload it. */
+  readonly validate?: ServiceChange["validate"];
   /** The number of its containers, if only that changes. */
   readonly formerReplicas?: number;
   /** In a takeover, the image that it ran, of which there is no record. */

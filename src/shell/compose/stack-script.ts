@@ -4,13 +4,14 @@ import { SERVER_FUNCTIONS } from "../services/servers.ts";
 import { quoteWords } from "../text.ts";
 import keepStorageScript from "./data/keep-storage.sh";
 import readStorageScript from "./data/read-storage.sh";
+import checkRecreationScript from "./proxy/check-recreation.sh";
 import reloadServiceScript from "./proxy/reload-service.sh";
 import lostNetworksScript from "./release/lost-networks.sh";
 import runComposeScript from "./run-compose.sh";
 import { STACK_INSPECTION } from "./stack-query.ts";
 
 export const COMPOSE = [STACK_INSPECTION, runComposeScript, lostNetworksScript];
-export const RELOAD_FUNCTIONS = [SERVER_FUNCTIONS, reloadServiceScript];
+export const RELOAD_FUNCTIONS = [SERVER_FUNCTIONS, reloadServiceScript, checkRecreationScript];
 export const STORAGE = [readStorageScript, keepStorageScript];
 
 export function inTurn(commands: readonly string[]): string {

@@ -213,6 +213,70 @@ describe("while another site is stopped, so that nginx refuses its files", () =>
   });
 });
 
+describe("a proxy that is recreated", () => {
+  const INCLUDE = "include /etc/motd;";
+  const withMotd = (motd: string, more = INCLUDE) => ({ "image/motd": motd, [file]: text("recreated", more) });
+  const proxyInstance = () => sh(host.node, "docker inspect -f '{{.Id}} {{.State.StartedAt}}' edge-proxy-1");
+
+  async function expectKeptRunning(cause: RegExp): Promise<void> {
+    const before = await host.instances();
+    expect(await host.losingNothing(() => host.run(1, "reconcile"))).toMatch(cause);
+    expect(await host.instances()).toBe(before);
+    expect(await sh(host.node, "docker ps -aq --filter name=trial")).toBe("");
+  }
+
+  beforeEach(async () => {
+    host.commit({ edge: { role: { health: ["! curl -s 127.0.0.1/edition | grep typo"] } } });
+    commitEdge({ [file]: text("serving") });
+    await host.run(0, "reconcile");
+  });
+
+  it("keeps running if a new variable comes with a wrong file", async () => {
+    commitEdge({ ...edgeProject("nginx", { environment: { A: "1" } }), [file]: text("wrong", "nonsense;") });
+    await expectKeptRunning(/is not recreated.*nonsense.*\[rolled-back\]/);
+  });
+
+  it("takes a file that only its new image accepts, and refuses an image that rejects the same file", async () => {
+    commitEdge(withMotd("# valid\n"));
+    await host.run(0, "reconcile");
+    expect(await host.edition()).toBe("recreated");
+    commitEdge(withMotd("nonsense;\n"));
+    await expectKeptRunning(/is not recreated.*nonsense.*\[rolled-back\]/);
+  });
+
+  it("takes a file that names a service of the same change, and gets both back in a rollback", async () => {
+    const edge = edgeProject("nginx", { environment: { A: "2" } });
+    const project = JSON.parse(edge["compose.yaml"]);
+    project.services.blog = { image: APP, restart: "unless-stopped", networks: ["web"] };
+    const blog = text("blog", "location /blog/ { proxy_pass http://blog:8000; }");
+    commitEdge({ "compose.yaml": JSON.stringify(project), [file]: blog });
+    await host.run(0, "reconcile");
+    commitEdge({ [file]: text("typo") });
+    expect(await host.run(1, "reconcile")).toContain("[rolled-back]");
+    expect(await host.edition()).toBe("blog");
+  });
+
+  it("takes a release although its validation needs a file that its entrypoint writes", async () => {
+    const entrypoint = ["sh", "-c", "touch /tmp/rendered; exec nginx -g 'daemon off;'"];
+    for (const version of ["1", "2"]) {
+      const more = version === "1" ? "" : "include /tmp/rendered;";
+      commitEdge({ ...edgeProject("nginx", { entrypoint, environment: { version } }), [file]: text(version, more) });
+      await host.run(0, "reconcile");
+    }
+    expect(await host.edition()).toBe("2");
+  });
+
+  it("is left running by a rollback whose files name a stopped site", async () => {
+    await sh(host.node, "docker stop wiki-wiki-1");
+    const before = await proxyInstance();
+    const withoutWiki = text("typo").replace(/.*wiki.*/, "");
+    commitEdge({ ...edgeProject("nginx", { environment: { A: "3" } }), [file]: withoutWiki });
+    expect(await host.run(1, "reconcile")).toMatch(/proxy keeps running with the change.*host not found in upstream/);
+    expect(await proxyInstance()).not.toBe(before);
+    expect(await ask(host.origin)).toContain("site=shop");
+  });
+});
+
 describe("networks", () => {
   const joining = (network: string) => ({ tool: { image: APP, restart: "unless-stopped", networks: [network] } });
 

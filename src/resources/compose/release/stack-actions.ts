@@ -156,7 +156,7 @@ function changeOf(
     // Reloads come last, because the new files may name a service that this change creates.
     reloaded,
   ].filter((group) => group.length > 0);
-  const commands = new Map(reloaded.map(({ service }) => [service.name, reloadOf(spec, service)]));
+  const commands = new Map(planned.map(({ service }) => [service.name, reloadOf(spec, service)]));
   const whole = { planned: containers, services: modelOf(spec).services, containers: onNode.containers };
   const lastSwitch = groups.findLastIndex((group) => group.some(({ change }) => change.start_first));
   const lingering = lingeringServices(whole);
@@ -185,7 +185,7 @@ function changeOf(
         ...(start_first &&
           containersOf(name)[0] && { switched: { ports: containersOf(name)[0]?.ports ?? [], callers } }),
         ...(lingering.includes(name) && { outlastsSwitches: true }),
-        ...(commands.has(name) && { reload: commands.get(name) }),
+        ...(action === "reload" ? { reload: commands.get(name) } : { validate: commands.get(name)?.validate }),
         reloads,
         lateReloads: reloads_in_rollback,
         ...(replicas && { formerReplicas: replicas[0] }),
@@ -211,7 +211,7 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     action: action === "restart" || action === "reload" || action === "start" || action === "adopt" ? action : "create",
     dependencies: [...dependenciesOf([name], modelOf(resource.spec).services)].filter((one) => one !== name),
     reload: action === "reload" ? reloadOf(resource.spec, service) : undefined,
-    validate: action === "restart" ? reloadOf(resource.spec, service)?.validate : undefined,
+    validate: reloadOf(resource.spec, service)?.validate,
     foundImageId: runningImageId({ service, change }, stackOnNode(resource.spec.name, facts)),
     isJob,
     initializes: service.holdsData && !isJob && change.reason === "new-service",

@@ -36,11 +36,18 @@ rc_st_sees_file() {
     done
 }
 
-# CODE WHAT ID WORD...: runs a command in a container, and fails with this code and the end of its output.
+# CODE WHAT ID WORD...: runs a command in a container.
 rc_st_exec() {
-  local code="$1" what="$2" id="$3" log="$rc_st_record.log" status output
-  shift 3
-  rc_timed docker exec "$id" "$@" >"$log" 2>&1
+  local code="$1" what="$2"
+  shift 2
+  rc_st_quote_failure "$code" "$what" rc_timed docker exec "$@"
+}
+
+# CODE WHAT COMMAND...: fails with this code and the end of the command's output.
+rc_st_quote_failure() {
+  local code="$1" what="$2" log="$rc_st_record.log" status output
+  shift 2
+  "$@" >"$log" 2>&1
   status=$?
   output=$(rc_excerpt 3 <"$log" | rc_tail 1500)
   [ "$status" = 0 ] || cat -- "$log"
@@ -170,7 +177,7 @@ rc_st_logged() {
 rc_st_reload_restored() {
   local service="$1" reload="$2" running refusal
   eval "$reload" && return 0
-  refusal=$(printf '%s\n' "$rc_detail" | awk 'NF { printf "%s%s", (lines++ ? " | " : ""), $0 }')
+  refusal=$rc_detail
   rc_st_forget_failure
   running=$(rc_sw_list_running "$rc_st_name" "$service") || rc_st_fail_engine || return
   if [ -z "$running" ]; then
@@ -178,9 +185,15 @@ rc_st_reload_restored() {
     rc_st_starts="$rc_st_starts $service"
   elif ! rc_st_was_reloaded "$service" refused; then
     rc_st_keep_reload_due "$service"
-    rc_fail config-refused "$service keeps running with the change, because it refuses its earlier files: $refusal" ||
-      rc_st_defer_failure
+    rc_st_defer_refusal "$service" "$refusal"
   fi
+}
+
+rc_st_defer_refusal() {
+  local service="$1" refusal
+  refusal=$(printf '%s\n' "$2" | awk 'NF { printf "%s%s", (lines++ ? " | " : ""), $0 }')
+  rc_fail config-refused "$service keeps running with the change, because it refuses its earlier files: $refusal" ||
+    rc_st_defer_failure
 }
 
 # Removes the digest of the service's files from its line in the record, so that its next change reloads it. The digest

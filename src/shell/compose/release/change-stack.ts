@@ -27,7 +27,8 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     const switches = new Set([...leftovers, ...groups.flat().flatMap(({ name, switched }) => (switched ? name : []))]);
     const serving = new Set(groups.flat().flatMap((one) => (keepsRunning(one) ? one.name : [])));
     const created = groups.flat().filter(({ action }) => action === "create" || action === "adopt");
-    const steps = groups.map((group) => sparing(groups.flat(), inTurn(changeGroup(group, sources, leftovers, adopts))));
+    const change = (group: readonly ServiceChange[]): string => inTurn(changeGroup(group, sources, leftovers, adopts));
+    const steps = groups.map((group) => sparing(groups.flat(), changeValidated(group, change)));
     return inTurn([
       open(stack),
       ...(switches.size > 0 ? ["rc_sw_lock"] : []),
@@ -114,6 +115,38 @@ function sparing(services: readonly ServiceChange[], commands: string): string {
     : `{ ${commands} || { rc_st_await_first_start ${quoteWords(...names)}; false; }; }`;
 }
 
+/**
+ * Validates the files of running services before they are recreated. Refused files may name another service of the group,
+ * so the others then go first, and the validation is repeated.
+ */
+function changeValidated(
+  services: readonly ServiceChange[],
+  change: (group: readonly ServiceChange[]) => string,
+): string {
+  const validated = services.filter(({ action, validate }) => validate && (action === "create" || action === "adopt"));
+  if (validated.length === 0) return change(services);
+  const check = inTurn(validated.flatMap(checkRecreation));
+  const last = services.filter((one) => validated.some(({ name }) => [one.name, ...one.dependencies].includes(name)));
+  const first = services.filter((one) => !last.includes(one));
+  if (first.length === 0) return inTurn([check, change(services)]);
+  const inOrder = inTurn(["rc_st_forget_failure", change(first), check, change(last)]);
+  return `if ${check}; then ${change(services)}; else ${inOrder}; fi`;
+}
+
+function checkRecreation(service: ServiceChange): readonly string[] {
+  const { name, action, validate } = service;
+  const check = `rc_st_check_recreation ${quoteWords(name, ...(validate ?? []))}`;
+  return [
+    ...pinImage(service),
+    ...pointTag(service),
+    action === "adopt" ? `{ ! rc_st_would_replace ${quote(name)} || ${check}; }` : check,
+  ];
+}
+
+function pinImage({ name, keepsImage }: ServiceChange): readonly string[] {
+  return keepsImage ? [`{ rc_st_pin_image ${quote(name)} || :; }`] : [];
+}
+
 /** Compose is always given the services by name and `--no-deps`, because it would otherwise start finished jobs again. */
 function changeGroup(
   services: readonly ServiceChange[],
@@ -138,9 +171,7 @@ function changeGroup(
   );
   const reloaded = having("reload");
   return [
-    ...services.flatMap((one) =>
-      one.keepsImage && (created.includes(one) || one.switched) ? `{ rc_st_pin_image ${quote(one.name)} || :; }` : [],
-    ),
+    ...services.flatMap((one) => (created.includes(one) || one.switched ? pinImage(one) : [])),
     ...services.flatMap((one) => (adopts && one.action === "adopt" ? prepareAdoption(one) : startSwitch(one))),
     ...created.flatMap(({ name, containerName }) =>
       containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,

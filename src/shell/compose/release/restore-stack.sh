@@ -53,6 +53,20 @@ rc_st_review() {
   [ "$was_running" = no ] || rc_st_starts="$rc_st_starts $service"
 }
 
+# SERVICE REVIEW WORD...: runs the shell REVIEW, unless that would stop a running service whose validation refuses the
+# restored files. It then sets rc_st_refusal, and fails.
+rc_st_review_validated() {
+  local service="$1" review="$2" stops="$rc_st_stops" creates="$rc_st_creates" starts="$rc_st_starts"
+  shift 2
+  rc_st_refusal=''
+  eval "$review" || return
+  [ "$rc_st_stops/$rc_st_creates" != "$stops/$creates" ] || return 0
+  rc_st_check_recreation "$service" "$@" && return 0
+  rc_st_stops=$stops rc_st_creates=$creates rc_st_starts=$starts rc_st_refusal=${rc_detail#*: }
+  rc_st_forget_failure
+  return 1
+}
+
 # A prune may have removed the image since its container went. Only root's own logins are at hand here.
 rc_st_fetch_recorded() {
   local service="$1" repository image_id served

@@ -40,10 +40,11 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
     const reloaded = services.filter(({ reload }) => reload !== undefined);
     const first = services.filter((one) => ![...switched, ...last, ...reloaded].includes(one));
     const restoreAll = [
-      "rc_st_lost=''",
+      "rc_st_lost='' rc_st_postponed=''",
       ...[first, ...switched.map((one) => [one]), last, reloaded].flatMap((group) =>
         group.length === 0 ? [] : `{ ${inTurn(restoreGroup(group, movesNames))} || rc_st_defer_failure; }`,
       ),
+      ...services.flatMap((one) => restorePostponed(one, movesNames)),
     ];
     return inTurn([
       open(stack),
@@ -70,7 +71,7 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
 function restoreGroup(services: readonly ServiceBefore[], movesNames: boolean): readonly string[] {
   return [
     "rc_st_stops='' rc_st_creates='' rc_st_starts=''",
-    ...services.map(review),
+    ...services.map((one) => reviewUnlessRefused(one, `rc_st_postponed="$rc_st_postponed "${quote(`${one.name} `)}`)),
     ...services.flatMap(({ name, switched }) =>
       switched === undefined
         ? []
@@ -78,6 +79,24 @@ function restoreGroup(services: readonly ServiceBefore[], movesNames: boolean): 
     ),
     `rc_st_restore ${yesOrNo(movesNames)}`,
   ];
+}
+
+/** Restored files may name a service that was not back yet when they were first refused. */
+function restorePostponed(service: ServiceBefore, movesNames: boolean): readonly string[] {
+  if (!service.validate) return [];
+  const restore = inTurn([
+    "rc_st_stops='' rc_st_creates='' rc_st_starts=''",
+    reviewUnlessRefused(service, `rc_st_defer_refusal ${quote(service.name)} "$rc_st_refusal"`),
+    `rc_st_restore ${yesOrNo(movesNames)}`,
+  ]);
+  return [`case $rc_st_postponed in *${quote(` ${service.name} `)}*) ${restore} || rc_st_defer_failure ;; esac`];
+}
+
+function reviewUnlessRefused(service: ServiceBefore, onRefusal: string): string {
+  const { name, validate } = service;
+  if (!validate) return review(service);
+  const validated = `rc_st_review_validated ${quoteWords(name, review(service), ...validate)}`;
+  return `{ ${validated} || { [ -n "$rc_st_refusal" ] && ${onRefusal}; }; }`;
 }
 
 function review({ name, invocation, isJob, wasRunning, holdsData, formerReplicas, reload }: ServiceBefore): string {

@@ -1,0 +1,55 @@
+# Validates the files of a running service before it is recreated. Its own container cannot decide that alone, because
+# the files may need the new image, variables or mounts, or be refused only with them.
+
+# SERVICE WORD...: fails if a new container would refuse its files. A refusal in a trial container counts if the running
+# one agrees, or if a copy of the running one passes, which shows that the validation does not need the entrypoint.
+rc_st_check_recreation() {
+  local service="$1" id refusal has_started=yes
+  shift
+  id=$(rc_sw_list_running "$rc_st_name" "$service") || rc_st_fail_engine || return
+  id=${id%%[[:space:]]*}
+  [ -n "$id" ] || return 0
+  rc_st_validate_new "$service" "$@" && return 0
+  [ "$rc_code" = config-refused ] || return 1
+  refusal=$rc_detail
+  rc_st_forget_failure
+  # The engine does not start a second container with the same fixed address, for example.
+  case $refusal in *'Error response from daemon'*) has_started=no ;; esac
+  if rc_st_exec config-refused "the validation of $service" "$id" "$@"; then
+    [ "$has_started" = yes ] && rc_st_validate_copy "$service" "$id" "$@" || return 0
+  elif [ "$has_started" = no ]; then
+    refusal=$rc_detail
+  fi
+  rc_st_forget_failure
+  [ -n "$(rc_ct ps -q --filter "id=$id" --filter status=running)" ] || return 0
+  rc_fail config-refused "$service keeps running, and is not recreated: $refusal"
+}
+
+# SERVICE WORD...: runs the validation in a container of the new definition, which has no ports and no aliases.
+rc_st_validate_new() {
+  local service="$1" name="$rc_st_name-$1-rollcall-trial" rc_st_files="$rc_st_files -f $rc_st_record.trial" status
+  shift
+  rc_st_store .trial "{\"services\": {\"$service\": {\"pull_policy\": \"never\"}}}" || return
+  rc_ct rm -fv "$name" >/dev/null 2>&1
+  cd -- "$rc_st_directory" || return 1
+  rc_st_quote_failure config-refused "the validation of $service" rc_st_run_compose rc_timed \
+    run --rm -T --no-deps --name "$name" --label traefik.enable=false --entrypoint '' "$service" "$@" </dev/null
+  status=$?
+  cd / || return 1
+  rc_ct rm -fv "$name" >/dev/null 2>&1
+  rm -f -- "$rc_st_record.trial"
+  return "$status"
+}
+
+# SERVICE ID WORD...: runs the validation in a copy of a running container, without what its entrypoint has written.
+rc_st_validate_copy() {
+  local name="$rc_st_name-$1-rollcall-trial" id="$2" status
+  shift 2
+  rc_ct_ask "$id" '{{range .Config.Env}}{{println .}}{{end}}' |
+    rc_ct run --rm --name "$name" --env-file /dev/stdin --volumes-from "$id" --network "container:$id" --entrypoint '' \
+      --user "$(rc_ct_ask "$id" '{{.Config.User}}')" --workdir "$(rc_ct_ask "$id" '{{or .Config.WorkingDir "/"}}')" \
+      "$(rc_ct_ask "$id" '{{.Image}}')" "$@" >/dev/null 2>&1
+  status=$?
+  rc_ct rm -fv "$name" >/dev/null 2>&1
+  return "$status"
+}
