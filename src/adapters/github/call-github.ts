@@ -20,7 +20,8 @@ export async function callGitHub<T>(ask: () => Promise<T>): ForgeResponse<T> {
     const { status, message, response } = error as RequestFailure;
     if (status === undefined) return failed("server", `the answer is not what GitHub describes (${message})`);
     if (response === undefined) return failed("network", `no answer: ${message}`);
-    return failed(codeOf(status, message, response.headers), `${status} ${message}`);
+    const failure = failed(codeOf(status, message, response.headers), `${status} ${message}`);
+    return status === 403 && /^Upgrade to GitHub /i.test(message) ? { ...failure, isPlanLimit: true } : failure;
   }
 }
 

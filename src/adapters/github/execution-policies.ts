@@ -30,8 +30,9 @@ export async function readExecutionPolicies({ client, place }: GitHubRepo): Forg
   const listed = await callGitHub(async (): Promise<readonly Policy[]> => {
     return (await client.request(`GET ${path}`, { ...place, ...PAGE_SIZE })).data.policies;
   });
-  // Older servers and private repositories on the free plan have no policies.
-  if (listed.kind === "failed") return listed.code === "not-found" ? { kind: "ok", value: [] } : listed;
+  // Older servers and private repositories on the Free and Pro plans have no policies.
+  if (listed.kind === "failed")
+    return listed.code === "not-found" || listed.isPlanLimit ? { kind: "ok", value: [] } : listed;
   const policies: ExecutionPolicy[] = [];
   for (const { id, name, source } of listed.value.filter(({ enforcement }) => enforcement === "active")) {
     const rules = await callGitHub(async () =>

@@ -56,6 +56,7 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "record-history": "Whoever can push to the observed branch can erase its history. Run rollcall github setup --apply.",
   "record-protected":
     "Everyone with write permission can push to the branches of the observed state. Run rollcall github setup --apply.",
+  "free-plan": "A private repository on GitHub's free plan has no rulesets or environments, so they are not checked.",
   "record-signed": "Observed state is not signed, so anyone who can push to it decides what counts as applied.",
   "required-check": "A pull request can be merged while its plan is blocked. Require the check rollcall.",
   "runner-reach": "GitHub's runners have no IPv6 and no route to private addresses. Use a jump host or a VPN.",

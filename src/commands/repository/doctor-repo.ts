@@ -12,6 +12,8 @@ import { environmentFindings } from "./environment-findings.ts";
 import { reachFindings } from "./reach-findings.ts";
 import {
   defaultBranchFindings,
+  freePlanFindings,
+  keyFindings,
   observedBranchFinding,
   observedHistoryFinding,
   SSH_KEY_ENVIRONMENT,
@@ -51,25 +53,32 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
     observedFindings.push(observedBranchFinding(await forge.guard(branch)));
   const present = await workflows();
   const reconcile = present.find(({ file }) => file === "reconcile.yml")?.text ?? "";
-  const secrets = await forge.environmentSecrets(SSH_KEY_ENVIRONMENT);
+  const isFree = main.rules.kind === "failed" && main.rules.isPlanLimit === true;
+  const unlessFree = (those: readonly RepoFinding[]): readonly RepoFinding[] => (isFree ? [] : those);
+  const secrets = isFree ? null : await forge.environmentSecrets(SSH_KEY_ENVIRONMENT);
+  const isSigned = Boolean(fleet?.sshSigner);
   const findings: readonly RepoFinding[] = [
-    ...defaultBranchFindings(main),
-    ...reviewFindings(main),
-    ...settingsFindings(settings, secrets, Boolean(fleet?.sshSigner)),
+    ...unlessFree([...defaultBranchFindings(main), ...reviewFindings(main)]),
+    ...settingsFindings(
+      settings,
+      secrets === null ? freePlanFindings(settings, isSigned) : keyFindings(settings, secrets, isSigned),
+    ),
     ...(state ? await secretFindings(forge, settings, secrets, state, reconcile) : []),
     ...(state ? reachFindings(state, reconcile) : []),
     ...policyFindings(await forge.executionPolicies(), workflowTriggers(present, queue)),
     ...retentionFindings(await forge.checkRetentionDays()),
-    ...(await environmentFindings(forge, settings, defaultBranch)),
-    ...observedFindings,
-    observedHistoryFinding(await forge.guard(observed)),
-    ...deployKeyFindings(
-      settings.environments.kind === "ok"
-        ? await readDeployKeyState(forge, settings.environments.value)
-        : settings.environments,
-      observedFindings.some(({ level }) => level === "fine"),
-      reconcile,
-    ),
+    ...unlessFree([
+      ...(await environmentFindings(forge, settings, defaultBranch)),
+      ...observedFindings,
+      observedHistoryFinding(await forge.guard(observed)),
+      ...deployKeyFindings(
+        settings.environments.kind === "ok"
+          ? await readDeployKeyState(forge, settings.environments.value)
+          : settings.environments,
+        observedFindings.some(({ level }) => level === "fine"),
+        reconcile,
+      ),
+    ]),
     signedStateFinding(stateSigners(files) !== null),
     ...workflowFindings(present, queue),
   ];

@@ -196,29 +196,16 @@ export function signedStateFinding(isSigned: boolean): RepoFinding {
   );
 }
 
-/** Checks the repository-wide settings for Actions, environments and secrets. */
-export function settingsFindings(
-  settings: RepositorySettings,
+/** Checks where the SSH key is stored. With `isSigned`, each run gets a certificate, so that no key should be stored. */
+export function keyFindings(
+  { secrets, environments }: RepositorySettings,
   environmentSecrets: ForgeAnswer<readonly string[]>,
-  /** True if each run gets an SSH certificate, so that no key should be stored. */
   isSigned: boolean,
 ): readonly RepoFinding[] {
-  const { actions, workflowToken, secrets, environments } = settings;
   const place = `Settings → Environments → ${SSH_KEY_ENVIRONMENT}`;
   const environment =
     environments.kind === "ok" ? environments.value.find(({ name }) => name === SSH_KEY_ENVIRONMENT) : undefined;
   return [
-    ruleFinding(
-      {
-        code: "actions-enabled",
-        about: "workflows can run and use the actions they need",
-        change: "Settings → Actions → General → allow actions created by GitHub, and the one of rollcall",
-      },
-      evaluateForgeCondition(actions, ({ enabled, allowed }) => enabled && allowed !== "local-only"),
-      actions.kind === "ok" && actions.value.enabled
-        ? "only actions of this repository may be used"
-        : "GitHub Actions is disabled for this repository",
-    ),
     ruleFinding(
       {
         code: "environment",
@@ -240,7 +227,7 @@ export function settingsFindings(
         environment === undefined
         ? false
         : evaluateForgeCondition(environmentSecrets, (names) => names.includes(KEY_SECRET) !== isSigned),
-      isSigned ? "it is: a key that nobody needs opens the fleet" : "it is missing: no node can be reached",
+      describeWrongKey(isSigned),
     ),
     ruleFinding(
       {
@@ -251,6 +238,56 @@ export function settingsFindings(
       evaluateForgeCondition(secrets, (names) => !names.includes(KEY_SECRET)),
       "it is: a workflow on any branch can read it",
     ),
+  ];
+}
+
+/** Replaces the checks of rules and environments, which a private repository on the free plan cannot have. */
+export function freePlanFindings({ secrets }: RepositorySettings, isSigned: boolean): readonly RepoFinding[] {
+  return [
+    ruleFinding(
+      {
+        code: "free-plan",
+        about: "the repository's plan has rulesets and environments",
+        change: "upgrade the plan to require reviews and to protect the keys",
+        advice: true,
+      },
+      false,
+      "it has none: everyone who can push can read the secrets, and change nodes without review",
+    ),
+    ruleFinding(
+      {
+        code: "ssh-key",
+        about: `${KEY_SECRET} is ${isSigned ? "no" : "a"} repository secret`,
+        change: `run gh secret ${isSigned ? "delete" : "set"} ${KEY_SECRET}`,
+      },
+      evaluateForgeCondition(secrets, (names) => names.includes(KEY_SECRET) !== isSigned),
+      describeWrongKey(isSigned),
+    ),
+  ];
+}
+
+function describeWrongKey(isSigned: boolean): string {
+  return isSigned ? "it is: a key that nobody needs opens the fleet" : "it is missing: no node can be reached";
+}
+
+/** Checks the repository-wide settings for Actions, and lists the findings about the SSH key among them. */
+export function settingsFindings(
+  { actions, workflowToken }: RepositorySettings,
+  ofKey: readonly RepoFinding[],
+): readonly RepoFinding[] {
+  return [
+    ruleFinding(
+      {
+        code: "actions-enabled",
+        about: "workflows can run and use the actions they need",
+        change: "Settings → Actions → General → allow actions created by GitHub, and the one of rollcall",
+      },
+      evaluateForgeCondition(actions, ({ enabled, allowed }) => enabled && allowed !== "local-only"),
+      actions.kind === "ok" && actions.value.enabled
+        ? "only actions of this repository may be used"
+        : "GitHub Actions is disabled for this repository",
+    ),
+    ...ofKey,
     ruleFinding(
       {
         code: "token-default",

@@ -14,7 +14,8 @@ export const AGE_KEY_RECIPE = `make a key for CI with ${formatCommand("secret ke
 export async function secretFindings(
   forge: Pick<Forge, "organizationSecrets">,
   settings: RepositorySettings,
-  inEnvironment: ForgeAnswer<readonly string[]>,
+  /** Null if the repository cannot have environments. */
+  inEnvironment: ForgeAnswer<readonly string[]> | null,
   state: DesiredState,
   workflow: string,
 ): Promise<readonly RepoFinding[]> {
@@ -32,10 +33,11 @@ export async function secretFindings(
     if (!new RegExp(`secrets\\.${name}\\b`).test(workflow)) continue;
     const isIn = (answer: ForgeAnswer<readonly string[]>) =>
       evaluateForgeCondition(answer, (names) => names.includes(name.toUpperCase()));
-    const isOwn = eitherCondition(isIn(inEnvironment), isIn(settings.secrets));
+    const isOwn = eitherCondition(inEnvironment !== null && isIn(inEnvironment), isIn(settings.secrets));
     // GitHub refuses that list for a repository without an organization.
     const holds = isOwn !== true && isIn(await forge.organizationSecrets()) === true ? true : isOwn;
-    const change = isAge ? AGE_KEY_RECIPE : `run gh secret set ${name} --env ${SSH_KEY_ENVIRONMENT}`;
+    const inOwnPlace = isAge ? AGE_KEY_RECIPE : `run gh secret set ${name} --env ${SSH_KEY_ENVIRONMENT}`;
+    const change = inEnvironment === null ? `run gh secret set ${name}` : inOwnPlace;
     findings.push(ruleFinding({ ...rule, change }, holds, `the fleet needs ${name}, which GitHub does not have`));
   }
   return findings;

@@ -20,6 +20,8 @@ export interface ForgeFailure {
   readonly message: string;
   /** The next step for the user. */
   readonly hint: string;
+  /** Set if the repository's plan lacks the feature, so that no token could use it. */
+  readonly isPlanLimit?: true;
 }
 
 export type ForgeFailureCode =

@@ -73,6 +73,26 @@ async function diagnosed({ forge }: Trial, files: readonly WorkflowFile[] = OWN,
 }
 
 describe("doctor --repo", () => {
+  const limit = (made: Trial, ...operations: string[]): void => {
+    const message = "Upgrade to GitHub Pro or make this repository public to enable this feature.";
+    for (const on of operations) made.github.fault({ on, kind: "answer", status: 403, message, times: 99 });
+  };
+
+  it("passes on a plan without execution policies", async () => {
+    const made = await sound();
+    limit(made, "actions/get-repo-actions-policies");
+    expect((await diagnosed(made)).result.exitCode).toBe(0);
+  });
+
+  it("names the free plan once, and looks for the key among the repository's secrets", async () => {
+    const made = await trial({ permissions: ADMIN });
+    limit(made, "repos/get-branch-rules", "repos/get-branch-protection", "actions/get-repo-actions-policies");
+    expect(await diagnosed(made)).toMatchObject({ problems: ["ssh-key"], unknown: [] });
+    made.world.secrets = ["ROLLCALL_SSH_KEY"];
+    const { result, advice } = await diagnosed(made);
+    expect([result.exitCode, advice.filter((code) => code === "free-plan")]).toEqual([0, ["free-plan"]]);
+  });
+
   it.each([
     ["deleted", [], "problem"],
     ["read-only", [{ ...DEPLOY_KEY, read_only: true }], "problem"],
