@@ -1,14 +1,19 @@
 import { addToGroup } from "../../kit/group-by.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
+import { stableJson } from "../../kit/stable-json.ts";
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import { healthCheckItems } from "../../plan/document/check-items.ts";
 import { plannedItem } from "../../plan/document/planned-item.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
+import { compareNode } from "../../plan/drift/drift.ts";
 import { reviewedNodes } from "../../plan/fleet/attempts.ts";
 import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { DeclaredResource, SecretValues } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import type { Assignment } from "../../units/contract.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
 import { redactSecretsDeep } from "../node/masked.ts";
 import { nodeWork } from "../node/node-work.ts";
@@ -123,10 +128,11 @@ async function readAll(
     const { observed } = observation;
     const { facts, startedAt, finishedAt } = observed;
     const alone = (role: string) => compareWithFacts(workFor(new Set([role])), facts, startedAt, finishedAt).entries;
-    const applied = baselineAssignments(name, roleBaselines(name, sources, observedState), sources).flatMap(
-      (role) => role.resources,
-    );
-    const found = byUnit(observed, alone, expected, applied, await readContents(observation, run));
+    const baselines = roleBaselines(name, sources, observedState);
+    const applied = baselineAssignments(name, baselines, sources).flatMap((role) => role.resources);
+    const settled = baselines.filter(({ wasApplied, halfway }) => wasApplied && !halfway);
+    const edited = findManualChanges(observed, baselineAssignments(name, settled, sources));
+    const found = byUnit(observed, alone, expected, { applied, edited }, await readContents(observation, run));
     const masked = ({ params, why, ...item }: PlannedItem): PlannedItem => ({
       ...item,
       ...redactSecretsDeep({ params, why }, run.secrets.redact),
@@ -143,6 +149,27 @@ async function readAll(
 }
 
 /**
+ * Returns the keys of the resources that differ from their applied version too. That version is compared only where it
+ * asks the node the same questions, and has no secret whose value may have changed.
+ */
+function findManualChanges(
+  { entries, facts, work, finishedAt }: ObservedNode,
+  applied: readonly Assignment[],
+): ReadonlySet<string> {
+  const queriesOf = ({ spec }: DeclaredResource): string => stableJson(resourceType(spec.type).queries(spec));
+  const differing = new Map(entries.map((entry) => [keyOf(entry), entry.resource]));
+  const roles = applied.map((role) => {
+    const resources = role.resources.filter((one) => {
+      const now = differing.get(contentKey(role.name, one.spec.id));
+      return now !== undefined && secretRefsOf(one).length === 0 && queriesOf(now) === queriesOf(one);
+    });
+    return { ...role, resources, mode: "observe" } as const;
+  });
+  const compared = compareNode(roles, { host: work.node.name, facts, at: finishedAt, everyRole: applied });
+  return new Set(compared.entries.flatMap((entry) => (entry.finding.severity === "drift" ? keyOf(entry) : [])));
+}
+
+/**
  * Splits a comparison of all roles into one list per unit, since a run visits units one at a time. A service restart is
  * listed under the unit that triggers it, and again only if the service's own unit also does. `alone` returns what a
  * visit for just that role would find.
@@ -151,7 +178,7 @@ function byUnit(
   { entries, facts, work }: ObservedNode,
   alone: (role: string) => readonly DriftEntry[],
   expected: readonly ExpectedVisit[],
-  applied: readonly DeclaredResource[],
+  { applied, edited }: { readonly applied: readonly DeclaredResource[]; readonly edited: ReadonlySet<string> },
   contents: Awaited<ReturnType<typeof readContents>>,
 ): NodePrediction {
   const found = new Map<string, readonly PlannedItem[]>();
@@ -167,13 +194,17 @@ function byUnit(
     for (const entry of beside) restarted.add(keyOf(entry));
     const items = [...own, ...again, ...beside]
       .filter(({ resource }) => !isHealthCheck(resource.spec))
-      .map((entry) =>
-        plannedItem(
-          entry,
-          { basis: "live", declaredBefore: true, facts, entries, exposedSecrets: work.exposedSecrets },
-          contents.get(keyOf(entry)) ?? null,
-        ),
-      );
+      .map((entry): PlannedItem => {
+        const context = {
+          basis: "live",
+          declaredBefore: true,
+          facts,
+          entries,
+          exposedSecrets: work.exposedSecrets,
+        } as const;
+        const item = plannedItem(entry, context, contents.get(keyOf(entry)) ?? null);
+        return edited.has(keyOf(entry)) ? { ...item, manual_change: true } : item;
+      });
     const checks = work.roles
       .filter(({ name }) => name === role)
       .flatMap((own) => healthCheckItems(own, applied, items));

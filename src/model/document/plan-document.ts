@@ -124,6 +124,8 @@ const item = z.strictObject({
   /** Stable codes for why the item is needed, most important first. */
   reasons: z.array(label),
   basis: z.enum(PLAN_ITEM_BASES),
+  /** Set if the node, as it was read now, also differs from the version that was applied to it. */
+  manual_change: z.literal(true).optional(),
   /** A one-line explanation of why the item is expected, or of what is unknown about it. */
   why: storedMessage,
   /**

@@ -203,10 +203,16 @@ export function isPurging({ params }: Pick<PlannedItem, "params">): boolean {
   return params.purges !== undefined;
 }
 
-export function isOverwriting(item: Pick<PlannedItem, "basis" | "kind" | "type" | "reasons">): boolean {
+export function isOverwriting(
+  item: Pick<PlannedItem, "basis" | "kind" | "type" | "reasons" | "manual_change">,
+): boolean {
   const { basis, kind, type } = item;
   if (isOnlyTriggered(item)) return false;
-  return basis === "audit" && (kind === "change" || kind === "create") && !resourceType(type).appliesOnce;
+  return (
+    (basis === "audit" || item.manual_change === true) &&
+    (kind === "change" || kind === "create") &&
+    !resourceType(type).appliesOnce
+  );
 }
 
 export function describeRecordedDrift(type: ResourceTypeName): string {

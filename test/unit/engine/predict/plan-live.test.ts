@@ -7,8 +7,10 @@ import type { DesiredState } from "../../../../src/desired/desired-state.ts";
 import { indexDesiredState } from "../../../../src/engine/predict/known-state.ts";
 import { type PlanItems, planItems } from "../../../../src/engine/predict/plan-items.ts";
 import { SIMULATED_SECRETS } from "../../../../src/engine/predict/simulated-run.ts";
+import { isOverwriting } from "../../../../src/plan/document/planned-item.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { provedRecord } from "../../../support/engine/predict/proved-record.ts";
-import { desired, fleetSpec, newNode } from "../generated-fleet.ts";
+import { APP_FILES, desired, fleetSpec, newNode } from "../generated-fleet.ts";
 import { applyUntilKnown } from "../history.ts";
 import { PROPERTY_RUNS, run, runContext } from "../run-in-memory.ts";
 
@@ -50,7 +52,24 @@ function told(items: PlanItems) {
   ]);
 }
 
+function overwritten(items: PlanItems): readonly string[] {
+  return UNITS.flatMap((unit) => items.get(unit)?.get("web-01") ?? [])
+    .filter(isOverwriting)
+    .map(({ resource }) => resource);
+}
+
 describe("plan --live", () => {
+  it("names a manual edit that it would overwrite, whether or not the change edits that file too", async () => {
+    const [base, head] = fc.sample(fleetSpec, { seed: 1, numRuns: 2 });
+    const path = APP_FILES.find((one) => one.startsWith("/etc/app/"));
+    for (const text of [base.app.config.text, "changed in git\n"]) {
+      const after = desired({ ...head, app: { ...base.app, config: { ...base.app.config, text } } });
+      const fleet = await proved(desired(base));
+      putFile(fleet.get("web-01"), path, "edited by hand\n");
+      expect(overwritten((await planned(desired(base), after, fleet)).items)).toEqual([`file:${path}`]);
+    }
+  });
+
   it("matches the offline prediction on a node without drift, and changes nothing", async () => {
     await fc.assert(
       fc.asyncProperty(fleetSpec, fleetSpec, async (base, head) => {
@@ -63,6 +82,7 @@ describe("plan --live", () => {
         const [before, after] = [alone(desired(base)), alone(desired(head))];
         const live = await planned(before, after, await proved(before));
         expect(told(live.items)).toEqual(told((await planned(before, after, null)).items));
+        expect(overwritten(live.items)).toEqual([]);
         expect([...live.asked]).toEqual([["web-01", new Date(0).toISOString()]]);
       }),
       PROPERTY_RUNS,
