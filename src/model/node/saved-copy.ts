@@ -46,7 +46,7 @@ export function describeCopies(copies: readonly SavedCopy[]): string {
 }
 
 function contentName({ path, isEdit }: SavedCopy): string {
-  return isEdit ? `the manual edit of ${path}` : `the previous ${path}`;
+  return isEdit ? `the manual edit of ${path}` : `the existing ${path} (not written by rollcall)`;
 }
 
 function whySkipped({ skipped }: SavedCopy): string {

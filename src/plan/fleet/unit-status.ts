@@ -178,7 +178,7 @@ const BECAUSE: Readonly<Record<Extract<NextUnitAction, { kind: "start" }>["becau
   changed: "desired state changed",
   joined: "not applied everywhere yet",
   heal: "to be checked and repaired",
-  leaving: "to be released from nodes that no longer declare it",
+  leaving: "to be taken off nodes that no longer declare it",
 };
 
 function stoppedAs(state: string): UnitStatusCode {

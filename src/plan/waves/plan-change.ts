@@ -191,7 +191,9 @@ function settled({ unit, cells }: ChangeInput): NextUnitAction {
     const word = cell.state === "pending" ? cell.reason : cell.state === "claimed" ? "claimed" : "declined";
     counts.set(word, (counts.get(word) ?? 0) + 1);
   }
-  const words = [...counts].map(([word, count]) => `${count} ${word}`).sort();
+  const words = [...counts]
+    .map(([word, count]) => `${count} ${word === "proof-lost" ? "changed since it was applied" : word}`)
+    .sort();
   return { kind: "no-node", detail: `no node can take it now: ${words.join(", ")}` };
 }
 

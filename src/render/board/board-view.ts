@@ -253,7 +253,7 @@ const REASONS: Readonly<Record<string, string>> = {
   unread: "to be checked",
   "other-digest": "outdated",
   waiting: "waiting for its wave",
-  leaving: "to be released",
+  leaving: "to be taken off",
 } satisfies Partial<Record<PendingReason | "waiting", string>>;
 
 export function pendingReasonLabel(code: string): string {

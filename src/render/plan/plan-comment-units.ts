@@ -9,12 +9,14 @@ import { groupBlocks } from "./plan-comment-items.ts";
 import { type NodesByName, nodeNamesCode, truncatedMarkdown, unitName, unitTitle } from "./plan-comment-words.ts";
 import {
   describeNextAction,
+  describeReach,
   describeReboots,
   describeRestartRisk,
   describeSecondCanary,
   describeSupersededState,
   durationLine,
   hasPlainRollback,
+  reachesOneNode,
 } from "./plan-words.ts";
 
 /** Renders the items and the rollout of each unit. `shownDiffs` has the keys of the diffs that the comment shows above. */
@@ -54,12 +56,15 @@ function unitFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
 
 function waveFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
   const { reasons, after } = unit;
-  return [
+  const order: readonly Fact[] = [
     ["Waves", wavesLine(unit, detail)],
     ["Canary", truncatedMarkdown(reasons?.canary ?? "", detail)],
     ["Second canary", truncatedMarkdown(describeSecondCanary(unit), detail)],
+  ];
+  return [
+    ...(reachesOneNode(unit) ? [] : order),
     ["After", after.slice(0, 12).map(unitName).join(", ")],
-    ["Blast radius", radiusLine(unit, detail)],
+    [reachesOneNode(unit) ? "Services" : "Blast radius", radiusLine(unit, detail)],
     ["Duration", durationLine(unit.duration)],
   ];
 }
@@ -105,11 +110,10 @@ function wavesLine({ waves, reasons, strategy }: PlannedUnit, detail: DetailLeve
 }
 
 function radiusLine(unit: PlannedUnit, detail: DetailLevel): string {
-  const { nodes } = unit.blast_radius;
   const restarts = unit.waves[0]?.restarts ?? [];
   const units = restarts
     .slice(0, 12)
     .map(({ unit, how }) => `${markdownCode(truncateText(unit, detail.characters))} ${how}s`);
   const what = units.length === 0 ? describeRestartRisk(unit) : [units.join(", ")];
-  return `${plural(nodes.length, "node")} before the first gate; ${[...what, ...describeReboots(unit)].join("; ")}`;
+  return [...describeReach(unit), ...what, ...describeReboots(unit)].join("; ");
 }

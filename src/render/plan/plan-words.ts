@@ -91,7 +91,7 @@ const BECAUSE: Readonly<Record<NonNullable<PlannedUnit["next"]["because"]>, stri
   changed: "desired state changed",
   joined: "for nodes not verified yet",
   heal: "repairs drift",
-  leaving: "released from nodes that no longer declare it",
+  leaving: "taken off nodes that no longer declare it",
 };
 
 /** Describes the state of a rollout that a newer version is about to supersede. */
@@ -165,4 +165,13 @@ function mayFindContainers(item: PlannedItem): boolean {
 
 export function describeReboots({ blast_radius }: Pick<PlannedUnit, "blast_radius">): readonly string[] {
   return blast_radius.reboots ? ["nodes reboot where their system asks for it after the change"] : [];
+}
+
+/** Waves and canaries say nothing about a change that reaches one node. */
+export function reachesOneNode(unit: PlannedUnit): boolean {
+  return affectedNodes(unit).length === 1;
+}
+
+export function describeReach(unit: PlannedUnit): readonly string[] {
+  return reachesOneNode(unit) ? [] : [`${plural(unit.blast_radius.nodes.length, "node")} before the first gate`];
 }

@@ -24,6 +24,7 @@ import { joinPhrases, type Phrase, phrase, phraseText } from "./overview/phrase.
 import { type PlanOverview, planOverview } from "./overview/plan-overview.ts";
 import {
   describeNextAction,
+  describeReach,
   describeReboots,
   describeRestartRisk,
   describeSecondCanary,
@@ -38,6 +39,7 @@ import {
   formatUnit,
   hasPlainRollback,
   itemKindWord,
+  reachesOneNode,
 } from "./plan-words.ts";
 import { formatTrustChange } from "./trust-words.ts";
 
@@ -191,12 +193,15 @@ function unitFacts(unit: PlannedUnit): Fact[] {
 
 function waveFacts(unit: PlannedUnit): Fact[] {
   const { waves, reasons, after, duration } = unit;
-  const facts: readonly Fact[] = [
+  const order: readonly Fact[] = [
     ["waves", waves.map((wave) => formatNames(wave.nodes)).join(" → ")],
     ["canary", reasons?.canary ?? ""],
     ["second canary", describeSecondCanary(unit)],
+  ];
+  const facts: readonly Fact[] = [
+    ...(reachesOneNode(unit) ? [] : order),
     ["after", after.join(", ")],
-    ["blast radius", radiusWords(unit)],
+    [reachesOneNode(unit) ? "services" : "blast radius", radiusWords(unit)],
     ...changeFacts(unit),
     ["duration", durationLine(duration)],
   ];
@@ -217,8 +222,7 @@ function changeFacts(unit: PlannedUnit): Fact[] {
 function radiusWords(unit: PlannedUnit): string {
   const restarts = (unit.waves[0]?.restarts ?? []).map(({ unit: name, how }) => `${name} ${how}s`);
   const what = restarts.length === 0 ? describeRestartRisk(unit) : [restarts.join(", ")];
-  const reach = `${plural(unit.blast_radius.nodes.length, "node")} before the first gate`;
-  return [reach, ...what, ...describeReboots(unit)].join("; ");
+  return [...describeReach(unit), ...what, ...describeReboots(unit)].join("; ");
 }
 
 /** Renders node groups with identical items together. An explanation that most items share is printed once. */

@@ -186,7 +186,7 @@ if (isDeep) {
     await stack.succeed("node", "facts", "web-03", "--write");
     // Files that rollcall did not write, such as Debian's /etc/motd, are saved before their first change.
     const outcomes = (await expectApplied()).map((line) =>
-      line.replace(/ before overwriting, saved the previous \S+ as \S+$/, ""),
+      line.replace(/ before overwriting, saved the existing \S+ \(not written by rollcall\) as \S+$/, ""),
     );
     expect(outcomes).toEqual(
       ["host web-03", "db core", "web web-03", "lb core"].map((visit) => `role:${visit} converged`),

@@ -97,7 +97,7 @@ resources: [{ type: compose, name: shop, source: shop }]\n`,
 
   it("a plan without a reading does not promise that nothing restarts", async () => {
     desk = new FleetDesk(["n1"], stack(1, "enforce"));
-    expect((await plan()).text).toContain("before the first gate; running containers may be recreated");
+    expect((await plan()).text).toContain("running containers may be recreated");
   });
 
   it("overwrites nothing with a release in the same commit", async () => {

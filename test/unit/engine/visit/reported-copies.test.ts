@@ -12,7 +12,10 @@ const outcome = (...lines: string[]) => parseOutcome(["run 1 r1", ...lines, ""].
 
 it.each([
   ["saved edit 0 /etc/a b", "saved the manual edit of /etc/a b as /var/lib/rollcall/saved/r1/etc/a b"],
-  ["saved unknown 2 /etc/a", "saved the previous /etc/a as /var/lib/rollcall/saved/r1/etc/a.2"],
+  [
+    "saved unknown 2 /etc/a",
+    "saved the existing /etc/a (not written by rollcall) as /var/lib/rollcall/saved/r1/etc/a.2",
+  ],
   ["saved edit too-large /a", "did not save the manual edit of /a (too large to keep, over 10 MiB)"],
   ["saved edit run-limit /a", "did not save the manual edit of /a (one run keeps at most 200 files and 50 MiB)"],
 ])("the node's backup record %j is described as %j", (line, text) => {
