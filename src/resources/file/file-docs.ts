@@ -12,6 +12,7 @@ import {
   PATH_OBSTACLES,
 } from "../paths/path-docs.ts";
 import { WRONG_KIND_REASON } from "../paths/replaced-kind.ts";
+import { DUPLICATE_LOG_REASON } from "../paths/rotated-logs.ts";
 import { SSHD_REASON } from "../paths/sshd-settings.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
 import { EXPOSED_SECRET_REASON } from "./exposed-secret.ts";
@@ -50,6 +51,7 @@ export const FILE_DOCS: ResourceDocs = {
     CORRECTED_MODE_REASON,
     WRONG_KIND_REASON,
     SSHD_REASON,
+    DUPLICATE_LOG_REASON,
     IN_USE,
     NOT_OBSERVED,
   ],

@@ -17,6 +17,7 @@ import type {
   ResourceProblem,
   ResourceType,
 } from "../contract.ts";
+import { warningFinding } from "../not-in-force.ts";
 import { pathWrite } from "../path-write.ts";
 import { fileOperations } from "../paths/file-operations.ts";
 import { deferCorrectedMode, withPartAttributes } from "../paths/part-attributes.ts";
@@ -39,6 +40,7 @@ import {
   withPreserved,
 } from "../paths/preserved-attributes.ts";
 import { isNeededInside, mayReplaceKind, WRONG_KIND } from "../paths/replaced-kind.ts";
+import { DUPLICATE_LOG, describeDuplicateLog, logrotateQueries } from "../paths/rotated-logs.ts";
 import { sshdQueries, sshdSettingFinding } from "../paths/sshd-settings.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
@@ -135,8 +137,9 @@ export const file: ResourceType<FileSpec> = {
       { path: spec.path, hash: spec.state === "present" && !isAttributesOnly(spec), entries: false },
       ...directoryQueries(spec.path),
     ],
-    probes: sshdQueries(spec.path),
+    probes: [...sshdQueries(spec.path), ...logrotateQueries(spec.path)],
   }),
+  remarks: ({ spec }, facts) => [describeDuplicateLog(spec.path, facts) ?? []].flat(),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) =>
     rejectUnsafePath(
@@ -214,8 +217,14 @@ function compare(
   return (
     refuseExposedSecret(resource, { ...fact.found, mode: spec.mode, owner: spec.owner, group: spec.group }) ??
     refuseNewSecretInPart(resource, spec, comparePresent(spec, content, fact.found)) ??
-    sshdSettingFinding(resource, facts, context, ({ section }) => section === null)
+    sshdSettingFinding(resource, facts, context, ({ section }) => section === null) ??
+    duplicateLogFinding(spec.path, facts)
   );
+}
+
+function duplicateLogFinding(path: string, facts: NodeFacts): ResourceFinding | null {
+  const text = describeDuplicateLog(path, facts);
+  return text === null ? null : warningFinding(DUPLICATE_LOG, text);
 }
 
 /** Marks a write as deleting a directory's content, which plans show like any other purge. */

@@ -1,0 +1,37 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
+import { defineProbe } from "../../simulation/assumptions.ts";
+import type { ReasonDoc } from "../resource-docs.ts";
+
+/** logrotate names only the later of two files, so a log counts if the key's file lists it too. */
+const DUPLICATE_LOGS = defineProbe({
+  name: "logrotate",
+  script: `[ -f "$1" ] && command -v logrotate >/dev/null || return 0
+timeout 20 logrotate -d /etc/logrotate.conf 2>&1 </dev/null | sed -n 's/^error: .* duplicate log entry for //p' |
+while IFS= read -r rc_log; do
+timeout 20 logrotate -d "$1" 2>&1 </dev/null | grep -qxF -- "considering log $rc_log" || continue
+rc_answer "$1" "$rc_log"
+break
+done`,
+  simulate: () => [],
+});
+
+export const DUPLICATE_LOG = "duplicate-log";
+
+export const DUPLICATE_LOG_REASON: ReasonDoc = {
+  codes: [DUPLICATE_LOG],
+  severity: "warn",
+  means: "another file of `/etc/logrotate.d` lists the same log, so logrotate skips one of the two files",
+};
+
+export function logrotateQueries(path: string): readonly ProbeQuery[] {
+  return /^\/etc\/logrotate\.d\/[\w.+-]+$/.test(path) ? [{ probe: DUPLICATE_LOGS, key: path }] : [];
+}
+
+/** Describes a log that both this file of logrotate and another one list, or returns null. */
+export function describeDuplicateLog(path: string, facts: NodeFacts): string | null {
+  const [log] = logrotateQueries(path).flatMap((query) => probeAnswerLines(query, facts));
+  return log === undefined
+    ? null
+    : `logrotate skips ${path} or another of its files, because both list ${log.slice(0, 200)}`;
+}
