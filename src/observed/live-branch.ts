@@ -1,12 +1,13 @@
 import { addToGroup } from "../kit/group-by.ts";
 import type { NodeOutcome } from "../model/node/node-outcome.ts";
-import { type Heartbeat, type NodeReport, nodeReportSchema } from "../model/observed/node-record.ts";
+import { type Heartbeat, type NodeProxies, type NodeReport, nodeReportSchema } from "../model/observed/node-record.ts";
 import { HEARTBEATS_FILE, liveReportPath } from "../model/observed/observed-layout.ts";
 import { NO_FILES } from "../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { hasNewerTimestamp, nextHeartbeat } from "./next-heartbeat.ts";
 import { readObservedState } from "./read-observed-state.ts";
+import { proxiesWrites } from "./reported-proxies.ts";
 import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "./stored-files.ts";
 
 /** Collects a run's heartbeats and reports, and merges them with what others wrote to the `observed-live` branch. */
@@ -15,6 +16,7 @@ export class LiveBranchUpdates {
   readonly #heartbeats = new Map<string, Heartbeat>();
   /** The reports of each node, oldest first. */
   readonly #reports = new Map<string, NewReport[]>();
+  readonly #proxies = new Map<string, NodeProxies>();
 
   /** `nodes` are the nodes to keep. The files of all other nodes are deleted. */
   constructor(nodes: Pick<ReadonlySet<string>, "has">) {
@@ -37,6 +39,10 @@ export class LiveBranchUpdates {
     addToGroup(this.#reports, node, newReport);
   }
 
+  proxies(node: string, proxies: NodeProxies): void {
+    this.#proxies.set(node, proxies);
+  }
+
   /** Returns whether any collected report of a node covers a unit, or null if the node has no report. */
   comparedOn(node: string): NewReport["isCompared"] | null {
     const reports = this.#reports.get(node);
@@ -54,7 +60,7 @@ export class LiveBranchUpdates {
     for (const [node, own] of this.#heartbeats) heartbeats.set(node, newerOf(heartbeats.get(node), own, now));
     for (const node of heartbeats.keys()) if (!this.#nodes.has(node)) heartbeats.delete(node);
     if (heartbeats.size > 0) writes.set(HEARTBEATS_FILE, heartbeatsText(heartbeats));
-    return writes;
+    return new Map([...writes, ...proxiesWrites(files, this.#proxies, this.#nodes)]);
   }
 }
 

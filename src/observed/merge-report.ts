@@ -1,10 +1,11 @@
-import type { NodeReport } from "../model/observed/node-record.ts";
+import type { NodeProxies, NodeReport } from "../model/observed/node-record.ts";
 import { itemKey, meaningOf, type RecordedItem, recordedItems, rotatedSecrets, unitOfItem } from "./recorded-items.ts";
 
 /** A report from one check of a node, with a predicate for the units that the check covered. */
 export interface NewReport {
   readonly report: NodeReport;
   readonly isCompared: (unit: string) => boolean;
+  readonly proxies?: NodeProxies | undefined;
 }
 
 /**

@@ -1,6 +1,12 @@
 import { laterOf } from "../kit/compare-text.ts";
 import type { FreezeEvent } from "../model/observed/freeze-event.ts";
-import type { Heartbeat, NodeReport, NodeState, ReconciledRevision } from "../model/observed/node-record.ts";
+import type {
+  Heartbeat,
+  NodeProxies,
+  NodeReport,
+  NodeState,
+  ReconciledRevision,
+} from "../model/observed/node-record.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 
 /** The parsed and validated content of the observed branches. */
@@ -27,6 +33,8 @@ export interface ObservedState {
   /** The newest report of each node, from `observed-live` if present and otherwise from `observed`. */
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
+  /** Absent if no node has reported its containers. */
+  readonly proxies?: ReadonlyMap<string, NodeProxies>;
   /** The event logs, keyed by rollout id such as `role:edge@0123456789ab`, each ordered by `seq`. */
   readonly rollouts: ReadonlyMap<string, readonly RolloutEvent[]>;
   /** Every freeze and unfreeze, oldest first. Absent if there are none. */

@@ -19,6 +19,7 @@ import {
   liveReportPath,
   nodeReportPath,
   nodeStatePath,
+  PROXIES_FILE,
   REPAIRS_FILE,
   RULES_BASELINE_FILE,
   UPGRADE_BASELINE_FILE,
@@ -31,6 +32,7 @@ import { readFreezeLog } from "./freeze-log.ts";
 import type { ObservedState } from "./observed-state.ts";
 import { type ParseCache, parseCached } from "./read-cache.ts";
 import { readSegments } from "./read-segments.ts";
+import { readProxies } from "./reported-proxies.ts";
 import { describeSchemaError, type Schema } from "./schema-fault.ts";
 import { readStateWithSharedResources, type SharedResources } from "./shared-resources.ts";
 
@@ -77,6 +79,7 @@ export function readObservedState(
     states,
     reports,
     heartbeats,
+    ...(live.paths.includes(PROXIES_FILE) && { proxies: readProxies(live) }),
     rollouts,
     ...(freezeLog.freezes.length > 0 && { freezes: freezeLog.freezes }),
     damaged: damaged.sort((a, b) => compareText(a.path, b.path) || compareText(a.message, b.message)),

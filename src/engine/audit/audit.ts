@@ -6,7 +6,7 @@ import { formatAdvice } from "../../model/next-step.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { LockHolder } from "../../model/observed/lock-record.ts";
-import type { Heartbeat, NodeReport } from "../../model/observed/node-record.ts";
+import type { Heartbeat, NodeProxies, NodeReport } from "../../model/observed/node-record.ts";
 import type { PendingUpdates } from "../../model/observed/pending-updates.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { activeFreeze } from "../../observed/freeze.ts";
@@ -22,6 +22,7 @@ import {
   workingCopy,
 } from "../../observed/recorded-change.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
+import { proxiesOf } from "../../observed/reported-proxies.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
@@ -118,11 +119,14 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const outcomes: NodeOutcome[] = [];
   const reports: DriftReport[] = [];
   const newest = new Map<string, NodeReport>();
+  const proxies = new Map<string, NodeProxies>();
   for (const observation of observations) {
     if (observation.kind === "left") {
       outcomes.push(observation.outcome);
       continue;
     }
+    const found = proxiesOf(observation.observed.facts);
+    if (found !== undefined) proxies.set(observation.observed.work.node.name, found);
     const { observed } = observation;
     const outcome = checkOutcome(observed);
     run.progress.event({ kind: "finished", node: outcome.node, outcome: outcome.outcome });
@@ -210,6 +214,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
         heartbeats,
         reports: nodeReports,
         updates,
+        proxies,
         doubts,
         states: observedState.states,
         observed,

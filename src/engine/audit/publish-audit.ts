@@ -1,4 +1,4 @@
-import type { Heartbeat, NodeReport } from "../../model/observed/node-record.ts";
+import type { Heartbeat, NodeProxies, NodeReport } from "../../model/observed/node-record.ts";
 import { HEARTBEATS_FILE, liveReportPath, UPDATES_FILE } from "../../model/observed/observed-layout.ts";
 import { hasNewerTimestamp } from "../../observed/next-heartbeat.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -6,6 +6,7 @@ import { filesWithWrites } from "../../observed/overlaid-files.ts";
 import { type PendingUpdatesByNode, pendingUpdatesText, readPendingUpdates } from "../../observed/pending-updates.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { type MarkerInvalidation, markerInvalidationWrites } from "../../observed/recorded-change.ts";
+import { proxiesWrites } from "../../observed/reported-proxies.ts";
 import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "../../observed/stored-files.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
@@ -18,6 +19,7 @@ interface AuditResults {
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly updates: PendingUpdatesByNode;
+  readonly proxies: ReadonlyMap<string, NodeProxies>;
   readonly doubts: readonly MarkerInvalidation[];
   readonly states: ObservedState["states"];
   /** The files of observed state when the audit began. */
@@ -33,13 +35,13 @@ interface AuditResults {
  */
 export async function publishAudit(
   { state, store, main }: AuditScope,
-  { heartbeats, reports, updates, doubts, states, observed, startedAt, run }: AuditResults,
+  { heartbeats, reports, updates, proxies, doubts, states, observed, startedAt, run }: AuditResults,
 ): Promise<AuditSaveResult> {
   if (store === null) return { ok: null, why: "this directory has no git history, so there is no record" };
   if (!main.is) return { ok: null, why: `${main.why}; the observed state is of main only` };
   const known = new Set(state.nodes.map(({ name }) => name));
   const live = await store.publish((files) =>
-    liveWrites(files, { known, heartbeats, reports, updates, now: run.clock.now() }),
+    liveWrites(files, { known, heartbeats, reports, updates, proxies, now: run.clock.now() }),
   );
   const finder = { at: startedAt, run_id: run.runId, actor: "audit" };
   const drift = (files: ObservedFiles) =>
@@ -64,16 +66,19 @@ function toSaveResult(answer: WriteResult): AuditSaveResult {
   return { ok: false, code, message, hint };
 }
 
-interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "reports" | "updates"> {
+interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "reports" | "updates" | "proxies"> {
   readonly known: ReadonlySet<string>;
   readonly now: Date;
 }
 
 /** Merges the audit's results into the current live files. If two runs contacted a node, the later attempt wins. */
-function liveWrites(live: ObservedFiles, { known, heartbeats, reports, updates, now }: LiveUpdate): ObservedWrites {
+function liveWrites(
+  live: ObservedFiles,
+  { known, heartbeats, reports, updates, proxies, now }: LiveUpdate,
+): ObservedWrites {
   const before = readObservedState(NO_FILES, live);
   const merged = new Map([...before.heartbeats].filter(([node]) => known.has(node)));
-  const writes = new Map<string, string | null>();
+  const writes = new Map(proxiesWrites(live, proxies, known));
   for (const [node, heartbeat] of heartbeats) {
     const other = before.heartbeats.get(node);
     if (other !== undefined && hasNewerTimestamp(heartbeat.attempted_at, other.attempted_at, now)) continue;

@@ -13,6 +13,7 @@ import {
   recordedItems,
   unitOfItem,
 } from "../../observed/recorded-items.ts";
+import { proxiesOf } from "../../observed/reported-proxies.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -77,7 +78,7 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
     ...writeAgingLists(aging, ({ unit, name, details, overdue_at }) => ({ unit, name, ...details, overdue_at })),
     items: recordedItems(entries.map(({ item }) => redactItemSecrets(item, secrets))),
   };
-  return { report, isCompared };
+  return { report, isCompared, proxies: proxiesOf(facts) };
 }
 
 function lacksSecret({ resources }: Assignment): boolean {

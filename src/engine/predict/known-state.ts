@@ -7,7 +7,6 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { wasRolledBack } from "../../plan/rollout/rolled-back-visits.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
-import { asReportedFields } from "../../simulation/from-report.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 
@@ -72,16 +71,6 @@ export function roleBaselines(
     }
   }
   return [...baselines.values()].sort((a, b) => (a.role < b.role ? -1 : 1));
-}
-
-/** Returns the proxy that each `STACK/SERVICE` ran, as far as the findings of a node's last report say. */
-export function reportedProxies(node: string, { reports }: ObservedState): readonly (readonly [string, string])[] {
-  return (reports.get(node)?.items ?? []).flatMap(({ declared, observed }) =>
-    Object.entries(asReportedFields(asReportedFields(observed).containers)).flatMap(([service, fields]) => {
-      const { proxy } = asReportedFields(fields);
-      return typeof proxy === "string" ? [[`${asReportedFields(declared).name}/${service}`, proxy] as const] : [];
-    }),
-  );
 }
 
 /** Returns a node's role assignments at the versions that it is known to have. */

@@ -6,6 +6,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { MAX_TEXT_BYTES } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Marker } from "../../model/observed/marker.ts";
+import type { NodeProxies } from "../../model/observed/node-record.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { isCausedBySecretChange, itemKey, type RecordedItem } from "../../observed/recorded-items.ts";
 import { healthCheckItems } from "../../plan/document/check-items.ts";
@@ -49,8 +50,7 @@ export interface NodeSimulationInput {
   readonly left: readonly Marker[];
   /** Resources of the node's roles that already existed and were not created by rollcall. */
   readonly adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[];
-  /** The proxy that the node has found in each `STACK/SERVICE`. */
-  readonly proxies: readonly (readonly [service: string, server: string])[];
+  readonly proxies: NodeProxies;
   /** The names of the roles to simulate, or null for all. */
   readonly roles: ReadonlySet<string> | null;
 }
@@ -95,7 +95,7 @@ export async function simulateNode(
   const names = [...input.sources, input.head].flatMap(({ nodes }) => nodes.get(node.name)?.name ?? []);
   const run = simulatedRun(input.simulator.transport(new Map(names.map((name) => [name, machine])), []), input.now);
   const beyond = await applyKnownVersions(simulated, input, run);
-  for (const [service, server] of simulated.proxies) machine.node.engine.proxies.set(service, server);
+  machine.node.engine.proxies = new Map(Object.entries(simulated.proxies));
   machine.owns(owned, simulated.adopted);
   forgetPreservedAttributes(machine.node, before, after);
   for (const { resource, declared, observed, action_to_apply } of simulated.grounds.flatMap(({ drift }) => drift))

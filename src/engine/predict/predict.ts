@@ -1,7 +1,7 @@
 import { cached } from "../../kit/cached.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { baselineAssignments, type RoleBaseline, reportedProxies, roleBaselines, validMarkers } from "./known-state.ts";
+import { baselineAssignments, type RoleBaseline, roleBaselines, validMarkers } from "./known-state.ts";
 import { isSimulated, type NodeSimulationInput, predictNode, resourcesLeftBehind } from "./predict-node.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 import { relatedRoles } from "./related-roles.ts";
@@ -59,7 +59,7 @@ export function wholeNodeInput(
   ))
     if (Array.isArray(action.params?.reasons) && action.params.reasons.includes("missing"))
       adopted.push({ role, ...resource });
-  return { node, visits, grounds, left, adopted, proxies: reportedProxies(node, observedState), roles: null };
+  return { node, visits, grounds, left, adopted, proxies: observedState.proxies?.get(node) ?? {}, roles: null };
 }
 
 function withRelatedRoles(whole: NodeSimulationInput, { head, sources }: PredictionInput): NodeSimulationInput {

@@ -195,6 +195,7 @@ export class RunRecorder {
 
   /** Records the report of a node that was just read. */
   report(node: string, newReport: NewReport): void {
+    if (newReport.proxies !== undefined) this.#live.proxies(node, newReport.proxies);
     const held = withMarkerIds(withRecordedDrift(newReport, this.#known), this.#known);
     const { reports, states } = this.#known;
     const at = this.#context.clock.now().toISOString();

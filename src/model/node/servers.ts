@@ -5,6 +5,8 @@ export interface Server {
   readonly programs: readonly string[];
   /** Whether it looks a name up only when it loads its configuration. */
   readonly remembersAddresses: boolean;
+  /** For each unit that distributions ship, the command that checks its configuration before a reload. */
+  readonly validators?: Readonly<Record<string, string>>;
   /** The library without which it calls no other service. */
   readonly proxyLibrary?: string;
   /** How its reload is proved. Without this, it may still be loading its files, or die of them seconds later. */
@@ -28,6 +30,7 @@ export const SERVERS: readonly Server[] = [
   {
     name: "nginx",
     programs: ["nginx", "nginx-debug", "openresty", "angie"],
+    validators: { "nginx.service": "nginx -t" },
     remembersAddresses: true,
     reload: {
       command: ".",
@@ -38,6 +41,7 @@ export const SERVERS: readonly Server[] = [
   {
     name: "haproxy",
     programs: ["haproxy"],
+    validators: { "haproxy.service": "haproxy -c -f /etc/haproxy/haproxy.cfg" },
     remembersAddresses: true,
     reload: {
       command: "haproxy|kill",
@@ -50,6 +54,7 @@ export const SERVERS: readonly Server[] = [
   {
     name: "apache",
     programs: ["apache2", "httpd"],
+    validators: { "apache2.service": "apache2ctl configtest", "httpd.service": "httpd -t" },
     remembersAddresses: true,
     proxyLibrary: "mod_proxy",
     reload: {
@@ -83,6 +88,11 @@ export function guessServer(text: string): RunningServer | null {
   const words = text.split(/[^a-z0-9]+/);
   const server = SERVERS.find(({ name, programs }) => [name, ...programs].some((one) => words.includes(one)));
   return server === undefined ? null : { name: server.name, hasWorkers: true, isProxy: true };
+}
+
+/** Returns the last part of an image's name, without its tag, which often names something else. */
+export function repositoryName(image: string): string {
+  return image.replace(/@.*/, "").replace(/.*\//, "").replace(/:.*/, "");
 }
 
 /** Returns whether a server serves its new files once its unit's reload, or this command in its container, has succeeded. */

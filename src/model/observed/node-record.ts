@@ -45,6 +45,10 @@ export const nodeReportSchema = z.strictObject({
 });
 export type NodeReport = z.output<typeof nodeReportSchema>;
 
+/** The known proxy that each running `STACK/SERVICE` of a node runs, or null. It is stored in `proxies.json`. */
+export const nodeProxiesSchema = z.record(label, label.nullable());
+export type NodeProxies = z.output<typeof nodeProxiesSchema>;
+
 const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 
 /** The latest contact with a node, stored in `heartbeats.json` on the `observed-live` branch, which has no history. */

@@ -26,8 +26,8 @@ export class MemoryEngine {
   leftovers: readonly Leftover[] = [];
   /** What the projects that someone started by hand were created from. */
   readonly origins = new Map<string, ProjectOrigin>();
-  /** The proxies that a real node has reported, by `STACK/SERVICE`. */
-  readonly proxies = new Map<string, string>();
+  /** What a real node has reported of each `STACK/SERVICE`. If this is null, a container runs what its image is called. */
+  proxies: ReadonlyMap<string, string | null> | null = null;
   /** The jobs that have run, as `STACK/SERVICE`, in order. */
   readonly jobRuns: string[] = [];
   /** The services that a change has reloaded, as `STACK/SERVICE`, in order. */

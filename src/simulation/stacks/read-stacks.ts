@@ -1,3 +1,4 @@
+import { guessServer, repositoryName } from "../../model/node/servers.ts";
 import {
   type ContainerFact,
   parseStackRecord,
@@ -63,7 +64,11 @@ export function recordedService(
 export function containerFact(node: MemoryNode, container: StackContainer): ContainerFact {
   const { id, stack, service, directory, imageId, configuration, isRunning, startedMs, start } = container;
   const crash = isRunning ? node.engine.crashing.get(imageId) : undefined;
-  const proxy = node.engine.proxies.get(`${stack}/${service}`);
+  const { proxies } = node.engine;
+  const proxy =
+    proxies === null
+      ? repositoryName(recordedService(node, stack, service)?.image ?? "")
+      : proxies.get(`${stack}/${service}`);
   const lifeMs = Math.max(1, crash?.afterMs ?? Number.POSITIVE_INFINITY);
   const restarts = Math.floor((node.nowMs - startedMs) / lifeMs);
   return {
@@ -74,7 +79,7 @@ export function containerFact(node: MemoryNode, container: StackContainer): Cont
     status: !isRunning ? "exited" : crash?.afterMs === 0 ? "restarting" : "running",
     health: null,
     restarts,
-    ...(proxy !== undefined && { server: { name: proxy, hasWorkers: true, isProxy: true } }),
+    ...(proxy !== undefined && { server: guessServer(proxy ?? "") }),
     exitCode: 0,
     ageMs: (node.nowMs - startedMs) % lifeMs,
     invocation: `${id}@${start}.${restarts}`,

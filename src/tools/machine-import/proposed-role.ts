@@ -5,6 +5,7 @@ import { type Account, accountOf } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
+import { SERVERS } from "../../model/node/servers.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import { escapeJinjaTags } from "../../templates/jinja/escape-tags.ts";
 import { pathsReadByUnit } from "./named-paths.ts";
@@ -192,12 +193,9 @@ function unitResource(unit: UnitFact, own: readonly string[], survey: MachineSur
 }
 
 /** The servers that load their configuration without a restart, with the command that checks it first. */
-const WEB_SERVERS: ReadonlyMap<string, string> = new Map([
-  ["nginx.service", "nginx -t"],
-  ["apache2.service", "apache2ctl configtest"],
-  ["httpd.service", "httpd -t"],
-  ["haproxy.service", "haproxy -c -f /etc/haproxy/haproxy.cfg"],
-]);
+const WEB_SERVERS: ReadonlyMap<string, string> = new Map(
+  SERVERS.flatMap(({ validators = {} }) => Object.entries(validators)),
+);
 
 function triggerKeys(unit: string, own: readonly string[]): Keys {
   const validate = WEB_SERVERS.get(unit);

@@ -1,7 +1,7 @@
 // Other containers call a service by its name, which leads to another address when the service is replaced.
 
 import { isWithin } from "../../../kit/paths.ts";
-import { guessServer, type RunningServer, serverNamed } from "../../../model/node/servers.ts";
+import { guessServer, type RunningServer, repositoryName, serverNamed } from "../../../model/node/servers.ts";
 import type { CallerReload, Switch } from "../../../model/node/stack-change.ts";
 import type { ContainerFact } from "../../../model/node/stack-facts.ts";
 import type { NodeResources } from "../../service-contract.ts";
@@ -65,8 +65,7 @@ function proxyOf(one: Neighbor, around: Surroundings): RunningServer | null {
   const run = reloadOf(stack, service)?.run;
   if (reported !== undefined && run === undefined) return null;
   const image = service.build === null ? service.image : lastBaseImage(service.build);
-  const repository = image.replace(/@.*/, "").replace(/.*\//, "").replace(/:.*/, "");
-  return guessServer([repository, ...(run ?? [])].join(" "));
+  return guessServer([repositoryName(image), ...(run ?? [])].join(" "));
 }
 
 function isProxy(one: Neighbor, around: Surroundings): boolean {
@@ -137,8 +136,17 @@ export function whyCallersAreExposed(
     (one) => isStaleProxy(one, around) || (remembersAddresses(one, around) && around.isDue?.(one)),
   );
   if (stale !== undefined) return describeStaleProxy(stale);
-  const unknown = neighbors.find((one) => !around.containers.some((other) => other.stack === one.stack.name));
+  const unknown = neighbors.find((one) => isUnreported(one, around));
   return unknown && `the node has not reported what ${nameOf(unknown)} runs`;
+}
+
+/** A service under `reload_with` is reloaded whatever it runs. */
+function isUnreported(one: Neighbor, around: Surroundings): boolean {
+  if (!around.containers.some(({ stack }) => stack === one.stack.name)) return true;
+  const isUnknown = containersOf(one, around).some(
+    ({ status, server }) => status === "running" && server === undefined,
+  );
+  return isUnknown && reloadOf(one.stack, one.service) === undefined;
 }
 
 /** Returns why the replacement of a service may cut it off from a proxy for good, or undefined. */

@@ -131,10 +131,9 @@ export function observeStack(spec: ComposeSpec, facts: NodeFacts): ObservedResou
   const stack = stackOnNode(spec.name, facts);
   if (engine === "stopped" || engine === "unreachable") return { active: null, engine };
   if (!existsOnNode(stack)) return null;
-  const containers = stack.containers.map(({ service, status, health, imageId, server }) => {
+  const containers = stack.containers.map(({ service, status, health, imageId }) => {
     const state = status === "restarting" ? "running" : status;
-    const proxy = server?.isProxy && { proxy: server.name };
-    return [service, { state, image_id: imageId, ...(health === "unhealthy" && { health }), ...proxy }] as const;
+    return [service, { state, image_id: imageId, ...(health === "unhealthy" && { health }) }] as const;
   });
   return { active: stackState(spec, facts)?.isUp === true, containers: Object.fromEntries(containers) };
 }

@@ -198,10 +198,22 @@ it.each<[string, object, object, object, string]>([
 
 it("a plan warns of the proxy that the node has reported, whatever its image is called", async () => {
   const shop = await installed({ services: { app: web({ ports: undefined }), ...edge("frontend:1") } });
-  shop.engine.proxies.set("shop/edge", "nginx");
+  shop.engine.proxies = new Map([["shop/edge", "nginx"]]);
   await shop.change({ stack: { start_first: ["app"] } });
   const { plan } = await shop.planned({ env: { TAG: "2" } });
   expect(plan.at(-1)).toContain("because shop/edge may remember its address");
+});
+
+it.each([
+  ["nothing of a container", [], "because the node has not reported what shop/edge runs"],
+  ["that an image named nginx runs no proxy", [["shop/edge", null]], "without interruption"],
+])("a plan goes by a node that has reported %s", async (_what, reported, expected) => {
+  const image = reported.length === 0 ? "frontend:1" : "nginx-log-viewer:1";
+  const shop = await installed({ services: { app: web({ ports: undefined }), ...edge(image) } });
+  shop.engine.proxies = new Map([["shop/proxy", null], ...reported]);
+  await shop.change({ stack: { start_first: ["app"] } });
+  const { plan } = await shop.planned({ env: { TAG: "2" } });
+  expect(plan.at(-1)).toContain(expected);
 });
 
 it("a service stops first if its Traefik labels change, and only then", async () => {
