@@ -44,9 +44,7 @@ export const profileSchema = z
       .strictObject({
         application: command.optional().describe("Prints `ok`, `degraded` or `critical`."),
         sync: command.optional().describe("Prints `synced`, `syncing` or `stalled`."),
-        restarts: positiveInteger
-          .prefault("3")
-          .describe("This many restarts within the health wait count as a crash loop."),
+        restarts: positiveInteger.prefault("3").describe("This many restarts after a crash count as a crash loop."),
       })
       .prefault({}),
     timeouts: z

@@ -32,7 +32,10 @@ read_node() {
     sleep "$settle"
     read_services >found
   fi
-  paste -d ' ' found services | sed 's/^/state /'
+  paste -d ' ' found services | while read -r active name; do
+    if [ "$active" = activating ] && [ "$(set +eu; rc_judge_unit_exit systemctl "$name")" = intended ]; then active=active; fi
+    printf 'state %s %s\n' "$active" "$name"
+  done
 }
 
 # Prints `SINCE REASON NAME` for each difference. One that the last check found too keeps its time.

@@ -3,10 +3,13 @@ import type { ProbeQuery } from "../../model/node/probe.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
 import type { OperationRollback } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
+import { EXIT_FUNCTIONS } from "../../shell/services/judge-exits.ts";
 import { quote } from "../../shell/text.ts";
 import { defineProbe, setSimulatedValue } from "../../simulation/assumptions.ts";
 import checkScript from "./check.sh";
 import recordScript from "./record.sh";
+
+export const CHECK_SCRIPT: string = `${EXIT_FUNCTIONS}\n${checkScript}`;
 
 /** The key under which a simulated node keeps the path of its metrics file. */
 export const SIMULATED = "self-check";
@@ -53,7 +56,7 @@ export const setSelfCheck = defineOperation<{ readonly metricsFile: string | nul
     metricsFile === null
       ? REMOVE
       : `${REMOVE_METRICS}
-(umask 077; mkdir -p -- "$rc_my_home" && printf '%s' ${quote(checkScript)} >"$rc_my_home/check" &&
+(umask 077; mkdir -p -- "$rc_my_home" && printf '%s' ${quote(CHECK_SCRIPT)} >"$rc_my_home/check" &&
 printf '%s\\n' ${quote(metricsFile)} >"$rc_my_home/metrics-file") || rc_fail write-failed`,
   simulate: (node, { metricsFile }) => setSimulatedValue(node, SIMULATED, metricsFile ?? undefined),
   inverse: (_input, facts): OperationRollback => [
@@ -67,7 +70,7 @@ printf '%s\\n' ${quote(metricsFile)} >"$rc_my_home/metrics-file") || rc_fail wri
  */
 const RECORD = defineProbe({
   name: "selfcheckrecord",
-  script: `rc_my_script=${quote(checkScript)}\n${recordScript}`,
+  script: `rc_my_script=${quote(CHECK_SCRIPT)}\n${recordScript}`,
   simulate: () => [],
 });
 

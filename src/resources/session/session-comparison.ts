@@ -1,7 +1,7 @@
-import { type NodeFacts, STABLE_AFTER_MS, UNIT_RESULT_PREFIX, type UnitFact } from "../../model/node/node-facts.ts";
+import { type NodeFacts, UNIT_RESULT_PREFIX, type UnitFact } from "../../model/node/node-facts.ts";
 import { agentServiceName } from "../../model/node/terminals.ts";
+import { isBetweenRuns, isCrashLooping } from "../../model/node/unit-state.ts";
 import type { CompareContext, ResourceFinding, ResourceSpec } from "../contract.ts";
-import { warningFinding } from "../not-in-force.ts";
 import { findUndeclaredDropIns } from "../overriding-files.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
@@ -14,9 +14,6 @@ export interface ComparedSession extends ResourceSpec {
   readonly projection: string;
   readonly home: string;
 }
-
-/** The number of consecutive restarts, the last within the past minute, that counts as a crash loop. */
-const RESTARTS_IN_A_ROW = 3;
 
 /**
  * Checks that an agent's service is in the declared state, and that its tmux session belongs to the current service
@@ -39,19 +36,14 @@ export function compareSession(
   const isEnding = because.length > 0 || spec.state !== "started";
   if (found !== undefined && isForeign(found, spec, unit, isEnding)) return unsatisfiableFinding("ownership-mismatch");
   if (spec.state !== "started") return toStop(spec.state, unit);
+  if (isBetweenRuns(unit) && because.length === 0) return null;
   if (!isUp(unit)) return restart(["missing-session", ...downReasons(unit), ...lastExit(unit)], because);
   if (because.length > 0) return restart(["projection-drift", "restart-due"], because);
   // The tmux server's own resource restores the socket. Until then, the state of the session is unknown.
   if (facts.terminals?.server === "silent") return unsatisfiableFinding("missing-session", "server-silent");
   if (found === undefined) return restart(["missing-session"], []);
   if (isCrashLooping(unit)) return restart(["missing-session", "crash-loop", ...lastExit(unit)], []);
-  return found.projection === spec.projection ? restartWarning(unit) : restart(["projection-drift"], []);
-}
-
-/** Warns about an agent that has just been restarted again, before it counts as a crash loop. */
-function restartWarning(unit: UnitFact): ResourceFinding | null {
-  if (unit.restarts < RESTARTS_IN_A_ROW - 1 || !isFresh(unit)) return null;
-  return warningFinding("restarting", [`systemd restarted it ${unit.restarts} times`, ...lastExit(unit)].join(", "));
+  return found.projection === spec.projection ? null : restart(["projection-drift"], []);
 }
 
 /** Returns how the agent's process last ended, if the journal says so. */
@@ -92,15 +84,6 @@ function changedFiles({ siblings, changingIds }: CompareContext): readonly strin
 function downReasons({ loadState, activeState, result }: UnitFact): readonly string[] {
   if (loadState === "not-found" || loadState === "") return ["not-found"];
   return [activeState === "activating" ? "inactive" : activeState, ...(result === "success" ? [] : [result])];
-}
-
-/** Returns whether an agent keeps exiting. An occasional restart is allowed, except during a visit's health wait. */
-function isCrashLooping(unit: UnitFact): boolean {
-  return unit.replaced || (unit.restarts >= RESTARTS_IN_A_ROW && isFresh(unit));
-}
-
-function isFresh({ activeForMs }: UnitFact): boolean {
-  return activeForMs !== null && activeForMs < STABLE_AFTER_MS;
 }
 
 /**

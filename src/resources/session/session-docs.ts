@@ -29,7 +29,6 @@ export const SESSION_DOCS: ResourceDocs = {
     },
     { codes: ["unexpected-session"], severity: "drift", means: "it runs, and is declared stopped" },
     { codes: ["disabled-running"], severity: "drift", means: "it runs, and is disabled" },
-    { codes: ["restarting"], severity: "warn", means: "systemd has restarted it twice, the last time within a minute" },
     {
       codes: ["unmanaged"],
       severity: "warn",

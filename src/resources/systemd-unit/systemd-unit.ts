@@ -2,6 +2,7 @@ import * as z from "zod";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES, type UnitName, unitKey } from "../../model/node/node-query.ts";
+import { isCrashLooping, isMasked, isUnitActive, unitExists } from "../../model/node/unit-state.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { commonKeys } from "../common-keys.ts";
 import type { Action, DeclaredResource, ObservedResourceState, ResourceFinding, ResourceType } from "../contract.ts";
@@ -14,7 +15,6 @@ import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
 import { unitProblems } from "./unit-problems.ts";
 import { unitService } from "./unit-service.ts";
-import { isCrashLooping, isMasked, isUnitActive, unitExists } from "./unit-state.ts";
 import { triggerOf } from "./unit-triggers.ts";
 
 export interface UnitSpec {

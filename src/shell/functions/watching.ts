@@ -1,6 +1,11 @@
 import type { ServiceWatchSettings } from "../../model/upgrade-operation.ts";
 import { HEALTH_UNCONFIRMED_FILE } from "../../model/upgrade-operation.ts";
+import judgeProcessScript from "../parcels/judge-process.sh";
+import { EXIT_FUNCTIONS } from "../services/judge-exits.ts";
 import { formatSleepSeconds, quote } from "../text.ts";
+
+/** The functions that both runtimes use to tell a crash from an intended exit. */
+export const PROCESS_FUNCTIONS: string = `${EXIT_FUNCTIONS}\n${judgeProcessScript}`;
 
 const POLLS_AT_LEAST = 3;
 const POLL_EVERY_MS = 5000;
@@ -33,7 +38,7 @@ ${ask(sync)}
 rc_up_sync=$rc_up_word
 done
 case $rc_up_state in active | reloading) ;; *) ${functionPrefix}_sick "it is still $rc_up_state"; return 1 ;; esac
-[ "$rc_up_pid" = "$rc_up_same" ] || { ${functionPrefix}_sick "its process does not last"; return 1; }
+rc_up_has_lasted || { ${functionPrefix}_sick "its process does not last"; return 1; }
 case $rc_up_application in critical) ${functionPrefix}_sick "its application health is critical"; return 1 ;; esac
 case $rc_up_sync in stalled) ${functionPrefix}_sick "its synchronisation has stalled"; return 1 ;; esac
 ${CHECKS.map(

@@ -5,6 +5,7 @@ rc_ct_process() {
   [ $# -ge 4 ] || return 0
   rc_up_state=$1 rc_up_pid=$2 rc_up_again=$3 rc_up_exit=$4 rc_ct_health=$5 rc_ct_every=$6
   case $1 in running) rc_up_state=active ;; exited | dead | created) rc_up_state=inactive ;; esac
+  rc_up_count_crashes 0 rc_judge_container_exit docker "$rc_up_name"
   [ "$rc_ct_health" != unhealthy ] || rc_up_state=unhealthy
 }
 
@@ -19,7 +20,7 @@ rc_ct_lasts() {
   rc_up_same=$rc_up_pid
   sleep "$2"
   rc_ct_process
-  if [ "$rc_up_state" = active ] && [ "$rc_up_pid" = "$rc_up_same" ]; then return 0; fi
+  if [ "$rc_up_state" = active ] && rc_up_has_lasted; then return 0; fi
   rc_ct_sick "the version before does not last either"
   return 1
 }

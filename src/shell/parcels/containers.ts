@@ -2,7 +2,7 @@ import type { ContainerReplacement } from "../../model/container-operation.ts";
 import { HEALTH_UNCONFIRMED_FILE } from "../../model/upgrade-operation.ts";
 import type { OperationBlock } from "../block.ts";
 import { renderArtifactChoice } from "../functions/chosen-artifact.ts";
-import { renderHealthWatch } from "../functions/watching.ts";
+import { PROCESS_FUNCTIONS, renderHealthWatch } from "../functions/watching.ts";
 import { formatSleepSeconds, quote } from "../text.ts";
 import containerWatchFunctionsScript from "./container-watch-functions.sh";
 
@@ -156,4 +156,4 @@ rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}"`,
   );
 
 /** Shell functions that monitor a container, mapping Docker's states to the systemd states that `watching` expects. */
-export const CONTAINER_WATCH_FUNCTIONS = containerWatchFunctionsScript;
+export const CONTAINER_WATCH_FUNCTIONS: string = `${PROCESS_FUNCTIONS}\n${containerWatchFunctionsScript}`;

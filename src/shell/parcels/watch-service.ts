@@ -1,6 +1,6 @@
 import { HEALTH_UNCONFIRMED_FILE } from "../../model/upgrade-operation.ts";
 import type { OperationBlock } from "../block.ts";
-import { renderHealthWatch } from "../functions/watching.ts";
+import { PROCESS_FUNCTIONS, renderHealthWatch } from "../functions/watching.ts";
 import { quote } from "../text.ts";
 import watchFunctionsScript from "./watch-functions.sh";
 
@@ -17,4 +17,4 @@ rm -f -- "$rc_up_folder/${HEALTH_UNCONFIRMED_FILE}"`;
  * Shell functions that monitor a systemd service. `rc_up_lasts NAME SECONDS` checks that its process survives that
  * long.
  */
-export const WATCH_FUNCTIONS = watchFunctionsScript;
+export const WATCH_FUNCTIONS: string = `${PROCESS_FUNCTIONS}\n${watchFunctionsScript}`;

@@ -209,7 +209,7 @@ until systemctl -q is-active rollcall-agent@taken; do sleep 0.1; done`);
     for (let restarts = 1; restarts <= 2; restarts++)
       await run(`${TMUX} send-keys -t =flaky: 7 Enter
 until [ "$(systemctl show -p NRestarts -p ActiveState --value rollcall-agent@flaky | sort | xargs)" = '${restarts} active' ]; do sleep 0.1; done`);
-    expect((await repository.rollcall("status")).stdout).toContain("restarted it 2 times, exit status 7");
+    expect((await repository.rollcall("status")).stdout).toMatch(/crash-loop.*exit status 7/);
     await edit("remove", node.name, "flaky");
     expect((await apply()).code).toBe(0);
     expect(await run("systemctl --failed --no-legend | grep flaky")).toBe("");

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { isDeep } from "../../tiers.ts";
 import { ParcelFleet } from "./parcel-fleet.ts";
 import { bringService, program } from "./upgrade-fleet.ts";
 
@@ -14,6 +15,7 @@ beforeAll(async () => {
     "2.1.0": program("2.1.0"),
     "3.0.0": program("3.0.0", "sleep 999;"),
     "4.0.0": program("4.0.0"),
+    "5.0.0": program("5.0.0", "$SIG{ALRM} = sub { exit 0 }; alarm 3;"),
   });
   await ask(`unit() { printf '[Unit]\\n%s\\n[Service]\\nExecStart=/bin/sleep 999\\n' "$2" >/etc/systemd/system/$1.service; }
 unit app Requires=api.service; unit front BindsTo=app.service; unit idle Requires=api.service
@@ -109,3 +111,14 @@ sed -i 's|^User=.*|&\\nExecStartPre=+/bin/sh /usr/local/bin/block\\nExecStopPost
   await expect.poll(state, { timeout: 30_000 }).toBe("1.0.0 hello active active inactive");
   expect(await fleet.canary.ssh("test -e /run/blocked")).toMatchObject({ code: 0 });
 });
+
+if (isDeep)
+  it("an upgrade stays although its service ends on purpose during the wait", async () => {
+    await ask("sed -i s/on-failure/always/ /etc/systemd/system/api.service; systemctl daemon-reload");
+    const profile = JSON.parse(fleet.repository.read("roster/profiles/api.yaml"));
+    profile.health.application.command = "echo ok";
+    fleet.change({ "roster/profiles/api.yaml": JSON.stringify(profile) });
+    const { text } = await upgrade("5.0.0", { strategy: { health_wait: "12s" } });
+    expect(await ask("/usr/local/bin/api --version 2>&1"), text).toContain("5.0.0");
+    expect(Number(await ask("systemctl show -P NRestarts api"))).toBeGreaterThan(2);
+  });
