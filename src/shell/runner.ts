@@ -34,6 +34,7 @@ export function renderRunner(request: ChangeRequest): string {
   const every = stepsPerProgress(request);
   const single = (index: number): string => stepCall(request.steps[index] as Step, index, roles, index % every === 0);
   const { functions, listStaging, calls } = renderSteps(request.steps, every, single);
+  const mayStopServices = request.baseline && (request.steps.length > 0 || request.rollBack !== undefined);
   const parts = {
     backUp: "rc_save_overwritten && rc_prepare_undo && { rc_own_before || :; }",
     change: `${calls}\nrc_save_logs`,
@@ -66,7 +67,7 @@ rc_sweep
 ${listStaging}
 ${renderStoreBaseline(request.baseline)}
 rc_code='' rc_detail=''
-rc_change
+${mayStopServices ? "rc_note_steps began\nrc_change\nrc_note_steps ended" : "rc_change"}
 printf '' >"$rc_log"
 rc_sweep
 printf '' >"$rc_state/at-work"

@@ -1,7 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { formatStep } from "../../model/next-step.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { describeUnitConflict } from "../../model/observed/failure-cause.ts";
+import { describeUnitConflict, ENGINE_RESTARTED } from "../../model/observed/failure-cause.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { WITHHELD } from "../../plan/drift/withheld.ts";
@@ -42,8 +42,9 @@ function failureOf(unit: Unit, broken: readonly DriftEntry[], after: ObservedNod
   );
   const summary = crashed === undefined ? "" : serviceLogSummary(crashed, { after, redact });
   const log = summary === "" ? "" : `: ${summary}`;
+  const cause = after.facts.wasEngineRestarted ? `${ENGINE_RESTARTED}; ` : "";
   if (unit.repeats || unit.action)
-    return { outcome: "not-converged", message: `it broke ${describeBroken(broken)}${log}` };
+    return { outcome: "not-converged", message: `${cause}it broke ${describeBroken(broken)}${log}` };
   // A crashed service means that a parcel failed, rather than that two units conflict.
   if (crashed !== undefined) return { outcome: "not-converged", message: `${nameOf(crashed)} crashed${log}` };
   const conflicts = broken.map(

@@ -6,7 +6,7 @@ import { isSecretChange } from "../../observed/recorded-items.ts";
 import { compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
 import { noteLostResources, wasLost } from "../../plan/drift/lost-resources.ts";
 import { faultsNotedAs, planBaseline, REVOKES_ACCESS } from "../../plan/isolation/baseline-notes.ts";
-import { earlierFaultsOf, faultsOf } from "../../plan/isolation/faults.ts";
+import { earlierFaultsOf, faultsOf, faultsOfHalted } from "../../plan/isolation/faults.ts";
 import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
 import type { DriftIgnoreMatcher } from "../../plan/status/ignored-drift.ts";
 import { assetsOf } from "../../resources/assets.ts";
@@ -16,6 +16,7 @@ import { resourceType } from "../../resources/index.ts";
 import {
   baselineLossesQuery,
   readClosedAddresses,
+  readHaltedServices,
   readStoppedProcesses,
   readStoredBaseline,
 } from "../../shell/baseline/baseline.ts";
@@ -151,11 +152,14 @@ export class Isolation {
     return ignores(whole.node.name, item) === undefined;
   }
 
-  /** Returns the resources that have a fault which they did not have before. */
+  /** Returns the resources that have a fault which they did not have before, and which no one else has caused. */
   findBroken(after: ObservedNode): readonly DriftEntry[] {
-    const faults = this.#policy.faultsOf;
-    return this.compare(after).filter(
-      (entry) => faults(entry, after.facts).some((fault) => !this.#tolerated.has(fault)) && !this.#isPlanned(entry),
+    const { facts } = after;
+    const entries = this.compare(after);
+    const halted = readHaltedServices(this.baseline, facts);
+    const excused = new Set([...this.#tolerated, ...faultsOfHalted(entries, halted, facts)]);
+    return entries.filter(
+      (entry) => this.#policy.faultsOf(entry, facts).some((fault) => !excused.has(fault)) && !this.#isPlanned(entry),
     );
   }
 

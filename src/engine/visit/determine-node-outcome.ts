@@ -7,6 +7,7 @@ import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts"
 import { unitKey } from "../../model/node/node-query.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
+import { ENGINE_RESTARTED } from "../../model/observed/failure-cause.ts";
 import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
@@ -210,7 +211,8 @@ function blockedText(blocked: readonly BlockedRole[]): BlockedText {
 }
 
 function outcome(of: ObservedNode, code: OutcomeCode, message: string, blocked?: BlockedText): NodeOutcome {
-  const parts = [message, blocked?.text ?? ""].filter((part) => part !== "");
+  const cause = code === "not-converged" && of.facts.wasEngineRestarted ? ENGINE_RESTARTED : "";
+  const parts = [cause, message, blocked?.text ?? ""].filter((part) => part !== "");
   return { node: of.work.node.name, outcome: code, message: parts.join("; ") };
 }
 

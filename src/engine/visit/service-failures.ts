@@ -1,8 +1,10 @@
 import { type NodeFacts, UNIT_RESULT_PREFIX, type UnitFact } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
+import { hasCrashed } from "../../model/node/unit-state.ts";
+import { haltedPartsOf } from "../../plan/isolation/faults.ts";
 import { declaredServices, startedServices } from "../../resources/declared-services.ts";
-import { hasCrashed } from "../../resources/systemd-unit/unit-state.ts";
+import { readHaltedServices } from "../../shell/baseline/baseline.ts";
 import { CAUSE_LINE } from "../../shell/failures/excerpt.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";
 import { healthCheckIds, healthCheckPasses, isSteady } from "../node/health-expectation.ts";
@@ -63,8 +65,10 @@ export function lastMessage(lines: readonly string[]): string {
 
 /** Describes the first required health check that fails, or returns null if all pass. */
 export function describeFailedHealthCheck({ work, facts }: ObservedNode, redact: Redact): string | null {
+  const halted = readHaltedServices(work.baseline, facts);
   for (const role of work.everyRole) {
     const isChanged = work.roles.some(({ name }) => name === role.name);
+    if (!isChanged && haltedPartsOf(role.resources, halted, facts).length > 0) continue;
     const mustPass = (id: string): boolean =>
       isChanged
         ? work.health?.tolerated.has(id) !== true

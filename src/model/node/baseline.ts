@@ -20,6 +20,14 @@ export interface StoppedProcess {
   readonly stack: string | null;
 }
 
+/** A service that someone else has stopped since a visit began. */
+export interface HaltedService {
+  /** The name of a unit, or `compose:NAME`. */
+  readonly key: string;
+  /** The service of a stack, or an empty string for a unit. */
+  readonly part: string;
+}
+
 /** An address on which a service listened before a visit, and nothing does now. */
 export interface ClosedAddress {
   readonly unit: string;

@@ -32,6 +32,8 @@ export interface NodeFacts {
   readonly endedWait?: string;
   /** Set if the node left that wait out, as its `deferral` asked. */
   readonly isWaitDeferred?: true;
+  /** Set if someone stopped or restarted Docker during that wait. */
+  readonly wasEngineRestarted?: true;
   /** The restarts and reloads that are recorded as pending on the node, keyed by `unitKey`. */
   readonly pending: ReadonlyMap<string, PendingRecord>;
   readonly fence: NodeFence | null;

@@ -12,7 +12,14 @@ export interface DrainFailure {
 }
 
 /** Why a visit failed, as far as later decisions depend on it. */
-export type FailureCause =
+export type FailureCause = FailureKind & {
+  /** A fault of the node, which says nothing about the change. */
+  readonly nodeFault?: "disk-full" | "engine-restarted";
+  /** Set if the earlier version would meet converted data, or has already failed after its rollback. */
+  readonly isForwardOnly?: true;
+};
+
+type FailureKind =
   | ({ readonly kind: "drain" } & DrainFailure)
   /** A one-time change undid resources of these units. */
   | { readonly kind: "conflict"; readonly units: readonly string[] }
@@ -24,8 +31,18 @@ export type FailureCause =
 
 const DRAIN = /^drain\.(out|in) of role:(\S+) failed on ([^\s:]+): /;
 const CONFLICT = /conflicts-with (\w+:[^:\s]+): /g;
-const DAMAGE = /(?:^|[:;,] )(?:it broke|still broken:) \S/;
-const REBOOT_POSTPONED = /^the reboot failed: (reboot-inhibited|dpkg-busy)/;
+
+export const ENGINE_RESTARTED = "Docker was stopped or restarted during the change";
+
+/** What a pattern in the message says about the cause. A later row overrides an earlier one. */
+const SIGNS: readonly (readonly [RegExp, Partial<FailureCause>])[] = [
+  [/^the reboot failed: (reboot-inhibited|dpkg-busy)/, { kind: "reboot-postponed" }],
+  [/(?:^|[:;,] )(?:it broke|still broken:) \S/, { kind: "damage" }],
+  [/\bdisk-full\b|no space left on device|is its disk full/i, { nodeFault: "disk-full" }],
+  [new RegExp(ENGINE_RESTARTED), { nodeFault: "engine-restarted" }],
+  [/not rolled back, because `compose:\S+` (gives .+ a new image|runs the jobs? )/, { isForwardOnly: true }],
+  [/^restored, still unhealthy: /, { isForwardOnly: true }],
+];
 
 export function describeDrainFailure({ direction, role, host }: DrainFailure, cause: string): string {
   return `drain.${direction} of ${unitOfOwner(role)} failed on ${host}: ${cause}`;
@@ -45,6 +62,6 @@ export function decodeFailureCause(outcome: OutcomeCode, message: string): Failu
   const [, direction, role, host] = DRAIN.exec(message) ?? [];
   if (role !== undefined && host !== undefined)
     return { kind: "drain", direction: direction === "in" ? "in" : "out", role, host };
-  if (DAMAGE.test(message)) return { kind: "damage" };
-  return { kind: REBOOT_POSTPONED.test(message) ? "reboot-postponed" : "other" };
+  const signs = SIGNS.flatMap(([pattern, says]) => (pattern.test(message) ? says : []));
+  return Object.assign({ kind: "other" }, ...signs);
 }

@@ -1,3 +1,4 @@
+import { abbreviateList } from "../../kit/text.ts";
 import type { Advice, NextStep } from "../../model/next-step.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -18,11 +19,37 @@ interface Surroundings {
   readonly isSomewhere: boolean;
 }
 
-/**
- * Returns the commands that help after a unit failed, best first. Fixing or reverting the change normally comes first.
- * A retry helps if the node was at fault, which is likelier if it had this version before.
- */
+const CORRECT: NextStep = {
+  do: "follow",
+  text: "merge a corrected release (the earlier one may need its data restored)",
+};
+
+/** Returns the steps that help after a unit failed, best first. */
 export function suggestRemedies(
+  unit: Unit,
+  failed: readonly DueTarget[],
+  rollout: Rollout | null,
+  surroundings: Surroundings,
+): Advice {
+  const failures = failed.flatMap(({ candidate: { node } }) => rollout?.failures.get(node) ?? []);
+  const isForwardOnly = failures.some(({ cause }) => cause.isForwardOnly);
+  const steps = usualRemedies(unit, failed, rollout, surroundings).map((step) =>
+    step.do === "revert" && isForwardOnly ? CORRECT : step,
+  );
+  const retry = steps.find((step) => step.do === "retry");
+  if (retry === undefined || failures.length === 0 || !failures.every(({ cause }) => cause.nodeFault)) return steps;
+  const full = failures.flatMap(({ node, cause }) => (cause.nodeFault === "disk-full" ? node : []));
+  if (full.length === 0) return [retry];
+  // The change itself may be what does not fit.
+  const before = `free disk space on ${abbreviateList(full)}, then `;
+  return [{ ...retry, before }, ...steps.filter((step) => step !== retry)];
+}
+
+/**
+ * Fixing or reverting the change normally comes first. A retry helps if the node was at fault, which is likelier if it
+ * had this version before.
+ */
+function usualRemedies(
   unit: Unit,
   failed: readonly DueTarget[],
   rollout: Rollout | null,

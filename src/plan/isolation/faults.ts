@@ -1,6 +1,9 @@
 import { sha256Hex } from "../../kit/digest.ts";
+import type { HaltedService } from "../../model/node/baseline.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { declaredService } from "../../resources/declared-services.ts";
+import type { DeclaredResource } from "../../resources/contract.ts";
+import { declaredService, declaredServices } from "../../resources/declared-services.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import { WITHHELD } from "../drift/withheld.ts";
 
@@ -66,6 +69,30 @@ export function isDown({ resource }: Pick<DriftEntry, "resource">, facts: NodeFa
   const service = declaredService(resource.spec);
   const state = service?.isStarted ? service.state(facts) : null;
   return state !== null && (!state.isUp || state.crashed !== null);
+}
+
+/** Returns the faults that follow from these stops: the outages themselves, and the failed health checks of their roles. */
+export function faultsOfHalted(
+  entries: readonly DriftEntry[],
+  halted: readonly HaltedService[],
+  facts: NodeFacts,
+): readonly string[] {
+  return entries.flatMap((entry) => {
+    if (isHealthCheck(entry.resource.spec))
+      return haltedPartsOf(entry.role.resources, halted, facts).length > 0 ? faultKey(entry, DIFFERS) : [];
+    return haltedPartsOf([entry.resource], halted, facts).map((part) => faultKey(entry, `down ${part}`));
+  });
+}
+
+/** Returns the parts of these resources' services that are among the `halted` ones. */
+export function haltedPartsOf(
+  resources: readonly DeclaredResource[],
+  halted: readonly HaltedService[],
+  { units }: NodeFacts,
+): readonly string[] {
+  const keys = halted.length === 0 ? [] : declaredServices({ resources }).map(({ key }) => key);
+  const names = keys.flatMap((key) => [key, units.get(key)?.id, ...(units.get(key)?.parts ?? [])]);
+  return halted.flatMap(({ key, part }) => (names.includes(key) ? part : []));
 }
 
 function outagesOf(entry: DriftEntry, facts: NodeFacts): readonly string[] {

@@ -1,4 +1,4 @@
-import type { Baseline, ClosedAddress, StoppedProcess } from "../../model/node/baseline.ts";
+import type { Baseline, ClosedAddress, HaltedService, StoppedProcess } from "../../model/node/baseline.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
@@ -52,6 +52,15 @@ export function readStoppedProcesses(baseline: string, facts: NodeFacts): readon
   return probeAnswerLines(baselineLossesQuery(baseline), facts).flatMap((line) => {
     const [, name, stack = "-"] = /^stopped (\S{1,256}) (\S{1,256})$/.exec(line) ?? [];
     return name === undefined ? [] : { name, stack: stack === "-" ? null : stack };
+  });
+}
+
+/** Returns the units and the services of stacks that someone else has stopped in an orderly way, while no step ran. */
+export function readHaltedServices(baseline: Baseline | undefined, facts: NodeFacts): readonly HaltedService[] {
+  if (baseline === undefined || readStoredBaseline(baseline.name, facts)?.id !== baseline.id) return [];
+  return probeAnswerLines(baselineLossesQuery(baseline.name), facts).flatMap((line) => {
+    const [, key, part = ""] = /^halted (\S{1,256})(?: (\S{1,256}))?$/.exec(line) ?? [];
+    return key === undefined ? [] : { key, part };
   });
 }
 

@@ -27,6 +27,42 @@ rc_was_container_signaled() {
     --format '{{.Actor.Attributes.name}}' </dev/null | grep -qxF -- "${1#*/}"
 }
 
+# Succeeds if its input is a time of this boot, after the visit's first steps, at which none ran. A step's job may begin a second after its end.
+rc_is_between_steps() {
+  awk -v boot="$(cat /proc/sys/kernel/random/boot_id)" '
+    BEGIN { is_in_step = 1 }
+    FILENAME !~ /running$/ { time = $1 + 0; next }
+    $1 == "began" && $3 != boot { time = 0 }
+    $1 == "began" && $2 <= time { is_in_step = 1 }
+    $1 == "ended" && $2 + 1 < time { is_in_step = 0 }
+    END { exit !time || is_in_step }' - "$rc_baseline.running"
+}
+
+# Prints when systemd began to stop the unit, unless it has tried to start it since.
+rc_print_unit_stop() {
+  local unit="$1" stopping=de5b426a63be47a7b6ac3eaac82e2f6f
+  timeout 10 journalctl --sync
+  # The other ids mean "starting", "started" and "failed to start".
+  timeout 20 journalctl -q -b --no-pager -o export -n 1 "UNIT=$unit" MESSAGE_ID=$stopping \
+    MESSAGE_ID=7d4958e842da4a758f6c1cdc7b36dcc5 MESSAGE_ID=39f53479d3a045ac8e11786248231fbf MESSAGE_ID=be02cf6855d2428ba40df7e9d022f03d |
+    awk -F = -v stopping=$stopping '{ entry[$1] = $2 }
+      END { if (entry["MESSAGE_ID"] == stopping) printf "%.3f\n", entry["__REALTIME_TIMESTAMP"] / 1000000 }'
+} 2>/dev/null </dev/null
+
+# Prints when Docker was asked to stop the container, and its Compose service. Docker keeps few events, but a container
+# that is to be restarted in any case ends only on request.
+rc_print_container_stop() {
+  local name="${1#docker/}" finished service
+  [ "$name" != "$1" ] && rc_engine_is_up docker || return 0
+  timeout 20 docker events --since 1 --until "$(date +%s.%N)" --filter type=container --filter event=stop --filter event=start \
+    --format '{{.Actor.Attributes.name}} {{.Action}} {{.TimeNano}} {{index .Actor.Attributes "com.docker.compose.service"}}' |
+    awk -v name="$name" '$1 == name { last = $2 == "stop" ? sprintf("%.3f %s", $3 / 1000000000, $4) : "0" }
+      END { if (last == "") exit 1; print last }' && return 0
+  timeout 20 docker container inspect -f '{{if and (eq .State.Status "exited") (not .State.Error)
+    (eq .HostConfig.RestartPolicy.Name "always" "unless-stopped")}}{{.State.FinishedAt}} {{index .Config.Labels "com.docker.compose.service"}}{{end}}' "$name" |
+    { read -r finished service && [ -n "$finished" ] && echo "$(date -d "$finished" +%s.%N) $service"; }
+} 2>/dev/null </dev/null
+
 # Prints "PROTOCOL ADDRESS:PORT UNIT assigned|gone" for each address that nothing listens on. A wildcard serves every address.
 rc_list_closed_addresses() {
   rc_sockets=$(timeout 20 ss -Hlntu) || return 0
@@ -52,12 +88,24 @@ while read -r rc_kind rc_name rc_policy rc_project; do
     container)
       [ -n "$rc_running_now" ] || rc_running_now=" $(rc_describe_running_containers </dev/null)"
       case $rc_running_now in *" $rc_name "*) continue ;; esac
-      if rc_was_container_stopped "$rc_name" "$rc_policy"; then rc_answer "$1" "stopped $rc_name $rc_project"; fi
+      rc_stop=$(rc_print_container_stop "$rc_name")
+      if echo "$rc_stop" | rc_is_between_steps; then
+        rc_answer "$1" "halted compose:$rc_project ${rc_stop#* }"
+      elif rc_was_container_stopped "$rc_name" "$rc_policy"; then
+        rc_answer "$1" "stopped $rc_name $rc_project"
+      fi
       ;;
   esac
 done <"$rc_baseline.running"
 if [ -n "$rc_ended_units" ]; then
-  for rc_name in $(rc_list_stopped_units $rc_ended_units); do rc_answer "$1" "stopped $rc_name -"; done
+  rc_stopped_units=" $(rc_list_stopped_units $rc_ended_units | tr '\n' ' ')"
+  for rc_name in $rc_ended_units; do
+    if rc_print_unit_stop "$rc_name" | rc_is_between_steps; then
+      rc_answer "$1" "halted $rc_name"
+    else
+      case $rc_stopped_units in *" $rc_name "*) rc_answer "$1" "stopped $rc_name -" ;; esac
+    fi
+  done
 fi
 if "$rc_has_addresses"; then
   rc_list_closed_addresses | while read -r rc_line; do rc_answer "$1" "closed $rc_line"; done

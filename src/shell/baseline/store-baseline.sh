@@ -15,6 +15,13 @@ rc_store_baseline() {
   printf '%s %s\n' "$2" "$3" >"$rc_baseline.notes"
 }
 
+# began|ended: notes when steps run, because what is stopped at another time was stopped by someone else.
+rc_note_steps() {
+  local boot=''
+  { read -r boot </proc/sys/kernel/random/boot_id; } 2>/dev/null
+  printf '%s %s %s\n' "$1" "$(date +%s.%N)" "$boot" >>"$rc_baseline.running"
+}
+
 # Prints "address PROTOCOL ADDRESS:PORT UNIT" for the sockets that a service will open again after a restart. That leaves out ports that
 # the kernel or a UDP client chose, link-local addresses, the ports of containers, and those that an SSH session forwards.
 rc_list_fixed_addresses() {

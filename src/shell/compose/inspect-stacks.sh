@@ -45,6 +45,14 @@ rc_st_find_engine() {
   fi
 }
 
+rc_st_note_engine() { rc_st_engine_pid=$(cat /run/docker.pid 2>/dev/null); }
+
+# Fails if Docker has been stopped or restarted since `rc_st_note_engine`.
+rc_st_has_same_engine() {
+  [ -n "${rc_st_engine_pid-}" ] || return 0
+  [ "$(cat /run/docker.pid 2>/dev/null)" = "$rc_st_engine_pid" ] && [ "$(systemctl is-active docker.service 2>/dev/null)" != deactivating ]
+}
+
 # Prints the end of a container's log, the answer of a health check that fails, and whether it was killed.
 rc_st_log() {
   local container="$1"

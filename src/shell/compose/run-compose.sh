@@ -14,7 +14,7 @@ rc_st_open() {
     esac
   done
   rc_st_await_engine || return
-  rc_st_engine_pid=$(cat /run/docker.pid 2>/dev/null)
+  rc_st_note_engine
   rc_st_find_compose
   case $rc_st_version in
     '') rc_fail no-compose "Compose is not installed; declare its package above the stack, such as docker-compose on Debian 13 or docker-compose-v2 on Ubuntu" ;;
@@ -36,15 +36,8 @@ rc_st_await_engine() {
 
 rc_st_fail_engine() { rc_st_need_same_engine && rc_fail no-compose "the container engine stopped answering"; }
 
-# Fails if Docker has been stopped or restarted since `rc_st_open`, which is then why containers have ended.
-rc_st_need_same_engine() {
-  [ -n "${rc_st_engine_pid-}" ] || return 0
-  case $(systemctl is-active docker.service 2>/dev/null) in
-    deactivating) ;;
-    *) [ "$(cat /run/docker.pid 2>/dev/null)" != "$rc_st_engine_pid" ] || return 0 ;;
-  esac
-  rc_fail no-compose "Docker was stopped or restarted during the change, so that says nothing about the release; retry it"
-}
+# A restart of Docker since `rc_st_open` is why containers have ended.
+rc_st_need_same_engine() { rc_st_has_same_engine || rc_fail no-compose "$rc_st_engine_restarted"; }
 
 rc_st_forget_failure() { rc_code='' rc_detail=''; }
 

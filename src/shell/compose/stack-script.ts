@@ -1,7 +1,8 @@
 import type { ServiceGrants, StackPlace } from "../../model/node/stack-change.ts";
 import { START_GRACE_SECONDS } from "../../model/node/stack-facts.ts";
+import { ENGINE_RESTARTED } from "../../model/observed/failure-cause.ts";
 import { SERVER_FUNCTIONS } from "../services/servers.ts";
-import { quoteWords } from "../text.ts";
+import { quote, quoteWords } from "../text.ts";
 import keepStorageScript from "./data/keep-storage.sh";
 import readStorageScript from "./data/read-storage.sh";
 import checkRecreationScript from "./proxy/check-recreation.sh";
@@ -10,7 +11,12 @@ import lostNetworksScript from "./release/lost-networks.sh";
 import runComposeScript from "./run-compose.sh";
 import { STACK_INSPECTION } from "./stack-query.ts";
 
-export const COMPOSE = [STACK_INSPECTION, runComposeScript, lostNetworksScript];
+export const COMPOSE = [
+  STACK_INSPECTION,
+  `rc_st_engine_restarted=${quote(ENGINE_RESTARTED)}`,
+  runComposeScript,
+  lostNetworksScript,
+];
 export const RELOAD_FUNCTIONS = [SERVER_FUNCTIONS, reloadServiceScript, checkRecreationScript];
 export const STORAGE = [readStorageScript, keepStorageScript];
 

@@ -23,6 +23,8 @@ const RUNNING = "running";
 const CULPRIT = "culprit";
 /** The empty output section that says that the wait was left out. */
 const DEFERRED = "deferred";
+/** The empty output section that says that someone has restarted Docker during the wait. */
+const ENGINE_RESTARTED = "engine-restarted";
 
 /** What a node does after the steps of a request. */
 export interface HealthWaitPlan {
@@ -79,6 +81,7 @@ ${stacks === undefined ? "" : `rc_st_list_containers ${quoteWords(...stacks)}`}
 case $rc_results in *'
 end '*' failed '*) rc_has_failed=yes ;; *) rc_has_failed='' ;; esac
 if [ -z "$rc_has_failed" ]; then ${selectWatch(watch)}; else ${selectWatch(watchAfterRollback(watch))}; fi
+${stacks === undefined ? "" : "rc_st_note_engine"}
 rc_begin_watch
 if [ -z "$rc_has_failed" ] && ${renderDeferral(request)}; then
 rc_section ${DEFERRED}
@@ -97,6 +100,7 @@ if [ -z "$rc_culprit" ] && [ -n "$rc_recovered" ]; then
 ${renderForEachManager(units, "rc_forget_restarts") || ":"}
 fi
 fi
+${stacks === undefined ? "" : `! rc_st_was_engine_restarted || rc_section ${ENGINE_RESTARTED}`}
 rc_section ${CULPRIT}
 printf '%s\\n' "$rc_culprit"
 ${marksRestarts ? `rc_section ${RUNNING}\nprintf '%s\\n' $rc_ran` : "unset rc_ran"}`;
@@ -129,7 +133,7 @@ export function renderStartPatience({ healthWait }: ChangeRequest): string {
 export function withHealthWaitResult<Facts extends Pick<NodeFacts, "units" | "stacks">>(
   facts: Facts,
   sections: ReadonlyMap<string, string>,
-): Facts & Pick<NodeFacts, "endedWait" | "isWaitDeferred"> {
+): Facts & Pick<NodeFacts, "endedWait" | "isWaitDeferred" | "wasEngineRestarted"> {
   const running = sections.get(RUNNING);
   const marked = running === undefined ? facts : withProcessesStartedSince(facts, new Set(running.split("\n")));
   const endedWait = sections.get(CULPRIT)?.trim();
@@ -137,6 +141,7 @@ export function withHealthWaitResult<Facts extends Pick<NodeFacts, "units" | "st
     ...marked,
     ...(endedWait && { endedWait }),
     ...(sections.has(DEFERRED) && { isWaitDeferred: true as const }),
+    ...(sections.has(ENGINE_RESTARTED) && { wasEngineRestarted: true as const }),
   };
 }
 

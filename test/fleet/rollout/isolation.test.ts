@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ParcelFleet } from "../parcels/parcel-fleet.ts";
 
@@ -82,6 +83,27 @@ it("only an undeclared service that was stopped is named, among timers, jobs and
   expect([code, text]).toEqual([0, expect.stringMatching(/no longer running after this change: wiki\.service(?!,)/)]);
   await fleet.canary.exec("systemctl stop loop tick.timer");
   expect(await change([])).toMatchObject({ code: 0 });
+});
+
+it("a service that someone stops after a killed run is no damage, and stays stopped", async () => {
+  const health = ["systemctl is-active shop"];
+  const shop = JSON.parse(role("shop", SHOP)["host-roles/shop.yaml"]);
+  fleet.change({ "host-roles/shop.yaml": JSON.stringify({ ...shop, health }) });
+  expect(await run("reconcile")).toMatchObject({ code: 0 });
+  const resources = service("app.service", SLEEPS);
+  const manifest = JSON.parse(role("host", resources)["host-roles/host.yaml"]);
+  fleet.change({ "host-roles/host.yaml": JSON.stringify({ ...manifest, rollout: { health_wait: "4s" } }) });
+  const pidFile = `${fleet.repository.directory}/.git/pid`;
+  const running = fleet.repository.start(pidFile, "reconcile");
+  await fleet.canary.exec("until systemctl -q is-active app; do sleep 0.1; done; flock /var/lib/rollcall/lock true");
+  process.kill(Number(readFileSync(pidFile, "utf8")), "SIGKILL");
+  await running.ended;
+  await fleet.canary.exec("sleep 1.5; systemctl stop shop");
+  const { text } = await run("reconcile", "--take-over-lock", "--reason", "the test has killed its holder");
+  expect(text).not.toMatch(/it broke|is unhealthy|rolled.back|revert/);
+  expect(await fleet.everywhere("systemctl is-active app shop")).toEqual(["active\ninactive\n", "active\nactive\n"]);
+  fleet.change(role("shop", SHOP));
+  expect(await run("reconcile")).toMatchObject({ code: 0 });
 });
 
 it("a restart that keeps the fixed addresses succeeds, although the kernel chooses another port", async () => {

@@ -1,6 +1,6 @@
 // Each workload is installed, released, and then the neighbor of another role's change. Nothing may raise an alarm.
 import { copyFileSync, rmSync } from "node:fs";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { type ComposeFleet, startComposeFleet } from "./support/compose-fleet.ts";
@@ -23,7 +23,7 @@ let repository: FleetRepository;
 let commits = 0;
 
 beforeAll(async () => {
-  fleet = await startComposeFleet("good-changes", 1, ["nginx", "haproxy", "apache2"]);
+  fleet = await startComposeFleet("good-changes", 1, ["nginx", "haproxy", "apache2", "logrotate"]);
   [node] = fleet.nodes;
   await Promise.all([fleet.registry.pushApp("1"), logIn(node)]);
   copyFileSync(new URL("support/image-servers.sh", import.meta.url), `${node.root}/root/image-servers.sh`);
@@ -126,6 +126,41 @@ describe.each(Object.keys(PROXIES) as ProxyName[])("%s under another name", (nam
   });
 });
 
+describe("a neighbor that someone stops during another role's wait", () => {
+  afterEach(removeWork);
+  const idle = { services: () => ({ worker: container("sleep 86400 & wait", 1) }) };
+  const service = { role: () => ({ resources: unit("worker", "sleep infinity", 1, "") }) };
+
+  it.each([
+    ["docker stop work-worker-1", idle, "docker ps -q --filter name=work-worker"],
+    ["docker rm $(docker stop work-worker-1)", idle, "docker ps -aq --filter name=work-worker"],
+    ["systemctl stop worker", service, "systemctl show -P MainPID worker | tr -d 0"],
+  ])("with %s is no damage, and stays stopped", async (stop, workload, list) => {
+    commit("work", workload);
+    await run(0, "reconcile");
+    const version = commits;
+    commit("other", { role: () => ({ resources: unit("other", "sleep infinity", version, "") }) });
+    const running = run(0, "reconcile");
+    const hasStarted = `grep -qzx VERSION=${version} /proc/$(systemctl show -P MainPID other)/environ`;
+    await sh(node, `until ${hasStarted}; do sleep 0.2; done; flock /var/lib/rollcall/lock true; sleep 1.5; ${stop}`);
+    expect(await running).not.toContain("no longer running");
+    expect(await sh(node, list)).toBe("");
+  });
+});
+
+it.each(["app", "shop"])("a log that both nginx and the file %s give to logrotate is reported", async (name) => {
+  const rotation = (log: string) => ({
+    role: () => ({ resources: [{ type: "file", path: `/etc/logrotate.d/${name}`, content: `${log} {\n daily\n}\n` }] }),
+  });
+  await sh(node, "touch /var/log/nginx/shop.log");
+  commit("work", rotation("/var/log/nginx/shop.log"));
+  for (const command of ["reconcile", "audit"])
+    expect(await run(0, command)).toContain("both list /var/log/nginx/shop.log");
+  commit("work", rotation("/var/log/shop.log"));
+  expect(await run(0, "reconcile")).not.toContain("both list");
+  await removeWork();
+});
+
 describe("a bad change still fails", () => {
   afterAll(removeWork);
 
@@ -152,7 +187,16 @@ describe("a bad change still fails", () => {
     commit("work", { role: () => ({ rollout: { health_timeout: "2m" } }), services: () => ({ web }) });
     const running = run(1, "reconcile");
     await sh(node, "until docker ps | grep -q work-web; do sleep 0.2; done; systemctl restart docker");
-    expect(await running).toContain("Docker was stopped or restarted during the change");
+    expect(await running).toMatch(/Docker was stopped or restarted during the change.*next: rollcall rollout retry/);
+  });
+
+  it("if Docker is restarted during its wait, which is named as the cause", async () => {
+    const web = container("sleep 86400 & wait", 1, { restart: "no" });
+    commit("work", { services: () => ({ web }) });
+    const running = run(1, "reconcile");
+    const awaitWait = "until docker ps | grep -q work-web; do sleep 0.2; done; flock /var/lib/rollcall/lock true";
+    await sh(node, `${awaitWait}; sleep 2; systemctl restart docker`);
+    expect(await running).toMatch(/Docker was stopped or restarted during the change.*next: rollcall rollout retry/);
   });
 
   it.each([

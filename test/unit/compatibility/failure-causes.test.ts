@@ -24,6 +24,18 @@ it.each([
   expect(decodeFailureCause(outcome, message)).toEqual(cause);
 });
 
+it.each([
+  ["file:/etc/a write: disk-full: the file system of /etc has no room for /etc/a", "disk-full", false],
+  ["package:git install: package-failed: No space left on device", "disk-full", false],
+  ["compose:shop start: no-compose: Docker was stopped or restarted during the change", "engine-restarted", false],
+  ["restored, still unhealthy: web did not stay up; the change had failed with: crash-loop", null, true],
+  ["web is unhealthy; not rolled back, because `compose:shop` runs the job migrate", null, true],
+  ["web is unhealthy; not rolled back, because it revokes access", null, false],
+])("the stored failure %s says whether the node or the data is at fault", (message, fault, isForwardOnly) => {
+  const cause = decodeFailureCause("failed", message);
+  expect([cause.nodeFault ?? null, cause.isForwardOnly ?? false]).toEqual([fault, isForwardOnly]);
+});
+
 it("new failures are stored in the words that releases decode", () => {
   expect([
     describeDrainFailure(DRAIN, "exit status 1"),

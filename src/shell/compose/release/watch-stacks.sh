@@ -42,3 +42,8 @@ RC_ALL
     rc_may_retry "$deadline" || return 0
   done
 }
+
+# A crash of Docker does not count, because the change may have caused it.
+rc_st_was_engine_restarted() {
+  ! rc_st_has_same_engine && ! systemctl -q is-failed docker.service && [ -z "$(rc_judge_unit_exit systemctl docker.service)" ]
+}
