@@ -190,6 +190,8 @@ docker run --rm by-hand sh -c "${list}"`;
     await host.run(0, "reconcile");
     await host.run(0, "board");
     expect(await mode()).toBe("755");
+    // The revert has used the fixture's next generation and version.
+    host.commit({ edge: {} });
   });
 
   it("the removal of the stack removes its builds", async () => {

@@ -15,6 +15,7 @@ it.each([
   [file("/etc/systemd/system/app.service.d/override"), "systemd will skip"],
   [file("/usr/local/share/ca-certificates/office/ca.pem"), "end in .crt"],
   [file("/etc/systemd/network/wg0.netdev", { mode: "0600" }), "that its own account can read"],
+  [file("/etc/systemd/ntp-units.d/chrony.conf"), "end in .list"],
   [file("/etc/netplan/50-lan.yml"), "end in .yaml"],
 ])("validate warns about %j", (resource, message) => {
   expect(skippedFileWarnings([resource])).toEqual([expect.stringContaining(message)]);
@@ -25,6 +26,7 @@ it.each([
   ["a package's job that is turned off by its mode", [{ type: "file", path: "/etc/cron.daily/man-db", mode: "0644" }]],
   ["a package's job that is emptied", [file("/etc/cron.daily/man-db", { content: "" })]],
   ["a name that turns the file off", [file("/etc/nginx/conf.d/shop.conf.disabled"), file("/etc/sysctl.d/README.md")]],
+  ["a list of time services", [file("/etc/systemd/ntp-units.d/chrony.list")]],
   ["a file in a subdirectory", [file("/etc/nginx/conf.d/parts/tls.inc")]],
   ["a mode that stays as it is", [file("/etc/cron.daily/backup", { content: "#!/bin/sh\n", preserve: ["mode"] })]],
   [

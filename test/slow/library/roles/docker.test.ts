@@ -56,7 +56,7 @@ it("a swarm is refused until live restore is off and every container can come ba
 
 it("a container whose log has no limit is named until it is recreated", async () => {
   const { docker_settings } = server.vars;
-  await server.applies(withSettings({ "log-driver": "local" }));
+  await server.applies(withSettings({ "log-driver": "local", "log-opts": { "max-size": "5m" } }));
   await server.sh("docker run -d --name early --log-driver json-file app:1.0");
   expect((await server.apply()).text.replace(/\s+/g, " ")).toMatch(/no limit until they are recreated, .*: early/);
   await server.sh("docker rm -f early");

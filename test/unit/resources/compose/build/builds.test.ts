@@ -86,6 +86,7 @@ it.each<[string, object, Partial<StackText>]>([
   ["source has no Dockerfile", built("."), {}],
   ["its build has network", built({ context: "image", network: "host" }), {}],
   ["its build has secrets", built({ context: "image", secrets: ["a"] }), {}],
+  ["pre_start is not supported", built("image", { pre_start: [{ command: "true" }] }), {}],
   ["it has no build", service("web:1"), {}],
   ["would build this image again each time", built("image", { pull_policy: "build" }), {}],
   ["a secret would stay in its image", built({ context: "image", args: { A: "${KEY}" } }), {}],
