@@ -94,4 +94,16 @@ if (isDeep) {
     expect(text).toContain("[rolled-back]");
     expect(await onNode("docker exec notes-own-1 cat /notes/page")).toBe("fourth");
   });
+
+  it("with the docker command of a snap, a stack is refused by that name, and an import sees the containers", async () => {
+    await onNode("mkdir -p /snap/bin; mv /usr/bin/docker /snap/bin");
+    expect(await run(1, "check")).toContain("Docker is a snap here");
+    const { address, port } = fleet.nodes[0];
+    const fresh = new FleetRepository(fleet);
+    fresh.write({ "roster/fleet.yaml": "version: 2\ngeneration: 1\ndefaults: { user: ops }\n" });
+    fresh.commit();
+    const { stdout } = await fresh.rollcall("node", "import", address, "--port", `${port}`, "--scan", "--json");
+    fresh.remove();
+    expect(JSON.parse(stdout).workloads).toContainEqual(expect.objectContaining({ name: "notes" }));
+  });
 }

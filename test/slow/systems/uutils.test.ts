@@ -1,3 +1,6 @@
+import { execFileSync } from "node:child_process";
+import { cpSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import portableTools from "../../../src/shell/portable-tools.sh";
 import { catalogueContract } from "../../fleet/resources/catalogue-contract.ts";
@@ -8,7 +11,11 @@ let host: RoleFleet;
 
 describe("Debian 13 with uutils, sudo-rs and ssh.socket", () => {
   beforeAll(async () => {
+    const current = execFileSync(fileURLToPath(new URL("current-uutils.sh", import.meta.url)), { encoding: "utf8" });
     host = await startSystem("uutils", "ubuntu_like");
+    cpSync(current.trim(), `${host.node.root}/opt/uutils`, { recursive: true, verbatimSymlinks: true });
+    await host.sh("mv /opt/uutils/coreutils /usr/bin/coreutils");
+    expect(await host.sh("stat --version")).toMatch(/uutils coreutils\) (?!0\.0\.)/);
   });
   afterAll(() => host?.fleet.stop());
 
