@@ -1,9 +1,9 @@
 import { type NodeFacts, UNIT_RESULT_PREFIX, type UnitFact } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
-import { hasCrashed } from "../../model/node/unit-state.ts";
 import { haltedPartsOf } from "../../plan/isolation/faults.ts";
 import { declaredServices, startedServices } from "../../resources/declared-services.ts";
+import { hasCrashed } from "../../resources/unit-state.ts";
 import { readHaltedServices } from "../../shell/baseline/baseline.ts";
 import { CAUSE_LINE } from "../../shell/failures/excerpt.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";

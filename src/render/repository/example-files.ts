@@ -5,6 +5,7 @@ fleet: { id: 7c1f0a3b5d7e9f10, home: acme/fleet }
 counters: derived
 generation: 42
 observed_branch: observed
+executable_bits: tracked
 defaults:
   user: deploy
   port: 22

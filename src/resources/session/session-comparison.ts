@@ -1,9 +1,9 @@
 import { type NodeFacts, UNIT_RESULT_PREFIX, type UnitFact } from "../../model/node/node-facts.ts";
 import { agentServiceName } from "../../model/node/terminals.ts";
-import { isBetweenRuns, isCrashLooping } from "../../model/node/unit-state.ts";
 import type { CompareContext, ResourceFinding, ResourceSpec } from "../contract.ts";
 import { findUndeclaredDropIns } from "../overriding-files.ts";
 import { declaredPath } from "../paths/declared-path.ts";
+import { isBetweenRuns, isCrashLooping } from "../unit-state.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { findErrorBlockingAgents } from "./session-guard.ts";
 

@@ -2,6 +2,9 @@ import { EARLY_EXITS } from "../../model/node/crash-watch.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { quadletAt } from "../../model/node/quadlet.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceSpec } from "../contract.ts";
+import { warningFinding } from "../not-in-force.ts";
+import { findUndeclaredDropIns } from "../overriding-files.ts";
 import {
   cannotBeEnabled,
   hasRejectedUnitFile,
@@ -17,10 +20,7 @@ import {
   reasonsNotStarted,
   reasonsNotStopped,
   unitExists,
-} from "../../model/node/unit-state.ts";
-import type { CompareContext, DeclaredResource, ResourceFinding, ResourceSpec } from "../contract.ts";
-import { warningFinding } from "../not-in-force.ts";
-import { findUndeclaredDropIns } from "../overriding-files.ts";
+} from "../unit-state.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { hasStaleInstallLinks } from "./install-links.ts";
 import {

@@ -1,8 +1,8 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
-import { hasCrashed, isCrashLooping, isUnitActive } from "../../model/node/unit-state.ts";
 import type { Service, ServiceState } from "../service-contract.ts";
+import { hasCrashed, isCrashLooping, isUnitActive } from "../unit-state.ts";
 import type { TriggeredUnit } from "./unit-triggers.ts";
 
 interface DeclaredUnit extends TriggeredUnit {

@@ -77,7 +77,7 @@
 - name: one-restart-is-a-crash-loop
   test: test/unit/resources/cases.test.ts
   title: one restart is no loop
-  file: src/model/node/unit-state.ts
+  file: src/resources/unit-state.ts
   find: fact.restarts > 1
   replace: fact.restarts > 0
 - name: skipped-command-prevents-rollback

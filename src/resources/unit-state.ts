@@ -1,4 +1,4 @@
-import { STABLE_AFTER_MS, type UnitFact } from "./node-facts.ts";
+import { STABLE_AFTER_MS, type UnitFact } from "../model/node/node-facts.ts";
 
 /** The values of systemd's `ActiveState` that mean a unit is running. */
 
