@@ -31,11 +31,11 @@ rc_was_container_signaled() {
 rc_is_between_steps() {
   awk -v boot="$(cat /proc/sys/kernel/random/boot_id)" '
     BEGIN { is_in_step = 1 }
-    FILENAME !~ /running$/ { time = $1 + 0; next }
+    FILENAME !~ /steps$/ { time = $1 + 0; next }
     $1 == "began" && $3 != boot { time = 0 }
     $1 == "began" && $2 <= time { is_in_step = 1 }
     $1 == "ended" && $2 + 1 < time { is_in_step = 0 }
-    END { exit !time || is_in_step }' - "$rc_baseline.running"
+    END { exit !time || is_in_step }' - "$rc_baseline.steps" 2>/dev/null
 }
 
 # Prints when systemd began to stop the unit, unless it has tried to start it since.

@@ -11,15 +11,17 @@ rc_store_baseline() {
       rc_describe_running_containers
       if "$4"; then rc_list_fixed_addresses; fi
     } >"$rc_baseline.running" 3>&- 9>&-
+    : >"$rc_baseline.steps"
   fi
   printf '%s %s\n' "$2" "$3" >"$rc_baseline.notes"
 }
 
 # began|ended: notes when steps run, because what is stopped at another time was stopped by someone else.
+# The times have their own file, because the date of the list of what runs says when the visit began.
 rc_note_steps() {
   local boot=''
   { read -r boot </proc/sys/kernel/random/boot_id; } 2>/dev/null
-  printf '%s %s %s\n' "$1" "$(date +%s.%N)" "$boot" >>"$rc_baseline.running"
+  printf '%s %s %s\n' "$1" "$(date +%s.%N)" "$boot" >>"$rc_baseline.steps"
 }
 
 # Prints "address PROTOCOL ADDRESS:PORT UNIT" for the sockets that a service will open again after a restart. That leaves out ports that

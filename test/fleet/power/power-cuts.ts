@@ -29,9 +29,9 @@ export async function powerCycle(node: FleetNode, options: { readonly afterCommi
   await untilUnguarded(node);
 }
 
-/** What a boot or a node's self-check rewrites, and what rollcall deletes after its answer. */
+/** What a boot or a node's self-check rewrites, what holds only for one boot, and what rollcall deletes after its answer. */
 const TRANSIENT =
-  /^\/(tmp|var\/tmp|var\/cache|var\/lib\/(systemd|metrics))$|rollcall-undo-|^\/var\/lib\/rollcall\/(undo|at-work|staged|self-check|runs\/.*\/log)$/;
+  /^\/(tmp|var\/tmp|var\/cache|var\/lib\/(systemd|metrics))$|rollcall-undo-|^\/var\/lib\/rollcall\/(undo|at-work|staged|self-check|baseline-.*\.steps|runs\/.*\/log)$/;
 
 /** Lists every file that the node has written or removed, with its content and attributes. */
 async function listFiles(node: FleetNode): Promise<readonly string[]> {

@@ -15,7 +15,7 @@ export interface End {
 }
 
 /** The paths whose names or contents differ for each run. */
-const OF_RUNS = /^\/var\/lib\/rollcall\/(fence$|last$|written$|baseline-.*\.notes$|runs\/)/;
+const OF_RUNS = /^\/var\/lib\/rollcall\/(fence$|last$|written$|baseline-.*\.(notes|steps)$|runs\/)/;
 
 /** Captures every path that the nodes have written, the markers, the newest rollout and the lock. */
 export class RolloutEnd {
