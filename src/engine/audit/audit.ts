@@ -143,7 +143,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const ignores = driftIgnoreMatcher(state.fleet.drift.ignore, run.clock.now());
   // What an unmerged checkout declares is not verified.
   await inParallel(scope.main.is ? observations : [], run.parallel, async (one) => {
-    if (one.kind === "observed") await recordSelfCheck(one.observed, ignores, run);
+    if (one.kind === "observed") await recordSelfCheck(one.observed, ignores, run, null);
   });
   const only = works[0]?.only ?? null;
   const deployed = await auditDeployedVersions({ ...scope, observedState, only, reports: newest }, run);

@@ -30,12 +30,13 @@ export function hasSelfCheck({ facts }: ObservedNode): boolean {
 /**
  * Tells a node's self-check that it was reached, and what is verified there. A unit that differs from its declaration
  * keeps its old entries, whether it has drifted or a change of it waits. A lost answer only leaves the old list.
+ * `changes` is null without a visit. The node then keeps its script, because upgrading rollcall alone changes no node.
  */
 export async function recordSelfCheck(
   observed: ObservedNode,
   ignores: DriftIgnoreMatcher,
   run: RunContext,
-  changes: ReadonlyMap<string, UnitChange> = new Map(),
+  changes: ReadonlyMap<string, UnitChange> | null,
 ): Promise<void> {
   const { work, facts } = observed;
   if (!hasSelfCheck(observed) || facts.busy) return;
@@ -56,7 +57,7 @@ export async function recordSelfCheck(
     ({ unit, name, mode }) =>
       mode === "enforce" &&
       !unmanaged.has(unit) &&
-      (changes.get(unit) === "restored" || !differing.some(({ role }) => role.name === name)),
+      (changes?.get(unit) === "restored" || !differing.some(({ role }) => role.name === name)),
   );
   const entries = verified.flatMap((role) => {
     const group = groupOf(role);
@@ -72,10 +73,11 @@ export async function recordSelfCheck(
     ...work.node.profiles.map(profileGroup),
   ];
   const kept = [...new Set(groups)].filter(
-    (group) => !replaced.has(group) && !unmanaged.has(group) && changes.get(group) !== "released",
+    (group) => !replaced.has(group) && !unmanaged.has(group) && changes?.get(group) !== "released",
   );
   const showable = entries.filter((line) => !/\p{Cc}/u.test(line) && run.secrets.redact(line) === line);
-  await run.transport.observe(work.target, { ...NO_QUERIES, probes: recordQueries(facts, showable, kept) });
+  const probes = recordQueries(facts, showable, kept, changes === null ? "old" : "new");
+  await run.transport.observe(work.target, { ...NO_QUERIES, probes });
 }
 
 /** Returns whether a run has just released the self-check and kept it. Its list would go stale and raise false alarms. */

@@ -40,7 +40,7 @@ export class SelfCheckRecords {
       if (this.#checks.observation(name) === undefined) await this.#checks.check([name], run, new Set());
       const check = this.#checks.observation(name);
       if (check?.kind === "observed")
-        await recordSelfCheck(check.observed, this.#ignores, run, this.#changes.get(name));
+        await recordSelfCheck(check.observed, this.#ignores, run, this.#changes.get(name) ?? new Map());
     });
   }
 }

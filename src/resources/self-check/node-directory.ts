@@ -89,7 +89,13 @@ export function recordQueries(
   { fence }: NodeFacts,
   entries: readonly string[],
   kept: readonly string[],
+  script: "new" | "old",
 ): readonly ProbeQuery[] {
-  const keys = [`fence ${fence?.epoch ?? ""} ${fence?.runId ?? ""}`, ...kept.map((unit) => `keep ${unit}`), ...entries];
+  const keys = [
+    `fence ${fence?.epoch ?? ""} ${fence?.runId ?? ""}`,
+    `script ${script}`,
+    ...kept.map((unit) => `keep ${unit}`),
+    ...entries,
+  ];
   return keys.map((key) => ({ probe: RECORD, key }));
 }
