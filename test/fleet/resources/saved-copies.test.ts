@@ -25,7 +25,8 @@ const forgetCopies = () => host.sh("rm -rf /var/lib/rollcall/saved");
 
 /** Reads the copy that the text names for this path. */
 function copyOf(path: string, text: string): Promise<string> {
-  const [, copy] = new RegExp(`${path} as (/var/lib/rollcall/saved/[^\\s,;]+)`).exec(text) ?? [];
+  const [, copy] =
+    new RegExp(`${path}(?: \\(not written by rollcall\\))? as (/var/lib/rollcall/saved/[^\\s,;]+)`).exec(text) ?? [];
   expect(copy, text).toBeDefined();
   return host.sh(`cat ${copy}`);
 }
@@ -85,13 +86,13 @@ it("backups of manual edits are kept for the last 20 runs", async () => {
 
 it("an overwritten file is backed up on a node last managed by an earlier release", async () => {
   await host.sh("rm /var/lib/rollcall/written; echo earlier >/etc/b");
-  expect(await copyOf("previous /etc/b", (await host.rollcall("apply")).text)).toBe("earlier");
+  expect(await copyOf("existing /etc/b", (await host.rollcall("apply")).text)).toBe("earlier");
 });
 
 it("a file that the rollback of its first change restored is saved again, and not called a manual edit", async () => {
   await host.sh("echo found >/etc/c");
   await host.fails([...twoFiles("6"), file("/etc/c", "1"), FAILING], "rolled-back");
-  expect(await copyOf("previous /etc/c", await reconciled([...twoFiles("6"), file("/etc/c", "2")]))).toBe("found");
+  expect(await copyOf("existing /etc/c", await reconciled([...twoFiles("6"), file("/etc/c", "2")]))).toBe("found");
   await host.sh("echo night >/etc/c");
   expect(await copyOf("manual edit of /etc/c", (await host.rollcall("apply")).text)).toBe("night");
 });

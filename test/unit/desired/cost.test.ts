@@ -24,7 +24,8 @@ describe("loading the desired state", () => {
       expect(loadDesired(files).diagnostics).toEqual([]);
       const yaml = [...files.reads].filter(([path]) => path.endsWith(".yaml"));
       expect(yaml.length).toBe(files.paths.filter((path) => path.endsWith(".yaml")).length);
-      expect(new Set(yaml.map(([, count]) => count))).toEqual(new Set([1]));
+      // Digests read one key of fleet.yaml without the parser, so that a typo elsewhere in it does not change them.
+      expect(yaml.filter(([, count]) => count !== 1)).toEqual([["roster/fleet.yaml", 2]]);
       return Math.max(...files.reads.values());
     };
     expect(often(500)).toBe(often(50));
