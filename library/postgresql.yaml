@@ -92,6 +92,10 @@ resources:
     source: keeps-password.sh
     template: true
   - { type: package, name: "postgresql-{{ postgresql_version }}" }
+  - type: directory
+    path: "{{ postgresql_settings.data_directory | default('/var/lib/postgresql/' ~ postgresql_version ~ '/' ~ postgresql_cluster) }}"
+    preserve: [mode, owner, group]
+    data: { written_by: ["{{ postgresql_service }}"] }
   - type: file
     path: "{{ postgresql_directory }}/conf.d/rollcall.conf"
     template: true

@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { ActionOptions } from "../commands/actions/run-action-command.ts";
 import type { CommandResult } from "../commands/result.ts";
 import type { FleetContext } from "./fleet.ts";
@@ -13,6 +13,21 @@ interface ActionFlags {
 
 interface RestartFlags extends ActionFlags {
   readonly service?: readonly string[];
+}
+
+interface BackupFlags extends ActionFlags {
+  readonly list: boolean;
+  readonly drill: boolean;
+}
+
+interface RestoreFlags extends Pick<ActionFlags, "dryRun" | "reason"> {
+  readonly snapshot?: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly empty: boolean;
+  readonly asIs: boolean;
+  readonly allowMissing: boolean;
+  readonly keepImages: boolean;
 }
 
 /** Adds the operator's actions on nodes. */
@@ -35,6 +50,63 @@ export function addActionCommands(program: Command, run: ActionWrapper): void {
       run(async (fleet, nodes: string[], flags: ActionFlags) => {
         const { REBOOT_ACTION } = await import("../engine/restart/reboot-action.ts");
         return runAction(fleet, { action: REBOOT_ACTION, unit: null, nodes }, flags);
+      }),
+    );
+  addDataCommands(program, run);
+}
+
+function addDataCommands(program: Command, run: ActionWrapper): void {
+  withActionOptions(program.command("backup"))
+    .description("back up the data of a role now, list its snapshots, or drill the newest")
+    .argument("<unit>", "the role, such as role:shop")
+    .argument("[nodes...]", "node names or aliases (default: all nodes of the role)")
+    .addOption(new Option("--list", "list the snapshots").default(false).conflicts(["drill", "dryRun"]))
+    .option("--drill", "restore the newest backup beside the live data, and run its data_check", false)
+    .action(
+      run(async (fleet, unit: string, nodes: string[], flags: BackupFlags) => {
+        if (flags.list) {
+          const { runListSnapshots } = await import("../commands/data/list-snapshots.ts");
+          return fleet.untilInterrupted((ports) => runListSnapshots({ ...fleet, ...ports }, unit, nodes));
+        }
+        const { backupAction } = await import("../engine/data/backup-action.ts");
+        return runAction(fleet, { action: backupAction(flags.drill), unit, nodes }, flags);
+      }),
+    );
+  program
+    .command("restore")
+    .description("bring back the data of a rebuilt node, move it from another node, or return to a snapshot")
+    .argument("<unit-or-node>", "the role, such as role:shop, or only the node for everything that waits there")
+    .argument("[node]", "a node's name or alias")
+    .option(
+      "--snapshot <id-or-time>",
+      "this snapshot, latest, or the last backup up to this time in UTC (default: the newest backup)",
+    )
+    .option("--from <node>", "move the data from a node of the same stage that no longer has the role")
+    .option("--empty", "restore nothing, and start without the data; it deletes nothing", false)
+    .option("--as-is", "restore nothing, and accept the data that the node has; this also cancels a restore", false)
+    .option("--allow-missing", "start data that has no backup as it is, and restore the rest", false)
+    .option("--keep-images", "if other images wrote the snapshot, keep the present ones and run their jobs", false)
+    .option("--to <release>", "if other images wrote the snapshot, return to their release and hold the role")
+    .option("--dry-run", "show which snapshots would be restored", false)
+    .option("--reason <text>", "reason, shown by rollcall history")
+    .action(
+      run(async (fleet, first: string, second: string | undefined, flags: RestoreFlags) => {
+        const { runRestore } = await import("../commands/data/restore.ts");
+        const { snapshot = null, from = null, to = null, reason = null, dryRun } = flags;
+        const subject = second === undefined ? { unit: null, node: first } : { unit: first, node: second };
+        const options = {
+          ...subject,
+          snapshot,
+          from,
+          to,
+          reason,
+          dryRun,
+          isEmpty: flags.empty || flags.asIs,
+          allowsMissing: flags.allowMissing,
+          keepsImages: flags.keepImages,
+        };
+        const caller = await fleet.caller();
+        return fleet.untilInterrupted((ports) => runRestore({ ...fleet, ...ports }, { ...options, ...caller }));
       }),
     );
 }

@@ -27,6 +27,7 @@ const EVERYDAY_COMMANDS: Readonly<Record<string, Readonly<Record<string, string>
     apply: "repair drift on a node",
     ssh: "open a shell on a node or in a container; see also exec",
     restart: "restart a role's services in waves; see also reboot",
+    restore: "bring back the data of a lost server; see also backup",
     freeze: "stop all changes, until unfreeze",
   },
 };
@@ -55,6 +56,7 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
       "generation",
     ],
   ],
+  ["Data:", ["backup", "restore"]],
   ["Inspection:", ["board", "check", "audit", "keep", "ask", "history", "metrics"]],
   ["Logs and shells:", ["logs", "ssh", "exec", "ssh-config"]],
   ["One-time changes and terminal agents:", ["parcel", "agent"]],

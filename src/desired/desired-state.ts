@@ -7,6 +7,7 @@ import type { NodeTarget, NodeTransport } from "../model/node/node.ts";
 import type { RehearsalSettings } from "../model/rehearsal/settings.ts";
 import type { AllowedSecretSources } from "../model/secret/secret-ref.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
+import type { ExpectedData } from "../resources/data/data-set.ts";
 import type { TemplateValueMap } from "../templates/jinja/value.ts";
 import type { Parcel } from "./parcels/parcel.ts";
 import type { UpgradePaths } from "./parcels/upgrade-paths.ts";
@@ -32,6 +33,10 @@ export interface DesiredState {
   readonly holdChecks?: ReadonlyMap<string, HoldCheck>;
   /** For the roles that `after` or a freeze may hold, the nodes to which this state gives their previous release. */
   readonly reverts?: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The data that must not start empty, by node and name. Commands add it once they know observed state. */
+  readonly expectedData?: ReadonlyMap<string, ReadonlyMap<string, ExpectedData>>;
+  /** The node on which this run, a `restore`, may begin to replace data. */
+  readonly restoring?: string;
   /** Each node's path through the upgrades. Commands add it once they know observed state. */
   readonly upgradePaths?: UpgradePaths | undefined;
   /** The parcels, including drafts and withdrawn parcels, keyed and sorted by id. */

@@ -13,13 +13,16 @@ interface ActionTerms {
 export const OPERATOR_ACTIONS = {
   restart: { subject: "role", done: "restarted" },
   reboot: { subject: "nodes", done: "rebooted" },
+  backup: { subject: "role", done: "backed up" },
+  drill: { subject: "role", done: "drilled" },
+  restore: { subject: "nodes", done: "restored" },
 } as const satisfies Record<string, ActionTerms>;
 
 export type ActionName = keyof typeof OPERATOR_ACTIONS;
 export const ACTION_NAMES = Object.keys(OPERATOR_ACTIONS) as readonly ActionName[];
 
-/** The ids of the actions on nodes, which a freeze can except by name. */
-export const NODE_ACTION_IDS = ACTION_NAMES.filter((name) => !isOnRole(name)).map((name) => actionUnitId(name, null));
+/** The ids of the actions on nodes that a freeze holds, and can except by name. */
+export const NODE_ACTION_IDS = [actionUnitId("reboot", null)];
 
 function isOnRole(name: ActionName): boolean {
   return OPERATOR_ACTIONS[name].subject === "role";

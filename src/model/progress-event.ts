@@ -30,6 +30,8 @@ export type ProgressEvent =
       /** For the last step, how long the node may watch its services afterwards. */
       readonly watchMs?: number;
     }
+  /** A restore has written some more of its snapshot. */
+  | { readonly kind: "transferring"; readonly node: string; readonly what: string }
   | {
       readonly kind: "finished";
       readonly node: string;

@@ -1,4 +1,5 @@
 import { laterOf } from "../kit/compare-text.ts";
+import type { DataLedgerEntry } from "../model/observed/data-ledger.ts";
 import type { FreezeEvent } from "../model/observed/freeze-event.ts";
 import type {
   Heartbeat,
@@ -29,6 +30,8 @@ export interface ObservedState {
    * reconciled a new commit of a fleet with upgrades.
    */
   readonly upgradeBaseline?: number;
+  /** Which nodes have held which data. Absent until the fleet has a backup. */
+  readonly dataLedger?: readonly DataLedgerEntry[];
   readonly states: ReadonlyMap<string, NodeState>;
   /** The newest report of each node, from `observed-live` if present and otherwise from `observed`. */
   readonly reports: ReadonlyMap<string, NodeReport>;

@@ -1,5 +1,6 @@
 import { compareText } from "../kit/compare-text.ts";
 import { parseJson } from "../kit/parse-json.ts";
+import { type DataLedgerEntry, dataLedgerSchema } from "../model/observed/data-ledger.ts";
 import { markerId } from "../model/observed/marker.ts";
 import {
   formatOnlySchema,
@@ -14,6 +15,7 @@ import {
   reconciledSchema,
 } from "../model/observed/node-record.ts";
 import {
+  DATA_LEDGER_FILE,
   FLEET_STATE_FILE,
   HEARTBEATS_FILE,
   liveReportPath,
@@ -64,6 +66,7 @@ export function readObservedState(
   const heartbeats = readHeartbeats(live, reading);
   const rollouts = readSegments(observed, damaged, before);
   const reconciled = readReconciled(observed, reading);
+  const dataLedger = readDataLedger(observed, reading);
   const freezeLog = readFreezeLog(observed);
   damaged.push(...freezeLog.damaged);
   const hasBaseline = observed.paths.includes(UPGRADE_BASELINE_FILE);
@@ -76,6 +79,7 @@ export function readObservedState(
       rulesBaseline: commitId.safeParse(observed.read(RULES_BASELINE_FILE)?.trim()).data ?? "",
     }),
     ...(/^\d{1,15}$/.test(upgradeBaseline) && { upgradeBaseline: Number(upgradeBaseline) }),
+    ...(dataLedger && { dataLedger }),
     states,
     reports,
     heartbeats,
@@ -222,6 +226,17 @@ function readReconciled(observed: ObservedFiles, { damaged, before }: Reading): 
   if ("value" in read) return read.value;
   if ("value" in readBy(observed.read(FLEET_STATE_FILE), formatOnlySchema)) return null;
   damaged.push({ path: FLEET_STATE_FILE, ...read });
+  return null;
+}
+
+/** A damaged ledger is built again from the markers. */
+function readDataLedger(observed: ObservedFiles, { damaged, before }: Reading): readonly DataLedgerEntry[] | null {
+  if (!observed.paths.includes(DATA_LEDGER_FILE)) return null;
+  const read = parseCached(before, DATA_LEDGER_FILE, observed.read(DATA_LEDGER_FILE), (text) =>
+    readBy(text, dataLedgerSchema),
+  );
+  if ("value" in read) return read.value.entries;
+  damaged.push({ path: DATA_LEDGER_FILE, ...read });
   return null;
 }
 

@@ -1,3 +1,4 @@
+import type { DataLedgerEntry } from "../model/observed/data-ledger.ts";
 import { type Marker, markerId } from "../model/observed/marker.ts";
 import {
   type Heartbeat,
@@ -8,6 +9,7 @@ import {
   type ReconciledRevision,
 } from "../model/observed/node-record.ts";
 import {
+  DATA_LEDGER_FILE,
   FLEET_STATE_FILE,
   nodeReportPath,
   nodeStatePath,
@@ -20,7 +22,7 @@ import { isActionUnit } from "../model/operator-action.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { moveRenamedNodeData, type ObservedState, type RenamedNode } from "./observed-state.ts";
-import { nodeReportText, nodeStateText, reconciledText } from "./stored-files.ts";
+import { dataLedgerText, nodeReportText, nodeStateText, reconciledText } from "./stored-files.ts";
 
 /** A pending change to observed state, other than a rollout event. It is replayed on top of concurrent writes. */
 export type RecordedChange =
@@ -32,6 +34,7 @@ export type RecordedChange =
   | { readonly kind: "repairs-allowed" }
   | { readonly kind: "rules-baseline"; readonly commit: string }
   | { readonly kind: "upgrade-baseline"; readonly generation: number }
+  | { readonly kind: "data-ledger"; readonly entries: readonly DataLedgerEntry[] }
   | { readonly kind: "reconciled"; readonly reconciled: ReconciledRevision };
 
 /** The mutable parts of observed state that a `RecordedChange` affects. */
@@ -42,6 +45,7 @@ export interface MutableObservedParts {
   allowsRepairs?: true;
   rulesBaseline?: string;
   upgradeBaseline?: number;
+  dataLedger?: readonly DataLedgerEntry[];
   /** An optional index of the nodes that have a marker for each address. */
   readonly visitedAt?: Map<string, Set<string>>;
 }
@@ -102,6 +106,9 @@ export function applyChange(observedState: MutableObservedParts, change: Recorde
     case "upgrade-baseline":
       observedState.upgradeBaseline = change.generation;
       return;
+    case "data-ledger":
+      observedState.dataLedger = change.entries;
+      return;
     case "reconciled":
       observedState.reconciled = change.reconciled;
   }
@@ -147,6 +154,7 @@ export function changedFiles({
   allowsRepairs,
   rulesBaseline,
   upgradeBaseline,
+  dataLedger,
 }: MutableObservedParts): Map<string, string> {
   return new Map([
     ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
@@ -155,6 +163,7 @@ export function changedFiles({
     ...(allowsRepairs ? [[REPAIRS_FILE, REPAIRS_TEXT] as const] : []),
     ...(rulesBaseline === undefined ? [] : [[RULES_BASELINE_FILE, `${rulesBaseline}\n`] as const]),
     ...(upgradeBaseline === undefined ? [] : [[UPGRADE_BASELINE_FILE, `${upgradeBaseline}\n`] as const]),
+    ...(dataLedger === undefined ? [] : [[DATA_LEDGER_FILE, dataLedgerText(dataLedger)] as const]),
   ]);
 }
 

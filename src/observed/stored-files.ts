@@ -1,4 +1,5 @@
 import { stableJson } from "../kit/stable-json.ts";
+import type { DataLedgerEntry } from "../model/observed/data-ledger.ts";
 import type { Heartbeat, NodeReport, NodeState, ReconciledRevision } from "../model/observed/node-record.ts";
 import { nodeOfFile } from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
@@ -29,6 +30,11 @@ export function heartbeatsText(heartbeats: ReadonlyMap<string, Heartbeat>): stri
 
 export function reconciledText(reconciled: ReconciledRevision): string {
   return `${stableJson({ ...reconciled, v: formatNeededBy("fleet", reconciled) }, 1)}\n`;
+}
+
+/** No earlier format has this file. */
+export function dataLedgerText(entries: readonly DataLedgerEntry[]): string {
+  return `{"entries":[\n${entries.map((entry) => stableJson(entry)).join(",\n")}\n],"v":7}\n`;
 }
 
 /** Serializes events as JSON lines, which can be appended to an existing log segment. */

@@ -2,6 +2,7 @@
 
 export { ansibleRole } from "./ansible-role/ansible-role.ts";
 export { assert } from "./assert/assert.ts";
+export { backup } from "./backup/backup.ts";
 export { block } from "./block/block.ts";
 export { certificate } from "./certificate/certificate.ts";
 export { command } from "./command/command.ts";

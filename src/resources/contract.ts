@@ -23,6 +23,7 @@ import type {
   TemplatingCapability,
   UnverifiedCapability,
 } from "./capabilities.ts";
+import type { BackupSettings, DataContext, DataSet, Filling } from "./data/data-set.ts";
 import type { PathWrite } from "./path-write.ts";
 import type { ResourceDocs } from "./resource-docs.ts";
 import type { Service } from "./service-contract.ts";
@@ -75,6 +76,12 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly isWithheld?: true;
   /** Set while `rollback` returns to this version of the resource, and says whether the release has changed it. */
   readonly returning?: "changed" | "unchanged";
+  /** For data, the files in it that its role enforces, and the writers that its role does not start. */
+  readonly beside?: { readonly files: readonly string[]; readonly undeclaredWriters: readonly string[] };
+  /** Set for data in a role that only observes, on a node without a backup. Nothing reads its declaration there. */
+  readonly isDataUndeclared?: true;
+  /** Set on a node with a `backup`. */
+  readonly data?: DataContext;
   /** How long a health check is retried after a change, in milliseconds. */
   readonly retryMs?: number;
   /** Returns the drift code for a finding, if this kind of unit has its own codes. */
@@ -325,6 +332,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   compareInPlace?(resource: DeclaredResource<R>, facts: NodeFacts, context: CompareContext): ResourceFinding | null;
   /** Returns what the node must renew by itself, and by when. The board, the audit, its issue and the metrics show it. */
   agingFacts?(resource: DeclaredResource<R>, facts: NodeFacts): readonly StatedFact[];
+  /** Returns how the resource backs its node up, or null if it does not. */
+  backsUp?(spec: R): BackupSettings | null;
   /** If true, the resource installs the node's self-check, whose records runs and audits refresh. */
   readonly isSelfCheck?: true;
   /**
@@ -365,6 +374,7 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
     siblings: readonly DeclaredResource[],
   ): RestartTrigger | null;
   readonly access?: AccessCapability<R>;
+  readonly data?: DataCapability<DeclaredResource<R>>;
   readonly edits?: EditCapability<DeclaredResource<R>>;
   readonly issued?: IssuedCapability<R>;
   readonly order?: OrderCapability;
@@ -376,3 +386,17 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
 
 /** A property that the repository can take over from a node. Content is observed as `sha256`. */
 export type KeptProperty = "content" | "mode" | "owner" | "group" | "version";
+
+/** The hooks of a resource type whose resources can hold data. */
+export interface DataCapability<Resource> {
+  /** Returns the name that its data has, or would have. */
+  nameOf(resource: Resource): string;
+  /** Returns null if the resource is absent, or is no data. */
+  setOf(resource: Resource): DataSet | null;
+  /** Adds what the data's declaration takes from the other resources of its role. */
+  withSiblings?<Same extends Resource>(resource: Same, siblings: readonly DeclaredResource[]): Same;
+  /** Returns null if the node cannot tell now. */
+  fillingOf(source: string, facts: NodeFacts): Filling | null;
+  /** Returns whether rollcall has deployed the resource on this machine. */
+  isDeployed(resource: Resource, facts: NodeFacts): boolean;
+}

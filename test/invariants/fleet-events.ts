@@ -59,6 +59,11 @@ export const FLEET_EVENTS = {
     ],
     playedIn: ["parcel-days/parcel-days.test.ts", "laws/upgrade-paths.test.ts"],
   },
+  backups: {
+    means: "data is written, saved, moved to another node or restored",
+    commands: ["backup", "restore"],
+    playedIn: ["data-days/data-days.test.ts"],
+  },
   compactions: { means: "observed state is compacted", commands: ["observed compact"], unrelated: true },
 
   killed: { means: "a run is killed" },

@@ -27,7 +27,7 @@ function plainProgress(stream: NodeJS.WritableStream): Progress {
     event: (event) => {
       tally.add(event);
       if (event.kind === "wave") writeText(stream, `${tally.title()}\n`);
-      if (event.kind === "acting") writeText(stream, `${tally.line(event.node)}\n`);
+      if (event.kind === "acting" || event.kind === "transferring") writeText(stream, `${tally.line(event.node)}\n`);
       if (event.kind === "finished") writeText(stream, `${tally.count()} ${endWords(event, tally.success())}\n`);
     },
     end: () => {},
@@ -98,6 +98,9 @@ class Tally {
         this.#busy.set(event.node, actingWords(event, part));
         return;
       }
+      case "transferring":
+        this.#busy.set(event.node, event.what);
+        return;
       case "finished":
         this.#steps.delete(event.node);
         this.#busy.delete(event.node);

@@ -55,6 +55,8 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
     "A rollback would overwrite files that changed after the upgrade. Save what you need, then: rollcall rollout force UNIT --reason R.",
   "backup-damaged":
     "An upgrade's backup is corrupt, so nothing was restored. Inspect /var/lib/rollcall/upgrade-backup.",
+  "backup-failed":
+    "A backup, a drill or a restore did not finish, and the message says why. /var/lib/rollcall/backup/errors on the node has restic's messages.",
   "backup-missing": "The node has no backup of that upgrade to restore.",
   "boot-unsafe":
     "The node was not rebooted, because it would probably not come back. Fix what the message names, then retry.",

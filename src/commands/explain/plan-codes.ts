@@ -37,6 +37,7 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   setuid: "A file changes that runs with the rights of its owner or group.",
   "package-source":
     "A package source, its key, or a setting of apt or dnf changes, which can run commands as root. Compare a key's fingerprint with the one that the vendor publishes.",
+  backup: "The data of nodes goes to another repository, or is kept there for another time.",
   container: "A container gets or loses a privilege on its node, such as a mount of a socket or a published port.",
   "system-trust":
     "An account file, a certificate authority, the dynamic linker or a directory that contains such files changes.",
@@ -54,6 +55,8 @@ export const PENDING_REASON_EXPLANATIONS: Readonly<Record<PendingReason, string>
     "Only command parcels run on macOS, and nothing runs on Windows. Do it by hand, then: rollcall node claim NODE UNIT --note …",
   "by-hand": "Its steps are for a person. Do them, then: rollcall node claim NODE UNIT --note …",
   "not-qualified": "The node does not run this service, or runs a version that the upgrade does not start from.",
+  "data-missing":
+    "The role would start without data that has existed, so it waits. Bring the data back with rollcall restore NODE, or do without it with --empty.",
   refused: "The parcel's signature is invalid, so it does not run. Register it again.",
   "rolled-back":
     "On the board: someone ran rollback, and the unit is held. Merge its revert or a correction, or release main as it is with rollcall rollout start UNIT.",

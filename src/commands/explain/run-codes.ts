@@ -16,6 +16,22 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "--to must name one of the last ten releases that the stage has verified. rollcall history role:NAME lists them.",
   "not-merged":
     "start releases what main has. Merge the pull request first, and comment start only if the role is still held.",
+  "nothing-to-restore":
+    "No role waits for data on that node. To replace existing data, name its role and a --snapshot.",
+  "no-backup": "The node has no backup resource, or its repository has no backup of that data. Nothing was restored.",
+  "data-exists":
+    "The node has data, which a restore would replace. Name the snapshot with --snapshot; the present data is saved first.",
+  "unknown-snapshot":
+    "The repository has no such snapshot, or no backup up to that time. rollcall backup UNIT --list shows them.",
+  "later-snapshot":
+    "A snapshot after the newest backup found some storage empty. It may show the damage, or newer data, so name one.",
+  "other-images":
+    "Other images wrote the snapshot. Return to their release with --to, or keep the present ones with --keep-images.",
+  "unknown-source": "--from must name another node that has held the data.",
+  "other-stage": "Data moves only between the nodes of one stage.",
+  "source-in-use": "Main still gives the role to the node that --from names. Take it off, and merge that.",
+  "source-unreachable":
+    "The node that --from names can take no last backup. Name the snapshot, and lose what was written after it.",
   "nothing-to-roll-back":
     "No node has an earlier version to return to, or the release changed only what a rollback leaves. Merge a correction.",
   "not-restorable":

@@ -25,6 +25,7 @@ import { planFleet } from "../../plan/fleet/planner.ts";
 import { isUnaffectedBySkipping } from "../../plan/fleet/skipped-roles.ts";
 import { withDueRounds } from "../../plan/rounds/due-rounds.ts";
 import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
+import { replacedMachines } from "../../plan/trust/host-keys.ts";
 import { missingHostKeyWarnings, type TrustSource, trustChanges } from "../../plan/trust/trust-changes.ts";
 import { judgeUnattended } from "../../plan/unattended/unattended-verdict.ts";
 import { withUpgradePaths, withWholePaths } from "../../plan/upgrades/recorded-paths.ts";
@@ -288,10 +289,6 @@ function missingSecretWarnings({ units }: FleetPlan, { reconciled }: ObservedSta
       : "Set it for the next run.";
     return [{ code: "waits-for-secret", message, hint, file: null, line: null }];
   });
-}
-
-function replacedMachines(trust: PlanDocument["trust"]): ReadonlySet<string> {
-  return new Set(trust.flatMap(({ code, nodes, from, to }) => (code === "host-key" && from && to ? nodes : [])));
 }
 
 /**

@@ -10,6 +10,7 @@ import { checkRecurringParcels } from "../parcels/recurrence.ts";
 import { checkRegisteredUpgrades } from "../parcels/upgrade-fit.ts";
 import { checkMisspelledVariables } from "../vars-schema/misspelled-variables.ts";
 import { checkAliases } from "./aliases.ts";
+import { checkBackupOrder } from "./backup-order.ts";
 import { checkBootStarts } from "./boot-starts.ts";
 import { checkCanaries } from "./canaries.ts";
 import { checkResourceConflicts } from "./conflicts.ts";
@@ -93,6 +94,7 @@ const RESOURCE_RULES: readonly ValidationRule[] = [
   validateReadOnlyChecks,
   checkNetworkReload,
   checkBootStarts,
+  checkBackupOrder,
   checkFirstInstall,
 ];
 

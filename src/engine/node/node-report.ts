@@ -15,13 +15,14 @@ import {
 } from "../../observed/recorded-items.ts";
 import { proxiesOf } from "../../observed/reported-proxies.ts";
 import type { Secrets } from "../../ports/secrets.ts";
+import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { readReportedVersion } from "../../resources/upgrade/running-version.ts";
 import { extractVersion } from "../../resources/upgrade/version-text.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { redactItemSecrets } from "./masked.ts";
+import { redactItemSecrets, redactSecretsDeep } from "./masked.ts";
 import type { ObservedNode } from "./observe-node.ts";
 import { uncheckedRoles } from "./slow-checks.ts";
 
@@ -75,7 +76,12 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
     digests: Object.fromEntries(compared.map(({ unit, digest }) => [unit, digest])),
     against: {},
     ...(versions.length === 0 ? {} : { versions: Object.fromEntries(versions) }),
-    ...writeAgingLists(aging, ({ unit, name, details, overdue_at }) => ({ unit, name, ...details, overdue_at })),
+    ...writeAgingLists(aging, ({ unit, name, details, overdue_at }) => ({
+      unit,
+      name,
+      ...redactSecretsDeep(details, (text) => secrets.redact(text)),
+      overdue_at,
+    })),
     items: recordedItems(entries.map(({ item }) => redactItemSecrets(item, secrets))),
   };
   return { report, isCompared, proxies: proxiesOf(facts) };
@@ -89,7 +95,7 @@ function lacksSecret({ resources }: Assignment): boolean {
 
 /**
  * Keeps the recorded drift of units whose newest version waits, since a comparison with that version cannot tell whether
- * the drift is still there. Only the results of health checks and the new values of secrets are replaced.
+ * the drift is still there. Only the results of health checks, the new values of secrets and the wait for data are replaced.
  */
 export function withRecordedDrift(
   newReport: NewReport,
@@ -98,17 +104,22 @@ export function withRecordedDrift(
   const { report } = newReport;
   const before = observedState.reports.get(report.node);
   if (before === undefined || before.items.length === 0 || before.machine_id !== report.machine_id) return newReport;
+  const awaitsData = ({ action_to_apply }: RecordedItem): boolean => isAwaiting(action_to_apply.params);
   let { digests, items } = report;
   for (const marker of observedState.states.get(report.node)?.markers ?? []) {
     const { unit, proved } = marker;
     if (proved === null || (digests[unit] ?? proved.digest) === proved.digest) continue;
-    const drift = (driftFromProof(marker, before) ?? []).filter(({ resource }) => !isHealthCheck(resource));
+    const drift = (driftFromProof(marker, before) ?? []).filter(
+      (item) => !isHealthCheck(item.resource) && !awaitsData(item),
+    );
     if (drift.length === 0) continue;
     const isVerifiedCheck = ({ resource }: RecordedItem): boolean =>
       isHealthCheck(resource) && proved.resources.some(({ id }) => id === resource.id);
     digests = { ...digests, [unit]: proved.digest };
     items = [
-      ...items.filter((item) => unitOfItem(item) !== unit || isVerifiedCheck(item) || isSecretChange(item)),
+      ...items.filter(
+        (item) => unitOfItem(item) !== unit || isVerifiedCheck(item) || isSecretChange(item) || awaitsData(item),
+      ),
       ...drift,
     ];
     items = [...new Map(items.toReversed().map((item) => [itemKey(item), item])).values()];

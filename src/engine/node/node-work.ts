@@ -15,6 +15,7 @@ import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import type { ApplicableUnit, Assignment } from "../../units/contract.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
+import { withDataContext } from "../../units/node-data.ts";
 import { versionChecks } from "../../units/services.ts";
 
 /** A node and its desired configuration, with everything a run needs to check or change it. */
@@ -128,7 +129,8 @@ export function nodeWork(
   secrets: SecretValues,
   isAsked: (one: Assignment) => boolean = () => true,
 ): NodeWork {
-  const everyRole = assignmentsOf(node, state).filter((one) => !one.isRefused && isAsked(one) && runsOn(one, node));
+  const assigned = assignmentsOf(node, state).filter((one) => !one.isRefused && isAsked(one) && runsOn(one, node));
+  const everyRole = withDataContext(assigned, node, state);
   const roles = everyRole.map((role) => bind(role, { secrets, scope: role.scope ?? nodeTemplateScope(node) }));
   // Query the resources of all roles, because a single round trip then serves every rollout at no extra cost.
   const slowChecks = new Map<string, string>();

@@ -1,6 +1,7 @@
 import type { DesiredState, HoldCheck } from "../../desired/desired-state.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { expectedDataOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import { isPlainRevert } from "../../plan/releases/compare-release.ts";
 import { renderingOf } from "../../plan/releases/rendering.ts";
 import { rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
@@ -25,7 +26,9 @@ export async function withHistory<State extends DesiredState>(
   }
   const reverts = new Map<string, ReadonlySet<string>>();
   for (const unit of rolesThatMayWait(fleet)) reverts.set(unit, await findRevertedNodes(unit, fleet));
-  const withRules = await withEarlierRoles(state, known, commits);
+  const holders = listDataHolders(state, fleet.observedState);
+  const withData = holders.length === 0 ? state : { ...state, expectedData: expectedDataOf(holders) };
+  const withRules = await withEarlierRoles(withData, known, commits);
   return holdChecks.size + reverts.size === 0 ? withRules : { ...withRules, holdChecks, reverts };
 }
 

@@ -34,6 +34,8 @@ export interface ReconcileRequest {
   readonly missingSecrets: ReadonlySet<string>;
   /** Whether the run records its commit as reconciled. A merge run does, and a run over selected nodes does not. */
   readonly marksReconciled: boolean;
+  /** Set if the command goes on after this run, and releases the fleet lock itself. */
+  readonly keepsLock?: true;
   /** A note for the message of the commit that records the start of the run. */
   readonly remark?: string | null;
   /** Returns true once the process has been asked to stop, for example by SIGINT. */

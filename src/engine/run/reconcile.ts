@@ -116,7 +116,7 @@ class Reconciliation {
 
   /** The jobs of a sharded wave may still need the lock after this process. */
   get #isLockNeeded(): boolean {
-    return this.#request.shards !== undefined;
+    return this.#request.shards !== undefined || this.#request.keepsLock === true;
   }
 
   async #push(message: string, place?: FlushPlace): Promise<boolean> {

@@ -1,4 +1,5 @@
 import { rolloutId } from "../../model/unit.ts";
+import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { isRoundOver } from "../../plan/rounds/next-round.ts";
@@ -25,11 +26,18 @@ export function logRunStart(request: ReconcileRequest, plans: RunPlans): void {
     markReconciled(request, reviews);
     if (plans.isNewGeneration) recorder.allowRepairs();
   }
+  logDataHolders(request);
   logRollbackHolds(request, commit);
   const { units, ownerless } = plans.current();
   for (const plan of units) endSupersededRollouts(plan, recorder);
   endUndeclaredRollouts(ownerless, recorder);
   endExpiredActions(recorder, plans.startedAt);
+}
+
+/** An operator's action has the deployed versions in place of main's, which say nothing about where data is to be. */
+function logDataHolders({ state, recorder, commit }: ReconcileRequest): void {
+  if (commit !== null && state.expectedData !== undefined && !("pinned" in state))
+    recorder.setDataLedger(ledgerEntriesOf(listDataHolders(state, recorder.observedState)));
 }
 
 function logRollbackHolds({ state, recorder }: ReconcileRequest, commit: string): void {
@@ -52,6 +60,7 @@ export function logRunEnd(
     if (started.has(unit.id) && next.kind === "nothing" && rollout?.state === "completed" && !isLogged)
       recorder.append(unit.id, unit.digest, { event: "completed" });
   }
+  logDataHolders(request);
   if (!marksReconciled) return;
   const isOpenRound = ({ unit, cells }: UnitPlan): boolean =>
     unit.recurrence !== undefined &&

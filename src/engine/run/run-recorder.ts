@@ -1,7 +1,9 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { addressesOf } from "../../desired/node-address.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
+import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { NodeReport, ReconciledRevision, UnreviewedHold } from "../../model/observed/node-record.ts";
 import { rolloutDirectory, segmentPath } from "../../model/observed/observed-layout.ts";
@@ -278,6 +280,12 @@ export class RunRecorder {
   /** Records the last generation whose upgrades were rolled out without paths. */
   setUpgradeBaseline(generation: number): void {
     this.#change({ kind: "upgrade-baseline", generation });
+  }
+
+  /** Records which nodes have held which data. A fleet that never had any gets no ledger. */
+  setDataLedger(entries: readonly DataLedgerEntry[]): void {
+    if (stableJson(entries) !== stableJson(this.#known.dataLedger ?? []))
+      this.#change({ kind: "data-ledger", entries });
   }
 
   /** Returns whether somebody else has written to observed state since the last flush. An outage shows at the next one. */

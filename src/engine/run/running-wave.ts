@@ -1,5 +1,6 @@
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
+import { findAwaitingItem } from "../../plan/data/awaiting-cause.ts";
 import { countSignals } from "../../plan/rollout/holder.ts";
 import { resultsBefore, type StageResult, stageResults } from "../../plan/stages/tested-patches.ts";
 import { hasWindowClosed } from "../../plan/waves/holds.ts";
@@ -80,7 +81,10 @@ export class RunningWave {
     const nodeChecks = new Map(checks.map((check) => [check.node, check]));
     const reachable = this.#targets()
       .filter(({ node }) => !this.#failIfUnusable(nodeChecks.get(node)))
-      .filter((target) => !this.#postponeIfUntouched(target));
+      .filter(
+        (target) =>
+          !this.#postponeIfUntouched(target) && !this.#postponeIfAwaitingData(target, nodeChecks.get(target.node)),
+      );
     if (this.#plan.next.together && reachable.length < checks.length) return [];
     const names = reachable.map(({ node }) => node);
     await visits.uploadPayloads(this.unit, names, run);
@@ -129,6 +133,13 @@ export class RunningWave {
     if (!this.#plan.next.finishes?.onlyIfBegun.includes(target.node)) return false;
     if (visits.hasBegun(this.unit, target, recorder.markerOn(target.node, this.unit.id))) return false;
     this.#postpone(target.node);
+    return true;
+  }
+
+  /** Records only the report of a node on which the unit waits for data. The next plan leaves that node out. */
+  #postponeIfAwaitingData({ node, action }: RolloutTarget, check: NodeCheckResult | undefined): boolean {
+    if (action !== "converge" || !findAwaitingItem(this.unit.id, check?.newReport?.report)) return false;
+    this.#postpone(node);
     return true;
   }
 

@@ -1,10 +1,11 @@
 import * as z from "zod";
 import { groupBy } from "../../kit/group-by.ts";
+import { backups } from "./backups.ts";
 import { certificates } from "./certificates.ts";
 import type { AgingKind } from "./contract.ts";
 
 /** Each key names a list in the reports of nodes, in the units of the board, and in the JSON of the audit. */
-const KINDS = { certificates } as const;
+const KINDS = { certificates, backups } as const;
 
 export type AgingKey = keyof typeof KINDS;
 type DetailsOf<Key extends AgingKey> = Parameters<(typeof KINDS)[Key]["time"]>[0];

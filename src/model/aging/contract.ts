@@ -23,11 +23,17 @@ export interface AgingKind<Details> {
   /** The board's label for a fact that is in time. */
   readonly label: string;
   /** The gauge that has the {@link time} of each fact. */
-  readonly metric: { readonly name: string; readonly help: string };
+  readonly metric: {
+    readonly name: string;
+    readonly help: string;
+    labels?(details: Details): Readonly<Record<string, string>>;
+  };
   /** Returns the schemas of its own fields, in reports and in JSON output. `time` is the schema of a timestamp there. */
   fields(time: z.ZodType<string>): { readonly [Name in keyof Details]: z.ZodType<Details[Name]> };
   /** Returns the time by which facts are ordered. */
   time(details: Details): string;
+  /** Returns a key that differs for facts which one sentence cannot describe together. */
+  variant?(details: Details): string;
   /** Returns one sentence, which includes the next step if the facts are overdue. */
   describe(facts: AlikeFacts<Details>): string;
 }

@@ -36,6 +36,10 @@ export type ItemKind = (typeof ITEM_KINDS)[number];
 export const DECISION_CODES = [
   /** A resource is removed from nodes. */
   "removes",
+  /** A service gets other storage, so it no longer has its data. */
+  "other-storage",
+  /** A node gets a role whose data is elsewhere, or was on a machine that is replaced. */
+  "data-missing",
   /** A manual change on a node is overwritten. */
   "overwrites",
   /** A class has no healthy node left while the wave runs. */
@@ -52,6 +56,10 @@ export const DECISION_CODES = [
   "node-leaves",
   /** The current state of some nodes is unknown, and will be overwritten. */
   "unknown-state",
+  /** A node's backup will not have some of its storage. */
+  "not-backed-up",
+  /** A node's backup will have further storage, whose writers it stalls. */
+  "backed-up",
   /** A resource cannot be applied as declared. */
   "obstacle",
   /** A rollout is stopped until an operator sends a signal. */

@@ -51,6 +51,8 @@ export const TRUST_CODES = [
   "withdrawn",
   /** A setting changes that limits how far a failing rollout can spread. */
   "setting",
+  /** The data of nodes goes to another repository, or stays there for another time. */
+  "backup",
 ] as const;
 export type TrustCode = (typeof TRUST_CODES)[number];
 

@@ -270,6 +270,7 @@ export const NOT_NEEDED = "not-needed";
 
 export const OPERATION_FAILURES = [
   "backup-damaged",
+  "backup-failed",
   "edited-since",
   "backup-missing",
   "boot-unsafe",

@@ -13,6 +13,8 @@ export interface RebuildNeeds {
   readonly programs: readonly string[];
   /** The data directories of database servers that run outside containers. */
   readonly databases: readonly string[];
+  /** The directories that services outside containers write to. */
+  readonly writers: readonly { readonly unit: string; readonly path: string }[];
   readonly checkouts: readonly string[];
   /** The unpackaged directories in which services usually keep code and data, and a sample of the files in them. */
   readonly directories: readonly string[];

@@ -2,6 +2,7 @@
 export const RESOURCE_TYPES = [
   "ansible_role",
   "assert",
+  "backup",
   "block",
   "certificate",
   "command",

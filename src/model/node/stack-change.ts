@@ -123,6 +123,8 @@ export interface StackChange {
   readonly role: string;
   /** Whether the stack takes over containers that rollcall did not create. */
   readonly adopts: boolean;
+  /** Set on a node with a backup. With `restored`, the change finishes a restore. */
+  readonly data?: "kept" | "restored";
   /** The groups of services to change, in order. Jobs come before the services that do not need to wait for them. */
   readonly groups: readonly (readonly ServiceChange[])[];
   /** The services that the stack no longer has, and the containers that it does not declare. */

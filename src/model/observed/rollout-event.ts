@@ -14,7 +14,15 @@ export const STRATEGY_NAMES = ["waves", "safe", "rolling", "canary", "all_at_onc
 export type StrategyName = (typeof STRATEGY_NAMES)[number];
 
 /** Why a target was left out before waves were formed. */
-export const SKIP_REASONS = ["declined", "claimed", "unsupported-os", "by-hand", "not-qualified", "disabled"] as const;
+export const SKIP_REASONS = [
+  "declined",
+  "claimed",
+  "unsupported-os",
+  "by-hand",
+  "not-qualified",
+  "disabled",
+  "data-missing",
+] as const;
 export type SkipReason = (typeof SKIP_REASONS)[number];
 
 const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
@@ -154,6 +162,8 @@ const BODIES = [
     nodes: z.array(name),
     /** The full names of the services that the operator named. It is absent for all services of the role. */
     services: z.array(storedMessage).optional(),
+    /** For a restore, the arguments of its command. */
+    words: z.array(storedMessage).optional(),
     reason: storedMessage.nullable(),
     /** The id of the comment that asked for it, or null on the command line. */
     comment: label.nullable(),

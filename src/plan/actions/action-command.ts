@@ -4,17 +4,24 @@ import { unitOfOwner } from "../../model/unit.ts";
 import type { LoggedRequest } from "./action-logs.ts";
 
 /** The fields of a logged request that belong to single actions. */
-export type ActionArguments = Pick<LoggedRequest, "services">;
+export type ActionArguments = Pick<LoggedRequest, "services" | "words">;
 
 /** Returns the nodes and arguments as they are typed. A request continues an unfinished one that has the same words. */
-export function requestWords({ nodes, services = [] }: ActionArguments & Pick<LoggedRequest, "nodes">): string[] {
-  return [...nodes, ...services.flatMap((name) => ["--service", name])];
+export function requestWords({
+  nodes,
+  services = [],
+  words,
+}: ActionArguments & Pick<LoggedRequest, "nodes">): string[] {
+  return words ?? [...nodes, ...services.flatMap((name) => ["--service", name])];
 }
 
 /** Each name is spelled out, so that the architecture test can try the command. */
 const COMMANDS: Readonly<Record<ActionName, (words: readonly string[]) => string>> = {
   restart: (words) => formatCommand("restart", ...words),
   reboot: (words) => formatCommand("reboot", ...words),
+  backup: (words) => formatCommand("backup", ...words),
+  drill: ([unit = "", ...words]) => formatCommand("backup", unit, ...words, "--drill"),
+  restore: ([first = "", ...words]) => formatCommand("restore", first, ...words, "--reason", "…"),
 };
 
 /** Returns the request as it is typed: as a comment if it came from one, and otherwise for the command line. */

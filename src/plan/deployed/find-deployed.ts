@@ -23,6 +23,8 @@ export interface DeployedContext extends ProofContext {
   readonly stageOf: ReadonlyMap<string, number>;
   readonly rollback: RoleRollback | undefined;
   readonly withdrawn: readonly { readonly parcel: string }[];
+  /** The node of a `restore`, whose own version counts even if it is the newest. */
+  readonly restored?: string | undefined;
 }
 
 interface UnitState {
@@ -45,17 +47,34 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
   const stages = new StageVersions<VerifiedVersion>({ unit, cells }, versionOn, context);
   const versions = unit.targets.flatMap((target, index) => {
     const seen = context.seen.get(target.node);
-    const state = cells[index]?.state;
+    const cell = cells[index];
+    const state = cell?.state;
     if (seen === undefined || seen.node.inactive !== undefined || state === "claimed" || state === "not-for-me")
       return [];
     const pinned = pinnedOn(target.node);
-    if (pinned !== null || state !== "pending") return pinned ?? [];
+    const isRestored = target.node === context.restored && unit.repeats && target.action === "converge";
+    const own = pinned ?? (isRestored ? lastRunVersion(lastOn(target.node), seen, context) : null);
+    if (own !== null || cell?.state !== "pending" || cell.reason === "data-missing") return own ?? [];
     if ((target.action === "release" && !unit.repeats) || target.after !== undefined) return [];
     const last = lastOn(target.node);
     const facts = { unit, target, seen, line, context };
     return stageInstallOf(last, stages, facts) ?? waitingVersionOf(last, proofs[index], facts) ?? [];
   });
   return versions.map((version) => withKeptPaths(version, context.rollback));
+}
+
+/** Returns what a node last verified, on whatever machine. A begun marker of that version may be an unfinished install. */
+function lastRunVersion(
+  last: Marker | undefined,
+  seen: NodeObservedSummary,
+  context: DeployedContext,
+): DeployedVersion | null {
+  const version = verifiedVersion(seen.node.name, last, context);
+  if (last === undefined || version === null) return null;
+  const isUnfinished = last.result !== "converged" && last.digest === version.proof.digest;
+  const isInstall = last.machine_id !== seen.machine || isUnfinished;
+  const condition = isInstall ? "missing" : "intact";
+  return { ...version, node: seen.node.name, isInstall, condition, drift: [], isAdopted: false, adopted: [] };
 }
 
 function withKeptPaths(version: DeployedVersion, rollback: RoleRollback | undefined): DeployedVersion {

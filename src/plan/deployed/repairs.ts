@@ -45,13 +45,17 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
     return isExplicit || (isUnasked && options.heal && !needsExplicitApply(drift) && !version.isAdopted);
   };
   const selected = options.atOnce === true ? [] : candidates.filter(({ node }) => options.nodes?.has(node) !== false);
-  return selected.filter((version) => isDue(version) && !isHeld(version, rules));
+  const isRestored = ({ isInstall }: DeployedVersion): boolean =>
+    unit.repeats &&
+    !options.restores?.later.has(unit.id) &&
+    (isInstall || options.restores?.units.has(unit.id) === true);
+  return selected.filter(options.restores === undefined ? isDue : isRestored).filter((one) => !isHeld(one, rules));
 }
 
 function isHeld(version: DeployedVersion, rules: RepairRules): boolean {
   const { unit: id, proof, isInstall, condition } = version;
   const { unit, holds, trigger, lacksSecret } = rules;
-  const purpose = purposeOfRepair(version);
+  const purpose = rules.options.restores === undefined ? purposeOfRepair(version) : "restore";
   const work = { purpose, trigger, unit, isInstall, rolloutId: rolloutId(id, proof.unit_digest) } as const;
   if (lacksSecret && holds.obeys("missing-secret", work)) return true;
   const hold = holds.find({ ...work, isUnitNamed: isNamedByOperator(unit, rules) });

@@ -20,11 +20,13 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { declarationOf } from "../../units/index.ts";
 import { actionCommand } from "../actions/action-command.ts";
 import { actionLogs, isExpired } from "../actions/action-logs.ts";
+import { dataDecisions } from "../data/data-decisions.ts";
 import { attemptedWaves, readyUnitPlans, sharedVisitKey } from "../fleet/attempts.ts";
 import { companionsOf } from "../fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
 import { isMarkedDown } from "../status/down-verdict.ts";
 import { unreachabilityOf } from "../status/reachability.ts";
+import { replacedMachines } from "../trust/host-keys.ts";
 import { unmanagedLogins } from "../trust/unmanaged-logins.ts";
 import { Availability } from "../waves/availability.ts";
 import { nodeDurations } from "./expected-duration.ts";
@@ -84,7 +86,11 @@ export function assemblePlan(source: PlanSource): PlanDocument {
       ...exclusiveRoleWarnings(shown, source),
     ],
     trust: [...source.trust],
-    decisions: planDecisions(units, leavingNodes(source)),
+    decisions: planDecisions(
+      units,
+      leavingNodes(source),
+      dataDecisions(units, { ...source, replaced: replacedMachines(source.trust) }),
+    ),
     ...(causes.length > 0 && units.length > 0 && { causes: [...causes] }),
     ...(unseen.length > 0 && { unseen_secrets: unseen }),
     counts: countsOf(units, state),
@@ -120,7 +126,10 @@ function loginWarnings({ observedState, state }: PlanSource): readonly PlanFindi
 
 /** Reports the operators' actions that can still be continued, because the run of this plan will not finish them. */
 function actionWarnings({ observedState, now }: PlanSource): readonly PlanFinding[] {
-  const unfinished = actionLogs(observedState).filter(({ end, activeAt }) => end === null && !isExpired(activeAt, now));
+  // Only its node knows whether a restore can be continued, and then its role waits.
+  const unfinished = actionLogs(observedState).filter(
+    ({ action, end, activeAt }) => action !== "restore" && end === null && !isExpired(activeAt, now),
+  );
   return unfinished.map(({ action, unit, first }) => ({
     code: "restart-unfinished",
     message: `${unit}, requested by ${first.actor}, has not finished, and reconcile does not continue it`,

@@ -7,7 +7,11 @@ import {
 import { isOverwriting, isPurging } from "./planned-item.ts";
 
 /** Lists the risks that a reviewer must decide on, most serious first and otherwise in run order. */
-export function planDecisions(units: readonly PlannedUnit[], leaving: readonly LeavingNode[]): PlanDecision[] {
+export function planDecisions(
+  units: readonly PlannedUnit[],
+  leaving: readonly LeavingNode[],
+  ofData: readonly PlanDecision[],
+): PlanDecision[] {
   const ofUnits = units.flatMap((unit) => [
     ...items(unit, "removes", ({ kind }) => kind === "remove", "will be removed"),
     ...items(unit, "removes", isPurging, "will be purged"),
@@ -26,7 +30,7 @@ export function planDecisions(units: readonly PlannedUnit[], leaving: readonly L
     ),
     ...stoppedDecisions(unit),
   ]);
-  return [...ofUnits, ...leaving.map(nodeLeaves)]
+  return [...ofUnits, ...ofData, ...leaving.map(nodeLeaves)]
     .map((decision, place) => ({ decision, place }))
     .sort(byWeight)
     .map(({ decision }) => decision);

@@ -69,6 +69,15 @@ export interface PlanOptions {
   readonly trustsUnreadRoles?: true;
   /** Set for `rollback`, whose run applies no version of main. */
   readonly onlyRollsBack?: true;
+  /**
+   * Set for `restore`. The node gets the releases that it last ran: those that its machine lacks, and these units. It gets a
+   * version of main only for a role that has no such release, and nothing of the `later` units.
+   */
+  readonly restores?: {
+    readonly node: string;
+    readonly units: ReadonlySet<string>;
+    readonly later: ReadonlySet<string>;
+  };
   /** The nodes that have never answered and that the run reads before it plans. */
   readonly readFirst?: ReadonlySet<string>;
 }

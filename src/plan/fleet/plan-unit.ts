@@ -1,5 +1,6 @@
 import { startsWithCommand } from "../../model/combine-advice.ts";
 import type { Unit } from "../../units/contract.ts";
+import { findAwaitingItem } from "../data/awaiting-cause.ts";
 import { type DeployedVersion, isReturning } from "../deployed/deployed-version.ts";
 import { deployedVersions } from "../deployed/find-deployed.ts";
 import { dueRepairs, purposeOfRepair, withVersionConditions } from "../deployed/repairs.ts";
@@ -25,7 +26,7 @@ import { planStages } from "../waves/plan-stages.ts";
 import { purposeOf } from "../waves/purpose.ts";
 import { listAwaitedUnits } from "./awaited-units.ts";
 import type { BlockersByNode } from "./blocked-units.ts";
-import { dueTargets, excludedTarget } from "./due-targets.ts";
+import { type DueTarget, dueTargets, excludedTarget } from "./due-targets.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 import { withFreezeAdvice } from "./freeze-advice.ts";
 import { supersededRollouts } from "./outdated-rollouts.ts";
@@ -59,11 +60,24 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
   const proved = provedOn(unit, targets);
   const deployed = deployedVersions(
     { unit, cells, proofs },
-    { ...context, stageOf: context.staging.stageOf, withdrawn: state.fleet.withdrawn, rollback },
+    {
+      ...context,
+      stageOf: context.staging.stageOf,
+      withdrawn: state.fleet.withdrawn,
+      rollback,
+      restored: options.restores?.node,
+    },
   );
   const returning = nodesThatReturnFirst({ unit, deployed }, rollback);
   const isFree = (node: string): boolean => !options.onlyRollsBack && !blockers.has(node) && !returning.has(node);
-  const due = all.filter(({ candidate }) => isFree(candidate.node));
+  const isWanted = ({ candidate: { node }, because }: DueTarget): boolean =>
+    options.restores === undefined ||
+    (node === options.restores.node &&
+      unit.repeats &&
+      !options.restores.later.has(unit.id) &&
+      because === "joined" &&
+      !deployed.some((one) => one.node === node));
+  const due = all.filter((one) => isFree(one.candidate.node) && isWanted(one));
   const firstInstalls = findFirstInstalls({ unit, cells, due: all }, context);
   const change: ChangeInput = {
     ...work,
@@ -209,6 +223,7 @@ function mayRepair(unit: Unit, version: DeployedVersion, context: UnitPlanContex
   if (isHeldDown(node, purposeOfRepair(version), context) || findDamagingUpgrade(unit, node, context) !== null)
     return false;
   if (facts.get(node)?.unreachable === true && options.assumesStillUnreachable === true) return false;
+  if (findAwaitingItem(unit.id, context.observedState.reports.get(node))) return false;
   if (isReturning(version)) return true;
   // An earlier role may have to admit a new node first, as a database does its clients.
   if (markerOf(unit.id, node, context) === undefined && context.order.blockers(unit, node).length > 0) return false;

@@ -246,6 +246,7 @@ const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
   unhealthy: "failed",
   drained: "failed",
   "stale-secret": "failed",
+  "data-missing": "failed",
   "not-repeated": "drift",
   "missed-round": "scheduled",
   "unsupported-os": "unsupported",
@@ -261,6 +262,7 @@ const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
 function detailOf({ standing, own }: { readonly standing: UnitStatusCode; readonly own: readonly Pending[] }): string {
   const names = abbreviateList(own.map(({ node }) => node));
   const [only = "", ...others] = new Set(own.map(({ detail }) => detail));
+  if (others.length > 0 && own.every(({ reason }) => reason === "data-missing")) return `${names}: they wait for data`;
   if (others.length > 0 || only === "") return names;
   // Match the format of run output, as in `n1 unreachable: no route to host`.
   return standing === "silent" ? `${names} ${only}` : `${names}: ${only}`;

@@ -108,7 +108,7 @@ function describeActionEvent(rollout: string, event: RolloutEvent): string | nul
   if (action === null) return null;
   switch (event.event) {
     case "restart-requested":
-      return `${action}${event.services ? ` of ${event.services.join(", ")}` : ""} requested${event.reason === null ? "" : `: ${event.reason}`}`;
+      return `${action}${event.services ? ` of ${event.services.join(", ")}` : ""}${event.words ? ` ${event.words.join(" ")}` : ""} requested${event.reason === null ? "" : `: ${event.reason}`}`;
     case "node-succeeded":
       return OPERATOR_ACTIONS[action].done;
     case "completed":

@@ -38,6 +38,8 @@ export const PENDING_REASONS = [
   "by-hand",
   /** The node does not run the profile, or runs a version that the upgrade does not start from. */
   "not-qualified",
+  /** The role would start without data that has existed, and waits for a restore. */
+  "data-missing",
   /** The parcel must not run, because its signature is missing or invalid. */
   "refused",
   /** An operator rolled the unit back. */
@@ -94,7 +96,7 @@ export type PendingReason = (typeof PENDING_REASONS)[number];
 
 /** Returns whether an apply cannot fix this pending reason. Each run rereads such a node to notice when it recovers. */
 export function isUnrepairable(reason: PendingReason): boolean {
-  return reason === "unhealthy" || reason === "drained" || reason === "stale-secret";
+  return reason === "unhealthy" || reason === "drained" || reason === "stale-secret" || reason === "data-missing";
 }
 
 /** Returns why a target is excluded from waves, or null if it is a candidate. */

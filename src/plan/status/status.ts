@@ -2,6 +2,7 @@ import type { Node } from "../../desired/desired-state.ts";
 import { isStateDamaged } from "../../observed/damage.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { awaitingCause, findAwaitingItem } from "../data/awaiting-cause.ts";
 import type { BoardCell } from "./cell.ts";
 import { downStatus } from "./down-verdict.ts";
 import type { DrainCause } from "./drain-cause.ts";
@@ -139,6 +140,9 @@ function pendingCell(
     generation,
   };
   // Avoid object spread here, because this runs for every node of every unit and spreading would dominate the cost.
-  const { reason, since, detail, advice } = withUnrepairableCause(pendingCause(known), proof, node.name);
+  const awaiting = target.action === "converge" && findAwaitingItem(unit.id, observedState.reports.get(node.name));
+  const { reason, since, detail, advice } = awaiting
+    ? awaitingCause(unit.id, node.name, awaiting)
+    : withUnrepairableCause(pendingCause(known), proof, node.name);
   return { node: node.name, unit: unit.id, state: "pending", reason, since, detail, advice };
 }

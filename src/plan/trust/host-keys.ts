@@ -2,6 +2,7 @@ import type { Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { type KnownHostsLine, knownHostsLines } from "../../kit/ssh/known-hosts-line.ts";
 import { fingerprint } from "../../kit/ssh/public-key.ts";
+import type { TrustChange } from "../../model/document/trust-change.ts";
 import type { TrustFact } from "./trust-facts.ts";
 
 /** Node names, keyed by the host names that known_hosts uses for them. */
@@ -50,4 +51,9 @@ export function nodesWithReplacedHostKey(before: string, after: string, nodes: I
 
 function namesOf({ names }: KnownHostsLine): readonly string[] {
   return names.startsWith("|") ? [`the hashed name ${names}`] : names.toLowerCase().split(",");
+}
+
+/** Returns the nodes that get another host key, and so probably another machine. */
+export function replacedMachines(trust: readonly TrustChange[]): ReadonlySet<string> {
+  return new Set(trust.flatMap(({ code, nodes, from, to }) => (code === "host-key" && from && to ? nodes : [])));
 }

@@ -14,6 +14,7 @@ import { containerFacts } from "./container-facts.ts";
 import { hostKeyFacts, type NodesByHost, nodesByHost } from "./host-keys.ts";
 import { signerFacts } from "./signers.ts";
 import {
+  backupFacts,
   connectionFacts,
   fleetFacts,
   grantFacts,
@@ -104,6 +105,7 @@ function factsOf({ state, files }: TrustSource, hosts: NodesByHost, same: Same) 
     ),
     ...fleetFacts(state.fleet),
     ...grantFacts(state),
+    ...backupFacts(state),
     ...containerFacts(state),
     ...variableFacts(state),
     ...secretFacts(state),

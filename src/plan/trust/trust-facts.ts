@@ -152,6 +152,17 @@ export function grantFacts(state: DesiredState): readonly TrustFact[] {
   );
 }
 
+/** Returns where each role sends the data of its nodes. */
+export function backupFacts(state: DesiredState): readonly TrustFact[] {
+  return [...declarationsOf(state).values()].flatMap(({ name, resources }) =>
+    resources.flatMap(({ spec }): TrustFact | [] => {
+      const backup = resourceType(spec.type).backsUp?.(spec);
+      const value = backup && ("external" in backup ? `left to ${backup.external}` : backup.destination);
+      return value ? { code: "backup", node: null, subject: name, value } : [];
+    }),
+  );
+}
+
 /** Returns the grants that `head` no longer declares and does not revoke, which stay in force on the nodes. */
 export function unrevokedGrantFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
   const specs = [...declarationsOf(head).values()].flatMap(({ resources }) => resources.map(({ spec }) => spec));

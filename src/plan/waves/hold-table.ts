@@ -43,6 +43,9 @@ function row(others: Scope, entries: Partial<Record<Purpose, Scope>> = {}): Hold
   return { ...Object.fromEntries(Object.keys(PURPOSES).map((purpose) => [purpose, others])), ...entries };
 }
 
+/** Whatever else has gone wrong, data can be saved and restored. */
+const DATA = { backup: "no", drill: "no", restore: "no" } as const;
+
 /** Decides what keeps each purpose from starting. Nothing else may, and the manual is generated from it. */
 export const HOLDS = {
   "damaged-log": {
@@ -58,18 +61,18 @@ export const HOLDS = {
   pause: {
     meaning: "An operator paused or canceled a version of the unit.",
     wayOut: "`rollcall rollout resume UNIT`, or `start` after `cancel`",
-    holds: row("yes", { repair: "unrequested", "role-rollback": "no" }),
+    holds: row("yes", { repair: "unrequested", "role-rollback": "no", ...DATA }),
   },
   "unreviewed-plan": {
     meaning:
       "On GitHub, the unit would do more than the reviewed plans showed, or shares a pull request with such a unit, or is ordered after one.",
     wayOut: "`/rollcall accept`, or merge a revert. A `reconcile` outside GitHub reads no reviews, and lifts it.",
-    holds: row("reconciled", { "role-rollback": "no", restart: "no", reboot: "no" }),
+    holds: row("reconciled", { "role-rollback": "no", restart: "no", reboot: "no", ...DATA }),
   },
   freeze: {
     meaning: "An operator froze the fleet, and did not except the unit.",
     wayOut: "`rollcall unfreeze`, or wait for its end",
-    holds: row("yes", { rollback: "no", "role-rollback": "no" }),
+    holds: row("yes", { rollback: "no", "role-rollback": "no", ...DATA }),
   },
   hours: {
     meaning: "The time is outside `rollout.hours`.",
@@ -100,7 +103,7 @@ export const HOLDS = {
   "missing-secret": {
     meaning: "The run lacks a secret that the unit needs.",
     wayOut: "Give the secret to the run.",
-    holds: { change: "yes", repair: "installs", rollback: "no", "role-rollback": "no" },
+    holds: { change: "yes", repair: "installs", rollback: "no", "role-rollback": "no", restore: "installs" },
   },
   "out-of-service": {
     meaning: "Another node of a role that would be drained has not been put back.",

@@ -10,6 +10,9 @@ export const PURPOSES = {
   "role-rollback": "Returns a role to an earlier release after `rollcall rollback`",
   restart: "Restarts the services of a role",
   reboot: "Reboots nodes",
+  backup: "Backs up the data of a role",
+  drill: "Drills the newest backup of a role",
+  restore: "Restores data, and installs the releases that its node last ran",
 } as const;
 export type Purpose = keyof typeof PURPOSES;
 

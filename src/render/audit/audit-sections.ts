@@ -5,6 +5,7 @@ import { adviceForNodes, adviceKey, firstAdvice } from "../../model/combine-advi
 import { type Advice, formatAdvice, recommendCommand } from "../../model/next-step.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { describeSecretChange, hasReason, rotatedSecrets } from "../../observed/recorded-items.ts";
+import { awaitsData } from "../../plan/data/awaiting-cause.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { rolloutStatus } from "../../plan/fleet/unit-status.ts";
 import type { UnreachableNode } from "../../plan/fleet/unreachable-nodes.ts";
@@ -104,14 +105,16 @@ function changeSections(view: AuditView): readonly AuditSection[] {
   const byTitle = groupBy(plans, (plan) => {
     const { standing } = rolloutStatus(plan);
     if (!hadObservedState) return "differs from the repository (no earlier run to compare with)";
-    if (standing === "failed") return FAILED;
+    if (standing === "failed") return awaitsData(plan) ? AWAITING : FAILED;
     return ["rolled-back", "paused", "canceled"].includes(standing) ? "held" : "not rolled out yet";
   });
+  const isProblem = (title: string): boolean => title === FAILED || title === AWAITING;
   return [...byTitle]
-    .sort(([a], [b]) => Number(b === FAILED) - Number(a === FAILED))
-    .map(([title, own]) => ({ title, kind: title === FAILED ? "problem" : "change", causes: own.flatMap(lineOf) }));
+    .sort(([a], [b]) => Number(isProblem(b)) - Number(isProblem(a)))
+    .map(([title, own]) => ({ title, kind: isProblem(title) ? "problem" : "change", causes: own.flatMap(lineOf) }));
 }
 
+const AWAITING = "waiting for data";
 const FAILED = "not applied, because the rollout failed";
 
 /** A waiting change only counts its nodes if there are more than this, so that it fits on one line. */
@@ -119,7 +122,7 @@ const MAX_NAMED_NODES = 3;
 
 function nameChange(plan: UnitPlan, nodes: readonly string[]): Phrase {
   const unit = code(plan.unit.id);
-  if (holdingRollback(plan) !== undefined) return unit;
+  if (holdingRollback(plan) !== undefined || awaitsData(plan)) return unit;
   if (rolloutStatus(plan).standing === "failed") return phrase`a change of ${unit} is not on ${nodeNames(nodes)}`;
   return phrase`${unit} for ${nodes.length > MAX_NAMED_NODES ? plural(nodes.length, "node") : nodeNames(nodes)}`;
 }

@@ -1,5 +1,6 @@
 import { plural } from "../../kit/text.ts";
 import type { Advice } from "../../model/next-step.ts";
+import { awaitsData } from "../../plan/data/awaiting-cause.ts";
 import { rolloutStatus } from "../../plan/fleet/unit-status.ts";
 import { phraseText } from "../plan/overview/phrase.ts";
 import { abbreviateNodes, type FleetView } from "../run/fleet-result.ts";
@@ -58,6 +59,7 @@ function summaryLine(view: AuditView): string {
   const failed = new Set<string>(
     view.plans.flatMap((plan) => (rolloutStatus(plan).standing === "failed" ? plan.unit.id : [])),
   );
+  const awaiting = new Set<string>(view.plans.flatMap((plan) => (awaitsData(plan) ? plan.unit.id : [])));
   const counted = Object.entries({
     "with revoked access that still works": revoked,
     "out of service": view.drained,
@@ -67,7 +69,8 @@ function summaryLine(view: AuditView): string {
     ...Object.fromEntries(
       overdueByKind(view.aging).map(({ kind, overdue }) => [`with a ${kind.noun} ${kind.lapse}`, overdue] as const),
     ),
-    "behind after a failed rollout": intentional.filter(({ unit }) => failed.has(unit)),
+    "waiting for data": intentional.filter(({ unit }) => awaiting.has(unit)),
+    "behind after a failed rollout": intentional.filter(({ unit }) => failed.has(unit) && !awaiting.has(unit)),
     "waiting for rollout": intentional.filter(({ unit }) => !failed.has(unit)),
   });
   const parts = [

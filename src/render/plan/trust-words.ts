@@ -36,6 +36,7 @@ const LABELS: Readonly<Record<TrustCode, string>> = {
   ignore: "Drift ignored",
   withdrawn: "Parcel withdrawn",
   setting: "Setting",
+  backup: "Backups",
 };
 
 function labelOf({ code, from }: TrustChange): string {

@@ -134,7 +134,7 @@ function agingGauges(units: Board["units"]): readonly string[] {
     const samples = facts
       .filter(({ kind }) => kind === key)
       .map(({ unit, node, name, details }) => ({
-        labels: { unit, node, name },
+        labels: { unit, node, name, ...metric.labels?.(details) },
         value: Date.parse(time(details)) / 1000,
       }));
     return samples.length === 0 ? [] : gauge(metric.name, metric.help, samples);

@@ -13,7 +13,9 @@ export interface AgingLine {
 
 /** Describes each fact once for the nodes on which it is overdue, and once for the others. */
 export function agingLines(facts: readonly Listed[]): readonly AgingLine[] {
-  const groups = groupBy(facts, ({ kind, name, overdue }) => `${kind} ${overdue} ${name}`);
+  const groups = groupBy(facts, ({ kind, name, overdue, details }) =>
+    [kind, overdue, name, AGING_KINDS[kind].variant?.(details)].join(" "),
+  );
   return [...groups.values()].flatMap((alike) => {
     const [first, ...others] = alike;
     if (first === undefined) return [];

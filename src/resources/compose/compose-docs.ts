@@ -1,3 +1,4 @@
+import { DATA_REASONS } from "../data/with-data.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
 
 const PARAMS = {
@@ -154,10 +155,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means:
         "a takeover would remove a running service, drop one of the project's Compose files, or change its variables, so nothing of the role is changed",
     },
+    ...DATA_REASONS,
     {
       codes: ["data-missing"],
       severity: "error",
-      means: "a service that holds data no longer finds its storage, so nothing of the role is changed",
+      means: "a service would start without data that it has had, so nothing of the role is changed",
     },
     {
       codes: ["network-differs"],

@@ -35,6 +35,8 @@ export interface ComposeSpec extends ResourceSpec {
     | undefined;
   readonly jobs?: readonly string[] | undefined;
   readonly holds_data?: readonly string[] | undefined;
+  readonly data?: Readonly<Record<string, "include" | "external" | "disposable">> | undefined;
+  readonly data_check?: Readonly<Record<string, ContainerCommand>> | undefined;
   readonly start_first?: readonly string[] | undefined;
   readonly build?: readonly string[] | undefined;
   readonly start_empty?: readonly string[] | undefined;
@@ -111,6 +113,21 @@ export const composeSchema = z
     holds_data: names.describe(
       "Services whose new image cannot be rolled back, and that never start without their storage. Default: those with a well-known database image.",
     ),
+    data: z
+      .record(
+        z.string(),
+        z.enum(["include", "external", "disposable"], { error: "must be include, external or disposable" }),
+      )
+      .optional()
+      .describe(
+        "Volume or path, as the Compose file writes it → `include`, `external` (another tool saves it) or `disposable`. By default, a [backup](../../guides/backups.md) has the stack's local volumes and its mounts below `path`.",
+      ),
+    data_check: z
+      .record(z.string().regex(SERVICE_NAME, "must be a name from the Compose file"), command)
+      .optional()
+      .describe(
+        "Service → a command that reads its data. A drill runs it in an isolated copy, and it must fail on empty storage.",
+      ),
     start_first: names.describe(
       "Services that are replaced and restarted without interruption, behind a proxy on the node or in a container. Each needs a health check, and may publish only fixed TCP ports on 127.0.0.1.",
     ),

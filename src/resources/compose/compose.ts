@@ -6,6 +6,7 @@ import { putFile } from "../../simulation/files/file-operations.ts";
 import { disownStack } from "../../simulation/stacks/disown-stack.ts";
 import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.ts";
 import type { DeclaredResource, ResourceProblem, ResourceType } from "../contract.ts";
+import { withData } from "../data/with-data.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
 import type { Service } from "../service-contract.ts";
@@ -15,6 +16,7 @@ import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } f
 import { describeHiddenFiles } from "./data/hidden-files.ts";
 import { whyReleaseIsIrreversible } from "./data/irreversible-release.ts";
 import { missingMountProblems } from "./data/mounted-files.ts";
+import { dataChecksOf, STACK_DATA } from "./data/stack-data.ts";
 import type { ServiceModel } from "./project/stack-model.ts";
 import { neededReloads, type Surroundings, switchOf } from "./proxy/callers.ts";
 import { reloadOf } from "./proxy/reloads.ts";
@@ -28,8 +30,7 @@ import { existsOnNode, observeStack, stackOnNode, stackState } from "./release/s
 import { triggeredServices, triggerProblems } from "./release/stack-triggers.ts";
 import { completeStack, expandStack } from "./stack-parts.ts";
 
-/** The `compose` resource type, which runs a Compose project from the repository's files. */
-export const compose: ResourceType<ComposeSpec> = {
+const stack: ResourceType<ComposeSpec> = {
   type: "compose",
   summary: "A Compose stack: its files, its variables and its containers.",
   query: "`docker ps` and `docker inspect`, once for all stacks; what rollcall has recorded of each stack",
@@ -49,7 +50,8 @@ export const compose: ResourceType<ComposeSpec> = {
   readsEarlier: () => true,
   stands: ({ spec }, facts) => existsOnNode(stackOnNode(spec.name, facts)),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  queries: (spec) => ({
+  runs: dataChecksOf,
+  queries: (spec, _secrets, bound) => ({
     ...NO_QUERIES,
     stacks: [spec.name],
     ...(spec.derived && {
@@ -57,7 +59,7 @@ export const compose: ResourceType<ComposeSpec> = {
       stackLists: { [spec.name]: shippedListDigest(spec.derived.shipped) },
       stackNetworks: Object.keys(spec.ensure_networks ?? {}),
     }),
-    ...storageQuery(spec),
+    ...storageQuery(spec, bound?.data !== undefined),
   }),
   observe: ({ spec }, facts) => observeStack(spec, facts),
   compare: compareStack,
@@ -95,10 +97,14 @@ export const compose: ResourceType<ComposeSpec> = {
     }),
 };
 
-function storageQuery(spec: ComposeSpec): Pick<NodeQueries, "stackStorage"> {
+/** The `compose` resource type, which runs a Compose project from the repository's files. */
+export const compose = withData(stack, STACK_DATA);
+
+function storageQuery(spec: ComposeSpec, hasBackup: boolean): Pick<NodeQueries, "stackStorage"> {
   const holders = modelOf(spec).services.filter(({ holdsData }) => holdsData);
-  const sources = holders.flatMap(({ storage }) => storage.map(({ source }) => source));
-  return holders.length === 0 ? {} : { stackStorage: { [spec.name]: sources } };
+  const saved = modelOf(spec).storage.filter(({ use }) => hasBackup && (use === "covered" || use === "possible"));
+  const sources = [...holders.flatMap(({ storage }) => storage), ...saved].flatMap(({ source }) => source ?? []);
+  return holders.length + saved.length === 0 ? {} : { stackStorage: { [spec.name]: sources } };
 }
 
 function problems(

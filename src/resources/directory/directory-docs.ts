@@ -1,3 +1,4 @@
+import { DATA_REASONS } from "../data/with-data.ts";
 import {
   ATTRIBUTE_REASONS,
   ATTRIBUTE_VERBS,
@@ -47,6 +48,12 @@ export const DIRECTORY_DOCS: ResourceDocs = {
       codes: ["unreadable"],
       severity: "error",
       means: "its entries could not be listed, or a name contains a control character or is not UTF-8",
+    },
+    ...DATA_REASONS,
+    {
+      codes: ["data-missing"],
+      severity: "error",
+      means: "its writers would start without data that it has had, so nothing of the role is changed",
     },
     WRONG_KIND_REASON,
     ...PATH_OBSTACLES,

@@ -15,6 +15,7 @@ import type {
   ResourceType,
   WrittenResource,
 } from "../contract.ts";
+import { isRestoring, withData } from "../data/with-data.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { pathWrite } from "../path-write.ts";
@@ -38,6 +39,14 @@ import { singleAction } from "../single-action.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import type { DirectoryContent } from "./directory-content.ts";
 import { contentOperations, contentQueries, describeContent, withDirectoryContentDrift } from "./directory-content.ts";
+import {
+  DIRECTORY_DATA,
+  dataProblems,
+  directoryDataSchema,
+  fillingQueries,
+  restoreActions,
+  withDataDrift,
+} from "./directory-data.ts";
 import { DIRECTORY_DOCS } from "./directory-docs.ts";
 import { parentOperations } from "./parent-operations.ts";
 import { unpurgedSubdirectories } from "./unpurged-subdirectories.ts";
@@ -47,6 +56,7 @@ export interface DirectorySpec extends PathDeclaration, DirectoryContent {
   readonly exclude?: readonly string[] | undefined;
   readonly parents?: boolean | undefined;
   readonly force?: boolean | undefined;
+  readonly data?: z.output<typeof directoryDataSchema>;
   readonly type: "directory";
 }
 
@@ -86,6 +96,7 @@ const schema = z
       .describe(
         "true: the stated owner, group and mode, and only those, also apply to everything below it, except a declared file or tree that states otherwise. Declare it after what fills it.",
       ),
+    data: directoryDataSchema,
     file_mode: mode
       .optional()
       .describe(
@@ -98,7 +109,7 @@ const schema = z
 
 type Found = NonNullable<PathFact["found"]>;
 
-export const directory: ResourceType<DirectorySpec> = {
+const plainDirectory: ResourceType<DirectorySpec> = {
   type: "directory",
   alwaysHashed: ["mode", "owner", "group", "state"],
   replay: replayPath,
@@ -111,6 +122,7 @@ export const directory: ResourceType<DirectorySpec> = {
   docs: DIRECTORY_DOCS,
   schema,
   problems: ({ spec }, siblings) => [
+    ...dataProblems(spec, siblings),
     ...removablePathProblems(spec),
     ...contentProblems(spec),
     ...(spec.recurse ? statedAndPreservedProblems(spec, "a directory with recurse") : []),
@@ -131,19 +143,28 @@ export const directory: ResourceType<DirectorySpec> = {
   ],
   queries: (spec) => ({
     ...NO_QUERIES,
-    probes: spec.state === "absent" ? [] : contentQueries(spec),
+    probes: spec.state === "absent" ? [] : [...contentQueries(spec), ...fillingQueries(spec)],
     paths: [{ path: spec.path, hash: false, entries: spec.state === "absent" }, ...directoryQueries(spec.path)],
   }),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) =>
-    rejectUnsafePath(
-      resource.spec.path,
+    withDataDrift(
+      rejectUnsafePath(
+        resource.spec.path,
+        facts,
+        context,
+        omitPreservedParams(compare(resource, facts, context), withPartAttributes(resource.spec, facts)),
+      ),
+      resource,
       facts,
-      context,
-      omitPreservedParams(compare(resource, facts, context), withPartAttributes(resource.spec, facts)),
     ),
-  actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
+  actions: (resource, finding, facts) => {
+    const own = singleAction(finding.verb, operations(resource, finding, facts));
+    return isRestoring(finding) ? restoreActions(resource, own, facts) : own;
+  },
 };
+
+export const directory = withData(plainDirectory, DIRECTORY_DATA);
 
 function describe(spec: DirectorySpec, finding: ResourceFinding): string {
   if (finding.verb === "remove") return spec.purge ? "with all that it contains" : "";
@@ -163,6 +184,7 @@ function contentProblems({
   state,
   exclude,
   force,
+  data,
 }: DirectorySpec): readonly ResourceProblem[] {
   if (exclude !== undefined && source === undefined)
     return [
@@ -177,11 +199,11 @@ function contentProblems({
     return [
       resourceError("invalid-value", "force", "force only applies to a removal", "add state: absent and purge: true"),
     ];
-  if ((purge || recurse) && SYSTEM_DIRECTORY.test(path))
+  if ((purge || recurse || data) && SYSTEM_DIRECTORY.test(path))
     return [
       resourceError(
         "not-ours",
-        purge ? "purge" : "recurse",
+        purge ? "purge" : recurse ? "recurse" : "data",
         `the content of ${path} belongs to the system`,
         "name a directory below it",
       ),
@@ -199,7 +221,7 @@ function contentProblems({
  */
 function expand(spec: DirectorySpec, list: (source: string) => readonly string[]): readonly WrittenResource[] | null {
   const { path, source, mode: bits, owner, group, purge, recurse, file_mode, preserve } = spec;
-  if (source === undefined || spec.state === "absent") return null;
+  if (source === undefined || spec.state === "absent" || spec.data !== undefined) return null;
   const all = list(source);
   const names = all.filter((name) => !spec.exclude?.some((excluded) => isWithin(name, excluded)));
   // The directory of an excluded file is still created, because that file is usually declared separately.

@@ -72,6 +72,22 @@ rc_need_paths() {
     sed 's|/\.git$||; s/^/checkout /'
 }
 
+# Prints the state directories of the machine's own services, and the directories in which database servers work.
+rc_need_writers() {
+  local file name process path
+  for file in /etc/systemd/system/*[!@].service; do
+    sed -n 's/^StateDirectory=//p' "$file" | tr ' ' '\n' | while read -r name; do
+      path=/var/lib/${name%%:*}
+      if [ -n "$name" ] && [ -d "$path" ] && [ ! -L "$path" ]; then printf 'writer %s %s\n' "${file##*/}" "$path"; fi
+    done
+  done
+  find /proc/[0-9]*/cwd -maxdepth 0 -printf '%h %l\n' | grep -E '^[^ ]* /var/lib/(mysql|postgresql|pgsql|mongodb|redis)(/|$)' |
+    while read -r process path; do
+      name=$(sed -nE 's|^0::/system.slice/(.*/)?([^/]*\.service)$|\2|p' "$process/cgroup")
+      if [ -n "$name" ] && grep -qx 'PPid:.1' "$process/status"; then printf 'writer %s %s\n' "$name" "$path"; fi
+    done
+}
+
 # Prints the directories in which hand-made services usually keep their code and data.
 rc_need_directories() {
   printf '%s\n' /opt/* /srv/* /var/www/*
@@ -100,6 +116,7 @@ rc_need_contents() {
   rc_need_logins
   rc_need_updaters
   rc_need_paths
+  rc_need_writers
   rc_need_engine
   rc_need_contents
 } | cut -c1-2000 | head -c 400000 | while IFS= read -r rc_line; do rc_answer all "$rc_line"; done

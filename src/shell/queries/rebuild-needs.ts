@@ -19,6 +19,10 @@ export function parseRebuildNeeds(facts: Pick<NodeFacts, "probes">): RebuildNeed
     updaters: valuesFor("updater"),
     programs: valuesFor("program"),
     databases: valuesFor("database"),
+    writers: valuesFor("writer").flatMap((line) => {
+      const [, unit, path] = /^([\w:.@-]+\.service) ((?:\/[\w@+-][\w.@+-]*){3,8})$/.exec(line) ?? [];
+      return unit === undefined || path === undefined ? [] : { unit, path };
+    }),
     checkouts: valuesFor("checkout"),
     directories: valuesFor("directory"),
     contents: valuesFor("content"),

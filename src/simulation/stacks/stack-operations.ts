@@ -12,6 +12,7 @@ import type {
 } from "../../model/node/stack-change.ts";
 import { recordedDigests } from "../../model/node/stack-change.ts";
 import { shippedListPath, stackRecordHeader, stackRecordPath } from "../../model/node/stack-facts.ts";
+import { simulateRestore } from "../backups.ts";
 import { simulateValidation } from "../commands.ts";
 import { putFile, removeFile } from "../files/file-operations.ts";
 import type { MemoryNode, OperationResult } from "../memory-node.ts";
@@ -44,9 +45,10 @@ export function simulateNetworkCreation({ engine }: MemoryNode, { networks }: Ne
 
 export function simulateStackChange(
   node: MemoryNode,
-  { stack, role, adopts, groups, removals, groupsBeforeRemovals }: StackChange,
+  { stack, role, adopts, groups, removals, groupsBeforeRemovals, data }: StackChange,
 ): OperationResult {
   const { name } = stack;
+  if (data === "restored") simulateRestore(node, `compose:${name}`);
   const kept = adopts ? [] : recordLines(node, name).filter((line) => line.startsWith("service "));
   const lines = new Map(kept.map((line) => [line.split(" ")[1], line]));
   const store = (): void =>

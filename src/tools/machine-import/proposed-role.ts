@@ -4,6 +4,7 @@ import { directoryOf, isWithin } from "../../kit/paths.ts";
 import { type Account, accountOf } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
+import type { RebuildNeeds } from "../../model/node/rebuild-needs.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { SERVERS } from "../../model/node/servers.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
@@ -21,10 +22,12 @@ export interface OmittedMachineItem {
   readonly detail: string;
 }
 
+type KeyValue = string | boolean | readonly string[] | { readonly written_by: readonly string[] };
+
 export interface ProposedResource {
   readonly id: string;
   /** The resource's keys and values, in manifest order. */
-  readonly keys: readonly (readonly [string, string | boolean | readonly string[]])[];
+  readonly keys: readonly (readonly [string, KeyValue])[];
   /** The content of the file to add to the role, or null if the resource has none. */
   readonly bytes: Uint8Array | null;
 }
@@ -56,6 +59,7 @@ export function proposedRole(
   survey: MachineSurvey,
   facts: NodeFacts,
   projects: ProjectParts = { paths: [], secrets: [] },
+  writers: RebuildNeeds["writers"] = [],
 ): ProposedRole {
   const isOwn = (path: string): boolean =>
     !projects.paths.some((part) => !EVERYWHERE.has(part) && isWithin(path, part));
@@ -86,11 +90,21 @@ export function proposedRole(
   const homes = serviceHomeDirectories(survey.unitFiles, facts).filter(
     (path) => facts.paths.get(path)?.found?.type === "directory",
   );
-  const directories = [...new Set([...dirs, ...homes])]
+  const directories = [...new Set([...dirs, ...homes, ...writers.map(({ path }) => path)])]
     .filter(isOwn)
-    .map((path) => resource("directory", "path", path, ownership(path, facts, "0755")));
+    .map((path) => directoryResource(path, facts, writers));
   const accounts = serviceAccounts(survey.unitFiles, facts).map(accountResource);
   return { resources: [...packages, ...accounts, ...directories, ...files, ...services], missed };
+}
+
+/** A directory that is only known as data keeps the attributes that its package or systemd gives it. */
+function directoryResource(path: string, facts: NodeFacts, writers: RebuildNeeds["writers"]): ProposedResource {
+  const units = writers.flatMap((one) => (one.path === path ? one.unit : []));
+  const kept: Keys = facts.paths.has(path)
+    ? ownership(path, facts, "0755")
+    : [["preserve", ["mode", "owner", "group"]]];
+  const data: Keys = units.length === 0 ? [] : [["data", { written_by: units }]];
+  return resource("directory", "path", path, [...kept, ...data]);
 }
 
 interface ServiceAccount extends Account {
@@ -244,9 +258,10 @@ export function roleWrites(
   return [{ path: roleManifestPath(role), text }, ...files];
 }
 
-function keyLine(key: string, value: string | boolean | readonly string[], isFirst: boolean): string {
+function keyLine(key: string, value: KeyValue, isFirst: boolean): string {
   const start = isFirst ? "  - " : "    ";
   if (typeof value === "boolean") return `${start}${key}: ${value}`;
   if (typeof value === "string") return `${start}${key}: ${formatYamlString(escapeJinjaTags(value))}`;
-  return `${start}${key}: [${value.map(escapeJinjaTags).map(formatYamlString).join(", ")}]`;
+  const list = (items: readonly string[]): string => `[${items.map(escapeJinjaTags).map(formatYamlString).join(", ")}]`;
+  return `${start}${key}: ${"written_by" in value ? `{ written_by: ${list(value.written_by)} }` : list(value)}`;
 }

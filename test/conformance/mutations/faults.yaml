@@ -30,8 +30,8 @@
 - name: freeze-holds-no-restart
   search: freezes
   file: src/plan/waves/hold-table.ts
-  find: 'row("yes", { rollback: "no", "role-rollback": "no" })'
-  replace: 'row("yes", { rollback: "no", "role-rollback": "no", restart: "no" })'
+  find: 'row("yes", { rollback: "no", "role-rollback": "no", ...DATA })'
+  replace: 'row("yes", { rollback: "no", "role-rollback": "no", ...DATA, restart: "no" })'
 
 # Restoration
 - name: killed-run-keeps-broken-change

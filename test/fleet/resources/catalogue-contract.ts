@@ -17,6 +17,8 @@ interface ContractCase {
   readonly needsAuthority?: "true";
   /** The case needs a container engine, and runs only in `test/slow/compose`. */
   readonly needsEngine?: "true";
+  /** The case uses the secret `env:T`. */
+  readonly needsSecret?: "true";
   /** Shell that prepares the node. Line N of its output replaces `SETUPN` in the case. */
   readonly setup?: string;
   /** Files below the role's `files/`. */
@@ -149,7 +151,7 @@ export function catalogueContract(
     await host().applies([]);
     host().merge(cases.flatMap(removal));
     // Its records went with the release, which an offline plan cannot know.
-    const alreadyGone = cases.flatMap(({ type }) => (type === "self_check" ? type : []));
+    const alreadyGone = cases.flatMap(({ type }) => (type === "self_check" || type === "backup" ? type : []));
     await runsAsPlanned(host(), alreadyGone);
     expect(await look()).toEqual(removed());
   });
@@ -196,6 +198,11 @@ export async function lookAt(host: RoleFleet, cases: readonly Case[]): Promise<s
 }
 
 export async function prepared(host: RoleFleet, one: Case): Promise<Case> {
+  if (one.needsSecret) {
+    const { repository, environment } = host.fleet;
+    environment.T = "a-secret-value";
+    repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}secrets: { env: [T] }\n` });
+  }
   const lines = (await host.sh(`set -e; umask 022\n${one.setup ?? ""}`)).split("\n");
   for (const [name, text] of Object.entries(one.files ?? {}))
     host.fleet.repository.write({ [`host-roles/host/files/${name}`]: text });

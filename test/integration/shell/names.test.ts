@@ -43,7 +43,13 @@ it.each([
 
 it("the functions in the directories of src/shell declare each variable that has no prefix", () => {
   const files = shellFiles().filter(({ file }) => /^src\/shell\/\w+\//.test(file));
-  expect(files.flatMap(({ file, text }) => scopeProblems(text).map((one) => `${file}: ${one}`))).toEqual([]);
+  const [, listed] = /^# Its global variables: (.*)\.$/m.exec(
+    files.find(({ file }) => file.endsWith("backup/frame.sh")).text,
+  );
+  const globalsOf = (file: string) => (/backup\/(?!steps)/.test(file) ? listed.split(", ") : []);
+  expect(
+    files.flatMap(({ file, text }) => scopeProblems(text, globalsOf(file)).map((one) => `${file}: ${one}`)),
+  ).toEqual([]);
 });
 
 it.each([

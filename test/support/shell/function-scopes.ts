@@ -13,8 +13,8 @@ interface Names {
   readonly problems: string[];
 }
 
-/** Returns what is wrong with the local variables of a script's functions. */
-export function scopeProblems(script: string): string[] {
+/** Returns what is wrong with the local variables of a script's functions. A script that runs by itself lists its `globals`. */
+export function scopeProblems(script: string, globals: readonly string[] = []): string[] {
   const problems: string[] = [];
   const visitFunction = (name: string, body: object): void => {
     const names: Names = { declared: new Set(), read: new Set(), written: new Set(), problems: [] };
@@ -24,12 +24,18 @@ export function scopeProblems(script: string): string[] {
       return node.type !== "Function";
     });
     const { declared, read, written } = names;
-    const undeclared = [...new Set([...read, ...written])].filter((one) => !GLOBAL.test(one) && !declared.has(one));
+    const undeclared = [...new Set([...read, ...written])].filter(
+      (one) => !GLOBAL.test(one) && !declared.has(one) && !globals.includes(one),
+    );
     const all = [
       ...names.problems,
       ...undeclared.map((one) => `${one} is not declared local`),
-      ...[...declared].filter((one) => !GLOBAL.test(one) && !read.has(one)).map((one) => `${one} is never read`),
-      ...[...declared].filter((one) => !written.has(one)).map((one) => `${one} is never assigned`),
+      ...[...declared]
+        .filter((one) => !GLOBAL.test(one) && !read.has(one) && !globals.includes(one))
+        .map((one) => `${one} is never read`),
+      ...[...declared]
+        .filter((one) => !written.has(one) && !globals.includes(one))
+        .map((one) => `${one} is never assigned`),
     ];
     problems.push(...all.map((one) => `${name}: ${one}`));
   };

@@ -112,10 +112,11 @@ async function runRole(
     "roster/nodes/n1.yaml": JSON.stringify({ name: "n1", class: "server", address: "192.0.2.1", roles: ["host"] }),
     ...Object.fromEntries(files.map(([name, content]) => [`host-roles/host/files/${name}`, content])),
   });
+  desk.secrets = { "env:T": "a-secret-value" };
   for (const path of [...existing, ...EXISTING]) putFile(desk.nodes.get("n1"), path, "\n");
   for (const [index, resources] of versions.entries()) {
     desk.merge({
-      "roster/fleet.yaml": JSON.stringify({ version: 2, generation: index + 1 }),
+      "roster/fleet.yaml": JSON.stringify({ version: 2, generation: index + 1, secrets: { env: ["T"] } }),
       "host-roles/host.yaml": JSON.stringify({
         role: "host",
         version: index + 1,

@@ -86,6 +86,10 @@ interface Line {
 
 const LABELS: Readonly<Record<DecisionCode, string>> = {
   removes: "Removes",
+  "other-storage": "Other storage",
+  "data-missing": "Data missing",
+  "not-backed-up": "Not backed up",
+  "backed-up": "Backed up",
   overwrites: "Overwrites manual changes",
   "last-healthy": "Last healthy node",
   "second-canary-missing": "No second canary",
@@ -113,6 +117,10 @@ function decisionLine(decision: PlanDecision, item: PlannedItem | undefined): Li
     case "overwrites":
       return { ...line, subject: name, why: "changed on the node since the last run; the manual change is lost" };
     case "escape":
+    case "other-storage":
+    case "data-missing":
+    case "not-backed-up":
+    case "backed-up":
       return { ...line, subject: code(subject) };
     case "node-leaves":
       return { ...line, nodes: [] };

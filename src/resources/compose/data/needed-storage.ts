@@ -3,10 +3,13 @@ import { isWithin } from "../../../kit/paths.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { MountFact, StorageFact } from "../../../model/node/stack-facts.ts";
-import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import type { DeclaredResource } from "../../contract.ts";
+import { dataStatusOf } from "../../data/node-records.ts";
+import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
 import { isStopped, type StackOnNode, stackOnNode } from "../release/stack-state.ts";
 import { dataMounts, describeSource, isAnonymousVolume, isSystemPath } from "./moved-data.ts";
+import { guardedStorage } from "./stack-data.ts";
 
 /** Storage that a service had on this machine, and where it would look for that data now. */
 export interface NeededStorage {
@@ -31,18 +34,22 @@ const NO_IDENTITY = "none";
 
 /** Returns the storage without which the planned services must not start. A simulated node has none. */
 export function neededStorage(
-  spec: ComposeSpec,
+  resource: DeclaredResource<ComposeSpec>,
   planned: readonly PlannedContainer[],
   facts: NodeFacts,
 ): readonly NeededStorage[] {
+  const { spec, data } = resource;
   const storage = facts.stacks?.storage;
-  if (storage === undefined) return [];
+  const { request, accepted } = data === undefined ? {} : dataStatusOf(stackServiceName(spec.name), facts);
+  if (storage === undefined || request !== undefined || accepted !== undefined) return [];
   const stack = stackOnNode(spec.name, facts);
   const services = modelOf(spec).services.filter(
-    ({ name, holdsData, isJob }) => holdsData && !isJob && planned.some((one) => one.service === name),
+    (one) => guardedStorage(resource, one) !== null && planned.some(({ service }) => service === one.name),
   );
+  const isNoData = ({ source }: MountFact): boolean =>
+    modelOf(spec).storage.some((one) => one.source === source && one.use !== "covered");
   return services.flatMap((service) => {
-    const all = formerStorage(service, stack, storage);
+    const all = formerStorage(service, stack, storage).filter((one) => service.holdsData || !isNoData(one));
     return all.flatMap((former) => {
       const found = storage.get(former.source);
       const source = presentSource(former, all, service, stack);

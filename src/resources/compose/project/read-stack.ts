@@ -6,6 +6,7 @@ import { resourceError } from "../../paths/path-problems.ts";
 import { readBuilds } from "../build/builds.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
 import { unlistedDatabaseProblems } from "../data/data-services.ts";
+import { readStackStorage } from "../data/stack-storage.ts";
 import { reloadProblems } from "../proxy/reloads.ts";
 import { startFirstProblems } from "../proxy/start-first-problems.ts";
 import { ensuredNetworkProblems } from "../release/ensured-networks.ts";
@@ -64,11 +65,13 @@ export function readStack(spec: ComposeSpec, files: StackFiles, variables: Reado
     ? project
     : { ...project, value: firstReading(roots, files, lookUpIn(spec, variables)) };
   const { services, objects, problems } = chooseReading(spec, project, first, loader);
+  const { storage, problems: unfitData } = readStackStorage(spec, services, project);
   const all = [
     ...ambiguousOverrideProblems(spec.files === undefined ? OVERRIDE_FILES.filter(isShipped) : []),
     ...[...new Set(read)].flatMap((path) => files.get(path) ?? []).flatMap(variableFileProblems),
     ...variableFiles.flatMap((path) => files.get(path) ?? []).flatMap(plainSecretProblems),
     ...problems,
+    ...(problems.some(isError) ? [] : unfitData),
   ];
   const sources = [...paths, `${directory}/.env`];
   const definitions = Object.values(composeMap(project.value.services)).map(composeMap);
@@ -86,6 +89,7 @@ export function readStack(spec: ComposeSpec, files: StackFiles, variables: Reado
       variableFiles,
       services,
       objects,
+      storage,
       claims: services.map((service) => claimsOf(service, project, loader.relativeSources)),
       problems: withCausesFirst(all),
     },
@@ -251,6 +255,16 @@ function selectionProblems(
     ...unknown("holds_data", "service", Object.keys(services)),
     ...unknown("start_first", "service", Object.keys(services)),
     ...unknown("build", "service", Object.keys(services)),
+    ...Object.keys(spec.data_check ?? {}).flatMap((name) =>
+      active.some((one) => one.name === name && !one.isJob)
+        ? []
+        : resourceError(
+            "invalid-value",
+            `data_check.${name}`,
+            `the stack has no running service ${name}`,
+            "Name one that is no job.",
+          ),
+    ),
     ...reloadProblems(spec, Object.keys(services), active),
     ...unknown("profiles", "profile", profiles),
     ...(active.length === 0 ? [empty] : []),

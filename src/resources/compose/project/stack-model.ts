@@ -2,6 +2,7 @@ import type { ImageBuild } from "../../../model/node/image-build.ts";
 import type { EngineObject } from "../../../model/node/stack-change.ts";
 import type { PublishedPort } from "../../../model/node/stack-facts.ts";
 import type { ResourceProblem } from "../../contract.ts";
+import type { DeclaredStorage } from "../../data/data-set.ts";
 
 /** What the controller reads from a stack's Compose files. */
 export interface StackModel {
@@ -20,6 +21,7 @@ export interface StackModel {
   /** The services of the active profiles, in the order in which they are written. */
   readonly services: readonly ServiceModel[];
   readonly objects: readonly EngineObject[];
+  readonly storage: readonly StackStorage[];
   readonly claims: readonly ServiceClaims[];
   readonly problems: readonly ResourceProblem[];
 }
@@ -87,6 +89,14 @@ export interface StackBuild extends ImageBuild {
   readonly paths: readonly string[];
 }
 
+/** A stack's writable storage. The node sorts its containers' mounts by the same rule, and also knows the images' volumes. */
+export interface StackStorage extends DeclaredStorage {
+  /** The engine's name of the volume, the path, or `SERVICE:TARGET`. */
+  readonly nodeKey: string;
+  /** What `data` says about it, if anything. */
+  readonly stated: "include" | "external" | "disposable" | undefined;
+}
+
 export interface Mount {
   /** `shipped` is a single file of the stack's source. An anonymous volume has an empty source. */
   readonly kind: "path" | "shipped" | "volume" | "anonymous";
@@ -125,6 +135,7 @@ export const EMPTY_STACK: StackModel = {
   variableFiles: [],
   services: [],
   objects: [],
+  storage: [],
   claims: [],
   problems: [],
 };

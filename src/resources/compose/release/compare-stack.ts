@@ -3,6 +3,7 @@ import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import { type ContainerFact, STACK_RECORD_VERSION } from "../../../model/node/stack-facts.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../contract.ts";
+import { isRestoreDue } from "../../data/awaited-data.ts";
 import { driftFinding } from "../../drift-finding.ts";
 import { warningFinding } from "../../not-in-force.ts";
 import { isDeclaredPresent } from "../../paths/declared-path.ts";
@@ -11,6 +12,7 @@ import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts"
 import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-services.ts";
 import { describeMovedData } from "../data/moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
+import { withRestore } from "../data/stack-data.ts";
 import { describeReportedProxy, type Surroundings } from "../proxy/callers.ts";
 import { withReloadCommands } from "../proxy/reloads.ts";
 import { withReloads, withStartFirst } from "../proxy/start-first.ts";
@@ -83,14 +85,17 @@ export function compareStack(
 
 /** Compares a stack whose secrets must stay as they are on the node. */
 export function compareStackInPlace(
-  { spec }: DeclaredResource<ComposeSpec>,
+  resource: DeclaredResource<ComposeSpec>,
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
+  const { spec } = resource;
+  // These repairs start containers, which must not happen on half a restore.
+  if (isRestoreDue(resource, stackServiceName(spec.name), facts)) return null;
   const repairs = facts.stacks?.engine === "running" ? planRepairsInPlace(spec, stackOnNode(spec.name, facts)) : [];
   const containers = repairs.map((one) => withReloads(spec, one, surroundingsOf(facts, context)));
   if (containers.length === 0) return null;
-  const lost = neededStorage(spec, containers, facts).filter((need) => isStorageLost(need, facts));
+  const lost = neededStorage(resource, containers, facts).filter((need) => isStorageLost(need, facts));
   if (lost.length > 0) return unsatisfiableFinding("data-missing", describeLostStorage(lost, facts));
   return driftFinding("start", [...new Set(containers.map(({ reason }) => reason))], {
     service: spec.name,
@@ -126,14 +131,13 @@ function changeFinding(
   );
   const awaitsFiles = replacesSources && hasFirstDigestOnly(spec, stack, planned);
   const isUnverified = awaitsFiles || (replacesSources && stack.record?.reread === null);
-  const refusal = refuseDataLoss(spec, planned, facts, context);
+  const restores = isRestoreDue(resource, stackServiceName(spec.name), facts);
+  const refusal = refuseDataLoss(resource, planned, facts, context);
   if (refusal !== null) return refusal;
-  // A stopped engine lists no containers, and starts them again by itself.
-  const containers = withStartFirst(spec, stack, planned, surroundingsOf(facts, context)).map((one) =>
-    facts.stacks?.engine !== "running" && one.reason === "container-missing"
-      ? ({ ...one, action: "start", reason: "stopped" } as const)
-      : one,
-  );
+  const around = surroundingsOf(facts, context);
+  const containers = restores
+    ? withRestore(resource, planned).map((one) => withReloads(spec, one, around))
+    : withStartFirst(spec, stack, planned, around).map((one) => asStoppedWithEngine(one, facts));
   const isPending = facts.pending.has(stackServiceName(spec.name));
   if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
   const reasons = containers.length === 0 ? [isPending ? "restart-due" : "unverified"] : containers.flatMap(reasonsOf);
@@ -145,9 +149,7 @@ function changeFinding(
     {
       service: spec.name,
       ...containerParams(spec, containers, facts),
-      data_warning: resource.returning
-        ? undefined
-        : (describeDowngradeRisk(spec, containers) ?? describeIgnoredPassword(spec, containers, stack)),
+      data_warning: restores ? undefined : describeDataRisk(resource, containers, stack),
       because: because.length === 0 ? undefined : because,
       awaits_engine: mayChangeEngine(context) || undefined,
       needs_repair: (reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0) || undefined,
@@ -155,6 +157,21 @@ function changeFinding(
       secrets: absent.length === 0 ? undefined : absent,
     },
   );
+}
+
+/** A stopped engine lists no containers, and starts them again by itself. */
+function asStoppedWithEngine(planned: PlannedContainer, { stacks }: NodeFacts): PlannedContainer {
+  const isStopped = stacks?.engine !== "running" && planned.reason === "container-missing";
+  return isStopped ? { ...planned, action: "start", reason: "stopped" } : planned;
+}
+
+function describeDataRisk(
+  { spec, returning }: DeclaredResource<ComposeSpec>,
+  containers: readonly PlannedContainer[],
+  stack: StackOnNode,
+): string | undefined {
+  if (returning) return undefined;
+  return describeDowngradeRisk(spec, containers) ?? describeIgnoredPassword(spec, containers, stack);
 }
 
 /** This reason keeps an automatic repair from rebuilding an image only because rollcall was upgraded. */
@@ -187,14 +204,16 @@ function containerParams(spec: ComposeSpec, containers: readonly PlannedContaine
 }
 
 function refuseDataLoss(
-  spec: ComposeSpec,
+  resource: DeclaredResource<ComposeSpec>,
   planned: readonly PlannedContainer[],
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
+  const { spec } = resource;
+  if (isRestoreDue(resource, stackServiceName(spec.name), facts)) return null;
   const downgraded = findDowngradedDatabase(spec, stackOnNode(spec.name, facts), planned);
   if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
-  const lost = neededStorage(spec, planned, facts).filter(
+  const lost = neededStorage(resource, planned, facts).filter(
     (need) => isStorageLost(need, facts) && !mayProvideStorage(need, facts, context),
   );
   return lost.length === 0 ? null : unsatisfiableFinding("data-missing", describeLostStorage(lost, facts));

@@ -2,6 +2,8 @@ import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../../model/node/node-operation.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ImagePull, ServiceChange, StackChange } from "../../../model/node/stack-change.ts";
+import { RESTORES_DATA, TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
+import { restoreStackData } from "../../../shell/compose/data/restore-data.ts";
 import { changeStack } from "../../../shell/compose/release/change-stack.ts";
 import {
   checkSwitches,
@@ -14,10 +16,12 @@ import {
 } from "../../../shell/compose/stack-operations.ts";
 import { encodeBase64Lines } from "../../../shell/text.ts";
 import type { Action, DeclaredResource, ResourceFinding } from "../../contract.ts";
+import { isRestoring, RESTORE } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "../compose-spec.ts";
 import { whyChangeIsIrreversible } from "../data/irreversible-release.ts";
 import { isUnshippedFile } from "../data/mounted-files.ts";
 import { neededStorage } from "../data/needed-storage.ts";
+import { guardedStorage } from "../data/stack-data.ts";
 import { dependenciesOf, type ServiceModel } from "../project/stack-model.ts";
 import { reloadOf } from "../proxy/reloads.ts";
 import { splitAtSwitches, startsFirst, switchCheck } from "../proxy/start-first.ts";
@@ -87,13 +91,20 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
   const unit = { name: stackServiceName(spec.name), user: null };
   const mayBePending =
     finding.reasons.includes("unverified") || finding.params.because !== undefined || facts.pending.has(unit.name);
+  const creatingNetworks = containers.length === 0 || networks.length === 0 ? [] : [createNetworks({ networks })];
+  const listing = isListOutdated(spec, facts) ? [listFiles({ stack: spec.name, paths: modelOf(spec).shipped })] : [];
+  // The node spares the listed files.
+  const restoring = isRestoring(finding)
+    ? [...creatingNetworks, ...listing, restoreStackData(changeOf(resource, finding, planned, facts))]
+    : [];
   return [
     ...(readsFiles ? noting : []),
     ...preparations,
+    ...(restoring.length === 0 ? [] : [{ ...action(RESTORE, restoring), timeoutMs: TRANSFER_MS }]),
     action("start", [
-      ...(containers.length === 0 || networks.length === 0 ? [] : [createNetworks({ networks })]),
+      ...creatingNetworks,
       ...(containers.length === 0 ? [] : [changeStack(changeOf(resource, finding, planned, facts))]),
-      ...(isListOutdated(spec, facts) ? [listFiles({ stack: spec.name, paths: modelOf(spec).shipped })] : []),
+      ...listing,
       ...(mayBePending ? [{ do: "clear-pending", unit } as const] : []),
     ]),
   ];
@@ -165,11 +176,13 @@ function changeOf(
     sources: modelOf(spec).sources,
     role,
     adopts,
+    ...(resource.data && { data: isRestoring(finding) ? "restored" : "kept" }),
     groups: groups.map((group) => group.map((one) => serviceChange(one, resource, facts))),
     removals: removed.map(({ service }) => ({ service, containers: containersOf(service).map(({ id }) => id) })),
     groupsBeforeRemovals: displacedService(whole) === undefined ? lastSwitch + 1 : 0,
-    irreversible:
-      adopts && previous === null
+    irreversible: isRestoring(finding)
+      ? RESTORES_DATA
+      : adopts && previous === null
         ? "takes over containers whose Compose files are not on the node"
         : whyIrreversible(spec, planned),
     previous,
@@ -217,11 +230,11 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     initializes: service.holdsData && !isJob && change.reason === "new-service",
     containerName: service.containerName,
     neededFiles: mounts.filter(isUnshippedFile).map(({ source }) => source),
-    neededStorage: neededStorage(resource.spec, [change], facts).map(({ source, former, identity, override }) =>
+    neededStorage: neededStorage(resource, [change], facts).map(({ source, former, identity, override }) =>
       // A stopped engine does not say whether a container still has its anonymous volume.
       source === null ? { source: former.source, identity: former.identity, override } : { source, identity, override },
     ),
-    storage: service.holdsData && !isJob ? service.storage : null,
+    storage: guardedStorage(resource, service),
     image,
     keepsImage: change.to === undefined,
     hasVolumes: service.mounts.some(({ kind }) => kind === "volume" || kind === "anonymous"),

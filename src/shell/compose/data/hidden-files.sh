@@ -13,7 +13,7 @@ rc_st_note_hidden() {
   new_id=$(rc_ct image inspect -f '{{.ID}}' "$image") || return 0
   [ "$new_id" != "$old_id" ] || return 0
   lines=$(printf '%s\n' "$mounts" | while read -r target source; do
-    file=$(rc_st_find_hidden "$service" "$old_id" "$new_id" "$target" "$source")
+    file=$(rc_st_find_hidden "$old_id" "$new_id" "$target" "$source")
     [ -z "$file" ] || printf '%s %s %s %s\n' "$service" "$new_id" "$target" "$file"
   done)
   [ -n "$lines" ] || [ -e "$list" ] || return 0
@@ -23,7 +23,7 @@ rc_st_note_hidden() {
 # Prints a file of the volume that differs from the new image. One that differs from the old image too is the application's
 # own data, unless it was already noted.
 rc_st_find_hidden() {
-  local service="$1" old_id="$2" new_id="$3" target="$4" source="$5" differing own noted
+  local old_id="$1" new_id="$2" target="$3" source="$4" differing own noted
   differing=$(rc_st_compare_volume "$new_id" "$target" "$source")
   [ -n "$differing" ] || return 0
   own=$(rc_st_compare_volume "$old_id" "$target" "$source") || return 0

@@ -6,6 +6,7 @@ import { guessServer, provesItsReload } from "../../../model/node/servers.ts";
 import { recordedDigests, type ServiceChange, type StackChange } from "../../../model/node/stack-change.ts";
 import { encodeTarget, stackRecordHeader } from "../../../model/node/stack-facts.ts";
 import { simulateStackChange } from "../../../simulation/stacks/stack-operations.ts";
+import { BACKUP_STEPS, renderDataFile } from "../../backup/backup-operations.ts";
 import { defineOperation } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
 import hiddenFilesScript from "../data/hidden-files.sh";
@@ -19,9 +20,24 @@ import noteHashesScript from "./note-hashes.sh";
 import { rollbackOfChange } from "./restore-stack.ts";
 import { checkRestarts, MOVE_FUNCTIONS, startServices } from "./start-services.ts";
 
+export const CHANGE_FUNCTIONS: readonly string[] = [
+  ...COMPOSE,
+  ...STORAGE,
+  ...START_FIRST_FUNCTIONS,
+  ...MOVE_FUNCTIONS,
+  checkGrantsScript,
+  checkStartFirstScript,
+  noteHashesScript,
+  listHiddenScript,
+  hiddenFilesScript,
+  ...RELOAD_FUNCTIONS,
+  changeStackScript,
+];
+
 /** Removed containers stop early, because a new one may need their port, and go last, when nothing has failed. */
 export const changeStack = defineOperation<StackChange>("change-stack", {
-  shell: ({ stack, sources, role, adopts, groups, removals, groupsBeforeRemovals, leftovers }) => {
+  shell: ({ stack, sources, role, adopts, groups, removals, groupsBeforeRemovals, leftovers, data }) => {
+    const dataName = `compose:${stack.name}`;
     const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
     const changed = new Set(groups.flat().map(({ name }) => name));
     const switches = new Set([...leftovers, ...groups.flat().flatMap(({ name, switched }) => (switched ? name : []))]);
@@ -51,21 +67,11 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
       ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
       ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
       "rc_st_commit",
+      ...(data === "restored" ? [`rc_my_backup finish-restore ${quote(dataName)}`] : []),
+      ...(data === undefined ? [] : [`rm -f -- ${renderDataFile(dataName, "accepted")}`]),
     ]);
   },
-  functions: [
-    ...COMPOSE,
-    ...STORAGE,
-    ...START_FIRST_FUNCTIONS,
-    ...MOVE_FUNCTIONS,
-    checkGrantsScript,
-    checkStartFirstScript,
-    noteHashesScript,
-    listHiddenScript,
-    hiddenFilesScript,
-    ...RELOAD_FUNCTIONS,
-    changeStackScript,
-  ],
+  functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],
   simulate: simulateStackChange,
   inverse: rollbackOfChange,
   runsProgram: true,
@@ -143,7 +149,7 @@ function checkRecreation(service: ServiceChange): readonly string[] {
   ];
 }
 
-function pinImage({ name, keepsImage }: ServiceChange): readonly string[] {
+export function pinImage({ name, keepsImage }: ServiceChange): readonly string[] {
   return keepsImage ? [`{ rc_st_pin_image ${quote(name)} || :; }`] : [];
 }
 
@@ -232,7 +238,7 @@ function pointTag({ image, foundImageId }: ServiceChange): readonly string[] {
   return foundImageId === undefined ? [] : [`rc_st_use_found ${quoteWords(image, foundImageId)}`];
 }
 
-function createAll(services: readonly ServiceChange[], adopts: boolean): readonly string[] {
+export function createAll(services: readonly ServiceChange[], adopts: boolean): readonly string[] {
   return roundsOf(services).flatMap((round) => [
     ...round.flatMap(pointTag),
     ...call(

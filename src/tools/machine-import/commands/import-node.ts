@@ -138,7 +138,7 @@ async function importMachine(
   };
   for (const value of parts.secrets) run.secrets.maskAlso?.(value);
 
-  const proposal = proposedRole(machine.survey, machine.facts, parts);
+  const proposal = proposedRole(machine.survey, machine.facts, parts, machine.needs.writers);
   const names = chosen.map(({ name }) => name);
   const own = isKnown ? null : await addMachine(start, wanted, machine, { proposal, projects: names }, run);
   if (own !== null && "exitCode" in own) return own;

@@ -5,7 +5,7 @@ import type { RebuildGap } from "../rebuild-gaps.ts";
 import { paragraph } from "./imported-workloads.ts";
 
 const HEADINGS: Readonly<Record<RebuildGap["kind"], string>> = {
-  data: "Data. Back it up. After a rebuild, restore it before you let traffic in.",
+  data: "Data. Give the node a backup, so that a rebuild waits for it.",
   directory: "Code or data that no role declares. Declare it, or back it up.",
   role: "Everything in the roles that only observe. Review each, and write mode: enforce.",
   engine: "Docker, which is a snap here. The library's docker role installs a package, with another data directory.",

@@ -10,6 +10,7 @@ import { readDraft } from "../../../desired/draft.ts";
 import { type LoadedDesired, validateDraft } from "../../../desired/load-desired.ts";
 import { checkRestartTargets } from "../../../desired/rules/resource-references.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { withLocalRepository } from "../../../resources/backup/backup-parts.ts";
 import { resourceType } from "../../../resources/index.ts";
 
 const MAX_HEALTH_WAIT_MS = 1000;
@@ -93,6 +94,8 @@ function rehearsedNode(node: Node, booted: ReadonlySet<string>): Node {
 function rehearsedRole(role: RenderedRole): RenderedRole {
   const { canary: _canary, hours: _hours, ...rollout } = role.rollout;
   const healthWaitMs = Math.min(rollout.healthWaitMs ?? MAX_HEALTH_WAIT_MS, MAX_HEALTH_WAIT_MS);
-  const resources = role.resources.filter(({ spec }) => resourceType(spec.type).order === undefined);
+  const resources = role.resources
+    .filter(({ spec }) => resourceType(spec.type).order === undefined)
+    .map(withLocalRepository);
   return { ...role, resources, risk: "safe", rollout: { ...rollout, healthWaitMs } };
 }

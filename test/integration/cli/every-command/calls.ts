@@ -17,6 +17,7 @@ const BROAD_CALLS: CommandGroups = [
 const NEWER_CALLS: CommandGroups = [
   ["vars n3", "ask updates", "unfreeze", "restart role:store", "apply"],
   ["revert role:front"],
+  ["backup role:store --list", "backup role:store", "restore n3 --dry-run"],
   ["agent status", "agent doctor", "agent verify", "rollback parcel:api-2 --reason back"],
   ["manual", "manual secrets#rotation", "manual rotate key"],
   ["parcel proof true", "parcel new later --kind patch", "parcel register later"],
@@ -30,4 +31,4 @@ export function callsIn(state: FleetState): CommandGroups {
 }
 
 /** Add a new resource type here. Every node gets these in a role, except in the fleet that was only upgraded. */
-export const NEWER_RESOURCES: readonly object[] = [];
+export const NEWER_RESOURCES: readonly object[] = [{ type: "backup", external: "another tool" }];

@@ -7,7 +7,7 @@ const DOCKER = ["docker.io", "docker-cli", "docker-compose", "iptables", "docker
 const PODMAN = ["podman", "crun", "netavark", "aardvark-dns"];
 
 /** `ROLLCALL_TEST_IMAGE_STORE=containerd` runs every test of these fleets in the default store of new Docker installations. */
-const IMAGE_STORE = process.env.ROLLCALL_TEST_IMAGE_STORE ?? "classic";
+export const IMAGE_STORE = process.env.ROLLCALL_TEST_IMAGE_STORE ?? "classic";
 
 export interface ComposeFleet extends Fleet {
   readonly registry: Registry;
@@ -15,7 +15,7 @@ export interface ComposeFleet extends Fleet {
   readonly registryNode: FleetNode;
 }
 
-/** Boots Debian 13 nodes with Docker, Compose 2 and Podman. They trust an empty registry, and nobody is logged in. */
+/** Boots Debian 13 nodes with Docker, Compose 2, Podman and restic. They trust an empty registry, and nobody is logged in. */
 export async function startComposeFleet(
   id: string,
   count: number,
@@ -29,7 +29,7 @@ export async function startComposeFleet(
     nodes: count + 1,
     suite: "trixie",
     disk,
-    extraPackages: [...DOCKER, ...PODMAN, ...packages],
+    extraPackages: [...DOCKER, ...PODMAN, "restic", ...packages],
   });
   const [nodes, registryNode] = [fleet.nodes.slice(0, count), fleet.nodes[count]];
   try {
@@ -47,7 +47,7 @@ export async function startComposeFleet(
   };
 }
 
-function trustRegistry(address: string, store: string): string {
+export function trustRegistry(address: string, store = IMAGE_STORE): string {
   const settings = {
     "insecure-registries": [REGISTRY],
     features: { "containerd-snapshotter": store === "containerd" },

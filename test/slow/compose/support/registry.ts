@@ -43,9 +43,9 @@ export interface PushedImage {
 }
 
 /** Returns the directory of the cached layers, and builds them if they are missing. */
-export async function buildLayers(): Promise<string> {
+export async function buildLayers(...extra: readonly "stores"[]): Promise<string> {
   const script = fileURLToPath(new URL("layers.sh", import.meta.url));
-  const { code, stdout, stderr } = await runProcess(script, [], { timeoutMs: 1_200_000 });
+  const { code, stdout, stderr } = await runProcess(script, extra, { timeoutMs: 1_200_000 });
   if (code !== 0) throw new Error(`could not build the image layers: ${stderr}`);
   return stdout.trim();
 }
@@ -84,6 +84,12 @@ export class Registry {
     const data = "/var/lib/postgresql/data";
     const Env = ["PATH=/bin", `PGDATA=${data}`, `PG_TAG=${tag}`];
     return this.#push("postgres", tag, { Cmd: ["start-postgres"], Env, Volumes: { [data]: {} }, StopSignal: "SIGINT" });
+  }
+
+  /** Pushes the shop of image-stores.sh with all of its stores as `stores:TAG`. It needs the layers with `stores`. */
+  pushStores(tag: string): Promise<PushedImage> {
+    const Env = ["PATH=/bin:/usr/bin:/usr/sbin:/usr/lib/postgresql/17/bin", `VERSION=${tag}`];
+    return this.#push("stores", tag, { Entrypoint: ["shop"], Env });
   }
 
   async #push(name: string, tag: string, settings: object): Promise<PushedImage> {

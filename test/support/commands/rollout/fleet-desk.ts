@@ -8,6 +8,7 @@ import type { StoreFault } from "../../../../src/adapters/memory/observed/store-
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { type ActionOptions, runActionCommand } from "../../../../src/commands/actions/run-action-command.ts";
+import { type RestoreOptions, runRestore } from "../../../../src/commands/data/restore.ts";
 import {
   type FreezeRequest,
   runFreeze,
@@ -35,6 +36,7 @@ import {
 } from "../../../../src/commands/rollout/rollout-read.ts";
 import { type OperatorSignal, runRolloutSignal } from "../../../../src/commands/rollout/rollout-signal.ts";
 import { runNodeList, runNodeShow } from "../../../../src/commands/roster/node-read.ts";
+import { backupAction } from "../../../../src/engine/data/backup-action.ts";
 import { REBOOT_ACTION } from "../../../../src/engine/restart/reboot-action.ts";
 import { restartAction } from "../../../../src/engine/restart/restart-action.ts";
 import type { CloudEvent } from "../../../../src/model/document/cloud-event.ts";
@@ -229,6 +231,27 @@ export class FleetDesk {
     };
     const ports = { ...this.#doors(), interrupted: () => this.isInterrupted };
     return this.#answer(runActionCommand(ports, { ...options, actor: "octocat", holder: "octocat" }));
+  }
+
+  backUp(unit: string, isDrill = false): Promise<Answer> {
+    return this.restart(unit, [], { action: backupAction(isDrill) });
+  }
+
+  restore(node: string, more: Partial<RestoreOptions> = {}): Promise<Answer> {
+    const order = {
+      unit: null,
+      snapshot: null,
+      from: null,
+      to: null,
+      isEmpty: false,
+      allowsMissing: false,
+      keepsImages: false,
+      dryRun: false,
+    };
+    const ports = { ...this.#doors(), interrupted: () => this.isInterrupted };
+    return this.#answer(
+      runRestore(ports, { ...order, node, reason: "lost", actor: "octocat", holder: "octocat", ...more }),
+    );
   }
 
   rollBack(unit: string, more: Partial<RollbackOptions> = {}): Promise<Answer> {

@@ -36,6 +36,7 @@ const THEMES = [
     [file("/usr/local/bin/app", "_N_", { mode: "0755" })],
     [
       { type: "self_check", metrics_file: "/srv/site/v_N_.prom" },
+      { type: "backup", repository: "/var/backups/v_N_", password: { secret_ref: "env:KEY" } },
       { type: "assert", name: "has disk", check: "mountpoint /data" },
     ],
     [{ type: "compose", name: "web", source: "stack", env: { TAG: "_N_" } }],

@@ -69,6 +69,7 @@ export const statusCase = z.strictObject({
             role: z.string().optional(),
             severity: z.string().optional(),
             reasons: z.array(z.string()).optional(),
+            params: z.record(z.string(), z.unknown()).optional(),
             at: z.string().optional(),
           }),
         )
@@ -164,13 +165,13 @@ function markerOf({ proved, ...over }: Record<string, unknown>): Marker {
 
 function reportOf(given: StatusCase["report"]) {
   if (given === null) return null;
-  const items = given.items.map(({ id, role, severity, at, reasons }) =>
+  const items = given.items.map(({ id, role, severity, at, reasons, params }) =>
     item({
       resource: { type: id.split(":")[0], id },
       ...(role === undefined ? {} : { role }),
       ...(severity === undefined ? {} : { severity: severity as "warn" }),
       ...(at === undefined ? {} : { discovered_at: at }),
-      ...(reasons === undefined ? {} : { action_to_apply: { verb: "write" as const, params: { reasons } } }),
+      ...(reasons === undefined ? {} : { action_to_apply: { verb: "write" as const, params: { reasons, ...params } } }),
     }),
   );
   const { machine_id, digests } = spelled(given) as { machine_id?: string | null; digests?: Record<string, string> };

@@ -46,6 +46,8 @@ describe("every resource type", () => {
   };
   /** The declarations of these types cannot name a path to write. */
   const others = [
+    // Its repository is a trust change of its own.
+    "backup",
     "certificate",
     "certificate_order",
     // Its files are resources of their own.

@@ -72,6 +72,14 @@ it("a role proposed from a machine skips secret files, and restarts a service wh
   ]);
 });
 
+it("a role proposed from a machine marks the directories that its services write", () => {
+  const writers = [{ unit: "mariadb.service", path: "/var/lib/mysql" }];
+  const { resources } = proposedRole(parseSurvey(SURVEY), facts({}), undefined, writers);
+  const writes = roleWrites("web-01", "web-01", resources);
+  expect(loadDesired(overlayWrites(textFiles({ "roster/fleet.yaml": FLEET }), writes)).diagnostics).toEqual([]);
+  expect(writes[0].text).toContain("preserve: [mode, owner, group]\n    data: { written_by: [mariadb.service] }");
+});
+
 it("a role proposed from a machine includes the home directory of a service's account", () => {
   const path = "/etc/systemd/system/shop.service";
   const accounts = { "/etc/passwd": "shop:x:99:99::/var/lib/shop:/usr/sbin/nologin\n", "/etc/group": "shop:x:99:\n" };

@@ -90,7 +90,7 @@ it("the report says what a rebuild would lack, most important first", async () =
     "other /etc/inputrc",
   ]);
   expect(text).toContain(`A rebuilt machine would lack, most important first
-  1. Data. Back it up. After a rebuild, restore it before you let traffic in.
+  1. Data. Give the node a backup, so that a rebuild waits for it.
      /var/lib/mysql
      volume shop_data: /data of shop-app-1
   2. Code or data that no role declares. Declare it, or back it up.

@@ -1,0 +1,42 @@
+import { NodeRepository } from "../../engine/data/node-repository.ts";
+import { nodeTarget } from "../../engine/node/node-work.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
+import { type ListedData, renderSnapshots } from "../../render/data/render-snapshots.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
+import { dataOf } from "../../units/node-data.ts";
+import { snapshotsJson } from "../json/data.ts";
+import { loadMainRun, type MainRunPorts } from "../main-run.ts";
+import { type CommandResult, EXIT, refused } from "../result.ts";
+import { resolveDataSubject } from "./data-subject.ts";
+
+/** Runs `rollcall backup --list`. The nodes read their repositories, and nothing is locked or recorded. */
+export async function runListSnapshots(
+  ports: MainRunPorts,
+  unit: string,
+  names: readonly string[],
+): Promise<CommandResult> {
+  const main = await loadMainRun(ports);
+  if ("exitCode" in main) return main;
+  const { state } = main.merged;
+  const subject = resolveDataSubject(state, unit, names);
+  if ("code" in subject) return refused(subject, EXIT.refused);
+  const listed: ListedData[] = [];
+  for (const node of subject.nodes) {
+    const repository = new NodeRepository(nodeTarget(state, node), main.run);
+    for (const { set } of dataOf([assignmentIn(state, unit, node.name) ?? []].flat())) {
+      const place = { node: node.name, name: set.name };
+      try {
+        const { snapshots } = await repository.listSnapshots(set.name);
+        listed.push({ ...place, snapshots: snapshots.filter((one) => one.state !== "unfinished"), error: null });
+      } catch (error) {
+        if (!(error instanceof ExpectedError)) throw error;
+        listed.push({ ...place, snapshots: [], error: error.message });
+      }
+    }
+  }
+  return {
+    exitCode: listed.some(({ error }) => error !== null) ? EXIT.failed : EXIT.ok,
+    document: snapshotsJson(listed),
+    text: (paint) => renderSnapshots(unit, listed, paint),
+  };
+}

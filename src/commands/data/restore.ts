@@ -1,0 +1,174 @@
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { stageNameOf } from "../../desired/stage-of.ts";
+import { findReleaseWithImages } from "../../engine/data/find-release.ts";
+import { type EarlierReleases, NodeRestore, type RestoreResult } from "../../engine/data/restore-node.ts";
+import { type RestoreOrder, RestoreRefusal, refusal, stepOf } from "../../engine/data/restore-order.ts";
+import { secretValues } from "../../engine/node/secret-values.ts";
+import { unwrittenStore } from "../../engine/preview/preview-apply.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
+import { shortSnapshotId } from "../../model/data/snapshot.ts";
+import { OUTCOMES } from "../../model/node/node-outcome.ts";
+import { parseSnapshotChoice } from "../../plan/data/choose-snapshot.ts";
+import type { ObservedStore } from "../../ports/observed-store.ts";
+import { type RestoreView, renderRestore } from "../../render/data/render-restore.ts";
+import { refuseCopiedFleet } from "../copied-fleet.ts";
+import { restoreJson } from "../json/data.ts";
+import type { OpenedRun } from "../locked-run.ts";
+import { loadMainRun, type MainRun, runOnMain } from "../main-run.ts";
+import { checkReason } from "../reason.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
+import { recordRollback } from "../rollback/record-rollback.ts";
+import type { RollbackPorts } from "../rollback/rollback.ts";
+import { resolveDataSubject } from "./data-subject.ts";
+
+export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
+  /** A node's name or alias. */
+  readonly node: string;
+  readonly reason: string | null;
+  readonly actor: string;
+  /** A description of this process for the fleet lock. */
+  readonly holder: string;
+}
+
+/** Runs `rollcall restore` under the fleet lock. It reads main, never the working tree. */
+export async function runRestore(ports: RollbackPorts, options: RestoreOptions): Promise<CommandResult> {
+  const wrong = checkOptions(options);
+  if (wrong !== null) return refused(wrong, EXIT.usage);
+  const main = await loadMainRun(ports);
+  if ("exitCode" in main) return main;
+  const copied = await refuseCopiedFleet(main.merged.state.fleet, ports.repository);
+  if (copied !== null) return refused(copied, EXIT.refused);
+  const store = options.dryRun ? unwrittenStore(await main.store.read()) : main.store;
+  const holder = options.dryRun ? null : `${options.holder}, restore`;
+  return runOnMain(ports, { ...main, store }, { actor: options.actor, holder }, (opened) =>
+    runOpened(ports, options, opened),
+  );
+}
+
+function checkOptions({
+  unit,
+  snapshot,
+  from,
+  isEmpty,
+  keepsImages,
+  to,
+  dryRun,
+  reason,
+}: RestoreOptions): Refusal | null {
+  const usage = (message: string, hint: string): Refusal => ({ code: "usage", message, hint });
+  if (isEmpty && (snapshot !== null || from !== null || keepsImages || to !== null))
+    return usage("--empty and --as-is restore nothing, so they take no other option", "leave one of them out");
+  if (keepsImages && to !== null) return usage("--keep-images and --to contradict each other", "leave one out");
+  if (to !== null && unit === null) return usage("--to needs a role", "write role:NAME before the node");
+  if (snapshot !== null && parseSnapshotChoice(snapshot) === null)
+    return usage(
+      `${snapshot} is neither a snapshot's id nor a time`,
+      "write at least 8 digits of the id, or a time such as 2026-12-30T02:30Z",
+    );
+  if (dryRun) return null;
+  return reason === null ? usage("restore needs --reason", 'add --reason "…"') : checkReason(reason);
+}
+
+async function runOpened(
+  ports: RollbackPorts,
+  options: RestoreOptions,
+  opened: OpenedRun & MainRun,
+): Promise<CommandResult> {
+  const { merged, run, state, recorder, notifier, commits } = opened;
+  const subject = resolveDataSubject(state, options.unit, [options.node]);
+  if ("code" in subject) return refused(subject, EXIT.refused);
+  const secrets = await secretValues(state, run.secrets);
+  if ("kind" in secrets) return refused(secrets, EXIT.refused);
+  const order = { ...options, node: subject.nodes[0] as Node, reason: options.reason ?? "" };
+  const fleet = {
+    state,
+    commit: merged.commit,
+    actor: options.actor,
+    secrets,
+    recorder,
+    commits,
+    interrupted: ports.interrupted,
+  };
+  try {
+    const releases = await earlierReleases(ports, order, state, opened);
+    return notifier.withDeliveryResult(
+      resultOf(order, await new NodeRestore(order, { ...fleet, ...releases }, run).run()),
+    );
+  } catch (error) {
+    if (!(error instanceof ExpectedError)) throw error;
+    const hint = error instanceof RestoreRefusal ? error.advice : error.hint;
+    return refused({ code: error.code, message: error.message, hint }, EXIT.refused);
+  } finally {
+    if (!options.dryRun) {
+      await recorder.flush(`chore(restore): ${order.node.name} ends`);
+      await recorder.publish(true);
+    }
+  }
+}
+
+/** The rollback of `--to` is tried first without being written, so that its refusal changes nothing. */
+async function earlierReleases(
+  ports: RollbackPorts,
+  { node, unit, to, reason, actor }: RestoreOrder & Pick<RestoreOptions, "actor"> & { readonly reason: string },
+  state: DesiredState,
+  { merged, store, run, recorder, commits }: OpenedRun & MainRun,
+): Promise<EarlierReleases> {
+  const record = async (target: ObservedStore): Promise<void> => {
+    if (unit === null || to === null) return;
+    const asked = {
+      units: [unit],
+      to,
+      stage: stageNameOf(node, state),
+      reason: reason || "a dry run",
+      without: [],
+      dryRun: false,
+    };
+    const allowed = { allowsIrreversible: true, allowsSeveral: true, comment: null, pullRequest: null };
+    const recorded = await recordRollback(ports, merged, target, {
+      ...asked,
+      ...allowed,
+      actor,
+      runId: `${run.runId}-request`,
+    });
+    if ("code" in recorded) throw refusal(recorded.code, recorded.message, recorded.hint);
+  };
+  if (to !== null) await record(unwrittenStore(await store.read()));
+  const history = { state, observedState: recorder.observedState, commits };
+  return {
+    findRelease: (data, images) => findReleaseWithImages(node, data, images, history),
+    requestRollback: () => record(store),
+  };
+}
+
+function resultOf(order: RestoreOrder, { data, visits, notes }: RestoreResult): CommandResult {
+  const failures = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
+  const isDone = order.dryRun || (data.every((one) => one.isDone) && failures.length === 0);
+  const undo = data.flatMap(({ unit, name, replaced }) => {
+    const back = {
+      ...order,
+      unit,
+      from: null,
+      to: null,
+      keepsImages: false,
+      allowsMissing: false,
+      snapshot: replaced && shortSnapshotId(replaced),
+    };
+    return replaced === null ? [] : stepOf(back, `brings back what ${name} had`);
+  });
+  const view: RestoreView = {
+    node: order.node.name,
+    from: order.from,
+    isEmpty: order.isEmpty,
+    isDryRun: order.dryRun,
+    data,
+    visits,
+    notes,
+    undo,
+    next: isDone ? [] : [{ ...stepOf(order), before: "correct the cause, then " }],
+  };
+  return {
+    exitCode: isDone ? EXIT.ok : EXIT.failed,
+    document: restoreJson(view),
+    text: (paint) => renderRestore(view, paint),
+  };
+}

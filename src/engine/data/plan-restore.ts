@@ -1,0 +1,223 @@
+import { abbreviateList } from "../../kit/text.ts";
+import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../model/data/snapshot.ts";
+import { type Advice, recommendCommand } from "../../model/next-step.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import {
+  chooseSnapshot,
+  countingBackups,
+  describeOtherImages,
+  describeSnapshot,
+  LATEST,
+  parseSnapshotChoice,
+} from "../../plan/data/choose-snapshot.ts";
+import { DATA_MISSING } from "../../resources/data/awaited-data.ts";
+import { storageOf } from "../../resources/data/data-set.ts";
+import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
+import { resourceType } from "../../resources/index.ts";
+import { dataOf, type RoleData } from "../../units/node-data.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+import type { DataSource } from "./data-source.ts";
+import type { NodeRepository } from "./node-repository.ts";
+import { type PlannedRestore, type RestoreOrder, refusal, stepOf } from "./restore-order.ts";
+
+/** How many earlier backups a refusal offers. */
+const OFFERED = 3;
+
+export interface RestoreSetting {
+  readonly observed: ObservedNode;
+  readonly repository: NodeRepository;
+  /** Null unless the data moves from another node. */
+  readonly source: DataSource | null;
+  /** Returns the release of a role that has these images, if the node can return to it together with its data. */
+  findRelease(data: RoleData, images: ReadonlyMap<string, string>): Promise<string | null>;
+}
+
+/** Selects the data that an order concerns. What waits or is half restored goes first, and a role's other data only on request. */
+export function selectData({ unit, node, snapshot }: RestoreOrder, observed: ObservedNode): readonly RoleData[] {
+  const { work, entries, facts } = observed;
+  const own = dataOf(work.roles).filter(({ role }) => unit === null || role.unit === unit);
+  const waiting = own.filter(
+    ({ role, resource, set }) =>
+      dataStatusOf(set.name, facts).request !== undefined ||
+      isDueOnNewMachine({ resource, set }, facts) ||
+      entries.some(
+        (one) =>
+          one.role.name === role.name &&
+          one.resource.spec.id === resource.spec.id &&
+          one.finding.reasons[0] === DATA_MISSING,
+      ),
+  );
+  const holding = own.filter(
+    (one) =>
+      waiting.includes(one) || storageOf(one.set, "covered").length > 0 || dataStatusOf(one.set.name, facts).saved,
+  );
+  const selected = unit !== null && (waiting.length === 0 || snapshot !== null) ? holding : waiting;
+  if (selected.length > 0) return selected;
+  throw unit === null
+    ? refusal(
+        "nothing-to-restore",
+        `no role waits for data on ${node.name}`,
+        "to replace existing data, name its role and a --snapshot",
+      )
+    : refusal("nothing-to-restore", `${unit} has no data on ${node.name}`, [{ do: "show-node", node: node.name }]);
+}
+
+/** Files on a new machine end the wait, but they may be those that a package has created. */
+function isDueOnNewMachine({ resource, set }: Omit<RoleData, "role">, facts: NodeFacts): boolean {
+  const expected = resource.data?.expected.get(set.name);
+  if (expected === undefined || expected.machineId === facts.identity.machineId) return false;
+  return resourceType(resource.spec.type).data?.isDeployed(resource, facts) === false;
+}
+
+/** Chooses a snapshot for each selected data. It refuses the whole order if any has none, or has two readings. */
+export async function planRestore(
+  order: RestoreOrder,
+  selected: readonly RoleData[],
+  setting: RestoreSetting,
+): Promise<readonly PlannedRestore[]> {
+  const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
+  const listed: (readonly [RoleData, SnapshotList])[] = [];
+  for (const data of selected)
+    listed.push([data, await setting.repository.listSnapshots(data.set.name, setting.source?.names)]);
+  // An id belongs to one stack or directory.
+  const named = listed.filter(
+    ([, { snapshots }]) => choice !== null && "id" in choice && chooseSnapshot(snapshots, choice),
+  );
+  const due = named.length > 0 ? named : listed;
+  const missing = due.filter(
+    ([, { snapshots }]) => !setting.source?.isAnswering && !snapshots.some(({ state }) => state === "complete"),
+  );
+  if (named.length === 0 && missing.length > 0 && !order.allowsMissing) throw refuseMissing(order, missing, due.length);
+  const planned: PlannedRestore[] = [];
+  for (const one of due) {
+    const isMissing = named.length === 0 && missing.includes(one);
+    planned.push(isMissing ? { ...withoutSnapshot(one[0]), isMissing } : await planOne(order, ...one, setting));
+  }
+  return planned;
+}
+
+export function withoutSnapshot(data: RoleData): PlannedRestore {
+  return { data, snapshot: null, repository: "", overwrites: false, isRequested: false };
+}
+
+async function planOne(
+  order: RestoreOrder,
+  data: RoleData,
+  list: SnapshotList,
+  setting: RestoreSetting,
+): Promise<PlannedRestore> {
+  const { observed, source } = setting;
+  const { name } = data.set;
+  const status = dataStatusOf(name, observed.facts);
+  const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
+  const snapshot = chooseSnapshot(list.snapshots, choice) ?? null;
+  const requested = requestedSnapshot(status);
+  const base = { data, repository: list.repository, snapshot, isRequested: false };
+  if (requested !== undefined && (choice === null || snapshot?.id === requested)) {
+    const own = list.snapshots.find(({ id }) => id === requested) ?? null;
+    return {
+      ...base,
+      snapshot: own,
+      overwrites: status.request?.includes("overwrites yes") === true,
+      isRequested: true,
+    };
+  }
+  const overwrites = hasData(data, observed);
+  const own = { ...order, unit: data.role.unit };
+  const takesLastBackup = source?.isAnswering === true && (choice === null || order.snapshot === LATEST);
+  if (snapshot === null && !takesLastBackup) {
+    const listing = recommendCommand("backup", data.role.unit, order.node.name, "--list");
+    throw refusal(
+      "unknown-snapshot",
+      `the repository of ${list.repository} has no snapshot ${order.snapshot} of ${name}`,
+      [listing],
+    );
+  }
+  if (choice === null) refuseUnnamed(own, { name, list, overwrites }, source);
+  const running = takesLastBackup ? source.imagesOf(name) : undefined;
+  const images = running ?? (snapshot && (await setting.repository.readImages(name, list.repository, snapshot.id)));
+  if (images !== null) await refuseOtherImages(order, data, images, setting);
+  return { ...base, snapshot: takesLastBackup ? null : snapshot, overwrites };
+}
+
+/** Half a restore is no data, and neither is a copy that was handed over or that a package has just created. */
+function hasData({ resource, set }: RoleData, { facts }: ObservedNode): boolean {
+  const status = dataStatusOf(set.name, facts);
+  if (status["handed-over"] !== undefined) return false;
+  if (status.request !== undefined) return status.request.includes("overwrites yes");
+  const { data } = resourceType(resource.spec.type);
+  const covered = storageOf(set, "covered");
+  if (covered.length === 0) return data?.isDeployed(resource, facts) === true;
+  return covered.some(({ source }) => source !== null && data?.fillingOf(source, facts) === "filled");
+}
+
+async function refuseOtherImages(
+  order: RestoreOrder,
+  data: RoleData,
+  images: ReadonlyMap<string, string>,
+  setting: RestoreSetting,
+): Promise<void> {
+  const changes = describeOtherImages(images, data.set.images);
+  if (changes.length === 0 || order.keepsImages) return;
+  const release = await setting.findRelease(data, images);
+  if (order.to !== null && order.to === release) return;
+  const keep = stepOf(
+    { ...order, to: null, keepsImages: true },
+    "keeps the present images, and runs their jobs on that data",
+  );
+  const back =
+    release && stepOf({ ...order, unit: data.role.unit, to: release }, "returns to those images, and holds the role");
+  throw refusal(
+    "other-images",
+    `other images wrote the data of ${data.set.name}: ${changes.join(", ")}`,
+    back ? [back, keep] : [keep],
+  );
+}
+
+/** Without `--snapshot`, only the newest data may go to a node that has none. */
+function refuseUnnamed(
+  order: RestoreOrder,
+  { name, list, overwrites }: { readonly name: string; readonly list: SnapshotList; readonly overwrites: boolean },
+  source: DataSource | null,
+): void {
+  const newest = chooseSnapshot(list.snapshots, null);
+  if (overwrites) {
+    const message = `${order.node.name} has data in ${name}, so the snapshot that replaces it must be named`;
+    const last = stepOf({ ...order, snapshot: LATEST }, `takes a last backup on ${order.from}`);
+    throw refusal("data-exists", message, source?.isAnswering ? [last] : offerBackups(order, list, OFFERED));
+  }
+  if (newest === undefined || source?.isAnswering) return;
+  if (source !== null) {
+    const message = `${order.from} ${source.obstacle}, so what it has written since its ${describeSnapshot(newest)} would be missing`;
+    throw refusal("source-unreachable", message, offerBackups(order, list, 1));
+  }
+  const later = list.snapshots.slice(0, list.snapshots.indexOf(newest)).find(({ state }) => state === "emptied");
+  if (later === undefined) return;
+  const message = `${name} has a later snapshot than its newest backup, in which some storage had become empty`;
+  const emptied = stepOf({ ...order, snapshot: shortSnapshotId(later.id) }, describeSnapshot(later));
+  throw refusal("later-snapshot", message, [...offerBackups(order, list, 1), emptied]);
+}
+
+/** `--empty` is offered only if it leaves no backup unused. */
+function refuseMissing(
+  order: RestoreOrder,
+  missing: readonly (readonly [RoleData, SnapshotList])[],
+  count: number,
+): Error {
+  const names = abbreviateList(missing.map(([{ set }]) => set.name));
+  const way =
+    missing.length < count
+      ? stepOf({ ...order, allowsMissing: true }, `restores the rest, and starts ${names} without data`)
+      : stepOf({ ...order, from: null, snapshot: null, isEmpty: true }, "starts without the data");
+  const text = "check the repository's address, or name the node that had it with --from";
+  return refusal("no-backup", `the repository of ${missing[0]?.[1].repository} has no backup of ${names}`, [
+    { do: "follow", text },
+    way,
+  ]);
+}
+
+function offerBackups(order: RestoreOrder, { snapshots }: SnapshotList, count: number): Advice {
+  const offer = (one: Snapshot): Advice[number] =>
+    stepOf({ ...order, snapshot: shortSnapshotId(one.id) }, describeSnapshot(one));
+  return countingBackups(snapshots).slice(0, count).map(offer);
+}

@@ -1,0 +1,250 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
+import type { Snapshot } from "../../model/data/snapshot.ts";
+import { OUTCOMES } from "../../model/node/node-outcome.ts";
+import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
+import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
+import { actionUnitId } from "../../model/operator-action.ts";
+import { chooseSnapshot } from "../../plan/data/choose-snapshot.ts";
+import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
+import { dataStatusOf, installedBackup } from "../../resources/data/node-records.ts";
+import { requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
+import { backupOf, type RoleData } from "../../units/node-data.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+import type { RunContext } from "../node/run-context.ts";
+import type { ReconcileResult } from "../run/reconcile-result.ts";
+import { type DataSource, openDataSource } from "./data-source.ts";
+import { NodeRepository } from "./node-repository.ts";
+import { planRestore, type RestoreSetting, selectData, withoutSnapshot } from "./plan-restore.ts";
+import { orderWords, type PlannedRestore, type RestoreOrder, refusal, stepOf } from "./restore-order.ts";
+import { withRestoreProgress } from "./restore-progress.ts";
+import { type RestoreFleet, RestoreRun } from "./restore-run.ts";
+
+export interface RestoredData {
+  readonly name: string;
+  readonly unit: string;
+  readonly snapshot: Snapshot | null;
+  readonly overwrites: boolean;
+  /** The snapshot of what the restore has replaced. */
+  readonly replaced: string | null;
+  /** Whether it has no backup, and starts as it is. */
+  readonly isMissing: boolean;
+  /** Whether the node has the data, and its role is verified with it. */
+  readonly isDone: boolean;
+}
+
+export interface RestoreResult {
+  readonly data: readonly RestoredData[];
+  /** The visits that installed or started a role. */
+  readonly visits: ReconcileResult["outcomes"];
+  /** What else went wrong, or is not known yet. */
+  readonly notes: readonly string[];
+}
+
+/** What the command provides for `--to`. */
+export interface EarlierReleases extends Pick<RestoreSetting, "findRelease"> {
+  /** Records the rollback. It is called once the node has the request, so that no earlier image meets later data. */
+  requestRollback(): Promise<void>;
+}
+
+/** Carries out `rollcall restore`. Until the data is requested, a refusal is thrown, and no data has changed. */
+export class NodeRestore {
+  readonly #order: RestoreOrder & { readonly reason: string };
+  readonly #fleet: RestoreFleet & EarlierReleases;
+  readonly #run: RunContext;
+  readonly #visits: RestoreRun;
+  readonly #outcomes: ReconcileResult["outcomes"][number][] = [];
+
+  constructor(
+    order: RestoreOrder & { readonly reason: string },
+    fleet: RestoreFleet & EarlierReleases,
+    run: RunContext,
+  ) {
+    this.#order = order;
+    this.#fleet = fleet;
+    this.#run = run;
+    this.#visits = new RestoreRun(order.node.name, fleet, run);
+  }
+
+  async run(): Promise<RestoreResult> {
+    const { dryRun, isEmpty } = this.#order;
+    let observed = await this.#visits.observe();
+    const selected = this.#select(observed);
+    if (dryRun && (isEmpty || installedBackup(observed.facts) === null)) return this.#previewWithoutList(selected);
+    if (!dryRun) {
+      await this.#visit(
+        [],
+        selected.map(({ role }) => role.unit),
+      );
+      if (this.#outcomes.length > 0) observed = await this.#visits.observe();
+    }
+    const repository = new NodeRepository(observed.work.target, this.#run);
+    if (isEmpty) return this.#startEmpty(selected, repository);
+    if (installedBackup(observed.facts) === null)
+      return {
+        ...this.#result(selected.map(withoutSnapshot), null),
+        notes: ["its backup is not installed, so nothing was restored"],
+      };
+    const source = await this.#openSource(selected);
+    const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });
+    if (dryRun) return this.#result(planned, null);
+    this.#noteSource(planned);
+    await this.#logRequest();
+    const due = await this.#handOver(planned, source, repository);
+    await this.#request(due, repository);
+    const after = await withRestoreProgress(observed.work.target, this.#run, this.#start(due));
+    const result = this.#result(due, after);
+    const shared = source?.isAnswering ? source.sharedUnits : [];
+    const warnings = shared.map(
+      (unit) => `${unit} runs again on ${this.#order.from} for its other roles, and can still write to the old copy`,
+    );
+    return { ...result, notes: [...warnings, ...(await this.#backUp(result.data, repository))] };
+  }
+
+  /** Tells the ledger whose place this node takes, so that no other node is offered the same data. */
+  #noteSource(planned: readonly PlannedRestore[]): void {
+    const { from, node } = this.#order;
+    const { state, recorder } = this.#fleet;
+    if (from === null) return;
+    const isMoved = (one: DataLedgerEntry): boolean =>
+      one.node === node.name && one.state === "awaited" && planned.some(({ data }) => data.set.name === one.data);
+    const entries = ledgerEntriesOf(listDataHolders(state, recorder.observedState));
+    recorder.setDataLedger(entries.map((one) => (isMoved(one) ? { ...one, from } : one)));
+  }
+
+  #select(observed: ObservedNode): readonly RoleData[] {
+    const { node, isEmpty } = this.#order;
+    const backup = backupOf(observed.work.everyRole);
+    if (backup === null)
+      throw refusal("no-backup", `no role gives ${node.name} a backup`, "see: rollcall manual guides/backups");
+    const selected = selectData(this.#order, observed);
+    if (!("external" in backup) || isEmpty) return selected;
+    const fill = { do: "reconcile", before: `restore it with ${backup.external}, then ` } as const;
+    const empty = stepOf({ ...this.#order, snapshot: null, from: null, isEmpty: true }, "starts without the data");
+    throw refusal("no-backup", `${backup.external} backs ${node.name} up, and rollcall cannot read that`, [
+      fill,
+      empty,
+    ]);
+  }
+
+  #previewWithoutList(selected: readonly RoleData[]): RestoreResult {
+    const note = "it first installs the roles that the machine lacks; only then can it read the repository";
+    return { ...this.#result(selected.map(withoutSnapshot), null), notes: this.#order.isEmpty ? [] : [note] };
+  }
+
+  async #startEmpty(selected: readonly RoleData[], repository: NodeRepository): Promise<RestoreResult> {
+    await this.#logRequest();
+    await repository.send(selected.map(({ set }) => runBackupCommand({ command: "accept", names: [set.name] })));
+    const planned = selected.map(withoutSnapshot);
+    return this.#result(planned, await this.#start(planned));
+  }
+
+  #openSource(selected: readonly RoleData[]): Promise<DataSource> | null {
+    const { from } = this.#order;
+    const { state, recorder } = this.#fleet;
+    if (from === null) return null;
+    const holders = listDataHolders(state, recorder.observedState);
+    return openDataSource({ ...this.#order, from }, selected, { state, holders }, this.#run);
+  }
+
+  /** Stops the data's writers on the other node, and finds the last backup that it takes there. */
+  async #handOver(
+    planned: readonly PlannedRestore[],
+    source: DataSource | null,
+    repository: NodeRepository,
+  ): Promise<readonly PlannedRestore[]> {
+    if (!source?.isAnswering) return planned;
+    const names = planned.map(({ data }) => data.set.name);
+    await source.repository.send(
+      names.map((name) => runBackupCommand({ command: "hand-over", names: [name], units: source.sharedUnits })),
+    );
+    const due: PlannedRestore[] = [];
+    for (const one of planned) {
+      const list =
+        one.snapshot || one.isRequested ? null : await repository.listSnapshots(one.data.set.name, source.names);
+      const last = list && chooseSnapshot(list.snapshots, null);
+      // The two nodes may see different storage at one address, as with a directory of their own.
+      const own = list && chooseSnapshot((await source.repository.listSnapshots(one.data.set.name)).snapshots, null);
+      if (last === undefined || last?.id !== own?.id) {
+        const message = `${this.#order.from} has stopped ${one.data.set.name}, but ${this.#order.node.name} does not see its last backup`;
+        throw refusal("no-backup", message, "give both nodes the same repository, and repeat the command");
+      }
+      due.push({ ...one, snapshot: one.snapshot ?? last });
+    }
+    return due;
+  }
+
+  async #request(planned: readonly PlannedRestore[], node: NodeRepository): Promise<void> {
+    const requests = planned.flatMap(({ data, snapshot, repository, overwrites, isRequested }) =>
+      snapshot === null || isRequested
+        ? []
+        : requestRestore({ name: data.set.name, snapshot: snapshot.id, repository, overwrites }),
+    );
+    const accepted = planned.flatMap(({ data, isMissing }) =>
+      isMissing ? runBackupCommand({ command: "accept", names: [data.set.name] }) : [],
+    );
+    if (requests.length + accepted.length > 0) await node.send([...accepted, ...requests]);
+    if (this.#order.to === null) return;
+    await this.#fleet.requestRollback();
+    await this.#flush();
+  }
+
+  async #start(planned: readonly PlannedRestore[]): Promise<ObservedNode | null> {
+    await this.#visit(planned.map(({ data }) => data.role.unit));
+    return this.#visits.observe().catch((error) => (error instanceof ExpectedError ? null : Promise.reject(error)));
+  }
+
+  async #visit(units: readonly string[], later: readonly string[] = []): Promise<void> {
+    this.#outcomes.push(...(await this.#visits.visit(new Set(units), new Set(later))).outcomes);
+  }
+
+  /** The repository learns of the new ID only from a snapshot. Until then, those of an old machine would count as the newest. */
+  async #backUp(data: readonly RestoredData[], repository: NodeRepository): Promise<readonly string[]> {
+    const names = data.flatMap(({ name, isDone, snapshot }) => (isDone && snapshot !== null ? name : []));
+    try {
+      if (names.length > 0) await repository.send([runBackupCommand({ command: "save", names })]);
+      if (names.length > 0) await this.#visits.observe();
+      return [];
+    } catch (error) {
+      if (!(error instanceof ExpectedError)) throw error;
+      return [`the first backup after the restore failed: ${error.message}`];
+    }
+  }
+
+  #result(planned: readonly PlannedRestore[], after: ObservedNode | null): RestoreResult {
+    const data = planned.map(({ data: { set, role }, snapshot, overwrites, isMissing = false }): RestoredData => {
+      const status = after && dataStatusOf(set.name, after.facts);
+      const visit = this.#outcomes.findLast(({ unit }) => unit === role.unit);
+      const isDone =
+        status !== null && status.request === undefined && visit !== undefined && OUTCOMES[visit.outcome].good;
+      const replaced = overwrites ? (status?.replaced?.find((id) => /^[0-9a-f]{64}$/.test(id)) ?? null) : null;
+      return { name: set.name, unit: role.unit, snapshot, overwrites, replaced, isMissing, isDone };
+    });
+    if (after !== null && data.every(({ isDone }) => isDone)) this.#log({ event: "completed" });
+    return { data, visits: this.#outcomes, notes: [] };
+  }
+
+  /** Nothing is replaced unless the log has the request and its reason. */
+  async #logRequest(): Promise<void> {
+    const { node, reason } = this.#order;
+    const request = { digest: this.#digest, nodes: [node.name], words: orderWords(this.#order), reason, comment: null };
+    this.#log({ event: "restart-requested", ...request });
+    await this.#flush();
+  }
+
+  get #digest(): string {
+    return sha256Hex(`restore ${this.#run.runId}`);
+  }
+
+  #log(event: RolloutEventBody): void {
+    this.#fleet.recorder.append(actionUnitId("restore", null), this.#digest, event);
+  }
+
+  async #flush(): Promise<void> {
+    const written = await this.#fleet.recorder.flush(`chore(restore): ${this.#order.node.name}`);
+    if (written.kind === "recorded" || written.kind === "unchanged") return;
+    const cause =
+      written.kind === "failed" ? written : { code: "lock-lost", message: "this run has lost the fleet lock" };
+    throw refusal(cause.code, cause.message, [stepOf(this.#order)]);
+  }
+}

@@ -1,0 +1,109 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { isReturning } from "../../plan/deployed/deployed-version.ts";
+import type { PlanOptions, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { planFleet } from "../../plan/fleet/planner.ts";
+import type { SecretValues } from "../../resources/contract.ts";
+import { TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
+import { loadDeployedFleet } from "../deployed/deployed-fleet.ts";
+import { withDeployedSecrets } from "../deployed/deployed-secrets.ts";
+import type { EarlierCommits } from "../deployed/earlier-commits.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+import type { RunContext } from "../node/run-context.ts";
+import { missingSecrets } from "../node/secret-values.ts";
+import { reconcile } from "../run/reconcile.ts";
+import type { Planner } from "../run/reconcile-request.ts";
+import type { ReconcileResult } from "../run/reconcile-result.ts";
+import type { RunRecorder } from "../run/run-recorder.ts";
+import { CheckCache } from "../visit/check-cache.ts";
+import { Visits } from "../visit/visits.ts";
+import { refusal } from "./restore-order.ts";
+
+export interface RestoreFleet {
+  readonly state: DesiredState;
+  readonly commit: string;
+  readonly actor: string;
+  readonly secrets: SecretValues;
+  readonly recorder: RunRecorder;
+  readonly commits: EarlierCommits;
+  readonly interrupted: () => boolean;
+}
+
+/** The visits of a restore. They give one node the releases that it last ran, and release nothing of main. */
+export class RestoreRun {
+  readonly #node: string;
+  readonly #fleet: RestoreFleet;
+  readonly #run: RunContext;
+
+  constructor(node: string, fleet: RestoreFleet, run: RunContext) {
+    const { state } = fleet;
+    const defaults = { ...state.fleet.defaults, visitTimeoutMs: TRANSFER_MS };
+    this.#node = node;
+    this.#fleet = { ...fleet, state: { ...state, restoring: node, fleet: { ...state.fleet, defaults } } };
+    this.#run = run;
+  }
+
+  /** Reads the node, and compares it with the releases that it gets. */
+  async observe(): Promise<ObservedNode> {
+    const { state, secrets, recorder, commits } = this.#fleet;
+    recorder.recordCheck(await this.#check(new CheckCache(this.#checked(state, secrets))));
+    const plans = planFleet(state, recorder.observedState, this.#run.clock.now(), this.#options(new Set())).units;
+    const deployed = await loadDeployedFleet(state, plans, new Set([this.#node]), commits);
+    const values = await withDeployedSecrets(secrets, deployed.loaded, deployed.state, this.#run.secrets);
+    const checks = new CheckCache(this.#checked(deployed.state, values));
+    await this.#check(checks);
+    const observation = checks.observation(this.#node);
+    if (observation?.kind !== "observed") throw new Error("a successful check has no observation");
+    return observation.observed;
+  }
+
+  /** Installs the roles that the machine lacks, except the `later` ones, and visits `units`, whose data has been requested. */
+  visit(units: ReadonlySet<string>, later: ReadonlySet<string>): Promise<ReconcileResult> {
+    const { state, secrets } = this.#fleet;
+    const planner: Planner = (...input) => {
+      const plan = planFleet(...input);
+      return { ...plan, units: plan.units.map((one) => this.#withoutOthers(one, units)) };
+    };
+    return reconcile(
+      {
+        ...this.#fleet,
+        planner,
+        visits: new Visits(this.#checked(state, secrets)),
+        options: this.#options(units, later),
+        checkFirst: [this.#node],
+        missingSecrets: missingSecrets(state, secrets),
+        budgetMs: null,
+        marksReconciled: false,
+        keepsLock: true,
+      },
+      this.#run,
+    );
+  }
+
+  #options(units: ReadonlySet<string>, later = units): PlanOptions {
+    const nodes = new Set([this.#node]);
+    return { heal: false, isExplicit: true, nodes, namedDown: nodes, restores: { node: this.#node, units, later } };
+  }
+
+  #withoutOthers(plan: UnitPlan, units: ReadonlySet<string>): UnitPlan {
+    return {
+      ...plan,
+      repairs: plan.repairs.filter((one) => !isReturning(one) || units.has(one.unit)),
+      unread: plan.repairs.length > 0 || plan.next.kind === "start" ? plan.unread : [],
+    };
+  }
+
+  #checked(state: DesiredState, secrets: SecretValues): ConstructorParameters<typeof CheckCache>[0] {
+    return { state, secrets, observedState: this.#fleet.recorder.observedState, now: this.#run.clock.now() };
+  }
+
+  async #check(checks: CheckCache): Promise<ReturnType<CheckCache["latest"]>> {
+    await checks.check([this.#node], this.#run);
+    const check = checks.latest(this.#node, this.#run);
+    if (check.outcome === null) return check;
+    throw refusal(
+      check.outcome.outcome,
+      `${this.#node}: ${check.outcome.message}`,
+      "correct that, and repeat the command",
+    );
+  }
+}

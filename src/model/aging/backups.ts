@@ -1,0 +1,60 @@
+import * as z from "zod";
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import type { AgingKind } from "./contract.ts";
+
+/** The strongest proof comes first. `claimed` rests on a person's word, and is never added to the others. */
+export const BACKUP_STATES = ["checked", "drilled", "backed-up", "claimed", "not-backed-up"] as const;
+
+export interface BackupDetails {
+  readonly state: (typeof BACKUP_STATES)[number];
+  readonly backed_up_at: string | null;
+  readonly drilled_at: string | null;
+  /** Why the last backup or drill failed. */
+  readonly failure: string | null;
+  /** The tool that is claimed, or why the last drill did not run. */
+  readonly note: string | null;
+  /** The writable storage that no backup covers. */
+  readonly uncovered: readonly string[];
+}
+
+const text = z.string().max(1000);
+
+/** The backups of a node's stacks and directories. */
+export const backups: AgingKind<BackupDetails> = {
+  title: "Backups",
+  noun: "backup",
+  lapse: "not successful",
+  label: "data",
+  metric: {
+    name: "rollcall_backup_timestamp_seconds",
+    help: "When a stack or directory was last backed up, or 0 if rollcall knows of no backup.",
+    labels: ({ state }) => ({ state }),
+  },
+  fields: (time) => ({
+    state: z.enum(BACKUP_STATES),
+    backed_up_at: time.nullable(),
+    drilled_at: time.nullable(),
+    failure: text.nullable(),
+    note: text.nullable(),
+    uncovered: z.array(text),
+  }),
+  time: ({ backed_up_at }) => backed_up_at ?? new Date(0).toISOString(),
+  variant: ({ state, failure, note, uncovered }) => JSON.stringify([state, failure, note, uncovered]),
+  describe: ({ name, nodes, overdue, details: [oldest] }) => {
+    const { failure, uncovered } = oldest;
+    const missed = "two scheduled backups have passed without one that succeeded";
+    return [
+      `${name} on ${nodes} ${describeState(oldest)}`,
+      ...(uncovered.length === 0 ? [] : [`not backed up: ${abbreviateList(uncovered)}`]),
+      ...(overdue ? [failure ?? `${missed}; see systemctl status rollcall-backup there`] : []),
+    ].join("; ");
+  },
+};
+
+function describeState({ state, backed_up_at, drilled_at, note }: BackupDetails): string {
+  if (state === "claimed") return `is claimed to be backed up by ${note}`;
+  if (backed_up_at === null) return "is not backed up";
+  const proof = drilled_at === null ? "" : `, and ${state} ${formatTimestamp(drilled_at)}`;
+  return `was backed up ${formatTimestamp(backed_up_at)}${proof}${note === null ? "" : `; ${note}`}`;
+}

@@ -1,0 +1,46 @@
+import { type Advice, formatCommand, type NextStep } from "../../model/next-step.ts";
+import type { NodeReport } from "../../model/observed/node-record.ts";
+import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
+import { isAwaiting } from "../../resources/data/awaited-data.ts";
+import type { UnitPlan } from "../fleet/fleet-plan.ts";
+import type { PendingCause } from "../status/pending-target-context.ts";
+
+/** Returns the item for whose data a unit waits on the reported node, whatever version it was compared with. */
+export function findAwaitingItem(unit: string, report: NodeReport | undefined): RecordedItem | undefined {
+  return report?.items.find((item) => isAwaiting(item.action_to_apply.params) && unitOfItem(item) === unit);
+}
+
+/** Returns whether a unit has nothing to do except wait for data on some node. */
+export function awaitsData({ next, cells }: Pick<UnitPlan, "next" | "cells">): boolean {
+  const isIdle = next.kind !== "start" && next.kind !== "stopped";
+  return isIdle && cells.some((cell) => cell.state === "pending" && cell.reason === "data-missing");
+}
+
+export function awaitingCause(unit: string, node: string, item: RecordedItem): PendingCause {
+  const { awaits_data: name, reasons, from } = item.action_to_apply.params ?? {};
+  const why = Array.isArray(reasons) ? `: ${reasons[1]}` : "";
+  return {
+    reason: "data-missing",
+    since: item.discovered_at ?? null,
+    detail: `waits for the data of ${name}${why}`,
+    advice: awaitingAdvice(unit, node, item.action_to_apply.params ?? {}, typeof from === "string" ? from : null),
+  };
+}
+
+function awaitingAdvice(
+  unit: string,
+  node: string,
+  { restorable, has_files: hasFiles }: Record<string, unknown>,
+  from: string | null,
+): Advice {
+  const empty = hasFiles
+    ? restoreStep([unit, node, "--as-is"], "keeps the data that is there")
+    : restoreStep([unit, node, "--empty"], "starts without the data");
+  if (restorable !== true) return [empty];
+  return [from === null ? restoreStep([node]) : restoreStep([unit, node, "--from", from]), empty];
+}
+
+export function restoreStep([first = "", ...words]: readonly string[], effect?: string): NextStep {
+  const command = formatCommand("restore", first, ...words, ...(words.includes("--dry-run") ? [] : ["--reason", "…"]));
+  return { do: "run", command, ...(effect !== undefined && { effect }) };
+}

@@ -1,0 +1,54 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
+import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
+
+/** What `--snapshot` names: the start of an id, or the newest backup that is not later than a time. */
+export type SnapshotChoice = { readonly id: string } | { readonly time: number };
+
+/** Names the newest backup, which for a move is the last one that the other node takes. */
+export const LATEST = "latest";
+
+/** A time without a zone is in UTC, as rollcall prints it. A day means its end. */
+export function parseSnapshotChoice(text: string): SnapshotChoice | null {
+  if (text === LATEST) return { time: Number.POSITIVE_INFINITY };
+  if (/^[0-9a-f]{8,64}$/.test(text)) return { id: text };
+  const [, day, time, zone] =
+    /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d)?) ?(Z|UTC|[+-]\d\d:\d\d)?)?$/.exec(text) ?? [];
+  if (day === undefined || !new Date(`${day}T00:00Z`).toJSON()?.startsWith(day)) return null;
+  const clock = time === undefined ? "23:59:59" : time.length === 5 ? `${time}:59` : time;
+  const parsed = Date.parse(`${day}T${clock}${zone === undefined || zone === "UTC" ? "Z" : zone}`);
+  return Number.isNaN(parsed) ? null : { time: parsed };
+}
+
+/**
+ * Returns the backups that count, the newest first. Those under an earlier ID that are younger than the first of a later one
+ * come from a machine that had been replaced.
+ */
+export function countingBackups(snapshots: readonly Snapshot[]): readonly Snapshot[] {
+  const counting: Snapshot[] = [];
+  for (const one of snapshots.filter(({ state }) => state === "complete")) {
+    const later = counting.at(-1);
+    if (later === undefined || later.dataId === one.dataId || one.at <= later.at) counting.push(one);
+  }
+  return counting;
+}
+
+/** Without a choice, it is the newest backup. A snapshot that was taken while something wrote is never returned. */
+export function chooseSnapshot(snapshots: readonly Snapshot[], choice: SnapshotChoice | null): Snapshot | undefined {
+  if (choice !== null && "id" in choice)
+    return snapshots.find(({ id, state }) => id.startsWith(choice.id) && state !== "unfinished");
+  return countingBackups(snapshots).find(({ at }) => choice === null || Date.parse(at) <= choice.time);
+}
+
+export function describeSnapshot({ id, at }: Snapshot): string {
+  return `snapshot ${shortSnapshotId(id)} of ${formatTimestamp(at)}`;
+}
+
+/** Returns the services that had another image, as `SERVICE OLD → NEW`. One that only one side has does not count. */
+export function describeOtherImages(
+  then: ReadonlyMap<string, string>,
+  now: ReadonlyMap<string, string>,
+): readonly string[] {
+  return [...then].flatMap(([service, image]) =>
+    (now.get(service) ?? image) === image ? [] : `${service} ${image} → ${now.get(service)}`,
+  );
+}

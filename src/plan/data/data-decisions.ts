@@ -1,0 +1,96 @@
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import { affectedNodes } from "../../model/document/affected-nodes.ts";
+import type { PlanDecision, PlannedUnit } from "../../model/document/plan-document.ts";
+import { type DataSet, type DeclaredStorage, storageOf } from "../../resources/data/data-set.ts";
+import { assignmentsOf } from "../../units/index.ts";
+import { backupOf, dataOf } from "../../units/node-data.ts";
+
+export interface DataChange {
+  readonly state: DesiredState;
+  readonly baseState: DesiredState | null;
+  /** The nodes that the change gives another machine. */
+  readonly replaced: ReadonlySet<string>;
+}
+
+type Statement = readonly [code: PlanDecision["code"], text: string];
+
+/** Lists what a change means for the data on the nodes that it reaches. It reads only the declarations. */
+export function dataDecisions(units: readonly PlannedUnit[], change: DataChange): readonly PlanDecision[] {
+  const reached = new Set(units.flatMap(affectedNodes));
+  const former = new Map(change.baseState?.nodes.map((node) => [node.name, node]));
+  const found = change.state.nodes.flatMap((node) => {
+    const before = [node.name, ...node.aliases].flatMap((name) => former.get(name) ?? [])[0];
+    return reached.has(node.name) ? decisionsOn(node, before, change) : [];
+  });
+  const alike = groupBy(found, ({ code, unit, subject, text }) => JSON.stringify([code, unit, subject, text]));
+  return [...alike.values()].flatMap((those) =>
+    those.slice(0, 1).map((first) => ({ ...first, nodes: those.flatMap(({ nodes }) => nodes).sort() })),
+  );
+}
+
+function decisionsOn(node: Node, before: Node | undefined, change: DataChange): readonly PlanDecision[] {
+  const roles = assignmentsOf(node, change.state);
+  if (dataOf(roles).length === 0) return [];
+  const formerRoles = before && change.baseState ? assignmentsOf(before, change.baseState) : [];
+  const [backup, formerBackup] = [backupOf(roles), backupOf(formerRoles)];
+  return dataOf(roles).flatMap(({ role, set }) => {
+    const former = dataOf(formerRoles).find((one) => one.set.name === set.name)?.set;
+    const isSaved = backup !== null && !("external" in backup);
+    const wasSaved = formerBackup !== null && !("external" in formerBackup);
+    const statements = [
+      ...(former ? describeOtherStorage(former, set) : []),
+      ...describeMissingData(node.name, set, backup !== null, change),
+      ...(isSaved ? describeCoverage(wasSaved ? former : undefined, set) : []),
+      ...(wasSaved && !isSaved && former ? describeEndOfBackups(former) : []),
+    ];
+    return statements.map(([code, text]) => ({ code, unit: role.unit, subject: set.name, nodes: [node.name], text }));
+  });
+}
+
+function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement[] {
+  const isKept = (one: DeclaredStorage, place: string): boolean =>
+    set.storage.some(({ source, places }) => source === one.source && (source !== null || places.includes(place)));
+  return storageOf(former, "covered", "uncovered", "external").flatMap((one) =>
+    one.places.flatMap((place): Statement[] => {
+      const now = set.storage.find(({ places }) => places.includes(place));
+      if (now === undefined ? isKept(one, place) : now.source === one.source) return [];
+      const [from, to] = [one.source ?? one.key, now?.source ?? now?.key];
+      const change = to === undefined ? `no longer gets ${from}` : `gets ${to} instead of ${from}`;
+      return [["other-storage", `${place} ${change}, whose data stays on the node, and is not copied`]];
+    }),
+  );
+}
+
+function describeMissingData(node: string, set: DataSet, hasBackup: boolean, change: DataChange): readonly Statement[] {
+  const expected = change.state.expectedData?.get(node)?.get(set.name);
+  const keys = abbreviateList(storageOf(set, "covered").map(({ key }) => key));
+  if (!hasBackup)
+    return change.replaced.has(node) && keys !== ""
+      ? [["data-missing", `a new machine starts with empty ${keys}, because the node has no backup`]]
+      : [];
+  if (expected === undefined || (expected.from === null && !change.replaced.has(node))) return [];
+  const source = expected.from === null ? "" : ` from ${expected.from.node}`;
+  return [
+    ["data-missing", `with empty storage, it waits until a restore brings its data${source}, or starts it empty`],
+  ];
+}
+
+function describeCoverage(former: DataSet | undefined, set: DataSet): readonly Statement[] {
+  const isNew = (one: DeclaredStorage): boolean =>
+    !former?.storage.some(({ key, use }) => key === one.key && use === one.use);
+  const keysOf = (...uses: readonly DeclaredStorage["use"][]): string =>
+    abbreviateList(storageOf(set, ...uses).flatMap((one) => (isNew(one) ? one.key : [])));
+  const stall = set.writers.length === 0 ? "" : `; each backup stalls ${abbreviateList(set.writers)} for a moment`;
+  const statements: readonly (readonly [...Statement, keys: string])[] = [
+    ["backed-up", stall, keysOf("covered")],
+    ["not-backed-up", "; to decide that, name it under data", keysOf("uncovered")],
+    ["not-backed-up", ", as data declares", keysOf("disposable", "external")],
+  ];
+  return statements.flatMap(([code, rest, keys]): Statement[] => (keys === "" ? [] : [[code, `${keys}${rest}`]]));
+}
+
+function describeEndOfBackups(former: DataSet): readonly Statement[] {
+  return storageOf(former, "covered").length === 0 ? [] : [["not-backed-up", "its backups end; the snapshots stay"]];
+}

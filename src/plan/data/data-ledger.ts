@@ -1,0 +1,137 @@
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { stageNameOf } from "../../desired/stage-of.ts";
+import { compareText } from "../../kit/compare-text.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import type { DataLedgerEntry as Entry } from "../../model/observed/data-ledger.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { type ExpectedData, storageOf } from "../../resources/data/data-set.ts";
+import { assignmentsOf } from "../../units/index.ts";
+import { backupOf, dataOf } from "../../units/node-data.ts";
+
+type Known = Pick<ObservedState, "states" | "reports" | "dataLedger">;
+
+/** An entry, and whether main still gives the data to that node. */
+export interface DataHolder extends Entry {
+  readonly isDeclared: boolean;
+}
+
+/**
+ * Returns which nodes have held which data, and which wait for it. It is empty until the fleet has a backup. A run stores it
+ * before its first visit, because markers are lost with a replaced machine or a removed node, and because the first node of
+ * a first rollout must not make the others wait.
+ */
+export function listDataHolders(state: DesiredState, known: Known): readonly DataHolder[] {
+  const roles = new Map(state.nodes.map((node) => [node, assignmentsOf(node, state)]));
+  if (known.dataLedger === undefined && ![...roles.values()].some(backupOf)) return [];
+  const nodes = new Map(state.nodes.flatMap((node) => [...node.aliases, node.name].map((name) => [name, node])));
+  const placeOf = (name: string, before?: Entry): Pick<Entry, "node" | "aliases" | "stage"> => {
+    const node = nodes.get(name);
+    if (node === undefined) return { node: name, aliases: before?.aliases ?? [], stage: before?.stage ?? null };
+    return { node: node.name, aliases: [...node.aliases], stage: stageNameOf(node, state) };
+  };
+  const entries = new Map<string, Entry>();
+  const put = (entry: Entry): void => void entries.set(keyOf(entry), entry);
+  for (const entry of known.dataLedger ?? []) put({ ...entry, ...placeOf(entry.node, entry) });
+  const stored = new Set([...entries.values()].map(({ data }) => data));
+  const declared = [...roles].flatMap(([node, own]) =>
+    dataOf(own).flatMap(({ set }) => {
+      const holdsData =
+        storageOf(set, "covered").length > 0 || stored.has(set.name) || hasBackup(node, set.name, known);
+      return holdsData ? { data: set.name, ...placeOf(node.name) } : [];
+    }),
+  );
+  const names = new Set([...stored, ...declared.map(({ data }) => data)]);
+  const wanted = new Set(declared.map(keyOf));
+  const arrived: Entry[] = [];
+  for (const { data, node, machine_id } of listVerified(known).filter((one) => names.has(one.data))) {
+    const before = entries.get(keyOf({ data, node }));
+    if (before?.state === "succeeded" && !wanted.has(keyOf(before))) continue;
+    if (before?.state === "awaited") arrived.push(before);
+    put({ data, ...placeOf(node, before), state: "held", machine_id });
+  }
+  const listed = (): readonly DataHolder[] =>
+    [...entries.values()].map((one) => ({ ...one, isDeclared: wanted.has(keyOf(one)) }));
+  for (const one of arrived) {
+    const source = findPredecessor(one, listed());
+    if (source !== undefined) put({ ...source, state: "succeeded" });
+  }
+  const kept = listed().filter(({ state, isDeclared }) => state === "held" || (state === "succeeded" && !isDeclared));
+  const holders = groupBy(
+    kept.filter(({ state }) => state === "held"),
+    ({ data }) => data,
+  );
+  const coming = declared.flatMap((one): DataHolder | [] => {
+    const { state: before, from } = entries.get(keyOf(one)) ?? {};
+    if (before === "held") return [];
+    const others = holders.get(one.data)?.filter((other) => sharesStage(one, other)) ?? [];
+    const state = isAwaited(before, others) ? "awaited" : "new";
+    return { ...one, state, machine_id: null, ...(from !== undefined && { from }), isDeclared: true };
+  });
+  return [...kept, ...coming].sort((a, b) => compareText(keyOf(a), keyOf(b)));
+}
+
+/** A node that joins two others, none of which has left, is a replica. Otherwise this may be a move. */
+function isAwaited(before: Entry["state"] | undefined, holders: readonly DataHolder[]): boolean {
+  if (before === "awaited" || holders.some(({ isDeclared }) => !isDeclared)) return true;
+  return before !== "new" && holders.length === 1;
+}
+
+/** Each node that has waited takes the place of one that has left: the one that its restore named, or else the one that was offered. */
+function findPredecessor(arrived: Entry, all: readonly DataHolder[]): DataHolder | undefined {
+  return all
+    .filter((one) => one.data === arrived.data && one.state === "held" && !one.isDeclared && sharesStage(arrived, one))
+    .sort((a, b) => compareText(a.node, b.node))
+    .find(({ node, aliases }) => [node, ...aliases].includes(arrived.from ?? node));
+}
+
+/** Without a known stage, as after the stages were introduced, a holder counts for all. */
+export function sharesStage(one: Pick<Entry, "stage">, other: Pick<Entry, "stage">): boolean {
+  return one.stage === null || other.stage === null || one.stage === other.stage;
+}
+
+function keyOf({ data, node }: Pick<Entry, "data" | "node">): string {
+  return `${data} ${node}`;
+}
+
+/** An image's own volume shows only on the node. */
+function hasBackup({ name }: Node, data: string, { reports }: Known): boolean {
+  return reports.get(name)?.backups?.some((one) => one.name === data && one.backed_up_at !== null) === true;
+}
+
+function listVerified({ states }: Known): readonly Pick<Entry, "data" | "node" | "machine_id">[] {
+  return [...states.values()].flatMap(({ node, markers }) =>
+    markers.flatMap(({ result, proved, machine_id }) =>
+      (result === "released" ? [] : (proved?.resources ?? [])).flatMap(({ type, removal }) =>
+        // An unfinished visit may be the first on another machine.
+        removal
+          ? {
+              data: `${type}:${removal.name ?? removal.path}`,
+              node,
+              machine_id: result === "converged" ? machine_id : null,
+            }
+          : [],
+      ),
+    ),
+  );
+}
+
+/** Returns the data that each node must not start without, by node and name. */
+export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<string, ReadonlyMap<string, ExpectedData>> {
+  const byData = groupBy(holders, ({ data }) => data);
+  const expectation = (one: DataHolder): readonly [string, ExpectedData] => {
+    const others = (byData.get(one.data) ?? []).filter((other) => other.state === "held" && sharesStage(one, other));
+    const source = others.find(({ isDeclared }) => !isDeclared) ?? others[0];
+    const from =
+      one.state === "held" || source === undefined ? null : { node: source.node, hasLeft: !source.isDeclared };
+    return [one.data, { machineId: one.machine_id, from }];
+  };
+  const byNode = groupBy(
+    holders.filter(({ state, isDeclared }) => state !== "new" && isDeclared),
+    ({ node }) => node,
+  );
+  return new Map([...byNode].map(([node, own]) => [node, new Map(own.map(expectation))]));
+}
+
+export function ledgerEntriesOf(holders: readonly DataHolder[]): readonly Entry[] {
+  return holders.map(({ isDeclared: _isDeclared, ...entry }) => entry);
+}

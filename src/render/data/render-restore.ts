@@ -1,0 +1,66 @@
+import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
+import { type Advice, formatStep } from "../../model/next-step.ts";
+import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
+import { describeSnapshot } from "../../plan/data/choose-snapshot.ts";
+import type { Paint } from "../text/colour.ts";
+import { adviceText, nextSteps } from "../text/next-steps.ts";
+import { escapeUnprintable } from "../text/printable.ts";
+import { formatSize } from "./render-snapshots.ts";
+
+interface DataView {
+  readonly name: string;
+  readonly unit: string;
+  readonly snapshot: Snapshot | null;
+  readonly overwrites: boolean;
+  readonly replaced: string | null;
+  readonly isMissing: boolean;
+  readonly isDone: boolean;
+}
+
+export interface RestoreView {
+  readonly node: string;
+  readonly from: string | null;
+  readonly isEmpty: boolean;
+  readonly isDryRun: boolean;
+  readonly data: readonly DataView[];
+  readonly visits: readonly (NodeOutcome & { readonly unit: string })[];
+  readonly notes: readonly string[];
+  /** The commands that bring back what was replaced. */
+  readonly undo: Advice;
+  readonly next: Advice;
+}
+
+export function renderRestore(view: RestoreView, paint: Paint): string {
+  const { node, from, data, visits, notes, undo, next, isDryRun } = view;
+  const verified = [...new Set(visits.flatMap(({ unit, outcome }) => (OUTCOMES[outcome].good ? unit : [])))];
+  const failed = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
+  const lines = [
+    paint.bold(`restore ${node}${from === null ? "" : ` from ${from}`}`),
+    ...data.map((one) => `  ${one.name}: ${isDryRun ? describePlanned(one, view) : describeResult(one, view, paint)}`),
+    ...(verified.length === 0 ? [] : [`  verified: ${verified.join(", ")}`]),
+    ...failed.map(({ unit, outcome, message }) => `  ${unit}: ${paint.red(outcome)}: ${escapeUnprintable(message)}`),
+    ...notes.map((note) => paint.yellow(`  ${escapeUnprintable(note)}`)),
+    ...(isDryRun ? ["", "dry run: nothing was changed"] : []),
+    ...undo.map((step) => `to undo it: ${formatStep(step)}`),
+    ...nextSteps(next.length === 0 ? [] : [adviceText(next, paint)], paint),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+function describeSource({ snapshot }: DataView, { from }: RestoreView): string {
+  if (snapshot !== null) return `${describeSnapshot(snapshot)} (${formatSize(snapshot.bytes)})`;
+  return from === null ? "its backup" : `a last backup, for which it is stopped on ${from}`;
+}
+
+function describePlanned(one: DataView, view: RestoreView): string {
+  if (view.isEmpty || one.isMissing) return "would start with its storage as it is";
+  return `would get ${describeSource(one, view)}${one.overwrites ? "; its present data would be saved, and then replaced" : ""}`;
+}
+
+function describeResult(one: DataView, view: RestoreView, paint: Paint): string {
+  const saved = one.replaced === null ? "" : `; what it had is in snapshot ${shortSnapshotId(one.replaced)}`;
+  if (!one.isDone) return `${paint.red("not finished")}${saved}`;
+  return view.isEmpty || one.isMissing
+    ? "runs with its storage as it was"
+    : `${paint.green("restored")} from ${describeSource(one, view)}${saved}`;
+}

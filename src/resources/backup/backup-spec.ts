@@ -1,0 +1,75 @@
+import * as z from "zod";
+import { plural } from "../../kit/text.ts";
+import { duration } from "../../model/scalar.ts";
+import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
+import { commonKeys, environmentName, presenceSchema, singleLineSchema, withDefaultId } from "../common-keys.ts";
+
+const secret = z.strictObject({ secret_ref: secretRef.transform(secretRefText) });
+const value = z.union([singleLineSchema, secret]);
+
+export const DAY_MS = 86_400_000;
+export const DEFAULTS = { schedule: "02:30", retentionMs: 30 * DAY_MS, stallMs: 30_000 } as const;
+
+export const backupSchema = z
+  .strictObject({
+    type: z.literal("backup"),
+    ...commonKeys,
+    repository: singleLineSchema
+      .regex(
+        /^(\/|[a-z][a-z0-9]*:)./,
+        "must be an absolute path, or an address such as s3:https://HOST/BUCKET or sftp:USER@HOST:/PATH",
+      )
+      .refine(
+        (text) => !/:\/\/[^/]*:[^/]*@/.test(text),
+        "must not contain a password; pass that under env, as a secret",
+      )
+      .optional()
+      .describe(
+        "An address of restic's, or a directory. Each node has its own repository below it, under its first name.",
+      ),
+    password: value
+      .optional()
+      .describe("Encrypts the repositories. Without it, nobody can restore them, so keep a copy elsewhere."),
+    env: z
+      .record(environmentName, value)
+      .optional()
+      .describe("Further variables for restic, such as `AWS_ACCESS_KEY_ID`: name → value, or `{ secret_ref: … }`."),
+    schedule: z
+      .string()
+      .regex(/^(hourly|([01]\d|2[0-3]):[0-5]\d)$/, 'must be hourly, or a time of day such as "02:30"')
+      .optional()
+      .describe(
+        "`hourly`, or a time of day in the node's time zone. Each node adds its own delay of up to 30 minutes. Default: 02:30.",
+      ),
+    retention: duration.optional().describe("How long a backup is kept at least. Default: 30d."),
+    max_stall: duration
+      .optional()
+      .describe(
+        "How long the writers of a stack or directory may stall. After that they continue, and that backup fails. Default: 30s.",
+      ),
+    external: singleLineSchema
+      .max(100)
+      .optional()
+      .describe(
+        "Instead of all the keys above: the name of another tool that backs the node up. Its backups are only claimed.",
+      ),
+    state: presenceSchema.describe("absent: removes the timer and the node's copy of the secrets. The snapshots stay."),
+  })
+  .transform(withDefaultId);
+
+export type BackupSpec = z.output<typeof backupSchema>;
+
+export function intervalOf({ schedule = DEFAULTS.schedule }: BackupSpec): number {
+  return schedule === "hourly" ? DAY_MS / 24 : DAY_MS;
+}
+
+export function describeDestination({ repository, retention = DEFAULTS.retentionMs }: BackupSpec): string {
+  return `${repository} for ${plural(Math.floor(retention / DAY_MS), "day")}`;
+}
+
+/** Returns the settings that the node's script reads. `keep` is the number of scheduled backups within the retention. */
+export function settingsOf(spec: BackupSpec): string {
+  const { retention = DEFAULTS.retentionMs, max_stall: stall = DEFAULTS.stallMs } = spec;
+  const keep = Math.ceil(retention / intervalOf(spec));
+  return `retention ${Math.ceil(retention / 1000)}\nkeep ${keep}\nstall ${Math.ceil(stall / 1000)}`;
+}

@@ -1,0 +1,125 @@
+import type { StatedFact } from "../../model/aging/aging-facts.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { activateBackup, removeBackup } from "../../shell/backup/backup-operations.ts";
+import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
+import { simulateActivation } from "../../simulation/backups.ts";
+import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem, ResourceType } from "../contract.ts";
+import { backupFacts } from "../data/backup-facts.ts";
+import { BACKUP_ENV_FILE, dataStatuses, INSTALLED_BACKUP, installedBackup } from "../data/node-records.ts";
+import { driftFinding } from "../drift-finding.ts";
+import { declaredPath } from "../paths/declared-path.ts";
+import { resourceError } from "../paths/path-problems.ts";
+import { singleAction } from "../single-action.ts";
+import { expandBackup } from "./backup-parts.ts";
+import { type BackupSpec, backupSchema, DAY_MS, describeDestination, intervalOf, settingsOf } from "./backup-spec.ts";
+
+type Backup = DeclaredResource<BackupSpec>;
+
+export const backup: ResourceType<BackupSpec> = {
+  type: "backup",
+  summary: "Scheduled backups of all the node's stacks and data directories, with restic, and a weekly drill.",
+  query: "the settings and the last results in /var/lib/rollcall; a check does not contact the repository",
+  docs: {
+    example:
+      '- type: backup\n  repository: s3:https://s3.example.org/backups\n  password: { secret_ref: "env:BACKUP_PASSWORD" }\n  retention: 30d',
+    verbs: [
+      {
+        verb: "install",
+        does: "opens or creates the repository, adds a new password to it, and then puts the settings into force",
+        params: {},
+      },
+      { verb: "remove", does: "ends the backups, and deletes no snapshot", params: {} },
+    ],
+    reasons: [
+      { codes: ["missing"], severity: "drift", means: "the node takes no backups yet" },
+      { codes: ["content"], severity: "drift", means: "the node uses another repository, secret or setting" },
+      { codes: ["present"], severity: "drift", means: "it is declared absent, or `external`" },
+    ],
+  },
+  schema: backupSchema,
+  expand: expandBackup,
+  backsUp: (spec) => {
+    if (spec.state === "absent") return null;
+    return spec.external === undefined
+      ? { intervalMs: intervalOf(spec), destination: describeDestination(spec) }
+      : { external: spec.external };
+  },
+  problems,
+  assets: () => ["backup:node"],
+  stands: (_resource, facts) => installedBackup(facts) !== null,
+  removal: ({ state }) => (state === "absent" ? null : { state: "absent" }),
+  writes: () => [],
+  describe: ({ repository }, { verb }) => (verb === "install" ? `to ${repository}` : "its snapshots stay"),
+  queries: () => ({ ...NO_QUERIES, probes: [INSTALLED_BACKUP, DATA_STATUSES] }),
+  observe: (_resource, facts) => (installedBackup(facts) === null ? null : { installed: true }),
+  compare,
+  actions: ({ spec, data }, { verb }) => {
+    const activation = { file: BACKUP_ENV_FILE, settings: settingsOf(spec), names: data?.names ?? [] };
+    return singleAction(verb, [verb === "remove" ? removeBackup({}) : activateBackup(activation)]);
+  },
+  agingFacts: undeclaredFacts,
+  seed: (node, spec, isLeaving) => {
+    if (isLeaving) simulateActivation(node, { file: BACKUP_ENV_FILE, settings: settingsOf(spec), names: [] });
+  },
+};
+
+function compare({ spec }: Backup, facts: NodeFacts, { changing }: CompareContext): ResourceFinding | null {
+  const installed = installedBackup(facts);
+  if (spec.state === "absent" || spec.external !== undefined)
+    return installed === null ? null : driftFinding("remove", ["present"]);
+  if (installed === null) return driftFinding("install", ["missing"]);
+  const isSame =
+    installed.isCurrent && installed.settings === settingsOf(spec) && !changing.has(`path:${BACKUP_ENV_FILE}`);
+  return isSame ? null : driftFinding("install", ["content"]);
+}
+
+/** The node keeps covering a stack or directory that no role declares any more, so its failures must show somewhere, until its files are gone. */
+function undeclaredFacts({ spec, data }: Backup, facts: NodeFacts): readonly StatedFact[] {
+  if (data === undefined || spec.external !== undefined) return [];
+  return [...dataStatuses(facts)].flatMap(([name, status]) => {
+    const isCovered = name.startsWith("compose:")
+      ? facts.stacks?.records.has(name.slice(8)) !== false
+      : status.declared;
+    return data.declared.has(name) || status["handed-over"] || status.empty || !isCovered
+      ? []
+      : backupFacts({ name, storage: [] }, data.backup, facts);
+  });
+}
+
+function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {
+  if (spec.state === "absent") return [];
+  const stated = (["repository", "password", "env", "schedule", "retention", "max_stall"] as const).filter(
+    (key) => spec[key] !== undefined,
+  );
+  if (spec.external !== undefined)
+    return stated.map((key) =>
+      resourceError("invalid-value", key, `${key} does not go with external`, "Remove one of them."),
+    );
+  const hasSecrets = spec.password !== undefined || siblings.some((one) => declaredPath(one) === BACKUP_ENV_FILE);
+  if (spec.repository === undefined || !hasSecrets) {
+    const key = spec.repository === undefined ? "repository" : "password";
+    return [
+      resourceError("missing-key", key, `a backup needs a ${key}`, "Add it, or name another tool under external."),
+    ];
+  }
+  if (spec.retention !== undefined && spec.retention < DAY_MS)
+    return [
+      resourceError(
+        "invalid-value",
+        "retention",
+        "retention must be at least a day",
+        "Write it with a unit, such as 30d.",
+      ),
+    ];
+  if (spec.max_stall !== undefined && spec.max_stall < 1000)
+    return [
+      resourceError(
+        "invalid-value",
+        "max_stall",
+        "max_stall must be at least a second",
+        "Write it with a unit, such as 30s.",
+      ),
+    ];
+  return [];
+}

@@ -1,0 +1,100 @@
+import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import type { PlannedContainer } from "../../../model/node/planned-container.ts";
+import { encodeBase64Lines, quoteWords } from "../../../shell/text.ts";
+import type { DataCapability, DeclaredResource, ReviewableScript } from "../../contract.ts";
+import { declaredFilesIn } from "../../data/declared-files.ts";
+import { RESTORE } from "../../data/with-data.ts";
+import { type ComposeSpec, type ContainerCommand, modelOf, stackServiceName } from "../compose-spec.ts";
+import { dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
+
+type Stack = DeclaredResource<ComposeSpec>;
+
+export const STACK_DATA: DataCapability<Stack> = {
+  nameOf: ({ spec }) => stackServiceName(spec.name),
+  setOf: ({ spec, beside }) => {
+    if (spec.state === "absent") return null;
+    const { storage, services } = modelOf(spec);
+    const saved = storage.filter(({ use }) => use === "covered" || use === "possible");
+    return {
+      name: stackServiceName(spec.name),
+      storage,
+      writers: [...new Set(saved.flatMap(({ places }) => places.map((place) => place.replace(/:.*/s, ""))))],
+      images: new Map(services.map(({ name, image }) => [name, image])),
+      declaration: declarationOf(spec, beside?.files ?? []),
+    };
+  },
+  // The node knows the shipped files. Without a backup, it must get no declaration that the stack does not state.
+  withSiblings: (resource, siblings) => {
+    if (resource.data === undefined) return resource;
+    const { storage, shipped, sources } = modelOf(resource.spec);
+    const paths = storage.flatMap(({ source }) => (source?.startsWith("/") ? source : []));
+    const files = declaredFilesIn(paths, siblings).filter((path) => !shipped.includes(path) && !sources.includes(path));
+    return { ...resource, beside: { files, undeclaredWriters: [] } };
+  },
+  fillingOf: (source, { stacks }: NodeFacts) => {
+    const state = stacks?.storage?.get(source)?.state ?? null;
+    return state === "other" ? "filled" : state;
+  },
+  // An engine that does not answer is an error of its own.
+  isDeployed: ({ spec }, { stacks }) =>
+    stacks === undefined ||
+    stacks.records.has(spec.name) ||
+    stacks.engine === "unreachable" ||
+    stacks.containers.some(({ stack }) => stack === spec.name),
+};
+
+function declarationOf(spec: ComposeSpec, excluded: readonly string[]): string {
+  const { storage, services } = modelOf(spec);
+  const checks = Object.entries(spec.data_check ?? {});
+  const needed = dependenciesOf(Object.keys(spec.data_check ?? {}), services);
+  const depth = ({ name }: ServiceModel): number => dependenciesOf([name], services).size;
+  const started = services
+    .filter(({ name, isJob }) => needed.has(name) && !isJob)
+    .toSorted((a, b) => depth(a) - depth(b));
+  return [
+    ...storage.flatMap(({ nodeKey, stated }) =>
+      stated ? `${stated === "include" ? "include" : "skip"} ${nodeKey}\n` : [],
+    ),
+    ...excluded.map((path) => `exclude ${path}\n`),
+    ...started.map(({ name }) => `start ${name}\n`),
+    ...checks.map(([service, command]) => `check ${service} ${encodeCommand(command)}\n`),
+  ].join("");
+}
+
+function encodeCommand(command: ContainerCommand): string {
+  const words = typeof command === "string" ? ["sh", "-c", command] : command;
+  return encodeBase64Lines(new TextEncoder().encode(quoteWords(...words))).replaceAll("\n", "");
+}
+
+export function dataChecksOf({ data_check = {} }: ComposeSpec): readonly ReviewableScript[] {
+  return Object.entries(data_check).map(([service, command]) => ({
+    step: "health",
+    text: typeof command === "string" ? command : JSON.stringify(command),
+    as: `the drill's copy of ${service}`,
+  }));
+}
+
+/** Returns the storage without which a service must not start, or null if it has no such guard. */
+export function guardedStorage({ spec, data }: Stack, service: ServiceModel): readonly Mount[] | null {
+  if (service.isJob) return null;
+  if (service.holdsData) return service.storage;
+  const covered = data === undefined ? [] : service.storage.filter(({ source }) => isCovered(spec, source));
+  return covered.length === 0 ? null : covered;
+}
+
+function isCovered(spec: ComposeSpec, source: string): boolean {
+  return modelOf(spec).storage.some((one) => one.source === source && one.use === "covered");
+}
+
+/** A restore gives every service new containers, which no boot starts, and runs the jobs on the restored data. */
+export function withRestore(
+  { spec, returning }: Stack,
+  planned: readonly PlannedContainer[],
+): readonly PlannedContainer[] {
+  const restored = modelOf(spec).services.map(({ name, isJob }): PlannedContainer => {
+    const { from, to } = planned.find(({ service }) => service === name) ?? {};
+    const action = isJob && !returning ? "run" : "recreate";
+    return { service: name, action, reason: RESTORE, ...(from && { from }), ...(to && { to }) };
+  });
+  return [...restored, ...planned.filter(({ action }) => action === "remove")];
+}

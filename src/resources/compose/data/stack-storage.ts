@@ -1,0 +1,102 @@
+import { isWithin } from "../../../kit/paths.ts";
+import type { ResourceProblem } from "../../contract.ts";
+import { resourceError } from "../../paths/path-problems.ts";
+import type { ComposeSpec } from "../compose-spec.ts";
+import { composeMap } from "../project/compose-value.ts";
+import { engineName, type Project } from "../project/service-inputs.ts";
+import type { Mount, ServiceModel, StackStorage } from "../project/stack-model.ts";
+import { isSystemPath } from "./moved-data.ts";
+
+/** Names a volume that has no name, such as an image's `VOLUME`. */
+const TARGET_KEY = /^([\w.-]+):\/\P{Cc}*$/u;
+
+export function readStackStorage(
+  spec: ComposeSpec,
+  services: readonly ServiceModel[],
+  project: Project,
+): { readonly storage: readonly StackStorage[]; readonly problems: readonly ResourceProblem[] } {
+  const volumes = new Map(
+    Object.keys(composeMap(project.value.volumes)).map((key) => [engineName(project, "volumes", key), key]),
+  );
+  const stated = new Map(
+    Object.entries(spec.data ?? {}).map(([key, use]) => [nodeKeyOf(key, spec, project), { key, use }]),
+  );
+  const found = new Map<string, StackStorage>();
+  const add = (place: string, one: Unstated): void => {
+    const use = stated.get(one.nodeKey)?.use;
+    const places = [...new Set([...(found.get(one.nodeKey)?.places ?? []), place])];
+    found.set(one.nodeKey, {
+      ...one,
+      use: use === "include" ? "covered" : (use ?? one.use),
+      stated: use,
+      places,
+    });
+  };
+  for (const service of services)
+    for (const mount of service.mounts.filter(mayHoldData)) {
+      const key = volumes.get(mount.source);
+      const definition = composeMap(composeMap(project.value.volumes)[key ?? ""]);
+      add(
+        `${service.name}:${mount.target}`,
+        mount.kind === "volume" ? ofVolume(mount, key, definition) : ofPath(mount, service, spec),
+      );
+    }
+  for (const [nodeKey, { key }] of stated) {
+    const service = TARGET_KEY.exec(key)?.[1];
+    if (service !== undefined && services.some(({ name }) => name === service))
+      add(key, { key, nodeKey, source: null, use: "covered" });
+  }
+  const storage = [...found.values()];
+  const unknown = [...stated].filter(([nodeKey]) => !found.has(nodeKey)).map(([, { key }]) => key);
+  return { storage, problems: [...unknown.map((key) => unknownKey(key, storage)), ...storage.flatMap(shareProblems)] };
+}
+
+/** The directory behind a volume has no target, and is known by that volume. */
+function mayHoldData({ kind, source, target, isWritable }: Mount): boolean {
+  return isWritable && kind !== "shipped" && target !== "" && !(kind === "path" && isSystemPath(source));
+}
+
+type Unstated = Omit<StackStorage, "stated" | "places">;
+
+function ofVolume({ source }: Mount, key: string | undefined, definition: ReturnType<typeof composeMap>): Unstated {
+  const { driver = "local", driver_opts: options } = definition;
+  const { type, device } = composeMap(options);
+  if (driver === "local" && options === undefined)
+    return { key: key ?? source, nodeKey: source, source, use: "covered" };
+  const isDirectory = driver === "local" && (type === "none" || type === "bind") && typeof device === "string";
+  return { key: key ?? source, nodeKey: source, source: isDirectory ? device : null, use: "uncovered" };
+}
+
+function ofPath(mount: Mount, service: ServiceModel, { directory }: ComposeSpec): Unstated {
+  const { kind, source, target } = mount;
+  const place = `${service.name}:${target}`;
+  if (kind === "anonymous") return { key: place, nodeKey: place, source: null, use: "possible" };
+  if (!isWithin(source, directory)) return { key: source, nodeKey: source, source, use: "uncovered" };
+  const use = service.storage.includes(mount) ? "covered" : "possible";
+  return { key: `.${source.slice(directory.length)}`, nodeKey: source, source, use };
+}
+
+function nodeKeyOf(key: string, { directory }: ComposeSpec, project: Project): string {
+  if (TARGET_KEY.test(key)) return key;
+  if (!/^[./]/.test(key)) return engineName(project, "volumes", key);
+  const parts: string[] = [];
+  for (const part of `${key.startsWith("/") ? "" : directory}/${key}`.split("/"))
+    if (part === "..") parts.pop();
+    else if (part !== "" && part !== ".") parts.push(part);
+  return `/${parts.join("/")}`;
+}
+
+function unknownKey(key: string, storage: readonly StackStorage[]): ResourceProblem {
+  const known = storage.length === 0 ? "" : `It has ${storage.map((one) => one.key).join(", ")}. `;
+  const hint = `${known}Write SERVICE:/TARGET for an image's volume.`;
+  return resourceError("invalid-value", "data", `no service of the stack writes to ${key}`, hint);
+}
+
+const SYSTEM_DIRECTORY = /^\/(s?bin|boot|etc|lib\w*|usr|var(\/lib(\/(docker|rollcall))?)?)?$/;
+
+function shareProblems({ key, nodeKey, source, stated }: StackStorage): readonly ResourceProblem[] {
+  const isShare = source === null && !TARGET_KEY.test(nodeKey);
+  if (stated !== "include" || !(isShare || SYSTEM_DIRECTORY.test(source ?? "-"))) return [];
+  const message = `${key} cannot be included, because ${isShare ? "it is no directory of the node" : "a restore would replace the system"}`;
+  return [resourceError("invalid-value", "data", message, "Mark it as external or disposable.")];
+}

@@ -1,0 +1,85 @@
+import { abbreviateList } from "../../kit/text.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { DataCapability, DeclaredResource, ResourceFinding } from "../contract.ts";
+import { type DataSet, storageOf } from "./data-set.ts";
+import { dataStatusOf, requestedSnapshot } from "./node-records.ts";
+
+export const DATA_MISSING = "data-missing";
+
+/**
+ * Creates a finding for which a role waits. It does not fail, and holds nothing else back. `restorable` says that `restore`
+ * can bring the data, and `from` names the node from which it moves. With `has_files`, doing without it keeps what is there.
+ */
+export function awaitingFinding(
+  { data }: DeclaredResource,
+  name: string,
+  cause: string,
+  hasFiles = false,
+): ResourceFinding {
+  const from = data?.expected.get(name)?.from;
+  const restorable = data !== undefined && !("external" in data.backup) && from?.hasLeft !== false;
+  const params = {
+    awaits_data: name,
+    restorable,
+    ...(from?.hasLeft && { from: from.node }),
+    ...(hasFiles && { has_files: true }),
+  };
+  return { verb: "noop", severity: "error", reasons: [DATA_MISSING, cause], params };
+}
+
+/** Returns whether this run restores the data. A request that was abandoned before it changed anything is no longer enough. */
+export function isRestoreDue({ data }: DeclaredResource, name: string, facts: NodeFacts): boolean {
+  const status = dataStatusOf(name, facts);
+  if (data === undefined || requestedSnapshot(status) === undefined) return false;
+  return data.isRestoring || status.begun !== undefined || status.restored !== undefined;
+}
+
+export function isAwaiting(params: ResourceFinding["params"] | undefined): boolean {
+  return typeof params?.awaits_data === "string";
+}
+
+/** Returns the keys of the storage that has no file. Storage that may hold only settings counts if there is no other. */
+function findEmptyStorage<Resource>(
+  set: DataSet,
+  { fillingOf }: DataCapability<Resource>,
+  facts: NodeFacts,
+): readonly string[] {
+  const covered = storageOf(set, "covered");
+  const storage = covered.length > 0 ? covered : storageOf(set, "possible");
+  if (storage.length === 0) return ["its volumes"];
+  return storage.flatMap(({ key, source }) => (source !== null && fillingOf(source, facts) === "filled" ? [] : key));
+}
+
+/** Keeps a role from starting without data that has existed, until an operator restores it or does without it. */
+export function findAwaitedData<Resource extends DeclaredResource>(
+  resource: Resource,
+  set: DataSet,
+  capability: DataCapability<Resource>,
+  facts: NodeFacts,
+): ResourceFinding | null {
+  const status = dataStatusOf(set.name, facts);
+  const expected = resource.data?.expected.get(set.name);
+  if (isRestoreDue(resource, set.name, facts)) return null;
+  if (status.request !== undefined)
+    return awaitingFinding(
+      resource,
+      set.name,
+      "a restore was interrupted before it changed anything",
+      status.request.includes("overwrites yes"),
+    );
+  if (status.begun !== undefined) return awaitingFinding(resource, set.name, "its restore has not finished");
+  if (status["handed-over"] !== undefined)
+    return awaitingFinding(resource, set.name, "its data has moved to another node, so this copy is outdated", true);
+  if (expected === undefined || status.accepted !== undefined || capability.isDeployed(resource, facts)) return null;
+  // A directory that has just been marked as data may always have been empty.
+  const isSameMachine = expected.machineId !== null && expected.machineId === facts.identity.machineId;
+  const exists = storageOf(set, "covered").some(
+    ({ source }) => source && capability.fillingOf(source, facts) !== "missing",
+  );
+  const empty = isSameMachine && exists ? [] : findEmptyStorage(set, capability, facts);
+  if (empty.length === 0) return null;
+  const { from } = expected;
+  const holder = from === null ? "this node had it" : `${from.node} ${from.hasLeft ? "had" : "has"} it`;
+  const move = from?.hasLeft === false ? `; for a move, take the role off ${from.node}` : "";
+  return awaitingFinding(resource, set.name, `${holder}, and ${abbreviateList(empty)} would start empty${move}`);
+}

@@ -1,0 +1,65 @@
+import type { StatedFact } from "../../model/aging/aging-facts.ts";
+import type { BackupDetails } from "../../model/aging/backups.ts";
+import { type DataStatus, parseTimedLine } from "../../model/data/data-status.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { type BackupSettings, type DataSet, type DeclaredStorage, storageOf } from "./data-set.ts";
+import { dataStatusOf, installedBackup } from "./node-records.ts";
+
+/** For data whose backup nobody expects of this node. */
+const NEVER = "9999-12-31T00:00:00.000Z";
+
+/** The second of two missed backups starts up to half an hour late, and takes some time. */
+const GRACE_MS = 3_600_000;
+
+const NO_BACKUP = { backed_up_at: null, drilled_at: null, failure: null, note: null, uncovered: [] } as const;
+
+/** States how well one stack or directory is backed up. It states nothing for a stack without storage. */
+export function backupFacts(
+  set: Pick<DataSet, "name" | "storage">,
+  backup: BackupSettings,
+  facts: NodeFacts,
+): readonly StatedFact[] {
+  const status = dataStatusOf(set.name, facts);
+  const has = (...uses: readonly DeclaredStorage["use"][]): boolean => storageOf(set, ...uses).length > 0;
+  const fact = (details: BackupDetails, overdue_at = NEVER): readonly StatedFact[] => [
+    { kind: "backups", name: set.name.slice(0, 200), details, overdue_at },
+  ];
+  const claim = (note: string): readonly StatedFact[] => fact({ ...NO_BACKUP, state: "claimed", note });
+  if ("external" in backup) return has("covered", "uncovered", "external") ? claim(backup.external) : [];
+  const keys = status.uncovered?.filter(Boolean) ?? storageOf(set, "uncovered").map(({ key }) => key);
+  const uncovered = [...new Set(keys)].map(limited);
+  if (has("covered") || status.saved !== undefined || status.failure !== undefined) {
+    const details = { ...recordedDetails(status), uncovered };
+    return fact(details, overdueAt(details, backup.intervalMs, facts));
+  }
+  if (uncovered.length > 0) return fact({ ...NO_BACKUP, state: "not-backed-up", uncovered });
+  return has("external") ? claim("another tool") : [];
+}
+
+function recordedDetails(status: DataStatus): Omit<BackupDetails, "uncovered"> {
+  const [saved, drilled, skipped] = [status.saved, status.drilled, status["drill-skipped"]].map(parseTimedLine);
+  const [failed, failedDrill] = [status.failure, status["drill-failure"]].map(parseTimedLine);
+  const drillFailure = failedDrill ? `its drill failed: ${failedDrill.text}` : null;
+  const failure = failed ? `the last backup failed: ${failed.text}` : drillFailure;
+  const proof = drilled?.text.split(" ")[1] === "checked" ? "checked" : "drilled";
+  const isProven = saved && drilled && !failedDrill;
+  const unproven = saved ? "backed-up" : "not-backed-up";
+  return {
+    state: isProven ? proof : unproven,
+    backed_up_at: saved?.at ?? null,
+    drilled_at: isProven ? drilled.at : null,
+    failure: failure && limited(failure),
+    note: skipped ? limited(`the last drill did not run, because ${skipped.text}`) : null,
+  };
+}
+
+/** A failure is overdue whatever the node's clock said. */
+function overdueAt({ failure, backed_up_at }: BackupDetails, intervalMs: number, facts: NodeFacts): string {
+  if (failure !== null) return new Date(0).toISOString();
+  const sinceMs = backed_up_at === null ? installedBackup(facts)?.activeMs : Date.parse(backed_up_at);
+  return sinceMs === undefined ? NEVER : new Date(sinceMs + 2 * intervalMs + GRACE_MS).toISOString();
+}
+
+function limited(text: string): string {
+  return text.slice(0, 500);
+}

@@ -1,0 +1,57 @@
+/** What a stack or a directory holds. The plan, the guards, the backups and their reports all read this one list. */
+export interface DataSet {
+  /** Such as `compose:shop` or `directory:/var/lib/notes`. Data follows this name, and not its role. */
+  readonly name: string;
+  readonly storage: readonly DeclaredStorage[];
+  /** The services or units that stall during a backup. */
+  readonly writers: readonly string[];
+  /** The image of each service. */
+  readonly images: ReadonlyMap<string, string>;
+  /** What the node needs to know besides its containers. It is empty if the resource declares nothing. */
+  readonly declaration: string;
+}
+
+export interface DeclaredStorage {
+  /** As the role or the Compose file writes it. */
+  readonly key: string;
+  /** A volume or a path of the node, or null for a volume without a name. */
+  readonly source: string | null;
+  /** Where services have it, as `SERVICE:TARGET`. */
+  readonly places: readonly string[];
+  /** `possible` is covered too, but may hold nothing except settings that the role ships. */
+  readonly use: "covered" | "possible" | "disposable" | "external" | "uncovered";
+}
+
+export type Filling = "filled" | "empty" | "missing";
+
+/** What a node's `backup` resource declares. */
+export type BackupSettings =
+  | { readonly external: string }
+  | { readonly intervalMs: number; readonly destination: string };
+
+/** Every resource has this on a node with a `backup`, and none has it elsewhere. */
+export interface DataContext {
+  readonly backup: BackupSettings;
+  /** The node's name, and then its aliases. */
+  readonly names: readonly string[];
+  /** The names of all data that the node's roles declare. */
+  readonly declared: ReadonlySet<string>;
+  /** Whether this run may begin a requested restore. Any run finishes one that has begun. */
+  readonly isRestoring: boolean;
+  /** The data that existed before this machine was given it, by name. */
+  readonly expected: ReadonlyMap<string, ExpectedData>;
+}
+
+export interface ExpectedData {
+  /** The machine on which this node has held it, if any. */
+  readonly machineId: string | null;
+  /** The other node that may have it, or null if this one has held it. It `hasLeft` once main no longer gives it the data. */
+  readonly from: { readonly node: string; readonly hasLeft: boolean } | null;
+}
+
+export function storageOf(
+  { storage }: Pick<DataSet, "storage">,
+  ...uses: readonly DeclaredStorage["use"][]
+): readonly DeclaredStorage[] {
+  return storage.filter(({ use }) => uses.includes(use));
+}

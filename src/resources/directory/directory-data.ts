@@ -1,0 +1,134 @@
+import * as z from "zod";
+import { DATA_NAME } from "../../model/data/data-status.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
+import { holdWriters, restoreDirectoryData, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
+import { DIRECTORY_FILLING } from "../../shell/backup/backup-queries.ts";
+import type { Action, DataCapability, DeclaredResource, ResourceFinding, ResourceProblem } from "../contract.ts";
+import { awaitingFinding, isRestoreDue } from "../data/awaited-data.ts";
+import type { Filling } from "../data/data-set.ts";
+import { declaredFilesIn } from "../data/declared-files.ts";
+import { dataStatusOf } from "../data/node-records.ts";
+import { RESTORE } from "../data/with-data.ts";
+import type { PathDeclaration } from "../paths/path-owner.ts";
+import { resourceError } from "../paths/path-problems.ts";
+
+export const directoryDataSchema = z
+  .strictObject({
+    written_by: z.array(z.string().regex(/^[\w:.@-]+\.service$/, "must be a full unit name such as notes.service")),
+  })
+  .optional()
+  .describe(
+    "`{ written_by: [UNIT…] }` marks its content as [data](../../guides/backups.md). Those services stall during a backup, and stop for a restore.",
+  );
+
+interface DataDirectory extends PathDeclaration {
+  readonly data?: z.output<typeof directoryDataSchema>;
+  readonly purge?: boolean | undefined;
+  readonly source?: string | undefined;
+}
+
+type Declared = DeclaredResource<DataDirectory>;
+
+function nameOf({ spec }: Declared): string {
+  return `directory:${spec.path}`;
+}
+
+function fillingOf(path: string, facts: NodeFacts): Filling | null {
+  const [answer] = probeAnswerLines({ probe: DIRECTORY_FILLING, key: path }, facts);
+  return answer === "filled" || answer === "empty" || answer === "missing" ? answer : null;
+}
+
+export const DIRECTORY_DATA: DataCapability<Declared> = {
+  nameOf,
+  setOf: (resource) => {
+    const { path, data, state } = resource.spec;
+    if (data === undefined || state === "absent") return null;
+    const lines = [
+      `path ${path}`,
+      ...data.written_by.map((unit) => `writer ${unit}`),
+      ...(resource.beside?.undeclaredWriters ?? []).map((unit) => `undeclared ${unit}`),
+      ...(resource.beside?.files ?? []).map((file) => `exclude ${file}`),
+    ];
+    const storage = [{ key: path, source: path, places: [], use: "covered" } as const];
+    const declaration = `${lines.join("\n")}\n`;
+    return { name: nameOf(resource), storage, writers: data.written_by, images: new Map(), declaration };
+  },
+  withSiblings: withDeclaredFiles,
+  fillingOf,
+  isDeployed: (resource, facts) => dataStatusOf(nameOf(resource), facts).declared !== undefined,
+};
+
+export function fillingQueries({ path, data }: DataDirectory): readonly ProbeQuery[] {
+  return data === undefined ? [] : [{ probe: DIRECTORY_FILLING, key: path }];
+}
+
+/** Adds a requested restore to a directory's finding. One that has lost its files is not created again, because it would be empty. */
+export function withDataDrift(
+  finding: ResourceFinding | null,
+  resource: Declared,
+  facts: NodeFacts,
+): ResourceFinding | null {
+  const [name, { path, data, state }] = [nameOf(resource), resource.spec];
+  if (data === undefined || state === "absent" || resource.data === undefined || finding?.severity === "error")
+    return finding;
+  if (isRestoreDue(resource, name, facts)) {
+    const { verb = "write", reasons = [], params = {} } = finding?.verb === "noop" ? {} : (finding ?? {});
+    return { verb, severity: "drift", reasons: [...reasons, RESTORE], params: { ...params, restart: true } };
+  }
+  const filling = dataStatusOf(name, facts).saved && fillingOf(path, facts);
+  return filling === "missing" || filling === "empty"
+    ? awaitingFinding(resource, name, `${path} had files at its last backup, and is ${filling}`)
+    : finding;
+}
+
+/** A package may fill the directory and start its service before the restore, so an empty one holds that back first. */
+export function restoreActions(resource: Declared, own: readonly Action[], facts: NodeFacts): readonly Action[] {
+  const name = nameOf(resource);
+  const common = { timeoutMs: null, undo: null };
+  const hold: Action = { name: "hold", operations: [holdWriters({ name })], ...common, isPreparation: true };
+  return [
+    ...(fillingOf(resource.spec.path, facts) === "filled" ? [] : [hold]),
+    ...own,
+    { name: RESTORE, operations: [restoreDirectoryData({ name })], ...common, timeoutMs: TRANSFER_MS },
+  ];
+}
+
+export function dataProblems(spec: DataDirectory, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {
+  const { id, data, path, purge, source, state } = spec;
+  if (data === undefined || state === "absent") return [];
+  if (!DATA_NAME.test(`directory:${path}`) || path.length > 180)
+    return [
+      resourceError("invalid-value", "data", "the path of data may have 180 letters, digits and _.@+-/", "Rename it."),
+    ];
+  if (purge || source !== undefined)
+    return [
+      resourceError(
+        "invalid-value",
+        "data",
+        `data does not go with ${purge ? "purge" : "source"}`,
+        "Keep the two in separate directories.",
+      ),
+    ];
+  const above = siblings.slice(
+    0,
+    siblings.findIndex((one) => one.spec.id === id),
+  );
+  const early = data.written_by.find((unit) => above.some((one) => isUnit(one, unit)));
+  if (early === undefined) return [];
+  const message = `${early} is declared above its data, so it would start before a restore`;
+  return [resourceError("invalid-value", "data.written_by", message, "Move the directory above the service.")];
+}
+
+/** Notes what the role declares beside a data directory. */
+function withDeclaredFiles<Same extends Declared>(resource: Same, siblings: readonly DeclaredResource[]): Same {
+  const { spec } = resource;
+  if (spec.data === undefined) return resource;
+  const files = declaredFilesIn([spec.path], siblings);
+  const undeclaredWriters = spec.data.written_by.filter((unit) => !siblings.some((one) => isUnit(one, unit)));
+  return { ...resource, beside: { files, undeclaredWriters } };
+}
+
+function isUnit({ spec }: DeclaredResource, unit: string): boolean {
+  return "name" in spec && spec.name === unit;
+}

@@ -1,0 +1,93 @@
+import { BACKUP_DIRECTORY, type DataFile, dataFilePath } from "../../model/data/data-status.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
+import * as simulated from "../../simulation/backups.ts";
+import { putFile, removeFile } from "../../simulation/files/file-operations.ts";
+import { defineOperation, type OperationRollback, restoreFile } from "../operations/contract.ts";
+import { quote, quoteWords } from "../text.ts";
+import { BACKUP_SCRIPT } from "./backup-script.ts";
+import stepsScript from "./steps.sh";
+
+export const BACKUP_STEPS = stepsScript;
+
+/** The time that a backup or a restore may take. */
+export const TRANSFER_MS = 24 * 3_600_000;
+
+export const RESTORES_DATA = "restores data";
+
+const INSTALL_SCRIPT = `rc_my_store_for_backup "$rc_state/backup/backup" ${quote(BACKUP_SCRIPT)}`;
+
+export function renderDataFile(name: string, file: DataFile): string {
+  return `"$rc_state"${quote(dataFilePath(name, file).slice(STATE_DIRECTORY.length))}`;
+}
+
+/** Opens or creates the repository with new settings, and only then puts them into force. */
+export const activateBackup = defineOperation<simulated.BackupActivation>("activate-backup", {
+  shell: ({ file, settings, names }) =>
+    `${INSTALL_SCRIPT} &&\nrc_my_backup activate ${quoteWords(file, settings, ...names)}`,
+  functions: [stepsScript],
+  simulate: simulated.simulateActivation,
+  inverse: restoreSettings,
+});
+
+/** The repository and its snapshots stay. */
+export const removeBackup = defineOperation<object>("remove-backup", {
+  shell: () =>
+    `systemctl stop rollcall-backup.service 2>/dev/null\nrm -f -- "$rc_state/backup/env" "$rc_state/backup/settings"`,
+  simulate: simulated.simulateRemoval,
+  inverse: restoreSettings,
+});
+
+function restoreSettings(): OperationRollback {
+  return ["env", "settings"].map((name) => restoreFile(`${BACKUP_DIRECTORY}/${name}`));
+}
+
+/** Tells the node what a stack or directory declares about its data. An empty text declares nothing. */
+export const declareData = defineOperation<{ readonly name: string; readonly text: string }>("declare-data", {
+  shell: ({ name, text }) =>
+    text === ""
+      ? `rm -f -- ${renderDataFile(name, "declared")}`
+      : `rc_my_store_for_backup ${renderDataFile(name, "declared")} ${quote(text)}`,
+  functions: [stepsScript],
+  simulate: (node, { name, text }) => {
+    if (text === "") return removeFile(node, dataFilePath(name, "declared"));
+    putFile(node, dataFilePath(name, "declared"), text);
+    return null;
+  },
+  inverse: ({ name }) => [restoreFile(dataFilePath(name, "declared"))],
+});
+
+/** Runs a command of the script for an operator, who also gets this version of the script. */
+export const runBackupCommand = defineOperation<simulated.BackupCommand>("run-backup-command", {
+  shell: ({ command, names, units = [] }) =>
+    `${INSTALL_SCRIPT} &&\nrc_my_backup ${quoteWords(command, ...names, ...units)}`,
+  functions: [stepsScript],
+  simulate: simulated.simulateCommand,
+  inverse: () => "runs a backup",
+});
+
+/** Records an operator's request, which the next visit of the data's role carries out. */
+export const requestRestore = defineOperation<simulated.RestoreRequest>("request-restore", {
+  shell: (request) => `${INSTALL_SCRIPT} &&
+rm -f -- ${renderDataFile(request.name, "restored")} ${renderDataFile(request.name, "replaced")} &&
+rc_my_store_for_backup ${renderDataFile(request.name, "request")} ${quote(simulated.requestText(request))}`,
+  functions: [stepsScript],
+  simulate: simulated.simulateRequest,
+  inverse: () => RESTORES_DATA,
+});
+
+/** Keeps a directory's writers from starting, as their package would have them. */
+export const holdWriters = defineOperation<{ readonly name: string }>("hold-writers", {
+  shell: ({ name }) => `rc_my_backup hold ${quote(name)}`,
+  functions: [stepsScript],
+  simulate: () => null,
+  inverse: () => RESTORES_DATA,
+});
+
+export const restoreDirectoryData = defineOperation<{ readonly name: string }>("restore-data", {
+  shell: ({ name }) =>
+    ["prepare-restore", "put-back", "finish-restore"].map((one) => `rc_my_backup ${one} ${quote(name)}`).join(" &&\n"),
+  functions: [stepsScript],
+  simulate: (node, { name }) => simulated.simulateRestore(node, name),
+  inverse: () => RESTORES_DATA,
+  mayStartServices: true,
+});

@@ -1,0 +1,70 @@
+import { DATA_FILES } from "../../model/data/data-status.ts";
+import type { Probe, ProbeQuery } from "../../model/node/probe.ts";
+import { defineProbe } from "../../simulation/assumptions.ts";
+import * as simulated from "../../simulation/backups.ts";
+
+/** Reads what the node has recorded about all of its data. It does not contact the repository. */
+export const DATA_STATUSES: ProbeQuery = {
+  key: "all",
+  probe: defineProbe({
+    name: "data",
+    script: `for rc_my_own in "$rc_state"/data/*; do
+for rc_my_file in ${DATA_FILES.join(" ")}; do
+[ -f "$rc_my_own/$rc_my_file" ] || continue
+if [ "$rc_my_file" = declared ]; then sha256sum <"$rc_my_own/declared" | cut -c 1-64; else head -n 50 "$rc_my_own/$rc_my_file"; fi |
+while IFS= read -r rc_line; do rc_answer all "\${rc_my_own##*/} $rc_my_file $rc_line"; done
+done
+done`,
+    simulate: simulated.readDataFiles,
+  }),
+};
+
+/** The key is the declared file of settings. The answer has the settings in force, and `current` if the file is. */
+export const BACKUP_SETTINGS: Probe = defineProbe({
+  name: "backup",
+  script: `for rc_my_file; do
+[ -f "$rc_state/backup/backup" ] && [ -f "$rc_state/backup/env" ] || continue
+while IFS= read -r rc_line; do rc_answer "$rc_my_file" "$rc_line"; done <"$rc_state/backup/settings"
+if read -r rc_line <"$rc_state/backup/last-run"; then rc_answer "$rc_my_file" "last-run $rc_line"; fi
+if [ "$(sha256sum <"$rc_my_file")" = "$(sha256sum <"$rc_state/backup/env")" ]; then rc_answer "$rc_my_file" current; fi
+done 2>/dev/null`,
+  simulate: simulated.readSettings,
+});
+
+/** The key is a directory. The answer is `filled` if it has anything but directories. */
+export const DIRECTORY_FILLING: Probe = defineProbe({
+  name: "filling",
+  script: `for rc_my_path; do
+if [ ! -d "$rc_my_path" ]; then rc_answer "$rc_my_path" missing
+elif rc_my_file=$(timeout -k 5 20 find "$rc_my_path/" ! -type d -print -quit) && [ -z "$rc_my_file" ]; then rc_answer "$rc_my_path" empty
+else rc_answer "$rc_my_path" filled
+fi
+done`,
+  simulate: simulated.readFilling,
+});
+
+/** The key is a reading command of the script with its arguments. The last line of the answer is `done` unless it failed. */
+export const REPOSITORY_READING: Probe = defineProbe({
+  name: "repository",
+  script: `set -f
+for rc_my_key; do
+# shellcheck disable=SC2086 # The key is a list of words.
+{ sh "$rc_state/backup/backup" $rc_my_key 2>&1 </dev/null && echo 'done'; } | while IFS= read -r rc_line; do rc_answer "$rc_my_key" "$rc_line"; done
+done
+set +f`,
+  simulate: simulated.readRepository,
+});
+
+/** Reads the kilobytes that each running restore has written, and will write: `DIRECTORY WRITTEN TOTAL`. */
+export const RESTORE_PROGRESS: ProbeQuery = {
+  key: "all",
+  probe: defineProbe({
+    name: "restoring",
+    script: `for rc_my_own in "$rc_state"/data/*; do
+[ -f "$rc_my_own/progress" ] || continue
+rc_answer all "\${rc_my_own##*/} $(while read -r rc_line rc_my_path; do echo "$(timeout 20 du -sk -- "$rc_my_path" 2>/dev/null | cut -f 1) $rc_line"; done <"$rc_my_own/progress" |
+awk '{ written += $(NF - 1); total += $NF } END { printf "%.0f %.0f", written, total }')"
+done`,
+    simulate: () => [],
+  }),
+};

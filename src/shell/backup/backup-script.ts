@@ -1,0 +1,26 @@
+import drillScript from "./drill.sh";
+import drillCopyScript from "./drill-copy.sh";
+import extractScript from "./extract.sh";
+import frameScript from "./frame.sh";
+import mainScript from "./main.sh";
+import repositoryScript from "./repository.sh";
+import restoreScript from "./restore.sh";
+import retentionScript from "./retention.sh";
+import saveScript from "./save.sh";
+import stallScript from "./stall.sh";
+import storageScript from "./storage.sh";
+
+/** The script that a node's timer runs. It is in no digest, so only a change of the backup or an operator's command replaces it. */
+export const BACKUP_SCRIPT = [
+  frameScript,
+  repositoryScript,
+  storageScript,
+  stallScript,
+  saveScript,
+  retentionScript,
+  extractScript,
+  restoreScript,
+  drillScript,
+  drillCopyScript,
+  mainScript,
+].join("\n");

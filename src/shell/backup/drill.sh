@@ -1,0 +1,110 @@
+# A drill is due weekly, after a failed one, and when the checks have changed.
+is_drill_due() {
+  [ -s "$own/saved" ] || return 1
+  [ -f "$own/drill-failure" ] || [ ! -f "$own/drilled" ] || [ -n "$(find "$own/drilled" -mmin +9600)" ] ||
+    [ "$(cut -d ' ' -f 4 "$own/drilled")" != "$(sum_checks)" ]
+}
+
+sum_checks() { values_of check "$own/declared" | sha256sum | cut -c 1-12; }
+
+# Restores the newest backup beside the live data, and records the result.
+drill() {
+  local status skipped='' proof=drilled
+  run_drill
+  status=$?
+  remove_drill
+  rm -f -- "$own/drill-skipped"
+  if [ "$status" != 0 ]; then
+    store "$own/drill-failure" "$(date +%s) $problem"
+    return 1
+  fi
+  if [ -n "$skipped" ]; then
+    store "$own/drill-skipped" "$(date +%s) $skipped"
+    return
+  fi
+  rm -f -- "$own/drill-failure"
+  store "$own/drilled" "$(date +%s) $snapshot $proof $(sum_checks)"
+}
+
+# Sets snapshot and proof, or else skipped.
+run_drill() {
+  local root="$home/drill" key files bytes path
+  list_storage && list_snapshots || return
+  snapshot=$(awk -v id="$(cat -- "$own/id" 2>/dev/null)" '$3 == id && $5 == "complete" { print $1; exit }' "$work/snapshots")
+  [ -n "$snapshot" ] || fail "the repository has no backup of it" || return
+  read_record "$snapshot" && pair_storage || return
+  skipped=$(describe_lacking_room)
+  [ -z "$skipped" ] || return 0
+  : >"$work/excluded"
+  extract "$snapshot" "$root" || return
+  while IFS=$tab read -r key _ files bytes _ _ path; do
+    [ "$(measure "$root$path" | cut -f 1,2)" = "$files$tab$bytes" ] ||
+      fail "$key was restored with other files than the $files that were saved" || return
+  done <"$work/pairs"
+  grep -qs '^check ' "$own/declared" || return 0
+  need_failing_checks || return
+  start_copy "$root" || return
+  run_checks pass && proof=checked
+}
+
+# A fifth more, and 200 MB, leave room for the live data to grow meanwhile.
+describe_lacking_room() {
+  local needed service
+  needed=$(awk -F "$tab" '{ sum += $5 } END { printf "%.0f", sum * 1.2 + 204800 }' "$work/pairs")
+  if [ "$(free_kilobytes "$home")" -lt "$needed" ]; then
+    echo "it needs $((needed / 1024)) MB free in $state"
+    return
+  fi
+  needed=$(for service in $(values_of start "$own/declared"); do
+    sed -n 's/^0:://p' "/proc/$(docker container inspect -f '{{.State.Pid}}' "$(live_container "$service")")/cgroup" |
+      xargs -r -I GROUP cat /sys/fs/cgroupGROUP/cgroup.procs | xargs -r -I PID grep -s '^Pss:' /proc/PID/smaps_rollup
+  done 2>/dev/null | awk '{ sum += $2 } END { printf "%.0f", sum * 1.2 }')
+  [ "$(awk '$1 == "MemAvailable:" { print $2 }' /proc/meminfo)" -ge "$needed" ] || echo "it needs $((needed / 1024)) MB of free memory"
+}
+
+# A check that passes on empty storage proves nothing, so a new one is tried there first.
+need_failing_checks() {
+  local root="$home/drill-empty" path
+  [ "$(cat -- "$own/checks-can-fail" 2>/dev/null)" != "$(sum_checks)" ] || return 0
+  while IFS=$tab read -r _ _ _ _ _ _ path; do create_empty_like "$home/drill$path" "$root$path"; done <"$work/pairs"
+  if start_copy "$root"; then run_checks fail || return; fi
+  remove_copy
+  rm -rf -- "$root"
+  store "$own/checks-can-fail" "$(sum_checks)"
+}
+
+create_empty_like() {
+  local model="$1" path="$2"
+  mkdir -p -- "$(dirname -- "$path")"
+  if [ -f "$model" ]; then : >"$path"; else mkdir -p -- "$path"; fi
+  chown --reference "$model" -- "$path" && chmod --reference "$model" -- "$path"
+}
+
+# Each check is a line `check SERVICE WORDS`, whose words are quoted for the shell and encoded in base64. A service
+# without a health check may not be ready yet, so a check gets 30 seconds, or on empty storage must fail for 10.
+run_checks() {
+  local expected="$1" service words deadline
+  values_of check "$own/declared" >"$work/checks"
+  while read -r service words; do
+    eval "set -- $(printf %s "$words" | base64 -d)"
+    deadline=$(($(date +%s) + 30))
+    [ "$expected" = pass ] || deadline=$((deadline - 20))
+    while :; do
+      if timeout -k 5 3600 docker exec "rollcall-drill-$service" "$@" >"$home/check-output" 2>&1 </dev/null; then
+        [ "$expected" = pass ] || fail "the data_check of $service also passes on empty storage; let it read a record" || return
+        break
+      fi
+      if [ "$(date +%s)" -ge "$deadline" ]; then
+        [ "$expected" = fail ] || fail "the data_check of $service failed; $home/check-output on the node has its output" || return
+        break
+      fi
+      sleep 2
+    done
+  done <"$work/checks"
+}
+
+remove_drill() {
+  [ -d "$home/drill" ] || [ -d "$home/drill-empty" ] || return 0
+  remove_copy
+  rm -rf --one-file-system -- "$home/drill" "$home/drill-empty"
+}

@@ -1,0 +1,117 @@
+clean_up() {
+  systemctl stop rollcall-backup-stall.service 2>/dev/null
+  thaw
+  remove_drill
+}
+
+begin_work() {
+  mkdir -p -- "$work"
+  clean_up
+  need_restic && open_own_repository || return
+  : >"$work/expired"
+}
+
+# A step of rollcall holds the node's lock, for which the timer's backup may be waiting. So that one ends, and starts again after it.
+begin_step() {
+  is_step=yes
+  if [ "$(systemctl is-active rollcall-backup.service)" = activating ]; then
+    trap 'systemctl start --no-block rollcall-backup.service' EXIT
+  fi
+  systemctl stop rollcall-backup.service 2>/dev/null
+  begin_work
+}
+
+# TASK DATA...: one failure does not keep the other data from being saved.
+for_each() {
+  local task="$1" name failures=''
+  shift
+  for name; do
+    select_data "$name" && "$task" || failures="${failures:+$failures; }$name: $problem"
+  done
+  [ -z "$failures" ] || fail "$failures"
+}
+
+back_up_if_present() { [ -f "$own/handed-over" ] || back_up; }
+
+drill_if_due() { [ -f "$own/handed-over" ] || ! is_drill_due || drill; }
+
+note_failure() { store "$own/failure" "$(date +%s) $cause"; }
+
+# shellcheck disable=SC2046 # The names contain no spaces.
+run_scheduled() {
+  local cause='' status=0
+  # A backup that is stopped has not failed. If none succeeds, the audit notices their age.
+  trap 'exit 0' TERM
+  lock_node || return
+  exec 8>&-
+  if ! begin_work; then
+    cause=$problem
+    for_each note_failure $(list_data)
+    fail "$cause" || return
+  fi
+  for_each back_up_if_present $(list_data) || cause=$problem status=1
+  for_each drill_if_due $(list_data) || cause="${cause:+$cause; }$problem" status=1
+  store "$home/last-run" "$(date +%s)"
+  forget_expired || echo "expired snapshots stay: $problem" >&2
+  problem=$cause
+  return "$status"
+}
+
+# DATA NAME...: prints the snapshots in the repository of the node with these names, or in this node's own.
+print_snapshots() {
+  open_for_reading "$@" && list_snapshots || return
+  echo "repository $host"
+  head -n 2000 "$work/snapshots" | cut -d ' ' -f 1,3- | sed 's/^/snapshot /'
+}
+
+# DATA REPOSITORY SNAPSHOT: prints the images that wrote it.
+print_images() {
+  open_for_reading "$1" "$2" && read_record "$3" || return
+  grep '^image ' "$work/record" | head -n 200
+  return 0
+}
+
+# Reading needs no lock, and must not disturb a backup.
+open_for_reading() {
+  work=$(mktemp -d "$home/read.XXXXXX") || fail "$state cannot be written; is its disk full?" || return
+  trap 'rm -rf -- "$work"' EXIT
+  need_restic && open_own_repository && select_data "$1" || return
+  shift
+  [ $# = 0 ] || find_repository "$@"
+}
+
+# Passes a failure to the process that has started this one.
+report_to_parent() { printf '%s\n' "$problem" >"$work/problem" && return 1; }
+
+main() {
+  local command="$1"
+  shift
+  case $command in
+    scheduled) run_scheduled ;;
+    activate) mkdir -p -- "$work" && activate "$@" ;;
+    save) begin_step && for_each back_up "$@" && { forget_expired || :; } ;;
+    drill) begin_step && for_each drill "$@" ;;
+    hold) select_data "$1" && hold_services ;;
+    prepare-restore) begin_step && select_data "$1" && prepare_restore ;;
+    put-back) begin_step && select_data "$1" && put_back ;;
+    finish-restore) select_data "$1" && finish_restore ;;
+    accept) select_data "$1" && accept_storage ;;
+    hand-over) begin_step && select_data "$1" && shift && hand_over "$@" ;;
+    snapshots) print_snapshots "$@" ;;
+    images) print_images "$@" ;;
+    restic) open_own_repository && exec restic "$@" ;;
+    clean-up) clean_up ;;
+    thaw) thaw ;;
+    stall) { open_own_repository && select_data "$1" && freeze && pass_while_still; } || report_to_parent ;;
+    extract)
+      { need_restic && open_own_repository && select_data "$1" && RESTIC_REPOSITORY=$2 && extract_confined "$3" "$4"; } ||
+        report_to_parent
+      ;;
+    read-only) run_read_only "$@" ;;
+    *) fail "there is no command $command" ;;
+  esac
+}
+
+main "$@" && exit 0
+printf '%s\n' "$problem" >&2
+exit 1

@@ -1,0 +1,242 @@
+# A restore has these files: `request` says what to restore, `begun` that the storage holds a part of it, and `restored`
+# that only the start is left. `stopped` lists the writers that it has stopped, and `held` keeps services from starting.
+
+# Stops the stack and every other writer. The containers of others lose their restart policy, so that no boot starts them.
+stop_writers() {
+  local id pid project unit containers='' policy
+  list_mounts || return
+  [ -z "$stack" ] || containers=$(timeout 60 docker ps -q --no-trunc --filter "label=com.docker.compose.project=$stack")
+  for id in $containers; do echo "own $id" >>"$own/stopped"; done
+  list_writers | cut -d ' ' -f 1-3 | sort -u >"$work/writers"
+  while read -r id pid project; do
+    [ "$project" != "$stack" ] && ! grep -qs " $id" "$own/stopped" || continue
+    policy=$(timeout 60 docker container inspect -f '{{.HostConfig.RestartPolicy.Name}}{{with .HostConfig.RestartPolicy.MaximumRetryCount}}:{{.}}{{end}}' "$id")
+    echo "other $id $pid ${policy:-no}" >>"$own/stopped"
+  done <"$work/writers"
+  for unit in $(values_of writer "$own/declared"); do
+    if systemctl -q is-active -- "$unit"; then echo "unit $unit" >>"$own/stopped"; fi
+  done
+  [ ! -f "$own/stopped" ] || sync -- "$own/stopped" "$own"
+  for id in $(values_of other "$own/stopped" | cut -d ' ' -f 1); do
+    timeout 60 docker update --restart no "$id" >/dev/null 2>&1 && containers="$containers $id"
+  done
+  # shellcheck disable=SC2086 # One word for each container.
+  [ -z "$containers" ] || docker stop $containers >/dev/null || fail "its containers do not stop" || return
+  hold_services || return
+  for unit in $(values_of writer "$own/declared"); do
+    systemctl stop -- "$unit" 2>/dev/null || ! systemctl -q is-active -- "$unit" || fail "$unit does not stop" || return
+  done
+  need_no_other_writer
+}
+
+# The second guard, besides the list of writers. A process would go on writing to a file that a restore has deleted.
+need_no_other_writer() {
+  local process path
+  cut -f 4 "$work/storage" | escape_patterns | while IFS= read -r path; do
+    find /proc/[0-9]*/fd -maxdepth 1 -perm -u+w '(' -lname "$path" -o -lname "$path/*" ')' -printf '%h %l\n' 2>/dev/null
+  done >"$work/open"
+  while read -r process path; do
+    [ -f "$path" ] && ! is_within_any "$path" "$work/others" || continue
+    fail "$(cat -- "${process%/fd}/comm") still has a file of it open; stop that program, or name its service under written_by" || return
+  done <"$work/open"
+}
+
+# A condition keeps a service from starting at boot and by its package, and fails neither.
+hold_services() {
+  local unit
+  [ -n "$(values_of writer "$own/declared")" ] || return 0
+  store "$own/held" "$(values_of writer "$own/declared")" || return
+  for unit in $(cat -- "$own/held"); do
+    (umask 022 && mkdir -p -- "/etc/systemd/system/$unit.d" && store "$(hold_file "$unit")" "[Unit]
+ConditionPathExists=!$(printf %s "$own/held" | sed 's/%/%%/g')") || fail "$unit cannot be kept from starting" || return
+  done
+  systemctl daemon-reload
+}
+
+hold_file() {
+  local unit="$1"
+  echo "/etc/systemd/system/$unit.d/rollcall-${own##*/}.conf" | tr '%:' '--'
+}
+
+release_services() {
+  local unit
+  [ -f "$own/held" ] || return 0
+  for unit in $(cat -- "$own/held"); do rm -f -- "$(hold_file "$unit")"; done
+  rm -f -- "$own/held"
+  systemctl daemon-reload
+}
+
+resume_other_containers() {
+  local id pid policy
+  values_of other "$own/stopped" | while read -r id pid policy; do
+    timeout 60 docker update --restart "$policy" "$id" >/dev/null 2>&1
+    [ "$pid" = 0 ] || docker start "$id" >/dev/null
+  done
+}
+
+# Starts what was stopped, after a failure that has left the data as it was.
+resume_writers() {
+  local name
+  release_services
+  for name in $(values_of own "$own/stopped" | tac); do docker start "$name" >/dev/null; done
+  for name in $(values_of unit "$own/stopped"); do systemctl start -- "$name"; done
+  resume_other_containers
+  rm -f -- "$own/stopped"
+}
+
+open_source() {
+  wanted=$(values_of snapshot "$own/request")
+  [ -n "$wanted" ] || fail "nobody has asked for a restore" || return
+  RESTIC_REPOSITORY=$repositories/$(values_of repository "$own/request")
+  read_record "$wanted"
+}
+
+# Stops the writers and saves the present data. If that fails, everything runs as before, and the request is withdrawn.
+prepare_restore() {
+  local cause
+  [ ! -f "$own/restored" ] || return 0
+  if [ -f "$own/begun" ]; then
+    list_storage && stop_writers
+    return
+  fi
+  list_storage && save_before_restore && return 0
+  # A new machine has nothing to return to, and must not start empty.
+  [ "$(values_of overwrites "$own/request")" = yes ] || return 1
+  cause=$problem
+  resume_writers
+  rm -f -- "$own/request"
+  fail "$cause; nothing was changed"
+}
+
+save_before_restore() {
+  open_source || return
+  if [ -s "$work/storage" ]; then pair_storage && need_space || return; fi
+  open_own_repository
+  if ! storage_has_files; then
+    stop_writers
+    return
+  fi
+  list_snapshots && number_snapshot && take_snapshot stop && label_snapshot replaced || return
+  store "$own/replaced" "$snapshot"
+}
+
+# What the storage holds now makes room for the snapshot.
+need_space() {
+  local kilobytes path lacking
+  lacking=$(while IFS=$tab read -r _ _ _ _ kilobytes _ path; do
+    echo "$(free_kilobytes "$path") $((kilobytes - $(measure "$path" | cut -f 3)))"
+  done <"$work/pairs" | awk '{ needed[$1] += $2 } END { for (free in needed) if (needed[free] > free + 0) print int((needed[free] - free) / 1024) + 1 }')
+  [ -z "$lacking" ] || fail "the disk lacks ${lacking%%[!0-9]*} MB for the snapshot"
+}
+
+# Replaces the content of the storage. The stack's containers must exist, and must not have started since they were created.
+put_back() {
+  local key files path
+  [ ! -f "$own/restored" ] || return 0
+  list_storage && stop_writers && open_source && pair_storage || return
+  spare_shared_storage
+  need_space || return
+  store "$own/begun" "$wanted" || return
+  awk -F "$tab" '{ print $5, $7 }' "$work/pairs" >"$own/progress"
+  while IFS=$tab read -r _ _ _ _ _ _ path; do empty_path "$path" || return; done <"$work/pairs"
+  extract "$wanted" '' || return
+  while IFS=$tab read -r key _ files _ _ _ path; do
+    [ "$files" = 0 ] || has_files "$path" || fail "restic has restored no file of $key" || return
+  done <"$work/pairs"
+  [ -z "$(values_of writer "$own/declared")" ] || map_owners || return
+  flush_storage
+  open_own_repository && list_snapshots && start_id || return
+  store "$own/filled" "$(cut -f 7 "$work/pairs")" || return
+  store "$own/restored" "$wanted" || return
+  rm -f -- "$own/begun" "$own/progress" "$own/mark" "$own/handed-over"
+}
+
+# On a new machine, another stack may have restored the storage that both share, and may have written to it since.
+spare_shared_storage() {
+  local file path
+  [ "$(values_of overwrites "$own/request")" != yes ] || return 0
+  for file in "$state"/data/*/filled; do
+    [ -f "$file" ] && [ "$file" != "$own/filled" ] || continue
+    while IFS= read -r path; do ! has_files "$path" || printf '%s\n' "$path"; done <"$file" |
+      awk -F "$tab" -v unused="$work/unused" 'FILENAME == "-" { filled[$0]; next } $7 in filled { print $6 >>unused; next } { print }' \
+        - "$work/pairs" >"$work/kept"
+    mv -f -- "$work/kept" "$work/pairs"
+  done
+}
+
+# The path itself stays, because it may be a mount point, or a file that a container has mounted.
+empty_path() {
+  local path="$1"
+  [ -d "$path" ] || return 0
+  walk "$path" ! -type d -exec rm -f -- {} + || fail "$path cannot be emptied" || return
+  walk "$path" -type d -print0 | tail -z -n +2 | sort -rz | xargs -0 -r rmdir -- 2>/dev/null
+  return 0
+}
+
+# A package gives a service's account whatever number is free, while a container keeps its numbers.
+# All files are listed first, because two accounts may have swapped.
+map_owners() {
+  local kind number name present
+  grep -E '^(user|group) [0-9]+ [A-Za-z_][A-Za-z0-9_.-]*$' "$work/record" | while read -r kind number name; do
+    if [ "$kind" = user ]; then present=$(id -u -- "$name" 2>/dev/null); else present=$(getent group "$name" | cut -d : -f 3); fi
+    [ "${present:-$number}" != "$number" ] || continue
+    if [ "$kind" = user ]; then
+      walk_storage -uid "$number" -print0 >"$work/owned-$number"
+      echo "$present $work/owned-$number"
+    else
+      walk_storage -gid "$number" -print0 >"$work/owned-group-$number"
+      echo ":$present $work/owned-group-$number"
+    fi
+  done >"$work/owners"
+  while read -r present name; do
+    xargs -0 -r chown -h -- "$present" <"$name" || fail "the restored files cannot be given to their accounts" || return
+    rm -f -- "$name"
+  done <"$work/owners"
+}
+
+# Starts the writers that ran before. On a new machine they still lack their settings, so their role starts those that it declares.
+finish_restore() {
+  local unit status=0
+  [ ! -f "$own/begun" ] || fail "its restore has not finished" || return
+  release_services
+  resume_other_containers
+  for unit in $(values_of unit "$own/stopped"); do
+    systemctl start -- "$unit" 2>/dev/null || fail "$unit does not start" || status=1
+  done
+  for unit in $(values_of undeclared "$own/declared"); do
+    if systemctl -q is-enabled -- "$unit"; then systemctl start -- "$unit"; fi
+  done 2>/dev/null
+  rm -f -- "$own/stopped" "$own/request" "$own/restored"
+  return "$status"
+}
+
+# Takes the storage as it is, and starts a new ID, so that the backups so far are kept.
+accept_storage() {
+  [ ! -f "$own/begun" ] || fail "it holds half a restore, which has to be finished" || return
+  if [ -f "$home/env" ]; then open_own_repository && list_snapshots && start_id || return; fi
+  resume_writers
+  rm -f -- "$own/request" "$own/restored" "$own/handed-over"
+  store "$own/accepted" "$(date +%s)"
+}
+
+# UNIT...: takes the last backup of data that moves to another node. Of its writers, only these run again.
+hand_over() {
+  local cause unit
+  [ ! -f "$own/handed-over" ] || return 0
+  list_storage || return
+  if ! back_up stop; then
+    cause=$problem
+    resume_writers
+    fail "$cause; nothing was changed" || return
+  fi
+  [ -s "$own/saved" ] || fail "it has no storage here, so nothing was changed" || return
+  [ -z "$stack" ] || docker ps -aq --filter "label=com.docker.compose.project=$stack" | xargs -r docker rm -f >/dev/null ||
+    fail "its containers cannot be removed" || return
+  resume_other_containers
+  for unit; do
+    rm -f -- "$(hold_file "$unit")" && systemctl daemon-reload
+    ! grep -qsxF "unit $unit" "$own/stopped" || systemctl start -- "$unit"
+  done
+  rm -f -- "$own/stopped"
+  store "$own/handed-over" "$(cut -d ' ' -f 2 "$own/saved")"
+}

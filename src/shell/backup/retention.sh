@@ -1,0 +1,31 @@
+# Reads the list of one data's snapshots, and prints those that have expired. A backup must be old by the clock and by the
+# number of later ones, so that neither a wrong clock nor many manual backups remove it. Earlier IDs stay until this one has
+# passed a drill and is itself older than the retention.
+select_expired() {
+  local own_id="$1" drilled="$2" oldest_time
+  oldest_time=$(($(date +%s) - $(values_of retention "$home/settings")))
+  awk -v own_id="$own_id" -v drilled="$drilled" -v oldest_time="$oldest_time" -v kept="$(values_of keep "$home/settings")" '
+    { snapshot = $1; id = $3; label = $5; is_old = $6 < oldest_time }
+    id != own_id && id + 0 >= own_id + 0 { is_superseded = 1; next }
+    id != own_id { if (is_old) earlier[snapshot]; next }
+    label == "complete" { backups++; if (snapshot == drilled) has_drill = 1 }
+    label == "unfinished" { if (backups > 0) expired[snapshot]; next }
+    is_old && backups > kept { has_lasted = 1; if (snapshot != drilled) expired[snapshot] }
+    END {
+      if (is_superseded) exit
+      for (snapshot in expired) print snapshot
+      if (has_drill && has_lasted) for (snapshot in earlier) print snapshot
+    }'
+}
+
+# A repository that only accepts additions keeps them, which costs space and loses nothing. Pruning reads a lot, so it is weekly.
+forget_expired() {
+  local expired
+  expired=$(cat -- "$work/expired")
+  [ -n "$expired" ] || return 0
+  # shellcheck disable=SC2086 # One word for each snapshot.
+  run_restic 3600 forget $expired || return
+  [ -f "$home/pruned" ] || touch -- "$home/pruned"
+  [ -n "$(find "$home/pruned" -mmin +9600)" ] || return 0
+  run_restic 0 prune && touch -- "$home/pruned"
+}

@@ -1,0 +1,199 @@
+# Backs up the selected data, and records the result. With `stop`, its writers are stopped for the second pass, and stay so.
+back_up() {
+  local how="${1-stall}"
+  if save_newest "$how"; then
+    rm -f -- "$own/failure" "$own/accepted"
+    return 0
+  fi
+  store "$own/failure" "$(date +%s) $problem" 2>/dev/null
+  return 1
+}
+
+save_newest() {
+  local how="$1" emptied
+  list_storage || return
+  store "$own/uncovered" "$(sort -u "$work/uncovered")" || return
+  if ! has_data; then
+    rm -f -- "$own/saved" "$own/saved-record" "$own/drilled" "$own/drill-failure" "$own/drill-skipped"
+    return 0
+  fi
+  [ ! -f "$own/begun" ] && [ ! -f "$own/request" ] || fail "its restore has not finished" || return
+  rm -f -- "$own/empty"
+  if ! storage_has_files; then
+    store "$own/empty" yes
+    fail "$(describe_no_files)" || return
+  fi
+  need_writers && list_snapshots || return
+  # This guard needs no controller: data of unknown origin must not become the newest.
+  [ -s "$own/id" ] || ! grep -q ' complete ' "$work/snapshots" ||
+    fail "the repository has backups of it from another machine; restore one, or keep the present data with restore --as-is" || return
+  number_snapshot || return
+  take_snapshot "$how" || return
+  emptied=$(find_emptied)
+  if [ -n "$emptied" ]; then
+    label_snapshot emptied || return
+    fail "$emptied is missing or has become empty, so this snapshot is no backup; if that is right, mark it disposable, or accept it with restore --as-is" || return
+  fi
+  label_snapshot complete || return
+  [ "$(latest_place)" -le "${id%-*}" ] || fail "another machine has restored this data since, so these backups do not count" || return
+  store "$own/saved-record" "$(cat -- "$own/record")" || return
+  store "$own/saved" "$(date +%s) $snapshot" || return
+  select_expired "$id" "$(cut -d ' ' -f 2 "$own/drilled" 2>/dev/null)" <"$work/snapshots" >>"$work/expired"
+}
+
+# A directory with nothing but shipped files holds settings.
+has_data() {
+  local path
+  [ -n "$stack" ] || return 0
+  [ -s "$work/storage" ] || return 1
+  [ ! -f "$own/saved-record" ] || return 0
+  while IFS=$tab read -r _ _ _ path; do
+    if has_files "$path" || ! grep -qF -- "$path/" "$work/shipped"; then return 0; fi
+  done <"$work/storage"
+  return 1
+}
+
+storage_has_files() { [ -n "$(walk_storage ! -type d ! -type s -print -quit)" ]; }
+
+describe_no_files() {
+  local keys
+  keys=$(cut -f 1 "$work/storage" | paste -sd ' ' -)
+  if [ -f "$own/saved-record" ]; then
+    echo "$keys is missing or has become empty, so nothing was saved"
+  else
+    echo "there is no file in $keys; check where the service writes, or declare that it is no data"
+  fi
+}
+
+need_writers() {
+  local unit
+  for unit in $(values_of writer "$own/declared"); do
+    [ "$(systemctl show -p LoadState --value -- "$unit")" != not-found ] || fail "there is no $unit; correct written_by" || return
+  done
+}
+
+# Sets id and number, which order the next snapshot after the listed ones without a clock.
+number_snapshot() {
+  [ -s "$own/id" ] || start_id || return
+  id=$(cat -- "$own/id")
+  number=$(awk -v id="$id" '$3 == id && $4 > last { last = $4 } END { print last + 1 }' "$work/snapshots")
+  store "$work/tags" "rollcall,data=$data,id=$id,number=$number,unfinished"
+}
+
+# Leaves a snapshot in $work/snapshot that was taken while nothing wrote.
+take_snapshot() {
+  local how="$1" status
+  [ ! -f "$own/mark" ] || renew_changed_files
+  # After a flush, the next write through a mapping changes the file's ctime. One that has begun may be older than now.
+  touch -d '-60 seconds' "$own/mark"
+  flush_storage
+  write_record || return
+  run_pass
+  status=$?
+  [ "$status" = 0 ] || [ "$status" = 3 ] || return 1
+  if [ "$status $how" != '0 stall' ] || [ -n "$(find_changed "$own/mark")" ]; then
+    take_second_pass "$how"
+    status=$?
+    # Pages that were dirty at the thaw can still change unseen, so the next backup has to read these files too.
+    flush_storage
+    renew_changed_files
+  fi
+  rm -f -- "$own/mark"
+  return "$status"
+}
+
+take_second_pass() {
+  local how="$1" status
+  lock_node || return
+  if [ "$how" = stop ]; then stop_writers && pass_while_still; else stall_writers; fi
+  status=$?
+  exec 8>&-
+  return "$status"
+}
+
+# A run may have replaced the containers during the live pass.
+stall_writers() {
+  list_storage && list_groups || return
+  if [ -s "$work/groups" ]; then pass_while_stalled; else pass_while_still; fi
+}
+
+# The second guard, besides the list of writers: nothing may change while restic reads.
+pass_while_still() {
+  local changed
+  renew_changed_files
+  touch -- "$work/still"
+  write_record || return
+  run_pass "$work/unconfirmed" || return
+  changed=$(find_changed "$work/still")
+  [ -z "$changed" ] || fail "$changed changed while its known writers stood still; name every writer, or stop the other one" || return
+  mv -f -- "$work/unconfirmed" "$work/snapshot"
+}
+
+# A write through a mapping, or within one tick of the clock, changes no timestamp. A new ctime makes restic read the file.
+renew_changed_files() { walk_storage -type f -cnewer "$own/mark" -exec touch -ac -- {} + 2>/dev/null; }
+
+flush_storage() { cut -f 4 "$work/storage" | tr '\n' '\0' | xargs -0 -r sync -f -- 2>/dev/null; }
+
+# Prints the key of the first storage in which something has changed since a file was written.
+find_changed() {
+  local since="$1" key path
+  while IFS=$tab read -r key _ _ path; do
+    [ -e "$path" ] && [ -n "$(walk "$path" -cnewer "$since" -print -quit 2>&1)" ] || continue
+    printf '%s\n' "$key"
+    return
+  done <"$work/storage"
+}
+
+# Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, images and owners.
+write_record() {
+  local key mount path type
+  {
+    while IFS=$tab read -r key mount _ path; do
+      type=directory
+      [ ! -f "$path" ] || type="file"
+      [ ! -e "$path" ] || printf 'storage %s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$type" "$(measure "$path")" "$path"
+    done <"$work/storage"
+    if [ -n "$stack" ]; then
+      awk '$1 == "service" { print "image", $2, $5 }' "$state/stack-$stack"
+    else
+      walk_storage -printf 'user %U %u\ngroup %G %g\n' 2>/dev/null | awk '!seen[$0]++'
+    fi
+  } >"$own/record" || fail "$state cannot be written; is its disk full?"
+}
+
+run_pass() {
+  local result="${1-$work/snapshot}" pattern bytes
+  set --
+  while IFS= read -r pattern; do set -- "$@" --exclude "$pattern"; done <"$work/excluded"
+  { values_of storage "$own/record" | cut -f 7; echo "$own/record"; } >"$work/paths"
+  bytes=$(values_of storage "$own/record" | awk -F "$tab" '{ sum += $5 } END { printf "%.0f", sum }')
+  run_restic 0 backup --host "$host" --tag "$(cat -- "$work/tags"),time=$(date +%s),bytes=$bytes" \
+    --files-from-verbatim "$work/paths" "$@" || return
+  sed -n 's/^snapshot \([0-9a-f]*\) saved$/\1/p' "$work/output" >"$result"
+  [ -s "$result" ] || fail "restic has saved no snapshot"
+}
+
+# Prints the first storage that had files in the last backup, is still in use, and has none now.
+find_emptied() {
+  [ -f "$own/saved-record" ] || return 0
+  sed 's/^storage //' "$own/record" "$own/saved-record" | awk -F "$tab" -v lines="$(wc -l <"$own/record")" '
+    FILENAME != "-" { in_use[$1]; next }
+    FNR <= lines { files[$1] = $4; next }
+    $4 > 0 && ($1 in in_use) && !(files[$1] > 0) { print $1; exit }' "$work/storage" -
+}
+
+# Only this label makes a snapshot count, and only the repository's list proves it. Sets snapshot, since its id changes.
+label_snapshot() {
+  local label="$1"
+  run_restic 300 tag --remove unfinished --add "$label" "$(cat -- "$work/snapshot")" || return
+  list_snapshots || return
+  snapshot=$(awk -v wanted="$id $number $label" '$3 " " $4 " " $5 == wanted { print $1; exit }' "$work/snapshots")
+  [ -n "$snapshot" ] || fail "the repository does not list the new snapshot"
+}
+
+# rollcall's own steps already hold the lock.
+lock_node() {
+  [ -z "${is_step-}" ] || return 0
+  exec 8>>"$state/lock"
+  flock -w 3600 8 || fail "a run of rollcall has kept the node for an hour"
+}

@@ -1,0 +1,174 @@
+# Writes one line for each mount of each container to $work/mounts, with tabs between the fields:
+# CONTAINER PID STACK SERVICE TYPE IS_WRITABLE VOLUME SOURCE TARGET. A one-off container has no stack.
+list_mounts() {
+  local ids template
+  template='{{$c := .}}{{$l := .Config.Labels}}{{range .Mounts}}{{$c.ID}}{{"\t"}}{{$c.State.Pid}}{{"\t" -}}
+{{if eq (index $l "com.docker.compose.oneoff") "False"}}{{index $l "com.docker.compose.project"}}{{else}}-{{end}}{{"\t" -}}
+{{or (index $l "com.docker.compose.service") "-"}}{{"\t"}}{{.Type}}{{"\t"}}{{.RW}}{{"\t"}}{{or .Name "-"}}{{"\t" -}}
+{{or .Source "-"}}{{"\t"}}{{.Destination}}{{"\n"}}{{end}}'
+  : >"$work/mounts"
+  if [ -z "$stack" ] && ! systemctl -q is-active docker.service; then return 0; fi
+  # A container may be removed between the two calls.
+  for _ in 1 2 3; do
+    ids=$(timeout 60 docker ps -aq) || break
+    [ -n "$ids" ] || return 0
+    # shellcheck disable=SC2086 # One word for each container.
+    timeout 60 docker container inspect -f "$template" $ids >"$work/listed" 2>/dev/null || continue
+    sort -t "$tab" -k3,4 -k9,9 "$work/listed" | sed '/^$/d' >"$work/mounts"
+    return 0
+  done
+  fail "Docker does not answer"
+}
+
+# Writes the selected data's storage to $work/storage, as KEY MOUNT SOURCE PATH with tabs between them. What lies inside
+# it and is no part of it goes to $work/excluded, as patterns. The keys of mounts that nothing covers go to $work/uncovered.
+list_storage() {
+  : >"$work/covered"
+  : >"$work/uncovered"
+  list_mounts || return
+  list_shares >"$work/shares"
+  values_of exclude "$own/declared" >"$work/others"
+  case $repositories in /* | local:/*) printf '%s\n' "${repositories#local:}" >>"$work/others" ;; esac
+  if [ -n "$stack" ]; then
+    classify_mounts && cover_without_containers || return
+  else
+    cover "${data#directory:}" - - "${data#directory:}" || return
+  fi
+  exclude_shares
+  awk -F "$tab" '
+    NR == FNR { paths[NR] = $4; count = NR; next }
+    { for (i = 1; i <= count; i++) if (index($4, paths[i] "/") == 1 || (paths[i] == $4 && i < FNR)) next; print }
+  ' "$work/covered" "$work/covered" >"$work/storage"
+  tr '\n' '\0' <"$work/others" | xargs -0 -r readlink -m -- | awk -F "$tab" '
+    FILENAME != "-" { paths[$4]; next }
+    { is_inside = 0 }
+    { for (path in paths) if (index(path "/", $0 "/") == 1) next; else if (index($0, path "/") == 1) is_inside = 1 }
+    is_inside' "$work/covered" - | escape_patterns >"$work/excluded"
+}
+
+# Prints the mount points of file systems that other machines may use too.
+list_shares() {
+  awk '$3 ~ /^(nfs4?|cifs|smb3|ceph|9p|virtiofs|lustre|gfs2|ocfs2|fuse\..*)$/ { print $2 }' /proc/self/mounts | sed 's/\\040/ /g'
+}
+
+exclude_shares() {
+  local share
+  cut -f 4 "$work/covered" >"$work/paths"
+  while IFS= read -r share; do
+    if grep -qxF -- "$share" "$work/paths" || ! is_within_any "$share" "$work/paths"; then continue; fi
+    printf '%s\n' "$share" | tee -a "$work/uncovered" >>"$work/others"
+  done <"$work/shares"
+}
+
+# Someone may have pruned a stopped container. Its service keeps the storage that it had in the last backup.
+cover_without_containers() {
+  local key mount path
+  values_of storage "$own/saved-record" >"$work/former"
+  while IFS=$tab read -r key mount _ _ _ _ path; do
+    values_of service "$state/stack-$stack" | cut -d ' ' -f 1 | grep -qxF -- "${mount%%:*}" || continue
+    if cut -f 3,4 "$work/mounts" | grep -qxF -- "$stack$tab${mount%%:*}"; then continue; fi
+    [ -z "$(live_container "${mount%%:*}" </dev/null)" ] || continue
+    values_of skip "$own/declared" | grep -qxF -- "$key" || cover "$key" "$mount" "$path" "$path" || return
+  done <"$work/former"
+}
+
+escape_patterns() { sed 's/[][*?\\]/\\&/g'; }
+
+cover() {
+  local key="$1" mount="$2" source="$3" path="$4"
+  path=$(readlink -m -- "$path")
+  if is_within "$state" "$path"; then fail "$key contains $state, and cannot be backed up or restored" || return; fi
+  printf '%s\t%s\t%s\t%s\n' "$key" "$mount" "$source" "$path" >>"$work/covered"
+}
+
+# Prints the paths of the files that rollcall has shipped to the stack's directory.
+list_shipped() {
+  echo "$(values_of path "$state/stack-$stack")/.env"
+  [ ! -f "$state/stack-$stack.shipped" ] || cut -d ' ' -f 2- "$state/stack-$stack.shipped"
+}
+
+# A key is a volume's name, a path, or SERVICE:TARGET for a volume without a name.
+classify_mounts() {
+  local directory project service type is_writable volume source target key path use
+  directory=$(values_of path "$state/stack-$stack")
+  list_shipped >"$work/shipped"
+  cat -- "$work/shipped" >>"$work/others"
+  while IFS=$tab read -r _ _ project service type is_writable volume source target; do
+    [ "$project $is_writable" = "$stack true" ] || continue
+    key=$source path=$source use=uncovered
+    case $type in
+      volume)
+        key=$volume
+        if printf '%s\n' "$volume" | grep -qE '^[0-9a-f]{64}$'; then key=$service:$target; fi
+        path=$(volume_path "$volume") || fail "Docker does not answer" || return
+        [ "$path" != "$source" ] || use=include
+        ;;
+      bind)
+        is_storage "$source" || continue
+        path=$(readlink -m -- "$source")
+        if is_within "$path" "$(readlink -m -- "$directory")" && ! is_within_any "$path" "$work/shares"; then use=include; fi
+        ;;
+      *) continue ;;
+    esac
+    if values_of include "$own/declared" | grep -qxF -- "$key"; then use=include; fi
+    if values_of skip "$own/declared" | grep -qxF -- "$key"; then use=skip; fi
+    case "$use $path" in
+      'include /'*) cover "$key" "$service:$target" "$source" "$path" || return ;;
+      'skip '*) printf '%s\n' "${path:-$source}" >>"$work/others" ;;
+      *) printf '%s\n' "$key" >>"$work/uncovered" ;;
+    esac
+  done <"$work/mounts"
+}
+
+# Prints where a volume keeps its files on this node, or nothing for a share.
+volume_path() {
+  local volume="$1"
+  timeout 60 docker volume inspect -f '{{if eq .Driver "local"}}{{if not .Options}}{{.Mountpoint}}{{else if eq (index .Options "type") "none" "bind"}}{{index .Options "device"}}{{end}}{{end}}' "$volume" </dev/null
+}
+
+is_storage() {
+  local path="$1"
+  case $path/ in /run/* | /var/run/* | /dev/* | /proc/* | /sys/* | /etc/localtime/ | /etc/timezone/) return 1 ;; esac
+  if [ -e "$path" ] && [ ! -d "$path" ] && [ ! -f "$path" ]; then return 1; fi
+  ! grep -qxF -- "$path" "$work/shipped"
+}
+
+# PATH EXPRESSION...: runs find on one path, without what is excluded.
+walk() {
+  local path="$1" pattern
+  shift
+  while IFS= read -r pattern; do set -- -path "$pattern" -prune -o "$@"; done <"$work/excluded"
+  find "$path" "$@"
+}
+
+# EXPRESSION...: the same for all storage that exists.
+walk_storage() {
+  local path status=0
+  while IFS=$tab read -r _ _ _ path; do
+    [ ! -e "$path" ] || walk "$path" "$@" || status=1
+  done <"$work/storage"
+  return "$status"
+}
+
+# Prints the files, the bytes and the kilobytes on disk below a path. restic saves no socket.
+measure() {
+  local path="$1"
+  { [ ! -e "$path" ] || walk "$path" ! -type s -printf '%y %s %k\n' 2>/dev/null; } |
+    awk '{ used += $3 } $1 != "d" { files++ } $1 == "f" { bytes += $2 } END { printf "%.0f\t%.0f\t%.0f\n", files, bytes, used }'
+}
+
+has_files() {
+  local path="$1"
+  [ -e "$path" ] && [ -n "$(walk "$path" ! -type d ! -type s -print -quit)" ]
+}
+
+# Prints CONTAINER PID STACK KEY for each container that can write to the storage, whatever stack it belongs to.
+list_writers() {
+  local id pid project source real key used path
+  awk -F "$tab" '$6 == "true" && $8 != "-"' "$work/mounts" | while IFS=$tab read -r id pid project _ _ _ _ source _; do
+    real=$(readlink -m -- "$source")
+    while IFS=$tab read -r key _ used path; do
+      if [ "$source" = "$used" ] || is_within "$real" "$path" || is_within "$path" "$real"; then echo "$id $pid $project $key"; fi
+    done <"$work/storage"
+  done
+}

@@ -1,0 +1,113 @@
+// The simulations of `shell/backup/`. A simulated node has no repository: its backups succeed, and list one snapshot.
+
+import { sha256Hex } from "../kit/digest.ts";
+import { isWithin } from "../kit/paths.ts";
+import { BACKUP_DIRECTORY, DATA_DIRECTORY, type DataFile, dataFilePath } from "../model/data/data-status.ts";
+import { contentText } from "../model/text-content.ts";
+import { putFile, removeFile } from "./files/file-operations.ts";
+import type { MemoryNode, OperationResult } from "./memory-node.ts";
+
+export interface BackupActivation {
+  /** The declared file with the repository and its secrets. */
+  readonly file: string;
+  readonly settings: string;
+  /** The node's name, and then its aliases. */
+  readonly names: readonly string[];
+}
+
+export interface BackupCommand {
+  readonly command: "save" | "drill" | "accept" | "hand-over";
+  readonly names: readonly string[];
+  /** The writers that run again after data is handed over. */
+  readonly units?: readonly string[];
+}
+
+export interface RestoreRequest {
+  readonly name: string;
+  /** The name of the node in the repository's address. */
+  readonly repository: string;
+  readonly snapshot: string;
+  /** Whether the node has data that the operator has agreed to replace. */
+  readonly overwrites: boolean;
+}
+
+export function requestText({ repository, snapshot, overwrites }: RestoreRequest): string {
+  return `snapshot ${snapshot}\nrepository ${repository}\noverwrites ${overwrites ? "yes" : "no"}\n`;
+}
+
+const [ENV, SETTINGS] = [`${BACKUP_DIRECTORY}/env`, `${BACKUP_DIRECTORY}/settings`];
+
+function textOf(node: MemoryNode, path: string): string | undefined {
+  const entry = node.files.get(path);
+  return entry?.type === "file" ? contentText(entry.content) : undefined;
+}
+
+function secondsOf(node: MemoryNode): number {
+  return Math.floor(node.nowMs / 1000);
+}
+
+function forget(node: MemoryNode, name: string, ...files: readonly DataFile[]): void {
+  for (const file of files) removeFile(node, dataFilePath(name, file));
+}
+
+export function simulateActivation(node: MemoryNode, { file, settings, names }: BackupActivation): OperationResult {
+  putFile(node, ENV, textOf(node, file) ?? "");
+  putFile(node, SETTINGS, `${settings}\nname ${names[0]}\nsince ${secondsOf(node)}\n`);
+  return null;
+}
+
+export function simulateRemoval(node: MemoryNode): OperationResult {
+  return removeFile(node, ENV) ?? removeFile(node, SETTINGS);
+}
+
+export function simulateCommand(node: MemoryNode, { command, names }: BackupCommand): OperationResult {
+  for (const name of names) {
+    const line = `${secondsOf(node)} ${sha256Hex(name)}`;
+    if (command === "save") putFile(node, dataFilePath(name, "saved"), `${line}\n`);
+    if (command === "drill") putFile(node, dataFilePath(name, "drilled"), `${line} drilled\n`);
+    if (command === "hand-over") putFile(node, dataFilePath(name, "handed-over"), `${sha256Hex(name)}\n`);
+    if (command !== "accept") continue;
+    forget(node, name, "request", "saved", "handed-over");
+    putFile(node, dataFilePath(name, "accepted"), `${line}\n`);
+  }
+  return null;
+}
+
+export function simulateRequest(node: MemoryNode, request: RestoreRequest): OperationResult {
+  putFile(node, dataFilePath(request.name, "request"), requestText(request));
+  return null;
+}
+
+export function simulateRestore(node: MemoryNode, name: string): OperationResult {
+  forget(node, name, "request", "saved", "drilled", "handed-over");
+  return null;
+}
+
+export function readDataFiles(node: MemoryNode): readonly string[] {
+  if (node.files.get(DATA_DIRECTORY) === undefined) return [];
+  return node.files.entries().flatMap(([path, entry]) => {
+    if (entry.type !== "file" || !isWithin(path, DATA_DIRECTORY)) return [];
+    const lines = path.endsWith("/declared")
+      ? [entry.content.sha256]
+      : contentText(entry.content).trimEnd().split("\n");
+    return lines.map((line) => `${path.slice(DATA_DIRECTORY.length + 1).replace("/", " ")} ${line}`);
+  });
+}
+
+export function readSettings(node: MemoryNode, file: string): readonly string[] {
+  const lines = textOf(node, SETTINGS)?.trimEnd().split("\n") ?? [];
+  return lines.length > 0 && textOf(node, file) === textOf(node, ENV) ? [...lines, "current"] : lines;
+}
+
+export function readFilling(node: MemoryNode, directory: string): readonly string[] {
+  if (node.files.get(directory) === undefined) return ["missing"];
+  const isFilled = node.files.entries().some(([path, { type }]) => type !== "directory" && isWithin(path, directory));
+  return [isFilled ? "filled" : "empty"];
+}
+
+export function readRepository(node: MemoryNode, key: string): readonly string[] {
+  const [command, name = "", repository] = key.split(" ");
+  if (command !== "snapshots") return ["done"];
+  const own = /^name (.*)/m.exec(textOf(node, SETTINGS) ?? "")?.[1];
+  return [`repository ${repository ?? own}`, `snapshot ${sha256Hex(name)} 1-00000000 1 complete 0 0`, "done"];
+}

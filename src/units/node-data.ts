@@ -1,0 +1,54 @@
+import type { DesiredState, Node } from "../desired/desired-state.ts";
+import { cached } from "../kit/cached.ts";
+import type { DeclaredResource } from "../resources/contract.ts";
+import type { BackupSettings, DataContext, DataSet } from "../resources/data/data-set.ts";
+import { resourceType } from "../resources/index.ts";
+import type { Assignment } from "./contract.ts";
+
+/** One stack's or directory's data, with the role that declares it. */
+export interface RoleData {
+  readonly role: Assignment;
+  readonly resource: DeclaredResource;
+  readonly set: DataSet;
+}
+
+const dataByRole = new WeakMap<Assignment, readonly RoleData[]>();
+const backupByRole = new WeakMap<Assignment, BackupSettings | null>();
+
+export function dataOf(roles: readonly Assignment[]): readonly RoleData[] {
+  return roles.flatMap((role) =>
+    cached(dataByRole, role, () =>
+      role.resources.flatMap((resource) => {
+        const set = resourceType(resource.spec.type).data?.setOf(resource);
+        return set ? { role, resource, set } : [];
+      }),
+    ),
+  );
+}
+
+export function backupOf(roles: readonly Assignment[]): BackupSettings | null {
+  const own = (role: Assignment): BackupSettings | null =>
+    role.resources.map(({ spec }) => resourceType(spec.type).backsUp?.(spec)).find(Boolean) ?? null;
+  return roles.map((role) => cached(backupByRole, role, () => own(role))).find(Boolean) ?? null;
+}
+
+/** Gives the resources of a node what they must know about its data. Without a backup or a data directory, nothing changes. */
+export function withDataContext(roles: readonly Assignment[], node: Node, state: DesiredState): readonly Assignment[] {
+  const [backup, all] = [backupOf(roles), dataOf(roles)];
+  if (backup === null && all.length === 0) return roles;
+  const data: DataContext | null = backup && {
+    backup,
+    names: [node.name, ...node.aliases],
+    declared: new Set(all.map(({ set }) => set.name)),
+    isRestoring: state.restoring === node.name,
+    expected: state.expectedData?.get(node.name) ?? new Map(),
+  };
+  return roles.map((role) => {
+    const resources = role.resources.map((resource) => {
+      const known = data === null ? resource : { ...resource, data };
+      const completed = resourceType(resource.spec.type).data?.withSiblings?.(known, role.resources) ?? known;
+      return data === null && role.mode === "observe" ? { ...completed, isDataUndeclared: true as const } : completed;
+    });
+    return resources.every((one, index) => one === role.resources[index]) ? role : { ...role, resources };
+  });
+}

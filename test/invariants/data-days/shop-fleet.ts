@@ -1,0 +1,142 @@
+import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
+import { dataFilePath } from "../../../src/model/data/data-status.ts";
+import { contentText } from "../../../src/model/text-content.ts";
+import { putFile } from "../../../src/simulation/files/file-operations.ts";
+import { type Answer, FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
+
+export const DATA = "directory:/var/lib/shop";
+const ORDERS = "/var/lib/shop/orders";
+
+export interface ShopNode {
+  name: string;
+  readonly aliases: string[];
+  readonly stage: string;
+  hasRole: boolean;
+}
+
+/**
+ * A fleet in memory whose shop keeps its orders in a directory. Nodes in memory have no repository, so this class does what
+ * restic would do for the requests that rollcall leaves on them.
+ */
+export class ShopFleet {
+  readonly desk = new FleetDesk([], {});
+  nodes: ShopNode[] = [];
+  role = "shop";
+  release = 1;
+  backup: object | null = { repository: "sftp:vault:backups", password: { secret_ref: "env:KEY" } };
+  /** The orders in the newest snapshot of each repository. */
+  readonly saved = new Map<string, string>();
+  #generation = 0;
+  #machines = 0;
+
+  constructor() {
+    const answerRequests = (): void => {
+      this.desk.afterVisit = answerRequests;
+      for (const node of this.nodes) this.#answerRequest(node);
+    };
+    answerRequests();
+    this.desk.secrets = { "env:KEY": "correct-horse" };
+  }
+
+  add(name: string, hasRole: boolean, stage = "production"): ShopNode {
+    const node = { name, aliases: [], stage, hasRole };
+    this.nodes.push(node);
+    this.rebuild(node);
+    return node;
+  }
+
+  rebuild({ name }: ShopNode): void {
+    this.desk.nodes.set(name, debianNode({ name: `machine-${++this.#machines}` }));
+  }
+
+  rename(node: ShopNode, name: string): void {
+    this.desk.nodes.set(name, this.desk.nodes.get(node.name));
+    this.desk.nodes.delete(node.name);
+    node.aliases.push(node.name);
+    node.name = name;
+  }
+
+  /** Merges the fleet as this object describes it. */
+  merge(): void {
+    const version = String(++this.#generation);
+    const stages = [{ name: "staging", match: ["label:env=staging"] }, { name: "production" }];
+    const hasStages = this.nodes.some(({ stage }) => stage === "staging");
+    const role = (name: string, resources: readonly object[]) => ({
+      [`host-roles/${name}.yaml`]: JSON.stringify({ role: name, version, description: "A role.", resources }),
+    });
+    const nodeFile = ({ name, aliases, stage, hasRole }: ShopNode) => {
+      const roles = ["backup", ...(hasRole ? [this.role] : [])];
+      const address = `${aliases[0] ?? name}.example.org`;
+      return [
+        `roster/nodes/${name}.yaml`,
+        JSON.stringify({ name, aliases, class: "server", address, labels: { env: stage }, roles }),
+      ];
+    };
+    this.desk.merge({});
+    this.desk.files = {
+      "roster/fleet.yaml": JSON.stringify({
+        version: "2",
+        generation: version,
+        signatures: "off",
+        secrets: { env: ["KEY"] },
+        drift: { heal: "true" },
+        ...(hasStages && { stages }),
+      }),
+      ...Object.fromEntries(this.nodes.map(nodeFile)),
+      ...role("backup", this.backup === null ? [] : [{ type: "backup", ...this.backup }]),
+      ...role(this.role, [
+        { type: "directory", path: "/var/lib/shop", data: { written_by: [] } },
+        { type: "file", path: "/etc/shop", content: `release ${this.release}` },
+      ]),
+    };
+  }
+
+  #read({ name }: ShopNode, path: string): string | null {
+    const entry = this.desk.nodes.get(name).files.get(path);
+    return entry?.type === "file" ? contentText(entry.content) : null;
+  }
+
+  /** Asks the machine whether the shop would answer there. */
+  serves(node: ShopNode): boolean {
+    return this.#read(node, "/etc/shop") !== null && this.#read(node, dataFilePath(DATA, "handed-over")) === null;
+  }
+
+  releaseOn(node: ShopNode): string | null {
+    return this.#read(node, "/etc/shop");
+  }
+
+  orders(node: ShopNode): string {
+    return this.#read(node, ORDERS) ?? "";
+  }
+
+  setOrders({ name }: ShopNode, orders: string): void {
+    putFile(this.desk.nodes.get(name), ORDERS, orders);
+  }
+
+  save(node: ShopNode): void {
+    if (this.orders(node) !== "") this.saved.set(node.aliases[0] ?? node.name, this.orders(node));
+  }
+
+  /** Types a printed `restore`. */
+  type(command: string): Promise<Answer> {
+    const words = command
+      .replace(/ --reason.*/, "")
+      .split(" ")
+      .slice(2);
+    const option = (name: string): string | null => (words.includes(name) ? words[words.indexOf(name) + 1] : null);
+    const unit = words[0].startsWith("role:") ? words.shift() : null;
+    return this.desk.restore(words[0], {
+      unit,
+      from: option("--from"),
+      snapshot: option("--snapshot"),
+      isEmpty: words.includes("--empty"),
+    });
+  }
+
+  #answerRequest(node: ShopNode): void {
+    if (this.#read(node, dataFilePath(DATA, "handed-over")) !== null) this.save(node);
+    const name = /^repository (.*)/m.exec(this.#read(node, dataFilePath(DATA, "request")) ?? "")?.[1];
+    const first = this.nodes.find((one) => [one.name, ...one.aliases].includes(name))?.aliases[0] ?? name;
+    if (name !== undefined) this.setOrders(node, this.saved.get(first) ?? this.saved.get(name) ?? "");
+  }
+}

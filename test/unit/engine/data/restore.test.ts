@@ -1,0 +1,200 @@
+import { describe, expect, it } from "vitest";
+import { simulateRequest } from "../../../../src/simulation/backups.ts";
+import { DATA, ShopFleet } from "../../../invariants/data-days/shop-fleet.ts";
+
+async function started(names = ["n1"], settings: Partial<ShopFleet> = {}): Promise<ShopFleet> {
+  const fleet = Object.assign(new ShopFleet(), settings);
+  for (const name of names) fleet.add(name, true);
+  await ship(fleet, 0);
+  for (const node of fleet.nodes) {
+    fleet.setOrders(node, `orders of ${node.name}`);
+    fleet.save(node);
+  }
+  return fleet;
+}
+
+async function ship(fleet: ShopFleet, exit: number): Promise<string> {
+  fleet.merge();
+  const answer = await fleet.desk.reconcile();
+  expect(answer.exit, answer.text).toBe(exit);
+  return answer.text;
+}
+
+describe("a rebuilt node", () => {
+  it.each(["freeze", "pause", "hold"])(
+    "gets the release that it last ran, and its data, during a %s",
+    async (obstacle) => {
+      const fleet = await started();
+      const { desk, nodes } = fleet;
+      fleet.release = 2;
+      if (obstacle === "freeze") await desk.freeze("an incident");
+      fleet.merge();
+      if (obstacle === "pause")
+        expect(await desk.signal("pause", "role:shop", { reason: "wait" })).toMatchObject({ exit: 0 });
+      await desk.reconcile();
+      if (obstacle === "hold") expect(await desk.rollBack("role:shop")).toMatchObject({ exit: 0 });
+      fleet.rebuild(nodes[0]);
+      await desk.reconcile(true);
+      await desk.apply();
+      expect(fleet.serves(nodes[0])).toBe(false);
+      const answer = await desk.restore("n1");
+      expect([answer.exit, fleet.releaseOn(nodes[0]), fleet.orders(nodes[0])], answer.text).toEqual([
+        0,
+        "release 1",
+        "orders of n1",
+      ]);
+    },
+  );
+
+  it("holds back no release of the other nodes", async () => {
+    const fleet = await started(["n1", "n2", "n3"]);
+    fleet.rebuild(fleet.nodes[0]);
+    fleet.release = 2;
+    expect(await ship(fleet, 1)).toContain("rollcall restore n1");
+    expect(fleet.nodes.map((node) => fleet.releaseOn(node))).toEqual([null, "release 2", "release 2"]);
+  });
+
+  it("starts as before in a fleet without a backup, which stores nothing about data", async () => {
+    const fleet = await started(["n1"], { backup: null });
+    fleet.rebuild(fleet.nodes[0]);
+    expect(await fleet.desk.apply()).toMatchObject({ exit: 0 });
+    expect(fleet.serves(fleet.nodes[0])).toBe(true);
+    expect(
+      JSON.stringify(fleet.desk.refs.observed, (_, value) => (value instanceof Map ? [...value] : value)),
+    ).not.toContain("data.json");
+  });
+
+  it("waits for another tool, whose backups are only claimed", async () => {
+    const fleet = await started(["n1"], { backup: { external: "Borg" } });
+    expect((await fleet.desk.board()).text).toContain(`${DATA} on n1 is claimed to be backed up by Borg`);
+    fleet.rebuild(fleet.nodes[0]);
+    await fleet.desk.apply();
+    expect((await fleet.desk.restore("n1")).text).toContain("restore it with Borg");
+    expect(fleet.serves(fleet.nodes[0])).toBe(false);
+    fleet.setOrders(fleet.nodes[0], "from Borg");
+    await fleet.desk.apply();
+    expect(fleet.serves(fleet.nodes[0])).toBe(true);
+  });
+
+  it("changes nothing in a dry run, and starts empty only on request", async () => {
+    const fleet = await started();
+    fleet.rebuild(fleet.nodes[0]);
+    fleet.desk.sent.length = 0;
+    expect(await fleet.desk.restore("n1", { dryRun: true })).toMatchObject({ exit: 0 });
+    expect(fleet.desk.sent).toEqual([]);
+    expect(await fleet.desk.restore("n1", { unit: "role:shop", isEmpty: true })).toMatchObject({ exit: 0 });
+    expect([fleet.serves(fleet.nodes[0]), fleet.orders(fleet.nodes[0])]).toEqual([true, ""]);
+  });
+});
+
+it("a third replica, a renamed node and a renamed role do not wait", async () => {
+  const fleet = await started(["n1", "n2"]);
+  fleet.add("n3", true);
+  await ship(fleet, 0);
+  fleet.rename(fleet.nodes[0], "first");
+  fleet.role = "store";
+  await ship(fleet, 0);
+  expect(fleet.nodes.filter((node) => !fleet.serves(node))).toEqual([]);
+});
+
+it.each([
+  ["data-exists", "n1", { unit: "role:shop" }],
+  ["nothing-to-restore", "n1", {}],
+  ["unknown-snapshot", "n1", { unit: "role:shop", snapshot: "0123abcd" }],
+  ["source-in-use", "n2", { unit: "role:shop", from: "n1" }],
+  ["other-stage", "n2", { unit: "role:shop", from: "s1" }],
+  ["unknown-source", "n2", { unit: "role:shop", from: "n9" }],
+  ["usage", "n2", { isEmpty: true, from: "n1" }],
+  ["usage", "n2", { reason: null }],
+])("a restore is refused with %s, and changes no data", async (code, node, options) => {
+  const fleet = new ShopFleet();
+  const holders = [fleet.add("s1", true, "staging"), fleet.add("n1", true)];
+  await ship(fleet, 0);
+  for (const one of holders) fleet.setOrders(one, "orders");
+  fleet.add("n2", true);
+  await ship(fleet, 1);
+  fleet.desk.sent.length = 0;
+  expect(await fleet.desk.restore(node, options)).toMatchObject({ document: { error: { code } } });
+  expect(fleet.desk.sent).toEqual([]);
+});
+
+it("a backup runs during a freeze, and the board shows it", async () => {
+  const fleet = await started();
+  await fleet.desk.freeze("an incident");
+  expect(await fleet.desk.backUp("role:shop")).toMatchObject({ exit: 0 });
+  expect(await fleet.desk.backUp("role:shop", true)).toMatchObject({ exit: 0 });
+  expect((await fleet.desk.board()).text).toMatch(/was backed up .*, and drilled/);
+});
+
+it("the audit fails once two scheduled backups have passed without one", async () => {
+  const fleet = await started();
+  fleet.desk.nodes.get("n1").nowMs = fleet.desk.nowMs;
+  await fleet.desk.backUp("role:shop");
+  fleet.desk.nowMs += 47 * 3_600_000;
+  expect(await fleet.desk.audit()).toMatchObject({ exit: 0 });
+  fleet.desk.nowMs += 3 * 3_600_000;
+  expect(await fleet.desk.audit()).toMatchObject({
+    exit: 1,
+    text: expect.stringContaining("two scheduled backups have passed"),
+  });
+});
+
+it.each([true, false])(
+  "a move beside two other nodes waits, whether or not it is one merge (%s)",
+  async (isOneMerge) => {
+    const fleet = await started(["n1", "n2", "n3"]);
+    fleet.nodes[1].hasRole = false;
+    if (!isOneMerge) await ship(fleet, 0);
+    const target = fleet.add("n4", true);
+    expect(await ship(fleet, 1)).toContain("restore role:shop n4 --from n2");
+    expect(await fleet.desk.restore("n4", { unit: "role:shop", from: "n2" })).toMatchObject({ exit: 0 });
+    expect(fleet.orders(target)).toBe("orders of n2");
+    fleet.add("n5", true);
+    await ship(fleet, 0);
+  },
+);
+
+it("of two nodes that have left, the one that a restore has not named is offered next", async () => {
+  const fleet = await started(["n1", "n2"]);
+  for (const node of fleet.nodes) node.hasRole = false;
+  for (const name of ["n3", "n4"]) fleet.add(name, true);
+  await ship(fleet, 1);
+  await fleet.desk.restore("n3", { unit: "role:shop", from: "n2" });
+  expect(await ship(fleet, 1)).toContain("restore role:shop n4 --from n1");
+});
+
+it("a move that was started empty by mistake can still be made, with a last backup", async () => {
+  const fleet = await started();
+  fleet.nodes[0].hasRole = false;
+  const target = fleet.add("n2", true);
+  await ship(fleet, 1);
+  await fleet.desk.restore("n2", { unit: "role:shop", isEmpty: true });
+  fleet.setOrders(target, "a fresh file");
+  fleet.setOrders(fleet.nodes[0], "later orders");
+  const { next } = await fleet.desk.restore("n2", { unit: "role:shop", from: "n1" });
+  expect(next[0]).toContain("--snapshot latest");
+  expect(await fleet.type(next[0])).toMatchObject({ exit: 0 });
+  expect(fleet.orders(target)).toBe("later orders");
+});
+
+it("a restore does not start a role on the files that a new machine came with", async () => {
+  const fleet = await started();
+  fleet.rebuild(fleet.nodes[0]);
+  fleet.setOrders(fleet.nodes[0], "a fresh file");
+  const { next } = await fleet.desk.restore("n1");
+  expect(fleet.serves(fleet.nodes[0])).toBe(false);
+  expect(await fleet.type(next[0])).toMatchObject({ exit: 0 });
+  expect(fleet.orders(fleet.nodes[0])).toBe("orders of n1");
+});
+
+it("no merge carries out a restore that was abandoned, and the printed command cancels it", async () => {
+  const fleet = await started();
+  const request = { name: DATA, snapshot: "a".repeat(64), repository: "n1", overwrites: true };
+  simulateRequest(fleet.desk.nodes.get("n1"), request);
+  fleet.release = 2;
+  fleet.desk.sent.length = 0;
+  expect(await ship(fleet, 1)).toContain("rollcall restore role:shop n1 --as-is");
+  expect(await fleet.desk.restore("n1", { unit: "role:shop", isEmpty: true })).toMatchObject({ exit: 0 });
+  await ship(fleet, 0);
+  expect(JSON.stringify(fleet.desk.sent)).not.toContain("restore-data");
+});

@@ -1,0 +1,81 @@
+import { expect, it } from "vitest";
+import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { dataDecisions } from "../../../../src/plan/data/data-decisions.ts";
+import { rehearsedState } from "../../../../src/tools/rehearsal/plan/rehearsed-state.ts";
+import { assignmentsOf } from "../../../../src/units/index.ts";
+import { textFiles } from "../../../support/desired/text-files.ts";
+
+const BACKUP = { type: "backup", repository: "s3:https://s3.example.org/b", password: { secret_ref: "env:KEY" } };
+
+function load({ volumes = ["data:/data"], stack = {}, backup = null as object | null, beside = [] as object[] }) {
+  const role = (name, resources) => JSON.stringify({ role: name, version: 1, description: "A role.", resources });
+  const db = { image: "db:1", restart: "always", volumes };
+  return loadDesired(
+    textFiles({
+      "roster/fleet.yaml": "{ version: 2, generation: 1, secrets: { env: [KEY] } }",
+      "roster/nodes/n1.yaml": "{ name: n1, class: a, address: n1.example.org, roles: [backup, shop] }",
+      "host-roles/backup.yaml": role("backup", [...(backup ? [backup] : []), ...beside]),
+      "host-roles/shop.yaml": role("shop", [{ type: "compose", name: "shop", source: "shop", ...stack }]),
+      "host-roles/shop/files/shop/compose.yaml": JSON.stringify({ services: { db }, volumes: { data: {}, next: {} } }),
+    }),
+  );
+}
+
+function decide(before, after, replaced: string[] = []): string[] {
+  const units = [{ waves: [{ nodes: ["n1"] }], next: { kind: "start" } }];
+  const change = { state: load(after).state, baseState: load(before).state, replaced: new Set(replaced) };
+  return dataDecisions(units, change).map(({ code, text }) => `${code}: ${text}`);
+}
+
+it.each([
+  [["next:/data"], "db:/data gets shop_next instead of shop_data"],
+  [["./data:/data"], "db:/data gets /srv/shop/data instead of shop_data"],
+  [[], "db:/data no longer gets shop_data"],
+])("a plan names a service that gets %j in place of its volume", (volumes, text) => {
+  expect(decide({}, { volumes })).toEqual([expect.stringContaining(`other-storage: ${text}`)]);
+});
+
+it("a plan says nothing about storage that stays, also at another target", () => {
+  expect(decide({}, { volumes: ["data:/var/data", "next:/more"] })).toEqual([]);
+  expect(decide({ backup: BACKUP }, { backup: { ...BACKUP, retention: "9d" } })).toEqual([]);
+});
+
+it("a plan says what a backup covers, what it leaves out, and when it ends", () => {
+  const volumes = ["data:/data", "next:/cache", "/mnt/media:/media", "/run/docker.sock:/run/docker.sock"];
+  expect(decide({ volumes }, { volumes, backup: BACKUP, stack: { data: { next: "disposable" } } })).toEqual([
+    "backed-up: data; each backup stalls db for a moment",
+    "not-backed-up: /mnt/media; to decide that, name it under data",
+    "not-backed-up: next, as data declares",
+  ]);
+  expect(decide({ backup: BACKUP }, {})).toEqual(["not-backed-up: its backups end; the snapshots stay"]);
+});
+
+it("a plan names what a new machine lacks in a fleet without a backup", () => {
+  expect(decide({}, {}, ["n1"])).toEqual([expect.stringContaining("starts with empty data")]);
+});
+
+it.each([
+  [{ stack: { data: { typo: "disposable" } } }, "no service of the stack writes to typo"],
+  [{ volumes: ["/:/host"], stack: { data: { "/": "include" } } }, "a restore would replace the system"],
+  [{ stack: { data_check: { web: "true" } } }, "no running service web"],
+  [{ backup: { ...BACKUP, password: undefined } }, "a backup needs a password"],
+  [{ backup: { ...BACKUP, repository: "rest:https://me:secret@example.org/" } }, "must not contain a password"],
+  [{ backup: { ...BACKUP, retention: "1h" } }, "at least a day"],
+  [{ backup: { ...BACKUP, external: "Borg" } }, "does not go with external"],
+  [
+    { backup: BACKUP, beside: [{ type: "directory", path: "/srv/own", data: { written_by: [] } }] },
+    "would wait for directory:/srv/own",
+  ],
+])("%j is refused", (settings, message) => {
+  const { state, diagnostics } = load(settings);
+  expect(state).toBeNull();
+  expect(diagnostics.map((one) => one.message).join()).toContain(message);
+});
+
+it("a rehearsal contacts no repository", () => {
+  const state = rehearsedState(load({ backup: BACKUP }).state, new Set(["n1"]));
+  const settings = assignmentsOf(state.nodes[0], state).flatMap(({ resources }) =>
+    resources.flatMap(({ spec }) => spec.vars?.RESTIC_REPOSITORY ?? []),
+  );
+  expect(settings).toEqual(["/var/backups/rollcall"]);
+});
