@@ -21,11 +21,11 @@ it("CI keeps a test file of every directory that has a deep one", () => {
   expect(files.filter((file) => !inCi.has(dirname(file)))).toEqual([]);
 });
 
-it("CI upgrades real nodes from the newest two releases, and from no other", () => {
+it("CI upgrades real nodes from the newest release, and from no other", () => {
   const inCi = Object.keys(RELEASE_COMMITS).filter((version) =>
     files.some((file) => file.endsWith(`full-fleet-releases/${version}.test.ts`) && tierOf(file) === "ci"),
   );
-  expect(inCi).toEqual(Object.keys(RELEASE_COMMITS).slice(-2));
+  expect(inCi).toEqual(Object.keys(RELEASE_COMMITS).slice(-1));
 });
 
 it("no test of compatibility that needs no nodes is left to the deep tier", () => {

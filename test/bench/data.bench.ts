@@ -1,0 +1,103 @@
+// Measures backups and restores of a shop with five stores, against restic by hand, and what a stall costs its clients.
+import { copyFileSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { sh } from "../slow/compose/support/docker-node.ts";
+import { installCondaPackages } from "../slow/conda-packages.ts";
+import { DataFleet, SCRIPT, shopRole, shopStack } from "../slow/data/support/data-fleet.ts";
+import { trapRestic } from "../slow/data/support/notes.ts";
+import { askShop } from "../slow/data/support/writer.ts";
+import { BENCH_TIMEOUT_MS, median, RUNS } from "./measured-fleet.ts";
+
+const SIZES = (process.env.BENCH_MEGABYTES ?? "100,1000").split(",").map(Number);
+const PATHS = "/srv/shop/uploads /var/lib/docker/volumes/shop_*/_data";
+const COMPOSE = "docker compose -p shop";
+
+const ROUTED = `    labels: { traefik.enable: "true", traefik.http.routers.shop.rule: "PathPrefix(\`/\`)" }
+    healthcheck: { test: "wget -qO /dev/null 127.0.0.1:8000/cgi-bin/index.cgi", interval: 3s, timeout: 2s, retries: 3 }
+    ports:`;
+
+async function seconds(act: () => Promise<unknown>): Promise<number> {
+  const start = performance.now();
+  await act();
+  return (performance.now() - start) / 1000;
+}
+
+async function measure(data: DataFleet): Promise<Record<string, number>> {
+  const [node] = data.nodes;
+  const onNode = async (script: string) => expect((await node.exec(script, { timeoutMs: 900_000 })).code).toBe(0);
+  const byHand = `${SCRIPT} restic backup -q --tag hand ${PATHS}`;
+  const busy = (act) => data.writer.during([node.address], () => seconds(act));
+  const backupByHand = await busy(() =>
+    onNode(`${byHand} || [ $? = 3 ] && ${COMPOSE} pause && ${byHand} && ${COMPOSE} unpause`),
+  );
+  const backup = await busy(() => data.run(0, "backup", "role:shop"));
+  const stall = data.writer.slowestMs / 1000;
+  const [snapshot] = /[0-9a-f]{64}/.exec(await sh(node, "cat /var/lib/rollcall/data/compose:shop/saved"));
+  const restoreByHand = await seconds(() =>
+    onNode(`${COMPOSE} stop && ${byHand} && find ${PATHS} -mindepth 1 -delete &&
+${SCRIPT} restic restore -q ${snapshot} --target / && sync && cd /srv/shop && ${COMPOSE} up -d --wait && ${byHand}`),
+  );
+  const restore = await seconds(() =>
+    data.run(0, "restore", "role:shop", "n1", "--snapshot", snapshot, "--reason", "bench"),
+  );
+  return { backup, backupByHand, stall, restore, restoreByHand };
+}
+
+/** Returns how many requests fail behind Traefik, if the stall lasts this much longer than it needs to. */
+async function lossesBehindTraefik(data: DataFleet, extraMs: number): Promise<string> {
+  const { writer, nodes } = data;
+  const [failed, acknowledged] = [writer.failed.size, writer.acknowledged.length];
+  const trap = await trapRestic(nodes[0], "*stall.service backup *");
+  let others = 0;
+  await writer.during([`${nodes[0].address}:81`], async () => {
+    const backup = data.run(0, "backup", "role:shop");
+    await trap.reached();
+    const asked = [];
+    for (const end = Date.now() + extraMs; Date.now() < end; await pause(500))
+      asked.push(askShop(`${nodes[0].address}:81`, "").catch(() => others++));
+    await trap.release();
+    await Promise.all([backup, ...asked]);
+  });
+  const orders = writer.failed.size - failed;
+  return `${orders} of ${orders + writer.acknowledged.length - acknowledged} orders, and ${others} of ${extraMs / 500} other requests`;
+}
+
+test("backups, restores and stalls", { timeout: BENCH_TIMEOUT_MS }, async () => {
+  const prefix = await installCondaPackages(["traefik=3.7.1"]);
+  const data = await DataFleet.start("bench-data", 1);
+  const [node] = data.nodes;
+  try {
+    const stack = shopStack().replace("    ports:", ROUTED);
+    data.commit(
+      { "host-roles/shop.yaml": shopRole(), "host-roles/shop/files/shop/compose.yaml": stack },
+      { n1: ["backup", "shop"] },
+    );
+    await data.run(0, "reconcile");
+    let size = 0;
+    for (const megabytes of SIZES) {
+      for (; size < megabytes; size += 50) await askShop(node.address, "ballast=50");
+      await data.run(0, "backup", "role:shop");
+      await sh(node, `${SCRIPT} restic backup -q --tag hand ${PATHS} || :`);
+      const runs = [];
+      for (let run = 0; run < RUNS; run++) runs.push(await measure(data));
+      const figures = Object.keys(runs[0]).map(
+        (name) => `${name} ${median(runs.map((one) => one[name])).toFixed(1)} s`,
+      );
+      console.log(`${megabytes} MB: ${figures.join(", ")}`);
+      if (megabytes !== SIZES[0]) continue;
+      copyFileSync(`${prefix}/bin/traefik`, `${node.root}/usr/local/bin/traefik`);
+      const options =
+        "--entrypoints.web.address=:81 --providers.docker.exposedbydefault=false --global.checknewversion=false";
+      await sh(
+        node,
+        `systemd-run -q traefik ${options}; until curl -sf 127.0.0.1:81/cgi-bin/index.cgi; do sleep 0.2; done`,
+      );
+      for (const extraMs of [0, 20_000])
+        console.log(`Traefik, ${extraMs / 1000} s more: ${await lossesBehindTraefik(data, extraMs)}`);
+      await sh(node, "rm /usr/local/sbin/restic");
+    }
+  } finally {
+    await data.stop();
+  }
+});

@@ -1,0 +1,93 @@
+// Ordinary states of a node in which a backup or a restore could lose data unnoticed.
+import { afterAll, beforeAll, expect, it } from "vitest";
+import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { sh } from "../compose/support/docker-node.ts";
+import { backupRole, DataFleet, SCRIPT } from "./support/data-fleet.ts";
+import { NOTES, notesFiles, sumNotes, writeNotes } from "./support/notes.ts";
+
+const SITE = `role: site
+description: A site.
+resources:
+  - { type: directory, path: /var/lib/site, data: { written_by: [] } }
+  - { type: directory, path: /var/spool/site, data: { written_by: [] } }
+  - { type: block, path: /var/lib/site/users, name: admins, content: root }
+`;
+const SECRET_FILE = '{ type: env, path: /srv/notes/uploads/app.env, vars: { KEY: { secret_ref: "env:NEXT_KEY" } } }';
+
+let data: DataFleet;
+let node: FleetNode;
+
+const savedOf = async (name: string): Promise<string> =>
+  (await sh(node, `cat /var/lib/rollcall/data/${name.replaceAll("/", "%")}/saved`)).split(" ")[1];
+const filesOf = async (name: string): Promise<string> => sh(node, `${SCRIPT} restic ls ${await savedOf(name)}`);
+
+beforeAll(async () => {
+  data = await DataFleet.start("data-gaps", 1);
+  [node] = data.nodes;
+  await data.fleet.registry.pushApp("1.0");
+  await sh(
+    node,
+    "mkdir -p /mnt/nas /srv/notes/uploads /var/lib/site; ln -s /mnt/nas /srv/notes/media; echo guest >/var/lib/site/users",
+  );
+  await sh(node, "echo film >/mnt/nas/film; echo upload >/srv/notes/uploads/first");
+  const files = notesFiles("", '"./uploads:/uploads", "./media:/media"');
+  const notes = files["host-roles/notes.yaml"].replace("resources: [", `resources: [${SECRET_FILE}, `);
+  const roles = {
+    "host-roles/notes.yaml": notes,
+    "host-roles/site.yaml": SITE,
+    "host-roles/backup.yaml": backupRole("max_stall: 15s"),
+  };
+  data.commit({ ...files, ...roles }, { n1: ["backup", "notes", "site"] });
+  await data.run(0, "reconcile");
+  await writeNotes(node);
+});
+afterAll(() => data?.stop());
+
+it("a stack that exceeds its stall does not keep other data from being saved", async () => {
+  await sh(
+    node,
+    `printf '#!/bin/sh\\ngrep -q stall /proc/self/cgroup || exec /usr/bin/restic "$@"\\nsleep 100 | exec /usr/bin/restic backup --stdin\\n' >/usr/local/sbin/restic; chmod +x /usr/local/sbin/restic`,
+  );
+  expect(await data.night(node)).toBe("exit-code");
+  await sh(node, "rm /usr/local/sbin/restic");
+  expect(await sh(node, "cat /var/lib/rollcall/data/compose:notes/failure")).toContain("max_stall");
+  expect(await filesOf("directory:/var/lib/site")).toContain("/var/lib/site/users");
+});
+
+it("a backup has the storage of a pruned container, and neither a declared secret nor what is behind a link", async () => {
+  await data.run(0, "backup", "role:notes");
+  const first = await savedOf("compose:notes");
+  await sh(node, `docker rm -f notes-app-1; echo late >${NOTES}/late`);
+  await data.run(0, "backup", "role:notes");
+  expect(await savedOf("compose:notes")).not.toBe(first);
+  const files = await filesOf("compose:notes");
+  expect(files).toMatch(/uploads\/first.*_data\/late/s);
+  expect(files).not.toMatch(/app\.env|film/);
+});
+
+it("a restore replaces no file that an unlisted program has open", async () => {
+  await sh(
+    node,
+    "echo later >>/var/lib/site/users; systemd-run -qu other sh -c 'exec sleep 600 >>/var/lib/site/users'",
+  );
+  const words = ["restore", "role:site", "n1", "--snapshot", await savedOf("directory:/var/lib/site"), "--reason", "r"];
+  expect(await data.run(1, ...words)).toContain("sleep still has a file of it open");
+  expect(await sh(node, "systemctl stop other; cat /var/lib/site/users")).toContain("later");
+});
+
+it("data that has no backup does not keep a lost server from getting the rest", async () => {
+  const sum = await sumNotes(node);
+  await data.rebuild(node);
+  await sh(node, "mkdir -p /mnt/nas /srv/notes; ln -s /mnt/nas /srv/notes/media");
+  const refusal = await data.run(2, "restore", "n1", "--reason", "r");
+  expect(refusal).toContain("has no backup of directory:/var/spool/site");
+  await data.runPrinted(0, refusal, /--allow-missing/);
+  expect([await sumNotes(node), await sh(node, "head -n 1 /var/lib/site/users")]).toEqual([sum, "guest"]);
+});
+
+it("data of unknown origin does not become the newest backup until someone accepts it", async () => {
+  await sh(node, "rm /var/lib/rollcall/data/compose:notes/id");
+  expect(await data.run(1, "backup", "role:notes")).toContain("backups of it from another machine");
+  await data.run(0, "restore", "role:notes", "n1", "--as-is", "--reason", "r");
+  await data.run(0, "backup", "role:notes");
+});
