@@ -107,7 +107,7 @@ export function readFilling(node: MemoryNode, directory: string): readonly strin
 
 export function readRepository(node: MemoryNode, key: string): readonly string[] {
   const [command, name = "", repository] = key.split(" ");
-  if (command !== "snapshots") return ["done"];
+  if (command === "contents") return [`has ${name.replace("directory:", "")}`, "done"];
   const own = /^name (.*)/m.exec(textOf(node, SETTINGS) ?? "")?.[1];
   return [`repository ${repository ?? own}`, `snapshot ${sha256Hex(name)} 1-00000000 1 complete 0 0`, "done"];
 }

@@ -12,6 +12,13 @@ import { applyUnrecordedSteps } from "../visit/apply-unrecorded-steps.ts";
 /** Longer than any limit that the script sets for reading a repository. */
 const READING_MS = 900_000;
 
+export interface SnapshotContents {
+  /** The image with which each service wrote it. */
+  readonly images: ReadonlyMap<string, string>;
+  /** Its volumes and paths, and where services had them, as `SERVICE:TARGET`. */
+  readonly storage: readonly string[];
+}
+
 /** Asks a node about repositories, which the controller never contacts, and runs its backup script. Failures are thrown. */
 export class NodeRepository {
   readonly #target: NodeTarget;
@@ -29,11 +36,13 @@ export class NodeRepository {
     return list;
   }
 
-  /** Returns the image with which each service wrote a snapshot. */
-  async readImages(data: string, repository: string, snapshot: string): Promise<ReadonlyMap<string, string>> {
-    const lines = await this.#read("images", data, repository, snapshot);
+  async readContents(data: string, repository: string, snapshot: string): Promise<SnapshotContents> {
+    const lines = await this.#read("contents", data, repository, snapshot);
     const pairs = lines.map((line) => /^image ([\w.-]{1,100}) ([\w./:@-]{1,400})$/.exec(line) ?? []);
-    return new Map(pairs.flatMap(([, service, image]) => (service && image ? [[service, image] as const] : [])));
+    return {
+      images: new Map(pairs.flatMap(([, service, image]) => (service && image ? [[service, image] as const] : []))),
+      storage: lines.flatMap((line) => /^has (.+)/.exec(line)?.[1] ?? []),
+    };
   }
 
   async send(operations: readonly NodeOperation[]): Promise<void> {

@@ -1,3 +1,4 @@
+import { isWithin } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { type Advice, recommendCommand } from "../../model/next-step.ts";
@@ -134,10 +135,24 @@ async function planOne(
     );
   }
   if (choice === null) refuseUnnamed(own, { name, list, overwrites }, source);
-  const running = takesLastBackup ? source.imagesOf(name) : undefined;
-  const images = running ?? (snapshot && (await setting.repository.readImages(name, list.repository, snapshot.id)));
-  if (images !== null) await refuseOtherImages(order, data, images, setting);
+  if (takesLastBackup) await refuseOtherImages(order, data, source.imagesOf(name), setting);
+  else if (snapshot !== null) {
+    const { images, storage } = await setting.repository.readContents(name, list.repository, snapshot.id);
+    if (!overwrites) refuseLackingStorage(order, data, storage);
+    await refuseOtherImages(order, data, images, setting);
+  }
   return { ...base, snapshot: takesLastBackup ? null : snapshot, overwrites };
+}
+
+/** Storage may have been added since the backup, or may have had no container then. */
+function refuseLackingStorage(order: RestoreOrder, { set }: RoleData, saved: readonly string[]): void {
+  const lacking = storageOf(set, "covered").filter(
+    ({ source, places }) => !saved.some((one) => places.includes(one) || (source !== null && isWithin(source, one))),
+  );
+  if (lacking.length === 0 || order.allowsMissing) return;
+  const keys = abbreviateList(lacking.map(({ key }) => key));
+  const rest = stepOf({ ...order, allowsMissing: true }, `restores the rest, and starts without ${keys}`);
+  throw refusal("no-backup", `the snapshot of ${set.name} lacks ${keys}`, [rest]);
 }
 
 /** Half a restore is no data, and neither is a copy that was handed over or that a package has just created. */

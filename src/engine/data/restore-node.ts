@@ -221,7 +221,8 @@ export class NodeRestore {
       return { name: set.name, unit: role.unit, snapshot, overwrites, replaced, isMissing, isDone };
     });
     if (after !== null && data.every(({ isDone }) => isDone)) this.#log({ event: "completed" });
-    return { data, visits: this.#outcomes, notes: [] };
+    const lastVisits = new Map(this.#outcomes.map((one) => [one.unit, one]));
+    return { data, visits: [...lastVisits.values()], notes: [] };
   }
 
   /** Nothing is replaced unless the log has the request and its reason. */

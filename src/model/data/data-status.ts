@@ -18,6 +18,7 @@ export const DATA_FILES = [
   "drill-failure",
   "drill-skipped",
   "request",
+  "stopped",
   "begun",
   "restored",
   "replaced",

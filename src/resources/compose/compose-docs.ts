@@ -157,6 +157,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
     },
     ...DATA_REASONS,
     {
+      codes: ["shares-restore"],
+      severity: "warn",
+      means: "it writes to storage that holds half a restore, so it stays stopped, and a change of it fails",
+    },
+    {
       codes: ["data-missing"],
       severity: "error",
       means: "a service would start without data that it has had, so nothing of the role is changed",

@@ -64,11 +64,11 @@ print_snapshots() {
   head -n 2000 "$work/snapshots" | cut -d ' ' -f 1,3- | sed 's/^/snapshot /'
 }
 
-# DATA REPOSITORY SNAPSHOT: prints the images that wrote it.
-print_images() {
+# DATA REPOSITORY SNAPSHOT: prints the images that wrote it, and the key and the mount of each storage.
+print_contents() {
   open_for_reading "$1" "$2" && read_record "$3" || return
   grep '^image ' "$work/record" | head -n 200
-  return 0
+  values_of storage "$work/record" | head -n 200 | awk -F "$tab" '{ print "has " $1; print "has " $2 }'
 }
 
 # Reading needs no lock, and must not disturb a backup.
@@ -98,7 +98,7 @@ main() {
     accept) select_data "$1" && accept_storage ;;
     hand-over) begin_step && select_data "$1" && shift && hand_over "$@" ;;
     snapshots) print_snapshots "$@" ;;
-    images) print_images "$@" ;;
+    contents) print_contents "$@" ;;
     restic) open_own_repository && exec restic "$@" ;;
     clean-up) clean_up ;;
     thaw) thaw ;;

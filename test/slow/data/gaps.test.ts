@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { backupRole, DataFleet, SCRIPT } from "./support/data-fleet.ts";
-import { NOTES, notesFiles, sumNotes, writeNotes } from "./support/notes.ts";
+import { NOTES, notesFiles, sumNotes, trapRestic, writeNotes } from "./support/notes.ts";
 
 const SITE = `role: site
 description: A site.
@@ -12,7 +12,8 @@ resources:
   - { type: directory, path: /var/spool/site, data: { written_by: [] } }
   - { type: block, path: /var/lib/site/users, name: admins, content: root }
 `;
-const SECRET_FILE = '{ type: env, path: /srv/notes/uploads/app.env, vars: { KEY: { secret_ref: "env:NEXT_KEY" } } }';
+const SECRET_FILE =
+  '{ type: env, path: /srv/notes/uploads/app.env, parents: true, vars: { KEY: { secret_ref: "env:NEXT_KEY" } } }';
 
 let data: DataFleet;
 let node: FleetNode;
@@ -75,6 +76,28 @@ it("a restore replaces no file that an unlisted program has open", async () => {
   expect(await sh(node, "systemctl stop other; cat /var/lib/site/users")).toContain("later");
 });
 
+it("another stack that writes to the storage is not repaired on half a restore", async () => {
+  const other = Object.entries(notesFiles()).map(([path, text]) => [
+    path.replaceAll("notes", "other"),
+    text.replaceAll("notes", "other").replace("other: {}", "other: { name: notes_notes, external: true }"),
+  ]);
+  data.commit(Object.fromEntries(other), { n1: ["backup", "notes", "other", "site"] });
+  await data.run(0, "apply", "n1");
+  const running = () => sh(node, "docker ps --format '{{.Names}}' | sort | xargs");
+  const trap = await trapRestic(node, "* restore *");
+  const failed = data.run(1, "restore", "role:notes", "n1", "--snapshot", "latest", "--reason", "r");
+  await trap.reached();
+  await sh(node, "pkill -9 -f '[/]sbin/restic'");
+  await trap.release();
+  const result = await failed;
+  await data.repository.rollcall("apply", "n1", "--role", "other");
+  expect(await running()).toBe("");
+  expect((await data.repository.rollcall("check", "n1")).stdout).toContain("storage of compose:notes");
+  await data.runPrinted(0, result, /latest/);
+  expect(await running()).toBe("notes-app-1 other-app-1");
+  data.commit({}, { n1: ["backup", "notes", "site"] });
+});
+
 it("data that has no backup does not keep a lost server from getting the rest", async () => {
   const sum = await sumNotes(node);
   await data.rebuild(node);
@@ -90,4 +113,15 @@ it("data of unknown origin does not become the newest backup until someone accep
   expect(await data.run(1, "backup", "role:notes")).toContain("backups of it from another machine");
   await data.run(0, "restore", "role:notes", "n1", "--as-is", "--reason", "r");
   await data.run(0, "backup", "role:notes");
+});
+
+it("a new machine is not given a snapshot that lacks some of its storage, unless that is allowed", async () => {
+  const sum = await sumNotes(node);
+  data.commit(notesFiles("", '"./uploads:/uploads", "./media:/media", "./added:/added"'));
+  await data.run(0, "reconcile");
+  await data.rebuild(node);
+  const refusal = await data.run(2, "restore", "role:notes", "n1", "--reason", "r");
+  expect(refusal).toMatch(/the snapshot of compose:notes lacks .*\.\/added/);
+  await data.runPrinted(0, refusal, /--allow-missing/);
+  expect(await sumNotes(node)).toBe(sum);
 });

@@ -120,7 +120,9 @@ describe.each(Object.entries(RESTORE))("in the %s of a restore", (_step, pattern
       if (await isWriting(node)) expect([replaced, wanted]).toContain(await sumNotes(node));
       await sh(node, "flock /var/lib/rollcall/lock true");
       const result =
-        code === 0 ? stdout : await (code === null ? data.run(0, ...words) : data.runPrinted(0, stdout, /--snapshot/));
+        code === 0
+          ? stdout
+          : await (code === null ? data.run(0, ...words) : data.runPrinted(0, stdout, new RegExp(snapshot)));
       expect(await sumNotes(node)).toBe(wanted);
       expect(await isWriting(node)).toBe(true);
       expect(await sh(node, `tail -n +2 ${NOTES}/starts | sort -u`)).toBe("20");

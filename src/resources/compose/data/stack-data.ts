@@ -1,8 +1,10 @@
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
+import type { ContainerFact } from "../../../model/node/stack-facts.ts";
 import { encodeBase64Lines, quoteWords } from "../../../shell/text.ts";
 import type { DataCapability, DeclaredResource, ReviewableScript } from "../../contract.ts";
 import { declaredFilesIn } from "../../data/declared-files.ts";
+import { dataStatuses } from "../../data/node-records.ts";
 import { RESTORE } from "../../data/with-data.ts";
 import { type ComposeSpec, type ContainerCommand, modelOf, stackServiceName } from "../compose-spec.ts";
 import { dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
@@ -84,6 +86,12 @@ export function guardedStorage({ spec, data }: Stack, service: ServiceModel): re
 
 function isCovered(spec: ComposeSpec, source: string): boolean {
   return modelOf(spec).storage.some((one) => one.source === source && one.use === "covered");
+}
+
+/** Returns other data that holds half a restore, for which these containers were stopped because they write to it. */
+export function findRestoreThatHolds(containers: readonly ContainerFact[], facts: NodeFacts): string | undefined {
+  const isListed = (line: string): boolean => containers.some(({ id }) => line.startsWith(`other ${id}`));
+  return [...dataStatuses(facts)].find(([, { begun, stopped }]) => begun !== undefined && stopped?.some(isListed))?.[0];
 }
 
 /** A restore gives every service new containers, which no boot starts, and runs the jobs on the restored data. */

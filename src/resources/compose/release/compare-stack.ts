@@ -5,14 +5,14 @@ import { type ContainerFact, STACK_RECORD_VERSION } from "../../../model/node/st
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../contract.ts";
 import { isRestoreDue } from "../../data/awaited-data.ts";
 import { driftFinding } from "../../drift-finding.ts";
-import { warningFinding } from "../../not-in-force.ts";
+import { notInForceFinding, warningFinding } from "../../not-in-force.ts";
 import { isDeclaredPresent } from "../../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../../unsatisfiable.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-services.ts";
 import { describeMovedData } from "../data/moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
-import { withRestore } from "../data/stack-data.ts";
+import { findRestoreThatHolds, withRestore } from "../data/stack-data.ts";
 import { describeReportedProxy, type Surroundings } from "../proxy/callers.ts";
 import { withReloadCommands } from "../proxy/reloads.ts";
 import { withReloads, withStartFirst } from "../proxy/start-first.ts";
@@ -92,6 +92,7 @@ export function compareStackInPlace(
   const { spec } = resource;
   // These repairs start containers, which must not happen on half a restore.
   if (isRestoreDue(resource, stackServiceName(spec.name), facts)) return null;
+  if (findRestoreThatHolds(stackOnNode(spec.name, facts).containers, facts) !== undefined) return null;
   const repairs = facts.stacks?.engine === "running" ? planRepairsInPlace(spec, stackOnNode(spec.name, facts)) : [];
   const containers = repairs.map((one) => withReloads(spec, one, surroundingsOf(facts, context)));
   if (containers.length === 0) return null;
@@ -211,6 +212,12 @@ function refuseDataLoss(
 ): ResourceFinding | null {
   const { spec } = resource;
   if (isRestoreDue(resource, stackServiceName(spec.name), facts)) return null;
+  const restoring = findRestoreThatHolds(stackOnNode(spec.name, facts).containers, facts);
+  if (restoring !== undefined) {
+    const text = `it writes to the storage of ${restoring}, and stays stopped until that restore is finished`;
+    // An error would keep a role that has both stacks from finishing the restore, which starts these containers.
+    return notInForceFinding(context, "shares-restore", text);
+  }
   const downgraded = findDowngradedDatabase(spec, stackOnNode(spec.name, facts), planned);
   if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
   const lost = neededStorage(resource, planned, facts).filter(

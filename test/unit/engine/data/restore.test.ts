@@ -57,8 +57,11 @@ describe("a rebuilt node", () => {
   it("starts as before in a fleet without a backup, which stores nothing about data", async () => {
     const fleet = await started(["n1"], { backup: null });
     fleet.rebuild(fleet.nodes[0]);
-    expect(await fleet.desk.apply()).toMatchObject({ exit: 0 });
-    expect(fleet.serves(fleet.nodes[0])).toBe(true);
+    const { exit, text } = await fleet.desk.apply();
+    expect([exit, fleet.serves(fleet.nodes[0])]).toEqual([0, true]);
+    expect(text.replace(/\s+/g, " ")).toContain(`another machine, and no backup has brought it the data of ${DATA}`);
+    fleet.release = 2;
+    expect(await ship(fleet, 0)).not.toContain("another machine");
     expect(
       JSON.stringify(fleet.desk.refs.observed, (_, value) => (value instanceof Map ? [...value] : value)),
     ).not.toContain("data.json");
