@@ -17,6 +17,7 @@ import { recordDeployedDrift } from "../deployed/audit-deployed.ts";
 import type { EarlierCommits } from "../deployed/earlier-commits.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { missingSecrets } from "../node/secret-values.ts";
+import { WITHOUT_DATA } from "../visit/empty-starts.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
 import { Visits } from "../visit/visits.ts";
 import { type DeferredUnit, deferredUnits, type RefusedApply, refusedApply } from "./apply-turns.ts";
@@ -190,13 +191,16 @@ function outcomeOf(name: string, { result, before, held, down, state, unchecked,
   ];
   const saved = own.flatMap((one) => one.saved ?? []);
   if (failed === undefined) {
-    // The message of a repair already describes its own copies.
     const repairs = result.repairs.filter(({ node }) => node === name);
-    const described = new Set(repairs.flatMap((one) => one.saved ?? []));
+    const emptied = own.filter(
+      ({ unit, message }) => message.includes(WITHOUT_DATA) && !repairs.some((one) => one.unit === unit),
+    );
+    // These messages already describe their own copies.
+    const described = new Set([...repairs, ...emptied].flatMap((one) => one.saved ?? []));
     const copies = describeCopies(saved.filter((copy) => !described.has(copy)));
     // A patch names the services that it restarted, and the old code that still runs.
     const parcels = own.filter(({ unit }) => parseUnit(unit)?.kind === "parcel");
-    const told = [...repairs, ...parcels];
+    const told = [...repairs, ...emptied, ...parcels];
     const stopped = describeStopped(stoppedOn(own).filter((one) => !stoppedOn(told).includes(one)));
     const message = [...told.map((one) => one.message), ...waits, stopped, copies].filter(Boolean).join("; ");
     const outcome = waits.length > 0 ? "not-converged" : "converged";

@@ -13,7 +13,7 @@ resources:
   - { type: block, path: /var/lib/site/users, name: admins, content: root }
 `;
 const SECRET_FILE =
-  '{ type: env, path: /srv/notes/uploads/app.env, parents: true, vars: { KEY: { secret_ref: "env:NEXT_KEY" } } }';
+  '{ type: directory, path: /srv/notes/uploads, parents: true }, { type: env, path: /srv/notes/uploads/app.env, vars: { KEY: { secret_ref: "env:NEXT_KEY" } } }';
 
 let data: DataFleet;
 let node: FleetNode;

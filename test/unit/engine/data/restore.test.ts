@@ -59,7 +59,9 @@ describe("a rebuilt node", () => {
     fleet.rebuild(fleet.nodes[0]);
     const { exit, text } = await fleet.desk.apply();
     expect([exit, fleet.serves(fleet.nodes[0])]).toEqual([0, true]);
-    expect(text.replace(/\s+/g, " ")).toContain(`another machine, and no backup has brought it the data of ${DATA}`);
+    expect(text.replace(/\s+/g, " ")).toContain(
+      `${DATA} may have started without data, because this is another machine`,
+    );
     fleet.release = 2;
     expect(await ship(fleet, 0)).not.toContain("another machine");
     expect(
