@@ -10,6 +10,7 @@ import { answerQueries } from "./answers.ts";
 import type { NodeRun } from "./node-run.ts";
 
 const POLL_MS = 1000;
+const SUSPICIOUS_POLL_MS = 250;
 
 /** One line of `rc_list_services`. */
 interface Process {
@@ -59,6 +60,7 @@ class SimulatedWatch {
   #list: readonly Process[];
   #crashed: { readonly service: string; readonly isWaiting: boolean } | null = null;
   #recovered: readonly Process[] = [];
+  #isSuspicious = false;
 
   constructor(node: MemoryNode, wait: HealthWait, watch: CrashWatch) {
     this.#node = node;
@@ -75,8 +77,17 @@ class SimulatedWatch {
 
   awaitChecks(pass: () => boolean): void {
     const timeoutMs = this.#wait.checks?.timeoutMs ?? 0;
-    while (this.culprit === null && !pass() && this.#elapsedMs < timeoutMs) this.#lookAfter(POLL_MS);
+    while (this.culprit === null && !pass() && this.#elapsedMs < timeoutMs) this.#pause();
     if (this.culprit === null) this.#noteRunning();
+  }
+
+  #pause(): void {
+    const previous = this.#list;
+    const endMs = this.#elapsedMs + POLL_MS;
+    while (this.culprit === null && this.#elapsedMs < endMs) {
+      const nextMs = this.#elapsedMs < LEAST_WATCH_MS ? LEAST_WATCH_MS : this.#elapsedMs + SUSPICIOUS_POLL_MS;
+      this.#lookAfter((this.#isSuspicious ? Math.min(nextMs, endMs) : endMs) - this.#elapsedMs, previous);
+    }
   }
 
   stayUp(ms: number): void {
@@ -117,8 +128,7 @@ class SimulatedWatch {
     this.#recovered = started.filter((one) => one.restarts > 0 && this.#watched(one)?.isOwn);
   }
 
-  #lookAfter(ms: number): void {
-    const previous = this.#list;
+  #lookAfter(ms: number, previous: readonly Process[] = this.#list): void {
     advanceTime(this.#node, ms);
     const list = listProcesses(this.#node);
     const started = list.filter(
@@ -140,6 +150,7 @@ class SimulatedWatch {
     );
     const crashed = crashing.find((one) => this.#watched(one)?.isOwn);
     this.#list = list;
+    this.#isSuspicious ||= crashed !== undefined && !mayWait(crashed) && this.#watched(crashed)?.restarts !== null;
     this.#crashed = crashed ? { service: crashed.service, isWaiting: mayWait(crashed) } : null;
     this.culprit = (list.find((one) => one.state === "failed" && this.#watched(one)) ?? looping)?.service ?? null;
   }

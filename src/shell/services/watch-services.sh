@@ -6,7 +6,7 @@
 rc_begin_watch() {
   rc_seen_exits=''
   rc_list_services
-  rc_first_list=$rc_list rc_verdict='' rc_culprit='' rc_started='' rc_recovered='' rc_last_woken=0
+  rc_first_list=$rc_list rc_verdict='' rc_culprit='' rc_started='' rc_recovered='' rc_last_woken=0 rc_is_suspicious=''
   rc_read_centiseconds
   rc_watch_began=$rc_centiseconds
   rc_note_running
@@ -40,10 +40,11 @@ $rc_list
 RC_ALL
 }
 
-# Lists the services again. rc_verdict becomes `hopeless`, or `crashed` if an own service is crashing, or `waiting` if
-# that one may be waiting for something. rc_suspect names the service.
+# [PREVIOUS_LIST]: lists the services again. rc_verdict becomes `hopeless`, or `crashed` if an own service is crashing, or
+# `waiting` if that one may be waiting for something. rc_suspect names the service. rc_is_suspicious stays set once an own
+# service that ran steadily has crashed.
 rc_look() {
-  local previous="$rc_list"
+  local previous="${1-$rc_list}"
   rc_list_services
   [ -n "$rc_watched" ] || return 0
   rc_read_centiseconds
@@ -76,15 +77,27 @@ rc_look() {
     }')
   rc_verdict=${1-} rc_suspect=${2-}
   [ "$rc_verdict" != hopeless ] || rc_culprit=$rc_suspect
+  case "$rc_verdict $rc_watched" in crashed*[[:space:]]"$rc_suspect own "[0-9]*) rc_is_suspicious=yes ;; esac
 }
 
-# Pauses between two attempts. It fails after the deadline, and if no attempt can help any more.
+# Pauses between two attempts. It fails after the deadline, and if no attempt can help any more. The site of a
+# crashing service is down, so that one is checked during the pause too, from the earliest time at which it can fail.
 rc_may_retry() {
-  local deadline="$1"
+  local deadline="$1" previous="$rc_list" interval=0 end next
   [ -z "$rc_culprit" ] && [ "$(date +%s)" -lt "$deadline" ] || return 1
-  rc_sleep 100
-  rc_look
-  [ -z "$rc_culprit" ]
+  rc_read_centiseconds
+  end=$((rc_centiseconds + 100))
+  while :; do
+    next=$((rc_watch_began + rc_least_centiseconds))
+    [ "$next" -gt "$rc_centiseconds" ] || next=$((rc_centiseconds + interval))
+    interval=25
+    [ -n "$rc_is_suspicious" ] && [ "$next" -lt "$end" ] || next=$end
+    rc_sleep $((next - rc_centiseconds))
+    rc_look "$previous"
+    [ -z "$rc_culprit" ] || return 1
+    rc_read_centiseconds
+    [ "$rc_centiseconds" -lt "$end" ] || return 0
+  done
 }
 
 # Waits while the services keep their processes. A crash starts the wait again only if the service is still starting:

@@ -107,3 +107,12 @@ it.each(sampled(CASES, (_, index) => index % 7 === 0))(
   "both end alike if the own service $own, the other $other, patience is $isPatient and the check $check",
   (given) => expect(waitInMemory(given)).toEqual(waitInShell(given)),
 );
+
+it("a service that loops fails within a quarter of a second of its third crash", () => {
+  const { culprit, seconds } = waitInShell({ own: "loops", other: "lasts", isPatient: false, check: "fails" });
+  const thirdCrash = (3 * LIVES.loops[0]) / 1000;
+  expect(culprit).toBe(OWN.name);
+  expect(seconds).toBeGreaterThanOrEqual(thirdCrash);
+  // systemd pauses for 100 ms before each of the two restarts.
+  expect(seconds).toBeLessThan(thirdCrash + 0.2 + 0.25);
+});
