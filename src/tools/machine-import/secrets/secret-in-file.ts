@@ -21,6 +21,11 @@ const PLACEHOLDERS = [
 ];
 /** Such as `read(…)`, `[a]` or `process.env.X`. Within quotes, these are text. */
 const CODE = /^(`|[\w.$:>-]*[([](["'$]|(.*[([)\],;])?$)|(process\.env|os\.environ|self|settings)\.)/;
+/** A name and its value that are apart: in two fields, as in `name="a" value="b"`, or on two lines. */
+const SEPARATED_SETTINGS = [
+  /\b(?:name|key)["']?[:=>] ?["']?([\w.-]{1,100})["']?(?:<\/\w+>)?[\s,]{1,100}[<"']?value["']?[:=>] ?("[^"\n]*"|[^\s<]+)/gi,
+  /(?<![\w./-])([\w.-]{1,100})(?:: [>|][+-]?|>)\r?\n[ \t]*([^\s<].*)/g,
+];
 
 /** Returns where a file seems to hold a secret, or null. */
 export function findSecretInFile(path: string, text: string): string | null {
@@ -33,6 +38,10 @@ export function findSecretInFile(path: string, text: string): string | null {
     if (at !== null) return `line ${number + countLineEnds(line.slice(0, at))}`;
     number += countLineEnds(line) + 1;
   }
+  const separated = SEPARATED_SETTINGS.flatMap((shape) => [...text.matchAll(shape)]).find(
+    ([, label = "", value]) => isSecretName(label) && findSecretInLine(`${label}: ${value}`, kind) !== null,
+  );
+  if (separated !== undefined) return `line ${1 + countLineEnds(text.slice(0, separated.index))}`;
   return isSecretName(name) || LOGIN_FILE.test(name) ? "by its name" : null;
 }
 

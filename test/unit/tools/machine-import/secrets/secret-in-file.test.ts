@@ -146,6 +146,18 @@ it.each([
   ["wp-config.php", "define( 'DB_PASSWORD', 'open sesame' );"],
 ])("a password is found in %s: %s", (name, line) => expect(found(line, name)).toBe("line 2"));
 
+it.each([
+  ["app.yaml", "§: >-\n  opensesame"],
+  ["app.yaml", "- name: §\n  value: opensesame"],
+  ["web.config", '<add key="§" value="opensesame"/>'],
+  ["site.xml", "<name>§</name>\n<value>opensesame</value>"],
+  ["app.xml", "<§>\n  opensesame\n</§>"],
+])("a password is found apart from its name in %s: %j", (name, text) => {
+  expect(found(text.replaceAll("§", "db_password"), name)).toBe("line 2");
+  expect(found(text.replaceAll("§", "db_host"), name)).toBeNull();
+  expect(found(text.replaceAll("§", "db_password").replace("opensesame", "$PASSWORD"), name)).toBeNull();
+});
+
 it("PgBouncer's list of users is withheld by its name", () => {
   expect(findSecretInFile("/srv/db/userlist.txt", '"bob" "opensesame"\n')).toBe("by its name");
 });
