@@ -38,15 +38,17 @@ function servicesOf(first: ComposeSpec, resources: NodeResources): readonly Neig
   );
 }
 
-/** Returns the services of the node that share a network with this one, apart from databases and its dependencies. */
+/** Returns the services that may call this one. Those under `reload_with` may, even if it depends on them. */
 function neighborsOf(own: Neighbor, resources: NodeResources): readonly Neighbor[] {
   const networks = claimsOf(own)?.networks.map(({ name }) => name) ?? [];
   const needed = dependenciesOf([own.service.name], modelOf(own.stack).services);
+  const mayCall = ({ stack, service }: Neighbor): boolean => {
+    if (stack === own.stack && service.name === own.service.name) return false;
+    if (reloadOf(stack, service) !== undefined) return true;
+    return !service.isJob && !service.isDatabase && !(stack === own.stack && needed.has(service.name));
+  };
   return servicesOf(own.stack, resources)
-    .filter(
-      ({ stack, service }) =>
-        !service.isJob && !service.isDatabase && !(stack === own.stack && needed.has(service.name)),
-    )
+    .filter(mayCall)
     .filter((one) => claimsOf(one)?.networks.some(({ name }) => networks.includes(name)));
 }
 
@@ -107,9 +109,7 @@ export function neededReloads(
   around: Surroundings,
 ): { readonly now: readonly CallerReload[]; readonly due: readonly CallerReload[] } {
   const those = (areDue: boolean): readonly CallerReload[] =>
-    service.isJob || service.isDatabase
-      ? []
-      : reloadsOf({ stack, service }, around, areDue).filter((one) => one.remembersAddresses);
+    service.isJob ? [] : reloadsOf({ stack, service }, around, areDue).filter((one) => one.remembersAddresses);
   return { now: those(false), due: those(true) };
 }
 
@@ -156,6 +156,8 @@ export function whyProxyMayLose(
   around: Surroundings,
   starting: readonly string[],
 ): string | undefined {
+  // Most databases are not behind a proxy, so only the audit warns of that.
+  if (service.isDatabase) return undefined;
   const startsToo = (one: Neighbor): boolean => one.stack === stack && starting.includes(one.service.name);
   const stale = staleProxiesOf({ stack, service }, around).find((one) => !startsToo(one));
   return stale && describeStaleProxy(stale);
@@ -166,7 +168,8 @@ export function describeReportedProxy(stack: ComposeSpec, around: Surroundings):
   const serverIn = (service: string): RunningServer | null | undefined =>
     around.containers.find((one) => one.stack === stack.name && one.service === service && one.server)?.server;
   if (!modelOf(stack).services.some(({ name }) => serverIn(name))) return null;
-  for (const called of servicesOf(stack, around.resources)) {
+  const rank = ({ service }: Neighbor): number => Number(service.isDatabase);
+  for (const called of servicesOf(stack, around.resources).toSorted((a, b) => rank(a) - rank(b))) {
     const proxy = staleProxiesOf(called, around).find(
       (one) => one.stack.name === stack.name && serverIn(one.service.name),
     );
@@ -178,7 +181,7 @@ export function describeReportedProxy(stack: ComposeSpec, around: Surroundings):
 }
 
 function staleProxiesOf(own: Neighbor, around: Surroundings): readonly Neighbor[] {
-  if (own.service.isJob || own.service.isDatabase) return [];
+  if (own.service.isJob) return [];
   return neighborsOf(own, around.resources).filter((one) => isStaleProxy(one, around));
 }
 
