@@ -9,11 +9,11 @@ rc_st_check_recreation() {
   id=$(rc_sw_list_running "$rc_st_name" "$service") || rc_st_fail_engine || return
   id=${id%%[[:space:]]*}
   [ -n "$id" ] || return 0
-  rc_st_validate_new "$service" "$@" && return 0
+  rc_st_validate_new "$service" "$id" "$@" && return 0
   [ "$rc_code" = config-refused ] || return 1
   refusal=$rc_detail
   rc_st_forget_failure
-  # The engine does not start a second container with the same fixed address, for example.
+  # The engine does not start a second container with the same fixed address on a LAN, for example.
   case $refusal in *'Error response from daemon'*) has_started=no ;; esac
   if rc_st_exec config-refused "the validation of $service" "$id" "$@"; then
     [ "$has_started" = yes ] && rc_st_validate_copy "$service" "$id" "$@" || return 0
@@ -25,11 +25,30 @@ rc_st_check_recreation() {
   rc_fail config-refused "$service keeps running, and is not recreated: $refusal"
 }
 
-# SERVICE WORD...: runs the validation in a container of the new definition, which has no ports and no aliases.
+# Prints an override file for a trial container. It drops the fixed addresses that the running container has, unless that
+# is on a network other than a bridge, where the address that the engine picks may be another machine's.
+rc_st_print_trial_override() {
+  local service="$1" id="$2"
+  printf 'services:\n  "%s":\n    pull_policy: never\n' "$service"
+  rc_ct_ask "$id" '{{range .NetworkSettings.Networks}}{{println .NetworkID}}{{end}}' |
+    xargs -r timeout 20 docker network inspect -f '{{.Driver}}' | grep -qvx bridge && return 0
+  rc_st_ask_compose config "$service" | awk -v name="$service" '
+    /^[^ ]/ { section = $0 }
+    /^  [^ ]/ { service = $0; gsub(/[ ":]/, "", service) }
+    section != "services:" || service != name { next }
+    /^    [^ ]/ { key = $1 }
+    /^      [^ ]/ { network = $0 "\n" }
+    /^    mac_address:/ { print "    mac_address: \"\"" }
+    key == "networks:" && /^        (ipv4|ipv6|mac)_address:/ { fixed = fixed network "        " $1 " \"\"\n"; network = "" }
+    END { if (fixed != "") printf "    networks:\n%s", fixed }'
+}
+
+# SERVICE ID WORD...: runs the validation in a container of the new definition, which has no ports and no aliases.
 rc_st_validate_new() {
-  local service="$1" name="$rc_st_name-$1-rollcall-trial" rc_st_files="$rc_st_files -f $rc_st_record.trial" status
-  shift
-  rc_st_store .trial "{\"services\": {\"$service\": {\"pull_policy\": \"never\"}}}" || return
+  local service="$1" id="$2" name="$rc_st_name-$1-rollcall-trial" rc_st_files="$rc_st_files" status
+  shift 2
+  rc_st_store .trial "$(rc_st_print_trial_override "$service" "$id")" || return
+  rc_st_files="$rc_st_files -f $rc_st_record.trial"
   rc_ct rm -fv "$name" >/dev/null 2>&1
   cd -- "$rc_st_directory" || return 1
   rc_st_quote_failure config-refused "the validation of $service" rc_st_run_compose rc_timed \

@@ -143,7 +143,8 @@ rc_st_reload_container() {
   [ -n "$workers" ] || return 0
   rc_st_await_worker "$id" "$since" "$master" "$workers" && return 0
   rc_fail config-refused "$rc_server_name in $service has not loaded its new files
-$(rc_st_logged "$id" "$since" "$rc_server_cause" || rc_st_logged "$id" "$since" "$rc_server_gave_up")"
+$(rc_st_logged "$id" "$since" "$rc_server_cause" || rc_st_logged "$id" "$since" "$rc_server_gave_up" ||
+    echo "it has started no new worker, and logged no cause; read its error log, and check that run reloads $rc_server_name too")"
 }
 
 # Waits for a worker that is not among the old ones. It must be seen twice, because HAProxy 3.1 and later start it before
