@@ -135,6 +135,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/compose/good-changes",
     "slow/compose/live-restore",
     "slow/compose/pairs",
+    "slow/compose/running-proxies",
     "slow/compose/sessions",
     "slow/compose/plain-containers",
     "slow/compose/power-cuts",

@@ -46,7 +46,11 @@ export interface Service {
 }
 
 /** The declarations of all roles of a node. */
-export type NodeResources = readonly { readonly spec: { readonly type: string } }[];
+export type NodeResources = readonly (Declaration & { readonly shown?: Declaration })[];
+
+interface Declaration {
+  readonly spec: { readonly type: string };
+}
 
 export interface SystemdSettings {
   /** Whether the unit starts at boot, or undefined if the resource leaves that as it is. */

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { displaySecretMarks } from "../templates/jinja/secret-marks.ts";
 import type { ReviewableScript } from "./contract.ts";
 
 export const shellCommandSchema = z
@@ -16,4 +17,9 @@ export const validateKeySchema = shellCommandSchema
 
 export function validationRuns({ validate }: { readonly validate?: string | undefined }): readonly ReviewableScript[] {
   return validate === undefined ? [] : [{ step: "validate", text: validate, as: "root" }];
+}
+
+/** Returns whether a command, as it is shown, can be stored and compared by runs that have no secrets. */
+export function isFreeOfSecrets(command: string): boolean {
+  return !displaySecretMarks(command).includes("<secret ");
 }

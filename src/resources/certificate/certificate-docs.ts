@@ -12,6 +12,7 @@ export const ORDER_DOCS: ResourceDocs = {
         removed: "the names that are no longer declared",
         notifies: "the services to reload or restart",
         service: "their names, in one text",
+        validated: "the services with the commands that must pass before a renewal touches them",
       },
     },
   ],
@@ -36,7 +37,17 @@ export const ORDER_DOCS: ResourceDocs = {
       severity: "drift",
       means: "`/etc/letsencrypt/renewal-hooks/deploy/rollcall-NAME` is missing or differs",
     },
-    { codes: ["not-reloaded"], severity: "drift", means: "after a renewal, a service failed to reload" },
+    {
+      codes: ["hook-unvalidated"],
+      severity: "drift",
+      means:
+        "the hook does not run the `validate` of its services. A role that is already applied only gets a warning until it changes",
+    },
+    {
+      codes: ["not-reloaded"],
+      severity: "drift",
+      means: "after a renewal, a service failed its `validate` or its reload",
+    },
     { codes: ["no-webroot"], severity: "drift", means: "the `webroot` directory is missing" },
     {
       codes: ["renewal-off"],

@@ -20,7 +20,7 @@ import {
   isRenewalOff,
   linesAfterPrefix,
 } from "./certificate-state.ts";
-import { deployHook, type NotifiedService, notifiedServices } from "./deploy-hook.ts";
+import { deployHook, type NotifiedService, notifiedServices, withValidations } from "./deploy-hook.ts";
 import {
   ensureDirectory,
   obtainCertificate,
@@ -90,9 +90,7 @@ function compare(
   const state = certificateState(spec.name, facts);
   if (state === null) return unsatisfiableFinding("not-observed");
   if (state.isDamaged) return unsatisfiableFinding("lineage-damaged");
-  const services = notifiedServices(spec.name, context.everyResource ?? context.siblings);
-  // The hook's directory is created together with it.
-  const hook = compareRegularFile(deployHook(spec, services), facts, { ...context, earlierDrift: true });
+  const { services, validated, hook, isUnvalidated } = compareHook(spec, facts, context);
   if (hook?.severity === "error") return hook;
   const issued = issuedNames(state.lineage?.lines ?? []);
   const added = spec.domains.filter((name) => !issued.includes(name));
@@ -101,21 +99,45 @@ function compare(
     ...lineageDifferences(spec, state, added.length + removed.length > 0, facts),
     placeholder: state.served === "placeholder",
     copy: state.served === "other" || (state.served === null && state.lineage !== null),
-    hook: hook !== null,
+    hook: hook !== null && !isUnvalidated,
+    "hook-unvalidated": isUnvalidated && context.isApplied === false,
     "not-reloaded": state.isReloadDue,
     "no-webroot": spec.webroot !== undefined && !pathExistsOnNode(spec.webroot, facts),
     "renewal-off": isRenewalOff(state) || !hasRunningTimer(state),
   };
   const reasons = Object.entries(differences).flatMap(([reason, differs]) => (differs ? reason : []));
-  if (reasons.length === 0) return failedRenewalWarning(state);
+  if (reasons.length === 0) return failedRenewalWarning(state) ?? (isUnvalidated ? UNVALIDATED_HOOK : null);
   const notified = reasons.some((reason) => DEPLOY_REASONS.has(reason)) && services.length > 0;
   return driftFinding("write", reasons, {
     added: added.length === 0 ? undefined : added,
     removed: removed.length === 0 ? undefined : removed,
     notifies: notified ? services : undefined,
     service: notified ? services.map(({ name }) => name).join(", ") : undefined,
+    validated,
   });
 }
+
+/** Earlier releases wrote the hook without validations, for which a role that is already applied only gets a warning. */
+function compareHook(spec: OrderSpec, facts: NodeFacts, context: CompareContext) {
+  const resources = context.everyResource ?? context.siblings;
+  const services = notifiedServices(spec.name, resources);
+  const validated = services.map((one) => withValidations(one, resources));
+  // The hook's directory is created together with it.
+  const compareWith = (those: readonly NotifiedService[]): ResourceFinding | null =>
+    compareRegularFile(deployHook(spec, those), facts, { ...context, earlierDrift: true });
+  const hook = compareWith(validated);
+  return {
+    services,
+    validated: validated.some(({ validations = [] }) => validations.length > 0) ? validated : undefined,
+    hook,
+    isUnvalidated: hook !== null && compareWith(services) === null,
+  };
+}
+
+const UNVALIDATED_HOOK = warningFinding(
+  "hook-unvalidated",
+  "a renewal does not run the validate of its services; the next change of the role adds that to its hook",
+);
 
 function lineageDifferences(spec: OrderSpec, { lineage }: CertificateState, names: boolean, facts: NodeFacts) {
   if (lineage === null) return { missing: true };
@@ -141,7 +163,7 @@ function servicesOf({ notifies }: ResourceFinding["params"]): readonly NotifiedS
 /** Ordering and deploying are separate actions, so that the rollback of a failed order touches no service. */
 function actions({ spec }: DeclaredResource<OrderSpec>, { reasons, params }: ResourceFinding): readonly Action[] {
   const { name, webroot, dns } = spec;
-  const services = servicesOf(params);
+  const services: readonly NotifiedService[] = Array.isArray(params.validated) ? params.validated : servicesOf(params);
   const prepare = singleAction("prepare", [
     startRenewalTimer({ name }),
     ...(webroot === undefined ? [] : [ensureDirectory({ path: webroot })]),
@@ -156,15 +178,16 @@ function actions({ spec }: DeclaredResource<OrderSpec>, { reasons, params }: Res
     timeoutMs: dns?.wait === undefined ? null : ORDER_TIMEOUT_MS + dns.wait,
     undo: null,
   };
-  const deploy = singleAction("deploy", [
+  const writeHook = [
     ensureDirectory({ path: directoryOf(hookPath(name)) }),
     putRegularFile(deployHook(spec, services)),
-    runDeployHook({ name, services }),
-  ]);
+  ];
+  const deploy = singleAction("deploy", [...writeHook, runDeployHook({ name, services })]);
+  const update = reasons.includes("hook-unvalidated") ? singleAction("hook", writeHook) : [];
   return [
     ...prepare,
     ...(reasons.some((reason) => ORDER_REASONS.has(reason)) ? [order] : []),
-    ...(reasons.some((reason) => DEPLOY_REASONS.has(reason)) ? deploy : []),
+    ...(reasons.some((reason) => DEPLOY_REASONS.has(reason)) ? deploy : update),
   ];
 }
 

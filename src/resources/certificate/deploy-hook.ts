@@ -6,13 +6,19 @@ import type { RegularFile } from "../paths/regular-file.ts";
 import { hookPath, isCertificate, type OrderSpec, servedDirectory } from "./certificate-spec.ts";
 import COPIES from "./copies.sh";
 import DEPLOY_HOOK from "./deploy-hook.sh";
+import { validationsOf } from "./service-validation.ts";
 
 /** A service that must read the certificate again after a renewal. `user` has the systemd manager that runs it. */
 export interface NotifiedService {
   readonly name: string;
   readonly user: string | null;
   readonly how: "reload" | "restart";
+  /** The shell commands that must pass first, because it would not start with files that it refuses. */
+  readonly validations?: readonly string[];
 }
+
+/** The time after which a validation counts as failed. */
+const VALIDATION_SECONDS = 60;
 
 /** Collects the services from every declaration of the certificate, since several roles of a node may share it. */
 export function notifiedServices(name: string, resources: readonly DeclaredResource[]): readonly NotifiedService[] {
@@ -24,6 +30,10 @@ export function notifiedServices(name: string, resources: readonly DeclaredResou
     const how = restarted.has(service) ? "restart" : "reload";
     return [...new Set(users.length === 0 ? [null] : users)].map((user) => ({ name: service, user, how }) as const);
   });
+}
+
+export function withValidations(service: NotifiedService, resources: readonly DeclaredResource[]): NotifiedService {
+  return { ...service, validations: validationsOf(service.name, service.user, resources) };
 }
 
 /** Returns the account whose systemd manager runs the unit, or null for the system's, if the resource declares that unit. */
@@ -38,8 +48,9 @@ export function notifyFunction(services: readonly NotifiedService[]): string {
   return `notify_services() {\n  failed=0\n${lines.join("")}  return "$failed"\n}`;
 }
 
-function notifyCommand({ name, user, how }: NotifiedService): string {
-  if (name.startsWith("compose:")) return restartStackCommand(name.slice("compose:".length));
+function notifyCommand(service: NotifiedService): string {
+  const { name, user, how } = service;
+  if (name.startsWith("compose:")) return afterValidations(service, restartStackCommand(name.slice("compose:".length)));
   const systemctl = user === null ? "systemctl" : `systemctl --user -M ${quote(`${user}@`)}`;
   const verb = how === "restart" ? "restart" : "reload-or-restart";
   const unit = quote(name);
@@ -48,7 +59,16 @@ function notifyCommand({ name, user, how }: NotifiedService): string {
   const field = user === null ? "_SYSTEMD_UNIT" : "_SYSTEMD_USER_UNIT";
   const log = `sleep 1; journalctl --sync; journalctl -q -o cat --since=-2min ${field}=${unit} | tail -n 3 | paste -sd' '`;
   const report = `echo ${quote(`${name} did not ${how}. Its log ends with:`)} "$(${log})" >&2`;
-  return `! ${systemctl} is-active -q -- ${unit} || ${systemctl} ${verb} -- ${unit} ||\n    { ${report}; false; }`;
+  const notify = `${systemctl} ${verb} -- ${unit} ||\n    { ${report}; false; }`;
+  return `! ${systemctl} is-active -q -- ${unit} || ${afterValidations(service, notify)}`;
+}
+
+function afterValidations({ name, validations = [] }: NotifiedService, command: string): string {
+  if (validations.length === 0) return command;
+  const runs = validations.map((one) => `said=$(timeout ${VALIDATION_SECONDS} /bin/sh -c ${quote(one)} 2>&1)`);
+  const refusal = quote(`${name} keeps running with its old certificate, because its validation failed:`);
+  const report = `printf '%s %s\\n' ${refusal} "$(printf '%s\\n' "$said" | tail -n 3 | paste -sd' ')" >&2`;
+  return `if ${runs.join(" && ")}; then\n    ${command}\n  else ${report}; false; fi`;
 }
 
 /**

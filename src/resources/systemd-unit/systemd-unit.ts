@@ -4,7 +4,14 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES, type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { commonKeys } from "../common-keys.ts";
-import type { Action, DeclaredResource, ObservedResourceState, ResourceFinding, ResourceType } from "../contract.ts";
+import type {
+  Action,
+  CompareContext,
+  DeclaredResource,
+  ObservedResourceState,
+  ResourceFinding,
+  ResourceType,
+} from "../contract.ts";
 import { serviceInterruptionOf } from "../due-restart.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
@@ -16,6 +23,7 @@ import { UNIT_DOCS } from "./unit-docs.ts";
 import { unitProblems } from "./unit-problems.ts";
 import { unitService } from "./unit-service.ts";
 import { triggerOf } from "./unit-triggers.ts";
+import { validationsOfDependents } from "./unit-validations.ts";
 
 export interface UnitSpec {
   readonly type: "systemd_unit";
@@ -99,7 +107,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
     ],
   }),
   observe: ({ spec }, facts) => observe(spec, facts),
-  compare: (resource, facts, context) => compareUnit(resource, unitKey(unitName(resource.spec)), facts, context),
+  compare,
   runs: validationRuns,
   actions: (resource, finding, facts) => [
     ...validation(resource.spec, finding),
@@ -118,14 +126,30 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   interrupts: (change) => (change.verb === "stop" ? "stop" : serviceInterruptionOf(change)),
 };
 
+function compare(
+  resource: DeclaredResource<UnitSpec>,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding | null {
+  const unit = unitName(resource.spec);
+  const finding = compareUnit(resource, unitKey(unit), facts, context);
+  if (finding?.params.restart !== true) return finding;
+  const validates = validationsOfDependents(unit, context.everyResource ?? context.siblings, facts);
+  return validates.length === 0 ? finding : { ...finding, params: { ...finding.params, validates } };
+}
+
 /**
  * Returns `validate` as a separate action. If it fails, the restart has not begun, so the rollback does not restart the
  * service either.
  */
-function validation({ validate }: UnitSpec, { verb }: ResourceFinding): readonly Action[] {
-  return validate === undefined || verb !== "start"
+function validation({ validate }: UnitSpec, { verb, params }: ResourceFinding): readonly Action[] {
+  const commands = [validate ?? [], (params.validates as readonly string[] | undefined) ?? []].flat();
+  return commands.length === 0 || verb !== "start"
     ? []
-    : singleAction("validate", [{ do: "validate-unit", run: validate }]);
+    : singleAction(
+        "validate",
+        commands.map((run) => ({ do: "validate-unit", run })),
+      );
 }
 
 /**

@@ -146,6 +146,7 @@ export const UNIT_DOCS: ResourceDocs = {
       params: {
         ...DUE,
         units: "its failed parts, which are started too",
+        validates: "the `validate` commands of the proxies that systemd restarts with it",
         enable: "true: it is enabled; false: disabled",
       },
     },

@@ -4,6 +4,7 @@ import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import type { Service, ServiceState } from "../service-contract.ts";
 import { hasCrashed, isCrashLooping, isUnitActive } from "../unit-state.ts";
 import type { TriggeredUnit } from "./unit-triggers.ts";
+import { validationsOfDependents } from "./unit-validations.ts";
 
 interface DeclaredUnit extends TriggeredUnit {
   readonly enabled?: boolean | undefined;
@@ -18,8 +19,10 @@ export function unitService(spec: DeclaredUnit): Service {
     isStarted: state === "started",
     runsCode: /\.(service|target)$/.test(name),
     state: (facts) => stateOf(unit, facts),
-    restart: () => ({
-      validation: validate === undefined ? [] : [{ do: "validate-unit", run: validate }],
+    restart: (resources, _parts, facts) => ({
+      validation: [validate ?? [], validationsOfDependents(unit, resources, facts)]
+        .flat()
+        .map((run) => ({ do: "validate-unit", run })),
       operations: [{ do: "restart-unit", unit }],
     }),
     unit: {

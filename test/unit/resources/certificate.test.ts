@@ -8,10 +8,11 @@ import { audit } from "../../../src/engine/audit/audit.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { BOARD_FILE, METRICS_FILE } from "../../../src/model/observed/observed-layout.ts";
+import { contentText } from "../../../src/model/text-content.ts";
 import { auditTitle, needsAuditIssue } from "../../../src/render/audit/audit-issue.ts";
 import { auditSections } from "../../../src/render/audit/audit-sections.ts";
 import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
-import { deployHook } from "../../../src/resources/certificate/deploy-hook.ts";
+import { deployHook, withValidations } from "../../../src/resources/certificate/deploy-hook.ts";
 import { planRehearsal } from "../../../src/tools/rehearsal/plan/plan-rehearsal.ts";
 import { reviewed, SETTLED } from "../../invariants/promises/planned.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
@@ -329,6 +330,47 @@ it("a rehearsal converges with the placeholder, contacts no authority, and says 
   expect(await outcome(plan.head)).toBe("converged");
   expect([current(), authority.orders, plan.network.allowed]).toEqual(["placeholder", [], []]);
   expect(plan.notes).toEqual(["No certificate was ordered. Services had a self-signed placeholder."]);
+});
+
+describe("the hook of a service with validate", () => {
+  const path = "/etc/letsencrypt/renewal-hooks/deploy/rollcall-shop";
+  const validated = (version: number) =>
+    site(
+      ONE,
+      version,
+      { resources: [certificate(ONE), SERVER[0], { ...SERVER[1], validate: "web -t" }, file("/etc/n", `${version}`)] },
+      { drift: { heal: "true" } },
+    );
+
+  it("is left as an earlier release wrote it until the role changes, and is then replaced without a reload", async () => {
+    const { world, node, outcome } = authorityWorld();
+    const hook = () => contentText(node.files.get(path).content);
+    await world.reconcile(site(ONE));
+    const earlier = node.files.get(path);
+    await world.reconcile(validated(2));
+    expect(hook()).toContain("web -t");
+    node.files.put(path, earlier);
+    const state = validated(2);
+    const works = state.nodes.map((one) => nodeWork(state, one, null, world.secrets));
+    const run = { ...runContext(new MemoryTransport(world.nodes)), clock: world.clock };
+    const scope = { state, secrets: world.secrets, store: new MemoryStore(world.refs, world.clock), commits: null };
+    const audited = await audit(works, run, { ...scope, main: { is: false, why: "a test" } });
+    expect(JSON.stringify(audited)).toContain("hook-unvalidated");
+    expect(needsAuditIssue({ ...audited, unread: [], nothing: null })).toBe(false);
+    await world.reconcile(state);
+    expect(hook()).not.toContain("web -t");
+    node.journal = [];
+    expect(await outcome(validated(3))).toBe("converged");
+    expect(hook()).toContain("web -t");
+    expect(JSON.stringify(node.journal.map(({ operation }) => operation.name))).not.toContain("run-deploy-hook");
+  });
+
+  it("leaves out a command with a secret", () => {
+    const unit = declare({ ...SERVER[1], validate: "web -t --key opensesame" });
+    const shown = declare({ ...SERVER[1], validate: "web -t --key <secret env:KEY>" });
+    const service = { name: "web.service", user: null, how: "reload" } as const;
+    expect(withValidations(service, [{ ...unit, shown }]).validations).toEqual([]);
+  });
 });
 
 it("the text of the hook is unchanged, because upgrading rollcall must not be drift", () => {

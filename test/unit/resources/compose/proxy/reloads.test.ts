@@ -129,3 +129,15 @@ it.each([
   const { diagnostics } = loadDesired(stackFiles({ files, stack: { reload_with: { app: { run } } } }));
   expect(diagnostics.map(({ severity, hint }) => `${severity}: ${hint}`)).toEqual(expected);
 });
+
+it.each([
+  ["compose:shop", true],
+  ["compose:shop/proxy", true],
+  ["compose:shop/db", false],
+])("the hook of a certificate that restarts %s validates the proxy: %s", async (service, validates) => {
+  const certificate = { type: "certificate", name: "shop", domains: ["shop.example.org"], webroot: "/srv/acme" };
+  const shop = await installed({ stack });
+  await shop.change({ above: [{ ...certificate, restarts: [service] }] });
+  const hook = shop.world.node("n1").files.get("/etc/letsencrypt/renewal-hooks/deploy/rollcall-shop");
+  expect(/proxy check.*docker restart/s.test(new TextDecoder().decode(hook.content.bytes()))).toBe(validates);
+});

@@ -1,0 +1,30 @@
+import { validateServiceCommand } from "../../shell/compose/release/restart-stack.ts";
+import { type ComposeSpec, modelOf } from "../compose/compose-spec.ts";
+import { reloadOf } from "../compose/proxy/reloads.ts";
+import type { DeclaredResource } from "../contract.ts";
+import { validationsOfUnit } from "../systemd-unit/unit-validations.ts";
+import { isFreeOfSecrets } from "../validate-key.ts";
+
+/** Returns the declared commands that must pass before a renewal touches a service. The hook is readable, so none has a secret. */
+export function validationsOf(
+  name: string,
+  user: string | null,
+  resources: readonly DeclaredResource[],
+): readonly string[] {
+  const [stack, service] = name.split("/");
+  const spec = resources
+    .map((resource) => (resource.shown ?? resource).spec)
+    .find((one): one is ComposeSpec => one.type === "compose" && "name" in one && `compose:${one.name}` === stack);
+  return spec === undefined
+    ? validationsOfUnit({ name, user }, resources)
+    : validationsInStack(spec, service).filter(isFreeOfSecrets);
+}
+
+/** A service that shares the network of the named one is restarted with it. */
+function validationsInStack(spec: ComposeSpec, named: string | undefined): readonly string[] {
+  return modelOf(spec).services.flatMap((service) => {
+    const isRestarted = named === undefined || service.name === named || service.joins.includes(named);
+    const words = isRestarted ? reloadOf(spec, service)?.validate : null;
+    return words ? validateServiceCommand(spec.name, service.name, words) : [];
+  });
+}

@@ -1,0 +1,184 @@
+// A proxy that serves must keep serving, whatever restarts it or the services behind it.
+import { copyFileSync, rmSync, writeFileSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { contentText } from "../../../src/model/text-content.ts";
+import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
+import { deployHook, withValidations } from "../../../src/resources/certificate/deploy-hook.ts";
+import { validateServiceCommand } from "../../../src/shell/compose/release/restart-stack.ts";
+import { FleetRepository } from "../../fleet/command-line.ts";
+import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { declare } from "../../support/resources/resource-case.ts";
+import { type ComposeFleet, startComposeFleet } from "./support/compose-fleet.ts";
+import { sh } from "./support/docker-node.ts";
+import { logIn, REGISTRY } from "./support/registry.ts";
+import { container, PROXIES, unit } from "./support/workloads.ts";
+
+const VALIDATE = ["/usr/sbin/nginx", "-t", "-c", "/conf/server"];
+const WEB = { image: PROXIES.nginx.image, restart: "unless-stopped", volumes: ["./conf:/conf:ro"] };
+
+let fleet: ComposeFleet;
+let node: FleetNode;
+let repository: FleetRepository;
+let commits = 0;
+
+beforeAll(async () => {
+  fleet = await startComposeFleet("running-proxies", 1, ["nginx", "haproxy", "apache2", "logrotate"]);
+  [node] = fleet.nodes;
+  await Promise.all([fleet.registry.pushApp("1"), logIn(node)]);
+  copyFileSync(new URL("support/image-servers.sh", import.meta.url), `${node.root}/root/image-servers.sh`);
+  await sh(node, `systemctl -q disable --now nginx haproxy apache2; sh /root/image-servers.sh ${REGISTRY}`);
+  repository = new FleetRepository(fleet);
+  const none = (role: string) => JSON.stringify({ role, description: "Test.", version: 1, resources: [] });
+  repository.writeFleet({ work: "", app: none("app"), edge: none("edge") });
+});
+afterAll(async () => {
+  repository?.remove();
+  await fleet?.stop();
+});
+
+function backend(version: number, more: object = {}): object {
+  return container("echo $VERSION >/tmp/version; httpd -f -p 8000 -h /tmp & wait", version, more);
+}
+
+/** Commits a stack whose service `web` is nginx, and expects the exit code of the run. */
+async function release(code: number, services: object, files: Record<string, string> = {}): Promise<string> {
+  const source = "host-roles/work/files/work";
+  const reload_with = { web: { validate: VALIDATE, run: PROXIES.nginx.run } };
+  const resources = [{ type: "compose", name: "work", source: "work", reload_with }];
+  const networks = { default: { ipam: { config: [{ subnet: "172.31.9.0/24" }] } } };
+  const all = {
+    "compose.yaml": JSON.stringify({ services, networks }),
+    "conf/server": PROXIES.nginx.text(80),
+    ...files,
+  };
+  rmSync(`${repository.directory}/${source}`, { recursive: true, force: true });
+  repository.write({
+    "roster/fleet.yaml": `version: 2
+generation: ${++commits}
+defaults: { user: ops, connect_timeout: 10s, step_timeout: 120s }
+rollout: { health_wait: 300ms }
+`,
+    "host-roles/work.yaml": JSON.stringify({ role: "work", description: "Test.", version: commits, resources }),
+    ...Object.fromEntries(Object.entries(all).map(([path, text]) => [`${source}/${path}`, text])),
+  });
+  repository.commit();
+  const { code: actual, stdout, stderr } = await repository.rollcall("reconcile");
+  expect(actual, stdout + stderr).toBe(code);
+  return stdout.replace(/\s+/g, " ");
+}
+
+const served = () => sh(node, "docker exec work-web-1 wget -T 3 -qO- 127.0.0.1/version");
+const proxyInstance = () => sh(node, "docker inspect -f '{{.Id}} {{.State.StartedAt}}' work-web-1");
+
+describe("a proxy with a fixed address", () => {
+  const fixed = { ...WEB, depends_on: ["backend"], networks: { default: { ipv4_address: "172.31.9.50" } } };
+  const including = { "conf/server": `${PROXIES.nginx.text(80)}include /more/settings;\n` };
+
+  it("gets a new mount together with a file that needs it", async () => {
+    await release(0, { backend: backend(1), web: fixed });
+    const web = { ...fixed, volumes: [...WEB.volumes, "./more:/more:ro"] };
+    await release(0, { backend: backend(1), web }, { ...including, "more/settings": "worker_processes 1;\n" });
+    expect(await served()).toBe("1");
+    expect(await sh(node, "docker exec work-web-1 ip -o -4 address")).toContain("172.31.9.50/");
+  });
+
+  it("keeps running if the new definition lacks a mount that its files need", async () => {
+    const before = await proxyInstance();
+    const files = { ...including, "more/settings": "worker_processes 1;\n" };
+    expect(await release(1, { backend: backend(1), web: fixed }, files)).toContain("web keeps running");
+    expect([await proxyInstance(), await served()]).toEqual([before, "1"]);
+  });
+});
+
+it.each([
+  ["a database", { image: "minio:1" }],
+  ["a service that depends on it", { depends_on: ["web"] }],
+])("a proxy follows %s to another address", async (_what, more) => {
+  const address = () => sh(node, "docker exec work-backend-1 ip -o -4 address show eth0 | awk '{ print $4 }'");
+  await sh(node, `docker tag ${REGISTRY}/app:1 minio:1`);
+  await release(0, { backend: backend(1), web: WEB });
+  await release(0, { backend: backend(2, more), web: WEB });
+  await sh(
+    node,
+    `docker stop work-backend-1
+docker run -d --name gone --network work_default ${REGISTRY}/app:1
+docker start work-backend-1; docker rm -f gone; docker exec work-web-1 kill -HUP 1`,
+  );
+  await vi.waitFor(async () => expect(await served()).toBe("2"), { timeout: 30_000 });
+  const old = await address();
+  await release(0, { backend: backend(3, more), web: WEB });
+  expect(await address()).not.toBe(old);
+  expect(await served()).toBe("3");
+});
+
+describe("the renewal of a certificate", () => {
+  const live = "/etc/letsencrypt/live/site";
+  const declared = declare({ type: "systemd_unit", name: "nginx.service", state: "started", validate: "nginx -t" });
+
+  async function renew(service): Promise<{ code: number; stderr: string }> {
+    const { spec } = declare({ type: "certificate", name: "site", domains: ["a.test"], webroot: "/srv", reloads: [] });
+    writeFileSync(`${node.root}/root/hook`, contentText(deployHook(orderOf(spec), [service]).content));
+    await sh(
+      node,
+      `mkdir -p ${live} /etc/ssl/rollcall/site; cd ${live}
+openssl req -x509 -newkey ed25519 -nodes -subj /CN=a.test -addext subjectAltName=DNS:a.test -keyout privkey.pem -out cert.pem 2>&1
+cp cert.pem chain.pem; cp cert.pem fullchain.pem`,
+    );
+    return node.exec(`RENEWED_LINEAGE=${live} sh /root/hook`);
+  }
+
+  it.each([
+    {
+      what: "a container",
+      service: { name: "compose:work/web", user: null, validations: [validateServiceCommand("work", "web", VALIDATE)] },
+      file: "/srv/work/conf/server",
+      instance: proxyInstance,
+    },
+    {
+      what: "a unit",
+      service: withValidations({ name: "nginx.service", user: null, how: "restart" }, [declared]),
+      file: "/etc/nginx/nginx.conf",
+      instance: () => sh(node, "systemctl is-active nginx; systemctl show -P InvocationID nginx"),
+    },
+  ])("restarts $what only if it accepts its files", async ({ service, file, instance }) => {
+    const due = () => sh(node, "find /etc/ssl/rollcall/site -name reload-due");
+    await release(0, { backend: backend(4), web: WEB });
+    await sh(node, `systemctl start nginx; echo 'nonsense;' >>${file}`);
+    const before = await instance();
+    const refused = await renew(service);
+    expect([refused.code, await instance()]).toEqual([1, before]);
+    expect(refused.stderr).toMatch(/keeps running with its old certificate.*unknown directive "nonsense"/);
+    expect(await due()).not.toBe("");
+    await sh(node, `sed -i '$d' ${file}`);
+    expect((await renew(service)).code).toBe(0);
+    expect(await instance()).not.toBe(before);
+    expect(await due()).toBe("");
+  });
+});
+
+it("a unit is not restarted if systemd would restart a proxy with it that refuses its files", async () => {
+  const commit = (role: string, resources: object[]): void => {
+    const manifest = { role, description: "Test.", version: ++commits + 1, resources };
+    repository.write({ [`host-roles/${role}.yaml`]: JSON.stringify(manifest) });
+    repository.commit();
+  };
+  const instance = () => sh(node, "systemctl is-active nginx; systemctl show -P InvocationID nginx");
+  commit("app", unit("app", "sleep infinity", 1, ""));
+  commit("edge", [{ type: "systemd_unit", name: "nginx.service", state: "started", validate: "nginx -t" }]);
+  await release(0, { backend: backend(4), web: WEB });
+  await sh(
+    node,
+    `mkdir /etc/systemd/system/nginx.service.d
+printf '[Unit]\\nRequires=app.service\\n' >/etc/systemd/system/nginx.service.d/app.conf
+systemctl daemon-reload; echo 'nonsense;' >/etc/nginx/conf.d/manual.conf`,
+  );
+  const before = await instance();
+  expect((await repository.rollcall("restart", "role:app", "--reason", "a leak")).stdout).toContain("nginx");
+  commit("app", unit("app", "sleep infinity", 2, ""));
+  expect(await release(1, { backend: backend(4), web: WEB })).toMatch(/nonsense.*\[rolled-back\]/);
+  expect(await instance()).toBe(before);
+  await sh(node, "rm /etc/nginx/conf.d/manual.conf");
+  commit("app", unit("app", "sleep infinity", 3, ""));
+  await release(0, { backend: backend(4), web: WEB });
+  expect(await instance()).not.toBe(before);
+});
