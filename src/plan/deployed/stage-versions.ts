@@ -6,6 +6,7 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { proofGeneration } from "../releases/proof-generation.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { hasOtherRules } from "../waves/role-versions.ts";
 
@@ -67,7 +68,9 @@ export class StageVersions<Verified extends Version> {
     });
     const generations = new Map<string, number>();
     const generationOf = ({ unit, proof }: Version): number =>
-      cached(generations, `${unit} ${proof.unit_digest} ${proof.commit}`, () => this.#generationOf(unit, proof));
+      cached(generations, `${unit} ${proof.unit_digest} ${proof.commit}`, () =>
+        proofGeneration(unit, proof, this.#logs),
+      );
     having.sort((a, b) => generationOf(a.version) - generationOf(b.version));
     const isOutdated = ({ target, version }: (typeof having)[number]): boolean =>
       version.unit !== this.#unit.id ||
@@ -86,12 +89,6 @@ export class StageVersions<Verified extends Version> {
       ]),
     );
     return { byCohort, first };
-  }
-
-  /** A round may have begun at an earlier commit than the one that a node verified. A deleted log is older than all others. */
-  #generationOf(unit: string, { unit_digest, commit }: Version["proof"]): number {
-    const rounds = (this.#logs.get(rolloutId(unit, unit_digest)) ?? []).filter((one) => one.event === "created");
-    return (rounds.find((one) => one.commit === commit) ?? rounds.at(-1))?.generation ?? 0;
   }
 }
 

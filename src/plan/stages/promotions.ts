@@ -1,6 +1,5 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { addToGroup } from "../../kit/group-by.ts";
-import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -79,13 +78,17 @@ export function findPromotion(
   );
   if (last === undefined || lapsedApprovals.has(last.run_id)) return undefined;
   if (newSecrets.some(({ at }) => Date.parse(at) > Date.parse(last.at))) return undefined;
-  const markers = waiting.map((node) => observedState.states.get(node)?.markers.find((one) => one.unit === unit.id));
-  const hasChanged = (marker: Marker | undefined): boolean =>
-    marker?.result === "converged" &&
-    Date.parse(marker.at) > Date.parse(last.at) &&
+  // The log shows which nodes have used the promotion, even if its clock was ahead of theirs.
+  const used = new Set(events.flatMap((one) => (one.event === "node-succeeded" && one.seq > last.seq ? one.node : [])));
+  const isAfter = (at = ""): boolean => Date.parse(at) > Date.parse(last.at);
+  const hasChanged = (node: string): boolean => {
+    const marker = observedState.states.get(node)?.markers.find((one) => one.unit === unit.id);
+    if (marker?.result !== "converged") return false;
     // A repair of an earlier version leaves the approved change as it was.
-    (marker.proved?.unit_digest === unit.digest || Date.parse(marker.proved?.at ?? "") > Date.parse(last.at));
-  if (markers.some(hasChanged)) return undefined;
+    const isChange = marker.proved?.unit_digest === unit.digest || isAfter(marker.proved?.at);
+    return used.has(node) || (isAfter(marker.at) && isChange);
+  };
+  if (waiting.some(hasChanged)) return undefined;
   if (last.version === version) return last;
   // A node that has released the unit is no target any more, which must not void the promotion of the others.
   return waiting.every(

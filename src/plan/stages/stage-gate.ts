@@ -1,5 +1,6 @@
 import type { DesiredState, Node, Stage } from "../../desired/desired-state.ts";
 import { stageOf } from "../../desired/stage-of.ts";
+import { cached } from "../../kit/cached.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { rolloutId, unitOfOwner } from "../../model/unit.ts";
@@ -7,6 +8,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { describeSecretChange } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { UnitPlan, UnitStage } from "../fleet/fleet-plan.ts";
+import { proofGeneration } from "../releases/proof-generation.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isMarkedDown } from "../status/down-verdict.ts";
 import { unhealthyRoles } from "../waves/availability.ts";
@@ -131,7 +133,7 @@ interface EarlierNode {
 
 /**
  * Returns this change's targets in earlier stages: those that still lack it, or received it after the waiting nodes
- * last changed.
+ * last changed. A later generation shows that whatever the clocks say. Only a change without a commit needs the time.
  */
 function changedEarlier({ unit, cells, index, waiting }: GateInput, context: StageContext): readonly EarlierNode[] {
   const { stages, stageOf: indexes, observedState } = context;
@@ -140,6 +142,8 @@ function changedEarlier({ unit, cells, index, waiting }: GateInput, context: Sta
   const lastApplied = (node: string): number =>
     isRotation(targets.get(node)?.cell) ? 0 : Date.parse(markerOf(unit, node, observedState)?.proved?.at ?? "") || 0;
   const since = waiting.reduce((oldest, node) => Math.min(oldest, lastApplied(node)), Infinity);
+  const generationOn = createGenerationReader(unit, observedState);
+  const generation = waiting.reduce((oldest, node) => Math.min(oldest, generationOn(node)), Infinity);
   const isLeaving = waiting.some((node) => targets.get(node)?.action === "release");
   return [...indexes].flatMap(([node, own]) => {
     const stage = stages[own];
@@ -148,14 +152,31 @@ function changedEarlier({ unit, cells, index, waiting }: GateInput, context: Sta
     const { cell, digest } = targets.get(node) ?? {};
     const changedAt = Date.parse(marker?.at ?? "");
     const lacksChange = marker?.proved?.digest !== digest || hasOtherRules(context.state, marker?.proved);
+    const isNewer = changedAt >= since || generationOn(node) > generation;
     const isTarget =
       cell === undefined
-        ? isLeaving && marker?.result === "released" && changedAt >= since
-        : cell.state !== "not-for-me" && (lacksChange || changedAt >= since);
+        ? isLeaving && marker?.result === "released" && isNewer
+        : cell.state !== "not-for-me" && (lacksChange || isNewer);
     if (!isTarget) return [];
     const isDone = cell === undefined || cell.state === "applied";
     return { node, stage, changedAt, isDone, problem: isDone ? nodeProblem(node, context) : problemOf(cell) };
   });
+}
+
+/** Returns a function that finds the generation with which a node last verified the unit, or released it. */
+function createGenerationReader(unit: Unit, observedState: ObservedState): (node: string) => number {
+  const { rollouts } = observedState;
+  const released = new Map<string, number>();
+  for (const event of rollouts.get(rolloutId(unit.id, unit.digest)) ?? [])
+    if (event.event === "created")
+      for (const { node, action } of event.targets) if (action === "release") released.set(node, event.generation);
+  const known = new Map<string, number>();
+  return (node) => {
+    const { result, proved } = markerOf(unit, node, observedState) ?? {};
+    if (result === "released") return released.get(node) ?? 0;
+    if (!proved) return 0;
+    return cached(known, `${proved.unit_digest} ${proved.commit}`, () => proofGeneration(unit.id, proved, rollouts));
+  };
 }
 
 /** Every role counts, because a change can break a service of another role, and a parcel has no health checks of its own. */
