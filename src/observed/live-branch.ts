@@ -5,7 +5,7 @@ import { HEARTBEATS_FILE, liveReportPath } from "../model/observed/observed-layo
 import { NO_FILES } from "../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
-import { hasNewerTimestamp, nextHeartbeat } from "./next-heartbeat.ts";
+import { isNewerHeartbeat, nextHeartbeat } from "./next-heartbeat.ts";
 import { readObservedState } from "./read-observed-state.ts";
 import { proxiesWrites } from "./reported-proxies.ts";
 import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "./stored-files.ts";
@@ -14,6 +14,8 @@ import { heartbeatsText, nodeReportText, pathsOfRemovedNodes } from "./stored-fi
 export class LiveBranchUpdates {
   readonly #nodes: Pick<ReadonlySet<string>, "has">;
   readonly #heartbeats = new Map<string, Heartbeat>();
+  /** The heartbeat that each node had before this run contacted it. */
+  readonly #seen = new Map<string, Heartbeat | undefined>();
   /** The reports of each node, oldest first. */
   readonly #reports = new Map<string, NewReport[]>();
   readonly #proxies = new Map<string, NodeProxies>();
@@ -26,6 +28,7 @@ export class LiveBranchUpdates {
   /** Records an attempt to contact a node. `at` is its time in RFC 3339 format. */
   heartbeat(outcome: NodeOutcome, at: string, before: Heartbeat | undefined): Heartbeat {
     const next = nextHeartbeat(before, { outcome, at, recheck: before?.recheck ?? null });
+    if (!this.#seen.has(outcome.node)) this.#seen.set(outcome.node, before);
     this.#heartbeats.set(outcome.node, next);
     return next;
   }
@@ -57,7 +60,8 @@ export class LiveBranchUpdates {
       if (report !== undefined) writes.set(liveReportPath(node), nodeReportText(report));
     }
     const heartbeats = heartbeatsIn(files);
-    for (const [node, own] of this.#heartbeats) heartbeats.set(node, newerOf(heartbeats.get(node), own, now));
+    for (const [node, own] of this.#heartbeats)
+      heartbeats.set(node, newerOf(heartbeats.get(node), own, this.#seen.get(node), now));
     for (const node of heartbeats.keys()) if (!this.#nodes.has(node)) heartbeats.delete(node);
     if (heartbeats.size > 0) writes.set(HEARTBEATS_FILE, heartbeatsText(heartbeats));
     return new Map([...writes, ...proxiesWrites(files, this.#proxies, this.#nodes)]);
@@ -68,11 +72,9 @@ export class LiveBranchUpdates {
  * Merges this run's heartbeat with the stored one, since another run may have contacted or rechecked the node more
  * recently.
  */
-function newerOf(there: Heartbeat | undefined, own: Heartbeat, now: Date): Heartbeat {
+function newerOf(there: Heartbeat | undefined, own: Heartbeat, seen: Heartbeat | undefined, now: Date): Heartbeat {
   if (there === undefined) return own;
-  return hasNewerTimestamp(own.attempted_at, there.attempted_at, now)
-    ? there
-    : { ...own, recheck: there.recheck ?? own.recheck };
+  return isNewerHeartbeat(there, own, seen, now) ? there : { ...own, recheck: there.recheck ?? own.recheck };
 }
 
 /** Reads the stored heartbeats, skipping any that are damaged. */

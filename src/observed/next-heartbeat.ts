@@ -31,6 +31,11 @@ const MAX_MESSAGE_LENGTH = 4000;
 /** The tolerated difference between two clocks, in milliseconds. */
 const CLOCK_TOLERANCE = 5 * 60_000;
 
+/** Returns whether a stored heartbeat replaces our own. The one that we had `seen` before is older, whatever its clock said. */
+export function isNewerHeartbeat(there: Heartbeat, own: Heartbeat, seen: Heartbeat | undefined, now: Date): boolean {
+  return there.attempted_at !== seen?.attempted_at && hasNewerTimestamp(own.attempted_at, there.attempted_at, now);
+}
+
 /**
  * Returns whether another run's timestamp is later than ours, so that its data wins. Timestamps in the future are
  * ignored, because one wrong clock would otherwise block all later updates.

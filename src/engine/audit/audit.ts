@@ -212,6 +212,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
       trouble ??
       (await publishAudit(scope, {
         heartbeats,
+        seen: observedState.heartbeats,
         reports: nodeReports,
         updates,
         proxies,

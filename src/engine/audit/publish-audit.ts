@@ -1,6 +1,6 @@
 import type { Heartbeat, NodeProxies, NodeReport } from "../../model/observed/node-record.ts";
 import { HEARTBEATS_FILE, liveReportPath, UPDATES_FILE } from "../../model/observed/observed-layout.ts";
-import { hasNewerTimestamp } from "../../observed/next-heartbeat.ts";
+import { isNewerHeartbeat } from "../../observed/next-heartbeat.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { filesWithWrites } from "../../observed/overlaid-files.ts";
 import { type PendingUpdatesByNode, pendingUpdatesText, readPendingUpdates } from "../../observed/pending-updates.ts";
@@ -17,6 +17,8 @@ import { driftWrites } from "./record-drift.ts";
 /** The audit results to write to observed state. */
 interface AuditResults {
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
+  /** The heartbeats when the audit began. */
+  readonly seen: ReadonlyMap<string, Heartbeat>;
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly updates: PendingUpdatesByNode;
   readonly proxies: ReadonlyMap<string, NodeProxies>;
@@ -35,13 +37,13 @@ interface AuditResults {
  */
 export async function publishAudit(
   { state, store, main }: AuditScope,
-  { heartbeats, reports, updates, proxies, doubts, states, observed, startedAt, run }: AuditResults,
+  { heartbeats, seen, reports, updates, proxies, doubts, states, observed, startedAt, run }: AuditResults,
 ): Promise<AuditSaveResult> {
   if (store === null) return { ok: null, why: "this directory has no git history, so there is no record" };
   if (!main.is) return { ok: null, why: `${main.why}; the observed state is of main only` };
   const known = new Set(state.nodes.map(({ name }) => name));
   const live = await store.publish((files) =>
-    liveWrites(files, { known, heartbeats, reports, updates, proxies, now: run.clock.now() }),
+    liveWrites(files, { known, heartbeats, seen, reports, updates, proxies, now: run.clock.now() }),
   );
   const finder = { at: startedAt, run_id: run.runId, actor: "audit" };
   const drift = (files: ObservedFiles) =>
@@ -66,7 +68,7 @@ function toSaveResult(answer: WriteResult): AuditSaveResult {
   return { ok: false, code, message, hint };
 }
 
-interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "reports" | "updates" | "proxies"> {
+interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "seen" | "reports" | "updates" | "proxies"> {
   readonly known: ReadonlySet<string>;
   readonly now: Date;
 }
@@ -74,14 +76,14 @@ interface LiveUpdate extends Pick<AuditResults, "heartbeats" | "reports" | "upda
 /** Merges the audit's results into the current live files. If two runs contacted a node, the later attempt wins. */
 function liveWrites(
   live: ObservedFiles,
-  { known, heartbeats, reports, updates, proxies, now }: LiveUpdate,
+  { known, heartbeats, seen, reports, updates, proxies, now }: LiveUpdate,
 ): ObservedWrites {
   const before = readObservedState(NO_FILES, live);
   const merged = new Map([...before.heartbeats].filter(([node]) => known.has(node)));
   const writes = new Map(proxiesWrites(live, proxies, known));
   for (const [node, heartbeat] of heartbeats) {
     const other = before.heartbeats.get(node);
-    if (other !== undefined && hasNewerTimestamp(heartbeat.attempted_at, other.attempted_at, now)) continue;
+    if (other !== undefined && isNewerHeartbeat(other, heartbeat, seen.get(node), now)) continue;
     merged.set(node, heartbeat);
     const report = reports.get(node);
     if (report !== undefined) writes.set(liveReportPath(node), nodeReportText(report));

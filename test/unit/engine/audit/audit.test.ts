@@ -30,6 +30,8 @@ interface Audit {
   readonly isMerged?: boolean;
   readonly hasHistory?: boolean;
   readonly passes?: boolean;
+  /** Is called after the audit has read the nodes, and before it stores its results. */
+  readonly meanwhile?: () => void;
 }
 
 async function audit(world: World, more: Audit = {}) {
@@ -47,7 +49,15 @@ async function audit(world: World, more: Audit = {}) {
   const standing = { ...MERGED, merged: isMerged, head: hasHistory ? "a".repeat(40) : null };
   const result = await world.ask((ports) => {
     const repository = { ...ports.repository, workingTree: async () => files, status: async () => standing };
-    const store = () => new MemoryStore(world.refs, ports.clock, faults);
+    const store = () => {
+      const own = new MemoryStore(world.refs, ports.clock, faults);
+      const publish = own.publish.bind(own);
+      own.publish = (...request) => {
+        more.meanwhile?.();
+        return publish(...request);
+      };
+      return own;
+    };
     return runAudit({ ...ports, repository, store, recheck }, { ...WHOLE_FLEET, nodes });
   });
   const document = result?.document as { corrective: { item: { discovered_at: string } }[]; aside: { why: string }[] };
@@ -94,11 +104,15 @@ describe("storing an audit's results", () => {
   it("keeps newer results and those of unselected nodes, and drops those of removed nodes", async () => {
     const world = await proved();
     await audit(world);
-    const theirs = world.refs.live.files;
+    const before = world.refs.live;
+    await audit(world);
+    const theirs = world.refs.live;
+    // This audit begins a minute before the other one, and ends after it.
+    Object.assign(world.refs, { live: before });
     world.nowMs -= HOUR + 60_000;
     world.write("n1", "a", BY_HAND);
-    await audit(world, { nodes: ["n1"] });
-    expect([...world.refs.live.files]).toEqual([...theirs]);
+    await audit(world, { nodes: ["n1"], meanwhile: () => Object.assign(world.refs, { live: theirs }) });
+    expect([...world.refs.live.files]).toEqual([...theirs.files]);
     await audit(world, { nodes: ["n1"] });
     expect(NAMES.map((name) => heartbeat(world, name)?.outcome)).toEqual(["drift", "converged"]);
     editNode(world, "n2", { joined: false });
