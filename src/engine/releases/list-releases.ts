@@ -123,7 +123,22 @@ class ReleaseReader {
     joined = await this.#join(read, stage.nodes);
     const last = verified().at(-depth);
     const listed = joined.slice(last === undefined ? 0 : joined.indexOf(last)).toReversed();
-    return (await Promise.all(listed.map((one) => this.#describe(one, stage.running)))).flat();
+    const places = await this.#placeNodes(listed);
+    const nodesOf = (commits: Commits) => stage.running.filter((one) => places.get(one) === commits);
+    return (await Promise.all(listed.map((one) => this.#describe(one, nodesOf(one))))).flat();
+  }
+
+  /** Finds each node's release. No rollback visits a node for which the release changed nothing, so that has the one before. */
+  async #placeNodes(listed: readonly Commits[]): Promise<ReadonlyMap<RunningVersion, Commits | undefined>> {
+    const places = new Map<RunningVersion, Commits | undefined>();
+    for (const running of this.#stage.running) {
+      const index = listed.findIndex((commits) => commits.some(({ commit }) => commit === running.commit));
+      const before = rollbackOf(listed[index]) && listed.slice(index).find((one) => this.#stateOf(one) === "verified");
+      const isBack =
+        before && (await declareAlike(this.#unit, [running.node], [running.commit, before[0].commit], this.#commits));
+      places.set(running, isBack ? before : listed[index]);
+    }
+    return places;
   }
 
   /** Joins the commits that declare the same. One that only undoes failed or rolled-back releases joins the one before them. */
@@ -166,8 +181,7 @@ class ReleaseReader {
     return this.#stage.nodes.every(({ name }) => has.has(name) || !wasInstalled(name)) ? "verified" : "failed";
   }
 
-  async #describe(commits: Commits, running: readonly RunningVersion[]): Promise<readonly Release[]> {
-    const nodes = running.filter((one) => commits.some(({ commit }) => commit === one.commit));
+  async #describe(commits: Commits, nodes: readonly RunningVersion[]): Promise<readonly Release[]> {
     const own = commits.flatMap((one) => one.attempts);
     const attempts = own.length > 0 ? own : this.#record.attemptsAt(commits[0].commit);
     const [first] = attempts;

@@ -6,6 +6,7 @@ import { type Attempt, attemptsOf } from "../../plan/releases/attempts.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
+import { TODAY } from "../deployed/earlier-commits.ts";
 import type { FleetHistory } from "../releases/fleet-history.ts";
 import { declareAlike, type Release } from "../releases/list-releases.ts";
 
@@ -32,11 +33,26 @@ export async function describeReplacedMachines(
     for (const [index, next] of own.entries()) {
       const last = own[index - 1];
       if (last === undefined || last.machine === next.machine || next.generation <= target.latest.generation) continue;
+      if (await keepsOwnValues(unit, { node, target }, fleet)) break;
       if (await changesOwnValues(unit, node, [last, own.at(-1) ?? next], fleet))
         found.push(`${node.name} is another machine now, and would get the variables of the earlier one`);
     }
   }
   return found;
+}
+
+/** A node that has changed its stage, for example, returns with the variables and groups that it has today. */
+async function keepsOwnValues(
+  unit: string,
+  { node, target }: ReturningNode,
+  { commits }: FleetHistory,
+): Promise<boolean> {
+  const state = await commits.load(target.latest.commit, unit, TODAY);
+  return ownValuesOf(state && nodeIn(state, node.name)) === ownValuesOf(node);
+}
+
+function ownValuesOf(node: Node | null | undefined): string {
+  return stableJson([node?.vars ?? null, node?.groups ?? null]);
 }
 
 async function changesOwnValues(
@@ -48,8 +64,7 @@ async function changesOwnValues(
   if (await declareAlike(unit, [node], [last.commit, next.commit], commits)) return false;
   const valuesAt = async (attempt: Attempt): Promise<string> => {
     const state = await commits.load(attempt.commit, unit);
-    const then = state && nodeIn(state, attempt.node);
-    return stableJson([then?.vars ?? null, then?.groups ?? null]);
+    return ownValuesOf(state && nodeIn(state, attempt.node));
   };
   return (await valuesAt(last)) !== (await valuesAt(next));
 }

@@ -23,12 +23,19 @@ export async function offerChoices(
   const own = { ...asked, units: roles.map(({ unit }) => unit) };
   const scope = roles.map((role) => inStage(role, asked.stage));
   const commits = await candidateCommits(scope, pull, pull === null ? MAX_STEPS : 1);
-  const { steps, refusals } = await tryChoices(roles, commits, { asked: own, trial, pull: pull?.number });
-  if (steps.length > 0) return steps;
+  const { steps, tooFar } = await tryChoices(roles, commits, { asked: own, trial, pull: pull?.number });
+  if (steps.length > 0 && (pull === null || roles.length > 1)) return steps;
   if (roles.length > 1) return (await Promise.all(roles.map((role) => offerChoices([role], asked, trial)))).flat();
-  if (!refusals.includes("comment-not-allowed")) return [];
-  const first = await tryChoices(roles, await candidateCommits(scope, null, 1), { asked: own, trial });
-  return first.steps.map((step) => ({ ...step, effect: `${step.effect}; then repeat your comment` }));
+  if (tooFar.length === 0) return steps;
+  // Only a stage that needs several steps is offered the first, so that no other goes back for nothing.
+  const stage = tooFar.length === 1 ? (tooFar[0] ?? null) : asked.stage;
+  const nearest = await candidateCommits(
+    roles.map((role) => inStage(role, stage)),
+    null,
+    1,
+  );
+  const first = await tryChoices(roles, nearest, { asked: { ...own, stage }, trial });
+  return [...steps, ...first.steps.map((step) => ({ ...step, effect: `${step.effect}; then repeat your comment` }))];
 }
 
 interface Question {
@@ -38,34 +45,52 @@ interface Question {
   readonly pull?: number | undefined;
 }
 
+interface Choices {
+  readonly steps: Advice;
+  /** The stages that have no choice, because a comment may not take them back so far at once. */
+  readonly tooFar: readonly (string | null)[];
+}
+
 async function tryChoices(
   roles: readonly RoleReleases[],
   commits: readonly string[],
   { asked, trial, pull }: Question,
-): Promise<{ readonly steps: Advice; readonly refusals: readonly string[] }> {
+): Promise<Choices> {
   const names = [
     ...new Set(roles.flatMap((role) => inStage(role, asked.stage).stages.flatMap(({ name }) => name ?? []))),
   ];
+  const single = names.length > 1 ? names : [asked.stage];
   const steps = new Map<string, NextStep>();
-  const refusals: string[] = [];
+  const [served, refused] = [new Set<string | null>(), new Set<string | null>()];
   for (const commit of commits)
-    for (const stage of [asked.stage, ...(names.length > 1 ? names : [])]) {
+    for (const stage of new Set([asked.stage, ...single])) {
       const changes = await changesOfChoice(roles, commit, stage);
       const key = [...new Set(changes.map((one) => one.commit))].sort().join();
       // A single stage is another reading only if it undoes less.
-      if (key === "" || steps.has(key) || (pull && !changes.some((one) => one.pull_request === pull))) continue;
+      const isOffered = [asked.stage, stage].some((one) => steps.has(`${one} ${key}`));
+      if (key === "" || isOffered || (pull && !changes.some((one) => one.pull_request === pull))) continue;
       const choice = { ...asked, to: await nameRelease(roles, commit), stage };
       const refusal = await trial(choice);
-      const effect = `undoes ${nameChanges(changes)}`;
-      if (refusal === null) steps.set(key, { ...commandOf(choice), effect });
-      else if (refusal.code === "irreversible-release")
-        steps.set(key, {
-          ...commandOf({ ...choice, allowsIrreversible: true }),
-          effect: `${effect}, although ${refusal.message}`,
-        });
-      else refusals.push(refusal.code);
+      if (refusal?.code === "comment-not-allowed") refused.add(stage);
+      const step = stepOf(choice, changes, refusal);
+      if (step === null) continue;
+      steps.set(`${stage} ${key}`, step);
+      served.add(stage);
     }
-  return { steps: [...steps.values()], refusals };
+  const tooFar = served.has(asked.stage) ? [] : single.filter((one) => refused.has(one) && !served.has(one));
+  return { steps: [...steps.values()], tooFar };
+}
+
+/** Returns null if no option would overcome the refusal. */
+function stepOf(
+  choice: RollbackAsked,
+  changes: readonly RoleChange[],
+  refusal: RollbackRefusal | null,
+): NextStep | null {
+  const effect = `undoes ${nameChanges(changes)}`;
+  if (refusal === null) return { ...commandOf(choice), effect };
+  if (refusal.code !== "irreversible-release") return null;
+  return { ...commandOf({ ...choice, allowsIrreversible: true }), effect: `${effect}, although ${refusal.message}` };
 }
 
 async function candidateCommits(

@@ -47,8 +47,8 @@ export async function prepareRollback(
   const earlier = kept.size > 0 && (last?.endedBy === null || !isNew) ? last : undefined;
   const isContinued = earlier !== undefined && !isNew;
   const span = joinSpans(earlier?.span, await spanOf(unit.id, targets, fleet), role.stages);
-  const isSeveral = undone.some((releases) => releases.filter(({ state }) => state === "verified").length > 1);
-  const refusal = refuseSeveral(isSeveral, asked, span) ?? refuseUnsafe(unit.id, asked, reviewed, isContinued);
+  if (await goesTooFar(unit, targets, asked, fleet)) return refuseSeveral(span);
+  const refusal = refuseUnsafe(unit.id, asked, reviewed, isContinued);
   if (refusal !== null) return refusal;
   const steps = [...targets].flatMap(([stage, to]) => releasesAfter(stage, to).map((from) => ({ from, to })));
   if (isNew && reviewed.hasOtherResources && (await crossesHandover(unit.id, steps, asked.units, fleet)))
@@ -207,8 +207,23 @@ function alreadyReturned(unit: string, targets: Targets): RollbackRefusal {
   return { code: NOTHING_TO_ROLL_BACK, message: `nothing changed: ${places.join(", and ")} of ${unit}` };
 }
 
-function refuseSeveral(isSeveral: boolean, { allowsSeveral }: RollbackAsked, span: Span): RollbackRefusal | null {
-  if (!isSeveral || allowsSeveral) return null;
+/** Later releases of which nothing can go back, such as a removed account, do not count, because they are no step of their own. */
+async function goesTooFar(unit: Unit, targets: Targets, asked: RollbackAsked, fleet: MergedFleet): Promise<boolean> {
+  if (asked.allowsSeveral) return false;
+  const shorter = new Map<StageReleases, Release>();
+  for (const [stage, target] of targets) {
+    const [oldest, next] = releasesAfter(stage, target).filter(({ state }) => state === "verified");
+    if (oldest !== undefined && next !== undefined) shorter.set(stage, oldest);
+  }
+  if (shorter.size === 0) return false;
+  return !leavesEverything(await reviewMoves(unit, await selectMoves(unit.id, shorter, new Map(), fleet), fleet));
+}
+
+function leavesEverything({ restoresAny, stays }: ReviewedMoves): boolean {
+  return !restoresAny && stays.length > 0;
+}
+
+function refuseSeveral(span: Span): RollbackRefusal {
   return {
     code: "comment-not-allowed",
     message: `this fleet does not allow a comment to go back several releases, as undoing ${nameChanges(span.changes)} would; that needs the command line, or rollback-to in github.allow_comments`,
@@ -218,9 +233,10 @@ function refuseSeveral(isSeveral: boolean, { allowsSeveral }: RollbackAsked, spa
 function refuseUnsafe(
   unit: string,
   asked: RollbackAsked,
-  { unrestorable, irreversible, restoresAny, stays }: ReviewedMoves,
+  reviewed: ReviewedMoves,
   isContinued: boolean,
 ): RollbackRefusal | null {
+  const { unrestorable, irreversible, stays } = reviewed;
   if (unrestorable.length > 0)
     return {
       code: "not-restorable",
@@ -228,7 +244,7 @@ function refuseUnsafe(
     };
   // The first request has passed the remaining checks.
   if (isContinued) return null;
-  if (!restoresAny && stays.length > 0)
+  if (leavesEverything(reviewed))
     return { code: NOTHING_TO_ROLL_BACK, message: `nothing of ${unit} can go back: ${stays.join("; ")}` };
   if (irreversible.length === 0 || asked.allowsIrreversible) return null;
   const override = commandOf({ ...asked, allowsIrreversible: true });
