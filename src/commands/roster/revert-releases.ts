@@ -41,17 +41,32 @@ export async function withReleasesUndone(
   let revert = given;
   for (const { unit, target, releases, changes } of spans) {
     const named = await keysChangedBy(changes?.map(({ commit }) => commit) ?? releases, { repository, history });
+    let undone: DesiredFiles | undefined;
     for (const commit of releases.toReversed()) {
       const [before, after] = [await repository.at(target), await repository.at(commit)];
       if (before === undefined || after === undefined) throw unreadableVersion(unit, before ? commit : target);
       const isOwn = (path: string): boolean => roleOfPath(path) === ownerOf(unit);
-      const own = { before: onlyPaths(before, isOwn), after: onlyPaths(after, isOwn), whole: after };
+      const rest = withoutUndoneFiles({ before, after }, undone);
+      const own = { before: onlyPaths(before, isOwn), after: onlyPaths(rest, isOwn), whole: after };
+      undone = after;
       revert = joinReverts(revert, await revertRoleFiles(history, overlayWrites(now, revert.writes), own, target));
       const span = { unit, target, named };
       revert = joinReverts(revert, revertVariables(overlayWrites(now, revert.writes), { before, after }, span));
     }
   }
   return revert;
+}
+
+/**
+ * Returns a release with the earlier content of the files that are the same in `undone`. A second revert of those would
+ * conflict with the first, and take the whole role back.
+ */
+function withoutUndoneFiles({ before, after }: RangeFiles, undone: DesiredFiles | undefined): DesiredFiles {
+  if (undone === undefined) return after;
+  const different = new Set(changedPaths(after, undone));
+  const read = (path: string) => (different.has(path) ? after : before).read(path);
+  const paths = [...new Set([...before.paths, ...after.paths])].filter((path) => read(path) !== undefined);
+  return { origin: after.origin, paths: paths.sort(), read };
 }
 
 /** Returns `PATH NAME` for each variable that one of these commits has changed. */

@@ -1,0 +1,60 @@
+import { expect, it } from "vitest";
+import { PRODUCTION, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
+
+const ROLLBACK = '/rollcall rollback --reason "checkout is broken"';
+const ACCOUNT = "  - { type: user, name: eve }\n";
+const cart = (limit, { db = "db1", more = "" } = {}) => role("cart", { limit, db, more });
+const limits = (team) => [STAGING, ...PRODUCTION].map((name) => valuesOn(team, name, "limit")[1]);
+const offersIn = (reply) =>
+  reply
+    .replaceAll(' --reason "…"', "")
+    .replace(/ +/g, " ")
+    .match(/\/rollcall rollback role:.*?\)/g);
+const withoutRollbackTo = (files) => shop({ fleet: { github: { allow_comments: ["rollback"] } }, files });
+
+async function ship(team, edits) {
+  const number = await team.land(edits);
+  await team.command(number, "/rollcall promote");
+  return number;
+}
+
+it("a comment goes back past a release of which nothing can go back", async () => {
+  const team = await withoutRollbackTo(cart("1", { more: ACCOUNT }));
+  const bad = await ship(team, cart("2", { more: ACCOUNT }));
+  await ship(team, cart("2", { more: ACCOUNT.replace(" }", ", state: absent }") }));
+  const { exitCode, reply } = await team.command(bad, '/rollcall rollback role:cart --to v1 --reason "broken"');
+  expect([exitCode, limits(team)], reply).toEqual([0, ["1", "1", "1"]]);
+  expect(team.nodes.get(STAGING).accounts.has("eve")).toBe(false);
+});
+
+it("a stage that needs two steps is offered the first, beside the command for the other stage", async () => {
+  const team = await withoutRollbackTo(cart("1"));
+  const bad = await ship(team, cart("2"));
+  const next = await team.land(cart("2", { db: "db2" }));
+  expect(offersIn((await team.command(bad, ROLLBACK)).reply)).toEqual([
+    `/rollcall rollback role:cart --to v1 --stage production (undoes #${bad})`,
+    `/rollcall rollback role:cart --to v2 --stage staging (undoes #${next}; then repeat your comment)`,
+  ]);
+});
+
+it("a stage that lacks the pull request is offered no step", async () => {
+  const team = await withoutRollbackTo(cart("1"));
+  await ship(team, cart("2"));
+  const bad = await team.land(cart("3"));
+  const next = await team.land(cart("3", { db: "db2" }));
+  expect(offersIn((await team.command(bad, ROLLBACK)).reply)).toEqual([
+    `/rollcall rollback role:cart --to v3 --stage staging (undoes #${next}; then repeat your comment)`,
+  ]);
+});
+
+it("a revert keeps later work if the stages got the release with different commits", async () => {
+  const [added, later] = ["added", "later"].map((name) => `  - { type: file, path: /etc/${name}, content: x }\n`);
+  const team = await withoutRollbackTo(cart("1"));
+  const bad = await team.land(cart("1", { more: added }));
+  await team.land(role("api", { limit: "5" }));
+  await team.command(bad, "/rollcall promote role:cart");
+  expect(await team.command(bad, ROLLBACK)).toMatchObject({ exitCode: 0 });
+  await team.land(cart("1", { more: added + later }));
+  const { branch, reply } = await team.command(bad, "/rollcall revert role:cart");
+  expect(team.git.files(team.git.branches.get(branch))["host-roles/cart.yaml"], reply).toContain("/etc/later");
+});
