@@ -4,7 +4,7 @@ import { type EarlierStages, readEarlierStages } from "../desired/earlier-stages
 import { overlayWrites } from "../desired/edit/overlay.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import { loadWithCurrentNodes } from "../desired/with-current-nodes.ts";
-import { loadWithPeers } from "../desired/with-peers.ts";
+import { loadWithPeers, type StateWithPeers } from "../desired/with-peers.ts";
 import { type EarlierCommits, type LoadOptions, TODAY } from "../engine/deployed/earlier-commits.ts";
 import { cached } from "../kit/cached.ts";
 import { managedSecret, SECRETS_DIRECTORY, secretFile } from "../model/secret/managed-secret.ts";
@@ -43,6 +43,7 @@ export function createAncestorReader(
 ): EarlierCommits {
   const ancestors = new Map<string, Promise<DesiredFiles | undefined>>();
   const states = new Map<string, DesiredState | null>();
+  const statesWithPeers = new Map<string, StateWithPeers | null>();
   const stages = new Map<string, Promise<EarlierStages | null>>();
   const isAncestor = async (commit: string, of: string): Promise<boolean> => {
     const { descends, shallow } = await repository.lineage(of, commit);
@@ -64,10 +65,11 @@ export function createAncestorReader(
     const keys = secrets === undefined ? later : deployed;
     const withPeers =
       later &&
-      cached(states, `${own} with ${peers} ${unit} ${secrets === undefined}`, () =>
+      cached(statesWithPeers, `${own} with ${peers} ${unit} ${secrets === undefined}`, () =>
         loadWithPeers(files, names ? main.files : later, ownerOf(unit), keys),
       );
-    if (withPeers || needsPeers) return withPeers ?? null;
+    if (needsPeers) return withPeers && !withPeers.mayLackPeers ? withPeers.state : null;
+    if (withPeers) return withPeers.state;
     return cached(states, own, () =>
       names ? loadWithCurrentNodes(files, main.files, names) : loadDesired(files).state,
     );

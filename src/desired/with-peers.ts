@@ -14,6 +14,12 @@ import { earlierSelf, type NodeEntry, withEarlierValues } from "./with-current-n
 
 type Variables = NodeFile["vars"];
 
+export interface StateWithPeers {
+  readonly state: DesiredState;
+  /** Set if the role selects peers by a former name, and a node that joined since may belong among them. */
+  readonly mayLackPeers: boolean;
+}
+
 /**
  * Loads one role of an earlier commit with exactly the nodes of a later one, and renders no other Jinja role. Returns null
  * if the role cannot be rendered. Rules about the roster and about other roles do not apply, because the two commits
@@ -24,7 +30,7 @@ export function loadWithPeers(
   later: DesiredFiles,
   role: string,
   keys = later,
-): DesiredState | null {
+): StateWithPeers | null {
   const [draft, today] = [withPublicKeys(readDraft(earlier), readDraft(keys)), readDraft(later)];
   const stageIn = (node: NodeFile): number => stageOf(node, today.fleet?.value.stages ?? [], today.names.roles);
   const hasRole = (node: NodeFile): boolean => roleNamesOf(node, draft.names.roles).includes(role);
@@ -65,7 +71,28 @@ export function loadWithPeers(
     const accepted = lost.length === 0 ? [] : (renderRole(today, role)?.emptySelections.map(String) ?? []);
     return rendered && lost.every((selectors) => accepted.includes(String(selectors))) ? rendered.state : null;
   };
-  return render(nodes) ?? render(withFormerNames(nodes, draft, role));
+  const plain = render(nodes);
+  if (plain !== null) return { state: plain, mayLackPeers: false };
+  const state = render(withFormerNames(nodes, draft, role));
+  return state && { state, mayLackPeers: hasJoinedUnderNewName(draft, today) };
+}
+
+/** Returns whether a node has joined with a role or label that an older node has got in place of one that is gone. */
+function hasJoinedUnderNewName(draft: FleetDraft, today: FleetDraft): boolean {
+  const namesOf = ({ roles, labels }: NodeFile): readonly string[] => [
+    ...roles.map((name) => `role ${name}`),
+    ...Object.keys(labels).map((key) => `label ${key}`),
+  ];
+  const present = new Set(today.nodes.flatMap(({ value }) => namesOf(value)));
+  const successors = new Set(
+    today.nodes.flatMap((node) => {
+      const former = namesOf(earlierSelf(node, draft) ?? node.value);
+      const isRenamed = former.some((name) => !present.has(name));
+      return isRenamed ? namesOf(node.value).filter((name) => !former.includes(name)) : [];
+    }),
+  );
+  const joined = today.nodes.filter((node) => earlierSelf(node, draft) === undefined);
+  return joined.some(({ value }) => namesOf(value).some((name) => successors.has(name)));
 }
 
 /** Reading a variable with this value is an error. */

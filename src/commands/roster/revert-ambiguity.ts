@@ -61,7 +61,7 @@ export async function findChangeOutsideRoleFiles(
       return { why: `a group gave ${unit} to its nodes`, commits: [commit] };
     if (earlier.content(name, before) !== earlier.content(name, after)) return null;
     // A new peer or a rotated secret is no release.
-    const states = [loadWithPeers(before, after, name) ?? had, has] as const;
+    const states = [loadWithPeers(before, after, name)?.state ?? had, has] as const;
     if (nodesIn(states[0]).length > 0 && nodesIn(has).length > 0 && !renderAlike(states, unit, nodesIn(has)))
       return { why: `the last change of ${unit} is a value outside the role`, commits: [commit] };
   }

@@ -30,6 +30,7 @@ import type { LoadedVersion } from "./deployed-fleet.ts";
 import { loadDeployedFleet } from "./deployed-fleet.ts";
 import { visitsForDeployedFleet } from "./deployed-visits.ts";
 import type { EarlierCommits } from "./earlier-commits.ts";
+import { findOutdatedVariables } from "./outdated-variables.ts";
 
 /**
  * Restores one deployed version of a unit, on as many of its due nodes as may be changed at once. It is an ordinary wave
@@ -53,6 +54,10 @@ export async function runRepairWave(
     ...fleet.unreadable.flatMap((version) => (versions.includes(version) ? skippedVisit(waiting, version) : [])),
     ...own.flatMap((one) => (one.lacks.length > 0 ? incompleteInstall(waiting, one) : [])),
   ];
+  for (const one of own.filter(({ lacks }) => lacks.length === 0)) {
+    const outdated = await findOutdatedVariables(one, context.state, commits);
+    if (outdated.length > 0) refused.push(outdatedInstall(waiting, one, outdated));
+  }
   for (const visit of refused) context.onNode(visit);
   const [first] = own;
   if (first === undefined || refused.length > 0) return refused.map(({ outcome }) => outcome.node);
@@ -134,6 +139,11 @@ function isFinalFailure(outcome: OutcomeCode): boolean {
 
 function incompleteInstall({ id }: Unit, { version, lacks }: LoadedVersion): FinishedVisit {
   const message = `${describeVersion(version)} was not installed, because main has replaced what ${abbreviateList(lacks)} held, and its services must not start without that; the node waits for ${id}`;
+  return { unit: id, outcome: { node: version.node, outcome: "not-converged", message }, reports: [], isRepair: true };
+}
+
+function outdatedInstall({ id }: Unit, { version }: LoadedVersion, names: readonly string[]): FinishedVisit {
+  const message = `${describeVersion(version)} was not installed, because this machine would get the earlier one's ${abbreviateList(names)}; the node waits for ${id}`;
   return { unit: id, outcome: { node: version.node, outcome: "not-converged", message }, reports: [], isRepair: true };
 }
 

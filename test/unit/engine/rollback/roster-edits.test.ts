@@ -304,6 +304,33 @@ describe("a node that gets another machine", () => {
     expect((await fleet.desk.rollBack(WEB, { to: "v1" })).text).toContain("p2 is another machine now");
   });
 
+  it.each([
+    ["a new value that the role reads", { db: "new" }, ["null", true]],
+    ["a variable that the role does not read", { db: "old", rack: "2" }, ["good@old", false]],
+  ])("during a hold never gets an outdated variable: %s", async (_, vars, expected) => {
+    const fleet = await withBadRelease();
+    await rollBack(fleet);
+    fleet.install("p2");
+    fleet.merge(web(fleet, { vars }, ["p2"]));
+    await fleet.desk.audit();
+    const { text } = await fleet.desk.reconcile();
+    const isNamed = text.replace(/\s+/g, " ").includes("would get the earlier one's vars.db");
+    expect([texts(fleet, ["p2"]), isNamed], text).toEqual(expected);
+  });
+
+  it("does not block a rollback by changing its stage, because it keeps today's variables", async () => {
+    const fleet = new Staged({ stages: [STAGES[0], { name: "production" }] });
+    const live = group("live", { match: ["label:env=production"] }, "live");
+    const labels = { ...label(fleet, "staging", ["s"]), ...label(fleet, "production", ["p1", "p2"]) };
+    await ship(fleet, { ...site(fleet, "good@{{ db }}"), ...labels, ...live });
+    fleet.install("p2");
+    await fleet.desk.audit();
+    await ship(fleet, site(fleet, "bad@{{ db }}"));
+    await ship(fleet, label(fleet, "staging", ["p2"]));
+    await rollBack(fleet, { to: "v1" });
+    expect(texts(fleet)).toBe("good@dev good@live good@dev");
+  });
+
   it("goes back to its earlier variables, if those changed on the earlier machine", async () => {
     const fleet = await withBadRelease();
     await ship(fleet, web(fleet, { vars: { db: "wrong" } }, ["p2"]));
@@ -407,4 +434,35 @@ it("the rollback of a production variable leaves an earlier change of a staging 
   await fleet.release(group("live", { nodes: ["p1", "p2"] }, "bad"));
   await rollBack(fleet);
   expect(texts(fleet)).toBe("b good good");
+});
+
+it.each([
+  ["no peer has joined", [], [0, "good d1"]],
+  ["a peer has joined under the new name", ["d2"], [2, "bad d1,d2"]],
+])("a rollback across a renamed role of peers loses none of them: %s", async (_, joining, expected) => {
+  const fleet = flat();
+  const peers = (name) => `{{ nodes("role:${name}") | map(attribute="name") | join(",") }}`;
+  const member = (name, node) => fleet.nodeFiles({ roles: [name] }, [node]);
+  fleet.install("d1");
+  await ship(fleet, { ...site(fleet, `good ${peers("db")}`), ...role("db", 1), ...member("db", "d1") });
+  const renamed = { ...site(fleet, `bad ${peers("pg")}`), ...role("pg", 1), ...member("pg", "d1") };
+  await ship(fleet, renamed, "host-roles/db.yaml");
+  for (const name of joining) {
+    fleet.install(name);
+    await ship(fleet, member("pg", name));
+  }
+  const { exit, text } = await fleet.desk.rollBack(WEB, { to: "v1" });
+  expect([exit, texts(fleet, ["p1"])], text).toEqual(expected);
+});
+
+it("a release that was rolled back is not offered again for the nodes on which it changed nothing", async () => {
+  const fleet = flat();
+  const text = '{{ db }} {{ nodes("role:web") | length }}';
+  await ship(fleet, site(fleet, `first ${text}`));
+  await ship(fleet, site(fleet, `second ${text}`));
+  fleet.install("p3");
+  await ship(fleet, { ...web(fleet, { vars: { db: "wrong" } }, ["p2"]), ...web(fleet, {}, ["p3"]) });
+  await rollBack(fleet);
+  const { text: repeated } = await rollBack(fleet);
+  expect(repeated.match(/--to \S+/g), repeated).toEqual(["--to v1"]);
 });
