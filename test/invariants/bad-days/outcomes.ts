@@ -11,6 +11,18 @@ function byNode(groups: string): string {
   return lines.sort().join("");
 }
 
+const RESTORED = /^(?: +[\w -]+: restored version .*\n)+/gm;
+
+function restoredByNode(groups: string): string {
+  const lines = [...groups.matchAll(/ +([\w -]+)(: .*\n)/g)].flatMap(([, nodes, rest]) =>
+    nodes.split(" ").map((node) => node + rest),
+  );
+  return lines.sort().join("");
+}
+
+/** The number of a pull request decides where this paragraph wraps. */
+const HOLD = /^( +)Held by .*(?:\n\1\S.*)*/gm;
+
 /** These lines of a run sum up all roles, or only show progress. */
 const SHARED_LINE = /mail|^up to date|^generation \d|^\s*[\w-]+$/;
 
@@ -44,7 +56,8 @@ export class Outcomes {
 
   /** Adds the parts of a text that speak of the site. */
   addMentions(what: string, text: string): void {
-    const lines = text.split("\n").filter((line) => /role.?`?web|web-\d|stg-\d/.test(line) && !SHARED_LINE.test(line));
+    const whole = text.replace(HOLD, (hold) => hold.replace(/\n +/g, " ")).replace(RESTORED, restoredByNode);
+    const lines = whole.split("\n").filter((line) => /role.?`?web|web-\d|stg-\d/.test(line) && !SHARED_LINE.test(line));
     this.add(what, lines.map((line) => line.trim()).join("\n"));
   }
 

@@ -145,6 +145,8 @@ export class People {
   async #askForRollback(suspect: Change, defect: Change): Promise<void> {
     const oracle = this.#oracle;
     const running = () => oracle.nodesWith(suspect).filter((node) => !(this.#isOffline && node === OFFLINE));
+    // A refusal has recorded nothing, even if only a node that is offline has the change.
+    const isDone = (exitCode: number) => (exitCode === 2 ? oracle.nodesWith(suspect) : running()).length === 0;
     const earlier = oracle.changes.filter((one) => one.number < suspect.number && oracle.nodesWith(one).length > 0);
     let comment = ROLLBACK;
     let isStep = false;
@@ -156,7 +158,7 @@ export class People {
       if (exitCode !== 2) for (const number of numbersIn(reply)) this.#undone.add(number);
       if (exitCode === 0 && !isCanceled && !isStep && !comment.includes("--stage"))
         expect(oracle.nodesWith(suspect), `"${comment}" is done:\n${reply}`).toEqual([]);
-      if (running().length === 0) break;
+      if (isDone(exitCode)) break;
       const helpful = offers(reply).filter(
         (one) =>
           one.comment.includes(" rollback") &&
@@ -256,7 +258,9 @@ export class People {
     this.#oracle.judgeEnd();
     await this.#comment(this.#merged[0], "/rollcall history role:web");
     await this.#audit();
-    expect(this.#team.issues().filter(({ title }) => title !== "The run is red")).toEqual([]);
+    // Nobody approves the unrelated commits of `mail`, so their rollout may still wait.
+    const isOwn = ({ title }) => title !== "The run is red" && !title.startsWith("Rollout of role:mail,");
+    expect(this.#team.issues().filter(isOwn)).toEqual([]);
   }
 
   /** Returns the steps that the statuses of the merged pull requests advise, newest first. */
