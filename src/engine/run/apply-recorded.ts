@@ -193,7 +193,7 @@ function outcomeOf(name: string, { result, before, held, down, state, unchecked,
   if (failed === undefined) {
     const repairs = result.repairs.filter(({ node }) => node === name);
     const emptied = own.filter(
-      ({ unit, message }) => message.includes(WITHOUT_DATA) && !repairs.some((one) => one.unit === unit),
+      ({ message }) => message.includes(WITHOUT_DATA) && !repairs.some((one) => one.message === message),
     );
     // These messages already describe their own copies.
     const described = new Set([...repairs, ...emptied].flatMap((one) => one.saved ?? []));
