@@ -21,7 +21,7 @@ function restoredByNode(groups: string): string {
 }
 
 /** The number of a pull request decides where this paragraph wraps. */
-const HOLD = /^( +)Held by .*(?:\n\1\S.*)*/gm;
+const HOLD = /^( +)Held by .*(?:\n\1(?!next:)\S.*)*/gm;
 
 /** These lines of a run sum up all roles, or only show progress. */
 const SHARED_LINE = /mail|^up to date|^generation \d|^\s*[\w-]+$/;
