@@ -145,6 +145,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/data/interrupted",
     "slow/data/move",
     "slow/data/proof",
+    "slow/data/services",
     "slow/data/twenty-restores",
     "slow/docker-host/addresses",
     "slow/docker-host/field-reports",

@@ -1,7 +1,8 @@
+import { abbreviateList } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { unitId } from "../../model/unit.ts";
 import { backupFacts } from "../../resources/data/backup-facts.ts";
-import { installedBackup } from "../../resources/data/node-records.ts";
+import { dataStatusOf, installedBackup } from "../../resources/data/node-records.ts";
 import { runBackupCommand, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { dataOf } from "../../units/node-data.ts";
 import type { ActionAttempt, ActionOnNode, OperatorAction } from "../actions/contract.ts";
@@ -49,8 +50,19 @@ async function runScript(
   const after = compareWithFacts(work, done.after.facts, done.after.startedAt, done.after.finishedAt);
   const [result] = done.results;
   if (result?.state !== "done") return { outcome: outcome("failed", result?.detail || "it was interrupted"), after };
-  const skipped = isDrill ? describeSkippedDrills(after) : "";
-  return { outcome: outcome(skipped === "" ? "converged" : "failed", skipped), after };
+  const unsaved = names.filter((name) => dataStatusOf(name, after.facts).saved === undefined);
+  const gaps = isDrill ? describeSkippedDrills(after) : describeUnsaved(unsaved, after);
+  const hasFailed = isDrill ? gaps !== "" : unsaved.length === names.length;
+  return { outcome: outcome(hasFailed ? "failed" : "converged", gaps), after };
+}
+
+function describeUnsaved(names: readonly string[], { facts }: ObservedNode): string {
+  const describe = (name: string): string => {
+    const uncovered = dataStatusOf(name, facts).uncovered?.filter(Boolean) ?? [];
+    const why = uncovered.length === 0 ? "it has no storage" : `data does not include ${abbreviateList(uncovered)}`;
+    return `${name} got no snapshot, because ${why}`;
+  };
+  return names.map(describe).join("; ");
 }
 
 function describeSkippedDrills({ work, facts }: ObservedNode): string {

@@ -87,7 +87,12 @@ activate() {
   find_repository "$@"
   case "$? $problem" in
     '0 '*) ;;
-    '2 '*) create_repository "$1" || return ;;
+    '2 '*)
+      # A disk that is not mounted looks like a new place.
+      [ "$former_repositories" != "$repositories" ] ||
+        fail "$problem; if it is lost for good, start a new one on the node with: sh $home/backup restic init" || return
+      create_repository "$1" || return
+      ;;
     *'password does not open'*) add_password || return ;;
     *) return 1 ;;
   esac

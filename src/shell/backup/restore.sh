@@ -13,9 +13,7 @@ stop_writers() {
     policy=$(timeout 60 docker container inspect -f '{{.HostConfig.RestartPolicy.Name}}{{with .HostConfig.RestartPolicy.MaximumRetryCount}}:{{.}}{{end}}' "$id")
     echo "other $id $pid ${policy:-no}" >>"$own/stopped"
   done <"$work/writers"
-  for unit in $(values_of writer "$own/declared"); do
-    if systemctl -q is-active -- "$unit"; then echo "unit $unit" >>"$own/stopped"; fi
-  done
+  for unit in $(values_of writer "$own/declared"); do note_active_units "$unit" "$unit"; done
   [ ! -f "$own/stopped" ] || sync -- "$own/stopped" "$own"
   for id in $(values_of other "$own/stopped" | cut -d ' ' -f 1); do
     timeout 60 docker update --restart no "$id" >/dev/null 2>&1 && containers="$containers $id"
@@ -27,6 +25,25 @@ stop_writers() {
     systemctl stop -- "$unit" 2>/dev/null || ! systemctl -q is-active -- "$unit" || fail "$unit does not stop" || return
   done
   need_no_other_writer
+}
+
+# Lists a unit for the next start, with those that systemd stops because they depend on it. WRITER is the cause of that.
+note_active_units() {
+  local unit="$1" writer="$2" dependent
+  systemctl -q is-active -- "$unit" && ! grep -qsxF "unit $unit $writer" "$own/stopped" || return 0
+  printf '%s\n' "unit $unit $writer" >>"$own/stopped"
+  for dependent in $(systemctl show --value -p RequiredBy -p BoundBy -p ConsistsOf -- "$unit" | tr -d '"' | sed 's/\\\\/\\/g'); do
+    note_active_units "$dependent" "$writer"
+  done
+}
+
+# WRITER: starts the units that were stopped, or those that were stopped with this one.
+start_stopped_units() {
+  local writer="${1-}" unit status=0
+  for unit in $(values_of unit "$own/stopped" | awk -v writer="$writer" '(writer == "" || $2 == writer) && !seen[$1]++ { print $1 }'); do
+    systemctl start -- "$unit" 2>/dev/null || fail "$unit does not start" || status=1
+  done
+  return "$status"
 }
 
 # The second guard, besides the list of writers. A process would go on writing to a file that a restore has deleted.
@@ -79,7 +96,7 @@ resume_writers() {
   local name
   release_services
   for name in $(values_of own "$own/stopped" | tac); do docker start "$name" >/dev/null; done
-  for name in $(values_of unit "$own/stopped"); do systemctl start -- "$name"; done
+  start_stopped_units
   resume_other_containers
   rm -f -- "$own/stopped"
 }
@@ -198,16 +215,29 @@ map_owners() {
 finish_restore() {
   local unit status=0
   [ ! -f "$own/begun" ] || fail "its restore has not finished" || return
+  pass_writers_on || return
   release_services
   resume_other_containers
-  for unit in $(values_of unit "$own/stopped"); do
-    systemctl start -- "$unit" 2>/dev/null || fail "$unit does not start" || status=1
-  done
+  start_stopped_units || status=1
   for unit in $(values_of undeclared "$own/declared"); do
     if systemctl -q is-enabled -- "$unit"; then systemctl start -- "$unit"; fi
   done 2>/dev/null
   rm -f -- "$own/stopped" "$own/request" "$own/restored"
   return "$status"
+}
+
+# A service with two directories must not run between their restores, so the last one starts it.
+pass_writers_on() {
+  local request next
+  values_of writer "$own/declared" >"$work/own-writers"
+  for request in "$state"/data/directory:*/request; do
+    next=${request%/request}
+    [ -f "$request" ] && [ "$next" != "$own" ] && values_of writer "$next/declared" | grep -qxFf "$work/own-writers" || continue
+    (select_data "$(basename -- "$next" | tr % /)" && hold_services) || fail "its writers cannot be kept from starting" || return
+    [ -f "$own/stopped" ] || continue
+    store "$next/stopped" "$(cat -- "$next/stopped" 2>/dev/null; grep '^unit ' "$own/stopped")" || return
+    sed -i '/^unit /d' -- "$own/stopped"
+  done
 }
 
 # Takes the storage as it is, and starts a new ID, so that the backups so far are kept.
@@ -235,7 +265,7 @@ hand_over() {
   resume_other_containers
   for unit; do
     rm -f -- "$(hold_file "$unit")" && systemctl daemon-reload
-    ! grep -qsxF "unit $unit" "$own/stopped" || systemctl start -- "$unit"
+    start_stopped_units "$unit"
   done
   rm -f -- "$own/stopped"
   store "$own/handed-over" "$(cut -d ' ' -f 2 "$own/saved")"

@@ -12,6 +12,7 @@ back_up() {
 save_newest() {
   local how="$1" emptied
   list_storage || return
+  [ -n "$stack" ] || list_leaving_links >>"$work/uncovered"
   store "$own/uncovered" "$(sort -u "$work/uncovered")" || return
   if ! has_data; then
     rm -f -- "$own/saved" "$own/saved-record" "$own/drilled" "$own/drill-failure" "$own/drill-skipped"
@@ -39,6 +40,17 @@ save_newest() {
   store "$own/saved-record" "$(cat -- "$own/record")" || return
   store "$own/saved" "$(date +%s) $snapshot" || return
   select_expired "$id" "$(cut -d ' ' -f 2 "$own/drilled" 2>/dev/null)" <"$work/snapshots" >>"$work/expired"
+}
+
+# restic saves a link, and not the directory behind it. Programs and settings come from packages and git.
+list_leaving_links() {
+  local link target
+  list_data | sed -n 's/^directory://p' | xargs -r readlink -m -- >"$work/directories"
+  printf '%s\n' /usr /etc >>"$work/directories"
+  walk_storage -type l -xtype d -print 2>/dev/null | while IFS= read -r link; do
+    target=$(readlink -m -- "$link")
+    is_within_any "$target" "$work/directories" || case $target/ in /run/* | /dev/* | /proc/* | /sys/*) ;; *) printf '%s\n' "$target" ;; esac
+  done | head -n 20
 }
 
 # A directory with nothing but shipped files holds settings.

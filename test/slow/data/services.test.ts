@@ -1,0 +1,65 @@
+// A service with two data directories, and another that requires it.
+import { afterAll, beforeAll, expect, it } from "vitest";
+import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { sh } from "../compose/support/docker-node.ts";
+import { REGISTRY } from "../compose/support/registry.ts";
+import { backupRole, DataFleet } from "./support/data-fleet.ts";
+
+const SITE = `role: site
+description: A site.
+resources:
+  - { type: directory, path: /srv/site, data: { written_by: [site.service] } }
+  - { type: directory, path: /srv/index, data: { written_by: [site.service] } }
+  - { type: systemd_unit, name: site.service, state: started }
+`;
+const BARE = {
+  "host-roles/bare.yaml":
+    "role: bare\ndescription: No data.\nresources: [{ type: compose, name: bare, source: bare }]\n",
+};
+const SETUP = `mkdir -p /srv/site /srv/index /mnt/photos; ln -s /mnt/photos /srv/site/photos; ln -s /srv/index /srv/site/index
+echo one | tee /srv/site/state >/srv/index/state
+echo 'cat /srv/site/state /srv/index/state | xargs >>/var/log/starts; exec sleep infinity' >/usr/local/bin/site
+printf '[Service]\\nExecStart=/bin/sh /usr/local/bin/site\\n' >/etc/systemd/system/site.service
+printf '[Unit]\\nRequires=site.service\\n[Service]\\nExecStart=/bin/sleep infinity\\n' >/etc/systemd/system/front.service
+systemctl daemon-reload; systemctl start front`;
+
+let data: DataFleet;
+let node: FleetNode;
+
+beforeAll(async () => {
+  data = await DataFleet.start("data-services", 1);
+  [node] = data.nodes;
+  await sh(node, SETUP);
+  const backup = backupRole("repository: /mnt/usb/restic");
+  data.commit({ "host-roles/site.yaml": SITE, "host-roles/backup.yaml": backup }, { n1: ["backup", "site"] });
+  await data.run(0, "reconcile");
+  await data.run(0, "backup", "role:site");
+});
+afterAll(() => data?.stop());
+
+it("the board names a directory that is only linked from the data", async () => {
+  const board = await data.run(0, "board");
+  expect(board).toContain("not backed up: /mnt/photos");
+  expect(board).not.toMatch(/not backed up: \S*(, )?\/srv\/index/);
+});
+
+it("the service starts only once both directories are restored, and what requires it runs again", async () => {
+  await sh(node, "echo two | tee /srv/site/state >/srv/index/state; : >/var/log/starts");
+  await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
+  expect(await sh(node, "cat /var/log/starts; systemctl is-active site front")).toBe("one one\nactive\nactive");
+});
+
+it("a backup that saves nothing fails", async () => {
+  await data.fleet.registry.pushApp("1.0");
+  const stack = `services: { app: { image: "${REGISTRY}/app:1.0", command: [sleep, "600"], volumes: ["/mnt/photos:/data"] } }\n`;
+  data.commit({ ...BARE, "host-roles/bare/files/bare/compose.yaml": stack }, { n1: ["backup", "site", "bare"] });
+  await data.run(0, "reconcile");
+  expect(await data.run(1, "backup", "role:bare")).toContain("no snapshot, because data does not include /mnt/photos");
+});
+
+it("a new setting creates no repository where the present one is missing", async () => {
+  await sh(node, "mv /mnt/usb /mnt/unplugged");
+  data.commit({ "host-roles/backup.yaml": backupRole("repository: /mnt/usb/restic, retention: 7d") });
+  expect(await data.run(1, "reconcile")).toContain("is missing or cannot be reached");
+  expect(await sh(node, "ls /mnt")).toBe("photos\nunplugged");
+});
