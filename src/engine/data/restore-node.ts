@@ -155,9 +155,7 @@ export class NodeRestore {
   ): Promise<readonly PlannedRestore[]> {
     if (!source?.isAnswering) return planned;
     const names = planned.map(({ data }) => data.set.name);
-    await source.repository.send(
-      names.map((name) => runBackupCommand({ command: "hand-over", names: [name], units: source.sharedUnits })),
-    );
+    await source.repository.send([runBackupCommand({ command: "hand-over", names, units: source.sharedUnits })]);
     const due: PlannedRestore[] = [];
     for (const one of planned) {
       const list =

@@ -58,8 +58,8 @@ export const declareData = defineOperation<{ readonly name: string; readonly tex
 
 /** Runs a command of the script for an operator, who also gets this version of the script. */
 export const runBackupCommand = defineOperation<simulated.BackupCommand>("run-backup-command", {
-  shell: ({ command, names, units = [] }) =>
-    `${INSTALL_SCRIPT} &&\nrc_my_backup ${quoteWords(command, ...names, ...units)}`,
+  shell: ({ command, names, units }) =>
+    `${INSTALL_SCRIPT} &&\nrc_my_backup ${quoteWords(command, ...(units ? [units.join(" ")] : []), ...names)}`,
   functions: [stepsScript],
   simulate: simulated.simulateCommand,
   inverse: () => "runs a backup",

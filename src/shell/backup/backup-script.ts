@@ -2,6 +2,7 @@ import drillScript from "./drill.sh";
 import drillCopyScript from "./drill-copy.sh";
 import extractScript from "./extract.sh";
 import frameScript from "./frame.sh";
+import handOverScript from "./hand-over.sh";
 import mainScript from "./main.sh";
 import repositoryScript from "./repository.sh";
 import restoreScript from "./restore.sh";
@@ -20,6 +21,7 @@ export const BACKUP_SCRIPT = [
   retentionScript,
   extractScript,
   restoreScript,
+  handOverScript,
   drillScript,
   drillCopyScript,
   mainScript,

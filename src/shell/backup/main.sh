@@ -96,7 +96,7 @@ main() {
     put-back) begin_step && select_data "$1" && put_back ;;
     finish-restore) select_data "$1" && finish_restore ;;
     accept) select_data "$1" && accept_storage ;;
-    hand-over) begin_step && select_data "$1" && shift && hand_over "$@" ;;
+    hand-over) begin_step && hand_over "$@" ;;
     snapshots) print_snapshots "$@" ;;
     contents) print_contents "$@" ;;
     restic) open_own_repository && exec restic "$@" ;;

@@ -248,25 +248,3 @@ accept_storage() {
   rm -f -- "$own/request" "$own/restored" "$own/handed-over"
   store "$own/accepted" "$(date +%s)"
 }
-
-# UNIT...: takes the last backup of data that moves to another node. Of its writers, only these run again.
-hand_over() {
-  local cause unit
-  [ ! -f "$own/handed-over" ] || return 0
-  list_storage || return
-  if ! back_up stop; then
-    cause=$problem
-    resume_writers
-    fail "$cause; nothing was changed" || return
-  fi
-  [ -s "$own/saved" ] || fail "it has no storage here, so nothing was changed" || return
-  [ -z "$stack" ] || docker ps -aq --filter "label=com.docker.compose.project=$stack" | xargs -r docker rm -f >/dev/null ||
-    fail "its containers cannot be removed" || return
-  resume_other_containers
-  for unit; do
-    rm -f -- "$(hold_file "$unit")" && systemctl daemon-reload
-    start_stopped_units "$unit"
-  done
-  rm -f -- "$own/stopped"
-  store "$own/handed-over" "$(cut -d ' ' -f 2 "$own/saved")"
-}

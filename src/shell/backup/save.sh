@@ -28,9 +28,10 @@ save_newest() {
   # This guard needs no controller: data of unknown origin must not become the newest.
   [ -s "$own/id" ] || ! grep -q ' complete ' "$work/snapshots" ||
     fail "the repository has backups of it from another machine; restore one, or keep the present data with restore --as-is" || return
+  [ -s "$own/id" ] || start_id || return
   number_snapshot || return
   take_snapshot "$how" || return
-  emptied=$(find_emptied)
+  emptied=$({ find_emptied; find_unmounted; } | head -n 1)
   if [ -n "$emptied" ]; then
     label_snapshot emptied || return
     fail "$emptied is missing or has become empty, so this snapshot is no backup; if that is right, mark it disposable, or accept it with restore --as-is" || return
@@ -84,10 +85,9 @@ need_writers() {
   done
 }
 
-# Sets id and number, which order the next snapshot after the listed ones without a clock.
+# Sets id and number, which order the next snapshot after the listed ones without a clock. Data without an ID comes before all.
 number_snapshot() {
-  [ -s "$own/id" ] || start_id || return
-  id=$(cat -- "$own/id")
+  id=$(grep -s . "$own/id" || echo 0-00000000)
   number=$(awk -v id="$id" '$3 == id && $4 > last { last = $4 } END { print last + 1 }' "$work/snapshots")
   store "$work/tags" "rollcall,data=$data,id=$id,number=$number,unfinished"
 }
@@ -156,7 +156,7 @@ find_changed() {
   done <"$work/storage"
 }
 
-# Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, images and owners.
+# Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, disks, images and owners.
 write_record() {
   local key mount path type
   {
@@ -165,6 +165,7 @@ write_record() {
       [ ! -f "$path" ] || type="file"
       [ ! -e "$path" ] || printf 'storage %s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$type" "$(measure "$path")" "$path"
     done <"$work/storage"
+    list_disks | sed 's/^/disk /'
     if [ -n "$stack" ]; then
       awk '$1 == "service" { print "image", $2, $5 }' "$state/stack-$stack"
     else
@@ -192,6 +193,23 @@ find_emptied() {
     FILENAME != "-" { in_use[$1]; next }
     FNR <= lines { files[$1] = $4; next }
     $4 > 0 && ($1 in in_use) && !(files[$1] > 0) { print $1; exit }' "$work/storage" -
+}
+
+# Prints the mount points below the storage that have files.
+list_disks() {
+  local path
+  cut -f 4 "$work/storage" >"$work/roots"
+  cut -d ' ' -f 2 /proc/self/mounts | sed 's/\\040/ /g' | while IFS= read -r path; do
+    if is_within_any "$path" "$work/roots" && has_files "$path"; then printf '%s\n' "$path"; fi
+  done
+}
+
+# Prints those of the last backup that have no file now, as a disk that is not mounted.
+find_unmounted() {
+  local path
+  values_of disk "$own/saved-record" | while IFS= read -r path; do
+    if is_within_any "$path" "$work/roots" && ! is_within_any "$path" "$work/others" && ! has_files "$path"; then printf '%s\n' "$path"; fi
+  done
 }
 
 # Only this label makes a snapshot count, and only the repository's list proves it. Sets snapshot, since its id changes.

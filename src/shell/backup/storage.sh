@@ -28,6 +28,7 @@ list_storage() {
   list_mounts || return
   list_shares >"$work/shares"
   values_of exclude "$own/declared" >"$work/others"
+  list_other_data >>"$work/others"
   case $repositories in /* | local:/*) printf '%s\n' "${repositories#local:}" >>"$work/others" ;; esac
   if [ -n "$stack" ]; then
     classify_mounts && cover_without_containers || return
@@ -44,6 +45,18 @@ list_storage() {
     { is_inside = 0 }
     { for (path in paths) if (index(path "/", $0 "/") == 1) next; else if (index($0, path "/") == 1) is_inside = 1 }
     is_inside' "$work/covered" - | escape_patterns >"$work/excluded"
+}
+
+# A file belongs to one stack or directory only, so that no restore reverts it under the writers of another.
+list_other_data() {
+  local name
+  for name in $(list_data); do
+    case $name in
+      "$data") ;;
+      directory:*) echo "${name#directory:}" ;;
+      *) [ -n "$stack" ] || values_of path "$state/stack-${name#compose:}" ;;
+    esac
+  done
 }
 
 # Prints the mount points of file systems that other machines may use too.
@@ -64,6 +77,7 @@ exclude_shares() {
 cover_without_containers() {
   local key mount path
   values_of storage "$own/saved-record" >"$work/former"
+  [ -s "$work/former" ] || values_of storage "$own/record" >"$work/former"
   while IFS=$tab read -r key mount _ _ _ _ path; do
     values_of service "$state/stack-$stack" | cut -d ' ' -f 1 | grep -qxF -- "${mount%%:*}" || continue
     if cut -f 3,4 "$work/mounts" | grep -qxF -- "$stack$tab${mount%%:*}"; then continue; fi

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
-import { backupRole, DataFleet } from "./support/data-fleet.ts";
+import { backupRole, DataFleet, SCRIPT } from "./support/data-fleet.ts";
 
 const SITE = `role: site
 description: A site.
@@ -47,6 +47,41 @@ it("the service starts only once both directories are restored, and what require
   await sh(node, "echo two | tee /srv/site/state >/srv/index/state; : >/var/log/starts");
   await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
   expect(await sh(node, "cat /var/log/starts; systemctl is-active site front")).toBe("one one\nactive\nactive");
+});
+
+it("a hand-over that cannot save one directory leaves the service running, and the next one stops it", async () => {
+  const handOver = `${SCRIPT} hand-over '' directory:/srv/site directory:/srv/index`;
+  const state = "systemctl start site; systemctl is-active site front | xargs";
+  await sh(node, "mv /srv/index/state /tmp");
+  expect((await node.exec(handOver)).stderr).toContain("nothing was changed");
+  expect(await sh(node, "systemctl is-active site front | xargs")).toBe("active active");
+  await sh(node, `mv /tmp/state /srv/index; ${handOver}`);
+  expect(await sh(node, state)).toBe("inactive inactive");
+  await data.run(0, "restore", "role:site", "n1", "--as-is", "--reason", "r");
+});
+
+it("a refused restore does not let data of unknown origin become the newest backup", async () => {
+  await sh(node, "rm /var/lib/rollcall/data/*site/id; systemd-run -qu other sh -c 'exec sleep 600 >>/srv/site/state'");
+  await data.run(1, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
+  expect((await node.exec(`${SCRIPT} save directory:/srv/site`)).stderr).toContain("from another machine");
+  await sh(node, "systemctl stop other");
+  await data.run(0, "restore", "role:site", "n1", "--as-is", "--reason", "r");
+});
+
+it("a disk inside the data that is no longer mounted fails the backup", async () => {
+  await sh(node, `mkdir /srv/site/wal; mount -t tmpfs wal /srv/site/wal; echo a >/srv/site/wal/a; ${SCRIPT} save directory:/srv/site`);
+  await sh(node, "umount /srv/site/wal");
+  expect(await data.run(1, "backup", "role:site")).toContain("/srv/site/wal is missing or has become empty");
+  await data.run(0, "restore", "role:site", "n1", "--as-is", "--reason", "r");
+});
+
+it("a restore leaves another role's data inside the directory alone", async () => {
+  const inner = "role: inner\ndescription: Data.\nresources: [{ type: directory, path: /srv/site/db, data: { written_by: [] } }]\n";
+  data.commit({ "host-roles/inner.yaml": inner }, { n1: ["backup", "site", "inner"] });
+  await data.run(0, "reconcile");
+  await sh(node, `echo old >/srv/site/db/orders; ${SCRIPT} save directory:/srv/site directory:/srv/index; echo new >/srv/site/db/orders`);
+  await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
+  expect(await sh(node, "cat /srv/site/db/orders")).toBe("new");
 });
 
 it("a backup that saves nothing fails", async () => {

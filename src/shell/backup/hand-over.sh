@@ -1,0 +1,40 @@
+# UNITS DATA...: takes the last backups of data that moves to another node. Of its writers, only the UNITS run again.
+# Unless all of it is saved, everything runs as before.
+hand_over() {
+  local cause name
+  shared_units=$1
+  shift
+  for name; do
+    shift
+    select_data "$name" || return
+    [ -f "$own/handed-over" ] || set -- "$@" "$name"
+  done
+  if ! for_each take_last_backup "$@"; then
+    cause=$problem
+    for_each release_services "$@"
+    for_each resume_writers "$@"
+    fail "$cause; nothing was changed" || return
+  fi
+  for_each retire_writers "$@" && for_each finish_hand_over "$@"
+}
+
+take_last_backup() {
+  back_up stop || return
+  [ -s "$own/saved" ] || fail "it has no storage here"
+}
+
+retire_writers() {
+  local unit
+  [ -z "$stack" ] || docker ps -aq --filter "label=com.docker.compose.project=$stack" | xargs -r docker rm -f >/dev/null ||
+    fail "its containers cannot be removed" || return
+  store "$own/handed-over" "$(cut -d ' ' -f 2 "$own/saved")" || return
+  for unit in $shared_units; do rm -f -- "$(hold_file "$unit")"; done
+  systemctl daemon-reload
+}
+
+finish_hand_over() {
+  local unit
+  resume_other_containers
+  for unit in $shared_units; do start_stopped_units "$unit"; done
+  rm -f -- "$own/stopped"
+}
