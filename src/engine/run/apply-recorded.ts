@@ -17,7 +17,6 @@ import { recordDeployedDrift } from "../deployed/audit-deployed.ts";
 import type { EarlierCommits } from "../deployed/earlier-commits.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { missingSecrets } from "../node/secret-values.ts";
-import { WITHOUT_DATA } from "../visit/empty-starts.ts";
 import type { NodeCheckResult } from "../visit/node-check.ts";
 import { Visits } from "../visit/visits.ts";
 import { type DeferredUnit, deferredUnits, type RefusedApply, refusedApply } from "./apply-turns.ts";
@@ -106,6 +105,9 @@ export async function applyRecorded(
   const down = state.nodes.filter(isDown).map(({ name }) => name);
   const checkFirst = request.nodes.filter((name) => !down.includes(name));
   const before = await visits.checks.check(checkFirst, run);
+  const isReplaced = ({ node, machineId }: NodeCheckResult): boolean =>
+    recorder.observedState.states.get(node)?.markers.some((one) => one.machine_id !== machineId) === true;
+  const replaced = new Set(before.filter(isReplaced).map(({ node }) => node));
   const unchecked =
     commit === null ? [] : await recordDeployedDrift(before, { state, secrets, commits, units }, recorder, run);
   const turns = { commits, visits, checkFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
@@ -120,7 +122,9 @@ export async function applyRecorded(
     reports: request.nodes
       .flatMap((name) => reportsOf(name, { before, after }, units))
       .map((report) => visits.skippedCommands.removeFrom(report)),
-    outcomes: request.nodes.map((name) => outcomeOf(name, { result, before, held, down, state, unchecked, lacking })),
+    outcomes: request.nodes.map((name) =>
+      outcomeOf(name, { result, before, held, down, state, unchecked, lacking, replaced }),
+    ),
     visits: result.outcomes,
     held,
     units: result.units,
@@ -168,11 +172,14 @@ interface ApplySummary {
   readonly down: readonly string[];
   readonly unchecked: readonly UncheckedResource[];
   readonly state: DesiredState;
+  /** The nodes that are another machine than at their last visit. */
+  readonly replaced: ReadonlySet<string>;
   readonly lacking: (node: string) => readonly UnappliedUpgrade[];
 }
 
 /** Summarizes a node's outcome. A failure takes precedence over units that are held back, and those over success. */
-function outcomeOf(name: string, { result, before, held, down, state, unchecked, lacking }: ApplySummary): NodeOutcome {
+function outcomeOf(name: string, summary: ApplySummary): NodeOutcome {
+  const { result, before, held, down, state, unchecked, lacking, replaced } = summary;
   if (down.includes(name)) {
     const reason = state.nodes.find((node) => node.name === name)?.down?.reason ?? "";
     return { node: name, outcome: "skipped", message: `marked down: "${reason}"; to try it anyway, name it` };
@@ -192,17 +199,19 @@ function outcomeOf(name: string, { result, before, held, down, state, unchecked,
   const saved = own.flatMap((one) => one.saved ?? []);
   if (failed === undefined) {
     const repairs = result.repairs.filter(({ node }) => node === name);
-    const emptied = own.filter(
-      ({ message }) => message.includes(WITHOUT_DATA) && !repairs.some((one) => one.message === message),
-    );
+    // On a new machine, a role says which data it lacks.
+    const isTold = ({ message }: NodeOutcome): boolean => repairs.some((one) => one.message === message);
+    const installs = replaced.has(name)
+      ? own.filter((one) => !isTold(one) && parseUnit(one.unit)?.kind !== "parcel")
+      : [];
     // These messages already describe their own copies.
-    const described = new Set([...repairs, ...emptied].flatMap((one) => one.saved ?? []));
+    const described = new Set([...repairs, ...installs].flatMap((one) => one.saved ?? []));
     const copies = describeCopies(saved.filter((copy) => !described.has(copy)));
     // A patch names the services that it restarted, and the old code that still runs.
     const parcels = own.filter(({ unit }) => parseUnit(unit)?.kind === "parcel");
-    const told = [...repairs, ...emptied, ...parcels];
+    const told = [...repairs, ...installs, ...parcels];
     const stopped = describeStopped(stoppedOn(own).filter((one) => !stoppedOn(told).includes(one)));
-    const message = [...told.map((one) => one.message), ...waits, stopped, copies].filter(Boolean).join("; ");
+    const message = [...new Set(told.map((one) => one.message)), ...waits, stopped, copies].filter(Boolean).join("; ");
     const outcome = waits.length > 0 ? "not-converged" : "converged";
     return { node: name, outcome, message, ...(saved.length === 0 ? {} : { saved }) };
   }

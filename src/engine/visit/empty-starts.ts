@@ -7,8 +7,6 @@ import { storageOf } from "../../resources/data/data-set.ts";
 import { dataOf } from "../../units/node-data.ts";
 import type { NodeWork } from "../node/node-work.ts";
 
-export const WITHOUT_DATA = "started without data";
-
 /** Names the data that a rebuilt node has lost. `before` are the facts from before the visit. */
 export function describeEmptyStarts(work: NodeWork, before: NodeFacts): string {
   return [...describeEmptyHolders(work, before), ...describeDataLeftBehind(work, before)].join("; ");
@@ -26,7 +24,7 @@ function describeDataLeftBehind({ roles, markers = [] }: NodeWork, { identity, s
     const unread = storageOf(set, "covered").filter(({ source }) => !stacks?.storage?.has(source ?? ""));
     if (resource.data !== undefined || unread.length === 0) return [];
     const keys = abbreviateList(unread.map(({ key }) => key));
-    return `${set.name} may have ${WITHOUT_DATA}, because this is another machine, and no backup has brought it ${keys}`;
+    return `${set.name} may have started without data, because this is another machine, and no backup has brought it ${keys}`;
   });
 }
 
@@ -41,7 +39,7 @@ function describeEmptyHolders({ roles, markers = [] }: NodeWork, { stacks }: Nod
     modelOf(stack).services.flatMap(({ name, holdsData, isJob, storage }) => {
       const sources = storage.map(({ source }) => source);
       if (!holdsData || isJob || sources.length === 0 || !sources.every(isEmpty)) return [];
-      return `${stack.name}/${name} ${WITHOUT_DATA}, because this machine had none in ${sources.map(describeSource).join(" or ")}`;
+      return `${stack.name}/${name} started without data, because this machine had none in ${sources.map(describeSource).join(" or ")}`;
     }),
   );
 }

@@ -69,17 +69,24 @@ it("a refused restore does not let data of unknown origin become the newest back
 });
 
 it("a disk inside the data that is no longer mounted fails the backup", async () => {
-  await sh(node, `mkdir /srv/site/wal; mount -t tmpfs wal /srv/site/wal; echo a >/srv/site/wal/a; ${SCRIPT} save directory:/srv/site`);
+  await sh(
+    node,
+    `mkdir /srv/site/wal; mount -t tmpfs wal /srv/site/wal; echo a >/srv/site/wal/a; ${SCRIPT} save directory:/srv/site`,
+  );
   await sh(node, "umount /srv/site/wal");
   expect(await data.run(1, "backup", "role:site")).toContain("/srv/site/wal is missing or has become empty");
   await data.run(0, "restore", "role:site", "n1", "--as-is", "--reason", "r");
 });
 
 it("a restore leaves another role's data inside the directory alone", async () => {
-  const inner = "role: inner\ndescription: Data.\nresources: [{ type: directory, path: /srv/site/db, data: { written_by: [] } }]\n";
+  const inner =
+    "role: inner\ndescription: Data.\nresources: [{ type: directory, path: /srv/site/db, data: { written_by: [] } }]\n";
   data.commit({ "host-roles/inner.yaml": inner }, { n1: ["backup", "site", "inner"] });
   await data.run(0, "reconcile");
-  await sh(node, `echo old >/srv/site/db/orders; ${SCRIPT} save directory:/srv/site directory:/srv/index; echo new >/srv/site/db/orders`);
+  await sh(
+    node,
+    `echo old >/srv/site/db/orders; ${SCRIPT} save directory:/srv/site directory:/srv/index; echo new >/srv/site/db/orders`,
+  );
   await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
   expect(await sh(node, "cat /srv/site/db/orders")).toBe("new");
 });
