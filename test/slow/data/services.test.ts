@@ -65,7 +65,7 @@ it("a refused restore does not let data of unknown origin become the newest back
   await data.run(1, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
   expect((await node.exec(`${SCRIPT} save directory:/srv/site`)).stderr).toContain("from another machine");
   await sh(node, "systemctl stop other");
-  await data.run(0, "restore", "role:site", "n1", "--as-is", "--reason", "r");
+  await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
 });
 
 it("a disk inside the data that is no longer mounted fails the backup", async () => {
