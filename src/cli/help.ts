@@ -18,8 +18,7 @@ const EVERYDAY_COMMANDS: Readonly<Record<string, Readonly<Record<string, string>
   },
   Inspect: {
     board: "show where each change is applied, and what to do next",
-    audit: "find what has changed on the nodes",
-    check: "compare nodes with your working tree",
+    audit: "find what has changed on the nodes; see also check",
     history: "show what happened",
     logs: "show the logs of a role's services",
   },
