@@ -37,9 +37,9 @@ note_active_units() {
   done
 }
 
-# WRITER: starts the units that were stopped, or those that were stopped with this one.
+# Starts the units that were stopped with a writer, or with any if its name is empty.
 start_stopped_units() {
-  local writer="${1-}" unit status=0
+  local writer="$1" unit status=0
   for unit in $(values_of unit "$own/stopped" | awk -v writer="$writer" '(writer == "" || $2 == writer) && !seen[$1]++ { print $1 }'); do
     systemctl start -- "$unit" 2>/dev/null || fail "$unit does not start" || status=1
   done
@@ -96,7 +96,7 @@ resume_writers() {
   local name
   release_services
   for name in $(values_of own "$own/stopped" | tac); do docker start "$name" >/dev/null; done
-  start_stopped_units
+  start_stopped_units ''
   resume_other_containers
   rm -f -- "$own/stopped"
 }
@@ -218,7 +218,7 @@ finish_restore() {
   pass_writers_on || return
   release_services
   resume_other_containers
-  start_stopped_units || status=1
+  start_stopped_units '' || status=1
   for unit in $(values_of undeclared "$own/declared"); do
     if systemctl -q is-enabled -- "$unit"; then systemctl start -- "$unit"; fi
   done 2>/dev/null

@@ -151,7 +151,7 @@ export function catalogueContract(
     await host().applies([]);
     host().merge(cases.flatMap(removal));
     // Its records went with the release, which an offline plan cannot know.
-    const alreadyGone = cases.flatMap(({ type }) => (type === "self_check" || type === "backup" ? type : []));
+    const alreadyGone = cases.flatMap(({ type }) => (type === "self_check" ? type : []));
     await runsAsPlanned(host(), alreadyGone);
     expect(await look()).toEqual(removed());
   });

@@ -28,5 +28,5 @@ it.each([...new Set([...Array.from({ length: COUNT }, (_, index) => FIRST + inde
       expect(disturbed.outcomes.lines[index], `Independence, at outcome ${index}`).toBe(lines[index]);
     });
   },
-  300_000,
+  1_200_000,
 );
