@@ -4,6 +4,8 @@
 # All validators run first, so that a broken configuration leaves every service running.
 rc_pa_restart_stale() {
   rc_pa_list_stale || return
+  rc_pa_all_due=''
+  rc_pa_each_service rc_pa_collect_due || return
   rc_pa_each_service rc_pa_validate_if_due || return
   rc_pa_each_service rc_pa_restart_if_due
 }
@@ -74,14 +76,34 @@ rc_pa_is_due() {
   ! sed 's,$,/,' "/proc/$$/cgroup" | grep -qF -- "/$unit/"
 }
 
-rc_pa_validate_if_due() {
-  local user="$1" unit="$2" validator="$3" status output
+rc_pa_collect_due() {
+  local user="$1" unit="$2" due
   rc_pa_select_services "$user" "$unit"
-  [ -z "$rc_pa_due" ] || "$validator" >"$rc_pa_home/validation" 2>&1
+  for due in $rc_pa_due; do rc_pa_all_due="$rc_pa_all_due $rc_pa_prefix$due "; done
+}
+
+# Succeeds if systemd will restart a running unit of the selected manager, because it requires one that is due.
+rc_pa_follows_restart() {
+  local unit="$1" required
+  [ -n "$rc_pa_all_due" ] && rc_my_ask is-active -q -- "$unit" || return 1
+  for required in $(rc_my_ask show --value -p Requires,BindsTo,PartOf -- "$unit" | sed 's/"//g; s/\\\\/\\/g'); do
+    case $rc_pa_all_due in *" $rc_pa_prefix$required "*) return 0 ;; esac
+  done
+  return 1
+}
+
+rc_pa_validate_if_due() {
+  local user="$1" unit="$2" validator="$3" status output problem='still runs replaced files'
+  rc_pa_select_services "$user" "$unit"
+  if [ -z "$rc_pa_due" ]; then
+    rc_pa_follows_restart "$unit" 2>/dev/null || return 0
+    problem='keeps a service that it requires from being restarted'
+  fi
+  "$validator" >"$rc_pa_home/validation" 2>&1
   status=$?
   output=$(rc_tail "$rc_words_kept" 2>/dev/null <"$rc_pa_home/validation" | tail -n 3 | tr '\n' ' ')
   rm -f "$rc_pa_home/validation"
-  [ "$status" = 0 ] || rc_fail restart-failed "$unit still runs replaced files, because its validate command failed: $output"
+  [ "$status" = 0 ] || rc_fail restart-failed "$unit $problem, because its validate command failed: $output"
 }
 
 rc_pa_restart_if_due() {

@@ -45,6 +45,13 @@ mkdir /etc/needrestart
 echo '$nrconf{override_rc} = { qr(^exclu) => 0, qr(^app) => 1 };' >/etc/needrestart/needrestart.conf`);
   const resources = [
     ...service("app", unitFile("app"), { validate: "! ls /run/bad-config" }),
+    ...service(
+      "front",
+      "[Unit]\nPartOf=app.service\n[Service]\nExecStart=sleep infinity\n[Install]\nWantedBy=multi-user.target\n",
+      {
+        validate: "! ls /run/bad-front",
+      },
+    ),
     ...service("excluded", unitFile("excluded")),
     ...service(
       "db",
@@ -81,8 +88,15 @@ describe("replaced libraries", () => {
     );
   });
 
+  it("so does the validator of a service that systemd would restart with them", async () => {
+    const before = await ask(`mv /run/bad-config /run/bad-front; ${INSTANCES}`);
+    const run = await retry("validated");
+    expect([run.code, await ask(INSTANCES)]).toEqual([1, before]);
+    expect(run.text).toContain("front.service keeps a service that it requires from being restarted");
+  });
+
   it("a patch restarts declared services and their parts, except those that needrestart excludes", async () => {
-    await ask("rm /run/bad-config");
+    await ask("rm /run/bad-front");
     const run = await retry("validated");
     expect([run.code, await ask(STALE)], run.text).toEqual([0, "excluded other"]);
     expect(run.text).toContain("restarted: app.service db@main.service");
