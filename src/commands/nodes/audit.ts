@@ -6,6 +6,7 @@ import type { RunContext } from "../../engine/node/run-context.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { awaitsData } from "../../plan/data/awaiting-cause.ts";
 import type { Notification } from "../../plan/rollout/notifications.ts";
 import { renderAudit } from "../../render/audit/audit.ts";
 import { overdueByKind } from "../../render/text/aging-lines.ts";
@@ -24,8 +25,8 @@ import type { Selection } from "./selectors.ts";
 export type AuditPorts = NodePorts & Pick<Ports, "store" | "recheck">;
 
 /**
- * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift, revoked access, a failed job
- * or an overdue fact such as a certificate, 3 for drift that could not be recorded, and 4 if a node was not checked or the state is damaged.
+ * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift, revoked access, a failed job,
+ * a role that waits for data or an overdue fact such as a certificate, 3 for drift that could not be recorded, and 4 if a node was not checked or the state is damaged.
  */
 export async function runAudit(
   ports: AuditPorts,
@@ -140,6 +141,6 @@ function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): numbe
   // Damaged files on `observed-live` are ignored because this audit has rewritten them.
   const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));
   if (unread.length > 0 || nothing !== null || broken || recorded.ok === false) return EXIT.notObserved;
-  if (result.aging.some(({ overdue }) => overdue)) return EXIT.failed;
+  if (result.aging.some(({ overdue }) => overdue) || result.plans.some(awaitsData)) return EXIT.failed;
   return drift ? EXIT.failed : EXIT.ok;
 }

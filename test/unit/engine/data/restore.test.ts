@@ -51,6 +51,7 @@ describe("a rebuilt node", () => {
     fleet.rebuild(fleet.nodes[0]);
     fleet.release = 2;
     expect(await ship(fleet, 1)).toContain("rollcall restore n1");
+    expect(await fleet.desk.audit()).toMatchObject({ exit: 1, text: expect.stringContaining("waiting for data") });
     expect(fleet.nodes.map((node) => fleet.releaseOn(node))).toEqual([null, "release 2", "release 2"]);
   });
 
