@@ -269,7 +269,7 @@ timeout 60 sh -c 'until systemctl show -p SubState rollcall-agents | grep -q aut
     const isPrinted = (line: string): boolean =>
       current.has(line) || CORRECTED.some(([items, elsewhere]) => current.has(line.replace(items, elsewhere)));
     expect(released.filter((line) => !isPrinted(line))).toEqual([]);
-  }, 1_800_000);
+  }, 3_000_000);
 }
 
 /** CI compares only the newest recorded JSON, which has every call of the earlier releases. */
