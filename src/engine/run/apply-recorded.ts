@@ -106,7 +106,8 @@ export async function applyRecorded(
   const checkFirst = request.nodes.filter((name) => !down.includes(name));
   const before = await visits.checks.check(checkFirst, run);
   const isReplaced = ({ node, machineId }: NodeCheckResult): boolean =>
-    recorder.observedState.states.get(node)?.markers.some((one) => one.machine_id !== machineId) === true;
+    recorder.observedState.states.get(node)?.markers.some((one) => (one.machine_id ?? machineId) !== machineId) ===
+    true;
   const replaced = new Set(before.filter(isReplaced).map(({ node }) => node));
   const unchecked =
     commit === null ? [] : await recordDeployedDrift(before, { state, secrets, commits, units }, recorder, run);

@@ -1,9 +1,10 @@
 # UNITS DATA...: takes the last backups of data that moves to another node. Of its writers, only the UNITS run again.
 # Unless all of it is saved, everything runs as before.
 hand_over() {
-  local cause name
+  local cause name all
   shared_units=$1
   shift
+  all=$*
   for name; do
     shift
     select_data "$name" || return
@@ -15,7 +16,9 @@ hand_over() {
     for_each resume_writers "$@"
     fail "$cause; nothing was changed" || return
   fi
-  for_each retire_writers "$@" && for_each finish_hand_over "$@"
+  # An earlier attempt may have ended between these two.
+  # shellcheck disable=SC2086 # The names contain no spaces.
+  for_each retire_writers "$@" && for_each finish_hand_over $all
 }
 
 take_last_backup() {

@@ -57,6 +57,11 @@ it("a hand-over that cannot save one directory leaves the service running, and t
   expect(await sh(node, "systemctl is-active site front | xargs")).toBe("active active");
   await sh(node, `mv /tmp/state /srv/index; ${handOver}`);
   expect(await sh(node, state)).toBe("inactive inactive");
+  // An attempt that was killed before it started its shared units again leaves this.
+  await sh(node, "echo 'unit cron-like.service shared.service' >/var/lib/rollcall/data/directory:%srv%site/stopped");
+  await sh(node, `printf '[Service]\\nExecStart=/bin/sleep 600\\n' >/run/systemd/system/cron-like.service`);
+  await sh(node, handOver.replace("''", "shared.service"));
+  expect(await sh(node, "systemctl is-active cron-like")).toBe("active");
   await data.run(0, "restore", "role:site", "n1", "--as-is", "--reason", "r");
 });
 
