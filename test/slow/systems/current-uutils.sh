@@ -5,13 +5,16 @@ set -euo pipefail
 umask 022
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/rollcall-tools/uutils-$(date +%Y%m)
 if [[ ! -d $cache ]]; then
+  # The mirror is the one from which the nodes' image was built.
+  base=$(bash "$(dirname "${BASH_SOURCE[0]}")/../../fleet/fleet.sh" image | sed -n 's/^lower=.*://p' | tail -n 1)
+  mirror=$(awk '$1 == "deb" { print $2; exit }' "$base/etc/apt/sources.list")
   mkdir -p "${cache%/*}"
   work=$(mktemp -d "$cache.XXXXXX")
   trap 'rm -rf "$work"' EXIT
   cd "$work"
   mkdir -p lists/partial root out
   touch status
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${ROLLCALL_FLEET_MIRROR:-http://deb.debian.org/debian} testing main" >sources.list
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror testing main" >sources.list
   apt=(apt-get -qq -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$work/lists"
     -o "Dir::State::status=$work/status" -o "Dir::Cache=$work" -o Acquire::Languages=none -o APT::Sandbox::User=root)
   "${apt[@]}" update >&2
