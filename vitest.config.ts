@@ -120,6 +120,7 @@ const SHARED_WORKERS = 6;
 
 const CPU = "test/support/cpu.ts";
 const SEED = [CPU, "test/support/property-seed.ts"];
+const QUOTE = "test/fleet/quote-last-command.ts";
 const LINUX_ONLY = "test/support/linux-only.ts";
 
 /** A larger young generation means fewer collections. Workers that start programs must stay small, and do not get it. */
@@ -171,9 +172,9 @@ export default defineConfig({
       }),
       suite("browser", 1, { setupFiles: [CPU], testTimeout: 60_000, hookTimeout: 60_000, isolate: true }),
       // Each file has its own nodes, network and cgroup, and waits more than it computes.
-      suite("fleet", SHARED_WORKERS, { setupFiles: [CPU], testTimeout: 900_000, hookTimeout: 900_000 }),
+      suite("fleet", SHARED_WORKERS, { setupFiles: [CPU, QUOTE], testTimeout: 900_000, hookTimeout: 900_000 }),
       // A first run downloads packages and builds node images.
-      suite("slow", SHARED_WORKERS, { testTimeout: 1_200_000, hookTimeout: 1_800_000 }),
+      suite("slow", SHARED_WORKERS, { setupFiles: [...SEED, QUOTE], testTimeout: 1_200_000, hookTimeout: 1_800_000 }),
       { test: { ...NATIVE, name: "bench", include: ["test/bench/**/*.bench.ts"], maxWorkers: 1 } },
     ],
   },

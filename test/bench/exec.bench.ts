@@ -25,7 +25,7 @@ test("time of exec, parallel ssh and ansible -m raw", { timeout: 1_200_000 }, as
   const fleet = await startFleet({ id: "bench-exec", nodes: NODES });
   const repository = new FleetRepository(fleet);
   repository.writeFleet({});
-  repository.write({ "roster/fleet.yaml": fleetFile().replace(" 2s", " 30s") });
+  repository.write({ "roster/fleet.yaml": fleetFile().replace(" 10s", " 30s") });
   const hasAnsible = spawnSync("ansible", ["--version"], { stdio: "ignore" }).status === 0;
   const tools = {
     "rollcall exec": () => [repository.start("/dev/null", "exec", "--all", "--", "uptime").ended],

@@ -7,10 +7,11 @@ import { fileURLToPath } from "node:url";
 import { V8_FLAGS } from "../support/v8-flags.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetNode } from "./fleet-node.ts";
+import { lastCommand } from "./last-command.ts";
 
-/** The timeouts are short because some tests wait for a node that is off. */
+/** On a busy machine, a login with the OpenSSH client takes seconds, so `connect_timeout` must not be shorter. */
 export function fleetFile(generation = 1): string {
-  const defaults = "{ user: ops, connect_timeout: 2s, step_timeout: 60s }";
+  const defaults = "{ user: ops, connect_timeout: 10s, step_timeout: 60s }";
   return `version: 2\ngeneration: ${generation}\ndefaults: ${defaults}\nrollout: { health_wait: 300ms }\nsecrets: { env: [APP_KEY, T] }\n`;
 }
 
@@ -91,6 +92,7 @@ export class FleetRepository {
     host.process.send({ words: ["-C", this.directory, ...words], env: this.#env() });
     const [ran] = await Promise.race([once(host.process, "message"), host.died]);
     IDLE.push(host);
+    lastCommand.text = `rollcall ${words.join(" ")} exited with ${ran.code}:\n${ran.stdout}${ran.stderr}`;
     return ran as Ran;
   }
 

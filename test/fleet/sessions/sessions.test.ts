@@ -39,7 +39,7 @@ function fleetOf({ transport = "ssh2", hasJump = false, user = "ops", secrets = 
   repository.writeFleet({ talk: ROLE }, (node) => ({ transport, ...(node === second && { user, ...behind }) }));
   const insideKey = `${insideAddress} ${second.hostKey.type} ${second.hostKey.base64}\n`;
   repository.write({
-    "roster/fleet.yaml": fleetFile().replace(" 2s", " 30s"),
+    "roster/fleet.yaml": fleetFile().replace(" 10s", " 30s"),
     "roster/known_hosts": repository.read("roster/known_hosts") + insideKey,
   });
   return repository;
@@ -244,7 +244,7 @@ test("a dead node delays no other node's output", async () => {
   await first.freeze();
   onTestFinished(() => first.thaw());
   const repository = fleetOf();
-  repository.write({ "roster/fleet.yaml": fleetFile().replace(" 2s", " 5m") });
+  repository.write({ "roster/fleet.yaml": fleetFile().replace(" 10s", " 5m") });
   for (const command of ["exec --all -- echo still alive", "logs talk"]) {
     const { child, prints, ended } = startScript(repository, `exec rollcall ${command}`);
     await prints(/still alive/);

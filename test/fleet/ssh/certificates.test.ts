@@ -107,9 +107,10 @@ test("a @cert-authority line accepts a signed host key, unless it names another 
   const signed = (name: string) => authority.sign(hostKey, "-h", "-n", name, "-V", "-5m:+1h");
   const serve = async (line: string) => {
     writeFileSync(`${node.root}/etc/ssh/host-cert.pub`, `${line}\n`);
-    await node.exec(
+    const restart = await node.exec(
       "echo HostCertificate /etc/ssh/host-cert.pub >/etc/ssh/sshd_config.d/host.conf; systemctl restart ssh",
     );
+    expect(restart.code, restart.stderr).toBe(0);
   };
   const other = clone({ ROLLCALL_SSH_KEY_FILE: authority.file("renewed") });
   other.write({ "roster/known_hosts": `@cert-authority * ${authority.publicKey}\n` });

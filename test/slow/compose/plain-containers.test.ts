@@ -29,7 +29,7 @@ const onNode = (script: string): Promise<string> => sh(fleet.nodes[0], script);
 async function rollOut(resources: readonly object[]) {
   version += 1;
   repository.writeFleet({ host: JSON.stringify({ role: "host", version, description: "Containers.", resources }) });
-  repository.write({ "roster/fleet.yaml": fleetFile(version).replace(" 2s", " 20s") });
+  repository.write({ "roster/fleet.yaml": fleetFile(version).replace(" 10s", " 20s") });
   repository.commit();
   return repository.rollcall("reconcile");
 }

@@ -131,7 +131,7 @@ it("the recipes in the guides apply and work on a real node", async () => {
   repository.writeFleet({ host: JSON.stringify(host) });
   repository.write({
     "roster/fleet.yaml": fleetFile()
-      .replace(" 2s", " 20s")
+      .replace(" 10s", " 20s")
       .replace("60s", "180s")
       .replace("APP_KEY", Object.keys(environment).join(", ")),
   });
