@@ -17,6 +17,12 @@ export interface PatchRemoval {
   readonly declared: readonly string[];
 }
 
+/** A unit's `validate` command. The unit has the same service manager as the one that is restarted. */
+export interface UnitValidation {
+  readonly unit: string;
+  readonly run: string;
+}
+
 export interface PatchRestart {
   readonly unit: UnitName;
   /** The command that must pass before a restart, or null if there is none. */
@@ -118,10 +124,10 @@ export type NodeOperation =
   | {
       readonly do: "restart-unit" | "reload-unit";
       readonly unit: UnitName;
-      /** The unit's `validate`, which has passed in an earlier step. It becomes the `guard` of the rollback. */
-      readonly validate?: string;
-      /** A command that must pass first if the unit runs a proxy or web server. */
-      readonly guard?: string;
+      /** The validations that have passed in an earlier step. They become the `guards` of the rollback. */
+      readonly validated?: readonly UnitValidation[];
+      /** The validations that must pass first, each only if its unit runs a proxy or web server. */
+      readonly guards?: readonly UnitValidation[];
     }
   | {
       /**

@@ -59,6 +59,8 @@ export interface CallerReload {
   readonly remembersAddresses: boolean;
   readonly service: string;
   readonly run: readonly string[];
+  /** Set for a reload that ends a rollback. Its files were just restored, and no reload has tried them. */
+  readonly validate?: readonly string[];
   /** The shipped files that it mounts. It is not reloaded if one was edited on the node. */
   readonly files: readonly string[];
 }

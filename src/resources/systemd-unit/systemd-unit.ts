@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
-import type { NodeOperation } from "../../model/node/node-operation.ts";
+import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES, type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { commonKeys } from "../common-keys.ts";
@@ -23,7 +23,12 @@ import { UNIT_DOCS } from "./unit-docs.ts";
 import { unitProblems } from "./unit-problems.ts";
 import { unitService } from "./unit-service.ts";
 import { triggerOf } from "./unit-triggers.ts";
-import { validationsOfDependents } from "./unit-validations.ts";
+import {
+  serverValidationsOf,
+  validationOperations,
+  validationsOfDependents,
+  withServerValidations,
+} from "./unit-validations.ts";
 
 export interface UnitSpec {
   readonly type: "systemd_unit";
@@ -134,22 +139,23 @@ function compare(
   const unit = unitName(resource.spec);
   const finding = compareUnit(resource, unitKey(unit), facts, context);
   if (finding?.params.restart !== true) return finding;
-  const validates = validationsOfDependents(unit, context.everyResource ?? context.siblings, facts);
-  return validates.length === 0 ? finding : { ...finding, params: { ...finding.params, validates } };
+  return withServerValidations(
+    finding,
+    validationsOfDependents(unit, context.everyResource ?? context.siblings, facts),
+  );
 }
 
 /**
  * Returns `validate` as a separate action. If it fails, the restart has not begun, so the rollback does not restart the
  * service either.
  */
-function validation({ validate }: UnitSpec, { verb, params }: ResourceFinding): readonly Action[] {
-  const commands = [validate ?? [], (params.validates as readonly string[] | undefined) ?? []].flat();
-  return commands.length === 0 || verb !== "start"
-    ? []
-    : singleAction(
-        "validate",
-        commands.map((run) => ({ do: "validate-unit", run })),
-      );
+function validation(spec: UnitSpec, finding: ResourceFinding): readonly Action[] {
+  const operations = validationOperations(validationsOf(spec, finding));
+  return operations.length === 0 || finding.verb !== "start" ? [] : singleAction("validate", operations);
+}
+
+function validationsOf({ name, validate }: UnitSpec, finding: ResourceFinding): readonly UnitValidation[] {
+  return [...(validate === undefined ? [] : [{ unit: name, run: validate }]), ...serverValidationsOf(finding)];
 }
 
 /**
@@ -237,12 +243,17 @@ function operations(
  * Returns the start, stop, restart or reload operation. A stopped unit is restarted too, because an earlier step may
  * have started it with the old files.
  */
-function stateOperation({ verb, params }: ResourceFinding, spec: UnitSpec): NodeOperation {
+function stateOperation(finding: ResourceFinding, spec: UnitSpec): NodeOperation {
+  const { verb, params } = finding;
   const unit = unitName(spec);
   if (verb === "stop") return { do: "stop-unit", unit };
   if (params.restart !== true && params.reload !== true) return { do: "start-unit", unit };
-  const { validate } = spec;
-  return { do: params.restart === true ? "restart-unit" : "reload-unit", unit, ...(validate && { validate }) };
+  const validated = validationsOf(spec, finding);
+  return {
+    do: params.restart === true ? "restart-unit" : "reload-unit",
+    unit,
+    ...(validated.length > 0 && { validated }),
+  };
 }
 
 function partsToStart({ params }: Pick<ResourceFinding, "params">): readonly string[] {

@@ -1,5 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
+import type { ResourceFinding } from "../contract.ts";
 import type { NodeResources } from "../service-contract.ts";
 import { isFreeOfSecrets } from "../validate-key.ts";
 
@@ -14,14 +16,37 @@ export function validationsOfUnit({ name, user }: UnitName, resources: NodeResou
   return [...new Set(commands)].filter(isFreeOfSecrets).sort();
 }
 
-/** Returns the validations of the running servers that systemd restarts together with a unit. */
+/** Returns the validations of the running servers that systemd restarts together with a unit, directly or not. */
 export function validationsOfDependents(
   unit: UnitName,
   resources: NodeResources,
+  facts: NodeFacts,
+): readonly UnitValidation[] {
+  const names = new Set([unit.name]);
+  for (const name of names)
+    for (const dependent of facts.units.get(unitKey({ ...unit, name }))?.dependents ?? []) names.add(dependent);
+  return [...names].slice(1).flatMap((name) => validationsOfServer({ ...unit, name }, resources, facts));
+}
+
+/** Returns a unit's validations if it runs a proxy or web server. */
+export function validationsOfServer(
+  unit: UnitName,
+  resources: NodeResources,
   { units }: NodeFacts,
-): readonly string[] {
-  return (units.get(unitKey(unit))?.dependents ?? [])
-    .map((name) => ({ ...unit, name }))
-    .filter((dependent) => units.get(unitKey(dependent))?.server)
-    .flatMap((dependent) => validationsOfUnit(dependent, resources));
+): readonly UnitValidation[] {
+  if (!units.get(unitKey(unit))?.server) return [];
+  return validationsOfUnit(unit, resources).map((run) => ({ unit: unit.name, run }));
+}
+
+/** Adds the parameter `validates` to a finding, unless there is nothing to validate. */
+export function withServerValidations(finding: ResourceFinding, validates: readonly UnitValidation[]): ResourceFinding {
+  return validates.length === 0 ? finding : { ...finding, params: { ...finding.params, validates } };
+}
+
+export function serverValidationsOf({ params }: Pick<ResourceFinding, "params">): readonly UnitValidation[] {
+  return (params.validates as readonly UnitValidation[] | undefined) ?? [];
+}
+
+export function validationOperations(validations: readonly UnitValidation[]): readonly NodeOperation[] {
+  return validations.map(({ run }) => ({ do: "validate-unit", run }));
 }

@@ -3,6 +3,14 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { replayService } from "../../simulation/from-report.ts";
 import type { Action, ResourceFinding, ResourceType } from "../contract.ts";
 import type { PathWrite } from "../path-write.ts";
+import type { NodeResources } from "../service-contract.ts";
+import {
+  serverValidationsOf,
+  validationOperations,
+  validationsOfDependents,
+  validationsOfServer,
+  withServerValidations,
+} from "../systemd-unit/unit-validations.ts";
 import { unsatisfiableFinding } from "../unsatisfiable.ts";
 import { MINUTE, UPGRADE_ACTIONS, type UpgradePhase } from "./actions.ts";
 import { healthQueries, isServiceUnhealthy } from "./current-health.ts";
@@ -47,8 +55,10 @@ export const upgrade: ResourceType<UpgradeSpec> = {
     const { version, differs, obstacle } = statusOf(spec, facts);
     return { version, differs: obstacle === null ? differs : [obstacle] };
   },
-  compare: ({ spec }, facts) => (spec.direction === "install" ? compareBeforeFirstStart : compare)(spec, facts),
-  actions: ({ spec }, { verb, reasons }, facts) => {
+  compare: ({ spec }, facts, { everyResource = [] }) =>
+    spec.direction === "install" ? compareBeforeFirstStart(spec, facts) : compare(spec, facts, everyResource),
+  actions: ({ spec }, finding, facts) => {
+    const { verb, reasons } = finding;
     if (spec.direction === "install") return actionsBeforeFirstStart(spec, facts);
     // An attempt whose health is unknown continues in the directory in which it began.
     const own = {
@@ -58,7 +68,11 @@ export const upgrade: ResourceType<UpgradeSpec> = {
     const actions = buildUpgradeActions(runtimeOf(spec.runtime), reinstallOfPrevious(own, facts) ?? own, facts);
     // Only the health check runs. The other actions are kept without operations, so that a rollback can still undo
     // them.
-    return verb === "run" ? actions.map((one) => (one.name === WATCH ? one : { ...one, operations: [] })) : actions;
+    if (verb === "run") return actions.map((one) => (one.name === WATCH ? one : { ...one, operations: [] }));
+    const validations = validationOperations(serverValidationsOf(finding));
+    return actions.map((one) =>
+      one.name === "verify_artifact" ? { ...one, operations: [...one.operations, ...validations] } : one,
+    );
   },
   describe: ({ version }, { verb }) => (verb === "install" ? `${version}, before the first start` : ""),
   interrupts: ({ verb }) => (verb === "upgrade" ? "restart" : null),
@@ -90,7 +104,7 @@ function statusOf(spec: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   return runtimeOf(spec.runtime).status(spec, facts);
 }
 
-function compare(spec: UpgradeSpec, facts: NodeFacts): ResourceFinding | null {
+function compare(spec: UpgradeSpec, facts: NodeFacts, resources: NodeResources): ResourceFinding | null {
   const { obstacle, differs, version, notes = [] } = statusOf(spec, facts);
   const reason = notes.length === 0 ? {} : { reason: notes.join("; ") };
   if (obstacle !== null) return { ...unsatisfiableFinding(obstacle), params: { version, ...reason } };
@@ -107,7 +121,14 @@ function compare(spec: UpgradeSpec, facts: NodeFacts): ResourceFinding | null {
     service: service.slice(service.indexOf(":") + 1),
     ...reason,
   };
-  return { verb: "upgrade", severity: "drift", reasons: differs, params };
+  // A proxy that stops for the upgrade would not start again with files that it refuses, and neither in the rollback.
+  const validations = runtimeOf(spec.runtime)
+    .presupposes(spec)
+    .units.flatMap((unit) => [
+      ...validationsOfServer(unit, resources, facts),
+      ...validationsOfDependents(unit, resources, facts),
+    ]);
+  return withServerValidations({ verb: "upgrade", severity: "drift", reasons: differs, params }, validations);
 }
 
 const WATCH = "watch_health";

@@ -1,5 +1,5 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { NodeOperation } from "../../model/node/node-operation.ts";
+import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import type { UnitName } from "../../model/node/node-query.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { guessServer, provesItsReload } from "../../model/node/servers.ts";
@@ -31,18 +31,20 @@ rc_my_load_changes ${quote(unit.name)} && rc_my_systemctl restart -- ${quote(uni
     : `rc_my_run ${who(unit)} start ${quote(unit.name)}`;
 
 interface Guarded extends OnUnit {
-  readonly guard?: string;
+  readonly guards?: readonly UnitValidation[];
 }
 
 const restartUnit = (operation: Guarded): string =>
-  `${renderGuard(operation)}rc_my_run ${who(operation.unit)} restart ${quote(operation.unit.name)}`;
+  `${renderGuards(operation)}rc_my_run ${who(operation.unit)} restart ${quote(operation.unit.name)}`;
 
 /** Renders the reload of a unit. A stopped unit is started, and a unit that cannot reload is restarted. */
 const reloadUnit = (operation: Guarded): string =>
-  `${renderGuard(operation)}rc_my_reload_unit ${who(operation.unit)} ${quote(operation.unit.name)}`;
+  `${renderGuards(operation)}rc_my_reload_unit ${who(operation.unit)} ${quote(operation.unit.name)}`;
 
-function renderGuard({ unit, guard }: Guarded): string {
-  return guard === undefined ? "" : `rc_my_guard_server ${who(unit)} ${quoteWords(unit.name, guard)} && `;
+function renderGuards({ unit, guards = [] }: Guarded): string {
+  return guards
+    .map((guard) => `rc_my_guard_server ${who(unit)} ${quoteWords(unit.name, guard.unit, guard.run)} && `)
+    .join("");
 }
 
 /**
@@ -93,8 +95,8 @@ function activityBefore(operation: NodeOperation & { readonly unit: UnitName }, 
   const wasUp = RUNNING.has(facts.units.get(unitKey(unit))?.activeState ?? "");
   if (!wasUp) return [{ phase: "stop", operation: { do: "quiet-unit", unit } }];
   const verb = operation.do === "reload-unit" ? "reload-unit" : "restart-unit";
-  const guard = "validate" in operation && { guard: operation.validate };
-  return [...dependentsBefore(unit, facts), { phase: "service", operation: { do: verb, unit, ...guard } }];
+  const guards = "validated" in operation && { guards: operation.validated };
+  return [...dependentsBefore(unit, facts), { phase: "service", operation: { do: verb, unit, ...guards } }];
 }
 
 /**

@@ -21,15 +21,17 @@ rc_my_reload_unit() {
   fi
 }
 
-# Fails a rollback if the unit runs a server, and the command refuses the restored files. A restart would take down all
-# of its sites. Other programs are not asked, because the command may belong to the version that was just removed.
+# Fails the rollback of a unit if GUARDED, which is that unit or restarts with it, runs a server that refuses the restored
+# files. A restart would take down all of its sites. Other programs are not asked, because the command may belong to the
+# version that was just removed.
 rc_my_guard_server() {
-  local user="$1" unit="$2" command="$3" refusal
+  local user="$1" unit="$2" guarded="$3" command="$4" refusal who=it
   rc_my_manager "$user" || return
-  rc_select_server "$(rc_my_ask show -p MainPID --value -- "$unit" 2>/dev/null)" || return 0
+  rc_select_server "$(rc_my_ask show -p MainPID --value -- "$guarded" 2>/dev/null)" || return 0
   refusal=$(rc_timed /bin/sh -c "$command" 2>&1) && return 0
   refusal=$(printf '%s\n' "$refusal" | tail -n 3 | rc_tail 1500 | rc_my_join_lines)
-  rc_fail config-refused "$unit keeps running with the change, because it refuses its earlier files: $refusal"
+  [ "$guarded" = "$unit" ] || who="$guarded would restart with it, and"
+  rc_fail config-refused "$unit keeps running with the change, because $who refuses its earlier files: $refusal"
 }
 
 rc_my_join_lines() {

@@ -16,6 +16,8 @@ beforeAll(async () => {
     "3.0.0": program("3.0.0", "sleep 999;"),
     "4.0.0": program("4.0.0"),
     "5.0.0": program("5.0.0", "$SIG{ALRM} = sub { exit 0 }; alarm 3;"),
+    "6.0.0": program("6.0.0"),
+    "7.0.0": program("7.0.0"),
   });
   await ask(`unit() { printf '[Unit]\\n%s\\n[Service]\\nExecStart=/bin/sleep 999\\n' "$2" >/etc/systemd/system/$1.service; }
 unit app Requires=api.service; unit front BindsTo=app.service; unit idle Requires=api.service
@@ -121,4 +123,27 @@ if (isDeep)
     const { text } = await upgrade("5.0.0", { strategy: { health_wait: "12s" } });
     expect(await ask("/usr/local/bin/api --version 2>&1"), text).toContain("5.0.0");
     expect(Number(await ask("systemctl show -P NRestarts api"))).toBeGreaterThan(2);
+  });
+
+if (isDeep)
+  it("an upgrade does not stop a proxy that requires its service, and would refuse to start again", async () => {
+    await upgrade("6.0.0");
+    await ask(`cp /bin/sleep /usr/local/bin/caddy
+sed -i s,/bin/sleep,/usr/local/bin/caddy, /etc/systemd/system/front.service; systemctl daemon-reload; systemctl restart front`);
+    const proxy = { type: "systemd_unit", name: "front.service", state: "started", validate: "! cat /run/refusal" };
+    const nodeFile = "roster/nodes/n1.yaml";
+    fleet.change({
+      "host-roles/front.yaml": JSON.stringify({ role: "front", description: "Test.", version: 1, resources: [proxy] }),
+      [nodeFile]: fleet.repository.read(nodeFile).replace("roles: []", "roles: [front]"),
+    });
+    await fleet.run("reconcile");
+    const instance = () => ask("systemctl show -P InvocationID api front");
+    const before = await instance();
+    await ask("echo unknown directive >/run/refusal");
+    expect(await upgrade("7.0.0")).toMatchObject({ code: 1, text: expect.stringContaining("unknown directive") });
+    expect(await instance()).toBe(before);
+    await ask("rm /run/refusal");
+    await fleet.run("rollout", "retry", "parcel:7.0.0");
+    await fleet.run("reconcile");
+    expect(await state()).toBe("7.0.0 hello active active inactive");
   });

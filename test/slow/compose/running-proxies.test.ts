@@ -40,10 +40,15 @@ function backend(version: number, more: object = {}): object {
   return container("echo $VERSION >/tmp/version; httpd -f -p 8000 -h /tmp & wait", version, more);
 }
 
-/** Commits a stack whose service `web` is nginx, and expects the exit code of the run. */
-async function release(code: number, services: object, files: Record<string, string> = {}): Promise<string> {
+/** Commits a stack whose service `web` is a proxy, by default nginx, and expects the exit code of the run. */
+async function release(
+  code: number,
+  services: object,
+  files: Record<string, string> = {},
+  commands: object = { validate: VALIDATE, run: PROXIES.nginx.run },
+): Promise<string> {
   const source = "host-roles/work/files/work";
-  const reload_with = { web: { validate: VALIDATE, run: PROXIES.nginx.run } };
+  const reload_with = { web: commands };
   const resources = [{ type: "compose", name: "work", source: "work", reload_with }];
   const networks = { default: { ipam: { config: [{ subnet: "172.31.9.0/24" }] } } };
   const all = {
@@ -111,6 +116,21 @@ docker start work-backend-1; docker rm -f gone; docker exec work-web-1 kill -HUP
   expect(await served()).toBe("3");
 });
 
+it("a rollback does not end Apache by reloading it with a restored file that it refuses", async () => {
+  const apache = { ...WEB, image: PROXIES.apache.image, depends_on: ["backend"] };
+  const validate = ["/usr/sbin/apache2", "-t", "-d", "/tmp", "-f", "/conf/server"];
+  const commands = { validate, run: PROXIES.apache.run };
+  const text = PROXIES.apache.text(80);
+  await release(0, { backend: backend(1), web: apache }, { "conf/server": text }, commands);
+  const before = await proxyInstance();
+  await sh(node, "echo Nonsense >>/srv/work/conf/server");
+  const crashing = container("exit 1", 2, { healthcheck: { test: "false", interval: "1s", retries: 1 } });
+  await release(1, { backend: crashing, web: apache }, { "conf/server": `${text}Timeout 9\n` }, commands);
+  expect(await sh(node, "tail -n 1 /srv/work/conf/server")).toBe("Nonsense");
+  expect([await proxyInstance(), await served()]).toEqual([before, "1"]);
+  await release(0, { backend: backend(1), web: WEB });
+});
+
 describe("the renewal of a certificate", () => {
   const live = "/etc/letsencrypt/live/site";
   const declared = declare({ type: "systemd_unit", name: "nginx.service", state: "started", validate: "nginx -t" });
@@ -156,29 +176,44 @@ cp cert.pem chain.pem; cp cert.pem fullchain.pem`,
   });
 });
 
-it("a unit is not restarted if systemd would restart a proxy with it that refuses its files", async () => {
-  const commit = (role: string, resources: object[]): void => {
-    const manifest = { role, description: "Test.", version: ++commits + 1, resources };
+describe("a unit with which systemd would restart a proxy", () => {
+  const MANUAL = "/etc/nginx/conf.d/manual.conf";
+  const commit = (role: string, resources: object[], health: string[] = []): void => {
+    const rollout = { health_timeout: "1s" };
+    const manifest = { role, description: "Test.", version: ++commits + 1, rollout, resources, health };
     repository.write({ [`host-roles/${role}.yaml`]: JSON.stringify(manifest) });
     repository.commit();
   };
+  const reconcile = (code: number) => release(code, { backend: backend(4), web: WEB });
   const instance = () => sh(node, "systemctl is-active nginx; systemctl show -P InvocationID nginx");
-  commit("app", unit("app", "sleep infinity", 1, ""));
-  commit("edge", [{ type: "systemd_unit", name: "nginx.service", state: "started", validate: "nginx -t" }]);
-  await release(0, { backend: backend(4), web: WEB });
-  await sh(
-    node,
-    `mkdir /etc/systemd/system/nginx.service.d
-printf '[Unit]\\nRequires=app.service\\n' >/etc/systemd/system/nginx.service.d/app.conf
-systemctl daemon-reload; echo 'nonsense;' >/etc/nginx/conf.d/manual.conf`,
-  );
-  const before = await instance();
-  expect((await repository.rollcall("restart", "role:app", "--reason", "a leak")).stdout).toContain("nginx");
-  commit("app", unit("app", "sleep infinity", 2, ""));
-  expect(await release(1, { backend: backend(4), web: WEB })).toMatch(/nonsense.*\[rolled-back\]/);
-  expect(await instance()).toBe(before);
-  await sh(node, "rm /etc/nginx/conf.d/manual.conf");
-  commit("app", unit("app", "sleep infinity", 3, ""));
-  await release(0, { backend: backend(4), web: WEB });
-  expect(await instance()).not.toBe(before);
+
+  it("is not restarted if the proxy refuses its files, also through a third unit", async () => {
+    commit("app", unit("app", "sleep infinity", 1, ""));
+    commit("edge", [{ type: "systemd_unit", name: "nginx.service", state: "started", validate: "nginx -t" }]);
+    await reconcile(0);
+    await sh(
+      node,
+      `cd /etc/systemd/system; mkdir nginx.service.d
+printf '[Unit]\\nRequires=app.service\\n[Service]\\nExecStart=/bin/sleep infinity\\n' >between.service
+printf '[Unit]\\nRequires=between.service\\n' >nginx.service.d/app.conf
+systemctl daemon-reload; systemctl start between; echo 'nonsense;' >${MANUAL}`,
+    );
+    const before = await instance();
+    expect((await repository.rollcall("restart", "role:app", "--reason", "a leak")).stdout).toContain("nginx");
+    commit("app", unit("app", "sleep infinity", 2, ""));
+    expect(await reconcile(1)).toMatch(/nonsense.*\[rolled-back\]/);
+    expect(await instance()).toBe(before);
+    await sh(node, `rm ${MANUAL}`);
+    commit("app", unit("app", "sleep infinity", 3, ""));
+    await reconcile(0);
+    expect(await instance()).not.toBe(before);
+  });
+
+  it("is not restarted by a rollback that restores a file which the proxy refuses", async () => {
+    await sh(node, `echo 'nonsense;' >${MANUAL}`);
+    const corrected = { type: "file", path: MANUAL, content: "# empty\n" };
+    commit("app", [corrected, ...unit("app", "sleep infinity", 4, "")], ["test -e /run/ready"]);
+    expect(await reconcile(1)).toMatch(/nginx.service would restart with it.*nonsense/);
+    expect(await sh(node, `cat ${MANUAL}; systemctl is-active nginx`)).toBe("nonsense;\nactive");
+  });
 });

@@ -84,7 +84,7 @@ function remembersAddresses(one: Neighbor, around: Surroundings): boolean {
 function reloadsOf(own: Neighbor, around: Surroundings, areDue = false): readonly CallerReload[] {
   const { resources, isDue, changesFirst } = around;
   return neighborsOf(own, resources).flatMap((one) => {
-    const run = reloadOf(one.stack, one.service)?.run;
+    const { run, validate } = reloadOf(one.stack, one.service) ?? {};
     if (run === undefined || (isDue?.(one) ?? false) !== areDue) return [];
     const isMounted = (path: string): boolean => one.service.mounts.some(({ source }) => isWithin(path, source));
     return {
@@ -94,6 +94,7 @@ function reloadsOf(own: Neighbor, around: Surroundings, areDue = false): readonl
       remembersAddresses: remembersAddresses(one, around),
       service: one.service.name,
       run,
+      ...(areDue && validate && { validate }),
       files: modelOf(one.stack).shipped.filter(isMounted),
     };
   });

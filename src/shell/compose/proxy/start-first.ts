@@ -88,6 +88,7 @@ function renderIsSettled({ stack, isOwnStack, files }: CallerReload): string {
   return `rc_sw_is_settled ${quoteWords(stack, pending, ...files)}`;
 }
 
-function renderRun({ stack, service, run }: CallerReload): string {
-  return `rc_sw_reload ${quoteWords(stack, service, ...run)}`;
+function renderRun({ stack, service, validate, run }: CallerReload): string {
+  const inContainers = (words: readonly string[]): string => `rc_sw_reload ${quoteWords(stack, service, ...words)}`;
+  return validate === undefined ? inContainers(run) : `{ ${inContainers(validate)} && ${inContainers(run)}; }`;
 }
