@@ -48,7 +48,7 @@ answer() {
   case $QUERY_STRING in
     order=*) add_order "${QUERY_STRING#*=}" && echo "${QUERY_STRING#*=}" ;;
     orders) list_orders ;;
-    ballast=*) pg "insert into ballast select (select string_agg(md5(random()::text || n), '') from generate_series(1, 30))
+    ballast=*) pg "insert into ballast select (select string_agg(md5(random()::text || n + m), '') from generate_series(1, 30) m)
                    from generate_series(1, ${QUERY_STRING#*=} * 1000) n" && pg checkpoint ;;
     *) echo "version=$VERSION" ;;
   esac
