@@ -6,7 +6,14 @@ import { contentText, textContent } from "../../../model/text-content.ts";
 import { hasSecretTraces } from "../../../templates/jinja/secret-marks.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
-import { asText, type ComposeMap, composeMap, isComposeMap, resolvePath } from "../project/compose-value.ts";
+import {
+  asText,
+  type ComposeMap,
+  composeMap,
+  isComposeMap,
+  REFUSED_IF_NEW,
+  resolvePath,
+} from "../project/compose-value.ts";
 import type { ProjectLoader } from "../project/load-project.ts";
 import { assignments } from "../project/normalize-service.ts";
 import type { Project } from "../project/service-inputs.ts";
@@ -16,6 +23,8 @@ import { imagesOfDockerfile } from "./dockerfile-images.ts";
 
 /** The others reach the node's files, network or other images. */
 const ALLOWED_KEYS = ["context", "dockerfile", "dockerfile_inline", "args", "target", "labels"];
+
+const UNREADABLE_DOCKERFILE = /^\s*$|\0|^[^\n]*\r[^\n]+$/;
 
 /** A context travels to each node in one script. */
 const MAX_FILES = 1000;
@@ -50,6 +59,13 @@ export function readBuilds(
     const outcome = "why" in read ? read : (refuseSecondBuild(image, read, builds.get(image)) ?? read);
     if ("why" in outcome) refuse(name, outcome);
     else if (!builds.has(image)) builds.set(image, outcome);
+    if ("dockerfile" in outcome && UNREADABLE_DOCKERFILE.test(outcome.dockerfile)) {
+      const message = `the Dockerfile of ${name} is empty, is not UTF-8 text, or ends its lines with CR alone`;
+      const hint = "Give it instructions, and save it as UTF-8 with LF line ends.";
+      problems.push(
+        loader.place(["services", name, "build"], { code: "invalid-value", message, hint, ...REFUSED_IF_NEW }),
+      );
+    }
   }
   for (const build of builds.values()) {
     const refusal = refuseChainedBuild(build, builds);

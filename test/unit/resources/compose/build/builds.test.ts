@@ -165,3 +165,14 @@ it("a build sends a check's node the same requests as a pulled image", async () 
   };
   expect(await queriesOf(BUILDING)).toEqual(await queriesOf({ services: { web: service("web:1") } }));
 });
+
+it.each([
+  ["empty", "\n", 1],
+  ["in UTF-16", Buffer.from("FROM app:1\n", "utf16le"), 1],
+  ["written with CR alone", "FROM app:1\rRUN true\r", 1],
+  ["written with CRLF", "FROM app:1\r\nRUN true\r\n", 0],
+])("a Dockerfile that is %s", (_what, text, count) => {
+  const files = { ...FILES, "compose.yaml": { services: { web: built() } }, "image/Dockerfile": text };
+  const { diagnostics } = loadDesired(stackFiles({ files, stack: { build: ["web"] } }));
+  expect(diagnostics.filter(({ message }) => message.startsWith("the Dockerfile of web"))).toHaveLength(count);
+});
