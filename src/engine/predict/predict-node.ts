@@ -217,7 +217,9 @@ function itemsOf(
   contents: Awaited<ReturnType<typeof simulatedContents>>,
 ): readonly PlannedItem[] {
   const baseline = known.grounds.get(role);
-  const found = { halfway: baseline?.halfway === true, drift: baseline?.drift ?? [] };
+  const isFirst =
+    baseline?.wasApplied === false && work.roles.some(({ unitDigest }) => unitDigest === baseline.digests[0]);
+  const found = { halfway: baseline?.halfway === true, isFirst, drift: baseline?.drift ?? [] };
   const drift = new Map(found.drift.map((item) => [itemKey(item), item]));
   const isRevert = baseline?.halfway === true && work.roles.some(({ digest }) => digest === baseline.verified);
   const isUntouched = (item: RecordedItem): boolean => isRevert && wasNeverDeployed(item, drift.get(itemKey(item)));

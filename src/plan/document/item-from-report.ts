@@ -17,20 +17,24 @@ import {
 } from "./planned-item.ts";
 
 const LEFT = "left so by the last change, which did not succeed";
+const NOT_APPLIED = "differs on the node, where the role has not been applied yet";
 
 /** What is recorded of a role on a node. */
 interface RecordedRole {
   readonly drift: readonly RecordedItem[];
   /** Whether an unfinished change has caused that drift. */
   readonly halfway: boolean;
+  /** Whether the node was compared with the very version that is about to be its first, so that the drift is that change. */
+  readonly isFirst: boolean;
 }
 
 /** Returns what has caused recorded drift, or null if someone has changed the node. */
-export function whyNotManual(item: RecordedItem, { halfway, drift }: RecordedRole): string | null {
+export function whyNotManual(item: RecordedItem, { halfway, isFirst, drift }: RecordedRole): string | null {
   if (isCausedBySecretChange(item, drift)) return NEW_SECRET_VALUE;
   if (halfway) return LEFT;
   const runsOtherImage = containersOf(item).some(({ from }) => from !== undefined);
-  return hasReason(item, "adopted") && !runsOtherImage ? NOT_TAKEN_OVER : null;
+  if (hasReason(item, "adopted") && !runsOtherImage) return NOT_TAKEN_OVER;
+  return isFirst ? NOT_APPLIED : null;
 }
 
 /**
