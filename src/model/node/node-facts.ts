@@ -181,6 +181,8 @@ export interface UnitFact {
   readonly dropIns?: readonly string[];
   /** Services that systemd restarts or reloads together with this unit. Their facts are reported too. */
   readonly dependents?: readonly string[];
+  /** If it runs a server, the units with which systemd stops or restarts it, also through others. */
+  readonly stopsWith?: readonly string[];
   /** The dependents that declare `PartOf=` this unit. */
   readonly parts?: readonly string[];
   /** The services that this timer, socket or path unit starts. Their facts are reported too. */

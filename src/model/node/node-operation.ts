@@ -145,7 +145,14 @@ export type NodeOperation =
   /** Loads the configuration files of sshd or a firewall. */
   | { readonly do: "load-config"; readonly service: string; readonly reverts: boolean }
   /** Runs a command that validates a service's configuration without changing anything. */
-  | { readonly do: "validate-unit"; readonly run: string }
+  | {
+      readonly do: "validate-unit";
+      readonly run: string;
+      /** The unit for which the node keeps the command once it has passed. */
+      readonly keptFor?: UnitName;
+      /** Set if it belongs to a server that only stops together with the changed unit. Its role may not have shipped it yet. */
+      readonly dependent?: string;
+    }
   /** `digest` names the rollout, for which the node records what ran before. */
   | { readonly do: "reboot"; readonly digest: string }
   | {

@@ -59,7 +59,7 @@ export interface CallerReload {
   readonly remembersAddresses: boolean;
   readonly service: string;
   readonly run: readonly string[];
-  /** Set for a reload that ends a rollback. Its files were just restored, and no reload has tried them. */
+  /** It must pass before each reload, because Apache exits if it refuses its files. */
   readonly validate?: readonly string[];
   /** The shipped files that it mounts. It is not reloaded if one was edited on the node. */
   readonly files: readonly string[];
@@ -147,6 +147,10 @@ export interface ServiceChange extends ServiceGrants {
   readonly action: "create" | "adopt" | "restart" | "reload" | "start";
   /** The services that it depends on, also through others. */
   readonly dependencies: readonly string[];
+  /** The running services whose namespaces it shares. */
+  readonly joins: readonly string[];
+  /** Set if the node keeps its `validate`, which then has no secret. */
+  readonly keepsValidation?: true;
   /** Set if its action is `reload`. */
   readonly reload?: ServiceReload | undefined;
   /** The `validate` of its `reload_with`, which must pass before its running container is stopped. */
@@ -167,6 +171,8 @@ export interface ServiceChange extends ServiceGrants {
   /** Whether it gets the recorded image again, wherever its tag points by now. */
   readonly keepsImage: boolean;
   readonly hasVolumes: boolean;
+  /** Set after a restore of its data, on which a job runs even in a rollback. */
+  readonly isRestored?: true;
   /** Set in a rollback of its role. It gets the image that it had with `releaseDigest`, and a job is created but not run. */
   readonly isReturning?: true;
   readonly digest: string;
@@ -216,6 +222,8 @@ export interface ServiceBefore {
   readonly reload?: ServiceReload | undefined;
   /** Set if the change does more than reload it. */
   readonly validate?: ServiceChange["validate"];
+  /** Set if it shares a namespace of another service, after which it is restored. */
+  readonly isJoined?: true;
   /** The number of its containers, if only that changes. */
   readonly formerReplicas?: number;
   /** In a takeover, the image that it ran, of which there is no record. */

@@ -1,4 +1,5 @@
 import { validateServiceCommand } from "../../shell/compose/release/restart-stack.ts";
+import { validateDependentsCommand } from "../../shell/services/validate-dependents.ts";
 import { type ComposeSpec, modelOf } from "../compose/compose-spec.ts";
 import { reloadOf } from "../compose/proxy/reloads.ts";
 import type { DeclaredResource } from "../contract.ts";
@@ -15,9 +16,19 @@ export function validationsOf(
   const spec = resources
     .map((resource) => (resource.shown ?? resource).spec)
     .find((one): one is ComposeSpec => one.type === "compose" && "name" in one && `compose:${one.name}` === stack);
-  return spec === undefined
-    ? validationsOfUnit({ name, user }, resources)
-    : validationsInStack(spec, service).filter(isFreeOfSecrets);
+  if (spec !== undefined) return validationsInStack(spec, service).filter(isFreeOfSecrets);
+  const hasOthers = user === null && resources.some((one) => isOtherValidatedUnit(one, name));
+  return [...validationsOfUnit({ name, user }, resources), ...(hasOthers ? [validateDependentsCommand(name)] : [])];
+}
+
+function isOtherValidatedUnit({ spec }: DeclaredResource, name: string): boolean {
+  return (
+    spec.type === "systemd_unit" &&
+    "name" in spec &&
+    spec.name !== name &&
+    "validate" in spec &&
+    spec.validate !== undefined
+  );
 }
 
 /** A service that shares the network of the named one is restarted with it. */

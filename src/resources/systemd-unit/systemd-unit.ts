@@ -16,7 +16,7 @@ import { serviceInterruptionOf } from "../due-restart.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { isCrashLooping, isMasked, isUnitActive, unitExists } from "../unit-state.ts";
-import { shellCommandSchema, validationRuns } from "../validate-key.ts";
+import { isFreeOfSecrets, shellCommandSchema, validationRuns } from "../validate-key.ts";
 import { installLinkQueries } from "./install-links.ts";
 import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
@@ -24,8 +24,8 @@ import { unitProblems } from "./unit-problems.ts";
 import { unitService } from "./unit-service.ts";
 import { triggerOf } from "./unit-triggers.ts";
 import {
+  dependentValidations,
   serverValidationsOf,
-  validationOperations,
   validationsOfDependents,
   withServerValidations,
 } from "./unit-validations.ts";
@@ -115,7 +115,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   compare,
   runs: validationRuns,
   actions: (resource, finding, facts) => [
-    ...validation(resource.spec, finding),
+    ...validation(resource, finding),
     ...singleAction(finding.verb, operations(resource, finding, facts)),
   ],
   trigger: (resource, other, facts, siblings) =>
@@ -138,7 +138,8 @@ function compare(
 ): ResourceFinding | null {
   const unit = unitName(resource.spec);
   const finding = compareUnit(resource, unitKey(unit), facts, context);
-  if (finding?.params.restart !== true) return finding;
+  // A unit that cannot reload is restarted instead.
+  if (finding?.params.restart !== true && finding?.params.reload !== true) return finding;
   return withServerValidations(
     finding,
     validationsOfDependents(unit, context.everyResource ?? context.siblings, facts),
@@ -149,8 +150,11 @@ function compare(
  * Returns `validate` as a separate action. If it fails, the restart has not begun, so the rollback does not restart the
  * service either.
  */
-function validation(spec: UnitSpec, finding: ResourceFinding): readonly Action[] {
-  const operations = validationOperations(validationsOf(spec, finding));
+function validation({ spec, shown }: DeclaredResource<UnitSpec>, finding: ResourceFinding): readonly Action[] {
+  const { validate: run } = spec;
+  const kept = isFreeOfSecrets((shown?.spec as UnitSpec | undefined)?.validate ?? "") && { keptFor: unitName(spec) };
+  const own: readonly NodeOperation[] = run === undefined ? [] : [{ do: "validate-unit", run, ...kept }];
+  const operations = [...own, ...dependentValidations(serverValidationsOf(finding))];
   return operations.length === 0 || finding.verb !== "start" ? [] : singleAction("validate", operations);
 }
 

@@ -4,7 +4,7 @@ import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import type { Service, ServiceState } from "../service-contract.ts";
 import { hasCrashed, isCrashLooping, isUnitActive } from "../unit-state.ts";
 import type { TriggeredUnit } from "./unit-triggers.ts";
-import { validationOperations, validationsOfDependents } from "./unit-validations.ts";
+import { dependentValidations, validationsOfDependents } from "./unit-validations.ts";
 
 interface DeclaredUnit extends TriggeredUnit {
   readonly enabled?: boolean | undefined;
@@ -20,10 +20,10 @@ export function unitService(spec: DeclaredUnit): Service {
     runsCode: /\.(service|target)$/.test(name),
     state: (facts) => stateOf(unit, facts),
     restart: (resources, _parts, facts) => ({
-      validation: validationOperations([
-        ...(validate === undefined ? [] : [{ unit: name, run: validate }]),
-        ...validationsOfDependents(unit, resources, facts),
-      ]),
+      validation: [
+        ...(validate === undefined ? [] : [{ do: "validate-unit", run: validate } as const]),
+        ...dependentValidations(validationsOfDependents(unit, resources, facts)),
+      ],
       operations: [{ do: "restart-unit", unit }],
     }),
     unit: {

@@ -16,16 +16,24 @@ export function validationsOfUnit({ name, user }: UnitName, resources: NodeResou
   return [...new Set(commands)].filter(isFreeOfSecrets).sort();
 }
 
-/** Returns the validations of the running servers that systemd restarts together with a unit, directly or not. */
+/** Returns the validations of the other running servers that systemd stops or restarts together with a unit. */
 export function validationsOfDependents(
   unit: UnitName,
   resources: NodeResources,
   facts: NodeFacts,
 ): readonly UnitValidation[] {
-  const names = new Set([unit.name]);
-  for (const name of names)
-    for (const dependent of facts.units.get(unitKey({ ...unit, name }))?.dependents ?? []) names.add(dependent);
-  return [...names].slice(1).flatMap((name) => validationsOfServer({ ...unit, name }, resources, facts));
+  const { id = unit.name, triggers = [] } = facts.units.get(unitKey(unit)) ?? {};
+  // The services of a socket are stopped for its restart.
+  const stopping = [id, ...(id.endsWith(".socket") ? triggers : [])];
+  const declared = resources.flatMap(({ spec }) =>
+    spec.type === "systemd_unit" && "name" in spec ? String(spec.name) : [],
+  );
+  return [...new Set(declared)].flatMap((name) => {
+    const other = facts.units.get(unitKey({ ...unit, name }));
+    const isStopped =
+      other?.id !== id && [other?.id, ...(other?.stopsWith ?? [])].some((one) => stopping.includes(one ?? ""));
+    return isStopped ? validationsOfServer({ ...unit, name }, resources, facts) : [];
+  });
 }
 
 /** Returns a unit's validations if it runs a proxy or web server. */
@@ -47,6 +55,7 @@ export function serverValidationsOf({ params }: Pick<ResourceFinding, "params">)
   return (params.validates as readonly UnitValidation[] | undefined) ?? [];
 }
 
-export function validationOperations(validations: readonly UnitValidation[]): readonly NodeOperation[] {
-  return validations.map(({ run }) => ({ do: "validate-unit", run }));
+/** Returns the operations that validate the servers which would stop together with another unit. */
+export function dependentValidations(validations: readonly UnitValidation[]): readonly NodeOperation[] {
+  return validations.map(({ unit, run }) => ({ do: "validate-unit", run, dependent: unit }));
 }

@@ -5,8 +5,8 @@ import type { Action, ResourceFinding, ResourceType } from "../contract.ts";
 import type { PathWrite } from "../path-write.ts";
 import type { NodeResources } from "../service-contract.ts";
 import {
+  dependentValidations,
   serverValidationsOf,
-  validationOperations,
   validationsOfDependents,
   validationsOfServer,
   withServerValidations,
@@ -69,7 +69,7 @@ export const upgrade: ResourceType<UpgradeSpec> = {
     // Only the health check runs. The other actions are kept without operations, so that a rollback can still undo
     // them.
     if (verb === "run") return actions.map((one) => (one.name === WATCH ? one : { ...one, operations: [] }));
-    const validations = validationOperations(serverValidationsOf(finding));
+    const validations = dependentValidations(serverValidationsOf(finding));
     return actions.map((one) =>
       one.name === "verify_artifact" ? { ...one, operations: [...one.operations, ...validations] } : one,
     );
@@ -122,10 +122,11 @@ function compare(spec: UpgradeSpec, facts: NodeFacts, resources: NodeResources):
     ...reason,
   };
   // A proxy that stops for the upgrade would not start again with files that it refuses, and neither in the rollback.
+  // If the upgrade replaces its own files, the present ones say nothing.
   const validations = runtimeOf(spec.runtime)
     .presupposes(spec)
     .units.flatMap((unit) => [
-      ...validationsOfServer(unit, resources, facts),
+      ...(spec.configs.length === 0 ? validationsOfServer(unit, resources, facts) : []),
       ...validationsOfDependents(unit, resources, facts),
     ]);
   return withServerValidations({ verb: "upgrade", severity: "drift", reasons: differs, params }, validations);

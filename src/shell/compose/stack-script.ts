@@ -7,6 +7,7 @@ import keepStorageScript from "./data/keep-storage.sh";
 import readStorageScript from "./data/read-storage.sh";
 import checkRecreationScript from "./proxy/check-recreation.sh";
 import reloadServiceScript from "./proxy/reload-service.sh";
+import restartValidationScript from "./proxy/restart-validation.sh";
 import lostNetworksScript from "./release/lost-networks.sh";
 import runComposeScript from "./run-compose.sh";
 import { STACK_INSPECTION } from "./stack-query.ts";
@@ -17,7 +18,7 @@ export const COMPOSE = [
   runComposeScript,
   lostNetworksScript,
 ];
-export const RELOAD_FUNCTIONS = [SERVER_FUNCTIONS, reloadServiceScript, checkRecreationScript];
+export const RELOAD_FUNCTIONS = [SERVER_FUNCTIONS, restartValidationScript, reloadServiceScript, checkRecreationScript];
 export const STORAGE = [readStorageScript, keepStorageScript];
 
 export function inTurn(commands: readonly string[]): string {

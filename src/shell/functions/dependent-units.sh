@@ -1,22 +1,12 @@
 # systemd stops the units that require a service together with it, and does not start them again with it.
 # rc_up_note_dependents UNIT lists the running ones in the backup. After an interrupted upgrade it adds to the list.
 rc_up_note_dependents() {
-  local known units unit
+  local unit
   [ -e "$rc_up_folder/unwatched" ] || : >"$rc_up_folder/dependents"
-  known=" $1 "
-  while [ $# -gt 0 ]; do
-    units=$(rc_my_briefly systemctl show --value -p RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo -- "$1")
-    shift
-    for unit in $units; do
-      # A name with a backslash is printed in quotes, with the backslash doubled.
-      case $unit in \"*) unit=$(printf '%s\n' "$unit" | sed 's/"//g; s/\\\\/\\/g') ;; esac
-      case $known in *" $unit "*) continue ;; esac
-      known="$known$unit "
-      set -- "$@" "$unit"
-      rc_my_briefly systemctl is-active -q -- "$unit" || continue
-      printf '%s\n' "$unit" >>"$rc_up_folder/dependents" || return 1
-      sync "$rc_up_folder/dependents" || return 1
-    done
+  for unit in $(rc_follow_units "$rc_dependent_units" "$1" rc_my_briefly systemctl); do
+    rc_my_briefly systemctl is-active -q -- "$unit" || continue
+    printf '%s\n' "$unit" >>"$rc_up_folder/dependents" || return 1
+    sync "$rc_up_folder/dependents" || return 1
   done
 }
 

@@ -86,7 +86,7 @@ rc_pa_collect_due() {
 rc_pa_follows_restart() {
   local unit="$1" required
   [ -n "$rc_pa_all_due" ] && rc_my_ask is-active -q -- "$unit" || return 1
-  for required in $(rc_my_ask show --value -p Requires,BindsTo,PartOf -- "$unit" | sed 's/"//g; s/\\\\/\\/g'); do
+  for required in $(rc_follow_units "$rc_needed_units" "$unit" rc_my_ask); do
     case $rc_pa_all_due in *" $rc_pa_prefix$required "*) return 0 ;; esac
   done
   return 1

@@ -95,14 +95,17 @@ rc_my_await_restart() {
 }
 
 # Systemd refuses to start a socket whose service is running, and the service would keep the old socket. So the service
-# is stopped first, and started afterwards. The names are stored, because a failed or interrupted attempt must not lose them.
+# is stopped first, and started afterwards with the units that need it. The names are stored, because a failed or interrupted attempt must not lose them.
 rc_my_run_socket() {
-  local verb="$1" socket="$2" stopped service
+  local verb="$1" socket="$2" stopped service dependent
   rc_my_culprit='' stopped=$rc_state/stopped-for-${rc_my_user:+$rc_my_user-}$socket
   if [ "$verb" = start ] && rc_my_ask is-active -q -- "$socket"; then return 0; fi
   for service in $(rc_my_ask show --value -p Triggers -- "$socket"); do
     case $(rc_my_ask is-active -- "$service") in inactive | failed | '') continue ;; esac
     printf '%s\n' "$service" >>"$stopped"
+    for dependent in $(rc_follow_units "$rc_dependent_units" "$service" rc_my_ask); do
+      if rc_my_ask is-active -q -- "$dependent"; then printf '%s\n' "$dependent" >>"$stopped"; fi
+    done
     # With the socket open, a connection would start the service again.
     rc_my_job stop "$socket" || return 1
     rc_my_job stop "$service" || return 1

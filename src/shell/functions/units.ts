@@ -1,4 +1,5 @@
 import { MAX_LOG_BYTES } from "../library.ts";
+import followUnitsScript from "../services/follow-units.sh";
 import { UNIT_RESULT_FUNCTION } from "../services/service-logs.ts";
 import unitFunctionsScript from "./unit-functions.sh";
 
@@ -10,4 +11,5 @@ import unitFunctionsScript from "./unit-functions.sh";
  */
 export const UNIT_FUNCTIONS = `rc_words_kept=${MAX_LOG_BYTES}
 ${UNIT_RESULT_FUNCTION}
+${followUnitsScript}
 ${unitFunctionsScript}`;

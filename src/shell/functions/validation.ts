@@ -1,3 +1,4 @@
+import { quote } from "../text.ts";
 import { hereDocumentOnFd5 } from "./steps.ts";
 
 /**
@@ -6,6 +7,13 @@ import { hereDocumentOnFd5 } from "./steps.ts";
  */
 export function runValidation(command: string): string {
   return `{ rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(command)}\n} || rc_fail config-refused`;
+}
+
+/** The same for a server that stops together with the changed unit. A command that cannot be started has refused nothing. */
+export function runValidationOfDependent(command: string, server: string): string {
+  const cause = quote(`${server} would stop with it, and could not start again with these files`);
+  return `{ rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(command)}\n}
+case $? in 0 | 126 | 127) ;; *) printf '%s\\n' ${cause}; rc_fail config-refused ;; esac`;
 }
 
 /** Defines `rc_my_validate`, which `rc_my_write` calls in the private directory that contains the new file. */

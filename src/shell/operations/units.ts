@@ -1,19 +1,21 @@
+import { unitValidationFile } from "../../model/node/applied-validations.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import type { UnitName } from "../../model/node/node-query.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { guessServer, provesItsReload } from "../../model/node/servers.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import * as simulatedCommands from "../../simulation/commands.ts";
 import * as simulatedUnits from "../../simulation/units/unit-operations.ts";
 import type { OperationBlock } from "../block.ts";
 import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { UNIT_FUNCTIONS } from "../functions/units.ts";
-import { runValidation } from "../functions/validation.ts";
+import { runValidation, runValidationOfDependent } from "../functions/validation.ts";
 import { formatPendingRestart, pendingFile } from "../pending-record.ts";
 import proveReloadScript from "../services/prove-reload.sh";
 import { SERVER_FUNCTIONS } from "../services/servers.ts";
 import { quote, quoteWords } from "../text.ts";
-import type { OperationDefinitions, OperationRollback, RollbackStep } from "./contract.ts";
+import { type OperationDefinitions, type OperationRollback, type RollbackStep, restoreFile } from "./contract.ts";
 
 interface OnUnit {
   readonly unit: UnitName;
@@ -43,9 +45,17 @@ const reloadUnit = (operation: Guarded): string =>
 
 function renderGuards({ unit, guards = [] }: Guarded): string {
   return guards
-    .map((guard) => `rc_my_guard_server ${who(unit)} ${quoteWords(unit.name, guard.unit, guard.run)} && `)
+    .map(({ unit: name, run }) => quoteWords(unit.name, name, run, unitValidationFile({ ...unit, name })))
+    .map((words) => `rc_my_guard_server ${who(unit)} ${words} && `)
     .join("");
 }
+
+const validateUnit: OperationBlock<"validate-unit"> = ({ run, keptFor, dependent }) => {
+  if (dependent !== undefined) return runValidationOfDependent(run, dependent);
+  if (keptFor === undefined) return runValidation(run);
+  return `${runValidation(run)} || return 1
+rc_store ${quoteWords(unitValidationFile(keptFor), run)} || rc_fail write-failed`;
+};
 
 /**
  * Renders the stop of a unit, including a unit that is still starting. One that had to be killed would otherwise stay
@@ -202,10 +212,10 @@ export const UNIT_OPERATIONS = {
     flush: "itself",
   },
   "validate-unit": {
-    shell: ({ run }) => runValidation(run),
+    shell: validateUnit,
     functions: [STEP_FUNCTIONS],
     simulate: (node, { run }) => simulatedCommands.simulateValidation(node, run),
-    inverse: () => [],
+    inverse: ({ keptFor }) => (keptFor ? [restoreFile(`${STATE_DIRECTORY}/${unitValidationFile(keptFor)}`)] : []),
     runsProgram: true,
     flush: "itself",
   },

@@ -21,7 +21,10 @@ rc_units() {
     case "${rc_restarts:-0} $rc_active" in
       *auto-restart* | [1-9]*) echo "exit $rc_number $(unset IFS; rc_judge_unit_exit "$rc_manager" "$rc_id")" ;;
     esac
-    if rc_select_server "$rc_pid"; then rc_print_server "$rc_number" "$rc_pid"; fi
+    if rc_select_server "$rc_pid"; then
+      rc_print_server "$rc_number" "$rc_pid"
+      echo "needs $rc_number $(unset IFS; rc_follow_units "$rc_needed_units" "$rc_id" $rc_manager | head -n 200 | paste -sd ' ' -)"
+    fi
     case $rc_source in /etc/init.d/* | /etc/rc.d/init.d/*) rc_note_init_script "$rc_number" "${rc_source##*/}" ;; esac
     # is-enabled stops at a unit whose file is gone, and runs init scripts for generated ones.
     case $rc_file in '' | /run/systemd/generator*) continue ;; esac

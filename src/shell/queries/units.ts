@@ -4,6 +4,7 @@ import { UNKNOWN_UNIT, type UnitFact } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { RunningServer } from "../../model/node/servers.ts";
 import type { QueryBlock } from "../block.ts";
+import followUnitsScript from "../services/follow-units.sh";
 import { EXIT_FUNCTIONS, parseExitVerdicts } from "../services/judge-exits.ts";
 import { parseServers, SERVER_FUNCTIONS } from "../services/servers.ts";
 import { FAILED_SERVICE_FUNCTIONS } from "../services/service-logs.ts";
@@ -19,6 +20,7 @@ import unitQuery from "./units.sh";
  *     <Property>=<value> (for each unit in turn; properties may repeat)
  *     exit <number> <verdict> (for each unit that systemd restarts)
  *     server <number> <name> <has workers> <is a proxy> (for each unit that runs one)
+ *     needs <number> <unit>… (for each such unit, those with which systemd stops it)
  *     shown <number>… (units whose links match the cached state)
  *     enabled <number>… (units whose `is-enabled` results follow, one per line)
  */
@@ -28,6 +30,7 @@ export const unitsQueryBlock: QueryBlock<UnitName, UnitFact> = {
       FAILED_SERVICE_FUNCTIONS,
       EXIT_FUNCTIONS,
       SERVER_FUNCTIONS,
+      followUnitsScript,
       SHOW,
       renderForEachManager(names, "rc_units_and_dependents"),
     ].join("\n"),
@@ -98,6 +101,7 @@ interface Answer {
   /** By the unit's number, which starts at 1. */
   readonly exits: ReadonlyMap<string, ExitVerdict>;
   readonly servers: ReadonlyMap<string, RunningServer>;
+  readonly needs: ReadonlyMap<string, readonly string[]>;
 }
 
 function readAnswers(section: string): Map<string, Answer> {
@@ -112,6 +116,7 @@ function readAnswers(section: string): Map<string, Answer> {
       blocks: readBlocks(lines.slice(0, list)),
       exits: parseExitVerdicts(lines),
       servers: parseServers(lines),
+      needs: readNeeds(lines),
       enabled: new Map([
         ...numbersIn(lines[list]).map((number) => [number, null] as const),
         ...readEnabled(lines.slice(list + 1)),
@@ -137,6 +142,11 @@ function readBlocks(lines: readonly string[]): ReadonlyMap<string, readonly stri
       return values;
     })
     .filter((values) => values.has("Id"));
+}
+
+function readNeeds(lines: readonly string[]): ReadonlyMap<string, readonly string[]> {
+  const listed = lines.filter((line) => line.startsWith("needs ")).map((line) => line.split(" "));
+  return new Map(listed.map(([, number = "", ...units]) => [number, units]));
 }
 
 /** Parses the `is-enabled` results. A unit without a result gets null, so its state from `systemctl show` applies. */
@@ -175,10 +185,12 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
       .filter((unit) => unit.endsWith(".service"));
   const dependents = [...new Set(DEPENDENT_PROPERTIES.flatMap(services))];
   const lastExit = answer.exits.get(String(number + 1));
+  const stopsWith = answer.needs.get(String(number + 1));
   return {
     reachable: true,
     ...(lastExit && { lastExit }),
     ...(value("MainPID") === "" ? {} : { server: answer.servers.get(String(number + 1)) ?? null }),
+    ...(stopsWith && { stopsWith }),
     ...(dependents.length === 0 ? {} : { dependents, parts: services("ConsistsOf") }),
     ...(services("Triggers").length === 0 ? {} : { triggers: services("Triggers") }),
     id: value("Id"),

@@ -5,6 +5,7 @@ import { contentText } from "../../../src/model/text-content.ts";
 import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
 import { deployHook, withValidations } from "../../../src/resources/certificate/deploy-hook.ts";
 import { validateServiceCommand } from "../../../src/shell/compose/release/restart-stack.ts";
+import { validateDependentsCommand } from "../../../src/shell/services/validate-dependents.ts";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { declare } from "../../support/resources/resource-case.ts";
@@ -93,6 +94,13 @@ describe("a proxy with a fixed address", () => {
     expect(await release(1, { backend: backend(1), web: fixed }, files)).toContain("web keeps running");
     expect([await proxyInstance(), await served()]).toEqual([before, "1"]);
   });
+
+  it("is recreated although it listens on that address", async () => {
+    const files = { "conf/server": PROXIES.nginx.text(80).replace("listen 80;", "listen 80; listen 172.31.9.50:81;") };
+    await release(0, { backend: backend(1), web: fixed }, files);
+    await release(0, { backend: backend(1), web: { ...fixed, environment: { TZ: "UTC" } } }, files);
+    expect(await sh(node, "docker inspect work-web-1")).toContain("TZ=UTC");
+  });
 });
 
 it.each([
@@ -116,7 +124,7 @@ docker start work-backend-1; docker rm -f gone; docker exec work-web-1 kill -HUP
   expect(await served()).toBe("3");
 });
 
-it("a rollback does not end Apache by reloading it with a restored file that it refuses", async () => {
+it("neither a rollback nor a release ends Apache by reloading it with a file that it refuses", async () => {
   const apache = { ...WEB, image: PROXIES.apache.image, depends_on: ["backend"] };
   const validate = ["/usr/sbin/apache2", "-t", "-d", "/tmp", "-f", "/conf/server"];
   const commands = { validate, run: PROXIES.apache.run };
@@ -128,6 +136,62 @@ it("a rollback does not end Apache by reloading it with a restored file that it 
   await release(1, { backend: crashing, web: apache }, { "conf/server": `${text}Timeout 9\n` }, commands);
   expect(await sh(node, "tail -n 1 /srv/work/conf/server")).toBe("Nonsense");
   expect([await proxyInstance(), await served()]).toEqual([before, "1"]);
+  await sh(node, "sed -i '$d' /srv/work/conf/server");
+  const including = { "conf/server": `${text}IncludeOptional /conf/*.site\n` };
+  await release(0, { backend: backend(1), web: apache }, including, commands);
+  await sh(node, "echo Nonsense >/srv/work/conf/manual.site");
+  expect(await release(1, { backend: backend(2), web: apache }, including, commands)).toContain("Nonsense");
+  expect([await proxyInstance(), await served()]).toEqual([before, "1"]);
+  await sh(node, "rm /srv/work/conf/manual.site");
+  await release(0, { backend: backend(1), web: WEB });
+});
+
+describe("a proxy in the network of another service", () => {
+  const services = (version: number) => ({
+    backend: backend(1),
+    vpn: container("sleep 86400 & wait", version),
+    web: { ...WEB, network_mode: "service:vpn", depends_on: ["backend"] },
+  });
+
+  it("keeps its network if a change of that service comes with files that it refuses", async () => {
+    await release(0, services(1));
+    const before = await proxyInstance();
+    await release(1, services(2), { "conf/server": "nonsense;\n" });
+    expect([await proxyInstance(), await served()]).toEqual([before, "1"]);
+  });
+
+  it("gets it back in a rollback, also if the change has not reached it", async () => {
+    await release(1, { ...services(3), vpn: container("exit 1", 3) });
+    expect(await served()).toBe("1");
+    await sh(node, "docker restart work-vpn-1");
+    const lacking = backend(2, { volumes: ["/etc/missing.conf:/etc/a.conf:ro"] });
+    expect(await release(1, { ...services(1), backend: lacking })).toContain("missing.conf");
+    expect(await served()).toBe("1");
+  });
+});
+
+it("a release that moves a proxy's file and fails is rolled back, although its validate cannot find the file", async () => {
+  await release(0, { backend: backend(1), web: WEB });
+  const command = ["/usr/sbin/nginx", "-c", "/conf/moved", "-g", "daemon off;"];
+  const healthcheck = { test: "false", interval: "1s", retries: 1 };
+  const commands = { validate: VALIDATE.with(-1, "/conf/moved"), run: PROXIES.nginx.run };
+  const services = { backend: backend(1), web: { ...WEB, command, healthcheck } };
+  expect(await release(1, services, { "conf/moved": PROXIES.nginx.text(81) }, commands)).toContain("[rolled-back]");
+  expect(await served()).toBe("1");
+});
+
+it("restart validates the file that has replaced a singly mounted one", async () => {
+  const web = { ...WEB, volumes: ["/etc/edge.conf:/conf/server:ro"], depends_on: ["backend"] };
+  writeFileSync(`${node.root}/etc/edge.conf`, PROXIES.nginx.text(80));
+  await release(0, { backend: backend(1), web });
+  const before = await proxyInstance();
+  const restart = () => repository.rollcall("restart", "role:work", "--service", "web", "--reason", "r");
+  await sh(node, "sed -i '$a nonsense;' /etc/edge.conf");
+  expect((await restart()).stdout).toContain("nonsense");
+  expect((await node.exec(validateServiceCommand("work", "web", VALIDATE))).stderr).toContain("nonsense");
+  expect([await proxyInstance(), await served()]).toEqual([before, "1"]);
+  await sh(node, "sed -i '$s/.*/# a comment/' /etc/edge.conf");
+  expect(await restart()).toMatchObject({ code: 0 });
   await release(0, { backend: backend(1), web: WEB });
 });
 
@@ -187,7 +251,8 @@ describe("a unit with which systemd would restart a proxy", () => {
   const reconcile = (code: number) => release(code, { backend: backend(4), web: WEB });
   const instance = () => sh(node, "systemctl is-active nginx; systemctl show -P InvocationID nginx");
 
-  it("is not restarted if the proxy refuses its files, also through a third unit", async () => {
+  it("is not restarted if the proxy refuses its files, also through other units", async () => {
+    await sh(node, "systemctl stop nginx");
     commit("app", unit("app", "sleep infinity", 1, ""));
     commit("edge", [{ type: "systemd_unit", name: "nginx.service", state: "started", validate: "nginx -t" }]);
     await reconcile(0);
@@ -195,18 +260,43 @@ describe("a unit with which systemd would restart a proxy", () => {
       node,
       `cd /etc/systemd/system; mkdir nginx.service.d
 printf '[Unit]\\nRequires=app.service\\n[Service]\\nExecStart=/bin/sleep infinity\\n' >between.service
-printf '[Unit]\\nRequires=between.service\\n' >nginx.service.d/app.conf
-systemctl daemon-reload; systemctl start between; echo 'nonsense;' >${MANUAL}`,
+printf '[Unit]\\nRequires=between.service\\n' >backends.target
+printf '[Unit]\\nRequires=backends.target\\n' >nginx.service.d/app.conf
+systemctl daemon-reload; systemctl start backends.target; echo 'nonsense;' >${MANUAL}`,
     );
     const before = await instance();
     expect((await repository.rollcall("restart", "role:app", "--reason", "a leak")).stdout).toContain("nginx");
     commit("app", unit("app", "sleep infinity", 2, ""));
-    expect(await reconcile(1)).toMatch(/nonsense.*\[rolled-back\]/);
+    expect(await reconcile(1)).toMatch(/nonsense.*nginx.service would stop with it.*\[rolled-back\]/);
+    expect((await node.exec(validateDependentsCommand("app.service"))).code).toBe(1);
+    expect((await node.exec(validateDependentsCommand("cron.service"))).code).toBe(0);
     expect(await instance()).toBe(before);
     await sh(node, `rm ${MANUAL}`);
     commit("app", unit("app", "sleep infinity", 3, ""));
     await reconcile(0);
     expect(await instance()).not.toBe(before);
+  });
+
+  it("has a socket, whose change starts the proxy again, or is refused", async () => {
+    const socket = (backlog: number) => [
+      {
+        type: "file",
+        path: "/etc/systemd/system/app.socket",
+        content: `[Socket]\nListenStream=/run/app\nBacklog=${backlog}\n`,
+      },
+      { type: "systemd_unit", name: "app.socket", state: "started" },
+      ...unit("app", "sleep infinity", 3, ""),
+    ];
+    for (const backlog of [1, 2]) {
+      commit("app", socket(backlog));
+      await reconcile(0);
+    }
+    const before = await instance();
+    await sh(node, `echo 'nonsense;' >${MANUAL}`);
+    commit("app", socket(3));
+    expect(await reconcile(1)).toContain("nonsense");
+    expect(await instance()).toBe(before);
+    await sh(node, `rm ${MANUAL}; systemctl stop app.socket`);
   });
 
   it("is not restarted by a rollback that restores a file which the proxy refuses", async () => {
@@ -215,5 +305,24 @@ systemctl daemon-reload; systemctl start between; echo 'nonsense;' >${MANUAL}`,
     commit("app", [corrected, ...unit("app", "sleep infinity", 4, "")], ["test -e /run/ready"]);
     expect(await reconcile(1)).toMatch(/nginx.service would restart with it.*nonsense/);
     expect(await sh(node, `cat ${MANUAL}; systemctl is-active nginx`)).toBe("nonsense;\nactive");
+  });
+
+  it("does not keep a proxy from being rolled back whose new validate has gone with the change", async () => {
+    await sh(node, `rm ${MANUAL}`);
+    const script = { type: "file", path: "/usr/local/bin/check-edge", mode: "0755", content: "#!/bin/sh\nnginx -t\n" };
+    const site = { type: "file", id: "site", path: "/etc/nginx/conf.d/site.conf", content: "server { listen 82; }\n" };
+    const proxy = {
+      type: "systemd_unit",
+      name: "nginx.service",
+      state: "started",
+      validate: script.path,
+      reload_on: ["site"],
+    };
+    commit("edge", [script, site, proxy], ["test -e /run/ready"]);
+    await reconcile(1);
+    await vi.waitFor(async () => expect(await sh(node, "ss -Htln sport = :82")).toBe(""), { timeout: 10_000 });
+    expect(await sh(node, "systemctl is-active nginx; cat /var/lib/rollcall/validate/+nginx.service")).toBe(
+      "active\nnginx -t",
+    );
   });
 });

@@ -6,6 +6,7 @@ import { renderBoardAndMetricsFiles } from "../../../src/commands/rollout/observ
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { audit } from "../../../src/engine/audit/audit.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
+import { sha256Hex } from "../../../src/kit/digest.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { BOARD_FILE, METRICS_FILE } from "../../../src/model/observed/observed-layout.ts";
 import { contentText } from "../../../src/model/text-content.ts";
@@ -13,6 +14,8 @@ import { auditTitle, needsAuditIssue } from "../../../src/render/audit/audit-iss
 import { auditSections } from "../../../src/render/audit/audit-sections.ts";
 import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
 import { deployHook, withValidations } from "../../../src/resources/certificate/deploy-hook.ts";
+import { validateServiceCommand } from "../../../src/shell/compose/release/restart-stack.ts";
+import { validateDependentsCommand } from "../../../src/shell/services/validate-dependents.ts";
 import { planRehearsal } from "../../../src/tools/rehearsal/plan/plan-rehearsal.ts";
 import { reviewed, SETTLED } from "../../invariants/promises/planned.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
@@ -378,6 +381,11 @@ it("the text of the hook is unchanged, because upgrading rollcall must not be dr
   expect(deployHook(order, [{ name: "web.service", user: null, how: "reload" }]).content?.sha256).toMatchInlineSnapshot(
     `"09c7a499789b79dee8e1304b93610d46e42ee388d12d0a08b61dcac47ae619a4"`,
   );
+});
+
+it("so is the text of its validations", () => {
+  const texts = [validateDependentsCommand("web.service"), validateServiceCommand("edge", "web", ["nginx", "-t"])];
+  expect(sha256Hex(texts.join())).toMatchInlineSnapshot();
 });
 
 it.each([

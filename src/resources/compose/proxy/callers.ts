@@ -94,7 +94,7 @@ function reloadsOf(own: Neighbor, around: Surroundings, areDue = false): readonl
       remembersAddresses: remembersAddresses(one, around),
       service: one.service.name,
       run,
-      ...(areDue && validate && { validate }),
+      ...(validate && { validate }),
       files: modelOf(one.stack).shipped.filter(isMounted),
     };
   });

@@ -17,6 +17,7 @@ import {
 import { encodeBase64Lines } from "../../../shell/text.ts";
 import type { Action, DeclaredResource, ResourceFinding } from "../../contract.ts";
 import { isRestoring, RESTORE } from "../../data/with-data.ts";
+import { isFreeOfSecrets } from "../../validate-key.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "../compose-spec.ts";
 import { whyChangeIsIrreversible } from "../data/irreversible-release.ts";
 import { isUnshippedFile } from "../data/mounted-files.ts";
@@ -197,6 +198,7 @@ function changeOf(
         wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((one) => !isStopped(one)),
         ...(start_first &&
           containersOf(name)[0] && { switched: { ports: containersOf(name)[0]?.ports ?? [], callers } }),
+        ...(planned.some(({ service }) => service.name === name && service.joins.length > 0) && { isJoined: true }),
         ...(lingering.includes(name) && { outlastsSwitches: true }),
         ...(action === "reload" ? { reload: commands.get(name) } : { validate: commands.get(name)?.validate }),
         reloads,
@@ -219,13 +221,20 @@ function servicesOfJobs(planned: readonly Planned[], services: readonly ServiceM
 function serviceChange({ service, change }: Planned, resource: Stack, facts: NodeFacts): ServiceChange {
   const { name, isJob, image, digest, first, base, replicas, mounts, grants } = service;
   const action = change.action === "scale" ? "adopt" : change.action;
+  const onNode = stackOnNode(resource.spec.name, facts);
+  const shownValidation = reloadOf(
+    (resource.shown?.spec as ComposeSpec | undefined) ?? resource.spec,
+    service,
+  )?.validate;
   return {
     name,
     action: action === "restart" || action === "reload" || action === "start" || action === "adopt" ? action : "create",
     dependencies: [...dependenciesOf([name], modelOf(resource.spec).services)].filter((one) => one !== name),
     reload: action === "reload" ? reloadOf(resource.spec, service) : undefined,
     validate: reloadOf(resource.spec, service)?.validate,
-    foundImageId: runningImageId({ service, change }, stackOnNode(resource.spec.name, facts)),
+    joins: service.joins.filter((owner) => onNode.containers.some((one) => one.service === owner && !isStopped(one))),
+    ...(shownValidation && isFreeOfSecrets(shownValidation.join(" ")) && { keepsValidation: true }),
+    foundImageId: runningImageId({ service, change }, onNode),
     isJob,
     initializes: service.holdsData && !isJob && change.reason === "new-service",
     containerName: service.containerName,
@@ -239,6 +248,7 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     keepsImage: change.to === undefined,
     hasVolumes: service.mounts.some(({ kind }) => kind === "volume" || kind === "anonymous"),
     ...(resource.returning && { isReturning: true }),
+    ...(change.reason === RESTORE && { isRestored: true }),
     grants,
     digest,
     firstDigest: first.digest,

@@ -16,7 +16,7 @@ rc_st_check_recreation() {
   # The engine does not start a second container with the same fixed address on a LAN, for example.
   case $refusal in *'Error response from daemon'*) has_started=no ;; esac
   if rc_st_exec config-refused "the validation of $service" "$id" "$@"; then
-    [ "$has_started" = yes ] && rc_st_validate_copy "$service" "$id" "$@" || return 0
+    [ "$has_started" = yes ] && rc_st_run_in_copy "$id" "$@" >/dev/null 2>&1 || return 0
   elif [ "$has_started" = no ]; then
     refusal=$rc_detail
   fi
@@ -26,7 +26,8 @@ rc_st_check_recreation() {
 }
 
 # Prints an override file for a trial container. It drops the fixed addresses that the running container has, unless that
-# is on a network other than a bridge, where the address that the engine picks may be another machine's.
+# is on a network other than a bridge, where the address that the engine picks may be another machine's. nginx binds its
+# addresses in a validation, so the trial may bind any.
 rc_st_print_trial_override() {
   local service="$1" id="$2"
   printf 'services:\n  "%s":\n    pull_policy: never\n' "$service"
@@ -40,7 +41,11 @@ rc_st_print_trial_override() {
     /^      [^ ]/ { network = $0 "\n" }
     /^    mac_address:/ { print "    mac_address: \"\"" }
     key == "networks:" && /^        (ipv4|ipv6|mac)_address:/ { fixed = fixed network "        " $1 " \"\"\n"; network = "" }
-    END { if (fixed != "") printf "    networks:\n%s", fixed }'
+    key == "networks:" && /^        ipv[46]_address:/ { families[substr($1, 1, 4)] }
+    END {
+      if (fixed != "") printf "    networks:\n%s", fixed
+      for (family in families) printf "%s      net.%s.ip_nonlocal_bind: \"1\"\n", (count++ ? "" : "    sysctls:\n"), family
+    }'
 }
 
 # SERVICE ID WORD...: runs the validation in a container of the new definition, which has no ports and no aliases.
@@ -57,18 +62,5 @@ rc_st_validate_new() {
   cd / || return 1
   rc_ct rm -fv "$name" >/dev/null 2>&1
   rm -f -- "$rc_st_record.trial"
-  return "$status"
-}
-
-# SERVICE ID WORD...: runs the validation in a copy of a running container, without what its entrypoint has written.
-rc_st_validate_copy() {
-  local name="$rc_st_name-$1-rollcall-trial" id="$2" status
-  shift 2
-  rc_ct_ask "$id" '{{range .Config.Env}}{{println .}}{{end}}' |
-    rc_ct run --rm --name "$name" --env-file /dev/stdin --volumes-from "$id" --network "container:$id" --entrypoint '' \
-      --user "$(rc_ct_ask "$id" '{{.Config.User}}')" --workdir "$(rc_ct_ask "$id" '{{or .Config.WorkingDir "/"}}')" \
-      "$(rc_ct_ask "$id" '{{.Image}}')" "$@" >/dev/null 2>&1
-  status=$?
-  rc_ct rm -fv "$name" >/dev/null 2>&1
   return "$status"
 }

@@ -8,32 +8,18 @@ rc_st_find_running() {
   [ -n "$rc_st_ids" ] || rc_fail container-failed "$service cannot be reloaded, because it does not run"
 }
 
-# SERVICE PATH...: a mount of a single file keeps showing the old one if something has replaced it on the node. A reload
-# would then succeed, and change nothing.
+# SERVICE PATH...: with an outdated mount of a single file, a reload would succeed, and change nothing.
 rc_st_need_current_files() {
-  local service="$1" id root path
+  local service="$1" id path
   shift
   rc_st_find_running "$service" || return
   for id in $rc_st_ids; do
-    root=/proc/$(rc_ct_ask "$id" '{{.State.Pid}}')/root
     for path; do
-      rc_st_sees_file "$id" "$root" "$path" && continue
+      rc_st_sees_files "$id" "$path" && continue
       rc_fail container-failed "$service still sees an earlier $path, because that file was replaced on the node; run docker restart $id there once, and retry"
       return
     done
   done
-}
-
-# Succeeds if the container reads the file's present content wherever it mounts that file.
-rc_st_sees_file() {
-  local id="$1" root="$2" path="$3" source target
-  rc_ct_ask "$id" '{{range .Mounts}}{{println .Source}}{{println .Destination}}{{end}}' |
-    while IFS= read -r source && IFS= read -r target; do
-      [ "$source" = "$path" ] || continue
-      # A link such as /var/run would be followed on the node, and not in the container.
-      case $target in /var/run/*) [ ! -L "$root/var/run" ] || target=${target#/var} ;; esac
-      timeout 20 cmp -s -- "$path" "$root$target" || exit 1
-    done
 }
 
 # CODE WHAT ID WORD...: runs a command in a container.
@@ -48,7 +34,7 @@ rc_st_quote_failure() {
   local code="$1" what="$2" log="$rc_st_record.log" status output
   shift 2
   "$@" >"$log" 2>&1
-  status=$?
+  status=$? rc_st_last_status=$?
   output=$(rc_excerpt 3 <"$log" | rc_tail 1500)
   [ "$status" = 0 ] || cat -- "$log"
   rm -f -- "$log"
@@ -69,6 +55,36 @@ rc_st_validate_files() {
   done
 }
 
+# SERVICE WORD...: validates the files that its containers would get from a restart.
+rc_st_validate_for_restart() {
+  local service="$1" id
+  shift
+  rc_st_find_running "$service" || return
+  for id in $rc_st_ids; do
+    if rc_st_sees_files "$id"; then
+      rc_st_exec config-refused "the validation of $service" "$id" "$@"
+    else
+      rc_st_quote_failure config-refused "the validation of $service" rc_st_run_in_copy "$id" "$@"
+    fi || return
+  done
+}
+
+# CHECK SERVICE WORD...: validates restored files with the function CHECK. The words may belong to the version that was
+# just removed, so those that the node has kept of the earlier one overrule them. A command that cannot start refuses nothing.
+rc_st_check_restored() {
+  local check="$1" service="$2" kept="$rc_state/validate/compose:$rc_st_name:$2"
+  shift
+  rc_st_last_status=''
+  "$check" "$@" && return 0
+  [ "$rc_code" = config-refused ] || return 1
+  if [ -s "$kept" ]; then
+    rc_st_forget_failure
+    eval "set -- $(cat -- "$kept")"
+    "$check" "$service" "$@" && return 0
+  fi
+  case $rc_st_last_status in 126 | 127) rc_st_forget_failure ;; *) return 1 ;; esac
+}
+
 # SERVICE OTHERS WORD...: validates the files of a service that runs and is about to be restarted, because it would not
 # start with files that it refuses. They may name one of the OTHERS, which the same step is going to start.
 rc_st_check_restart() {
@@ -76,11 +92,11 @@ rc_st_check_restart() {
   shift 2
   running=$(rc_sw_list_running "$rc_st_name" "$service") || rc_st_fail_engine || return
   [ -n "$running" ] || return 0
-  rc_st_validate_files "$service" "$@" && return 0
+  rc_st_validate_for_restart "$service" "$@" && return 0
   if [ -n "$others" ]; then
     rc_st_forget_failure
     rc_st_start $others || return
-    rc_st_validate_files "$service" "$@" && return 0
+    rc_st_validate_for_restart "$service" "$@" && return 0
   fi
   rc_fail config-refused "$service keeps running, and is not restarted: $rc_detail"
 }

@@ -72,7 +72,7 @@ export function reloadRestoredCallers(services: readonly ServiceBefore[]): strin
 /** Renders the tests of those reloads without which a change could take a site down. */
 export function checkReloads(reloads: readonly CallerReload[]): string[] {
   const check = (one: CallerReload): string => {
-    const reload = `rc_st_try_reload ${quoteWords(one.stack, one.service, ...one.run)}`;
+    const reload = afterValidation(one, `rc_st_try_reload ${quoteWords(one.stack, one.service, ...one.run)}`);
     return `rc_sw_check_reload ${quoteWords(one.stack, one.service, renderIsSettled(one), reload)}`;
   };
   return [...new Set(reloads.filter(({ remembersAddresses }) => remembersAddresses).map(check))];
@@ -88,7 +88,12 @@ function renderIsSettled({ stack, isOwnStack, files }: CallerReload): string {
   return `rc_sw_is_settled ${quoteWords(stack, pending, ...files)}`;
 }
 
-function renderRun({ stack, service, validate, run }: CallerReload): string {
-  const inContainers = (words: readonly string[]): string => `rc_sw_reload ${quoteWords(stack, service, ...words)}`;
-  return validate === undefined ? inContainers(run) : `{ ${inContainers(validate)} && ${inContainers(run)}; }`;
+function renderRun(reload: CallerReload): string {
+  return afterValidation(reload, `rc_sw_reload ${quoteWords(reload.stack, reload.service, ...reload.run)}`);
+}
+
+function afterValidation({ stack, service, validate }: CallerReload, command: string): string {
+  return validate === undefined
+    ? command
+    : `{ rc_sw_reload ${quoteWords(stack, service, ...validate)} && ${command}; }`;
 }

@@ -1,4 +1,5 @@
 import { groupBy } from "../../../kit/group-by.ts";
+import { containerValidationFile } from "../../../model/node/applied-validations.ts";
 import { buildHashOf } from "../../../model/node/image-build.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { Reload } from "../../../model/node/reloads.ts";
@@ -66,6 +67,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
       ...[...switches].flatMap((name) => (serving.has(name) ? [] : `rc_sw_abandon ${quote(name)}`)),
       ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
       ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
+      ...groups.flat().flatMap((one) => keepValidation(stack.name, one)),
       "rc_st_commit",
       ...(data === "restored" ? [`rc_my_backup finish-restore ${quote(dataName)}`] : []),
       ...(data === undefined ? [] : [`rm -f -- ${renderDataFile(dataName, "accepted")}`]),
@@ -91,6 +93,13 @@ function onlyReloads({ stack, groups, removals }: StackChange, facts: NodeFacts)
       invocations: own.map(({ invocation }) => invocation),
     };
   });
+}
+
+function keepValidation(stack: string, { name, validate, keepsValidation }: ServiceChange): readonly string[] {
+  if (!validate || !keepsValidation) return [];
+  return [
+    `{ rc_store ${quoteWords(containerValidationFile(stack, name), quoteWords(...validate))} || rc_fail write-failed; }`,
+  ];
 }
 
 function keepsRunning({ isJob, replicas }: ServiceChange): boolean {
@@ -123,7 +132,7 @@ function sparing(services: readonly ServiceChange[], commands: string): string {
 
 /**
  * Validates the files of running services before they are recreated. Refused files may name another service of the group,
- * so the others then go first, and the validation is repeated.
+ * so the others then go first, and the validation is repeated. A service whose network it shares cannot go first.
  */
 function changeValidated(
   services: readonly ServiceChange[],
@@ -132,7 +141,8 @@ function changeValidated(
   const validated = services.filter(({ action, validate }) => validate && (action === "create" || action === "adopt"));
   if (validated.length === 0) return change(services);
   const check = inTurn(validated.flatMap(checkRecreation));
-  const last = services.filter((one) => validated.some(({ name }) => [one.name, ...one.dependencies].includes(name)));
+  const waiting = validated.flatMap(({ name, joins }) => [name, ...joins]);
+  const last = services.filter((one) => waiting.some((name) => [one.name, ...one.dependencies].includes(name)));
   const first = services.filter((one) => !last.includes(one));
   if (first.length === 0) return inTurn([check, change(services)]);
   const inOrder = inTurn(["rc_st_forget_failure", change(first), check, change(last)]);
@@ -172,8 +182,8 @@ function changeGroup(
   ];
   const created = having("create", "adopt");
   const jobs = services.filter(({ isJob }) => isJob);
-  const started = services.filter(({ isJob, isReturning, action }) =>
-    isJob ? !isReturning && action !== "adopt" : action !== "reload",
+  const started = services.filter(({ isJob, isReturning, isRestored, action }) =>
+    isJob ? (!isReturning || isRestored) && action !== "adopt" : action !== "reload",
   );
   const reloaded = having("reload");
   return [

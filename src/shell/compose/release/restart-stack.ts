@@ -1,4 +1,5 @@
 import { quote, quoteWords } from "../../text.ts";
+import restartValidationScript from "../proxy/restart-validation.sh";
 
 /**
  * Returns a self-contained command that restarts the running containers of `STACK`, or of `STACK/SERVICE`. It is for
@@ -11,10 +12,17 @@ export function restartStackCommand(name: string): string {
   return `{ ids=$(${own}) && { [ -z "$ids" ] || { docker restart $ids && ${joined}; } >/dev/null; }; }`;
 }
 
-/** Returns a self-contained command that fails if a running container of the service refuses its files. */
+/** Returns a self-contained command that fails if a running container of the service refuses the files that a restart gives it. */
 export function validateServiceCommand(stack: string, service: string, words: readonly string[]): string {
   const running = `${listRunning(stack, service)} --filter status=running`;
-  return `(ids=$(${running}) && for id in $ids; do docker exec "$id" ${quoteWords(...words)} || exit; done)`;
+  return `rc_ct() { docker "$@"; }
+rc_ct_ask() { docker container inspect -f "$2" "$1"; }
+${restartValidationScript}
+ids=$(${running}) || exit
+set -- ${quoteWords(...words)}
+for id in $ids; do
+  if rc_st_sees_files "$id"; then docker exec "$id" "$@"; else rc_st_run_in_copy "$id" "$@"; fi || exit
+done`;
 }
 
 function listRunning(stack: string, service?: string): string {

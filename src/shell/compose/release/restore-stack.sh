@@ -26,8 +26,8 @@ rc_st_review() {
   fi
   [ "$is_job" = no ] || return 0
   invocations=$(printf '%s\n' "$own" | rc_st_containers_awk 'NF { gsub(/"/, "", started); printf " %s@%s %s ", id, started, status }')
-  # A container that has lost its name gets it back by being created again.
-  if [ -n "$invocation" ] && rc_st_is_aside "$old_id"; then invocations=''; fi
+  # A container that has lost its name or its network gets it back by being created again.
+  if [ -n "$invocation" ] && { rc_st_is_aside "$old_id" || rc_st_is_cut_off "$old_id"; }; then invocations=''; fi
   # A recreation that was cut off has left the replacement unstarted, and the engine may still be stopping the old container.
   # A switch notes that itself, which covers a restart too.
   unstarted=$(printf '%s\n' "$own" | rc_st_containers_awk 'status == "created" && id != old { print id }' old="$old_id")
@@ -53,6 +53,15 @@ rc_st_review() {
   [ "$was_running" = no ] || rc_st_starts="$rc_st_starts $service"
 }
 
+# Succeeds if a running container shares the network of another, which has started again since, or is gone.
+rc_st_is_cut_off() {
+  local own owner
+  own=$(rc_ct_ask "$1" '{{.State.Pid}} {{.HostConfig.NetworkMode}}' 2>/dev/null)
+  case $own in [1-9]*' container:'*) ;; *) return 1 ;; esac
+  owner=$(rc_ct_ask "${own#*:}" '{{.State.Pid}}' 2>/dev/null)
+  [ "$(readlink "/proc/${own%% *}/ns/net")" != "$(readlink "/proc/${owner:-0}/ns/net")" ]
+}
+
 # SERVICE REVIEW WORD...: runs the shell REVIEW, unless that would stop a running service whose validation refuses the
 # restored files. It then sets rc_st_refusal, and fails.
 rc_st_review_validated() {
@@ -61,7 +70,7 @@ rc_st_review_validated() {
   rc_st_refusal=''
   eval "$review" || return
   [ "$rc_st_stops/$rc_st_creates" != "$stops/$creates" ] || return 0
-  rc_st_check_recreation "$service" "$@" && return 0
+  rc_st_check_restored rc_st_check_recreation "$service" "$@" && return 0
   rc_st_stops=$stops rc_st_creates=$creates rc_st_starts=$starts rc_st_refusal=${rc_detail#*: }
   rc_st_forget_failure
   return 1

@@ -1,5 +1,7 @@
+import { containerValidationFile } from "../../../model/node/applied-validations.ts";
 import type { ServiceBefore, StackChange, StackRollback } from "../../../model/node/stack-change.ts";
 import { stackRecordPath } from "../../../model/node/stack-facts.ts";
+import { STATE_DIRECTORY } from "../../../model/node/state-directory.ts";
 import * as simulated from "../../../simulation/stacks/stack-operations.ts";
 import { defineOperation, type OperationRollback, restoreFile } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
@@ -23,6 +25,11 @@ export function rollbackOfChange({
   return [
     restoreFile(stackRecordPath(stack.name)),
     restoreFile(`${stackRecordPath(stack.name)}.earlier`),
+    ...groups
+      .flat()
+      .flatMap(({ name, keepsValidation }) =>
+        keepsValidation ? restoreFile(`${STATE_DIRECTORY}/${containerValidationFile(stack.name, name)}`) : [],
+      ),
     previous === null
       ? { phase: "stop", operation: withdrawStack({ name: stack.name }) }
       : {
@@ -38,10 +45,11 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
     const covered = [...new Set([...switched.map(({ name }) => name), ...leftovers])];
     const last = services.filter(({ outlastsSwitches }) => outlastsSwitches);
     const reloaded = services.filter(({ reload }) => reload !== undefined);
-    const first = services.filter((one) => ![...switched, ...last, ...reloaded].includes(one));
+    const others = services.filter((one) => ![...switched, ...last, ...reloaded].includes(one));
+    const [first, joined] = [others.filter(({ isJoined }) => !isJoined), others.filter(({ isJoined }) => isJoined)];
     const restoreAll = [
       "rc_st_lost='' rc_st_postponed=''",
-      ...[first, ...switched.map((one) => [one]), last, reloaded].flatMap((group) =>
+      ...[first, ...switched.map((one) => [one]), last, joined, reloaded].flatMap((group) =>
         group.length === 0 ? [] : `{ ${inTurn(restoreGroup(group, movesNames))} || rc_st_defer_failure; }`,
       ),
       ...services.flatMap((one) => restorePostponed(one, movesNames)),
@@ -104,7 +112,9 @@ function review({ name, invocation, isJob, wasRunning, holdsData, formerReplicas
   const plain = `rc_st_review ${quoteWords(name, invocation ?? "", ...[isJob, wasRunning, holdsData].map(yesOrNo))}`;
   if (reload === undefined) return plain;
   const reloading = inTurn([
-    ...(reload.validate === null ? [] : [`rc_st_validate_files ${quoteWords(name, ...reload.validate)}`]),
+    ...(reload.validate === null
+      ? []
+      : [`rc_st_check_restored rc_st_validate_files ${quoteWords(name, ...reload.validate)}`]),
     `rc_st_reload ${quoteWords(name, ...reload.run)}`,
   ]);
   return `if rc_st_was_reloaded ${quote(name)}; then rc_st_reload_restored ${quoteWords(name, reloading)}; else ${plain}; fi`;

@@ -1,0 +1,29 @@
+# A mount of a single file keeps showing the old one if something has replaced it on the node, until the container starts
+# again. The hooks of certificates contain this file, so a change of its text is drift on their nodes.
+
+# ID [PATH]: succeeds if the container reads the present content of this file, or of each one, wherever it mounts it singly.
+rc_st_sees_files() {
+  local id="$1" path="${2-}" root source target
+  root=/proc/$(rc_ct_ask "$id" '{{.State.Pid}}')/root
+  rc_ct_ask "$id" '{{range .Mounts}}{{println .Source}}{{println .Destination}}{{end}}' |
+    while IFS= read -r source && IFS= read -r target; do
+      if [ -n "$path" ]; then [ "$source" = "$path" ]; else [ -f "$source" ]; fi || continue
+      # A link such as /var/run would be followed on the node, and not in the container.
+      case $target in /var/run/*) [ ! -L "$root/var/run" ] || target=${target#/var} ;; esac
+      timeout 20 cmp -s -- "$source" "$root$target" || exit 1
+    done
+}
+
+# ID WORD...: runs a command in a copy of a running container. It has the present files, and nothing that the entrypoint wrote.
+rc_st_run_in_copy() {
+  local id="$1" name="rollcall-trial-$1" status
+  shift
+  rc_ct rm -fv "$name" >/dev/null 2>&1
+  rc_ct_ask "$id" '{{range .Config.Env}}{{println .}}{{end}}' |
+    rc_ct run --rm --name "$name" --env-file /dev/stdin --volumes-from "$id" --network "container:$id" --entrypoint '' \
+      --user "$(rc_ct_ask "$id" '{{.Config.User}}')" --workdir "$(rc_ct_ask "$id" '{{or .Config.WorkingDir "/"}}')" \
+      "$(rc_ct_ask "$id" '{{.Image}}')" "$@"
+  status=$?
+  rc_ct rm -fv "$name" >/dev/null 2>&1
+  return "$status"
+}
