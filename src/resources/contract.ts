@@ -76,8 +76,12 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly isWithheld?: true;
   /** Set while `rollback` returns to this version of the resource, and says whether the release has changed it. */
   readonly returning?: "changed" | "unchanged";
-  /** For data, the files in it that its role enforces, and the writers that its role does not start. */
-  readonly beside?: { readonly files: readonly string[]; readonly undeclaredWriters: readonly string[] };
+  /** For data, the files in it that its role enforces, the writers that its role does not start, and the names of the role's directories. */
+  readonly beside?: {
+    readonly files: readonly string[];
+    readonly undeclaredWriters: readonly string[];
+    readonly directories?: readonly string[];
+  };
   /** Set for data in a role that only observes, on a node without a backup. Nothing reads its declaration there. */
   readonly isDataUndeclared?: true;
   /** Set on a node with a `backup`. */

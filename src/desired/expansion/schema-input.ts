@@ -7,7 +7,7 @@ import { childOrigin, expansionErrorAt, type SourceOrigin } from "./expansion-er
 
 /** The resource keys that may contain secrets, because their values only reach a file or a process environment. */
 const TEXT_KEYS = new Set(["content", "line"]);
-const ENVIRONMENT_KEYS = new Set(["vars", "env", "registries"]);
+const ENVIRONMENT_KEYS = new Set(["vars", "env", "registries", "password"]);
 
 /**
  * Converts a rendered value to the all-strings form of parsed YAML, which the schemas expect. `keys` is its path within

@@ -92,6 +92,8 @@ function earlierOn(
   const moving = movingTo(plan, observedState).flatMap((node) =>
     isComing(unit.id, node) ? [] : `${unit.id} on ${node}`,
   );
+  // The old node serves until its data is handed over, and its release would take it out of its load balancer.
+  const isAwaited = plan.cells.some((cell) => cell.state === "pending" && cell.reason === "data-missing");
   for (const { node, action } of unit.targets) {
     if (action !== "release") continue;
     const markers = new Map(observedState.states.get(node)?.markers.map((marker) => [marker.unit as string, marker]));
@@ -102,7 +104,7 @@ function earlierOn(
       const isNew = isServing && other.target.action === "converge" && !wasThere(marker);
       return (isNew || dependsOn(other, unit.id, marker)) && !isComing(other.unit.id, node);
     });
-    const on = [...others.map((other) => other.unit.id), ...(isServing ? moving : [])];
+    const on = [...others.map((other) => other.unit.id), ...(isServing || isAwaited ? moving : [])];
     if (on.length > 0) earlier.set(node, on);
   }
   return earlier;

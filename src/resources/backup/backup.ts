@@ -83,7 +83,7 @@ function undeclaredFacts({ spec, data }: Backup, facts: NodeFacts): readonly Sta
       : status.declared;
     return data.declared.has(name) || status["handed-over"] || status.empty || !isCovered
       ? []
-      : backupFacts({ name, storage: [] }, data.backup, facts);
+      : backupFacts({ name, storage: [], holders: [] }, data.backup, facts);
   });
 }
 

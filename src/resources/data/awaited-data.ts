@@ -77,9 +77,15 @@ export function findAwaitedData<Resource extends DeclaredResource>(
     ({ source }) => source && capability.fillingOf(source, facts) !== "missing",
   );
   const empty = isSameMachine && exists ? [] : findEmptyStorage(set, capability, facts);
-  if (empty.length === 0) return null;
+  // Any role or package may have put a file there, so only those of a backup that rollcall cannot read end the wait.
+  const isOtherMachine = expected.from !== null || (expected.machineId !== null && !isSameMachine);
+  if (empty.length === 0 && !(isOtherMachine && resource.data && !("external" in resource.data.backup))) return null;
   const { from } = expected;
   const holder = from === null ? "this node had it" : `${from.node} ${from.hasLeft ? "had" : "has"} it`;
   const move = from?.hasLeft === false ? `; for a move, take the role off ${from.node}` : "";
-  return awaitingFinding(resource, set.name, `${holder}, and ${abbreviateList(empty)} would start empty${move}`);
+  const risk =
+    empty.length === 0
+      ? "no restore has brought the files that are there"
+      : `${abbreviateList(empty)} would start empty`;
+  return awaitingFinding(resource, set.name, `${holder}, and ${risk}${move}`, empty.length === 0);
 }

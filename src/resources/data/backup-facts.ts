@@ -2,6 +2,7 @@ import type { StatedFact } from "../../model/aging/aging-facts.ts";
 import type { BackupDetails } from "../../model/aging/backups.ts";
 import { type DataStatus, parseTimedLine } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { isAnonymousVolume } from "../compose/data/moved-data.ts";
 import { type BackupSettings, type DataSet, type DeclaredStorage, storageOf } from "./data-set.ts";
 import { dataStatusOf, installedBackup } from "./node-records.ts";
 
@@ -15,7 +16,7 @@ const NO_BACKUP = { backed_up_at: null, drilled_at: null, failure: null, note: n
 
 /** States how well one stack or directory is backed up. It states nothing for a stack without storage. */
 export function backupFacts(
-  set: Pick<DataSet, "name" | "storage">,
+  set: Pick<DataSet, "name" | "storage" | "holders">,
   backup: BackupSettings,
   facts: NodeFacts,
 ): readonly StatedFact[] {
@@ -28,12 +29,31 @@ export function backupFacts(
   if ("external" in backup) return has("covered", "uncovered", "external") ? claim(backup.external) : [];
   const keys = status.uncovered?.filter(Boolean) ?? storageOf(set, "uncovered").map(({ key }) => key);
   const uncovered = [...new Set(keys)].map(limited);
-  if (has("covered") || status.saved !== undefined || status.failure !== undefined) {
-    const details = { ...recordedDetails(status), uncovered };
+  if (
+    has("covered") ||
+    status.saved !== undefined ||
+    status.failure !== undefined ||
+    hasUnseenVolume(set.name, status, facts)
+  ) {
+    const recorded = recordedDetails(status);
+    const details = { ...recorded, failure: recorded.failure ?? describeEmptyHolder(set.holders, keys), uncovered };
     return fact(details, overdueAt(details, backup.intervalMs, facts));
   }
   if (uncovered.length > 0) return fact({ ...NO_BACKUP, state: "not-backed-up", uncovered });
   return has("external") ? claim("another tool") : [];
+}
+
+/** An image's own volume shows only on the node. Once a backup has looked at the stack, its result counts instead. */
+function hasUnseenVolume(name: string, { uncovered }: DataStatus, { stacks }: NodeFacts): boolean {
+  const containers = stacks?.containers.filter(({ stack }) => `compose:${stack}` === name) ?? [];
+  const mounts = containers.flatMap(({ writableMounts }) => writableMounts);
+  return uncovered === undefined && mounts.some(({ source }) => isAnonymousVolume(source));
+}
+
+/** The node lists the mounts of a service without any file as `SERVICE:TARGET (empty)`. */
+function describeEmptyHolder(holders: readonly string[], listed: readonly string[]): string | null {
+  const holder = holders.find((name) => listed.some((one) => one.startsWith(`${name}:`) && one.endsWith(" (empty)")));
+  return holder === undefined ? null : `its backup has no file of ${holder}; check where that service writes its data`;
 }
 
 function recordedDetails(status: DataStatus): Omit<BackupDetails, "uncovered"> {

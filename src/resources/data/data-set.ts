@@ -5,6 +5,8 @@ export interface DataSet {
   readonly storage: readonly DeclaredStorage[];
   /** The services or units that stall during a backup. */
   readonly writers: readonly string[];
+  /** The services that are databases or under `holds_data`, whose storage must not be empty. */
+  readonly holders: readonly string[];
   /** The image of each service. */
   readonly images: ReadonlyMap<string, string>;
   /** What the node needs to know besides its containers. It is empty if the resource declares nothing. */

@@ -4,7 +4,14 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { holdWriters, restoreDirectoryData, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { DIRECTORY_FILLING } from "../../shell/backup/backup-queries.ts";
-import type { Action, DataCapability, DeclaredResource, ResourceFinding, ResourceProblem } from "../contract.ts";
+import type {
+  Action,
+  CompareContext,
+  DataCapability,
+  DeclaredResource,
+  ResourceFinding,
+  ResourceProblem,
+} from "../contract.ts";
 import { awaitingFinding, isRestoreDue } from "../data/awaited-data.ts";
 import type { Filling } from "../data/data-set.ts";
 import { declaredFilesIn } from "../data/declared-files.ts";
@@ -12,6 +19,12 @@ import { dataStatusOf } from "../data/node-records.ts";
 import { RESTORE } from "../data/with-data.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { resourceError } from "../paths/path-problems.ts";
+import {
+  dependentValidations,
+  serverValidationsOf,
+  validationsOfDependents,
+  withServerValidations,
+} from "../systemd-unit/unit-validations.ts";
 
 export const directoryDataSchema = z
   .strictObject({
@@ -52,7 +65,7 @@ export const DIRECTORY_DATA: DataCapability<Declared> = {
     ];
     const storage = [{ key: path, source: path, places: [], use: "covered" } as const];
     const declaration = `${lines.join("\n")}\n`;
-    return { name: nameOf(resource), storage, writers: data.written_by, images: new Map(), declaration };
+    return { name: nameOf(resource), storage, writers: data.written_by, holders: [], images: new Map(), declaration };
   },
   withSiblings: withDeclaredFiles,
   fillingOf,
@@ -68,13 +81,20 @@ export function withDataDrift(
   finding: ResourceFinding | null,
   resource: Declared,
   facts: NodeFacts,
+  { everyResource = [] }: CompareContext,
 ): ResourceFinding | null {
   const [name, { path, data, state }] = [nameOf(resource), resource.spec];
   if (data === undefined || state === "absent" || resource.data === undefined || finding?.severity === "error")
     return finding;
   if (isRestoreDue(resource, name, facts)) {
     const { verb = "write", reasons = [], params = {} } = finding?.verb === "noop" ? {} : (finding ?? {});
-    return { verb, severity: "drift", reasons: [...reasons, RESTORE], params: { ...params, restart: true } };
+    const validations = data.written_by
+      .map((unit) => ({ name: unit, user: null }))
+      .flatMap((unit) => validationsOfDependents(unit, everyResource, facts));
+    return withServerValidations(
+      { verb, severity: "drift", reasons: [...reasons, RESTORE], params: { ...params, restart: true } },
+      validations,
+    );
   }
   const filling = dataStatusOf(name, facts).saved && fillingOf(path, facts);
   return filling === "missing" || filling === "empty"
@@ -83,15 +103,37 @@ export function withDataDrift(
 }
 
 /** A package may fill the directory and start its service before the restore, so an empty one holds that back first. */
-export function restoreActions(resource: Declared, own: readonly Action[], facts: NodeFacts): readonly Action[] {
+export function restoreActions(
+  resource: Declared,
+  finding: ResourceFinding,
+  own: readonly Action[],
+  facts: NodeFacts,
+): readonly Action[] {
   const name = nameOf(resource);
   const common = { timeoutMs: null, undo: null };
   const hold: Action = { name: "hold", operations: [holdWriters({ name })], ...common, isPreparation: true };
   return [
     ...(fillingOf(resource.spec.path, facts) === "filled" ? [] : [hold]),
     ...own,
-    { name: RESTORE, operations: [restoreDirectoryData({ name })], ...common, timeoutMs: TRANSFER_MS },
+    {
+      name: RESTORE,
+      operations: [
+        ...dependentValidations(serverValidationsOf(finding)),
+        restoreDirectoryData({ name, together: restoredTogether(resource, facts) }),
+      ],
+      ...common,
+      timeoutMs: TRANSFER_MS,
+    },
   ];
+}
+
+/** No service may run on one restored directory and the later data of another. On a new machine, the others are held anyway. */
+function restoredTogether(resource: Declared, facts: NodeFacts): readonly string[] {
+  const name = nameOf(resource);
+  const names = (resource.beside?.directories ?? []).filter(
+    (one) => isRestoreDue(resource, one, facts) && dataStatusOf(one, facts).request?.includes("overwrites yes"),
+  );
+  return names.includes(name) ? names : [name];
 }
 
 export function dataProblems(spec: DataDirectory, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {
@@ -126,7 +168,8 @@ function withDeclaredFiles<Same extends Declared>(resource: Same, siblings: read
   if (spec.data === undefined) return resource;
   const files = declaredFilesIn([spec.path], siblings);
   const undeclaredWriters = spec.data.written_by.filter((unit) => !siblings.some((one) => isUnit(one, unit)));
-  return { ...resource, beside: { files, undeclaredWriters } };
+  const directories = siblings.flatMap((one) => (one.spec.type === "directory" ? nameOf(one as Declared) : []));
+  return { ...resource, beside: { files, undeclaredWriters, directories } };
 }
 
 function isUnit({ spec }: DeclaredResource, unit: string): boolean {

@@ -157,10 +157,11 @@ const plainDirectory: ResourceType<DirectorySpec> = {
       ),
       resource,
       facts,
+      context,
     ),
   actions: (resource, finding, facts) => {
     const own = singleAction(finding.verb, operations(resource, finding, facts));
-    return isRestoring(finding) ? restoreActions(resource, own, facts) : own;
+    return isRestoring(finding) ? restoreActions(resource, finding, own, facts) : own;
   },
 };
 

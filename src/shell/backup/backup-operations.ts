@@ -83,11 +83,19 @@ export const holdWriters = defineOperation<{ readonly name: string }>("hold-writ
   inverse: () => RESTORES_DATA,
 });
 
-export const restoreDirectoryData = defineOperation<{ readonly name: string }>("restore-data", {
-  shell: ({ name }) =>
-    ["prepare-restore", "put-back", "finish-restore"].map((one) => `rc_my_backup ${one} ${quote(name)}`).join(" &&\n"),
-  functions: [stepsScript],
-  simulate: (node, { name }) => simulated.simulateRestore(node, name),
-  inverse: () => RESTORES_DATA,
-  mayStartServices: true,
-});
+/** `together` lists the directories that are restored as one, in order. The first stops all writers, and the last starts them. */
+export const restoreDirectoryData = defineOperation<{ readonly name: string; readonly together: readonly string[] }>(
+  "restore-data",
+  {
+    shell: ({ name, together }) =>
+      [
+        ...(name === together[0] ? [`rc_my_backup prepare-restore ${quoteWords(...together)}`] : []),
+        `rc_my_backup put-back ${quote(name)}`,
+        ...(name === together.at(-1) ? [`rc_my_backup finish-restore ${quoteWords(...together)}`] : []),
+      ].join(" &&\n"),
+    functions: [stepsScript],
+    simulate: (node, { name }) => simulated.simulateRestore(node, name),
+    inverse: () => RESTORES_DATA,
+    mayStartServices: true,
+  },
+);

@@ -1,3 +1,4 @@
+import followUnitsScript from "../services/follow-units.sh";
 import drillScript from "./drill.sh";
 import drillCopyScript from "./drill-copy.sh";
 import extractScript from "./extract.sh";
@@ -14,6 +15,7 @@ import storageScript from "./storage.sh";
 /** The script that a node's timer runs. It is in no digest, so only a change of the backup or an operator's command replaces it. */
 export const BACKUP_SCRIPT = [
   frameScript,
+  followUnitsScript,
   repositoryScript,
   storageScript,
   stallScript,

@@ -92,9 +92,9 @@ main() {
     save) begin_step && for_each back_up "$@" && { forget_expired || :; } ;;
     drill) begin_step && for_each drill "$@" ;;
     hold) select_data "$1" && hold_services ;;
-    prepare-restore) begin_step && select_data "$1" && prepare_restore ;;
+    prepare-restore) begin_step && prepare_restore "$@" ;;
     put-back) begin_step && select_data "$1" && put_back ;;
-    finish-restore) select_data "$1" && finish_restore ;;
+    finish-restore) finish_restore "$@" ;;
     accept) select_data "$1" && accept_storage ;;
     hand-over) begin_step && hand_over "$@" ;;
     snapshots) print_snapshots "$@" ;;

@@ -13,7 +13,7 @@ stop_writers() {
     policy=$(timeout 60 docker container inspect -f '{{.HostConfig.RestartPolicy.Name}}{{with .HostConfig.RestartPolicy.MaximumRetryCount}}:{{.}}{{end}}' "$id")
     echo "other $id $pid ${policy:-no}" >>"$own/stopped"
   done <"$work/writers"
-  for unit in $(values_of writer "$own/declared"); do note_active_units "$unit" "$unit"; done
+  for unit in $(values_of writer "$own/declared"); do note_active_units "$unit"; done
   [ ! -f "$own/stopped" ] || sync -- "$own/stopped" "$own"
   for id in $(values_of other "$own/stopped" | cut -d ' ' -f 1); do
     timeout 60 docker update --restart no "$id" >/dev/null 2>&1 && containers="$containers $id"
@@ -21,19 +21,20 @@ stop_writers() {
   # shellcheck disable=SC2086 # One word for each container.
   [ -z "$containers" ] || docker stop $containers >/dev/null || fail "its containers do not stop" || return
   hold_services || return
-  for unit in $(values_of writer "$own/declared"); do
+  for unit in $(values_of unit "$own/stopped" | cut -d ' ' -f 1) $(values_of writer "$own/declared"); do
     systemctl stop -- "$unit" 2>/dev/null || ! systemctl -q is-active -- "$unit" || fail "$unit does not stop" || return
   done
   need_no_other_writer
 }
 
-# Lists a unit for the next start, with those that systemd stops because they depend on it. WRITER is the cause of that.
+# Lists a writer for the next start, with the units that systemd stops with it. The sockets and timers that would start any
+# of them come first, which is also the order in which they can start.
 note_active_units() {
-  local unit="$1" writer="$2" dependent
-  systemctl -q is-active -- "$unit" && ! grep -qsxF "unit $unit $writer" "$own/stopped" || return 0
-  printf '%s\n' "unit $unit $writer" >>"$own/stopped"
-  for dependent in $(systemctl show --value -p RequiredBy -p BoundBy -p ConsistsOf -- "$unit" | tr -d '"' | sed 's/\\\\/\\/g'); do
-    note_active_units "$dependent" "$writer"
+  local writer="$1" units unit
+  units="$writer $(rc_follow_units "$rc_dependent_units" "$writer" systemctl)"
+  for unit in $(for unit in $units; do rc_follow_units TriggeredBy "$unit" systemctl; done) $units; do
+    systemctl -q is-active -- "$unit" && ! grep -qsxF "unit $unit $writer" "$own/stopped" || continue
+    printf '%s\n' "unit $unit $writer" >>"$own/stopped"
   done
 }
 
@@ -41,6 +42,7 @@ note_active_units() {
 start_stopped_units() {
   local writer="$1" unit status=0
   for unit in $(values_of unit "$own/stopped" | awk -v writer="$writer" '(writer == "" || $2 == writer) && !seen[$1]++ { print $1 }'); do
+    systemctl reset-failed -- "$unit" 2>/dev/null
     systemctl start -- "$unit" 2>/dev/null || fail "$unit does not start" || status=1
   done
   return "$status"
@@ -108,21 +110,32 @@ open_source() {
   read_record "$wanted"
 }
 
-# Stops the writers and saves the present data. If that fails, everything runs as before, and the request is withdrawn.
+# DATA...: stops the writers of all, and saves their present data. If that fails before any has been replaced, everything
+# runs as before, and the requests are withdrawn.
 prepare_restore() {
-  local cause
+  local cause name
+  for name; do
+    select_data "$name" && prepare_one && continue
+    cause=$problem
+    # A new machine has nothing to return to, and must not start empty.
+    for_each is_untouched "$@" || fail "$cause" || return
+    for_each release_services "$@"
+    for_each withdraw_request "$@"
+    fail "$cause; nothing was changed" || return
+  done
+}
+
+prepare_one() {
   [ ! -f "$own/restored" ] || return 0
-  if [ -f "$own/begun" ]; then
-    list_storage && stop_writers
-    return
-  fi
-  list_storage && save_before_restore && return 0
-  # A new machine has nothing to return to, and must not start empty.
-  [ "$(values_of overwrites "$own/request")" = yes ] || return 1
-  cause=$problem
+  list_storage || return
+  if [ -f "$own/begun" ]; then stop_writers; else save_before_restore; fi
+}
+
+is_untouched() { [ "$(values_of overwrites "$own/request")" = yes ] && [ ! -f "$own/begun" ] && [ ! -f "$own/restored" ]; }
+
+withdraw_request() {
   resume_writers
   rm -f -- "$own/request"
-  fail "$cause; nothing was changed"
 }
 
 save_before_restore() {
@@ -151,6 +164,8 @@ put_back() {
   local key files path
   [ ! -f "$own/restored" ] || return 0
   list_storage && stop_writers && open_source && pair_storage || return
+  # What the snapshot has left out stays, even if it counts as data by now.
+  values_of exclude "$work/record" >>"$work/excluded"
   spare_shared_storage
   need_space || return
   store "$own/begun" "$wanted" || return
@@ -211,12 +226,16 @@ map_owners() {
   done <"$work/owners"
 }
 
-# Starts the writers that ran before. On a new machine they still lack their settings, so their role starts those that it declares.
+# DATA...: no writer starts unless all of it is restored.
 finish_restore() {
+  for_each need_restored "$@" && for_each release_services "$@" && for_each start_writers "$@"
+}
+
+need_restored() { [ ! -f "$own/begun" ] && { [ -f "$own/restored" ] || [ ! -f "$own/request" ]; } || fail "its restore has not finished"; }
+
+# Starts the writers that ran before. On a new machine they still lack their settings, so their role starts those that it declares.
+start_writers() {
   local unit status=0
-  [ ! -f "$own/begun" ] || fail "its restore has not finished" || return
-  pass_writers_on || return
-  release_services
   resume_other_containers
   start_stopped_units '' || status=1
   for unit in $(values_of undeclared "$own/declared"); do
@@ -224,20 +243,6 @@ finish_restore() {
   done 2>/dev/null
   rm -f -- "$own/stopped" "$own/request" "$own/restored"
   return "$status"
-}
-
-# A service with two directories must not run between their restores, so the last one starts it.
-pass_writers_on() {
-  local request next
-  values_of writer "$own/declared" >"$work/own-writers"
-  for request in "$state"/data/directory:*/request; do
-    next=${request%/request}
-    [ -f "$request" ] && [ "$next" != "$own" ] && values_of writer "$next/declared" | grep -qxFf "$work/own-writers" || continue
-    (select_data "$(basename -- "$next" | tr % /)" && hold_services) || fail "its writers cannot be kept from starting" || return
-    [ -f "$own/stopped" ] || continue
-    store "$next/stopped" "$(cat -- "$next/stopped" 2>/dev/null; grep '^unit ' "$own/stopped")" || return
-    sed -i '/^unit /d' -- "$own/stopped"
-  done
 }
 
 # Takes the storage as it is, and starts a new ID, so that the backups so far are kept.

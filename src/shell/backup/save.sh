@@ -12,7 +12,7 @@ back_up() {
 save_newest() {
   local how="$1" emptied
   list_storage || return
-  [ -n "$stack" ] || list_leaving_links >>"$work/uncovered"
+  if [ -n "$stack" ]; then list_empty_services; else list_leaving_links; fi >>"$work/uncovered"
   store "$own/uncovered" "$(sort -u "$work/uncovered")" || return
   if ! has_data; then
     rm -f -- "$own/saved" "$own/saved-record" "$own/drilled" "$own/drill-failure" "$own/drill-skipped"
@@ -30,8 +30,10 @@ save_newest() {
     fail "the repository has backups of it from another machine; restore one, or keep the present data with restore --as-is" || return
   [ -s "$own/id" ] || start_id || return
   number_snapshot || return
+  # A service may remove its temporary files when it stops.
+  if [ "$how" = stop ]; then write_record && emptied=$(find_lost_storage) || return; fi
   take_snapshot "$how" || return
-  emptied=$({ find_emptied; find_unmounted; } | head -n 1)
+  [ "$how" = stop ] || emptied=$(find_lost_storage)
   if [ -n "$emptied" ]; then
     label_snapshot emptied || return
     fail "$emptied is missing or has become empty, so this snapshot is no backup; if that is right, mark it disposable, or accept it with restore --as-is" || return
@@ -43,15 +45,26 @@ save_newest() {
   select_expired "$id" "$(cut -d ' ' -f 2 "$own/drilled" 2>/dev/null)" <"$work/snapshots" >>"$work/expired"
 }
 
-# restic saves a link, and not the directory behind it. Programs and settings come from packages and git.
+# restic saves a link, and not what is behind it. Programs and settings come from packages and git.
 list_leaving_links() {
-  local link target
+  local target
   list_data | sed -n 's/^directory://p' | xargs -r readlink -m -- >"$work/directories"
-  printf '%s\n' /usr /etc >>"$work/directories"
-  walk_storage -type l -xtype d -print 2>/dev/null | while IFS= read -r link; do
-    target=$(readlink -m -- "$link")
-    is_within_any "$target" "$work/directories" || case $target/ in /run/* | /dev/* | /proc/* | /sys/*) ;; *) printf '%s\n' "$target" ;; esac
+  walk_storage -type l -print0 2>/dev/null | xargs -0 -r readlink -m -- | while IFS= read -r target; do
+    case $target/ in /usr/local/*) ;; /usr/* | /etc/* | /run/* | /dev/* | /proc/* | /sys/*) continue ;; esac
+    is_within_any "$target" "$work/directories" || printf '%s\n' "$target"
   done | head -n 20
+}
+
+# Prints the mounts of each service that has no file in any of them, as when it writes somewhere else.
+list_empty_services() {
+  local mount path
+  while IFS=$tab read -r _ mount _ path; do
+    if has_files "$path"; then printf 'filled\t%s\n' "$mount"; else printf 'empty\t%s\n' "$mount"; fi
+  done <"$work/covered" | awk -F "$tab" '
+    { service = $2; sub(/:.*/, "", service) }
+    $1 == "filled" { filled[service]; next }
+    { empty[$2] = service }
+    END { for (mount in empty) if (!(empty[mount] in filled)) print mount " (empty)" }'
 }
 
 # A directory with nothing but shipped files holds settings.
@@ -137,7 +150,7 @@ pass_while_still() {
   write_record || return
   run_pass "$work/unconfirmed" || return
   changed=$(find_changed "$work/still")
-  [ -z "$changed" ] || fail "$changed changed while its known writers stood still; name every writer, or stop the other one" || return
+  [ -z "$changed" ] || fail "$changed changed while its known writers stood still; a container has started meanwhile, or another program writes to it" || return
   mv -f -- "$work/unconfirmed" "$work/snapshot"
 }
 
@@ -156,7 +169,8 @@ find_changed() {
   done <"$work/storage"
 }
 
-# Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, disks, images and owners.
+# Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, disks, exclusions,
+# images and owners.
 write_record() {
   local key mount path type
   {
@@ -166,6 +180,7 @@ write_record() {
       [ ! -e "$path" ] || printf 'storage %s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$type" "$(measure "$path")" "$path"
     done <"$work/storage"
     list_disks | sed 's/^/disk /'
+    sed 's/^/exclude /' "$work/excluded"
     if [ -n "$stack" ]; then
       awk '$1 == "service" { print "image", $2, $5 }' "$state/stack-$stack"
     else
@@ -186,6 +201,8 @@ run_pass() {
   [ -s "$result" ] || fail "restic has saved no snapshot"
 }
 
+find_lost_storage() { { find_emptied; find_unmounted; } | head -n 1; }
+
 # Prints the first storage that had files in the last backup, is still in use, and has none now.
 find_emptied() {
   [ -f "$own/saved-record" ] || return 0
@@ -195,7 +212,7 @@ find_emptied() {
     $4 > 0 && ($1 in in_use) && !(files[$1] > 0) { print $1; exit }' "$work/storage" -
 }
 
-# Prints the mount points below the storage that have files.
+# Prints the mount points in the storage that have files.
 list_disks() {
   local path
   cut -f 4 "$work/storage" >"$work/roots"
@@ -204,11 +221,12 @@ list_disks() {
   done
 }
 
-# Prints those of the last backup that have no file now, as a disk that is not mounted.
+# Prints those of the last backup that are gone or empty. A service may have written to the directory below a missing disk.
 find_unmounted() {
   local path
   values_of disk "$own/saved-record" | while IFS= read -r path; do
-    if is_within_any "$path" "$work/roots" && ! is_within_any "$path" "$work/others" && ! has_files "$path"; then printf '%s\n' "$path"; fi
+    is_within_any "$path" "$work/roots" && ! is_within_any "$path" "$work/others" || continue
+    values_of disk "$own/record" | grep -qxF -- "$path" || printf '%s\n' "$path"
   done
 }
 

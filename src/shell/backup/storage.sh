@@ -54,9 +54,16 @@ list_other_data() {
     case $name in
       "$data") ;;
       directory:*) echo "${name#directory:}" ;;
-      *) [ -n "$stack" ] || values_of path "$state/stack-${name#compose:}" ;;
+      *) list_shipped "${name#compose:}" && list_own_binds "${name#compose:}" ;;
     esac
   done
+}
+
+# Prints the paths in a stack's directory to which it writes.
+list_own_binds() {
+  local name="$1"
+  directory=$(values_of path "$state/stack-$name") awk -F "$tab" -v name="$name" '
+    $3 == name && $5 == "bind" && $6 == "true" && index($8 "/", ENVIRON["directory"] "/") == 1 { print $8 }' "$work/mounts"
 }
 
 # Prints the mount points of file systems that other machines may use too.
@@ -95,20 +102,21 @@ cover() {
   printf '%s\t%s\t%s\t%s\n' "$key" "$mount" "$source" "$path" >>"$work/covered"
 }
 
-# Prints the paths of the files that rollcall has shipped to the stack's directory.
+# Prints the paths of the files that rollcall has shipped to a stack's directory.
 list_shipped() {
-  echo "$(values_of path "$state/stack-$stack")/.env"
-  [ ! -f "$state/stack-$stack.shipped" ] || cut -d ' ' -f 2- "$state/stack-$stack.shipped"
+  local record="$state/stack-$1"
+  echo "$(values_of path "$record")/.env"
+  [ ! -f "$record.shipped" ] || cut -d ' ' -f 2- "$record.shipped"
 }
 
 # A key is a volume's name, a path, or SERVICE:TARGET for a volume without a name.
 classify_mounts() {
   local directory project service type is_writable volume source target key path use
   directory=$(values_of path "$state/stack-$stack")
-  list_shipped >"$work/shipped"
+  list_shipped "$stack" >"$work/shipped"
   cat -- "$work/shipped" >>"$work/others"
   while IFS=$tab read -r _ _ project service type is_writable volume source target; do
-    [ "$project $is_writable" = "$stack true" ] || continue
+    [ "$project" = "$stack" ] || continue
     key=$source path=$source use=uncovered
     case $type in
       volume)
@@ -124,14 +132,26 @@ classify_mounts() {
         ;;
       *) continue ;;
     esac
+    if [ "$is_writable" != true ]; then
+      # No container's backup has what only the node or a job of its operator writes.
+      use=none
+      [ "$type" != volume ] || is_mounted_writable "$source" || use=uncovered
+    fi
+    case $target/ in /run/* | /var/run/*) use=none ;; esac
     if values_of include "$own/declared" | grep -qxF -- "$key"; then use=include; fi
     if values_of skip "$own/declared" | grep -qxF -- "$key"; then use=skip; fi
     case "$use $path" in
       'include /'*) cover "$key" "$service:$target" "$source" "$path" || return ;;
+      'none '*) ;;
       'skip '*) printf '%s\n' "${path:-$source}" >>"$work/others" ;;
       *) printf '%s\n' "$key" >>"$work/uncovered" ;;
     esac
   done <"$work/mounts"
+}
+
+is_mounted_writable() {
+  local source="$1"
+  cut -f 6,8 "$work/mounts" | grep -qxF -- "true$tab$source"
 }
 
 # Prints where a volume keeps its files on this node, or nothing for a share.

@@ -96,14 +96,14 @@ function changeGroup(
 }
 
 function activate(node: MemoryNode, stack: string, service: ServiceChange): OperationResult {
-  const { name, action, isJob, isReturning, reload } = service;
+  const { name, action, isJob, isReturning, isRestored, reload } = service;
   if (reload !== undefined) {
     const refusal = simulateValidation(node, reload.validate?.at(-1));
     if (refusal === null) node.engine.reloads.push(`${stack}/${name}`);
     return refusal;
   }
   if (action === "restart") stop(node, stack, name);
-  return isJob && (isReturning || action === "adopt") ? null : start(node, stack, name, isJob);
+  return isJob && ((isReturning && !isRestored) || action === "adopt") ? null : start(node, stack, name, isJob);
 }
 
 /** A temporary container fails before the service's own one is touched. */

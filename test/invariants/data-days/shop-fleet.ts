@@ -23,6 +23,8 @@ export class ShopFleet {
   nodes: ShopNode[] = [];
   role = "shop";
   release = 1;
+  /** Further keys of both roles. Only the shop gets `drain`. */
+  keys: object = {};
   backup: object | null = { repository: "sftp:vault:backups", password: { secret_ref: "env:KEY" } };
   /** The orders in the newest snapshot of each repository. */
   readonly saved = new Map<string, string>();
@@ -62,7 +64,14 @@ export class ShopFleet {
     const stages = [{ name: "staging", match: ["label:env=staging"] }, { name: "production" }];
     const hasStages = this.nodes.some(({ stage }) => stage === "staging");
     const role = (name: string, resources: readonly object[]) => ({
-      [`host-roles/${name}.yaml`]: JSON.stringify({ role: name, version, description: "A role.", resources }),
+      [`host-roles/${name}.yaml`]: JSON.stringify({
+        role: name,
+        version,
+        description: "A role.",
+        resources,
+        ...this.keys,
+        ...(name === "backup" && { drain: undefined }),
+      }),
     });
     const nodeFile = ({ name, aliases, stage, hasRole }: ShopNode) => {
       const roles = ["backup", ...(hasRole ? [this.role] : [])];
@@ -129,7 +138,7 @@ export class ShopFleet {
       unit,
       from: option("--from"),
       snapshot: option("--snapshot"),
-      isEmpty: words.includes("--empty"),
+      isEmpty: words.includes("--empty") || words.includes("--as-is"),
     });
   }
 

@@ -1,5 +1,5 @@
-// A service with two data directories, and another that requires it.
-import { afterAll, beforeAll, expect, it } from "vitest";
+// A service with two data directories and a socket, and others that need it.
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
@@ -21,7 +21,10 @@ echo one | tee /srv/site/state >/srv/index/state
 echo 'cat /srv/site/state /srv/index/state | xargs >>/var/log/starts; exec sleep infinity' >/usr/local/bin/site
 printf '[Service]\\nExecStart=/bin/sh /usr/local/bin/site\\n' >/etc/systemd/system/site.service
 printf '[Unit]\\nRequires=site.service\\n[Service]\\nExecStart=/bin/sleep infinity\\n' >/etc/systemd/system/front.service
-systemctl daemon-reload; systemctl start front`;
+printf '[Unit]\\nRequisite=site.service\\n[Service]\\nExecStart=/bin/sleep infinity\\n' >/etc/systemd/system/side.service
+printf '[Socket]\\nListenStream=/run/site\\n' >/etc/systemd/system/site.socket
+echo one >/mnt/main.db; ln -s /mnt/main.db /srv/site/main.db
+systemctl daemon-reload; systemctl start site.socket; systemctl start front; systemctl start side`;
 
 let data: DataFleet;
 let node: FleetNode;
@@ -37,16 +40,29 @@ beforeAll(async () => {
 });
 afterAll(() => data?.stop());
 
-it("the board names a directory that is only linked from the data", async () => {
+it("the board names what is only linked from the data", async () => {
   const board = await data.run(0, "board");
-  expect(board).toContain("not backed up: /mnt/photos");
+  expect(board).toContain("not backed up: /mnt/main.db, /mnt/photos");
   expect(board).not.toMatch(/not backed up: \S*(, )?\/srv\/index/);
 });
 
 it("the service starts only once both directories are restored, and what requires it runs again", async () => {
   await sh(node, "echo two | tee /srv/site/state >/srv/index/state; : >/var/log/starts");
   await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
-  expect(await sh(node, "cat /var/log/starts; systemctl is-active site front")).toBe("one one\nactive\nactive");
+  expect(await sh(node, "cat /var/log/starts; systemctl is-active site front side site.socket | xargs")).toBe(
+    "one one\nactive active active active",
+  );
+});
+
+it("if the second directory is refused, the first is not restored either", async () => {
+  await sh(node, "echo two | tee /srv/site/state >/srv/index/state; : >/var/log/starts");
+  await sh(node, "systemd-run -qu reader sh -c 'exec sleep 600 >>/srv/index/state'");
+  const printed = await data.run(1, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
+  expect(printed).toContain("nothing was changed");
+  expect(await sh(node, "systemctl stop reader; cat /var/log/starts; systemctl is-active site")).toBe(
+    "two two\nactive",
+  );
+  await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
 });
 
 it("a hand-over that cannot save one directory leaves the service running, and the next one stops it", async () => {
@@ -55,7 +71,14 @@ it("a hand-over that cannot save one directory leaves the service running, and t
   await sh(node, "mv /srv/index/state /tmp");
   expect((await node.exec(handOver)).stderr).toContain("nothing was changed");
   expect(await sh(node, "systemctl is-active site front | xargs")).toBe("active active");
-  await sh(node, `mv /tmp/state /srv/index; ${handOver}`);
+  // A file that the service removes when it stops is not lost.
+  await sh(
+    node,
+    `mv /tmp/state /srv/index; mkdir /run/systemd/system/site.service.d
+printf '[Service]\\nExecStopPost=/bin/rm /srv/index/state\\n' >/run/systemd/system/site.service.d/stop.conf; systemctl daemon-reload
+${handOver}
+rm -r /run/systemd/system/site.service.d; systemctl daemon-reload; echo one >/srv/index/state`,
+  );
   expect(await sh(node, state)).toBe("inactive inactive");
   // An attempt that was killed before it started its shared units again leaves this.
   await sh(node, "echo 'unit cron-like.service shared.service' >/var/lib/rollcall/data/directory:%srv%site/stopped");
@@ -78,7 +101,7 @@ it("a disk inside the data that is no longer mounted fails the backup", async ()
     node,
     `mkdir /srv/site/wal; mount -t tmpfs wal /srv/site/wal; echo a >/srv/site/wal/a; ${SCRIPT} save directory:/srv/site`,
   );
-  await sh(node, "umount /srv/site/wal");
+  await sh(node, "umount /srv/site/wal; echo fresh >/srv/site/wal/b");
   expect(await data.run(1, "backup", "role:site")).toContain("/srv/site/wal is missing or has become empty");
   await data.run(0, "restore", "role:site", "n1", "--as-is", "--reason", "r");
 });
@@ -96,6 +119,14 @@ it("a restore leaves another role's data inside the directory alone", async () =
   expect(await sh(node, "cat /srv/site/db/orders")).toBe("new");
 });
 
+it("and also once it is no longer declared, because the snapshot has left it out", async () => {
+  data.commit({}, { n1: ["backup", "site"] });
+  await data.run(0, "reconcile");
+  await sh(node, "rm -rf /var/lib/rollcall/data/*site%db");
+  await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
+  expect(await sh(node, "cat /srv/site/db/orders")).toBe("new");
+});
+
 it("a backup that saves nothing fails", async () => {
   await data.fleet.registry.pushApp("1.0");
   const stack = `services: { app: { image: "${REGISTRY}/app:1.0", command: [sleep, "600"], volumes: ["/mnt/photos:/data"] } }\n`;
@@ -104,9 +135,50 @@ it("a backup that saves nothing fails", async () => {
   expect(await data.run(1, "backup", "role:bare")).toContain("no snapshot, because data does not include /mnt/photos");
 });
 
+describe("a stack inside a data directory", () => {
+  const app = { image: `${REGISTRY}/app:1.0`, command: ["sleep", "600"], stop_grace_period: "1s" };
+  const volumes = ["up:/up", "./content:/content:ro", "books:/books:ro", "sockets:/var/run/app"];
+  const services = { app: { ...app, volumes }, db: { ...app, volumes: ["db:/wrong"] } };
+  const commit = (keys: string) =>
+    data.commit(
+      {
+        "host-roles/blog.yaml": `role: blog\ndescription: A blog.\nresources: [{ type: compose, name: blog, source: blog, path: /srv/site/blog, ${keys} }]\n`,
+        "host-roles/blog/files/blog/compose.yaml": JSON.stringify({
+          services,
+          volumes: { up: {}, db: {}, books: {}, sockets: {} },
+        }),
+      },
+      { n1: ["backup", "site", "bare", "blog"] },
+    );
+  const listing = (name: string) => sh(node, `${SCRIPT} restic ls latest --tag complete,data=${name}`);
+
+  it("leaves what it only reads to that directory's backup, and names the volumes that have none", async () => {
+    await sh(node, "mkdir -p /srv/site/blog/content; echo a >/srv/site/blog/content/post");
+    commit("");
+    await data.run(0, "reconcile");
+    await sh(
+      node,
+      "cd /var/lib/docker/volumes; echo a | tee blog_up/_data/photo blog_sockets/_data/lock >blog_books/_data/book",
+    );
+    await sh(node, `${SCRIPT} save directory:/srv/site compose:blog`);
+    expect((await listing("directory:/srv/site")).match(/blog\/.*/g)).toEqual(["blog/content", "blog/content/post"]);
+    expect(await listing("compose:blog")).not.toContain("lock");
+    await data.run(0, "backup", "role:blog");
+    expect(await data.run(0, "board")).toContain("not backed up: blog_books, db:/wrong (empty)");
+  });
+
+  it("can include a volume that it only reads, and fails the audit for a database without a file", async () => {
+    commit("data: { books: include }, holds_data: [db]");
+    await data.run(0, "reconcile");
+    await data.run(0, "backup", "role:blog");
+    expect(await listing("compose:blog")).toContain("_data/book");
+    expect(await data.run(1, "audit")).toContain("its backup has no file of db");
+  });
+});
+
 it("a new setting creates no repository where the present one is missing", async () => {
   await sh(node, "mv /mnt/usb /mnt/unplugged");
   data.commit({ "host-roles/backup.yaml": backupRole("repository: /mnt/usb/restic, retention: 7d") });
   expect(await data.run(1, "reconcile")).toContain("is missing or cannot be reached");
-  expect(await sh(node, "ls /mnt")).toBe("photos\nunplugged");
+  expect(await sh(node, "ls /mnt")).toBe("main.db\nphotos\nunplugged");
 });

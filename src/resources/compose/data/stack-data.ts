@@ -21,6 +21,7 @@ export const STACK_DATA: DataCapability<Stack> = {
       name: stackServiceName(spec.name),
       storage,
       writers: [...new Set(saved.flatMap(({ places }) => places.map((place) => place.replace(/:.*/s, ""))))],
+      holders: services.flatMap(({ name, holdsData, isJob }) => (holdsData && !isJob ? name : [])),
       images: new Map(services.map(({ name, image }) => [name, image])),
       declaration: declarationOf(spec, beside?.files ?? []),
     };
@@ -95,13 +96,10 @@ export function findRestoreThatHolds(containers: readonly ContainerFact[], facts
 }
 
 /** A restore gives every service new containers, which no boot starts, and runs the jobs on the restored data. */
-export function withRestore(
-  { spec, returning }: Stack,
-  planned: readonly PlannedContainer[],
-): readonly PlannedContainer[] {
+export function withRestore({ spec }: Stack, planned: readonly PlannedContainer[]): readonly PlannedContainer[] {
   const restored = modelOf(spec).services.map(({ name, isJob }): PlannedContainer => {
     const { from, to } = planned.find(({ service }) => service === name) ?? {};
-    const action = isJob && !returning ? "run" : "recreate";
+    const action = isJob ? "run" : "recreate";
     return { service: name, action, reason: RESTORE, ...(from && { from }), ...(to && { to }) };
   });
   return [...restored, ...planned.filter(({ action }) => action === "remove")];

@@ -10,6 +10,8 @@ import { isSystemPath } from "./moved-data.ts";
 /** Names a volume that has no name, such as an image's `VOLUME`. */
 const TARGET_KEY = /^([\w.-]+):\/\P{Cc}*$/u;
 
+const RUNTIME_TARGET = /^\/(run|var\/run)(\/|$)/;
+
 export function readStackStorage(
   spec: ComposeSpec,
   services: readonly ServiceModel[],
@@ -33,7 +35,7 @@ export function readStackStorage(
     });
   };
   for (const service of services)
-    for (const mount of service.mounts.filter(mayHoldData)) {
+    for (const mount of service.mounts.filter((one) => mayHoldData(one, stated.has(one.source)))) {
       const key = volumes.get(mount.source);
       const definition = composeMap(composeMap(project.value.volumes)[key ?? ""]);
       add(
@@ -51,9 +53,13 @@ export function readStackStorage(
   return { storage, problems: [...unknown.map((key) => unknownKey(key, storage)), ...storage.flatMap(shareProblems)] };
 }
 
-/** The directory behind a volume has no target, and is known by that volume. */
-function mayHoldData({ kind, source, target, isWritable }: Mount): boolean {
-  return isWritable && kind !== "shipped" && target !== "" && !(kind === "path" && isSystemPath(source));
+/**
+ * The directory behind a volume has no target, and is known by that volume. What is only read, or holds sockets and
+ * process ids, counts only if `data` states it.
+ */
+function mayHoldData({ kind, source, target, isWritable }: Mount, isStated: boolean): boolean {
+  if (kind === "shipped" || target === "" || (kind === "path" && isSystemPath(source))) return false;
+  return isStated || (isWritable && !RUNTIME_TARGET.test(target));
 }
 
 type Unstated = Omit<StackStorage, "stated" | "places">;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { contentText } from "../../../../src/model/text-content.ts";
 import { simulateRequest } from "../../../../src/simulation/backups.ts";
 import { DATA, ShopFleet } from "../../../invariants/data-days/shop-fleet.ts";
 
@@ -191,6 +192,46 @@ it("a restore does not start a role on the files that a new machine came with", 
   expect(fleet.serves(fleet.nodes[0])).toBe(false);
   expect(await fleet.type(next[0])).toMatchObject({ exit: 0 });
   expect(fleet.orders(fleet.nodes[0])).toBe("orders of n1");
+});
+
+it("neither does a run, until the printed command keeps those files", async () => {
+  const fleet = await started();
+  fleet.rebuild(fleet.nodes[0]);
+  fleet.setOrders(fleet.nodes[0], "a file of another role");
+  const { text } = await fleet.desk.apply();
+  expect(fleet.serves(fleet.nodes[0])).toBe(false);
+  expect(await fleet.type(/rollcall restore \S+ n1 --as-is/.exec(text)[0])).toMatchObject({ exit: 0 });
+  expect([fleet.serves(fleet.nodes[0]), fleet.orders(fleet.nodes[0])]).toEqual([true, "a file of another role"]);
+});
+
+it("the old node of a move stays in its load balancer until the new one has the data", async () => {
+  const drain = { out: "echo out", in: "echo in" };
+  const fleet = await started(["n1"], { keys: { drain } });
+  const outs = () => JSON.stringify(fleet.desk.sent).split(drain.out).length - 1;
+  fleet.nodes[0].hasRole = false;
+  fleet.add("n2", true);
+  fleet.desk.sent.length = 0;
+  const printed = await ship(fleet, 1);
+  await fleet.desk.reconcile();
+  expect(outs(), printed).toBe(0);
+  expect(await fleet.desk.restore("n2", { unit: "role:shop", from: "n1" })).toMatchObject({ exit: 0 });
+  fleet.desk.sent.length = 0;
+  expect(await fleet.desk.reconcile()).toMatchObject({ exit: 0 });
+  expect([outs(), fleet.orders(fleet.nodes[1])]).toEqual([1, "orders of n1"]);
+});
+
+it.each([
+  ["a secret", { secret_ref: "env:KEY" }, "correct-horse"],
+  ["a variable", "{{ key }}", "correct-horse"],
+  ["a part of a text", "x-{{ key }}", "x-correct-horse"],
+])("the password of a backup in a role with Jinja can be %s", async (_what, password, value) => {
+  const keys = { syntax: "jinja", vars: { key: { secret_ref: "env:KEY" }, host: "vault" } };
+  const fleet = await started(["n1"], { keys, backup: { repository: "sftp:{{ host }}:backups", password } });
+  const text = contentText(fleet.desk.nodes.get("n1").files.get("/etc/rollcall-backup.env").content);
+  expect(text.replace(/["']/g, "")).toContain(`RESTIC_REPOSITORY=sftp:vault:backups\nRESTIC_PASSWORD=${value}\n`);
+  expect(JSON.stringify(fleet.desk.refs, (_, one) => (one instanceof Map ? [...one] : one))).not.toContain(
+    "correct-horse",
+  );
 });
 
 it("no merge carries out a restore that was abandoned, and the printed command cancels it", async () => {
