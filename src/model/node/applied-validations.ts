@@ -3,7 +3,7 @@
 import type { UnitName } from "./node-query.ts";
 
 /** Below the node's state directory. */
-export const VALIDATIONS_DIRECTORY = "validate";
+const VALIDATIONS_DIRECTORY = "validate";
 
 export function unitValidationFile({ name, user }: UnitName): string {
   return `${VALIDATIONS_DIRECTORY}/${user ?? ""}+${name}`;

@@ -385,7 +385,9 @@ it("the text of the hook is unchanged, because upgrading rollcall must not be dr
 
 it("so is the text of its validations", () => {
   const texts = [validateDependentsCommand("web.service"), validateServiceCommand("edge", "web", ["nginx", "-t"])];
-  expect(sha256Hex(texts.join())).toMatchInlineSnapshot(`"f9da766bb09edf4e3dc1f98e71a4107965c3b9dea32a78ecc171c7124211595f"`);
+  expect(sha256Hex(texts.join())).toMatchInlineSnapshot(
+    `"f9da766bb09edf4e3dc1f98e71a4107965c3b9dea32a78ecc171c7124211595f"`,
+  );
 });
 
 it.each([
