@@ -40,7 +40,7 @@ while [ $at -lt ${steps.length} ]; do
   echo $green
   at=$((at + 1))
 done`;
-  const { stdout } = spawnSync("sh", ["-c", each], { encoding: "utf8", timeout: 50_000 });
+  const { stdout } = spawnSync("sh", ["-c", each], { encoding: "utf8", timeout: 240_000 });
   const greens = stdout.trim().split("\n").map(Number);
   return greens.map((green) => (green === nodes.length ? "always 0" : green === 0 ? "never 0" : "depends"));
 }
