@@ -30,9 +30,10 @@ stop_writers() {
 # Lists a writer for the next start, with the units that systemd stops with it. The sockets and timers that would start any
 # of them come first, which is also the order in which they can start.
 note_active_units() {
-  local writer="$1" units unit
+  local writer="$1" units triggers unit
   units="$writer $(rc_follow_units "$rc_dependent_units" "$writer" systemctl)"
-  for unit in $(for unit in $units; do rc_follow_units TriggeredBy "$unit" systemctl; done) $units; do
+  triggers=$(for unit in $units; do rc_follow_units TriggeredBy "$unit" systemctl; done)
+  for unit in $triggers $units; do
     systemctl -q is-active -- "$unit" && ! grep -qsxF "unit $unit $writer" "$own/stopped" || continue
     printf '%s\n' "unit $unit $writer" >>"$own/stopped"
   done
