@@ -1,13 +1,11 @@
 # systemd stops and restarts a unit together with those that it needs. These are the properties in both directions.
 # The hooks of certificates contain this file, so a change of its text is drift on their nodes.
-# shellcheck disable=SC2034 # Each script uses only some of them.
 rc_needed_units=Requires,Requisite,BindsTo,PartOf,StopPropagatedFrom
-# shellcheck disable=SC2034
 rc_dependent_units=RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo
 
 # PROPERTIES UNIT SYSTEMCTL...: prints the units to which the properties lead from a unit, directly or not, the nearest first.
 rc_follow_units() (
-  properties=$1 level=$2 known=" $2 "
+  local properties="$1" level="$2" known=" $2 " found unit
   shift 2
   set -f
   unset IFS

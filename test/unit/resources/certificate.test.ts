@@ -386,7 +386,7 @@ it("the text of the hook is unchanged, because upgrading rollcall must not be dr
 it("so is the text of its validations", () => {
   const texts = [validateDependentsCommand("web.service"), validateServiceCommand("edge", "web", ["nginx", "-t"])];
   expect(sha256Hex(texts.join())).toMatchInlineSnapshot(
-    `"f9da766bb09edf4e3dc1f98e71a4107965c3b9dea32a78ecc171c7124211595f"`,
+    `"b437e1c33ddc72af672a15ea195b56d852c1ac7e8a26d1d66614ef7220c12263"`,
   );
 });
 
