@@ -62,7 +62,8 @@ list_other_data() {
 # Prints the paths in a stack's directory to which it writes.
 list_own_binds() {
   local name="$1" directory
-  directory=$(values_of path "$state/stack-$name") awk -F "$tab" -v name="$name" '
+  directory=$(values_of path "$state/stack-$name")
+  directory=$directory awk -F "$tab" -v name="$name" '
     $3 == name && $5 == "bind" && $6 == "true" && index($8 "/", ENVIRON["directory"] "/") == 1 { print $8 }' "$work/mounts"
 }
 
