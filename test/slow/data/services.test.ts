@@ -74,10 +74,11 @@ it("a hand-over that cannot save one directory leaves the service running, and t
   // A file that the service removes when it stops is not lost.
   await sh(
     node,
-    `mv /tmp/state /srv/index; mkdir /run/systemd/system/site.service.d
-printf '[Service]\\nExecStopPost=/bin/rm /srv/index/state\\n' >/run/systemd/system/site.service.d/stop.conf; systemctl daemon-reload
+    `mv /tmp/state /srv/index; mkdir /run/systemd/system/site.service.d /srv/site/locks
+mount -t tmpfs locks /srv/site/locks; touch /srv/site/locks/a; ${SCRIPT} save directory:/srv/site
+printf '[Service]\\nExecStopPost=/bin/rm /srv/site/locks/a\\n' >/run/systemd/system/site.service.d/stop.conf; systemctl daemon-reload
 ${handOver}
-rm -r /run/systemd/system/site.service.d; systemctl daemon-reload; echo one >/srv/index/state`,
+rm -r /run/systemd/system/site.service.d; systemctl daemon-reload; umount /srv/site/locks`,
   );
   expect(await sh(node, state)).toBe("inactive inactive");
   // An attempt that was killed before it started its shared units again leaves this.
