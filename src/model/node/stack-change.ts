@@ -222,7 +222,7 @@ export interface ServiceBefore {
   readonly reload?: ServiceReload | undefined;
   /** Set if the change does more than reload it. */
   readonly validate?: ServiceChange["validate"];
-  /** Set if it shares a namespace of another service, after which it is restored. */
+  /** Set if it is not new and shares a namespace of another service, after which it is restored. */
   readonly isJoined?: true;
   /** The number of its containers, if only that changes. */
   readonly formerReplicas?: number;

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { restartStackCommand } from "../../../src/shell/compose/release/restart-stack.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { isDeep } from "../../tiers.ts";
 import { type ComposeFleet, startComposeFleet } from "./support/compose-fleet.ts";
 import { listContainers, sh } from "./support/docker-node.ts";
 import { LOGIN, REGISTRY } from "./support/registry.ts";
@@ -71,6 +72,18 @@ describe("a change", () => {
     expect(await touchedBy(node, () => sh(node, restartStackCommand("shop/app")))).toEqual(["app", "queue"]);
     expect(await sh(node, "docker exec worker wget -qO- 127.0.0.1:8000")).toContain("rows=1");
   });
+
+  if (isDeep)
+    it("that swaps the names of two containers is rolled back, also if one shares a network", async () => {
+      const named = (first: string, second: string, command: string) => ({
+        services: `  queue: { <<: *app, command: [${command}], container_name: ${first}, network_mode: "service:app" }
+  mailer: { <<: *app, command: [app, worker], container_name: ${second} }\n`,
+      });
+      await shop.change(0, named("worker", "mailer", "app, worker"));
+      expect(await shop.change(1, named("mailer", "worker", "missing-program"))).toMatch(/rolled.back/);
+      const owners = `docker inspect -f '{{.State.Status}} {{index .Config.Labels "com.docker.compose.service"}}'`;
+      expect((await sh(node, `${owners} worker mailer`)).trim()).toBe("running queue\nrunning mailer");
+    });
 
   it("to a worker that ends on purpose is applied, and passes the audit after its exit", async () => {
     await shop.change(0, { services: `  queue: { <<: *app, command: [sleep, "2.2"] }\n` });

@@ -59,8 +59,8 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
       ...(covered.length === 0 ? [] : ["rc_sw_lock"]),
       ...(wasAdopted ? [`rc_st_assume_record ${quote(foundLines(services))}`] : []),
       ...restoreAll,
-      // A service that went last may have held a port, name or address that an earlier one needs back.
-      ...(last.length === 0 ? [] : [`{ [ -z "$rc_st_lost" ] || { ${inTurn(restoreAll)}; }; }`]),
+      // A later service may have held a port, name or address that an earlier one needs back.
+      ...(last.length + joined.length === 0 ? [] : [`{ [ -z "$rc_st_lost" ] || { ${inTurn(restoreAll)}; }; }`]),
       ...reloadCallers(services),
       ...(covered.length === 0 ? [] : [`rc_sw_uncover_ready ${quoteWords(...covered)}`, "exec 5>&-"]),
       ...reloadRestoredCallers(services),
