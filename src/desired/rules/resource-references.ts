@@ -1,3 +1,4 @@
+import { cached } from "../../kit/cached.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { analyzeShellStep } from "../../ports/parcel-checks.ts";
@@ -152,12 +153,17 @@ export const checkPurgedDirectories: ValidationRule = (draft) => {
   );
 };
 
+/** A long script takes a good part of a second, and is the same for most nodes and commits. */
+const judgedChecks = new Map<string, ReturnType<typeof analyzeShellStep>>();
+
 /** Checks that commands such as `unless` can fail and do not change the node, because audits run them. */
 export const validateReadOnlyChecks: ValidationRule = ({ roles }) =>
   roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared: { spec } }) =>
       Object.entries(resourceType(spec.type).auditChecks?.(spec) ?? {}).flatMap(([key, text]) => {
-        const { provable, reason, hint } = analyzeShellStep({ text, field: "verify", shell: "sh" });
+        const { provable, reason, hint } = cached(judgedChecks, text, () =>
+          analyzeShellStep({ text, field: "verify", shell: "sh" }),
+        );
         return provable
           ? []
           : diagnosticAtEntry(entry, ["resources", index, key], {

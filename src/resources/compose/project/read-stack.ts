@@ -1,5 +1,7 @@
+import { cached } from "../../../kit/cached.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
+import type { FileContent } from "../../../model/file-content.ts";
 import type { EngineObject } from "../../../model/node/stack-change.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
@@ -32,8 +34,20 @@ interface ReadStack {
   readonly paths: readonly string[];
 }
 
+/** The stacks that were read, under their first file. A run reads many commits, and most share their stacks. */
+const readStacks = new WeakMap<FileContent, Map<string, ReadStack>>();
+
 /** Reads a stack's Compose files. `variables` is the content of its `.env`, with a mark for each secret. */
 export function readStack(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMap<string, string>): ReadStack {
+  const [first] = files.values();
+  const read = (): ReadStack => readProject(spec, files, variables);
+  if (first === undefined) return read();
+  const contents = [...files].map(([path, { file, content }]) => [path, file, content.sha256, content.isExecutable]);
+  const known = cached(readStacks, first.content, () => new Map<string, ReadStack>());
+  return cached(known, JSON.stringify([spec, contents, [...variables]]), read);
+}
+
+function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMap<string, string>): ReadStack {
   const { name, directory } = spec;
   const isShipped = (file: string): boolean => files.has(`${directory}/${file}`);
   const names = spec.files ?? [MAIN_FILES, OVERRIDE_FILES].flatMap((candidates) => candidates.find(isShipped) ?? []);
