@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { edgeFiles, READ_EDGE } from "../../../compatibility/full-fleet/built-stack.ts";
 import { FixtureFleet } from "../../../compatibility/full-fleet/fixture-fleet.ts";
 import { printedJsonFields } from "../../../compatibility/full-fleet/json-fields.ts";
+import { REMEMBER_ANSIBLE } from "../../../compatibility/full-fleet/remembered-ansible.ts";
 import { FRONT_URL, priceRole } from "../../../compatibility/full-fleet/rolled-back-roles.ts";
 import { storeFiles } from "../../../compatibility/full-fleet/served-node.ts";
 import {
@@ -14,7 +15,7 @@ import {
   type ReleaseVersion,
   STORED_FORMATS,
 } from "../../../compatibility/releases/fixture.ts";
-import { sampled } from "../../../tiers.ts";
+import { isDeep, sampled } from "../../../tiers.ts";
 import { compareSnapshots, snapshot } from "../../snapshot.ts";
 
 /**
@@ -42,6 +43,7 @@ function useRestoredFleet(version: ReleaseVersion): void {
   beforeAll(async () => {
     fleet = await FixtureFleet.start(version);
     await fleet.restore();
+    if (!isDeep) await fleet.onServedNode(REMEMBER_ANSIBLE);
   });
   afterAll(() => fleet?.stop());
 }
