@@ -23,12 +23,33 @@ export function renderChecks(
     STEP_FUNCTIONS,
     ...(checks.some(({ isHealth }) => isHealth) ? [EXCERPT_FUNCTION] : []),
     ...ship,
-    "rc_my_said=$(mktemp) || rc_my_said=/dev/null",
-    // The output may contain a secret, so its file is removed even if the connection drops.
-    `trap '${REMOVE}; exit 1' HUP PIPE TERM`,
-    ...checks.map((check, index) => renderCheck(check, index, keepsFailures)),
-    REMOVE,
+    withOutputFile(checks.map((check, index) => renderCheck(check, index, keepsFailures))),
   ].join("\n");
+}
+
+/** Gives these commands the file `$rc_my_said`. It may contain a secret, so it is removed even if the connection drops. */
+export function withOutputFile(commands: readonly string[]): string {
+  return [
+    "rc_my_said=$(mktemp) || rc_my_said=/dev/null",
+    `trap '${REMOVE}; exit 1' HUP PIPE TERM`,
+    ...commands,
+    REMOVE,
+    "trap - HUP PIPE TERM",
+  ].join("\n");
+}
+
+/** Returns shell that keeps the result in `$rc_my_status` and `$rc_my_said` as the check's answer to this request. */
+export function keepFailure({ key }: CheckQuery): string {
+  return `rc_kept_check=${checkName(key)} rc_kept_status=$rc_my_status rc_kept_output=$(head -c 65536 "$rc_my_said")`;
+}
+
+function unlessKept({ key }: CheckQuery, run: string): string {
+  return `if [ "\${rc_kept_check-}" = ${checkName(key)} ]; then
+printf '%s\\n' "\${rc_kept_output-}" >"$rc_my_said"
+rc_my_status=\${rc_kept_status-}
+else
+${run}
+fi`;
 }
 
 const REMOVE = '[ "$rc_my_said" = /dev/null ] || rm -f -- "$rc_my_said"';
@@ -47,9 +68,10 @@ fi | sed 's/^/ /'`;
 
 function renderCheck(check: CheckQuery, index: number, keepsFailures: boolean): string {
   const { step, timeoutSeconds = CHECK_TIMEOUT_SECONDS } = check;
-  const run = `{ ${renderStepCall(step, String(timeoutSeconds))}
+  const attempt = `{ ${renderStepCall(step, String(timeoutSeconds))}
 } >"$rc_my_said" 2>&1
-rc_my_status=$?
+rc_my_status=$?`;
+  const run = `${check.isHealth && keepsFailures ? unlessKept(check, attempt) : attempt}
 printf 'check ${index} %s\\n' "$rc_my_status"
 ${check.isHealth ? printHealthOutput(check, keepsFailures) : `head -c ${maxOutputBytes(check)} "$rc_my_said" | sed 's/^/ /'`}
 echo`;

@@ -1,24 +1,32 @@
 import type { CheckQuery } from "../../model/node/node-query.ts";
 import { CHECK_TIMEOUT_SECONDS } from "../../model/node/node-query.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
+import { keepFailure, withOutputFile } from "../queries/checks.ts";
 
 /**
  * Returns shell that retries each check until it passes, `rc_deadline` has come, or a service has failed for good.
- * The queries that follow report the result.
+ * The queries that follow report the result. A check that has failed until then is not tried again, because it may hang
+ * while the site is down.
  */
 export function awaitChecks(checks: readonly CheckQuery[]): string {
   if (checks.length === 0) return ":";
   const loops = checks.map(
-    (check) => `until [ -n "$rc_culprit" ] || ${silently(check)}; do rc_may_retry "$rc_deadline" || break; done`,
+    (check) => `until [ -n "$rc_culprit" ] || ${attempt(check, '"$rc_my_said"')}; do
+rc_my_status=$?
+rc_may_retry "$rc_deadline" && continue
+[ -z "$rc_culprit" ] || ${keepFailure(check)}
+break
+done`,
   );
-  return [STEP_FUNCTIONS, ...loops, '[ -n "$rc_culprit" ] || rc_look'].join("\n");
+  return [STEP_FUNCTIONS, withOutputFile(loops), '[ -n "$rc_culprit" ] || rc_look'].join("\n");
 }
 
 /** Returns a condition that tries each check once. */
 export function anyCheckFails(checks: readonly CheckQuery[]): string {
-  return checks.length === 0 ? "false" : `{ ${STEP_FUNCTIONS}\n! { ${checks.map(silently).join(" && ")}; }; }`;
+  const attempts = checks.map((check) => attempt(check, "/dev/null"));
+  return checks.length === 0 ? "false" : `{ ${STEP_FUNCTIONS}\n! { ${attempts.join(" && ")}; }; }`;
 }
 
-function silently({ step }: CheckQuery): string {
-  return `{ ${renderStepCall(step, String(CHECK_TIMEOUT_SECONDS))}\n} >/dev/null 2>&1 3>&-`;
+function attempt({ step }: CheckQuery, output: string): string {
+  return `{ ${renderStepCall(step, String(CHECK_TIMEOUT_SECONDS))}\n} >${output} 2>&1 3>&-`;
 }

@@ -6,6 +6,7 @@ import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { factsAfterWait } from "../../../src/adapters/memory/health-wait.ts";
 import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import { runningInvocations } from "../../../src/model/node/watched-processes.ts";
+import { parseChecks, renderChecks } from "../../../src/shell/queries/checks.ts";
 import { renderHealthWait } from "../../../src/shell/services/health-wait.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { advanceTime } from "../../../src/simulation/passing-time.ts";
@@ -80,19 +81,24 @@ function replayedSystemctl(node): string {
   return `systemctl() {\n${answers.toReversed().join("\n")}\n}`;
 }
 
-function waitInShell(given) {
+function runWait(given, timeout: string, rest: string): string {
   const { node, known } = changedNode(given);
   // Without /proc/uptime, the script's clock is the sum of its pauses.
   const script = `rc_last_woken=0
 ${replayedSystemctl(node)}
 sleep() { :; }
 date() { echo $((rc_last_woken / 100)); }
-timeout() { ${given.check === "fails" ? "false" : ":"}; }
+timeout() { ${timeout}; }
 rc_section() { :; }
 { ${renderHealthWait(requestOf(given, known)).replace("/proc/uptime", "/dev/null/uptime")}
 } >/dev/null
-echo "$rc_culprit,$rc_last_woken"`;
-  const [culprit, centiseconds] = execFileSync("sh", ["-s"], { input: script, encoding: "utf8" }).trim().split(",");
+${rest}`;
+  return execFileSync("sh", ["-s"], { input: script, encoding: "utf8" });
+}
+
+function waitInShell(given) {
+  const printed = runWait(given, given.check === "fails" ? "false" : ":", 'echo "$rc_culprit,$rc_last_woken"');
+  const [culprit, centiseconds] = printed.trim().split(",");
   return { culprit, seconds: Number(centiseconds) / 100 };
 }
 
@@ -115,4 +121,15 @@ it("a service that loops fails within a quarter of a second of its third crash",
   expect(seconds).toBeGreaterThanOrEqual(thirdCrash);
   // systemd pauses for 100 ms before each of the two restarts.
   expect(seconds).toBeLessThan(thirdCrash + 0.2 + 0.25);
+});
+
+it.each([
+  ["loops", "during the wait"],
+  ["lasts", "afterwards"],
+])("if the own service %s, a failing check is reported with its attempt %s", (own, attempt) => {
+  const given = { own, other: "lasts", isPatient: false, check: "fails" };
+  const checks = requestOf(given, []).queries.checks.map((check) => ({ ...check, isHealth: true }));
+  const afterwards = `when=afterwards rc_state=/dev/null\n${renderChecks(checks, [], true)}`;
+  const printed = runWait(given, `echo "\${when:-during the wait}"; return 7`, afterwards);
+  expect(parseChecks(printed, checks).get("probe")).toEqual({ kind: "ran", exit: 7, output: attempt });
 });

@@ -61,6 +61,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
       ),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
       ...created.flatMap(noteHiddenFiles),
+      "rc_st_ask_hashes",
       ...steps.slice(0, groupsBeforeRemovals),
       ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
       ...steps.slice(groupsBeforeRemovals),

@@ -1,9 +1,12 @@
+# Sets rc_st_hashes. A change asks before it stops anything, because the answer would lengthen the interruption.
+rc_st_ask_hashes() { rc_st_hashes=$(rc_st_ask_compose config --hash '*') || rc_st_hashes=''; }
+
 # CREATED SOURCE...: records Compose's hash of each service, so that a check can tell when new files change one. A
 # service that they have changed already keeps its old hash, unless it is among those that were just created.
 rc_st_note_hashes() {
-  local created="$1" stale='' sum=- hashes service lines
+  local created="$1" hashes="$rc_st_hashes" stale='' sum=- service lines
   shift
-  hashes=$(rc_st_ask_compose config --hash '*') || return 0
+  [ -n "$hashes" ] || return 0
   # Hashes of the same files, or from another version of Compose, differ for reasons that are no change.
   case $(sed -n 's/^hashed //p' "$rc_st_record") in
     "$(rc_st_sum_sources) $rc_st_version") ;;
