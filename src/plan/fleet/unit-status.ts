@@ -135,6 +135,15 @@ export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "ce
       };
     case "waiting":
       if (next.stage !== undefined) return stageStatus(unit.id, next.stage);
+      // The old node of a move waits for the new one, which says what it needs.
+      if (
+        isMoving(unit.id, next.on) &&
+        cells.some((cell) => cell.state === "pending" && cell.reason === "data-missing")
+      )
+        return settled(
+          unit.id,
+          cells.filter(({ node }) => !next.nodes.includes(node)),
+        );
       return { standing: "waiting", detail: `${waitsFor(next.on, unit)}${besideNote(unit, next)}`, advice: [] };
     default:
       return settled(unit.id, cells);
@@ -192,9 +201,12 @@ function stoppedAs(state: string): UnitStatusCode {
 function besideNote({ id, kind, targets }: Unit, { on, nodes }: Extract<NextUnitAction, { kind: "waiting" }>): string {
   const waiting = new Set(nodes);
   const isLeaving = targets.every(({ node, action }) => action === "release" || !waiting.has(node));
-  const isMoving = on.every((one) => one.startsWith(`${id} on `));
-  if (kind !== "role" || !isLeaving || isMoving) return "";
+  if (kind !== "role" || !isLeaving || isMoving(id, on)) return "";
   return `; if both cannot run side by side, remove ${id} in a pull request of its own`;
+}
+
+function isMoving(unit: string, awaited: readonly string[]): boolean {
+  return awaited.every((one) => one.startsWith(`${unit} on `));
 }
 
 /** Describes what a unit waits for: other units, nodes that must recover, and missing secrets. */

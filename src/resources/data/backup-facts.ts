@@ -53,7 +53,9 @@ function hasUnseenVolume(name: string, { uncovered }: DataStatus, { stacks }: No
 /** The node lists the mounts of a service without any file as `SERVICE:TARGET (empty)`. */
 function describeEmptyHolder(holders: readonly string[], listed: readonly string[]): string | null {
   const holder = holders.find((name) => listed.some((one) => one.startsWith(`${name}:`) && one.endsWith(" (empty)")));
-  return holder === undefined ? null : `its backup has no file of ${holder}; check where that service writes its data`;
+  return holder === undefined
+    ? null
+    : `its backup has no file of ${holder}; check where that service writes its data, or mark its storage disposable`;
 }
 
 function recordedDetails(status: DataStatus): Omit<BackupDetails, "uncovered"> {

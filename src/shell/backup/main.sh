@@ -91,7 +91,8 @@ main() {
     activate) mkdir -p -- "$work" && activate "$@" ;;
     save) begin_step && for_each back_up "$@" && { forget_expired || :; } ;;
     drill) begin_step && for_each drill "$@" ;;
-    hold) select_data "$1" && hold_services ;;
+    # Another run may have finished the restore since this one read the node, and nothing would release the services.
+    hold) select_data "$1" && { [ ! -f "$own/request" ] || hold_services; } ;;
     prepare-restore) begin_step && prepare_restore "$@" ;;
     put-back) begin_step && select_data "$1" && put_back ;;
     finish-restore) finish_restore "$@" ;;

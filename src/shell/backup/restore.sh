@@ -33,6 +33,7 @@ note_active_units() {
   local writer="$1" units triggers unit
   units="$writer $(rc_follow_units "$rc_dependent_units" "$writer" systemctl)"
   triggers=$(for unit in $units; do rc_follow_units TriggeredBy "$unit" systemctl; done)
+  units="$units $(for unit in $triggers; do rc_follow_units "$rc_dependent_units" "$unit" systemctl; done)"
   for unit in $triggers $units; do
     systemctl -q is-active -- "$unit" && ! grep -qsxF "unit $unit $writer" "$own/stopped" || continue
     printf '%s\n' "unit $unit $writer" >>"$own/stopped"
@@ -124,7 +125,11 @@ prepare_restore() {
     for_each withdraw_request "$@"
     fail "$cause; nothing was changed" || return
   done
+  [ $# = 1 ] || for_each begin_together "$@"
 }
+
+# Once one of several may have been replaced, none can be canceled, and the next run finishes all.
+begin_together() { [ -f "$own/restored" ] || store "$own/begun" "$(values_of snapshot "$own/request")"; }
 
 prepare_one() {
   [ ! -f "$own/restored" ] || return 0
@@ -197,12 +202,16 @@ spare_shared_storage() {
   done
 }
 
-# The path itself stays, because it may be a mount point, or a file that a container has mounted.
+# The path itself stays, and so does what a container has mounted from it, because that one would not see a new file.
 empty_path() {
-  local path="$1"
+  local path="$1" pattern
   [ -d "$path" ] || return 0
-  walk "$path" ! -type d -exec rm -f -- {} + || fail "$path cannot be emptied" || return
-  walk "$path" -type d -print0 | tail -z -n +2 | sort -rz | xargs -0 -r rmdir -- 2>/dev/null
+  cut -f 8 "$work/mounts" | tr '\n' '\0' | xargs -0 -r readlink -m -- | { cat && printf '%s\n' "$path"; } | escape_patterns >"$work/mounted"
+  set -- -false
+  while IFS= read -r pattern; do set -- "$@" -o -path "$pattern"; done <"$work/mounted"
+  walk "$path" ! -type d ! '(' -type f -links 1 '(' "$@" ')' ')' -exec rm -f -- {} + &&
+    walk "$path" -type f -links 1 '(' "$@" ')' -exec truncate -s 0 -- {} + || fail "$path cannot be emptied" || return
+  walk "$path" -type d ! '(' "$@" ')' -print0 | sort -rz | xargs -0 -r rmdir -- 2>/dev/null
   return 0
 }
 

@@ -59,7 +59,11 @@ list_leaving_links() {
 list_empty_services() {
   local mount path
   while IFS=$tab read -r _ mount _ path; do
-    if has_files "$path"; then printf 'filled\t%s\n' "$mount"; else printf 'empty\t%s\n' "$mount"; fi
+    if has_files "$path"; then
+      printf 'filled\t%s\n' "$mount"
+    elif ! has_shipped_files "$path"; then
+      printf 'empty\t%s\n' "$mount"
+    fi
   done <"$work/covered" | awk -F "$tab" '
     { service = $2; sub(/:.*/, "", service) }
     $1 == "filled" { filled[service]; next }
@@ -74,9 +78,14 @@ has_data() {
   [ -s "$work/storage" ] || return 1
   [ ! -f "$own/saved-record" ] || return 0
   while IFS=$tab read -r _ _ _ path; do
-    if has_files "$path" || ! grep -qF -- "$path/" "$work/shipped"; then return 0; fi
+    if has_files "$path" || ! has_shipped_files "$path"; then return 0; fi
   done <"$work/storage"
   return 1
+}
+
+has_shipped_files() {
+  local path="$1"
+  grep -qF -- "$path/" "$work/shipped"
 }
 
 storage_has_files() { [ -n "$(walk_storage ! -type d ! -type s -print -quit)" ]; }

@@ -22,9 +22,10 @@ echo 'cat /srv/site/state /srv/index/state | xargs >>/var/log/starts; exec sleep
 printf '[Service]\\nExecStart=/bin/sh /usr/local/bin/site\\n' >/etc/systemd/system/site.service
 printf '[Unit]\\nRequires=site.service\\n[Service]\\nExecStart=/bin/sleep infinity\\n' >/etc/systemd/system/front.service
 printf '[Unit]\\nRequisite=site.service\\n[Service]\\nExecStart=/bin/sleep infinity\\n' >/etc/systemd/system/side.service
+printf '[Unit]\\nRequires=site.socket\\n[Service]\\nExecStart=/bin/sleep infinity\\n' >/etc/systemd/system/client.service
 printf '[Socket]\\nListenStream=/run/site\\n' >/etc/systemd/system/site.socket
 echo one >/mnt/main.db; ln -s /mnt/main.db /srv/site/main.db
-systemctl daemon-reload; systemctl start site.socket; systemctl start front; systemctl start side`;
+systemctl daemon-reload; systemctl start site.socket; systemctl start front; systemctl start side client`;
 
 let data: DataFleet;
 let node: FleetNode;
@@ -49,8 +50,8 @@ it("the board names what is only linked from the data", async () => {
 it("the service starts only once both directories are restored, and what requires it runs again", async () => {
   await sh(node, "echo two | tee /srv/site/state >/srv/index/state; : >/var/log/starts");
   await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
-  expect(await sh(node, "cat /var/log/starts; systemctl is-active site front side site.socket | xargs")).toBe(
-    "one one\nactive active active active",
+  expect(await sh(node, "cat /var/log/starts; systemctl is-active site front side site.socket client | xargs")).toBe(
+    "one one\nactive active active active active",
   );
 });
 
@@ -63,6 +64,25 @@ it("if the second directory is refused, the first is not restored either", async
     "two two\nactive",
   );
   await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
+});
+
+it("if the link fails between the two directories, that cannot be canceled, and the next run finishes it", async () => {
+  await sh(
+    node,
+    `echo two | tee /srv/site/state >/srv/index/state; : >/var/log/starts
+printf '#!/bin/sh\\ncase "$*" in dump*index*) [ ! -e /var/lib/rollcall/data/*site/restored ] || exit 1 ;; esac\\nexec /usr/bin/restic "$@"' >/usr/local/sbin/restic
+chmod +x /usr/local/sbin/restic`,
+  );
+  await data.run(1, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
+  expect(await sh(node, "rm /usr/local/sbin/restic; cat /srv/site/state /srv/index/state")).toBe("one\ntwo");
+  expect((await node.exec(`${SCRIPT} accept directory:/srv/index`)).stderr).toContain("half a restore");
+  await data.run(0, "apply", "n1");
+  expect(await sh(node, "cat /var/log/starts; systemctl is-active site")).toBe("one one\nactive");
+});
+
+it("a run that has missed the end of a restore does not hold the service", async () => {
+  await sh(node, `${SCRIPT} hold directory:/srv/site`);
+  expect(await sh(node, "systemctl restart site; systemctl is-active site")).toBe("active");
 });
 
 it("a hand-over that cannot save one directory leaves the service running, and the next one stops it", async () => {
@@ -138,12 +158,17 @@ it("a backup that saves nothing fails", async () => {
 
 describe("a stack inside a data directory", () => {
   const app = { image: `${REGISTRY}/app:1.0`, command: ["sleep", "600"], stop_grace_period: "1s" };
-  const volumes = ["up:/up", "./content:/content:ro", "books:/books:ro", "sockets:/var/run/app"];
-  const services = { app: { ...app, volumes }, db: { ...app, volumes: ["db:/wrong"] } };
+  const read = ["./content:/content:ro", "/srv/site/state:/state:ro", "books:/books:ro"];
+  const services = {
+    app: { ...app, volumes: ["up:/up", ...read, "sockets:/var/run/app"] },
+    db: { ...app, volumes: ["db:/wrong"] },
+    proxy: { ...app, volumes: ["./conf.d:/conf.d"] },
+  };
   const commit = (keys: string) =>
     data.commit(
       {
         "host-roles/blog.yaml": `role: blog\ndescription: A blog.\nresources: [{ type: compose, name: blog, source: blog, path: /srv/site/blog, ${keys} }]\n`,
+        "host-roles/blog/files/blog/conf.d/site.conf": "shipped\n",
         "host-roles/blog/files/blog/compose.yaml": JSON.stringify({
           services,
           volumes: { up: {}, db: {}, books: {}, sockets: {} },
@@ -165,7 +190,17 @@ describe("a stack inside a data directory", () => {
     expect((await listing("directory:/srv/site")).match(/blog\/.*/g)).toEqual(["blog/content", "blog/content/post"]);
     expect(await listing("compose:blog")).not.toContain("lock");
     await data.run(0, "backup", "role:blog");
-    expect(await data.run(0, "board")).toContain("not backed up: blog_books, db:/wrong (empty)");
+    const board = await data.run(0, "board");
+    expect(board).toContain("not backed up: blog_books, db:/wrong (empty)");
+    expect(board).not.toContain("conf.d");
+  });
+
+  it("keeps running in a restore of that directory, and sees the restored files", async () => {
+    const started = "docker inspect -f '{{.State.StartedAt}}' blog-app-1";
+    const before = await sh(node, `${started}; cat /srv/site/state`);
+    await sh(node, "cd /srv/site; echo a longer text | tee state blog/content/post >blog/content/later");
+    await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
+    expect(await sh(node, `${started}; docker exec blog-app-1 sh -c 'cat /state /content/*'`)).toBe(`${before}\na`);
   });
 
   it("can include a volume that it only reads, and fails the audit for a database without a file", async () => {

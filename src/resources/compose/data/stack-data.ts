@@ -17,11 +17,17 @@ export const STACK_DATA: DataCapability<Stack> = {
     if (spec.state === "absent") return null;
     const { storage, services } = modelOf(spec);
     const saved = storage.filter(({ use }) => use === "covered" || use === "possible");
+    // A database without a volume of its own is usually a cache.
+    const isMeantToLast = (service: string): boolean =>
+      spec.holds_data?.includes(service) === true ||
+      saved.some(({ use, places }) => use === "covered" && places.some((place) => place.startsWith(`${service}:`)));
     return {
       name: stackServiceName(spec.name),
       storage,
       writers: [...new Set(saved.flatMap(({ places }) => places.map((place) => place.replace(/:.*/s, ""))))],
-      holders: services.flatMap(({ name, holdsData, isJob }) => (holdsData && !isJob ? name : [])),
+      holders: services.flatMap(({ name, holdsData, isJob }) =>
+        holdsData && !isJob && isMeantToLast(name) ? name : [],
+      ),
       images: new Map(services.map(({ name, image }) => [name, image])),
       declaration: declarationOf(spec, beside?.files ?? []),
     };

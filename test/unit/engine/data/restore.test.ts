@@ -212,6 +212,7 @@ it("the old node of a move stays in its load balancer until the new one has the 
   fleet.add("n2", true);
   fleet.desk.sent.length = 0;
   const printed = await ship(fleet, 1);
+  expect(printed).toMatch(/waits for the data.*rollcall restore role:shop n2 --from n1/s);
   await fleet.desk.reconcile();
   expect(outs(), printed).toBe(0);
   expect(await fleet.desk.restore("n2", { unit: "role:shop", from: "n1" })).toMatchObject({ exit: 0 });
