@@ -222,8 +222,6 @@ export interface ServiceBefore {
   readonly reload?: ServiceReload | undefined;
   /** Set if the change does more than reload it. */
   readonly validate?: ServiceChange["validate"];
-  /** Set if it is not new and shares a namespace of another service, after which it is restored. */
-  readonly isJoined?: true;
   /** The number of its containers, if only that changes. */
   readonly formerReplicas?: number;
   /** In a takeover, the image that it ran, of which there is no record. */

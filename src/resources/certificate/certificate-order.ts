@@ -117,7 +117,10 @@ function compare(
   });
 }
 
-/** Earlier releases wrote the hook without validations, for which a role that is already applied only gets a warning. */
+/**
+ * Earlier releases wrote the hook without validations, and another role may have brought the first `validate` since. A role
+ * that is already applied only gets a warning for that. Validating the units of a role that has left does no harm.
+ */
 function compareHook(spec: OrderSpec, facts: NodeFacts, context: CompareContext) {
   const resources = context.everyResource ?? context.siblings;
   const services = notifiedServices(spec.name, resources);
@@ -125,12 +128,15 @@ function compareHook(spec: OrderSpec, facts: NodeFacts, context: CompareContext)
   // The hook's directory is created together with it.
   const compareWith = (those: readonly NotifiedService[]): ResourceFinding | null =>
     compareRegularFile(deployHook(spec, those), facts, { ...context, earlierDrift: true });
-  const hook = compareWith(validated);
+  const matches = (hasOthers: boolean): boolean =>
+    compareWith(services.map((one) => withValidations(one, resources, hasOthers))) === null;
+  const found = compareWith(validated);
+  const hook = found === null || matches(true) ? null : found;
   return {
     services,
     validated: validated.some(({ validations = [] }) => validations.length > 0) ? validated : undefined,
     hook,
-    isUnvalidated: hook !== null && compareWith(services) === null,
+    isUnvalidated: hook !== null && (compareWith(services) === null || matches(false)),
   };
 }
 

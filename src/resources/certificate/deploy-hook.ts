@@ -32,8 +32,13 @@ export function notifiedServices(name: string, resources: readonly DeclaredResou
   });
 }
 
-export function withValidations(service: NotifiedService, resources: readonly DeclaredResource[]): NotifiedService {
-  return { ...service, validations: validationsOf(service.name, service.user, resources) };
+/** `hasOthers` says whether other units have a `validate`, if the resources shall not decide that. */
+export function withValidations(
+  service: NotifiedService,
+  resources: readonly DeclaredResource[],
+  hasOthers?: boolean,
+): NotifiedService {
+  return { ...service, validations: validationsOf(service.name, service.user, resources, hasOthers) };
 }
 
 /** Returns the account whose systemd manager runs the unit, or null for the system's, if the resource declares that unit. */

@@ -11,14 +11,17 @@ export function validationsOf(
   name: string,
   user: string | null,
   resources: readonly DeclaredResource[],
+  hasOthers = resources.some((one) => isOtherValidatedUnit(one, name)),
 ): readonly string[] {
   const [stack, service] = name.split("/");
   const spec = resources
     .map((resource) => (resource.shown ?? resource).spec)
     .find((one): one is ComposeSpec => one.type === "compose" && "name" in one && `compose:${one.name}` === stack);
   if (spec !== undefined) return validationsInStack(spec, service).filter(isFreeOfSecrets);
-  const hasOthers = user === null && resources.some((one) => isOtherValidatedUnit(one, name));
-  return [...validationsOfUnit({ name, user }, resources), ...(hasOthers ? [validateDependentsCommand(name)] : [])];
+  return [
+    ...validationsOfUnit({ name, user }, resources),
+    ...(hasOthers && user === null ? [validateDependentsCommand(name)] : []),
+  ];
 }
 
 function isOtherValidatedUnit({ spec }: DeclaredResource, name: string): boolean {

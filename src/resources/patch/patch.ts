@@ -6,6 +6,7 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { describeRunningCode } from "../../model/node/running-code.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { RUNNING_CODE_QUERY, readRunningCode } from "../../shell/queries/running-code.ts";
+import { keptValidationCommand } from "../../shell/services/validate-dependents.ts";
 import type { ResourceType } from "../contract.ts";
 import { DNF5_REASON, refuseDnf5 } from "../dnf5.ts";
 import { driftFinding } from "../drift-finding.ts";
@@ -42,7 +43,8 @@ export const patch: ResourceType<PatchSpec> = {
         does: "refreshes the package lists and installs updates",
         params: {
           run: "which updates",
-          unvalidated: "the roles whose validators are left out, because the node has another version",
+          unvalidated:
+            "the roles whose validators are replaced by those that the node has kept, because it has another version",
         },
       },
     ],
@@ -101,7 +103,7 @@ export const patch: ResourceType<PatchSpec> = {
     const unvalidated = (params.unvalidated as readonly string[] | undefined) ?? [];
     const units = services?.map(({ unit, role, validate }) => ({
       unit,
-      validate: unvalidated.includes(role) ? null : validate,
+      validate: unvalidated.includes(role) ? keptValidationCommand(unit) : validate,
     }));
     const restarts = units === undefined ? {} : { restarts: units, mayReboot };
     const operation = {

@@ -364,6 +364,12 @@ rc_st_remove_containers() {
   rc_ct rm "$@" >/dev/null || rc_fail container-failed
 }
 
+# Prints the quoted words of the `validate` with which a service was last changed, and fails if the node has none.
+rc_st_read_validation() {
+  local stack="$1" service="$2"
+  grep -s '' -- "$rc_state/validate/compose:$stack:$service"
+}
+
 # Replaces the stack's record, or the file beside it that has this extension.
 rc_st_store() {
   local extension="$1" text="$2"

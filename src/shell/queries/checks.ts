@@ -3,6 +3,7 @@ import { CHECK_TIMEOUT_SECONDS, type CheckQuery } from "../../model/node/node-qu
 import type { Payload } from "../../model/node/step.ts";
 import { EXCERPT_FUNCTION } from "../failures/excerpt.ts";
 import { checkName, keepOutput, outputFile } from "../failures/save-logs.ts";
+import { unlessKept, withOutputFile } from "../functions/check-output.ts";
 import { payloadPresentCondition, prunePayloads, shipPayload } from "../functions/payloads.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { latin1ToText } from "../text.ts";
@@ -26,33 +27,6 @@ export function renderChecks(
     withOutputFile(checks.map((check, index) => renderCheck(check, index, keepsFailures))),
   ].join("\n");
 }
-
-/** Gives these commands the file `$rc_my_said`. It may contain a secret, so it is removed even if the connection drops. */
-export function withOutputFile(commands: readonly string[]): string {
-  return [
-    "rc_my_said=$(mktemp) || rc_my_said=/dev/null",
-    `trap '${REMOVE}; exit 1' HUP PIPE TERM`,
-    ...commands,
-    REMOVE,
-    "trap - HUP PIPE TERM",
-  ].join("\n");
-}
-
-/** Returns shell that keeps the result in `$rc_my_status` and `$rc_my_said` as the check's answer to this request. */
-export function keepFailure({ key }: CheckQuery): string {
-  return `rc_kept_check=${checkName(key)} rc_kept_status=$rc_my_status rc_kept_output=$(head -c 65536 "$rc_my_said")`;
-}
-
-function unlessKept({ key }: CheckQuery, run: string): string {
-  return `if [ "\${rc_kept_check-}" = ${checkName(key)} ]; then
-printf '%s\\n' "\${rc_kept_output-}" >"$rc_my_said"
-rc_my_status=\${rc_kept_status-}
-else
-${run}
-fi`;
-}
-
-const REMOVE = '[ "$rc_my_said" = /dev/null ] || rm -f -- "$rc_my_said"';
 
 /** A stack trace would fill the allowance before its cause. */
 function printHealthOutput(check: CheckQuery, keepsFailures: boolean): string {

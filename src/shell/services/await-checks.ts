@@ -1,7 +1,7 @@
 import type { CheckQuery } from "../../model/node/node-query.ts";
 import { CHECK_TIMEOUT_SECONDS } from "../../model/node/node-query.ts";
+import { keepFailure, withOutputFile } from "../functions/check-output.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
-import { keepFailure, withOutputFile } from "../queries/checks.ts";
 
 /**
  * Returns shell that retries each check until it passes, `rc_deadline` has come, or a service has failed for good.

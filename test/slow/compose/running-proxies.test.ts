@@ -5,7 +5,7 @@ import { contentText } from "../../../src/model/text-content.ts";
 import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
 import { deployHook, withValidations } from "../../../src/resources/certificate/deploy-hook.ts";
 import { validateServiceCommand } from "../../../src/shell/compose/release/restart-stack.ts";
-import { validateDependentsCommand } from "../../../src/shell/services/validate-dependents.ts";
+import { keptValidationCommand, validateDependentsCommand } from "../../../src/shell/services/validate-dependents.ts";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { declare } from "../../support/resources/resource-case.ts";
@@ -170,6 +170,24 @@ describe("a proxy in the network of another service", () => {
   });
 });
 
+it("a rollback starts a service after the one that it needs, also if that shares a network", async () => {
+  const api = { ...backend(1), network_mode: "service:vpn" };
+  const healthcheck = { test: "wget -qO- 127.0.0.1:8000/version", interval: "1s", start_period: "60s" };
+  const services = (version: number, end: string) => ({
+    vpn: container("sleep 86400 & wait", version),
+    api: { ...api, healthcheck, labels: { version: String(version) } },
+    front: container(`wget -qO- vpn:8000/version || exit 1; ${end}`, version, {
+      restart: "no",
+      depends_on: { api: { condition: "service_healthy" } },
+    }),
+    backend: backend(1),
+    web: WEB,
+  });
+  await release(0, services(1, "sleep 86400 & wait"));
+  expect(await release(1, services(2, "exit 1"))).toContain("[rolled-back]");
+  expect(await sh(node, "docker inspect -f '{{.State.Status}}' work-front-1")).toBe("running");
+});
+
 it("a release that moves a proxy's file and fails is rolled back, although its validate cannot find the file", async () => {
   await release(0, { backend: backend(1), web: WEB });
   const command = ["/usr/sbin/nginx", "-c", "/conf/moved", "-g", "daemon off;"];
@@ -181,9 +199,11 @@ it("a release that moves a proxy's file and fails is rolled back, although its v
 });
 
 it("restart validates the file that has replaced a singly mounted one", async () => {
-  const web = { ...WEB, volumes: ["/etc/edge.conf:/conf/server:ro"], depends_on: ["backend"] };
+  const environment = { KEY: "a first line\nand a second" };
+  const web = { ...WEB, volumes: ["/etc/edge.conf:/conf/server:ro"], depends_on: ["backend"], environment };
   writeFileSync(`${node.root}/etc/edge.conf`, PROXIES.nginx.text(80));
   await release(0, { backend: backend(1), web });
+  await sh(node, "docker exec work-web-1 touch /tmp/generated; echo 'include /tmp/generated;' >>/etc/edge.conf");
   const before = await proxyInstance();
   const restart = () => repository.rollcall("restart", "role:work", "--service", "web", "--reason", "r");
   await sh(node, "sed -i '$a nonsense;' /etc/edge.conf");
@@ -192,6 +212,7 @@ it("restart validates the file that has replaced a singly mounted one", async ()
   expect([await proxyInstance(), await served()]).toEqual([before, "1"]);
   await sh(node, "sed -i '$s/.*/# a comment/' /etc/edge.conf");
   expect(await restart()).toMatchObject({ code: 0 });
+  expect(await sh(node, "docker ps -a; docker images")).not.toContain("rollcall-trial");
   await release(0, { backend: backend(1), web: WEB });
 });
 
@@ -270,11 +291,27 @@ systemctl daemon-reload; systemctl start backends.target; echo 'nonsense;' >${MA
     expect(await reconcile(1)).toMatch(/nonsense.*nginx.service would stop with it.*\[rolled-back\]/);
     expect((await node.exec(validateDependentsCommand("app.service"))).code).toBe(1);
     expect((await node.exec(validateDependentsCommand("cron.service"))).code).toBe(0);
+    expect((await node.exec(keptValidationCommand({ name: "nginx.service", user: null }))).code).toBe(1);
+    const withoutKept = validateDependentsCommand("app.service").replaceAll("/validate/", "/missing/");
+    expect((await node.exec(withoutKept)).code).toBe(0);
     expect(await instance()).toBe(before);
     await sh(node, `rm ${MANUAL}`);
     commit("app", unit("app", "sleep infinity", 3, ""));
     await reconcile(0);
     expect(await instance()).not.toBe(before);
+  });
+
+  it("is changed although the proxy's next validate needs a file that a later role brings", async () => {
+    const proxy = { type: "systemd_unit", name: "nginx.service", state: "started", validate: "nginx -t" };
+    commit("app", unit("app", "sleep infinity", 31, ""));
+    commit("edge", [
+      { type: "file", path: "/etc/extra", content: "" },
+      { ...proxy, validate: "cat /etc/extra && nginx -t" },
+    ]);
+    await reconcile(0);
+    commit("app", unit("app", "sleep infinity", 3, ""));
+    commit("edge", [proxy]);
+    await reconcile(0);
   });
 
   it("has a socket, whose change starts the proxy again, or is refused", async () => {

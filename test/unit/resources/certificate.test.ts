@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { answerQueries } from "../../../src/adapters/memory/answers.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
 import { auditJson } from "../../../src/commands/json/checks.ts";
@@ -12,8 +13,9 @@ import { BOARD_FILE, METRICS_FILE } from "../../../src/model/observed/observed-l
 import { contentText } from "../../../src/model/text-content.ts";
 import { auditTitle, needsAuditIssue } from "../../../src/render/audit/audit-issue.ts";
 import { auditSections } from "../../../src/render/audit/audit-sections.ts";
+import { certificateOrder } from "../../../src/resources/certificate/certificate-order.ts";
 import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
-import { deployHook, withValidations } from "../../../src/resources/certificate/deploy-hook.ts";
+import { deployHook, notifiedServices, withValidations } from "../../../src/resources/certificate/deploy-hook.ts";
 import { validateServiceCommand } from "../../../src/shell/compose/release/restart-stack.ts";
 import { validateDependentsCommand } from "../../../src/shell/services/validate-dependents.ts";
 import { planRehearsal } from "../../../src/tools/rehearsal/plan/plan-rehearsal.ts";
@@ -368,6 +370,24 @@ describe("the hook of a service with validate", () => {
     expect(JSON.stringify(node.journal.map(({ operation }) => operation.name))).not.toContain("run-deploy-hook");
   });
 
+  it.each([
+    [true, false, null],
+    [false, true, "warn"],
+  ])("is no drift if another role's validate was there: %s, and is: %s", async (was, is, severity) => {
+    const { world, node } = authorityWorld();
+    await world.reconcile(validated(2));
+    const [work] = validated(2).nodes.map((one) => nodeWork(validated(2), one, null, world.secrets));
+    const own = work.roles.flatMap(({ resources }) => resources);
+    const order = own.find(({ spec }) => spec.type === "certificate_order");
+    const other = declare({ type: "systemd_unit", name: "ssh.service", validate: "sshd -t" });
+    const services = notifiedServices("shop", own).map((one) => withValidations(one, was ? [...own, other] : own));
+    node.files.put(path, { ...node.files.get(path), content: deployHook(order.spec, services).content });
+    const context = { everyResource: is ? [...own, other] : own, siblings: own, changing: new Set(), isApplied: true };
+    expect(certificateOrder.compare(order, answerQueries(node, work.queries), context)?.severity ?? null).toBe(
+      severity,
+    );
+  });
+
   it("leaves out a command with a secret", () => {
     const unit = declare({ ...SERVER[1], validate: "web -t --key opensesame" });
     const shown = declare({ ...SERVER[1], validate: "web -t --key <secret env:KEY>" });
@@ -386,7 +406,7 @@ it("the text of the hook is unchanged, because upgrading rollcall must not be dr
 it("so is the text of its validations", () => {
   const texts = [validateDependentsCommand("web.service"), validateServiceCommand("edge", "web", ["nginx", "-t"])];
   expect(sha256Hex(texts.join())).toMatchInlineSnapshot(
-    `"b437e1c33ddc72af672a15ea195b56d852c1ac7e8a26d1d66614ef7220c12263"`,
+    `"2004d5068fc6e9d24ef16b6434dd12e168754f10d7986c5bcb4b19d28e01bddb"`,
   );
 });
 

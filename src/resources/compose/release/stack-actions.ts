@@ -198,8 +198,6 @@ function changeOf(
         wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((one) => !isStopped(one)),
         ...(start_first &&
           containersOf(name)[0] && { switched: { ports: containersOf(name)[0]?.ports ?? [], callers } }),
-        ...(containersOf(name).length > 0 &&
-          planned.some(({ service }) => service.name === name && service.joins.length > 0) && { isJoined: true }),
         ...(lingering.includes(name) && { outlastsSwitches: true }),
         ...(action === "reload" ? { reload: commands.get(name) } : { validate: commands.get(name)?.validate }),
         reloads,

@@ -25,6 +25,20 @@ rc_st_check_recreation() {
   rc_fail config-refused "$service keeps running, and is not recreated: $refusal"
 }
 
+# ID WORD...: runs a command in a copy of a running container. It has the present files, and nothing that the entrypoint wrote.
+rc_st_run_in_copy() {
+  local id="$1" name="rollcall-trial-$1" status
+  shift
+  rc_ct rm -fv "$name" >/dev/null 2>&1
+  rc_ct_ask "$id" '{{range .Config.Env}}{{println .}}{{end}}' |
+    rc_ct run --rm --name "$name" --env-file /dev/stdin --volumes-from "$id" --network "container:$id" --entrypoint '' \
+      --user "$(rc_ct_ask "$id" '{{.Config.User}}')" --workdir "$(rc_ct_ask "$id" '{{or .Config.WorkingDir "/"}}')" \
+      "$(rc_ct_ask "$id" '{{.Image}}')" "$@"
+  status=$?
+  rc_ct rm -fv "$name" >/dev/null 2>&1
+  return "$status"
+}
+
 # Prints an override file for a trial container. It drops the fixed addresses that the running container has, unless that
 # is on a network other than a bridge, where the address that the engine picks may be another machine's. nginx binds its
 # addresses in a validation, so the trial may bind any.

@@ -64,7 +64,7 @@ rc_st_validate_for_restart() {
     if rc_st_sees_files "$id"; then
       rc_st_exec config-refused "the validation of $service" "$id" "$@"
     else
-      rc_st_quote_failure config-refused "the validation of $service" rc_st_run_in_copy "$id" "$@"
+      rc_st_quote_failure config-refused "the validation of $service" rc_st_run_as_restarted "$id" "$@"
     fi || return
   done
 }
@@ -72,14 +72,14 @@ rc_st_validate_for_restart() {
 # CHECK SERVICE WORD...: validates restored files with the function CHECK. The words may belong to the version that was
 # just removed, so those that the node has kept of the earlier one overrule them. A command that cannot start refuses nothing.
 rc_st_check_restored() {
-  local check="$1" service="$2" kept="$rc_state/validate/compose:$rc_st_name:$2"
+  local check="$1" service="$2" kept
   shift
   rc_st_last_status=''
   "$check" "$@" && return 0
   [ "$rc_code" = config-refused ] || return 1
-  if [ -s "$kept" ]; then
+  if kept=$(rc_st_read_validation "$rc_st_name" "$service"); then
     rc_st_forget_failure
-    eval "set -- $(cat -- "$kept")"
+    eval "set -- $kept"
     "$check" "$service" "$@" && return 0
   fi
   case $rc_st_last_status in 126 | 127) rc_st_forget_failure ;; *) return 1 ;; esac

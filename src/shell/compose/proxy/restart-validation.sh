@@ -8,22 +8,23 @@ rc_st_sees_files() {
   rc_ct_ask "$id" '{{range .Mounts}}{{println .Source}}{{println .Destination}}{{end}}' |
     while IFS= read -r source && IFS= read -r target; do
       if [ -n "$path" ]; then [ "$source" = "$path" ]; else [ -f "$source" ]; fi || continue
-      # A link such as /var/run would be followed on the node, and not in the container.
+      # A link such as /var/run or /etc/localtime would be followed on the node, and not in the container.
       case $target in /var/run/*) [ ! -L "$root/var/run" ] || target=${target#/var} ;; esac
+      [ ! -L "$root$target" ] || continue
       timeout 20 cmp -s -- "$source" "$root$target" || exit 1
     done
 }
 
-# ID WORD...: runs a command in a copy of a running container. It has the present files, and nothing that the entrypoint wrote.
-rc_st_run_in_copy() {
+# ID WORD...: runs a command in what a restart would make of a running container: its own files, and the present mounts.
+rc_st_run_as_restarted() {
   local id="$1" name="rollcall-trial-$1" status
   shift
   rc_ct rm -fv "$name" >/dev/null 2>&1
-  rc_ct_ask "$id" '{{range .Config.Env}}{{println .}}{{end}}' |
-    rc_ct run --rm --name "$name" --env-file /dev/stdin --volumes-from "$id" --network "container:$id" --entrypoint '' \
-      --user "$(rc_ct_ask "$id" '{{.Config.User}}')" --workdir "$(rc_ct_ask "$id" '{{or .Config.WorkingDir "/"}}')" \
-      "$(rc_ct_ask "$id" '{{.Image}}')" "$@"
+  rc_ct commit --pause=false "$id" "$name" >/dev/null &&
+    rc_ct run --rm --name "$name" --volumes-from "$id" --network "container:$id" --entrypoint '' --no-healthcheck \
+      --label com.docker.compose.oneoff=True --label traefik.enable=false "$name" "$@"
   status=$?
   rc_ct rm -fv "$name" >/dev/null 2>&1
+  rc_ct rmi "$name" >/dev/null 2>&1
   return "$status"
 }

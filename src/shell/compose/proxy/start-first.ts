@@ -95,5 +95,5 @@ function renderRun(reload: CallerReload): string {
 function afterValidation({ stack, service, validate }: CallerReload, command: string): string {
   return validate === undefined
     ? command
-    : `{ rc_sw_reload ${quoteWords(stack, service, ...validate)} && ${command}; }`;
+    : `{ rc_sw_validate ${quoteWords(stack, service, ...validate)} && ${command}; }`;
 }

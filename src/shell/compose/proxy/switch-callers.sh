@@ -185,6 +185,15 @@ rc_sw_reload() {
   return "$status"
 }
 
+# STACK SERVICE WORD...: the words may be those of a version that has not reached the proxy, so the kept ones overrule them.
+rc_sw_validate() {
+  local stack="$1" service="$2" kept
+  rc_sw_reload "$@" && return 0
+  kept=$(rc_st_read_validation "$stack" "$service") || return 1
+  eval "set -- $kept"
+  rc_sw_reload "$stack" "$service" "$@" >/dev/null 2>&1
+}
+
 # Caddy reloads by opening its ports again, and Linux resets the connections that still wait at the old sockets. Since
 # 5.14, it can pass them to the new ones. The node's own network settings are left alone.
 rc_sw_keep_connections() {

@@ -21,7 +21,7 @@ ${restartValidationScript}
 ids=$(${running}) || exit
 set -- ${quoteWords(...words)}
 for id in $ids; do
-  if rc_st_sees_files "$id"; then docker exec "$id" "$@"; else rc_st_run_in_copy "$id" "$@"; fi || exit
+  if rc_st_sees_files "$id"; then docker exec "$id" "$@"; else rc_st_run_as_restarted "$id" "$@"; fi || exit
 done`;
 }
 

@@ -45,11 +45,10 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
     const covered = [...new Set([...switched.map(({ name }) => name), ...leftovers])];
     const last = services.filter(({ outlastsSwitches }) => outlastsSwitches);
     const reloaded = services.filter(({ reload }) => reload !== undefined);
-    const others = services.filter((one) => ![...switched, ...last, ...reloaded].includes(one));
-    const [first, joined] = [others.filter(({ isJoined }) => !isJoined), others.filter(({ isJoined }) => isJoined)];
+    const first = services.filter((one) => ![...switched, ...last, ...reloaded].includes(one));
     const restoreAll = [
       "rc_st_lost='' rc_st_postponed=''",
-      ...[first, ...switched.map((one) => [one]), last, joined, reloaded].flatMap((group) =>
+      ...[first, ...switched.map((one) => [one]), last, reloaded].flatMap((group) =>
         group.length === 0 ? [] : `{ ${inTurn(restoreGroup(group, movesNames))} || rc_st_defer_failure; }`,
       ),
       ...services.flatMap((one) => restorePostponed(one, movesNames)),
@@ -59,8 +58,8 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
       ...(covered.length === 0 ? [] : ["rc_sw_lock"]),
       ...(wasAdopted ? [`rc_st_assume_record ${quote(foundLines(services))}`] : []),
       ...restoreAll,
-      // A later service may have held a port, name or address that an earlier one needs back.
-      ...(last.length + joined.length === 0 ? [] : [`{ [ -z "$rc_st_lost" ] || { ${inTurn(restoreAll)}; }; }`]),
+      // A service that went last may have held a port, name or address that an earlier one needs back.
+      ...(last.length === 0 ? [] : [`{ [ -z "$rc_st_lost" ] || { ${inTurn(restoreAll)}; }; }`]),
       ...reloadCallers(services),
       ...(covered.length === 0 ? [] : [`rc_sw_uncover_ready ${quoteWords(...covered)}`, "exec 5>&-"]),
       ...reloadRestoredCallers(services),
