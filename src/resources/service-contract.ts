@@ -30,6 +30,8 @@ export interface Service {
     readonly validation: readonly NodeOperation[];
     readonly operations: readonly NodeOperation[];
   };
+  /** Its `validate` commands as the node keeps them, each after its file. */
+  readonly validations: readonly (readonly [file: string, text: string])[];
   /** Set for a systemd unit. */
   readonly unit?: SystemdSettings;
   /** Set for a Compose stack. */

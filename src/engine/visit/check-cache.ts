@@ -10,6 +10,7 @@ import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { STORED_BASELINES } from "../../shell/baseline/baseline.ts";
+import { KEPT_VALIDATIONS } from "../../shell/services/kept-validations.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf, isWithinRecheckPeriod } from "../../units/index.ts";
 import { type IsolatedVisit, Isolation } from "../isolation/isolation.ts";
@@ -254,7 +255,10 @@ export class CheckCache {
 
   #wholeWork(node: Node, isAsked: (one: Assignment) => boolean): NodeWork {
     const work = nodeWork(this.#state, node, null, this.secrets, isAsked);
-    const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [STORED_ATTEMPTS, STORED_BASELINES] }]);
+    const queries = mergeQueries([
+      work.queries,
+      { ...NO_QUERIES, probes: [STORED_ATTEMPTS, STORED_BASELINES, KEPT_VALIDATIONS] },
+    ]);
     return { ...work, queries, releasesDroppedRoles: true, markers: this.#statesBefore.get(node.name)?.markers ?? [] };
   }
 }

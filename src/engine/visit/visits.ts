@@ -38,6 +38,7 @@ import { findEarlyCompanions, followEarly, withDeferredWait } from "./early-comp
 import { resumeInterruptedChange, withHealthBeforeInterruption } from "./interrupted-change.ts";
 import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
 import { awaitRestartedNeighbors, judgeAgain } from "./judge-again.ts";
+import { keepValidations } from "./keep-validations.ts";
 import type { LateCheckScope } from "./late-failures.ts";
 import { rollBackLateFailures } from "./late-failures.ts";
 import {
@@ -173,8 +174,9 @@ export class Visits {
     const before = isolation?.before ?? checked;
     const visit = { unit, target, attempt, before, isolation, check, run };
     const changed = (await rolledBackByNode(visit)) ?? (await this.#change(visit));
-    // The slow checks of other roles run last, so that they never delay a confirmation or rollback.
     const { after, isUnreachable } = changed;
+    if (after !== null && unit.repeats && changed.outcome.outcome === "converged") await keepValidations(after, run);
+    // The slow checks of other roles run last, so that they never delay a confirmation or rollback.
     if (after === null || after === before || isUnreachable) return this.#finishVisit(visit, changed);
     return this.#finishVisit(visit, { ...changed, after: await this.checks.withRemainingChecks(after, run) });
   }
@@ -329,6 +331,8 @@ export class Visits {
     const { after, ends } = await runJointVisit(await this.checks.isolate(before, isolated, run), parts, run);
     for (const { part, outcome } of ends)
       run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
+    if (after !== null && ends.every(({ outcome }) => outcome.outcome === "converged"))
+      await keepValidations(after, run);
     this.checks.forget([name]);
     const last = after === null ? null : this.checks.forAllUnits(after);
     if (last !== null && !ends.some(({ isUnreachable }) => isUnreachable)) this.checks.store(name, last, run);

@@ -1,6 +1,6 @@
 /**
  * A query that a resource type defines for itself. Its script is part of rollcall and never comes from a fleet
- * repository. It changes nothing, except for those that keep the records of `self_check`.
+ * repository. It changes nothing, except for those that keep the records of `self_check` and of `validate`.
  */
 export interface Probe {
   readonly name: string;

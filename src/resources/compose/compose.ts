@@ -19,7 +19,7 @@ import { missingMountProblems } from "./data/mounted-files.ts";
 import { dataChecksOf, STACK_DATA } from "./data/stack-data.ts";
 import type { ServiceModel } from "./project/stack-model.ts";
 import { neededReloads, type Surroundings, switchOf } from "./proxy/callers.ts";
-import { reloadOf } from "./proxy/reloads.ts";
+import { keptValidationsOf, reloadOf } from "./proxy/reloads.ts";
 import { startsFirst, switchCheck } from "./proxy/start-first.ts";
 import { compareStack, compareStackInPlace, secretRefsOfServices, secretRefsOfStack } from "./release/compare-stack.ts";
 import { formerFiles } from "./release/former-files.ts";
@@ -151,6 +151,7 @@ function stackService(spec: ComposeSpec): Service {
         services.filter(({ name }) => parts.includes(name)),
         { resources, containers: facts.stacks?.containers ?? [] },
       ),
+    validations: keptValidationsOf(spec),
     stack: {
       name: spec.name,
       services: modelOf(spec).services,

@@ -1,3 +1,4 @@
+import { unitValidationFile } from "../../model/node/applied-validations.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
@@ -26,6 +27,7 @@ export function unitService(spec: DeclaredUnit): Service {
       ],
       operations: [{ do: "restart-unit", unit }],
     }),
+    validations: validate === undefined ? [] : [[unitValidationFile(unit), validate]],
     unit: {
       enabled,
       validate: validate ?? null,

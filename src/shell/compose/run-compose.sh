@@ -364,7 +364,7 @@ rc_st_remove_containers() {
   rc_ct rm "$@" >/dev/null || rc_fail container-failed
 }
 
-# Prints the quoted words of the `validate` with which a service was last changed, and fails if the node has none.
+# Prints the quoted words of the `validate` that the node has kept for a service, and fails if it has none.
 rc_st_read_validation() {
   local stack="$1" service="$2"
   grep -s '' -- "$rc_state/validate/compose:$stack:$service"

@@ -20,7 +20,7 @@ for kept in ${prefix}*; do
 done`;
 }
 
-/** Returns a command that runs the `validate` with which the unit was last changed, if the node has kept one. */
+/** Returns a command that runs the `validate` that the node has kept for a unit, if any. */
 export function keptValidationCommand(unit: UnitName): string {
   return `[ ! -s ${quoteKeptFile(unit)} ] || /bin/sh ${quoteKeptFile(unit)}`;
 }

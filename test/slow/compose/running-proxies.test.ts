@@ -6,6 +6,7 @@ import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts"
 import { deployHook, withValidations } from "../../../src/resources/certificate/deploy-hook.ts";
 import { validateServiceCommand } from "../../../src/shell/compose/release/restart-stack.ts";
 import { keptValidationCommand, validateDependentsCommand } from "../../../src/shell/services/validate-dependents.ts";
+import { quoteWords } from "../../../src/shell/text.ts";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { declare } from "../../support/resources/resource-case.ts";
@@ -312,6 +313,19 @@ systemctl daemon-reload; systemctl start backends.target; echo 'nonsense;' >${MA
     commit("app", unit("app", "sleep infinity", 3, ""));
     commit("edge", [proxy]);
     await reconcile(0);
+  });
+
+  it("meets the proxy's present validate, although an edit of that restarts nothing", async () => {
+    const proxy = { type: "systemd_unit", name: "nginx.service", state: "started" };
+    const kept = () => sh(node, "cd /var/lib/rollcall/validate; grep '' *");
+    const ofStack = `compose:work:web:${quoteWords(...VALIDATE)}`;
+    const before = await instance();
+    commit("edge", [proxy]);
+    await reconcile(0);
+    expect(await kept()).toBe(quoteWords(...VALIDATE));
+    commit("edge", [{ ...proxy, validate: "nginx -t" }]);
+    await reconcile(0);
+    expect([await kept(), await instance()]).toEqual([`+nginx.service:nginx -t\n${ofStack}`, before]);
   });
 
   it("has a socket, whose change starts the proxy again, or is refused", async () => {

@@ -1,7 +1,10 @@
+import { containerValidationFile } from "../../../model/node/applied-validations.ts";
 import { commandText, type PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ServiceReload } from "../../../model/node/stack-change.ts";
+import { quoteWords } from "../../../shell/text.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
+import type { Service } from "../../service-contract.ts";
 import type { ComposeSpec, ContainerCommand } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
 
@@ -30,6 +33,12 @@ export function reloadOf(spec: ComposeSpec, service: ServiceModel): ServiceReloa
     validate: validate === undefined ? null : wordsOf(validate),
     run: wordsOf(run),
   };
+}
+
+export function keptValidationsOf({ name, reload_with = {} }: ComposeSpec): Service["validations"] {
+  return Object.entries(reload_with).flatMap(([service, { validate }]) =>
+    validate === undefined ? [] : [[containerValidationFile(name, service), quoteWords(...wordsOf(validate))] as const],
+  );
 }
 
 function wordsOf(command: ContainerCommand): readonly string[] {
