@@ -77,7 +77,7 @@ open_for_reading() {
   trap 'rm -rf -- "$work"' EXIT
   need_restic && open_own_repository && select_data "$1" || return
   shift
-  [ $# = 0 ] || find_repository "$@"
+  case $# in 0) ;; 1) select_repository "$1" ;; *) find_repository "$@" ;; esac
 }
 
 # Passes a failure to the process that has started this one.
@@ -89,7 +89,8 @@ main() {
   case $command in
     scheduled) run_scheduled ;;
     activate) mkdir -p -- "$work" && activate "$@" ;;
-    save) begin_step && for_each back_up "$@" && { forget_expired || :; } ;;
+    # Only the timer removes snapshots, because pruning may take hours, and a step holds the node's lock.
+    save) begin_step && for_each back_up "$@" ;;
     drill) begin_step && for_each drill "$@" ;;
     # Another run may have finished the restore since this one read the node, and nothing would release the services.
     hold) select_data "$1" && { [ ! -f "$own/request" ] || hold_services; } ;;

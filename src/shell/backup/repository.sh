@@ -12,7 +12,11 @@ read_settings() {
 
 open_own_repository() {
   read_settings "$home/env" || return
-  host=$(values_of name "$home/settings")
+  select_repository "$(values_of name "$home/settings")"
+}
+
+select_repository() {
+  host=$1
   export RESTIC_REPOSITORY="$repositories/$host"
 }
 
@@ -68,8 +72,7 @@ find_repository() {
     '') fail "$missing" || return 2 ;;
     ' '*' '*) fail "there are repositories under several names of the node:$found; move those that belong to another" || return ;;
   esac
-  host=${found# }
-  export RESTIC_REPOSITORY="$repositories/$host"
+  select_repository "${found# }"
 }
 
 # FILE SETTINGS NAME...: puts new settings into force. Until that has succeeded, the timer keeps using the old ones.
@@ -106,8 +109,7 @@ since $(values_of since "$home/settings" | grep . || date +%s)" || return
 
 # restic refuses to replace a repository, so one that was only out of reach is safe.
 create_repository() {
-  host=$1
-  export RESTIC_REPOSITORY="$repositories/$host"
+  select_repository "$1"
   run_restic 120 init
 }
 
