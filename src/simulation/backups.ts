@@ -29,10 +29,13 @@ export interface RestoreRequest {
   readonly snapshot: string;
   /** Whether the node has data that the operator has agreed to replace. */
   readonly overwrites: boolean;
+  /** The files in the storage that other roles declare. */
+  readonly kept: readonly string[];
 }
 
-export function requestText({ repository, snapshot, overwrites }: RestoreRequest): string {
-  return `snapshot ${snapshot}\nrepository ${repository}\noverwrites ${overwrites ? "yes" : "no"}\n`;
+export function requestText({ repository, snapshot, overwrites, kept }: RestoreRequest): string {
+  const lines = [`snapshot ${snapshot}`, `repository ${repository}`, `overwrites ${overwrites ? "yes" : "no"}`];
+  return `${[...lines, ...kept.map((path) => `keep ${path}`)].join("\n")}\n`;
 }
 
 const [ENV, SETTINGS] = [`${BACKUP_DIRECTORY}/env`, `${BACKUP_DIRECTORY}/settings`];

@@ -2,6 +2,7 @@ import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { cached } from "../kit/cached.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import type { BackupSettings, DataContext, DataSet } from "../resources/data/data-set.ts";
+import { declaredFilesIn } from "../resources/data/declared-files.ts";
 import { resourceType } from "../resources/index.ts";
 import type { Assignment } from "./contract.ts";
 
@@ -24,6 +25,13 @@ export function dataOf(roles: readonly Assignment[]): readonly RoleData[] {
       }),
     ),
   );
+}
+
+/** Returns the files that other roles enforce in some data. Its declaration lacks them, so that no role's change is drift of another. */
+export function filesOfOtherRoles({ role, set }: RoleData, roles: readonly Assignment[]): readonly string[] {
+  const paths = set.storage.flatMap(({ source }) => (source?.startsWith("/") ? source : []));
+  const others = roles.filter(({ name, mode }) => name !== role.name && mode !== "observe");
+  return others.flatMap(({ resources }) => declaredFilesIn(paths, resources));
 }
 
 export function backupOf(roles: readonly Assignment[]): BackupSettings | null {

@@ -9,7 +9,7 @@ import { chooseSnapshot } from "../../plan/data/choose-snapshot.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import { dataStatusOf, installedBackup } from "../../resources/data/node-records.ts";
 import { requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
-import { backupOf, type RoleData } from "../../units/node-data.ts";
+import { backupOf, filesOfOtherRoles, type RoleData } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
@@ -91,7 +91,7 @@ export class NodeRestore {
     this.#noteSource(planned);
     await this.#logRequest();
     const due = await this.#handOver(planned, source, repository);
-    await this.#request(due, repository);
+    await this.#request(due, observed, repository);
     const after = await withRestoreProgress(observed.work.target, this.#run, this.#start(due));
     const result = this.#result(due, after);
     const shared = source?.isAnswering ? source.sharedUnits : [];
@@ -172,11 +172,17 @@ export class NodeRestore {
     return due;
   }
 
-  async #request(planned: readonly PlannedRestore[], node: NodeRepository): Promise<void> {
+  async #request(planned: readonly PlannedRestore[], { work }: ObservedNode, node: NodeRepository): Promise<void> {
     const requests = planned.flatMap(({ data, snapshot, repository, overwrites, isRequested }) =>
       snapshot === null || isRequested
         ? []
-        : requestRestore({ name: data.set.name, snapshot: snapshot.id, repository, overwrites }),
+        : requestRestore({
+            name: data.set.name,
+            snapshot: snapshot.id,
+            repository,
+            overwrites,
+            kept: filesOfOtherRoles(data, work.everyRole),
+          }),
     );
     const accepted = planned.flatMap(({ data, isMissing }) =>
       isMissing ? runBackupCommand({ command: "accept", names: [data.set.name] }) : [],

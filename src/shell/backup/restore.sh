@@ -172,6 +172,7 @@ put_back() {
   list_storage && stop_writers && open_source && pair_storage || return
   # What the snapshot has left out stays, even if it counts as data by now.
   values_of exclude "$work/record" >>"$work/excluded"
+  list_kept_files | tee -- "$work/kept-files" | escape_patterns >>"$work/excluded"
   spare_shared_storage
   need_space || return
   store "$own/begun" "$wanted" || return
@@ -179,7 +180,7 @@ put_back() {
   while IFS=$tab read -r _ _ _ _ _ _ path; do empty_path "$path" || return; done <"$work/pairs"
   extract "$wanted" '' || return
   while IFS=$tab read -r key _ files _ _ _ path; do
-    [ "$files" = 0 ] || has_files "$path" || fail "restic has restored no file of $key" || return
+    [ "$files" -le "$(grep -cF -- "$path/" "$work/kept-files")" ] || has_files "$path" || fail "restic has restored no file of $key" || return
   done <"$work/pairs"
   [ -z "$(values_of writer "$own/declared")" ] || map_owners || return
   flush_storage
@@ -187,6 +188,12 @@ put_back() {
   store "$own/filled" "$(cut -f 7 "$work/pairs")" || return
   store "$own/restored" "$wanted" || return
   rm -f -- "$own/begun" "$own/progress" "$own/mark" "$own/handed-over"
+}
+
+# Prints the files that other roles have put into the storage. Backups have them too, but in an earlier version.
+list_kept_files() {
+  local path
+  values_of keep "$own/request" | while IFS= read -r path; do [ ! -f "$path" ] || readlink -m -- "$path"; done
 }
 
 # On a new machine, another stack may have restored the storage that both share, and may have written to it since.

@@ -130,3 +130,39 @@ describe.each(Object.entries(RESTORE))("in the %s of a restore", (_step, pattern
     },
   );
 });
+
+describe("while restic writes", () => {
+  const LARGE = `${NOTES}/large`;
+  const awaitOn = (one: FleetNode, test: string) => sh(one, `timeout 100 sh -c 'until ${test}; do sleep 0.1; done'`);
+  const slowDown = () =>
+    sh(
+      node,
+      `printf '#!/bin/sh\\nexec /usr/bin/restic --limit-upload 8000 --limit-download 8000 "$@"\\n' >/usr/local/sbin/restic
+chmod +x /usr/local/sbin/restic; sync`,
+    );
+
+  it.each(["the script is killed", "the power is cut"])("%s: the next backup and restore are whole", async (name) => {
+    await slowDown();
+    const sum = await sh(node, `head -c 60M /dev/urandom | tee ${LARGE} | sha256sum; sync; touch /run/mark`);
+    await sh(data.vault, "touch /run/mark");
+    const night = data.night(node);
+    await awaitOn(data.vault, "find ~deploy/backups/n1/data -type f -newer /run/mark -size +1M | grep -q .");
+    await FAULTS[name]();
+    expect(await night).not.toBe("success");
+    expect(await data.night(node)).toBe("success");
+
+    const snapshot = await newest();
+    await sh(node, `rm ${LARGE}; sync`);
+    const words = ["restore", "role:notes", "n1", "--snapshot", snapshot, "--reason", "a test"];
+    const running = data.repository.rollcall(...words);
+    await awaitOn(node, `[ -s ${LARGE} ]`);
+    await FAULTS[name]();
+    const { code, stdout } = await running;
+    if (code !== 0) {
+      expect(await isWriting(node)).toBe(false);
+      await data.runPrinted(0, stdout, new RegExp(snapshot));
+    }
+    expect(await sh(node, `sha256sum <${LARGE}`)).toBe(sum);
+    expect(await isWriting(node)).toBe(true);
+  });
+});

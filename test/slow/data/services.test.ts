@@ -148,6 +148,39 @@ it("and also once it is no longer declared, because the snapshot has left it out
   expect(await sh(node, "cat /srv/site/db/orders")).toBe("new");
 });
 
+it("a restore neither reverts nor deletes a file that another role declares in the directory", async () => {
+  const declare = async (...names: string[]) => {
+    const files = names.map((name) => ({ type: "file", path: `/srv/site/${name}`, content: names.join("+") }));
+    const role = JSON.stringify({ role: "access", description: "Access.", resources: files });
+    data.commit({ "host-roles/access.yaml": role }, { n1: ["backup", "site", "access"] });
+    await data.run(0, "reconcile");
+  };
+  await declare("users");
+  await data.run(0, "backup", "role:site");
+  await declare("users", "groups");
+  await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
+  expect(await sh(node, "cat /srv/site/users; echo; cat /srv/site/groups")).toBe("users+groups\nusers+groups");
+  data.commit({}, { n1: ["backup", "site"] });
+  await data.run(0, "reconcile");
+});
+
+it("only the timer removes expired snapshots, and it frees their space", async () => {
+  const [state, index] = ["/var/lib/rollcall/backup", "directory:/srv/index"];
+  const kilobytes = async () => Number(await sh(node, "du -sk /mnt/usb/restic | cut -f 1"));
+  await sh(node, `head -c 20M /dev/urandom >/srv/index/large; ${SCRIPT} save ${index}; rm /srv/index/large`);
+  await sh(
+    node,
+    `cp ${state}/settings /run; sed -i 's/^retention .*/retention 0/; s/^keep .*/keep 1/' ${state}/settings`,
+  );
+  await sh(node, `touch -d '8 days ago' ${state}/pruned; ${SCRIPT} save ${index}; ${SCRIPT} save ${index}`);
+  expect(await kilobytes()).toBeGreaterThan(20_000);
+  expect(await data.night(node)).toBe("success");
+  expect(await kilobytes()).toBeLessThan(5_000);
+  await sh(node, `cp /run/settings ${state}; ${SCRIPT} restic check --read-data`);
+  const newest = `${SCRIPT} restic dump --tag complete,data=${index} latest /srv/index/state`;
+  expect(await sh(node, newest)).toBe(await sh(node, "cat /srv/index/state"));
+});
+
 it("a backup that saves nothing fails", async () => {
   await data.fleet.registry.pushApp("1.0");
   const stack = `services: { app: { image: "${REGISTRY}/app:1.0", command: [sleep, "600"], volumes: ["/mnt/photos:/data"] } }\n`;
