@@ -30,8 +30,8 @@ export interface Service {
     readonly validation: readonly NodeOperation[];
     readonly operations: readonly NodeOperation[];
   };
-  /** Its `validate` commands as the node keeps them, each after its file. */
-  readonly validations: readonly (readonly [file: string, text: string])[];
+  /** Its `validate` commands as the node keeps them for a role, each after its file. */
+  validations(role: string): readonly (readonly [file: string, text: string])[];
   /** Set for a systemd unit. */
   readonly unit?: SystemdSettings;
   /** Set for a Compose stack. */
@@ -48,7 +48,7 @@ export interface Service {
 }
 
 /** The declarations of all roles of a node. */
-export type NodeResources = readonly (Declaration & { readonly shown?: Declaration })[];
+export type NodeResources = readonly (Declaration & { readonly role: string; readonly shown?: Declaration })[];
 
 interface Declaration {
   readonly spec: { readonly type: string };

@@ -20,6 +20,7 @@ export interface PatchRemoval {
 /** A unit's `validate` command. The unit has the same service manager as the one that is restarted. */
 export interface UnitValidation {
   readonly unit: string;
+  readonly role: string;
   readonly run: string;
 }
 
@@ -148,8 +149,8 @@ export type NodeOperation =
   | {
       readonly do: "validate-unit";
       readonly run: string;
-      /** The unit for which the node keeps the command once it has passed. */
-      readonly keptFor?: UnitName;
+      /** The file in which the node keeps the command once it has passed. */
+      readonly keptIn?: string;
       /** Set if it belongs to a server that only stops together with the changed unit. Its role may not have shipped it yet. */
       readonly dependent?: string;
     }

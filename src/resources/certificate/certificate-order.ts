@@ -20,7 +20,7 @@ import {
   isRenewalOff,
   linesAfterPrefix,
 } from "./certificate-state.ts";
-import { deployHook, type NotifiedService, notifiedServices, withValidations } from "./deploy-hook.ts";
+import { deployHook, type NotifiedService, notifiedServices } from "./deploy-hook.ts";
 import {
   ensureDirectory,
   obtainCertificate,
@@ -90,7 +90,7 @@ function compare(
   const state = certificateState(spec.name, facts);
   if (state === null) return unsatisfiableFinding("not-observed");
   if (state.isDamaged) return unsatisfiableFinding("lineage-damaged");
-  const { services, validated, hook, isUnvalidated } = compareHook(spec, facts, context);
+  const { services, hook, isUnvalidated } = compareHook(spec, facts, context);
   if (hook?.severity === "error") return hook;
   const issued = issuedNames(state.lineage?.lines ?? []);
   const added = spec.domains.filter((name) => !issued.includes(name));
@@ -99,7 +99,7 @@ function compare(
     ...lineageDifferences(spec, state, added.length + removed.length > 0, facts),
     placeholder: state.served === "placeholder",
     copy: state.served === "other" || (state.served === null && state.lineage !== null),
-    hook: hook !== null && !isUnvalidated,
+    hook: hook !== null,
     "hook-unvalidated": isUnvalidated && context.isApplied === false,
     "not-reloaded": state.isReloadDue,
     "no-webroot": spec.webroot !== undefined && !pathExistsOnNode(spec.webroot, facts),
@@ -113,31 +113,26 @@ function compare(
     removed: removed.length === 0 ? undefined : removed,
     notifies: notified ? services : undefined,
     service: notified ? services.map(({ name }) => name).join(", ") : undefined,
-    validated,
+    validated: reasons.includes("hook-unvalidated") ? services : undefined,
   });
 }
 
-/**
- * Earlier releases wrote the hook without validations, and another role may have brought the first `validate` since. A role
- * that is already applied only gets a warning for that. Validating the units of a role that has left does no harm.
- */
+/** Earlier releases wrote the hook without validations. That matters only on a node that has any. */
 function compareHook(spec: OrderSpec, facts: NodeFacts, context: CompareContext) {
   const resources = context.everyResource ?? context.siblings;
   const services = notifiedServices(spec.name, resources);
-  const validated = services.map((one) => withValidations(one, resources));
   // The hook's directory is created together with it.
   const compareWith = (those: readonly NotifiedService[]): ResourceFinding | null =>
     compareRegularFile(deployHook(spec, those), facts, { ...context, earlierDrift: true });
-  const matches = (hasOthers: boolean): boolean =>
-    compareWith(services.map((one) => withValidations(one, resources, hasOthers))) === null;
-  const found = compareWith(validated);
-  const hook = found === null || matches(true) ? null : found;
-  return {
-    services,
-    validated: validated.some(({ validations = [] }) => validations.length > 0) ? validated : undefined,
-    hook,
-    isUnvalidated: hook !== null && (compareWith(services) === null || matches(false)),
-  };
+  const found = compareWith(services);
+  const isEarlier = found !== null && compareWith(services.map((one) => ({ ...one, isUnvalidated: true }))) === null;
+  return { services, hook: isEarlier ? null : found, isUnvalidated: isEarlier && resources.some(hasValidation) };
+}
+
+function hasValidation({ spec }: DeclaredResource): boolean {
+  const commands =
+    "reload_with" in spec ? Object.values(spec.reload_with ?? {}) : spec.type === "systemd_unit" ? [spec] : [];
+  return commands.some((one) => "validate" in one && one.validate !== undefined);
 }
 
 const UNVALIDATED_HOOK = warningFinding(

@@ -1,20 +1,20 @@
 import { textContent } from "../../model/text-content.ts";
-import { restartStackCommand } from "../../shell/compose/release/restart-stack.ts";
+import { restartStackCommand, validateStackCommand } from "../../shell/compose/release/restart-stack.ts";
+import { validateUnitCommand } from "../../shell/services/validate-dependents.ts";
 import { quote } from "../../shell/text.ts";
 import type { DeclaredResource, ResourceSpec } from "../contract.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
 import { hookPath, isCertificate, type OrderSpec, servedDirectory } from "./certificate-spec.ts";
 import COPIES from "./copies.sh";
 import DEPLOY_HOOK from "./deploy-hook.sh";
-import { validationsOf } from "./service-validation.ts";
 
 /** A service that must read the certificate again after a renewal. `user` has the systemd manager that runs it. */
 export interface NotifiedService {
   readonly name: string;
   readonly user: string | null;
   readonly how: "reload" | "restart";
-  /** The shell commands that must pass first, because it would not start with files that it refuses. */
-  readonly validations?: readonly string[];
+  /** Set only to recognize the hook of an earlier release, which ran no `validate`. */
+  readonly isUnvalidated?: true;
 }
 
 /** The time after which a validation counts as failed. */
@@ -30,15 +30,6 @@ export function notifiedServices(name: string, resources: readonly DeclaredResou
     const how = restarted.has(service) ? "restart" : "reload";
     return [...new Set(users.length === 0 ? [null] : users)].map((user) => ({ name: service, user, how }) as const);
   });
-}
-
-/** `hasOthers` says whether other units have a `validate`, if the resources shall not decide that. */
-export function withValidations(
-  service: NotifiedService,
-  resources: readonly DeclaredResource[],
-  hasOthers?: boolean,
-): NotifiedService {
-  return { ...service, validations: validationsOf(service.name, service.user, resources, hasOthers) };
 }
 
 /** Returns the account whose systemd manager runs the unit, or null for the system's, if the resource declares that unit. */
@@ -68,12 +59,16 @@ function notifyCommand(service: NotifiedService): string {
   return `! ${systemctl} is-active -q -- ${unit} || ${afterValidations(service, notify)}`;
 }
 
-function afterValidations({ name, validations = [] }: NotifiedService, command: string): string {
-  if (validations.length === 0) return command;
-  const runs = validations.map((one) => `said=$(timeout ${VALIDATION_SECONDS} /bin/sh -c ${quote(one)} 2>&1)`);
+/** A service would not start with files that it refuses. */
+function afterValidations({ name, user, isUnvalidated }: NotifiedService, command: string): string {
+  if (isUnvalidated) return command;
+  const validation = name.startsWith("compose:")
+    ? validateStackCommand(name.slice("compose:".length))
+    : validateUnitCommand({ name, user });
+  const run = `said=$(timeout ${VALIDATION_SECONDS} /bin/sh -c ${quote(validation)} 2>&1)`;
   const refusal = quote(`${name} keeps running with its old certificate, because its validation failed:`);
   const report = `printf '%s %s\\n' ${refusal} "$(printf '%s\\n' "$said" | tail -n 3 | paste -sd' ')" >&2`;
-  return `if ${runs.join(" && ")}; then\n    ${command}\n  else ${report}; false; fi`;
+  return `if ${run}; then\n    ${command}\n  else ${report}; false; fi`;
 }
 
 /**

@@ -151,7 +151,7 @@ function stackService(spec: ComposeSpec): Service {
         services.filter(({ name }) => parts.includes(name)),
         { resources, containers: facts.stacks?.containers ?? [] },
       ),
-    validations: keptValidationsOf(spec),
+    validations: (role) => keptValidationsOf(spec, role),
     stack: {
       name: spec.name,
       services: modelOf(spec).services,

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { unitValidationFile } from "../../model/node/applied-validations.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES, type UnitName, unitKey } from "../../model/node/node-query.ts";
@@ -142,7 +143,7 @@ function compare(
   if (finding?.params.restart !== true && finding?.params.reload !== true) return finding;
   return withServerValidations(
     finding,
-    validationsOfDependents(unit, context.everyResource ?? context.siblings, facts),
+    validationsOfDependents(unit, context.everyResource ?? context.siblings, facts, resource.role),
   );
 }
 
@@ -150,16 +151,21 @@ function compare(
  * Returns `validate` as a separate action. If it fails, the restart has not begun, so the rollback does not restart the
  * service either.
  */
-function validation({ spec, shown }: DeclaredResource<UnitSpec>, finding: ResourceFinding): readonly Action[] {
+function validation({ spec, role, shown }: DeclaredResource<UnitSpec>, finding: ResourceFinding): readonly Action[] {
   const { validate: run } = spec;
-  const kept = isFreeOfSecrets((shown?.spec as UnitSpec | undefined)?.validate ?? "") && { keptFor: unitName(spec) };
+  const kept = isFreeOfSecrets((shown?.spec as UnitSpec | undefined)?.validate ?? "") && {
+    keptIn: unitValidationFile(unitName(spec), role),
+  };
   const own: readonly NodeOperation[] = run === undefined ? [] : [{ do: "validate-unit", run, ...kept }];
   const operations = [...own, ...dependentValidations(serverValidationsOf(finding))];
   return operations.length === 0 || finding.verb !== "start" ? [] : singleAction("validate", operations);
 }
 
-function validationsOf({ name, validate }: UnitSpec, finding: ResourceFinding): readonly UnitValidation[] {
-  return [...(validate === undefined ? [] : [{ unit: name, run: validate }]), ...serverValidationsOf(finding)];
+function validationsOf(
+  { spec: { name, validate }, role }: DeclaredResource<UnitSpec>,
+  finding: ResourceFinding,
+): readonly UnitValidation[] {
+  return [...(validate === undefined ? [] : [{ unit: name, role, run: validate }]), ...serverValidationsOf(finding)];
 }
 
 /**
@@ -221,11 +227,11 @@ function isUnitFilePresent(spec: UnitSpec, fact: UnitFact, facts: NodeFacts): bo
  * stopped before it is disabled, which may remove its alias. The plan adds the daemon-reload.
  */
 function operations(
-  { spec }: DeclaredResource<UnitSpec>,
+  resource: DeclaredResource<UnitSpec>,
   finding: ResourceFinding,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
-  const unit = unitName(spec);
+  const unit = unitName(resource.spec);
   const { verb, params, reasons } = finding;
   const reenable = reasons.includes("enablement-due") ? { reenable: true } : {};
   const enabling: NodeOperation = { do: "enable-unit", unit, ...reenable };
@@ -236,7 +242,7 @@ function operations(
   const enablement: NodeOperation[] =
     typeof enable === "boolean" ? [enable ? enabling : { do: "disable-unit", unit }] : [];
   const state: NodeOperation[] = [
-    stateOperation(finding, spec),
+    stateOperation(finding, resource),
     ...partsToStart(finding).map((name) => ({ do: "start-unit", unit: { ...unit, name } }) as const),
     ...(due ? [{ do: "clear-pending", unit } as const] : []),
   ];
@@ -247,12 +253,12 @@ function operations(
  * Returns the start, stop, restart or reload operation. A stopped unit is restarted too, because an earlier step may
  * have started it with the old files.
  */
-function stateOperation(finding: ResourceFinding, spec: UnitSpec): NodeOperation {
+function stateOperation(finding: ResourceFinding, resource: DeclaredResource<UnitSpec>): NodeOperation {
   const { verb, params } = finding;
-  const unit = unitName(spec);
+  const unit = unitName(resource.spec);
   if (verb === "stop") return { do: "stop-unit", unit };
   if (params.restart !== true && params.reload !== true) return { do: "start-unit", unit };
-  const validated = validationsOf(spec, finding);
+  const validated = validationsOf(resource, finding);
   return {
     do: params.restart === true ? "restart-unit" : "reload-unit",
     unit,

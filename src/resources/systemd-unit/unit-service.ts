@@ -27,7 +27,7 @@ export function unitService(spec: DeclaredUnit): Service {
       ],
       operations: [{ do: "restart-unit", unit }],
     }),
-    validations: validate === undefined ? [] : [[unitValidationFile(unit), validate]],
+    validations: (role) => (validate === undefined ? [] : [[unitValidationFile(unit, role), validate]]),
     unit: {
       enabled,
       validate: validate ?? null,

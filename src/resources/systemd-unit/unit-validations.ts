@@ -1,19 +1,21 @@
+import { roleOfValidationFile, unitValidationFile } from "../../model/node/applied-validations.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
+import { keptValidationCommand, keptValidations, validationChecksum } from "../../shell/services/kept-validations.ts";
 import type { ResourceFinding } from "../contract.ts";
 import type { NodeResources } from "../service-contract.ts";
 import { isFreeOfSecrets } from "../validate-key.ts";
 
-/** Returns the `validate` commands that any role declares for a unit, apart from those with a secret. */
-export function validationsOfUnit({ name, user }: UnitName, resources: NodeResources): readonly string[] {
-  const commands = resources.flatMap((resource) => {
+/** Returns the `validate` that each role declares for a unit, apart from those with a secret. */
+function declaredValidations({ name, user }: UnitName, resources: NodeResources): readonly UnitValidation[] {
+  return resources.flatMap(({ role, ...resource }) => {
     const { spec } = resource.shown ?? resource;
     if (spec.type !== "systemd_unit" || !("name" in spec) || spec.name !== name) return [];
+    const run = "validate" in spec && typeof spec.validate === "string" ? spec.validate : null;
     const owner = "user" in spec ? (spec.user ?? null) : null;
-    return owner === user && "validate" in spec && typeof spec.validate === "string" ? spec.validate : [];
+    return owner === user && run !== null && isFreeOfSecrets(run) ? { unit: name, role, run } : [];
   });
-  return [...new Set(commands)].filter(isFreeOfSecrets).sort();
 }
 
 /** Returns the validations of the other running servers that systemd stops or restarts together with a unit. */
@@ -21,6 +23,7 @@ export function validationsOfDependents(
   unit: UnitName,
   resources: NodeResources,
   facts: NodeFacts,
+  changing?: string,
 ): readonly UnitValidation[] {
   const { id = unit.name, triggers = [] } = facts.units.get(unitKey(unit)) ?? {};
   // The services of a socket are stopped for its restart.
@@ -32,18 +35,29 @@ export function validationsOfDependents(
     const other = facts.units.get(unitKey({ ...unit, name }));
     const isStopped =
       other?.id !== id && [other?.id, ...(other?.stopsWith ?? [])].some((one) => stopping.includes(one ?? ""));
-    return isStopped ? validationsOfServer({ ...unit, name }, resources, facts) : [];
+    return isStopped ? validationsOfServer({ ...unit, name }, resources, facts, changing) : [];
   });
 }
 
-/** Returns a unit's validations if it runs a proxy or web server. */
+/**
+ * Returns a unit's validations if it runs a proxy or web server. Except for the role that is `changing`, git may be ahead
+ * of the node, so a command that the node has kept takes the place of the declared one.
+ */
 export function validationsOfServer(
   unit: UnitName,
   resources: NodeResources,
-  { units }: NodeFacts,
+  facts: NodeFacts,
+  changing?: string,
 ): readonly UnitValidation[] {
-  if (!units.get(unitKey(unit))?.server) return [];
-  return validationsOfUnit(unit, resources).map((run) => ({ unit: unit.name, run }));
+  if (!facts.units.get(unitKey(unit))?.server) return [];
+  const byRole = new Map(declaredValidations(unit, resources).map((one) => [one.role, one]));
+  for (const [file, checksum] of keptValidations(facts) ?? []) {
+    const role = roleOfValidationFile(file);
+    if (role === changing || file !== unitValidationFile(unit, role)) continue;
+    if (validationChecksum(byRole.get(role)?.run ?? "") !== checksum)
+      byRole.set(role, { unit: unit.name, role, run: keptValidationCommand(file) });
+  }
+  return [...byRole.values()];
 }
 
 /** Adds the parameter `validates` to a finding, unless there is nothing to validate. */

@@ -367,7 +367,8 @@ rc_st_remove_containers() {
 # Prints the quoted words of the `validate` that the node has kept for a service, and fails if it has none.
 rc_st_read_validation() {
   local stack="$1" service="$2"
-  grep -s '' -- "$rc_state/validate/compose:$stack:$service"
+  set -- "$rc_state/validate/compose:$stack:$service,"*
+  grep -s '' -- "$1"
 }
 
 # Replaces the stack's record, or the file beside it that has this extension.

@@ -1,4 +1,3 @@
-import { unitValidationFile } from "../../model/node/applied-validations.ts";
 import { quote } from "../text.ts";
 import { hereDocumentOnFd5 } from "./steps.ts";
 
@@ -10,18 +9,11 @@ export function runValidation(command: string): string {
   return `{ rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(command)}\n} || rc_fail config-refused`;
 }
 
-/**
- * The same for a server that stops together with the changed unit. A command that cannot be started has refused nothing.
- * It may also be that of a version which has not reached the node, so the kept one overrules it.
- */
+/** The same for a server that stops together with the changed unit. A command that cannot be started has refused nothing. */
 export function runValidationOfDependent(command: string, server: string): string {
   const cause = quote(`${server} would stop with it, and could not start again with these files`);
-  const kept = `"$rc_state"/${quote(unitValidationFile({ name: server, user: null }))}`;
   return `{ rc_timed /bin/sh -c "$rc_my_reader" ${hereDocumentOnFd5(command)}\n}
-case $? in
-0 | 126 | 127) ;;
-*) { [ -s ${kept} ] && rc_timed /bin/sh ${kept} >/dev/null 2>&1; } || { printf '%s\\n' ${cause}; rc_fail config-refused; } ;;
-esac`;
+case $? in 0 | 126 | 127) ;; *) printf '%s\\n' ${cause}; rc_fail config-refused ;; esac`;
 }
 
 /** Defines `rc_my_validate`, which `rc_my_write` calls in the private directory that contains the new file. */

@@ -45,16 +45,16 @@ const reloadUnit = (operation: Guarded): string =>
 
 function renderGuards({ unit, guards = [] }: Guarded): string {
   return guards
-    .map(({ unit: name, run }) => quoteWords(unit.name, name, run, unitValidationFile({ ...unit, name })))
+    .map(({ unit: name, role, run }) => quoteWords(unit.name, name, run, unitValidationFile({ ...unit, name }, role)))
     .map((words) => `rc_my_guard_server ${who(unit)} ${words} && `)
     .join("");
 }
 
-const validateUnit: OperationBlock<"validate-unit"> = ({ run, keptFor, dependent }) => {
+const validateUnit: OperationBlock<"validate-unit"> = ({ run, keptIn, dependent }) => {
   if (dependent !== undefined) return runValidationOfDependent(run, dependent);
-  if (keptFor === undefined) return runValidation(run);
+  if (keptIn === undefined) return runValidation(run);
   return `${runValidation(run)} || return 1
-rc_store ${quoteWords(unitValidationFile(keptFor), run)} || rc_fail write-failed`;
+rc_store ${quoteWords(keptIn, run)} || rc_fail write-failed`;
 };
 
 /**
@@ -215,7 +215,7 @@ export const UNIT_OPERATIONS = {
     shell: validateUnit,
     functions: [STEP_FUNCTIONS],
     simulate: (node, { run }) => simulatedCommands.simulateValidation(node, run),
-    inverse: ({ keptFor }) => (keptFor ? [restoreFile(`${STATE_DIRECTORY}/${unitValidationFile(keptFor)}`)] : []),
+    inverse: ({ keptIn }) => (keptIn ? [restoreFile(`${STATE_DIRECTORY}/${keptIn}`)] : []),
     runsProgram: true,
     flush: "itself",
   },

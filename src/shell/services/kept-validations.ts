@@ -2,11 +2,9 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { VALIDATIONS_DIRECTORY } from "../../model/node/applied-validations.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
-import { encodeBase64Lines } from "../text.ts";
-
-/** The commands of `validate`, by their files below the state directory. */
-export type Validations = ReadonlyMap<string, string>;
+import { encodeBase64Lines, quote } from "../text.ts";
 
 const READ = "read";
 
@@ -25,39 +23,51 @@ done`,
   }),
 };
 
-/** This probe writes. Each key is `BASE64 FILE`, or `- FILE` for one that stays. All other files are deleted. */
-const REPLACE = defineProbe({
+/** Returns the checksum of each file that the node has kept, or null if it was not asked. */
+export function keptValidations(facts: NodeFacts): ReadonlyMap<string, string> | null {
+  const [first, ...lines] = probeAnswerLines(KEPT_VALIDATIONS, facts);
+  const entries = lines.map((line) => /^(\w{64}) (validate\/[^\s/]+)$/.exec(line) ?? []);
+  return first === READ
+    ? new Map(entries.flatMap(([, sum, file]) => (sum && file ? [[file, sum] as const] : [])))
+    : null;
+}
+
+export function validationChecksum(command: string): string {
+  return sha256Hex(command.replace(/\n+$/, ""));
+}
+
+export function keptValidationCommand(file: string): string {
+  return `/bin/sh ${quote(`${STATE_DIRECTORY}/${file}`)}`;
+}
+
+/** This probe writes. Each key is `BASE64 FILE`, `- FILE` to delete one, or `< FILE` to undo the last of those. */
+const EDIT = defineProbe({
   name: "keepvalidations",
   script: `(
 umask 077
-mkdir -p -- "$rc_state/${VALIDATIONS_DIRECTORY}" && cd -- "$rc_state" || exit
+mkdir -p -- "$rc_state/${VALIDATIONS_DIRECTORY}/.earlier" && cd -- "$rc_state/${VALIDATIONS_DIRECTORY}" || exit
 for rc_my_key; do
-[ "\${rc_my_key%% *}" != - ] || continue
-printf %s "\${rc_my_key%% *}" | base64 -d >${VALIDATIONS_DIRECTORY}/.new && sync -- ${VALIDATIONS_DIRECTORY}/.new &&
-mv -f -- ${VALIDATIONS_DIRECTORY}/.new "\${rc_my_key#* }"
-done
-for rc_my_file in ${VALIDATIONS_DIRECTORY}/*; do
-printf '%s\\n' "$@" | cut -d ' ' -f 2- | grep -qxF -- "$rc_my_file" || rm -f -- "$rc_my_file"
+rc_my_file=./\${rc_my_key#* ${VALIDATIONS_DIRECTORY}/}
+rm -f .new
+case $rc_my_key in
+'< '*) [ ! -f ".earlier/$rc_my_file" ] || cp -- ".earlier/$rc_my_file" .new || continue ;;
+*)
+cat -- "$rc_my_file" >".earlier/$rc_my_file" 2>/dev/null
+printf %s "\${rc_my_key%% *}" | tr -d - | base64 -d >.new || continue
+;;
+esac
+if [ -s .new ]; then sync -- .new && mv -f -- .new "$rc_my_file"; elif [ -f .new ]; then rm -f -- .new "$rc_my_file"; fi
 done
 )`,
   simulate: () => [],
 });
 
-/** Returns the queries that store `verified`, and delete what is not `declared`. There are none if the node agrees. */
-export function replaceValidations(
-  verified: Validations,
-  declared: Validations,
-  facts: NodeFacts,
-): readonly ProbeQuery[] {
-  const [first, ...kept] = probeAnswerLines(KEPT_VALIDATIONS, facts);
-  const due = [...verified].filter(([file, text]) => !kept.includes(`${sha256Hex(text.replace(/\n+$/, ""))} ${file}`));
-  const hasOthers = kept.some((line) => !declared.has(line.slice(line.indexOf(" ") + 1)));
-  if (first !== READ || (due.length === 0 && !hasOthers)) return [];
-  const encode = (text: string): string => encodeBase64Lines(new TextEncoder().encode(text)).replaceAll("\n", "");
-  const keys = [
-    ...due.map(([file, text]) => `${encode(text)} ${file}`),
-    // Without any key, there would be no query.
-    ...[VALIDATIONS_DIRECTORY, ...declared.keys()].map((file) => `- ${file}`),
-  ];
-  return keys.map((key) => ({ probe: REPLACE, key }));
+/** Returns the query that stores a command, or with null deletes it. */
+export function keepValidation(file: string, command: string | null): ProbeQuery {
+  const encoded = command && encodeBase64Lines(new TextEncoder().encode(command)).replaceAll("\n", "");
+  return { probe: EDIT, key: `${encoded || "-"} ${file}` };
+}
+
+export function undoKeepValidation(file: string): ProbeQuery {
+  return { probe: EDIT, key: `< ${file}` };
 }

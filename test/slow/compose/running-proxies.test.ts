@@ -3,9 +3,9 @@ import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { contentText } from "../../../src/model/text-content.ts";
 import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
-import { deployHook, withValidations } from "../../../src/resources/certificate/deploy-hook.ts";
-import { validateServiceCommand } from "../../../src/shell/compose/release/restart-stack.ts";
-import { keptValidationCommand, validateDependentsCommand } from "../../../src/shell/services/validate-dependents.ts";
+import { deployHook } from "../../../src/resources/certificate/deploy-hook.ts";
+import { validateStackCommand } from "../../../src/shell/compose/release/restart-stack.ts";
+import { validateUnitCommand } from "../../../src/shell/services/validate-dependents.ts";
 import { quoteWords } from "../../../src/shell/text.ts";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
@@ -17,6 +17,7 @@ import { container, PROXIES, unit } from "./support/workloads.ts";
 
 const VALIDATE = ["/usr/sbin/nginx", "-t", "-c", "/conf/server"];
 const WEB = { image: PROXIES.nginx.image, restart: "unless-stopped", volumes: ["./conf:/conf:ro"] };
+const NGINX = { type: "systemd_unit", name: "nginx.service", state: "started", validate: "nginx -t" };
 
 let fleet: ComposeFleet;
 let node: FleetNode;
@@ -31,7 +32,7 @@ beforeAll(async () => {
   await sh(node, `systemctl -q disable --now nginx haproxy apache2; sh /root/image-servers.sh ${REGISTRY}`);
   repository = new FleetRepository(fleet);
   const none = (role: string) => JSON.stringify({ role, description: "Test.", version: 1, resources: [] });
-  repository.writeFleet({ work: "", app: none("app"), edge: none("edge") });
+  repository.writeFleet({ work: "", app: none("app"), edge: none("edge"), site: none("site") });
 });
 afterAll(async () => {
   repository?.remove();
@@ -72,6 +73,13 @@ rollout: { health_wait: 300ms }
   const { code: actual, stdout, stderr } = await repository.rollcall("reconcile");
   expect(actual, stdout + stderr).toBe(code);
   return stdout.replace(/\s+/g, " ");
+}
+
+function commit(role: string, resources: object[], health: string[] = []): void {
+  const rollout = { health_timeout: "1s" };
+  const manifest = { role, description: "Test.", version: ++commits + 1, rollout, resources, health };
+  repository.write({ [`host-roles/${role}.yaml`]: JSON.stringify(manifest) });
+  repository.commit();
 }
 
 const served = () => sh(node, "docker exec work-web-1 wget -T 3 -qO- 127.0.0.1/version");
@@ -209,7 +217,7 @@ it("restart validates the file that has replaced a singly mounted one", async ()
   const restart = () => repository.rollcall("restart", "role:work", "--service", "web", "--reason", "r");
   await sh(node, "sed -i '$a nonsense;' /etc/edge.conf");
   expect((await restart()).stdout).toContain("nonsense");
-  expect((await node.exec(validateServiceCommand("work", "web", VALIDATE))).stderr).toContain("nonsense");
+  expect((await node.exec(validateStackCommand("work/web"))).stderr).toContain("nonsense");
   expect([await proxyInstance(), await served()]).toEqual([before, "1"]);
   await sh(node, "sed -i '$s/.*/# a comment/' /etc/edge.conf");
   expect(await restart()).toMatchObject({ code: 0 });
@@ -217,9 +225,24 @@ it("restart validates the file that has replaced a singly mounted one", async ()
   await release(0, { backend: backend(1), web: WEB });
 });
 
+it("and also if the image has a link at the mount's target", async () => {
+  await sh(
+    node,
+    `printf 'FROM ${WEB.image}\\nRUN mkdir -p /conf /real && touch /real/server && ln -s /real/server /conf/server\\n' | docker build -q -t linked:1 -`,
+  );
+  const web = { ...WEB, image: "linked:1", volumes: ["/etc/edge.conf:/conf/server:ro"], depends_on: ["backend"] };
+  writeFileSync(`${node.root}/etc/edge.conf`, PROXIES.nginx.text(80));
+  await release(0, { backend: backend(1), web });
+  await sh(node, "sed -i '$a nonsense;' /etc/edge.conf");
+  expect((await node.exec(validateStackCommand("work"))).stderr).toContain("nonsense");
+  expect((await node.exec(validateStackCommand("work/backend"))).code).toBe(0);
+  await release(0, { backend: backend(1), web: WEB });
+});
+
 describe("the renewal of a certificate", () => {
   const live = "/etc/letsencrypt/live/site";
-  const declared = declare({ type: "systemd_unit", name: "nginx.service", state: "started", validate: "nginx -t" });
+
+  beforeAll(() => commit("edge", [NGINX]));
 
   async function renew(service): Promise<{ code: number; stderr: string }> {
     const { spec } = declare({ type: "certificate", name: "site", domains: ["a.test"], webroot: "/srv", reloads: [] });
@@ -236,13 +259,13 @@ cp cert.pem chain.pem; cp cert.pem fullchain.pem`,
   it.each([
     {
       what: "a container",
-      service: { name: "compose:work/web", user: null, validations: [validateServiceCommand("work", "web", VALIDATE)] },
+      service: { name: "compose:work/web", user: null },
       file: "/srv/work/conf/server",
       instance: proxyInstance,
     },
     {
       what: "a unit",
-      service: withValidations({ name: "nginx.service", user: null, how: "restart" }, [declared]),
+      service: { name: "nginx.service", user: null, how: "restart" },
       file: "/etc/nginx/nginx.conf",
       instance: () => sh(node, "systemctl is-active nginx; systemctl show -P InvocationID nginx"),
     },
@@ -264,19 +287,13 @@ cp cert.pem chain.pem; cp cert.pem fullchain.pem`,
 
 describe("a unit with which systemd would restart a proxy", () => {
   const MANUAL = "/etc/nginx/conf.d/manual.conf";
-  const commit = (role: string, resources: object[], health: string[] = []): void => {
-    const rollout = { health_timeout: "1s" };
-    const manifest = { role, description: "Test.", version: ++commits + 1, rollout, resources, health };
-    repository.write({ [`host-roles/${role}.yaml`]: JSON.stringify(manifest) });
-    repository.commit();
-  };
   const reconcile = (code: number) => release(code, { backend: backend(4), web: WEB });
   const instance = () => sh(node, "systemctl is-active nginx; systemctl show -P InvocationID nginx");
 
   it("is not restarted if the proxy refuses its files, also through other units", async () => {
     await sh(node, "systemctl stop nginx");
     commit("app", unit("app", "sleep infinity", 1, ""));
-    commit("edge", [{ type: "systemd_unit", name: "nginx.service", state: "started", validate: "nginx -t" }]);
+    commit("edge", [NGINX]);
     await reconcile(0);
     await sh(
       node,
@@ -290,10 +307,9 @@ systemctl daemon-reload; systemctl start backends.target; echo 'nonsense;' >${MA
     expect((await repository.rollcall("restart", "role:app", "--reason", "a leak")).stdout).toContain("nginx");
     commit("app", unit("app", "sleep infinity", 2, ""));
     expect(await reconcile(1)).toMatch(/nonsense.*nginx.service would stop with it.*\[rolled-back\]/);
-    expect((await node.exec(validateDependentsCommand("app.service"))).code).toBe(1);
-    expect((await node.exec(validateDependentsCommand("cron.service"))).code).toBe(0);
-    expect((await node.exec(keptValidationCommand({ name: "nginx.service", user: null }))).code).toBe(1);
-    const withoutKept = validateDependentsCommand("app.service").replaceAll("/validate/", "/missing/");
+    expect((await node.exec(validateUnitCommand({ name: "app.service", user: null }))).code).toBe(1);
+    expect((await node.exec(validateUnitCommand({ name: "cron.service", user: null }))).code).toBe(0);
+    const withoutKept = validateUnitCommand({ name: "app.service", user: null }).replaceAll("/validate/", "/missing/");
     expect((await node.exec(withoutKept)).code).toBe(0);
     expect(await instance()).toBe(before);
     await sh(node, `rm ${MANUAL}`);
@@ -318,14 +334,51 @@ systemctl daemon-reload; systemctl start backends.target; echo 'nonsense;' >${MA
   it("meets the proxy's present validate, although an edit of that restarts nothing", async () => {
     const proxy = { type: "systemd_unit", name: "nginx.service", state: "started" };
     const kept = () => sh(node, "cd /var/lib/rollcall/validate; grep '' *");
-    const ofStack = `compose:work:web:${quoteWords(...VALIDATE)}`;
+    const ofStack = `compose:work:web,work:${quoteWords(...VALIDATE)}`;
     const before = await instance();
     commit("edge", [proxy]);
     await reconcile(0);
     expect(await kept()).toBe(quoteWords(...VALIDATE));
     commit("edge", [{ ...proxy, validate: "nginx -t" }]);
     await reconcile(0);
-    expect([await kept(), await instance()]).toEqual([`+nginx.service:nginx -t\n${ofStack}`, before]);
+    expect([await kept(), await instance()]).toEqual([`+nginx.service,edge:nginx -t\n${ofStack}`, before]);
+  });
+
+  async function expectRefusal(version: number): Promise<void> {
+    const before = await instance();
+    await sh(node, `echo 'nonsense;' >${MANUAL}`);
+    commit("app", unit("app", "sleep infinity", version, ""));
+    expect(await reconcile(1)).toMatch(/nonsense.*nginx.service would stop with it/);
+    expect((await node.exec(validateUnitCommand({ name: "app.service", user: null }))).code).toBe(1);
+    expect(await instance()).toBe(before);
+    await sh(node, `rm ${MANUAL}`);
+  }
+
+  it("meets the validate of each role that declares the proxy, until that role drops it", async () => {
+    commit("site", [{ ...NGINX, validate: "test -d /etc/nginx" }]);
+    await reconcile(0);
+    await expectRefusal(32);
+    commit("site", []);
+    commit("app", unit("app", "sleep infinity", 3, ""));
+    await reconcile(0);
+    expect(await sh(node, "ls /var/lib/rollcall/validate")).not.toContain(",site");
+  });
+
+  it.each([
+    [33, "/usr/local/bin/not-shipped"],
+    [35, undefined],
+  ])("meets the validate that the node has, while main is ahead (%s, %s)", async (version, validate) => {
+    commit("edge", [
+      { type: "command", id: "fail", run: "false", unless: "false" },
+      { ...NGINX, validate },
+    ]);
+    await reconcile(1);
+    commit("app", unit("app", "sleep infinity", version, ""));
+    await reconcile(1);
+    await expectRefusal(version + 1);
+    commit("edge", [NGINX]);
+    commit("app", unit("app", "sleep infinity", 3, ""));
+    await reconcile(0);
   });
 
   it("has a socket, whose change starts the proxy again, or is refused", async () => {
@@ -372,7 +425,7 @@ systemctl daemon-reload; systemctl start backends.target; echo 'nonsense;' >${MA
     commit("edge", [script, site, proxy], ["test -e /run/ready"]);
     await reconcile(1);
     await vi.waitFor(async () => expect(await sh(node, "ss -Htln sport = :82")).toBe(""), { timeout: 10_000 });
-    expect(await sh(node, "systemctl is-active nginx; cat /var/lib/rollcall/validate/+nginx.service")).toBe(
+    expect(await sh(node, "systemctl is-active nginx; cat /var/lib/rollcall/validate/+nginx.service,edge")).toBe(
       "active\nnginx -t",
     );
   });

@@ -7,7 +7,6 @@ import { renderBoardAndMetricsFiles } from "../../../src/commands/rollout/observ
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { audit } from "../../../src/engine/audit/audit.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
-import { sha256Hex } from "../../../src/kit/digest.ts";
 import { unitKey } from "../../../src/model/node/node-query.ts";
 import { BOARD_FILE, METRICS_FILE } from "../../../src/model/observed/observed-layout.ts";
 import { contentText } from "../../../src/model/text-content.ts";
@@ -15,9 +14,7 @@ import { auditTitle, needsAuditIssue } from "../../../src/render/audit/audit-iss
 import { auditSections } from "../../../src/render/audit/audit-sections.ts";
 import { certificateOrder } from "../../../src/resources/certificate/certificate-order.ts";
 import { orderOf } from "../../../src/resources/certificate/certificate-spec.ts";
-import { deployHook, notifiedServices, withValidations } from "../../../src/resources/certificate/deploy-hook.ts";
-import { validateServiceCommand } from "../../../src/shell/compose/release/restart-stack.ts";
-import { validateDependentsCommand } from "../../../src/shell/services/validate-dependents.ts";
+import { deployHook } from "../../../src/resources/certificate/deploy-hook.ts";
 import { planRehearsal } from "../../../src/tools/rehearsal/plan/plan-rehearsal.ts";
 import { reviewed, SETTLED } from "../../invariants/promises/planned.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
@@ -347,14 +344,19 @@ describe("the hook of a service with validate", () => {
       { drift: { heal: "true" } },
     );
 
+  function putEarlierHook(node): void {
+    const services = [{ name: "web.service", user: null, how: "reload", isUnvalidated: true } as const];
+    const { content } = deployHook(orderOf(declare(certificate(ONE)).spec), services);
+    node.files.put(path, { ...node.files.get(path), content });
+  }
+
   it("is left as an earlier release wrote it until the role changes, and is then replaced without a reload", async () => {
     const { world, node, outcome } = authorityWorld();
     const hook = () => contentText(node.files.get(path).content);
     await world.reconcile(site(ONE));
-    const earlier = node.files.get(path);
     await world.reconcile(validated(2));
-    expect(hook()).toContain("web -t");
-    node.files.put(path, earlier);
+    expect(hook()).toContain("/validate/");
+    putEarlierHook(node);
     const state = validated(2);
     const works = state.nodes.map((one) => nodeWork(state, one, null, world.secrets));
     const run = { ...runContext(new MemoryTransport(world.nodes)), clock: world.clock };
@@ -363,51 +365,48 @@ describe("the hook of a service with validate", () => {
     expect(JSON.stringify(audited)).toContain("hook-unvalidated");
     expect(needsAuditIssue({ ...audited, unread: [], nothing: null })).toBe(false);
     await world.reconcile(state);
-    expect(hook()).not.toContain("web -t");
+    expect(hook()).not.toContain("/validate/");
     node.journal = [];
     expect(await outcome(validated(3))).toBe("converged");
-    expect(hook()).toContain("web -t");
+    expect(hook()).toContain("/validate/");
     expect(JSON.stringify(node.journal.map(({ operation }) => operation.name))).not.toContain("run-deploy-hook");
   });
 
   it.each([
-    [true, false, null],
-    [false, true, "warn"],
-  ])("is no drift if another role's validate was there: %s, and is: %s", async (was, is, severity) => {
+    [false, "web -t", null],
+    [false, "web --test", null],
+    [true, undefined, null],
+    [true, "web -t", "warn"],
+  ])("is no drift of another role's edit (earlier hook: %s, validate: %s)", async (isEarlier, validate, severity) => {
     const { world, node } = authorityWorld();
-    await world.reconcile(validated(2));
-    const [work] = validated(2).nodes.map((one) => nodeWork(validated(2), one, null, world.secrets));
+    await world.reconcile(site(ONE));
+    if (isEarlier) putEarlierHook(node);
+    const [work] = site(ONE).nodes.map((one) => nodeWork(site(ONE), one, null, world.secrets));
     const own = work.roles.flatMap(({ resources }) => resources);
     const order = own.find(({ spec }) => spec.type === "certificate_order");
-    const other = declare({ type: "systemd_unit", name: "ssh.service", validate: "sshd -t" });
-    const services = notifiedServices("shop", own).map((one) => withValidations(one, was ? [...own, other] : own));
-    node.files.put(path, { ...node.files.get(path), content: deployHook(order.spec, services).content });
-    const context = { everyResource: is ? [...own, other] : own, siblings: own, changing: new Set(), isApplied: true };
-    expect(certificateOrder.compare(order, answerQueries(node, work.queries), context)?.severity ?? null).toBe(
-      severity,
-    );
-  });
-
-  it("leaves out a command with a secret", () => {
-    const unit = declare({ ...SERVER[1], validate: "web -t --key opensesame" });
-    const shown = declare({ ...SERVER[1], validate: "web -t --key <secret env:KEY>" });
-    const service = { name: "web.service", user: null, how: "reload" } as const;
-    expect(withValidations(service, [{ ...unit, shown }]).validations).toEqual([]);
+    const other = declare({
+      type: "systemd_unit",
+      name: "web.service",
+      state: "started",
+      ...(validate && { validate }),
+    });
+    const context = { everyResource: [...own, other], siblings: own, changing: new Set(), isApplied: true };
+    const finding = certificateOrder.compare(order, answerQueries(node, work.queries), context);
+    expect(finding?.severity ?? null).toBe(severity);
   });
 });
 
 it("the text of the hook is unchanged, because upgrading rollcall must not be drift", () => {
   const order = orderOf(declare(certificate(TWO)).spec);
-  expect(deployHook(order, [{ name: "web.service", user: null, how: "reload" }]).content?.sha256).toMatchInlineSnapshot(
-    `"09c7a499789b79dee8e1304b93610d46e42ee388d12d0a08b61dcac47ae619a4"`,
-  );
+  expect(
+    deployHook(order, [{ name: "web.service", user: null, how: "reload", isUnvalidated: true }]).content?.sha256,
+  ).toMatchInlineSnapshot(`"09c7a499789b79dee8e1304b93610d46e42ee388d12d0a08b61dcac47ae619a4"`);
 });
 
 it("so is the text of its validations", () => {
-  const texts = [validateDependentsCommand("web.service"), validateServiceCommand("edge", "web", ["nginx", "-t"])];
-  expect(sha256Hex(texts.join())).toMatchInlineSnapshot(
-    `"2004d5068fc6e9d24ef16b6434dd12e168754f10d7986c5bcb4b19d28e01bddb"`,
-  );
+  const order = orderOf(declare(certificate(TWO)).spec);
+  const services = ["web.service", "compose:edge/web"].map((name) => ({ name, user: null, how: "reload" }) as const);
+  expect(deployHook(order, services).content?.sha256).toMatchInlineSnapshot(`"0078b6b47899659f761fda9a71e3df46c9c8978f649f3169abb762e917963ba0"`);
 });
 
 it.each([

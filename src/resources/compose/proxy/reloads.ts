@@ -35,9 +35,14 @@ export function reloadOf(spec: ComposeSpec, service: ServiceModel): ServiceReloa
   };
 }
 
-export function keptValidationsOf({ name, reload_with = {} }: ComposeSpec): Service["validations"] {
+export function keptValidationsOf(
+  { name, reload_with = {} }: ComposeSpec,
+  role: string,
+): ReturnType<Service["validations"]> {
   return Object.entries(reload_with).flatMap(([service, { validate }]) =>
-    validate === undefined ? [] : [[containerValidationFile(name, service), quoteWords(...wordsOf(validate))] as const],
+    validate === undefined
+      ? []
+      : [[containerValidationFile(name, service, role), quoteWords(...wordsOf(validate))] as const],
   );
 }
 

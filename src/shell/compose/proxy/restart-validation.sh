@@ -3,14 +3,17 @@
 
 # ID [PATH]: succeeds if the container reads the present content of this file, or of each one, wherever it mounts it singly.
 rc_st_sees_files() {
-  local id="$1" path="${2-}" root source target
+  local id="$1" path="${2-}" root source target link
   root=/proc/$(rc_ct_ask "$id" '{{.State.Pid}}')/root
   rc_ct_ask "$id" '{{range .Mounts}}{{println .Source}}{{println .Destination}}{{end}}' |
     while IFS= read -r source && IFS= read -r target; do
       if [ -n "$path" ]; then [ "$source" = "$path" ]; else [ -f "$source" ]; fi || continue
       # A link such as /var/run or /etc/localtime would be followed on the node, and not in the container.
       case $target in /var/run/*) [ ! -L "$root/var/run" ] || target=${target#/var} ;; esac
-      [ ! -L "$root$target" ] || continue
+      for _ in 1 2 3 4 5 6 7 8; do
+        link=$(readlink -- "$root$target") || break
+        case $link in /*) target=$link ;; *) target=${target%/*}/$link ;; esac
+      done
       timeout 20 cmp -s -- "$source" "$root$target" || exit 1
     done
 }

@@ -68,7 +68,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
       ...[...switches].flatMap((name) => (serving.has(name) ? [] : `rc_sw_abandon ${quote(name)}`)),
       ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
       ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
-      ...groups.flat().flatMap((one) => keepValidation(stack.name, one)),
+      ...groups.flat().flatMap((one) => keepValidation(stack.name, role, one)),
       "rc_st_commit",
       ...(data === "restored" ? [`rc_my_backup finish-restore ${quote(dataName)}`] : []),
       ...(data === undefined ? [] : [`rm -f -- ${renderDataFile(dataName, "accepted")}`]),
@@ -96,10 +96,14 @@ function onlyReloads({ stack, groups, removals }: StackChange, facts: NodeFacts)
   });
 }
 
-function keepValidation(stack: string, { name, validate, keepsValidation }: ServiceChange): readonly string[] {
+function keepValidation(
+  stack: string,
+  role: string,
+  { name, validate, keepsValidation }: ServiceChange,
+): readonly string[] {
   if (!validate || !keepsValidation) return [];
   return [
-    `{ rc_store ${quoteWords(containerValidationFile(stack, name), quoteWords(...validate))} || rc_fail write-failed; }`,
+    `{ rc_store ${quoteWords(containerValidationFile(stack, name, role), quoteWords(...validate))} || rc_fail write-failed; }`,
   ];
 }
 

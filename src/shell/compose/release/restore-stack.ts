@@ -13,6 +13,7 @@ import restoreStackScript from "./restore-stack.sh";
 /** The record is restored like a file, and then tells the node which images to return to. */
 export function rollbackOfChange({
   stack,
+  role,
   adopts,
   irreversible,
   previous,
@@ -28,7 +29,7 @@ export function rollbackOfChange({
     ...groups
       .flat()
       .flatMap(({ name, keepsValidation }) =>
-        keepsValidation ? restoreFile(`${STATE_DIRECTORY}/${containerValidationFile(stack.name, name)}`) : [],
+        keepsValidation ? restoreFile(`${STATE_DIRECTORY}/${containerValidationFile(stack.name, name, role)}`) : [],
       ),
     previous === null
       ? { phase: "stop", operation: withdrawStack({ name: stack.name }) }

@@ -130,14 +130,13 @@ it.each([
   expect(diagnostics.map(({ severity, hint }) => `${severity}: ${hint}`)).toEqual(expected);
 });
 
-it.each([
-  ["compose:shop", true],
-  ["compose:shop/proxy", true],
-  ["compose:shop/db", false],
-])("the hook of a certificate that restarts %s validates the proxy: %s", async (service, validates) => {
-  const certificate = { type: "certificate", name: "shop", domains: ["shop.example.org"], webroot: "/srv/acme" };
-  const shop = await installed({ stack });
-  await shop.change({ above: [{ ...certificate, restarts: [service] }] });
-  const hook = shop.world.node("n1").files.get("/etc/letsencrypt/renewal-hooks/deploy/rollcall-shop");
-  expect(/proxy check.*docker restart/s.test(new TextDecoder().decode(hook.content.bytes()))).toBe(validates);
-});
+it.each(["compose:shop", "compose:shop/proxy"])(
+  "the hook that restarts %s first runs its kept validations",
+  async (service) => {
+    const certificate = { type: "certificate", name: "shop", domains: ["shop.example.org"], webroot: "/srv/acme" };
+    const shop = await installed({ stack });
+    await shop.change({ above: [{ ...certificate, restarts: [service] }] });
+    const hook = shop.world.node("n1").files.get("/etc/letsencrypt/renewal-hooks/deploy/rollcall-shop");
+    expect(new TextDecoder().decode(hook.content.bytes())).toMatch(/validate\/compose:shop:.*docker restart/s);
+  },
+);
