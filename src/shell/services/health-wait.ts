@@ -12,6 +12,7 @@ import { WATCH_STACKS } from "../compose/stack-query.ts";
 import { mayStartServices } from "../operations/index.ts";
 import { quote, quoteWords } from "../text.ts";
 import { anyCheckFails, awaitChecks } from "./await-checks.ts";
+import FOLLOW_UNITS from "./follow-units.sh";
 import { EXIT_FUNCTIONS } from "./judge-exits.ts";
 import LIST_SERVICES from "./list-services.sh";
 import { DEPENDENT_PROPERTIES, renderForEachManager } from "./service-managers.ts";
@@ -68,7 +69,8 @@ export function renderHealthWait(request: ChangeRequest): string {
   const { units, stacks } = marksRestarts || watch.services.length > 0 ? request.queries : NO_QUERIES;
   const awaited = (keys: readonly string[] = []): string =>
     awaitChecks(request.queries.checks.filter(({ key }) => keys.includes(key)));
-  return `${LIST_SERVICES}
+  return `${FOLLOW_UNITS}
+${LIST_SERVICES}
 ${WATCH_SERVICES}
 ${stacks === undefined ? EXIT_FUNCTIONS : WATCH_STACKS}
 rc_ran_before='${known.join(" ")}' rc_relations=${DEPENDENT_PROPERTIES.join(",")}

@@ -1,7 +1,7 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2086
+# shellcheck shell=sh disable=SC2154,SC2034,SC2046,SC2086
 # INDEX UNIT...: adds a line to rc_list for each service among these units and their dependents, as `watch-services.sh` reads it.
 rc_list_units() {
-  local properties='Id,Type,SubState,InvocationID,NRestarts' shown word dependents='' line
+  local properties='Id,Type,SubState,InvocationID,NRestarts' shown word related='' dependents='' line
   local id='' type='' state='' invocation='' restarts=''
   shift
   shown=$($rc_manager show --no-pager -p "$properties,$rc_relations" -- "$@" 2>/dev/null)
@@ -9,10 +9,11 @@ rc_list_units() {
     case $word in
       Id=*) ;;
       *.service) dependents="$dependents ${word#*=}" ;;
+      *.target) related="$related ${word#*=}" ;;
     esac
   done
-  if [ -n "$dependents" ]; then
-    [ -n "${rc_first_list+set}" ] || rc_await_jobs $dependents
+  if [ -n "$dependents$related" ]; then
+    [ -n "${rc_first_list+set}" ] || rc_await_jobs $dependents $related
     shown=$($rc_manager show --no-pager -p "$properties" -- "$@" $dependents 2>/dev/null)
   fi
   # systemd promises no order of properties, only an empty line between units.
@@ -61,9 +62,11 @@ rc_add_to_list() {
 "
 }
 
-# UNIT...: systemctl returns before the restarts that it passed on to dependents have finished.
+# UNIT...: systemctl returns before the restarts that it passed on to these dependents, and to theirs, have finished.
 rc_await_jobs() {
   local tries=0
+  $rc_manager list-jobs --no-legend 2>/dev/null | grep -q '\.service' || return 0
+  set -- "$@" $(rc_follow_units "$rc_relations" "$*" $rc_manager)
   while [ "$tries" -lt 90 ] && $rc_manager list-jobs --no-legend -- "$@" 2>/dev/null | grep -q '\.service'; do
     tries=$((tries + 1))
     sleep 1

@@ -291,7 +291,6 @@ describe("a unit with which systemd would restart a proxy", () => {
   const instance = () => sh(node, "systemctl is-active nginx; systemctl show -P InvocationID nginx");
 
   it("is not restarted if the proxy refuses its files, also through other units", async () => {
-    await sh(node, "systemctl stop nginx");
     commit("app", unit("app", "sleep infinity", 1, ""));
     commit("edge", [NGINX]);
     await reconcile(0);
@@ -300,7 +299,7 @@ describe("a unit with which systemd would restart a proxy", () => {
       `cd /etc/systemd/system; mkdir nginx.service.d
 printf '[Unit]\\nRequires=app.service\\n[Service]\\nExecStart=/bin/sleep infinity\\n' >between.service
 printf '[Unit]\\nRequires=between.service\\n' >backends.target
-printf '[Unit]\\nRequires=backends.target\\n' >nginx.service.d/app.conf
+printf '[Unit]\\nRequires=backends.target\\n[Service]\\nExecStartPre=/bin/sleep 1\\n' >nginx.service.d/app.conf
 systemctl daemon-reload; systemctl start backends.target; echo 'nonsense;' >${MANUAL}`,
     );
     const before = await instance();
@@ -369,7 +368,7 @@ systemctl daemon-reload; systemctl start backends.target; echo 'nonsense;' >${MA
     [35, undefined],
   ])("meets the validate that the node has, while main is ahead (%s, %s)", async (version, validate) => {
     commit("edge", [
-      { type: "command", id: "fail", run: "false", unless: "false" },
+      { type: "command", id: "fail", run: "false", unless: "test -e /run/never" },
       { ...NGINX, validate },
     ]);
     await reconcile(1);
