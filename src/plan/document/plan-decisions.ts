@@ -4,6 +4,7 @@ import {
   type PlannedItem,
   type PlannedUnit,
 } from "../../model/document/plan-document.ts";
+import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import { isOverwriting, isPurging } from "./planned-item.ts";
 
 /** Lists the risks that a reviewer must decide on, most serious first and otherwise in run order. */
@@ -12,6 +13,8 @@ export function planDecisions(
   leaving: readonly LeavingNode[],
   ofData: readonly PlanDecision[],
 ): PlanDecision[] {
+  const isAwaited = ({ params }: PlannedItem): boolean =>
+    isAwaiting(params) && ofData.some(({ code, subject }) => code === "data-missing" && subject === params.awaits_data);
   const ofUnits = units.flatMap((unit) => [
     ...items(unit, "removes", ({ kind }) => kind === "remove", "will be removed"),
     ...items(unit, "removes", isPurging, "will be purged"),
@@ -25,7 +28,7 @@ export function planDecisions(
     ...items(
       unit,
       "obstacle",
-      ({ kind, severity }) => kind === "obstacle" && severity === "error",
+      (item) => item.kind === "obstacle" && item.severity === "error" && !isAwaited(item),
       "cannot be applied",
     ),
     ...stoppedDecisions(unit),

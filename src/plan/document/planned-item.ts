@@ -6,6 +6,7 @@ import { containerCommands } from "../../model/node/planned-container.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { SIMULATED_VERSION } from "../../model/node/simulated-machine.ts";
 import type { DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
@@ -230,7 +231,7 @@ function whyOf(
   if (typeof params.login === "string") return params.login;
   if (release !== undefined && finding.verb !== "start") return releasedWhy(finding);
   if (resourceType(resource.spec.type).appliesOnce && typeof params.reason === "string") return params.reason;
-  if (verb === "noop") return "cannot be applied as declared";
+  if (verb === "noop") return isAwaiting(params) ? "waits for its data" : "cannot be applied as declared";
   const triggers = describeTriggers(finding);
   if (triggers !== null) return triggers;
   if (hasNewSecret) return NEW_SECRET_VALUE;

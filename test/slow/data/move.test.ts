@@ -17,7 +17,9 @@ it("loses no acknowledged order, and leaves both nodes' backups right", async ()
   const [from, to] = data.nodes;
   await data.writer.during([from.address, to.address], async () => {
     data.commit({}, { n1: ["backup"], n2: ["backup", "shop"] });
-    expect(await data.run(0, "plan")).toContain("brings its data from n1");
+    const plan = await data.run(0, "plan");
+    expect(plan).toContain("brings its data from n1");
+    expect(plan).not.toMatch(/cannot be applied/i);
     const waiting = await data.run(1, "reconcile");
     expect(await sh(to, "docker ps -aq")).toBe("");
     await data.runPrinted(0, waiting, /--from n1/);
