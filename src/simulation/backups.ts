@@ -29,13 +29,22 @@ export interface RestoreRequest {
   readonly snapshot: string;
   /** Whether the node has data that the operator has agreed to replace. */
   readonly overwrites: boolean;
-  /** The files in the storage that other roles declare. */
-  readonly kept: readonly string[];
+  readonly spared: SparedPaths;
 }
 
-export function requestText({ repository, snapshot, overwrites, kept }: RestoreRequest): string {
+/** What the node's roles declare in the storage. The content of the `directories` is data. */
+export interface SparedPaths {
+  readonly whole: readonly string[];
+  readonly directories: readonly string[];
+}
+
+export function requestText({ repository, snapshot, overwrites, spared }: RestoreRequest): string {
   const lines = [`snapshot ${snapshot}`, `repository ${repository}`, `overwrites ${overwrites ? "yes" : "no"}`];
-  return `${[...lines, ...kept.map((path) => `keep ${path}`)].join("\n")}\n`;
+  const kept = [
+    ...spared.whole.map((path) => `keep ${path}`),
+    ...spared.directories.map((path) => `directory ${path}`),
+  ];
+  return `${[...lines, ...kept].join("\n")}\n`;
 }
 
 const [ENV, SETTINGS] = [`${BACKUP_DIRECTORY}/env`, `${BACKUP_DIRECTORY}/settings`];

@@ -2,8 +2,9 @@ import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { cached } from "../kit/cached.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import type { BackupSettings, DataContext, DataSet } from "../resources/data/data-set.ts";
-import { declaredFilesIn } from "../resources/data/declared-files.ts";
+import { sparedPathsIn } from "../resources/data/declared-files.ts";
 import { resourceType } from "../resources/index.ts";
+import type { SparedPaths } from "../simulation/backups.ts";
 import type { Assignment } from "./contract.ts";
 
 /** One stack's or directory's data, with the role that declares it. */
@@ -27,11 +28,13 @@ export function dataOf(roles: readonly Assignment[]): readonly RoleData[] {
   );
 }
 
-/** Returns the files that other roles enforce in some data. Its declaration lacks them, so that no role's change is drift of another. */
-export function filesOfOtherRoles({ role, set }: RoleData, roles: readonly Assignment[]): readonly string[] {
-  const paths = set.storage.flatMap(({ source }) => (source?.startsWith("/") ? source : []));
-  const others = roles.filter(({ name, mode }) => name !== role.name && mode !== "observe");
-  return others.flatMap(({ resources }) => declaredFilesIn(paths, resources));
+/** Returns what any role enforces in some data. Its declaration lacks most of that, so that no role's change is drift of another. */
+export function sparedPathsOf({ storage }: DataSet, roles: readonly Assignment[]): SparedPaths {
+  const paths = storage.flatMap(({ source }) => (source?.startsWith("/") ? source : []));
+  return sparedPathsIn(
+    paths,
+    roles.flatMap(({ mode, resources }) => (mode === "observe" ? [] : resources)),
+  );
 }
 
 export function backupOf(roles: readonly Assignment[]): BackupSettings | null {

@@ -134,7 +134,8 @@ async function planOne(
       [listing],
     );
   }
-  if (choice === null) refuseUnnamed(own, { name, list, overwrites }, source);
+  const hasOthers = dataOf([data.role]).length > 1;
+  if (choice === null) refuseUnnamed(own, { name, list, overwrites, hasOthers }, source);
   if (takesLastBackup) await refuseOtherImages(order, data, source.imagesOf(name), setting);
   else if (snapshot !== null) {
     const { images, storage } = await setting.repository.readContents(name, list.repository, snapshot.id);
@@ -189,28 +190,41 @@ async function refuseOtherImages(
   );
 }
 
+interface UnnamedData {
+  readonly name: string;
+  readonly list: SnapshotList;
+  readonly overwrites: boolean;
+  /** Whether its role has further data. */
+  readonly hasOthers: boolean;
+}
+
 /** Without `--snapshot`, only the newest data may go to a node that has none. */
 function refuseUnnamed(
   order: RestoreOrder,
-  { name, list, overwrites }: { readonly name: string; readonly list: SnapshotList; readonly overwrites: boolean },
+  { name, list, overwrites, hasOthers }: UnnamedData,
   source: DataSource | null,
 ): void {
+  // An id would restore only this part of the role's data.
+  const offer = (count: number): Advice =>
+    hasOthers
+      ? [stepOf({ ...order, snapshot: LATEST }, "the newest backups of all its data; a time selects earlier ones")]
+      : offerBackups(order, list, count);
   const newest = chooseSnapshot(list.snapshots, null);
   if (overwrites) {
     const message = `${order.node.name} has data in ${name}, so the snapshot that replaces it must be named`;
     const last = stepOf({ ...order, snapshot: LATEST }, `takes a last backup on ${order.from}`);
-    throw refusal("data-exists", message, source?.isAnswering ? [last] : offerBackups(order, list, OFFERED));
+    throw refusal("data-exists", message, source?.isAnswering ? [last] : offer(OFFERED));
   }
   if (newest === undefined || source?.isAnswering) return;
   if (source !== null) {
     const message = `${order.from} ${source.obstacle}, so what it has written since its ${describeSnapshot(newest)} would be missing`;
-    throw refusal("source-unreachable", message, offerBackups(order, list, 1));
+    throw refusal("source-unreachable", message, offer(1));
   }
   const later = list.snapshots.slice(0, list.snapshots.indexOf(newest)).find(({ state }) => state === "emptied");
   if (later === undefined) return;
   const message = `${name} has a later snapshot than its newest backup, in which some storage had become empty`;
   const emptied = stepOf({ ...order, snapshot: shortSnapshotId(later.id) }, describeSnapshot(later));
-  throw refusal("later-snapshot", message, [...offerBackups(order, list, 1), emptied]);
+  throw refusal("later-snapshot", message, [...offer(1), emptied]);
 }
 
 /** `--empty` is offered only if it leaves no backup unused. */

@@ -9,7 +9,7 @@ import { chooseSnapshot } from "../../plan/data/choose-snapshot.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import { dataStatusOf, installedBackup } from "../../resources/data/node-records.ts";
 import { requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
-import { backupOf, filesOfOtherRoles, type RoleData } from "../../units/node-data.ts";
+import { backupOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
@@ -181,7 +181,7 @@ export class NodeRestore {
             snapshot: snapshot.id,
             repository,
             overwrites,
-            kept: filesOfOtherRoles(data, work.everyRole),
+            spared: sparedPathsOf(data.set, work.everyRole),
           }),
     );
     const accepted = planned.flatMap(({ data, isMissing }) =>

@@ -1,4 +1,5 @@
 import { isWithin } from "../../kit/paths.ts";
+import type { SparedPaths } from "../../simulation/backups.ts";
 import type { DeclaredResource } from "../contract.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
 
@@ -7,11 +8,33 @@ export function declaredFilesIn(
   directories: readonly string[],
   resources: readonly DeclaredResource[],
 ): readonly string[] {
+  return pathsIn(directories, resources, (one) => isWholeFile(one) && isDeclaredPresent(one));
+}
+
+/** Returns the paths that roles decide, and that a restore must therefore leave as they are, be they present or absent. */
+export function sparedPathsIn(directories: readonly string[], resources: readonly DeclaredResource[]): SparedPaths {
+  const isDecided = (one: DeclaredResource): boolean =>
+    isWholeFile(one) ||
+    one.spec.type === "link" ||
+    (!isDeclaredPresent(one) && ["file", "directory"].includes(one.spec.type));
+  return {
+    whole: pathsIn(directories, resources, isDecided).filter((path) => !directories.includes(path)),
+    directories: pathsIn(directories, resources, (one) => one.spec.type === "directory" && isDeclaredPresent(one)),
+  };
+}
+
+function isWholeFile({ spec, content }: DeclaredResource): boolean {
+  const isWhole = spec.type === "env" || (spec.type === "file" && content !== null);
+  return isWhole && !("create_only" in spec && spec.create_only);
+}
+
+function pathsIn(
+  directories: readonly string[],
+  resources: readonly DeclaredResource[],
+  isWanted: (one: DeclaredResource) => boolean,
+): readonly string[] {
   return resources.flatMap((one) => {
-    const { spec, content } = one;
     const path = declaredPath(one);
-    if (path === null || !directories.some((directory) => isWithin(path, directory))) return [];
-    const isWhole = spec.type === "env" || (spec.type === "file" && content !== null);
-    return isWhole && !("create_only" in spec && spec.create_only) && isDeclaredPresent(one) ? path : [];
+    return path !== null && directories.some((directory) => isWithin(path, directory)) && isWanted(one) ? path : [];
   });
 }

@@ -172,7 +172,7 @@ put_back() {
   list_storage && stop_writers && open_source && pair_storage || return
   # What the snapshot has left out stays, even if it counts as data by now.
   values_of exclude "$work/record" >>"$work/excluded"
-  list_kept_files | tee -- "$work/kept-files" | escape_patterns >>"$work/excluded"
+  list_declared keep | tee -- "$work/kept-files" | escape_patterns >>"$work/excluded"
   spare_shared_storage
   need_space || return
   store "$own/begun" "$wanted" || return
@@ -190,10 +190,14 @@ put_back() {
   rm -f -- "$own/begun" "$own/progress" "$own/mark" "$own/handed-over"
 }
 
-# Prints the files that other roles have put into the storage. Backups have them too, but in an earlier version.
-list_kept_files() {
-  local path
-  values_of keep "$own/request" | while IFS= read -r path; do [ ! -f "$path" ] || readlink -m -- "$path"; done
+# Prints the real places of paths that roles declare in the storage. Backups have them too, but in an earlier version.
+list_declared() {
+  local kind="$1" path
+  values_of "$kind" "$own/request" | while IFS= read -r path; do
+    # A directory in the place of a declared file holds data.
+    [ "$kind" = directory ] || [ -L "$path" ] || [ ! -d "$path" ] || continue
+    printf '%s\n' "$(readlink -m -- "${path%/*}")/${path##*/}"
+  done
 }
 
 # On a new machine, another stack may have restored the storage that both share, and may have written to it since.
@@ -209,11 +213,12 @@ spare_shared_storage() {
   done
 }
 
-# The path itself stays, and so does what a container has mounted from it, because that one would not see a new file.
+# The path and declared directories stay, and so does what a container has mounted from it, because that one would not see a new file.
 empty_path() {
   local path="$1" pattern
   [ -d "$path" ] || return 0
-  cut -f 8 "$work/mounts" | tr '\n' '\0' | xargs -0 -r readlink -m -- | { cat && printf '%s\n' "$path"; } | escape_patterns >"$work/mounted"
+  cut -f 8 "$work/mounts" | tr '\n' '\0' | xargs -0 -r readlink -m -- | { cat && printf '%s\n' "$path" && list_declared directory; } |
+    escape_patterns >"$work/mounted"
   set -- -false
   while IFS= read -r pattern; do set -- "$@" -o -path "$pattern"; done <"$work/mounted"
   walk "$path" ! -type d ! '(' -type f -links 1 '(' "$@" ')' ')' -exec rm -f -- {} + &&

@@ -71,14 +71,16 @@ list_empty_services() {
     END { for (mount in empty) if (!(empty[mount] in filled)) print mount " (empty)" }'
 }
 
-# A directory with nothing but shipped files holds settings.
+# A directory with nothing but shipped files holds settings. An image's own volume that nobody has named may stay empty.
 has_data() {
-  local path
+  local key mount path
   [ -n "$stack" ] || return 0
   [ -s "$work/storage" ] || return 1
   [ ! -f "$own/saved-record" ] || return 0
-  while IFS=$tab read -r _ _ _ path; do
-    if has_files "$path" || ! has_shipped_files "$path"; then return 0; fi
+  while IFS=$tab read -r key mount _ path; do
+    if has_files "$path"; then return 0; fi
+    [ "$key" != "$mount" ] || values_of include "$own/declared" | grep -qxF -- "$key" || continue
+    has_shipped_files "$path" || return 0
   done <"$work/storage"
   return 1
 }

@@ -148,18 +148,28 @@ it("and also once it is no longer declared, because the snapshot has left it out
   expect(await sh(node, "cat /srv/site/db/orders")).toBe("new");
 });
 
-it("a restore neither reverts nor deletes a file that another role declares in the directory", async () => {
-  const declare = async (...names: string[]) => {
-    const files = names.map((name) => ({ type: "file", path: `/srv/site/${name}`, content: names.join("+") }));
-    const role = JSON.stringify({ role: "access", description: "Access.", resources: files });
+it("a restore leaves alone what another role declares in the directory", async () => {
+  const declare = async (version: string, more: object[]) => {
+    const resources = [
+      { type: "file", path: "/srv/site/users", content: version },
+      { type: "link", path: "/srv/site/theme", target: `/usr/share/${version}` },
+      ...more,
+    ];
+    const role = JSON.stringify({ role: "access", description: "Access.", resources });
     data.commit({ "host-roles/access.yaml": role }, { n1: ["backup", "site", "access"] });
     await data.run(0, "reconcile");
   };
-  await declare("users");
+  await declare("doc", [{ type: "file", path: "/srv/site/revoked", content: "key" }]);
   await data.run(0, "backup", "role:site");
-  await declare("users", "groups");
-  await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
-  expect(await sh(node, "cat /srv/site/users; echo; cat /srv/site/groups")).toBe("users+groups\nusers+groups");
+  await declare("man", [
+    { type: "file", path: "/srv/site/revoked", state: "absent" },
+    { type: "file", path: "/srv/site/groups", content: "staff" },
+    { type: "directory", path: "/srv/site/spool" },
+  ]);
+  await data.runPrinted(0, await data.run(2, "restore", "role:site", "n1", "--reason", "r"), /--snapshot latest/);
+  expect(await sh(node, "cd /srv/site; cat users groups; readlink theme; ls -d spool revoked 2>/dev/null || :")).toBe(
+    "manstaff/usr/share/man\nspool",
+  );
   data.commit({}, { n1: ["backup", "site"] });
   await data.run(0, "reconcile");
 });
@@ -187,6 +197,19 @@ it("a backup that saves nothing fails", async () => {
   data.commit({ ...BARE, "host-roles/bare/files/bare/compose.yaml": stack }, { n1: ["backup", "site", "bare"] });
   await data.run(0, "reconcile");
   expect(await data.run(1, "backup", "role:bare")).toContain("no snapshot, because data does not include /mnt/photos");
+});
+
+it("an empty volume without a name fails no night, unless data includes it", async () => {
+  const stack = `services: { app: { image: "${REGISTRY}/app:1.0", command: [sleep, "600"], volumes: ["/cache"] } }\n`;
+  const commit = async (keys: string) => {
+    const role = BARE["host-roles/bare.yaml"].replace("source: bare", `source: bare, ${keys}`);
+    data.commit({ "host-roles/bare.yaml": role, "host-roles/bare/files/bare/compose.yaml": stack });
+    await data.run(0, "reconcile");
+  };
+  await commit('data: { "app:/cache": include }');
+  expect((await node.exec(`${SCRIPT} save compose:bare`)).stderr).toContain("there is no file in app:/cache");
+  await commit("");
+  expect(await data.night(node)).toBe("success");
 });
 
 describe("a stack inside a data directory", () => {
