@@ -1,0 +1,70 @@
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { ParcelFleet } from "../parcels/parcel-fleet.ts";
+
+let fleet: ParcelFleet;
+const SETTINGS = "defaults: { user: ops }\nrollout: { health_wait: 300ms }\n";
+
+beforeAll(async () => {
+  fleet = await ParcelFleet.start("late-validations", 2);
+  fleet.repository.write({ "roster/fleet.yaml": `version: 2\ngeneration: 1\nsignatures: off\n${SETTINGS}` });
+  for (const { name, address, port } of fleet.nodes) {
+    const node = { name, class: "test", address, port, roles: ["app", "edge"] };
+    fleet.repository.write({ [`roster/nodes/${name}.yaml`]: JSON.stringify(node) });
+  }
+  // A proxy is recognized by the name of its program.
+  await fleet.everywhere("cp /bin/sleep /usr/local/bin/nginx");
+  mergeApp("first");
+  merge("edge", proxy("test -e /etc/passwd"));
+  const ran = await fleet.run("reconcile");
+  expect(ran.code, ran.text).toBe(0);
+});
+afterAll(() => fleet?.stop());
+
+function merge(role: string, resources: readonly object[], health: readonly string[] = []): void {
+  const manifest = { role, version: String(fleet.generation), description: "Test.", resources, health };
+  fleet.change({ [`host-roles/${role}.yaml`]: JSON.stringify(manifest) });
+}
+
+function service(name: string, content: string, keys: object = {}): readonly object[] {
+  return [
+    { type: "file", path: `/etc/systemd/system/${name}`, content },
+    { type: "systemd_unit", name, state: "started", ...keys },
+  ];
+}
+
+function mergeApp(version: string): void {
+  merge("app", service("app.service", `[Service]\nEnvironment=VERSION=${version}\nExecStart=/bin/sleep infinity\n`));
+}
+
+/** systemd restarts this proxy together with the app, so a change of the app runs its `validate`. */
+function proxy(validate: string): readonly object[] {
+  const content = "[Unit]\nRequires=app.service\n[Service]\nExecStart=/usr/local/bin/nginx infinity\n";
+  return service("proxy.service", content, { validate });
+}
+
+/** Fails while a node has both the change and /run/late. On a node with /run/held, it waits until that is removed. */
+const HEALTH = `if [ -e /etc/routes ]; then
+  for try in $(seq 200); do [ -e /run/held ] || break; sleep 0.1; done
+  test ! -e /run/late
+fi`;
+
+it("a late rollback restores the earlier kept validate, and a good change of another role then passes", async () => {
+  const [canary, second] = fleet.nodes;
+  const kept = async () => (await canary.exec("cat /var/lib/rollcall/validate/+proxy.service,edge")).stdout.trim();
+  await second.exec("touch /run/held");
+  // The file restarts nothing, so the new command is kept by no step that a rollback script would undo.
+  merge("edge", [{ type: "file", path: "/etc/routes", content: "new\n" }, ...proxy("test -e /etc/routes")], [HEALTH]);
+  const running = fleet.run("reconcile");
+  await second.exec("for try in $(seq 200); do [ -e /etc/routes ] && break; sleep 0.1; done");
+  const keptBeforeFailure = await kept();
+  await canary.exec("touch /run/late");
+  await second.exec("rm /run/held");
+  expect(await running).toMatchObject({ code: 1, text: expect.stringContaining("n1 (rolled-back)") });
+  expect(keptBeforeFailure).toBe("test -e /etc/routes");
+  expect.soft(await kept()).toBe("test -e /etc/passwd");
+
+  mergeApp("second");
+  const ran = await fleet.run("reconcile");
+  const versions = await fleet.everywhere("systemctl show -P Environment app.service; systemctl is-active proxy");
+  expect(versions, ran.text).toEqual(["VERSION=second\nactive\n", "VERSION=second\nactive\n"]);
+});
