@@ -48,7 +48,7 @@ export interface Service {
 }
 
 /** The declarations of all roles of a node. */
-export type NodeResources = readonly (Declaration & { readonly role: string; readonly shown?: Declaration })[];
+export type NodeResources = readonly (Declaration & { readonly shown?: Declaration })[];
 
 interface Declaration {
   readonly spec: { readonly type: string };

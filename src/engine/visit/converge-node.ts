@@ -33,6 +33,7 @@ import type { RunContext } from "../node/run-context.ts";
 import { type AppliedStepResults, determineNodeOutcome, outcomeWithoutSteps } from "./determine-node-outcome.ts";
 import { planFailureLogs } from "./failure-logs.ts";
 import { FencingToken } from "./fencing-token.ts";
+import { withKeptValidations } from "./keep-validations.ts";
 import type { EarlierPasses, RollbackPlanner } from "./passes.ts";
 import { appendPass, isDeferred, nextPass, overwritesOfPass, planPassRollbacks } from "./passes.ts";
 import { savedCopiesOfRun } from "./reported-copies.ts";
@@ -135,7 +136,7 @@ async function convergeOnce(
   for (let round = 0; round < rounds; round++) {
     const pass = nextPass(current, isDue, earlier !== null && round > 0);
     const { steps: planned, lastOf, entries: due } = pass;
-    const steps = await withDownloadedPrograms(planned, current.facts, run);
+    const steps = withKeptValidations(await withDownloadedPrograms(planned, current.facts, run), current);
     const owned = ownedOf(current, lastOf);
     if (earlier === null && needsNoRequest(current, steps, owned)) {
       return { outcome: outcomeWithoutSteps(current, run), after: current, ...NOTHING_DONE };

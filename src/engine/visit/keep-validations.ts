@@ -1,64 +1,62 @@
-import { roleOfValidationFile } from "../../model/node/applied-validations.ts";
-import type { NodeTarget } from "../../model/node/node.ts";
+// Keeps the `validate` commands on a node in step with the versions of its roles.
+import { roleOfValidationFile, serviceOfValidationFile } from "../../model/node/applied-validations.ts";
+import type { Step } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
-import type { ProbeQuery } from "../../model/node/probe.ts";
-import { ownerOf } from "../../model/unit.ts";
+import { ownerOf, parseUnit } from "../../model/unit.ts";
 import { declaredService } from "../../resources/declared-services.ts";
 import { isFreeOfSecrets } from "../../resources/validate-key.ts";
 import {
   keepValidation,
+  keepValidationQuery,
   keptValidations,
-  undoKeepValidation,
+  type ValidationEdit,
   validationChecksum,
 } from "../../shell/services/kept-validations.ts";
 import type { Assignment } from "../../units/contract.ts";
-import { appliedRoles, type NodeWork } from "../node/node-work.ts";
+import { appliedRoles } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 
-/** Keeps the `validate` commands on nodes in step with their roles. A step keeps only one that it runs, and an edit runs none. */
-export class ValidationKeeper {
-  /** The files that this run has written or deleted on each node. */
-  readonly #edited = new Map<string, { readonly target: NodeTarget; readonly files: readonly string[] }>();
-
-  /** Takes the observation that has verified a visit. After a lost answer, the role's next visit repeats this. */
-  async keep({ work, facts }: ObservedNode, run: RunContext): Promise<void> {
-    const kept = keptValidations(facts);
-    const edits = kept === null ? [] : dueEdits(work, kept);
-    if (edits.length === 0) return;
-    const files = [...(this.#edited.get(work.node.name)?.files ?? []), ...edits.map(([file]) => file)];
-    this.#edited.set(work.node.name, { target: work.target, files });
-    await send(
-      work.target,
-      edits.map(([file, command]) => keepValidation(file, command)),
-      run,
-    );
-  }
-
-  /** Follows the rollback of a visit that had been verified. */
-  async undo(node: string, unit: string, run: RunContext): Promise<void> {
-    const edited = this.#edited.get(node);
-    const files = edited?.files.filter((file) => roleOfValidationFile(file) === ownerOf(unit)) ?? [];
-    if (edited && files.length > 0) await send(edited.target, files.map(undoKeepValidation), run);
-  }
+/** Stores a role's commands with its first step, so that its later steps and hooks use them, and its rollback undoes that. */
+export function withKeptValidations(steps: readonly Step[], observed: ObservedNode): readonly Step[] {
+  const edits = dueEdits(observed);
+  if (edits.length === 0) return steps;
+  const ofRoles = steps.filter(({ role, operations }) => parseUnit(role) === undefined && operations.length > 0);
+  const stepOf = ({ file }: ValidationEdit): Step | undefined =>
+    ofRoles.find(({ role }) => role === roleOfValidationFile(file)) ?? ofRoles[0];
+  return steps.map((step) => {
+    const own = edits.filter((edit) => stepOf(edit) === step);
+    return own.length === 0 ? step : { ...step, operations: [...own.map(keepValidation), ...step.operations] };
+  });
 }
 
-/** A role's files change only when it is verified, or has left. One that an earlier release has applied gets its first ones. */
-function dueEdits(work: NodeWork, kept: ReadonlyMap<string, string>): readonly (readonly [string, string | null])[] {
+/** Follows a verified visit, because an edit of `validate` alone has no step. After a lost answer, the next visit repeats this. */
+export async function keepValidations(observed: ObservedNode, run: RunContext): Promise<void> {
+  const probes = dueEdits(observed).map(keepValidationQuery);
+  if (probes.length > 0) await run.transport.observe(observed.work.target, { ...NO_QUERIES, probes });
+}
+
+/** A role's files change only in its own visit, or when it has left. One that an earlier release has applied gets its first ones. */
+function dueEdits({ work, facts }: ObservedNode): readonly ValidationEdit[] {
+  const kept = keptValidations(facts);
+  if (kept === null) return [];
   const keeping = new Set([...kept.keys()].map(roleOfValidationFile));
   const applied = appliedRoles(work);
   const unkept = work.everyRole.filter(({ name }) => applied?.has(name) && !keeping.has(name));
   const wanted = new Map([...unkept, ...work.roles].flatMap(validationsOf));
-  const hasLeft = (role: string): boolean =>
-    !work.everyRole.some(({ name }) => name === role) &&
-    work.markers?.some(({ unit, result }) => ownerOf(unit) === role && result !== "released") === false;
-  const outdated = [...kept.keys()].filter((file) => {
+  const services = new Set([...wanted.keys()].map(serviceOfValidationFile));
+  const isOutdated = (file: string): boolean => {
     const role = roleOfValidationFile(file);
-    return !wanted.has(file) && (work.only?.has(role) || hasLeft(role));
-  });
+    if (work.only?.has(role)) return true;
+    if (work.everyRole.some(({ name }) => name === role)) return false;
+    const isOnNode = work.markers?.some(({ unit, result }) => ownerOf(unit) === role && result !== "released");
+    return isOnNode === false || services.has(serviceOfValidationFile(file));
+  };
   return [
-    ...[...wanted].filter(([file, command]) => kept.get(file) !== validationChecksum(command)),
-    ...outdated.map((file) => [file, null] as const),
+    ...[...wanted].flatMap(([file, command]) =>
+      kept.get(file) === validationChecksum(command) ? [] : { file, command },
+    ),
+    ...[...kept.keys()].flatMap((file) => (wanted.has(file) || !isOutdated(file) ? [] : { file, command: null })),
   ];
 }
 
@@ -66,8 +64,4 @@ function validationsOf({ name, resources }: Assignment): readonly (readonly [fil
   return resources
     .flatMap((one) => declaredService((one.shown ?? one).spec)?.validations(name) ?? [])
     .filter(([, command]) => isFreeOfSecrets(command));
-}
-
-async function send(target: NodeTarget, probes: readonly ProbeQuery[], run: RunContext): Promise<void> {
-  await run.transport.observe(target, { ...NO_QUERIES, probes });
 }

@@ -38,7 +38,7 @@ import { findEarlyCompanions, followEarly, withDeferredWait } from "./early-comp
 import { resumeInterruptedChange, withHealthBeforeInterruption } from "./interrupted-change.ts";
 import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
 import { awaitRestartedNeighbors, judgeAgain } from "./judge-again.ts";
-import { ValidationKeeper } from "./keep-validations.ts";
+import { keepValidations } from "./keep-validations.ts";
 import type { LateCheckScope } from "./late-failures.ts";
 import { rollBackLateFailures } from "./late-failures.ts";
 import {
@@ -81,7 +81,6 @@ export class Visits {
   readonly skippedCommands = new SkippedCommands();
   readonly checks: CheckCache;
   readonly selfChecks: SelfCheckRecords;
-  readonly #validations = new ValidationKeeper();
   readonly #started = new StartedServices();
   readonly #commands = new Map<string, Promise<unknown>>();
   /** For each node, the units that were applied there and whose rollback scripts are still on it. */
@@ -176,8 +175,7 @@ export class Visits {
     const visit = { unit, target, attempt, before, isolation, check, run };
     const changed = (await rolledBackByNode(visit)) ?? (await this.#change(visit));
     const { after, isUnreachable } = changed;
-    if (after !== null && unit.repeats && changed.outcome.outcome === "converged")
-      await this.#validations.keep(after, run);
+    if (after !== null && unit.repeats && changed.outcome.outcome === "converged") await keepValidations(after, run);
     // The slow checks of other roles run last, so that they never delay a confirmation or rollback.
     if (after === null || after === before || isUnreachable) return this.#finishVisit(visit, changed);
     return this.#finishVisit(visit, { ...changed, after: await this.checks.withRemainingChecks(after, run) });
@@ -334,7 +332,7 @@ export class Visits {
     for (const { part, outcome } of ends)
       run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
     if (after !== null && ends.every(({ outcome }) => outcome.outcome === "converged"))
-      await this.#validations.keep(after, run);
+      await keepValidations(after, run);
     this.checks.forget([name]);
     const last = after === null ? null : this.checks.forAllUnits(after);
     if (last !== null && !ends.some(({ isUnreachable }) => isUnreachable)) this.checks.store(name, last, run);
@@ -350,11 +348,8 @@ export class Visits {
   /** Returns the results of those earlier visits that have failed since. */
   async recheckAndRollBack(unit: Unit, recheck: LateCheckScope, run: RunContext): Promise<readonly VisitResult[]> {
     const results = await rollBackLateFailures(unit, recheck, this.checks, run);
-    for (const { outcome } of results) {
-      if (outcome.outcome !== "rolled-back") continue;
-      this.selfChecks.noteLateRollback(outcome.node, unit.id);
-      await this.#validations.undo(outcome.node, unit.id, run);
-    }
+    for (const { outcome } of results)
+      if (outcome.outcome === "rolled-back") this.selfChecks.noteLateRollback(outcome.node, unit.id);
     return results;
   }
 

@@ -17,3 +17,7 @@ export function containerValidationFile(stack: string, service: string, role: st
 export function roleOfValidationFile(file: string): string {
   return file.slice(file.lastIndexOf(",") + 1);
 }
+
+export function serviceOfValidationFile(file: string): string {
+  return file.slice(0, file.lastIndexOf(","));
+}

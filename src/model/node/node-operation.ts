@@ -20,7 +20,6 @@ export interface PatchRemoval {
 /** A unit's `validate` command. The unit has the same service manager as the one that is restarted. */
 export interface UnitValidation {
   readonly unit: string;
-  readonly role: string;
   readonly run: string;
 }
 
@@ -149,10 +148,10 @@ export type NodeOperation =
   | {
       readonly do: "validate-unit";
       readonly run: string;
-      /** The file in which the node keeps the command once it has passed. */
-      readonly keptIn?: string;
-      /** Set if it belongs to a server that only stops together with the changed unit. Its role may not have shipped it yet. */
-      readonly dependent?: string;
+      /** The unit whose kept commands take the place of this one, because git may be ahead of the node. */
+      readonly unit?: UnitName;
+      /** Set if that is a server which only stops together with the changed unit. */
+      readonly isDependent?: true;
     }
   /** `digest` names the rollout, for which the node records what ran before. */
   | { readonly do: "reboot"; readonly digest: string }

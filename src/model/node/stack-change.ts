@@ -149,8 +149,6 @@ export interface ServiceChange extends ServiceGrants {
   readonly dependencies: readonly string[];
   /** The running services whose namespaces it shares. */
   readonly joins: readonly string[];
-  /** Set if the node keeps its `validate`, which then has no secret. */
-  readonly keepsValidation?: true;
   /** Set if its action is `reload`. */
   readonly reload?: ServiceReload | undefined;
   /** The `validate` of its `reload_with`, which must pass before its running container is stopped. */

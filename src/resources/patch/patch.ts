@@ -1,13 +1,12 @@
 import * as z from "zod";
 import { abbreviateList } from "../../kit/text.ts";
 import { formatCommand } from "../../model/next-step.ts";
-import { unitValidationFile } from "../../model/node/applied-validations.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { NO_QUERIES, type UnitName } from "../../model/node/node-query.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { describeRunningCode } from "../../model/node/running-code.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { RUNNING_CODE_QUERY, readRunningCode } from "../../shell/queries/running-code.ts";
-import { keptValidationCommand, keptValidations } from "../../shell/services/kept-validations.ts";
+import { hasKeptValidation, keptOrDeclared } from "../../shell/services/kept-validations.ts";
 import type { ResourceType } from "../contract.ts";
 import { DNF5_REASON, refuseDnf5 } from "../dnf5.ts";
 import { driftFinding } from "../drift-finding.ts";
@@ -82,7 +81,7 @@ export const patch: ResourceType<PatchSpec> = {
     const run = `install ${spec.updates} updates${except}${limit}`;
     // A validator from a version that has not reached the node is not approved for it, and may need that version's files.
     const waiting = (spec.services ?? []).flatMap(({ unit, role, validate }) =>
-      appliedRoles?.has(role) === false && (validate ?? keptCommand(unit, role, facts)) !== null ? role : [],
+      appliedRoles?.has(role) === false && (validate !== null || hasKeptValidation(unit, facts)) ? role : [],
     );
     const unvalidated = waiting.length === 0 ? undefined : [...new Set(waiting)];
     return refuseDnf5(driftFinding("run", ["not-patched"], { run, unvalidated }), facts);
@@ -104,7 +103,7 @@ export const patch: ResourceType<PatchSpec> = {
     const unvalidated = (params.unvalidated as readonly string[] | undefined) ?? [];
     const units = services?.map(({ unit, role, validate }) => ({
       unit,
-      validate: unvalidated.includes(role) ? keptCommand(unit, role, facts) : validate,
+      validate: unvalidated.includes(role) ? keptOrDeclared(unit, ":") : validate,
     }));
     const restarts = units === undefined ? {} : { restarts: units, mayReboot };
     const operation = {
@@ -174,9 +173,4 @@ function receiptLines(spec: PatchSpec, { texts }: NodeFacts): readonly string[] 
 
 function receiptPath({ receipt }: PatchSpec): string {
   return `${STATE_DIRECTORY}/${receipt}/done`;
-}
-
-function keptCommand(unit: UnitName, role: string, facts: NodeFacts): string | null {
-  const file = unitValidationFile(unit, role);
-  return keptValidations(facts)?.has(file) ? keptValidationCommand(file) : null;
 }

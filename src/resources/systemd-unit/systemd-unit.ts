@@ -1,5 +1,4 @@
 import * as z from "zod";
-import { unitValidationFile } from "../../model/node/applied-validations.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES, type UnitName, unitKey } from "../../model/node/node-query.ts";
@@ -17,7 +16,7 @@ import { serviceInterruptionOf } from "../due-restart.ts";
 import { haveSameValuesExcept } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { isCrashLooping, isMasked, isUnitActive, unitExists } from "../unit-state.ts";
-import { isFreeOfSecrets, shellCommandSchema, validationRuns } from "../validate-key.ts";
+import { shellCommandSchema, validationRuns } from "../validate-key.ts";
 import { installLinkQueries } from "./install-links.ts";
 import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
@@ -28,6 +27,7 @@ import {
   dependentValidations,
   serverValidationsOf,
   validationsOfDependents,
+  validationsWithKept,
   withServerValidations,
 } from "./unit-validations.ts";
 
@@ -116,7 +116,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   compare,
   runs: validationRuns,
   actions: (resource, finding, facts) => [
-    ...validation(resource, finding),
+    ...validation(resource.spec, finding, facts),
     ...singleAction(finding.verb, operations(resource, finding, facts)),
   ],
   trigger: (resource, other, facts, siblings) =>
@@ -143,7 +143,7 @@ function compare(
   if (finding?.params.restart !== true && finding?.params.reload !== true) return finding;
   return withServerValidations(
     finding,
-    validationsOfDependents(unit, context.everyResource ?? context.siblings, facts, resource.role),
+    validationsOfDependents(unit, context.everyResource ?? context.siblings, facts),
   );
 }
 
@@ -151,21 +151,15 @@ function compare(
  * Returns `validate` as a separate action. If it fails, the restart has not begun, so the rollback does not restart the
  * service either.
  */
-function validation({ spec, role, shown }: DeclaredResource<UnitSpec>, finding: ResourceFinding): readonly Action[] {
-  const { validate: run } = spec;
-  const kept = isFreeOfSecrets((shown?.spec as UnitSpec | undefined)?.validate ?? "") && {
-    keptIn: unitValidationFile(unitName(spec), role),
-  };
-  const own: readonly NodeOperation[] = run === undefined ? [] : [{ do: "validate-unit", run, ...kept }];
-  const operations = [...own, ...dependentValidations(serverValidationsOf(finding))];
+function validation(spec: UnitSpec, finding: ResourceFinding, facts: NodeFacts): readonly Action[] {
+  const unit = unitName(spec);
+  const own = ownValidations(spec, facts).map(({ run }): NodeOperation => ({ do: "validate-unit", run, unit }));
+  const operations = [...own, ...dependentValidations(serverValidationsOf(finding), unit.user)];
   return operations.length === 0 || finding.verb !== "start" ? [] : singleAction("validate", operations);
 }
 
-function validationsOf(
-  { spec: { name, validate }, role }: DeclaredResource<UnitSpec>,
-  finding: ResourceFinding,
-): readonly UnitValidation[] {
-  return [...(validate === undefined ? [] : [{ unit: name, role, run: validate }]), ...serverValidationsOf(finding)];
+function ownValidations(spec: UnitSpec, facts: NodeFacts): readonly UnitValidation[] {
+  return validationsWithKept(unitName(spec), spec.validate === undefined ? [] : [spec.validate], facts);
 }
 
 /**
@@ -242,7 +236,7 @@ function operations(
   const enablement: NodeOperation[] =
     typeof enable === "boolean" ? [enable ? enabling : { do: "disable-unit", unit }] : [];
   const state: NodeOperation[] = [
-    stateOperation(finding, resource),
+    stateOperation(finding, resource.spec, facts),
     ...partsToStart(finding).map((name) => ({ do: "start-unit", unit: { ...unit, name } }) as const),
     ...(due ? [{ do: "clear-pending", unit } as const] : []),
   ];
@@ -253,12 +247,12 @@ function operations(
  * Returns the start, stop, restart or reload operation. A stopped unit is restarted too, because an earlier step may
  * have started it with the old files.
  */
-function stateOperation(finding: ResourceFinding, resource: DeclaredResource<UnitSpec>): NodeOperation {
+function stateOperation(finding: ResourceFinding, spec: UnitSpec, facts: NodeFacts): NodeOperation {
   const { verb, params } = finding;
-  const unit = unitName(resource.spec);
+  const unit = unitName(spec);
   if (verb === "stop") return { do: "stop-unit", unit };
   if (params.restart !== true && params.reload !== true) return { do: "start-unit", unit };
-  const validated = validationsOf(resource, finding);
+  const validated = [...ownValidations(spec, facts), ...serverValidationsOf(finding)];
   return {
     do: params.restart === true ? "restart-unit" : "reload-unit",
     unit,

@@ -146,8 +146,7 @@ export const UNIT_DOCS: ResourceDocs = {
       params: {
         ...DUE,
         units: "its failed parts, which are started too",
-        validates:
-          "the proxies that systemd restarts with it, each as `unit` and `role` with its `validate` command as `run`",
+        validates: "the proxies that systemd restarts with it, each as `unit` with its `validate` command as `run`",
         enable: "true: it is enabled; false: disabled",
       },
     },

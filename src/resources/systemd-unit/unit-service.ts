@@ -23,7 +23,7 @@ export function unitService(spec: DeclaredUnit): Service {
     restart: (resources, _parts, facts) => ({
       validation: [
         ...(validate === undefined ? [] : [{ do: "validate-unit", run: validate } as const]),
-        ...dependentValidations(validationsOfDependents(unit, resources, facts)),
+        ...dependentValidations(validationsOfDependents(unit, resources, facts), unit.user),
       ],
       operations: [{ do: "restart-unit", unit }],
     }),

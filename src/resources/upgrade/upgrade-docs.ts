@@ -12,7 +12,7 @@ export const UPGRADE_DOCS: ResourceDocs = {
         to: "the declared version",
         program: "the file or the container that is replaced",
         service: "what is stopped and started for it",
-        validates: "the proxies that stop for it, each as `unit` and `role` with its `validate` command as `run`",
+        validates: "the proxies that stop for it, each as `unit` with its `validate` command as `run`",
         reason: "what should be known before it is replaced, such as a package that owns the program",
       },
     },

@@ -1,10 +1,8 @@
-import { unitValidationFile } from "../../model/node/applied-validations.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import type { UnitName } from "../../model/node/node-query.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { guessServer, provesItsReload } from "../../model/node/servers.ts";
-import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import * as simulatedCommands from "../../simulation/commands.ts";
 import * as simulatedUnits from "../../simulation/units/unit-operations.ts";
 import type { OperationBlock } from "../block.ts";
@@ -12,10 +10,11 @@ import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { UNIT_FUNCTIONS } from "../functions/units.ts";
 import { runValidation, runValidationOfDependent } from "../functions/validation.ts";
 import { formatPendingRestart, pendingFile } from "../pending-record.ts";
+import { keptOrDeclared } from "../services/kept-validations.ts";
 import proveReloadScript from "../services/prove-reload.sh";
 import { SERVER_FUNCTIONS } from "../services/servers.ts";
 import { quote, quoteWords } from "../text.ts";
-import { type OperationDefinitions, type OperationRollback, type RollbackStep, restoreFile } from "./contract.ts";
+import type { OperationDefinitions, OperationRollback, RollbackStep } from "./contract.ts";
 
 interface OnUnit {
   readonly unit: UnitName;
@@ -45,16 +44,15 @@ const reloadUnit = (operation: Guarded): string =>
 
 function renderGuards({ unit, guards = [] }: Guarded): string {
   return guards
-    .map(({ unit: name, role, run }) => quoteWords(unit.name, name, run, unitValidationFile({ ...unit, name }, role)))
+    .map(({ unit: name, run }) => quoteWords(unit.name, name, keptOrDeclared({ ...unit, name }, run)))
     .map((words) => `rc_my_guard_server ${who(unit)} ${words} && `)
     .join("");
 }
 
-const validateUnit: OperationBlock<"validate-unit"> = ({ run, keptIn, dependent }) => {
-  if (dependent !== undefined) return runValidationOfDependent(run, dependent);
-  if (keptIn === undefined) return runValidation(run);
-  return `${runValidation(run)} || return 1
-rc_store ${quoteWords(keptIn, run)} || rc_fail write-failed`;
+const validateUnit: OperationBlock<"validate-unit"> = ({ run, unit, isDependent }) => {
+  if (unit === undefined) return runValidation(run);
+  const command = keptOrDeclared(unit, run);
+  return isDependent ? runValidationOfDependent(command, unit.name) : runValidation(command);
 };
 
 /**
@@ -215,7 +213,7 @@ export const UNIT_OPERATIONS = {
     shell: validateUnit,
     functions: [STEP_FUNCTIONS],
     simulate: (node, { run }) => simulatedCommands.simulateValidation(node, run),
-    inverse: ({ keptIn }) => (keptIn ? [restoreFile(`${STATE_DIRECTORY}/${keptIn}`)] : []),
+    inverse: () => [],
     runsProgram: true,
     flush: "itself",
   },

@@ -1,10 +1,12 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import { VALIDATIONS_DIRECTORY } from "../../model/node/applied-validations.ts";
+import { unitValidationFile, VALIDATIONS_DIRECTORY } from "../../model/node/applied-validations.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { UnitName } from "../../model/node/node-query.ts";
 import { type ProbeQuery, probeAnswerLines } from "../../model/node/probe.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
-import { encodeBase64Lines, quote } from "../text.ts";
+import { defineOperation, restoreFile } from "../operations/contract.ts";
+import { encodeBase64Lines, quote, quoteWords } from "../text.ts";
 
 const READ = "read";
 
@@ -26,7 +28,7 @@ done`,
 /** Returns the checksum of each file that the node has kept, or null if it was not asked. */
 export function keptValidations(facts: NodeFacts): ReadonlyMap<string, string> | null {
   const [first, ...lines] = probeAnswerLines(KEPT_VALIDATIONS, facts);
-  const entries = lines.map((line) => /^(\w{64}) (validate\/[^\s/]+)$/.exec(line) ?? []);
+  const entries = lines.map((line) => /^(\w{64}) (validate\/[^\s/]+,[^\s/]+)$/.exec(line) ?? []);
   return first === READ
     ? new Map(entries.flatMap(([, sum, file]) => (sum && file ? [[file, sum] as const] : [])))
     : null;
@@ -36,38 +38,52 @@ export function validationChecksum(command: string): string {
   return sha256Hex(command.replace(/\n+$/, ""));
 }
 
-export function keptValidationCommand(file: string): string {
-  return `/bin/sh ${quote(`${STATE_DIRECTORY}/${file}`)}`;
+export function hasKeptValidation(unit: UnitName, facts: NodeFacts): boolean {
+  return [...(keptValidations(facts)?.keys() ?? [])].some((file) => file.startsWith(unitValidationFile(unit, "")));
 }
 
-/** This probe writes. Each key is `BASE64 FILE`, `- FILE` to delete one, or `< FILE` to undo the last of those. */
+/** Returns a command that runs what the node has kept for a unit, and the declared command only if it has kept nothing. */
+export function keptOrDeclared(unit: UnitName, declared: string): string {
+  return `status=''
+for kept in ${quote(`${STATE_DIRECTORY}/${unitValidationFile(unit, "")}`)}*; do
+[ -f "$kept" ] || continue
+/bin/sh "$kept"
+case $? in 0) status=\${status:-0} ;; 126 | 127) status=127 ;; *) exit 1 ;; esac
+done
+[ -z "$status" ] || exit "$status"
+${declared}`;
+}
+
+/** A file with its new command, or with null if it is deleted. */
+export interface ValidationEdit {
+  readonly file: string;
+  readonly command: string | null;
+}
+
+export const keepValidation = defineOperation<ValidationEdit>("keep-validation", {
+  shell: ({ file, command }) =>
+    `${command === null ? `rm -f -- "$rc_state"/${quote(file)}` : `rc_store ${quoteWords(file, command)}`} || rc_fail write-failed`,
+  simulate: () => null,
+  inverse: ({ file }) => [restoreFile(`${STATE_DIRECTORY}/${file}`)],
+  flush: "itself",
+});
+
+/** This probe writes, for a visit that has no step. Each key is `BASE64 FILE`, or `- FILE` to delete one. */
 const EDIT = defineProbe({
   name: "keepvalidations",
   script: `(
 umask 077
-mkdir -p -- "$rc_state/${VALIDATIONS_DIRECTORY}/.earlier" && cd -- "$rc_state/${VALIDATIONS_DIRECTORY}" || exit
+mkdir -p -- "$rc_state/${VALIDATIONS_DIRECTORY}" && cd -- "$rc_state" || exit
 for rc_my_key; do
-rc_my_file=./\${rc_my_key#* ${VALIDATIONS_DIRECTORY}/}
-rm -f .new
-case $rc_my_key in
-'< '*) [ ! -f ".earlier/$rc_my_file" ] || cp -- ".earlier/$rc_my_file" .new || continue ;;
-*)
-cat -- "$rc_my_file" >".earlier/$rc_my_file" 2>/dev/null
-printf %s "\${rc_my_key%% *}" | tr -d - | base64 -d >.new || continue
-;;
-esac
-if [ -s .new ]; then sync -- .new && mv -f -- .new "$rc_my_file"; elif [ -f .new ]; then rm -f -- .new "$rc_my_file"; fi
+case $rc_my_key in '- '*) rm -f -- "\${rc_my_key#* }"; continue ;; esac
+printf %s "\${rc_my_key%% *}" | base64 -d >${VALIDATIONS_DIRECTORY}/.new && sync -- ${VALIDATIONS_DIRECTORY}/.new &&
+mv -f -- ${VALIDATIONS_DIRECTORY}/.new "\${rc_my_key#* }"
 done
 )`,
   simulate: () => [],
 });
 
-/** Returns the query that stores a command, or with null deletes it. */
-export function keepValidation(file: string, command: string | null): ProbeQuery {
+export function keepValidationQuery({ file, command }: ValidationEdit): ProbeQuery {
   const encoded = command && encodeBase64Lines(new TextEncoder().encode(command)).replaceAll("\n", "");
   return { probe: EDIT, key: `${encoded || "-"} ${file}` };
-}
-
-export function undoKeepValidation(file: string): ProbeQuery {
-  return { probe: EDIT, key: `< ${file}` };
 }

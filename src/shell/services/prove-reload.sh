@@ -22,19 +22,14 @@ rc_my_reload_unit() {
 }
 
 # Fails the rollback of a unit if GUARDED, which is that unit or restarts with it, runs a server that refuses the restored
-# files. A restart would take down all of its sites. The command may belong to the version that was just removed, so that
-# of the earlier one, in the file KEPT, can overrule it, and other programs than servers are not asked.
+# files. A restart would take down all of its sites. Other programs than servers are not asked.
 rc_my_guard_server() {
-  local user="$1" unit="$2" guarded="$3" command="$4" kept="$rc_state/$5" refusal='' output who=it
+  local user="$1" unit="$2" guarded="$3" command="$4" refusal who=it
   rc_my_manager "$user" || return
   rc_select_server "$(rc_my_ask show -p MainPID --value -- "$guarded" 2>/dev/null)" || return 0
-  for command in "$command" "$(cat -- "$kept" 2>/dev/null)"; do
-    [ -n "$command" ] || continue
-    output=$(rc_timed /bin/sh -c "$command" 2>&1) && return 0
-    case $? in 126 | 127) ;; *) refusal=${output:-its validate has failed} ;; esac
-  done
-  [ -n "$refusal" ] || return 0
-  refusal=$(printf '%s\n' "$refusal" | tail -n 3 | rc_tail 1500 | rc_my_join_lines)
+  refusal=$(rc_timed /bin/sh -c "$command" 2>&1)
+  case $? in 0 | 126 | 127) return 0 ;; esac
+  refusal=$(printf '%s\n' "${refusal:-its validate has failed}" | tail -n 3 | rc_tail 1500 | rc_my_join_lines)
   [ "$guarded" = "$unit" ] || who="$guarded would restart with it, and"
   rc_fail config-refused "$unit keeps running with the change, because $who refuses its earlier files: $refusal"
 }

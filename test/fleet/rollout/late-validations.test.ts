@@ -52,7 +52,6 @@ it("a late rollback restores the earlier kept validate, and a good change of ano
   const [canary, second] = fleet.nodes;
   const kept = async () => (await canary.exec("cat /var/lib/rollcall/validate/+proxy.service,edge")).stdout.trim();
   await second.exec("touch /run/held");
-  // The file restarts nothing, so the new command is kept by no step that a rollback script would undo.
   merge("edge", [{ type: "file", path: "/etc/routes", content: "new\n" }, ...proxy("test -e /etc/routes")], [HEALTH]);
   const running = fleet.run("reconcile");
   await second.exec("for try in $(seq 200); do [ -e /etc/routes ] && break; sleep 0.1; done");
@@ -67,4 +66,19 @@ it("a late rollback restores the earlier kept validate, and a good change of ano
   const ran = await fleet.run("reconcile");
   const versions = await fleet.everywhere("systemctl show -P Environment app.service; systemctl is-active proxy");
   expect(versions, ran.text).toEqual(["VERSION=second\nactive\n", "VERSION=second\nactive\n"]);
+});
+
+it("another role that restarts the proxy meets its kept validate, while main is ahead", async () => {
+  const [canary] = fleet.nodes;
+  const instance = async () => (await canary.exec("systemctl show -P InvocationID proxy")).stdout;
+  await fleet.everywhere("rm -f /run/late; touch /run/good");
+  merge("edge", proxy("test -e /run/good"));
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
+  merge("edge", [{ type: "command", id: "fail", run: "false", unless: "test -e /run/never" }, ...proxy(undefined)]);
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 1 });
+  await fleet.everywhere("rm /run/good");
+  const before = await instance();
+  merge("app", [{ type: "file", path: "/etc/site", content: "new", restarts: ["proxy.service"] }]);
+  const ran = await fleet.run("reconcile");
+  expect([ran.text, await instance()]).toEqual([expect.stringContaining("config-refused"), before]);
 });

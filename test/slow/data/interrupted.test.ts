@@ -117,7 +117,9 @@ describe.each(Object.entries(RESTORE))("in the %s of a restore", (_step, pattern
       await trap.release();
       const { code, stdout } = await running.ended;
       await repair?.();
-      if (await isWriting(node)) expect([replaced, wanted]).toContain(await sumNotes(node));
+      // restic may still be restoring the file that the stack writes.
+      const isRunning = (await isWriting(node)) && (await sh(node, "docker ps -q")) !== "";
+      if (isRunning) expect([replaced, wanted]).toContain(await sumNotes(node));
       await sh(node, "flock /var/lib/rollcall/lock true");
       const result =
         code === 0

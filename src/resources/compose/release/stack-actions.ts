@@ -17,7 +17,6 @@ import {
 import { encodeBase64Lines } from "../../../shell/text.ts";
 import type { Action, DeclaredResource, ResourceFinding } from "../../contract.ts";
 import { isRestoring, RESTORE } from "../../data/with-data.ts";
-import { isFreeOfSecrets } from "../../validate-key.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "../compose-spec.ts";
 import { whyChangeIsIrreversible } from "../data/irreversible-release.ts";
 import { isUnshippedFile } from "../data/mounted-files.ts";
@@ -221,10 +220,6 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
   const { name, isJob, image, digest, first, base, replicas, mounts, grants } = service;
   const action = change.action === "scale" ? "adopt" : change.action;
   const onNode = stackOnNode(resource.spec.name, facts);
-  const shownValidation = reloadOf(
-    (resource.shown?.spec as ComposeSpec | undefined) ?? resource.spec,
-    service,
-  )?.validate;
   return {
     name,
     action: action === "restart" || action === "reload" || action === "start" || action === "adopt" ? action : "create",
@@ -232,7 +227,6 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     reload: action === "reload" ? reloadOf(resource.spec, service) : undefined,
     validate: reloadOf(resource.spec, service)?.validate,
     joins: service.joins.filter((owner) => onNode.containers.some((one) => one.service === owner && !isStopped(one))),
-    ...(shownValidation && isFreeOfSecrets(shownValidation.join(" ")) && { keepsValidation: true }),
     foundImageId: runningImageId({ service, change }, onNode),
     isJob,
     initializes: service.holdsData && !isJob && change.reason === "new-service",

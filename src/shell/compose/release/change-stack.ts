@@ -1,5 +1,4 @@
 import { groupBy } from "../../../kit/group-by.ts";
-import { containerValidationFile } from "../../../model/node/applied-validations.ts";
 import { buildHashOf } from "../../../model/node/image-build.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { Reload } from "../../../model/node/reloads.ts";
@@ -68,7 +67,6 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
       ...[...switches].flatMap((name) => (serving.has(name) ? [] : `rc_sw_abandon ${quote(name)}`)),
       ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
       ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
-      ...groups.flat().flatMap((one) => keepValidation(stack.name, role, one)),
       "rc_st_commit",
       ...(data === "restored" ? [`rc_my_backup finish-restore ${quote(dataName)}`] : []),
       ...(data === undefined ? [] : [`rm -f -- ${renderDataFile(dataName, "accepted")}`]),
@@ -94,17 +92,6 @@ function onlyReloads({ stack, groups, removals }: StackChange, facts: NodeFacts)
       invocations: own.map(({ invocation }) => invocation),
     };
   });
-}
-
-function keepValidation(
-  stack: string,
-  role: string,
-  { name, validate, keepsValidation }: ServiceChange,
-): readonly string[] {
-  if (!validate || !keepsValidation) return [];
-  return [
-    `{ rc_store ${quoteWords(containerValidationFile(stack, name, role), quoteWords(...validate))} || rc_fail write-failed; }`,
-  ];
 }
 
 function keepsRunning({ isJob, replicas }: ServiceChange): boolean {

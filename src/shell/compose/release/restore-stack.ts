@@ -1,7 +1,5 @@
-import { containerValidationFile } from "../../../model/node/applied-validations.ts";
 import type { ServiceBefore, StackChange, StackRollback } from "../../../model/node/stack-change.ts";
 import { stackRecordPath } from "../../../model/node/stack-facts.ts";
-import { STATE_DIRECTORY } from "../../../model/node/state-directory.ts";
 import * as simulated from "../../../simulation/stacks/stack-operations.ts";
 import { defineOperation, type OperationRollback, restoreFile } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
@@ -13,7 +11,6 @@ import restoreStackScript from "./restore-stack.sh";
 /** The record is restored like a file, and then tells the node which images to return to. */
 export function rollbackOfChange({
   stack,
-  role,
   adopts,
   irreversible,
   previous,
@@ -26,11 +23,6 @@ export function rollbackOfChange({
   return [
     restoreFile(stackRecordPath(stack.name)),
     restoreFile(`${stackRecordPath(stack.name)}.earlier`),
-    ...groups
-      .flat()
-      .flatMap(({ name, keepsValidation }) =>
-        keepsValidation ? restoreFile(`${STATE_DIRECTORY}/${containerValidationFile(stack.name, name, role)}`) : [],
-      ),
     previous === null
       ? { phase: "stop", operation: withdrawStack({ name: stack.name }) }
       : {
