@@ -83,10 +83,13 @@ export class NodeRestore {
     if (installedBackup(observed.facts) === null)
       return {
         ...this.#result(selected.map(withoutSnapshot), null),
-        notes: ["its backup is not installed, so nothing was restored"],
+        notes: [
+          "its backup is not installed, so nothing was restored; rollcall reconcile installs it, or says why it cannot",
+        ],
       };
     const source = await this.#openSource(selected);
     const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });
+    if (source !== null) this.#visits.needFreeWay(new Set(planned.map(({ data }) => data.role.unit)), !dryRun);
     if (dryRun) return this.#result(planned, null);
     this.#noteSource(planned);
     await this.#logRequest();

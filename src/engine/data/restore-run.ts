@@ -1,7 +1,10 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { withoutWaiting } from "../../plan/data/awaiting-cause.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
+import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { PlanOptions, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
+import { rolloutStatus } from "../../plan/fleet/unit-status.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { loadDeployedFleet } from "../deployed/deployed-fleet.ts";
@@ -77,6 +80,25 @@ export class RestoreRun {
       },
       this.#run,
     );
+  }
+
+  /**
+   * Refuses a move unless the roles would start here once they have their data. They are new on this node, so they get
+   * main's version, and wait like any other change. `isPrepared` says that the node has got the roles that they require.
+   */
+  needFreeWay(units: ReadonlySet<string>, isPrepared: boolean): void {
+    const { state, recorder } = this.#fleet;
+    const observedState = withoutWaiting(recorder.observedState, this.#node);
+    const plans = planFleet(state, observedState, this.#run.clock.now(), this.#options(units, new Set())).units;
+    for (const plan of plans.filter(({ unit }) => units.has(unit.id))) {
+      const { unit, next, repairs } = plan;
+      if ([...attemptedWaves(plan).flat(), ...repairs.map(({ node }) => node)].includes(this.#node)) continue;
+      if (next.kind === "waiting" && next.stage === undefined && (!isPrepared || next.on.some((one) => units.has(one))))
+        continue;
+      const { detail, advice } = rolloutStatus(plan);
+      const message = `${unit.id} could not start on ${this.#node}, so nothing was moved: ${detail}`;
+      throw refusal("move-held", message, advice.length > 0 ? advice : [{ do: "show-board" }]);
+    }
   }
 
   #options(units: ReadonlySet<string>, later = units): PlanOptions {

@@ -1,5 +1,6 @@
 import { type Advice, formatCommand, type NextStep } from "../../model/next-step.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
@@ -8,6 +9,14 @@ import type { PendingCause } from "../status/pending-target-context.ts";
 /** Returns the item for whose data a unit waits on the reported node, whatever version it was compared with. */
 export function findAwaitingItem(unit: string, report: NodeReport | undefined): RecordedItem | undefined {
   return report?.items.find((item) => isAwaiting(item.action_to_apply.params) && unitOfItem(item) === unit);
+}
+
+/** Returns observed state as it would be once a node has got its data. */
+export function withoutWaiting(observedState: ObservedState, node: string): ObservedState {
+  const report = observedState.reports.get(node);
+  if (report === undefined) return observedState;
+  const items = report.items.filter((item) => !isAwaiting(item.action_to_apply.params));
+  return { ...observedState, reports: new Map(observedState.reports).set(node, { ...report, items }) };
 }
 
 /** Returns whether a unit has nothing to do except wait for data on some node. */

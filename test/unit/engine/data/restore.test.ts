@@ -161,6 +161,29 @@ it.each([true, false])(
   },
 );
 
+it.each(["freeze", "pause", "hold"])("a move during a %s is refused before the old node stops", async (obstacle) => {
+  const fleet = await started();
+  const { desk, nodes } = fleet;
+  fleet.release = 2;
+  await ship(fleet, 0);
+  if (obstacle === "hold") expect(await desk.rollBack("role:shop")).toMatchObject({ exit: 0 });
+  nodes[0].hasRole = false;
+  fleet.add("n2", true);
+  if (obstacle === "freeze") await ship(fleet, 1);
+  else fleet.merge();
+  if (obstacle === "freeze") await desk.freeze("an incident");
+  if (obstacle === "pause") await desk.signal("pause", "role:shop", { reason: "wait" });
+  await desk.reconcile();
+  const refused = await desk.restore("n2", { unit: "role:shop", from: "n1" });
+  expect([refused.exit, fleet.serves(nodes[0])], refused.text).toEqual([2, true]);
+  expect(refused.text).toContain("nothing was moved");
+  const lift = { freeze: "unfreeze", pause: "resume", hold: "start" }[obstacle];
+  expect(refused.next.join()).toContain(lift);
+  await (obstacle === "freeze" ? desk.unfreeze() : desk.signal(lift, "role:shop", { reason: "it is correct" }));
+  expect(await desk.restore("n2", { unit: "role:shop", from: "n1" })).toMatchObject({ exit: 0 });
+  expect(fleet.orders(nodes[1])).toBe("orders of n1");
+});
+
 it("of two nodes that have left, the one that a restore has not named is offered next", async () => {
   const fleet = await started(["n1", "n2"]);
   for (const node of fleet.nodes) node.hasRole = false;
@@ -237,7 +260,13 @@ it.each([
 
 it("no merge carries out a restore that was abandoned, and the printed command cancels it", async () => {
   const fleet = await started();
-  const request = { name: DATA, snapshot: "a".repeat(64), repository: "n1", overwrites: true };
+  const request = {
+    name: DATA,
+    snapshot: "a".repeat(64),
+    repository: "n1",
+    overwrites: true,
+    spared: { whole: [], directories: [] },
+  };
   simulateRequest(fleet.desk.nodes.get("n1"), request);
   fleet.release = 2;
   fleet.desk.sent.length = 0;
