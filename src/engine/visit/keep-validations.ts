@@ -5,6 +5,7 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { ownerOf, parseUnit } from "../../model/unit.ts";
 import { declaredService } from "../../resources/declared-services.ts";
 import { isFreeOfSecrets } from "../../resources/validate-key.ts";
+import { runsKeptValidations } from "../../shell/operations/index.ts";
 import {
   keepValidation,
   keepValidationQuery,
@@ -17,16 +18,24 @@ import { appliedRoles } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 
-/** Stores a role's commands with its first step, so that its later steps and hooks use them, and its rollback undoes that. */
+/**
+ * Stores a role's commands within its steps, so that its rollback undoes that. It happens just before the first step that
+ * runs them, or else last, because a change that fails earlier may stay without the files that they need.
+ */
 export function withKeptValidations(steps: readonly Step[], observed: ObservedNode): readonly Step[] {
   const edits = dueEdits(observed);
   if (edits.length === 0) return steps;
   const ofRoles = steps.filter(({ role, operations }) => parseUnit(role) === undefined && operations.length > 0);
-  const stepOf = ({ file }: ValidationEdit): Step | undefined =>
-    ofRoles.find(({ role }) => role === roleOfValidationFile(file)) ?? ofRoles[0];
+  const isReading = ({ operations }: Step): boolean => operations.some(runsKeptValidations);
+  const stepOf = ({ file }: ValidationEdit): Step | undefined => {
+    const own = ofRoles.filter(({ role }) => role === roleOfValidationFile(file));
+    const candidates = own.length > 0 ? own : ofRoles;
+    return candidates.find(isReading) ?? candidates.at(-1);
+  };
   return steps.map((step) => {
-    const own = edits.filter((edit) => stepOf(edit) === step);
-    return own.length === 0 ? step : { ...step, operations: [...own.map(keepValidation), ...step.operations] };
+    const added = edits.filter((edit) => stepOf(edit) === step).map(keepValidation);
+    if (added.length === 0) return step;
+    return { ...step, operations: isReading(step) ? [...added, ...step.operations] : [...step.operations, ...added] };
   });
 }
 

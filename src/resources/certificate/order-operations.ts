@@ -147,6 +147,7 @@ export const runDeployHook = defineOperation<Deployment>("run-deploy-hook", {
     restoreFile(currentLink(deployment.name)),
     { phase: "dependent", operation: notifyServices(deployment) },
   ],
+  runsKeptValidations: true,
   runsProgram: true,
   mayStartServices: true,
 });

@@ -73,7 +73,9 @@ export interface OperationDefinition<Input> {
   readonly runsProgram?: true;
   /** If true, services are monitored for `health_wait` after the operation. */
   readonly mayStartServices?: true;
-  /** Returns the reloads of such an operation, or null if it also starts something. */
+  /** If true, the operation runs the `validate` commands that the node has kept. */
+  readonly runsKeptValidations?: true;
+  /** Returns the reloads of an operation that may start services, or null if it also starts something. */
   readonly onlyReloads?: (input: Input, facts: NodeFacts) => readonly Reload[] | null;
 }
 

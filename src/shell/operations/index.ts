@@ -85,6 +85,10 @@ export function mayStartServices(operation: NodeOperation): boolean {
   return operationOf(operation).mayStartServices === true;
 }
 
+export function runsKeptValidations(operation: NodeOperation): boolean {
+  return operationOf(operation).runsKeptValidations === true;
+}
+
 /** Returns the reloads of an operation, or null if it may start a service. */
 export function reloadsOf(operation: NodeOperation, facts: NodeFacts): readonly Reload[] | null {
   return mayStartServices(operation) ? (operationOf(operation).onlyReloads?.(inputOf(operation), facts) ?? null) : [];

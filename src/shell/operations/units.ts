@@ -214,6 +214,7 @@ export const UNIT_OPERATIONS = {
     functions: [STEP_FUNCTIONS],
     simulate: (node, { run }) => simulatedCommands.simulateValidation(node, run),
     inverse: () => [],
+    runsKeptValidations: true,
     runsProgram: true,
     flush: "itself",
   },
