@@ -24,7 +24,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unknown-snapshot":
     "The repository has no such snapshot, or no backup up to that time. rollcall backup UNIT --list shows them.",
   "later-snapshot":
-    "A snapshot after the newest backup found some storage empty. It may show the damage, or newer data, so name one.",
+    "The newest backup may be outdated: a later snapshot found some storage empty, or the node has handed the data over. Name a snapshot, or the node that has the data.",
   "other-images":
     "Other images wrote the snapshot. Return to their release with --to, or keep the present ones with --keep-images.",
   "unknown-source": "--from must name another node that has held the data.",

@@ -134,6 +134,7 @@ async function planOne(
       [listing],
     );
   }
+  if (status["handed-over"] !== undefined && source === null && choice === null) throw refuseOutdated(own, data);
   const hasOthers = dataOf([data.role]).length > 1;
   if (choice === null) refuseUnnamed(own, { name, list, overwrites, hasOthers }, source);
   if (takesLastBackup) await refuseOtherImages(order, data, source.imagesOf(name), setting);
@@ -188,6 +189,15 @@ async function refuseOtherImages(
     `other images wrote the data of ${data.set.name}: ${changes.join(", ")}`,
     back ? [back, keep] : [keep],
   );
+}
+
+function refuseOutdated(order: RestoreOrder, { resource, set }: RoleData): Error {
+  const other = resource.data?.expected.get(set.name)?.other;
+  const message = `${order.node.name} has handed ${set.name} over, so its own backups lack what was written since`;
+  return refusal("later-snapshot", message, [
+    ...(other?.hasLeft ? [stepOf({ ...order, from: other.node }, "moves it back")] : []),
+    stepOf({ ...order, snapshot: LATEST }, "restores the state of the hand-over"),
+  ]);
 }
 
 interface UnnamedData {

@@ -1,6 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Snapshot } from "../../model/data/snapshot.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
@@ -84,7 +85,7 @@ export class NodeRestore {
       return {
         ...this.#result(selected.map(withoutSnapshot), null),
         notes: [
-          "its backup is not installed, so nothing was restored; rollcall reconcile installs it, or says why it cannot",
+          `its backup is not installed, so nothing was restored; ${formatCommand("reconcile")} installs it, or says why it cannot`,
         ],
       };
     const source = await this.#openSource(selected);

@@ -73,10 +73,7 @@ function describeMissingData(node: string, set: DataSet, hasBackup: boolean, cha
   if (expected === undefined || (expected.from === null && !change.replaced.has(node))) return [];
   const source = expected.from === null ? "" : ` from ${expected.from.node}`;
   return [
-    [
-      "data-missing",
-      `with empty storage, it waits until rollcall restore brings its data${source}, or starts it empty`,
-    ],
+    ["data-missing", `with empty storage, it waits until a restore brings its data${source}, or starts it empty`],
   ];
 }
 

@@ -46,8 +46,11 @@ export function listDataHolders(state: DesiredState, known: Known): readonly Dat
   for (const { data, node, machine_id } of listVerified(known).filter((one) => names.has(one.data))) {
     const before = entries.get(keyOf({ data, node }));
     if (before?.state === "succeeded" && !wanted.has(keyOf(before))) continue;
-    if (before?.state === "awaited") arrived.push(before);
-    put({ data, ...placeOf(node, before), state: "held", machine_id });
+    // A node keeps its marker until its role is released, which may be after the role has come back.
+    const state = hasHandedOver(node, data, known) && wanted.has(keyOf({ data, node })) ? "awaited" : "held";
+    if (before?.state === "awaited" && state === "held") arrived.push(before);
+    const from = state === "awaited" && before?.from !== undefined && { from: before.from };
+    put({ data, ...placeOf(node, before), state, machine_id, ...from });
   }
   const listed = (): readonly DataHolder[] =>
     [...entries.values()].map((one) => ({ ...one, isDeclared: wanted.has(keyOf(one)) }));
@@ -98,6 +101,11 @@ function hasBackup({ name }: Node, data: string, { reports }: Known): boolean {
   return reports.get(name)?.backups?.some((one) => one.name === data && one.backed_up_at !== null) === true;
 }
 
+function hasHandedOver(node: string, data: string, { reports }: Known): boolean {
+  const found = reports.get(node)?.items.map(({ action_to_apply }) => action_to_apply.params) ?? [];
+  return found.some((params) => params?.awaits_data === data && params.is_outdated === true);
+}
+
 function listVerified({ states }: Known): readonly Pick<Entry, "data" | "node" | "machine_id">[] {
   return [...states.values()].flatMap(({ node, markers }) =>
     markers.flatMap(({ result, proved, machine_id }) =>
@@ -119,11 +127,12 @@ function listVerified({ states }: Known): readonly Pick<Entry, "data" | "node" |
 export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<string, ReadonlyMap<string, ExpectedData>> {
   const byData = groupBy(holders, ({ data }) => data);
   const expectation = (one: DataHolder): readonly [string, ExpectedData] => {
-    const others = (byData.get(one.data) ?? []).filter((other) => other.state === "held" && sharesStage(one, other));
+    const others = (byData.get(one.data) ?? []).filter(
+      (other) => other !== one && other.state === "held" && sharesStage(one, other),
+    );
     const source = others.find(({ isDeclared }) => !isDeclared) ?? others[0];
-    const from =
-      one.state === "held" || source === undefined ? null : { node: source.node, hasLeft: !source.isDeclared };
-    return [one.data, { machineId: one.machine_id, from }];
+    const other = source === undefined ? null : { node: source.node, hasLeft: !source.isDeclared };
+    return [one.data, { machineId: one.machine_id, from: one.state === "held" ? null : other, other }];
   };
   const byNode = groupBy(
     holders.filter(({ state, isDeclared }) => state !== "new" && isDeclared),

@@ -27,6 +27,14 @@ export function awaitingFinding(
   return { verb: "noop", severity: "error", reasons: [DATA_MISSING, cause], params };
 }
 
+/** The node's own backups are as old as its copy, so only a move can bring the present data. */
+function outdatedFinding(resource: DeclaredResource, name: string): ResourceFinding {
+  const finding = awaitingFinding(resource, name, "its data has moved to another node, so this copy is outdated", true);
+  const other = resource.data?.expected.get(name)?.other;
+  const move = other?.hasLeft ? { from: other.node } : { restorable: false };
+  return { ...finding, params: { ...finding.params, ...move, is_outdated: true } };
+}
+
 /** Returns whether this run restores the data. A request that was abandoned before it changed anything is no longer enough. */
 export function isRestoreDue({ data }: DeclaredResource, name: string, facts: NodeFacts): boolean {
   const status = dataStatusOf(name, facts);
@@ -68,8 +76,7 @@ export function findAwaitedData<Resource extends DeclaredResource>(
       status.request.includes("overwrites yes"),
     );
   if (status.begun !== undefined) return awaitingFinding(resource, set.name, "its restore has not finished");
-  if (status["handed-over"] !== undefined)
-    return awaitingFinding(resource, set.name, "its data has moved to another node, so this copy is outdated", true);
+  if (status["handed-over"] !== undefined) return outdatedFinding(resource, set.name);
   if (expected === undefined || status.accepted !== undefined || capability.isDeployed(resource, facts)) return null;
   // A directory that has just been marked as data may always have been empty.
   const isSameMachine = expected.machineId !== null && expected.machineId === facts.identity.machineId;

@@ -48,7 +48,14 @@ export interface ExpectedData {
   /** The machine on which this node has held it, if any. */
   readonly machineId: string | null;
   /** The other node that may have it, or null if this one has held it. It `hasLeft` once main no longer gives it the data. */
-  readonly from: { readonly node: string; readonly hasLeft: boolean } | null;
+  readonly from: OtherHolder | null;
+  /** The same also if this one has held it, and may have handed it over. */
+  readonly other: OtherHolder | null;
+}
+
+interface OtherHolder {
+  readonly node: string;
+  readonly hasLeft: boolean;
 }
 
 export function storageOf(

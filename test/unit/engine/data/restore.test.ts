@@ -184,6 +184,27 @@ it.each(["freeze", "pause", "hold"])("a move during a %s is refused before the o
   expect(fleet.orders(nodes[1])).toBe("orders of n1");
 });
 
+it("a move back before any other run gets the later data, and not the node's own backup", async () => {
+  const fleet = await started();
+  const [first] = fleet.nodes;
+  first.hasRole = false;
+  const second = fleet.add("n2", true);
+  await ship(fleet, 1);
+  expect(await fleet.desk.restore("n2", { unit: "role:shop", from: "n1" })).toMatchObject({ exit: 0 });
+  fleet.setOrders(second, "later orders");
+  [first.hasRole, second.hasRole] = [true, false];
+  expect(await ship(fleet, 1)).toContain("restore role:shop n1 --from n2");
+  await fleet.desk.reconcile();
+  expect(fleet.serves(second)).toBe(true);
+  const { exit, next } = await fleet.desk.restore("n1");
+  expect(exit).toBe(2);
+  expect(await fleet.type(next[0])).toMatchObject({ exit: 0 });
+  expect([fleet.orders(first), fleet.serves(first), fleet.serves(second)]).toEqual(["later orders", true, false]);
+  await ship(fleet, 0);
+  fleet.add("n3", true);
+  expect(await ship(fleet, 1)).not.toContain("--from n2");
+});
+
 it("of two nodes that have left, the one that a restore has not named is offered next", async () => {
   const fleet = await started(["n1", "n2"]);
   for (const node of fleet.nodes) node.hasRole = false;
