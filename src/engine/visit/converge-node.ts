@@ -282,10 +282,13 @@ function listsAllOwned({ after }: OwnedChange, { facts }: ObservedNode): boolean
 
 function isRecorded(owned: OwnedChange, results: readonly StepResult[], { facts }: ObservedNode): boolean {
   const done = new Set(results.filter(({ state }) => state === "done").map(({ index }) => index));
-  const expected = owned.after.flatMap(({ resource, only }) =>
+  const listed = owned.after.flatMap(({ resource, only }) =>
     only === null || done.has(only.step) === only.done ? resource : [],
   );
   const { resources } = facts.owned;
+  // A role that newly declares another's resource repeats that entry until its own visit, and the node's list has it once.
+  const expected =
+    listed.length > resources.length ? [...new Map(listed.map((one) => [stableJson(one), one])).values()] : listed;
   const isSame = (one: OwnedResource, index: number) =>
     one === resources[index] || stableJson(one) === stableJson(resources[index]);
   return expected.length === resources.length && expected.every(isSame);
