@@ -21,6 +21,8 @@ export interface PatchRemoval {
 export interface UnitValidation {
   readonly unit: string;
   readonly run: string;
+  /** Set if only this role's command counts. */
+  readonly role?: string;
 }
 
 export interface PatchRestart {
@@ -150,8 +152,8 @@ export type NodeOperation =
       readonly run: string;
       /** The unit whose kept commands take the place of this one, because git may be ahead of the node. */
       readonly unit?: UnitName;
-      /** Set if that is a server which only stops together with the changed unit. */
-      readonly isDependent?: true;
+      /** The role that restarts it. There is none for a server that only stops together with the changed unit. */
+      readonly role?: string;
     }
   /** `digest` names the rollout, for which the node records what ran before. */
   | { readonly do: "reboot"; readonly digest: string }

@@ -12,7 +12,7 @@ export const ORDER_DOCS: ResourceDocs = {
         removed: "the names that are no longer declared",
         notifies: "the services to reload or restart",
         service: "their names, in one text",
-        validated: "the services whose `validate` the new hook runs",
+        validated: "the services whose `validate` must pass first",
       },
     },
   ],

@@ -27,6 +27,7 @@ import {
   runDeployHook,
   setRenewal,
   startRenewalTimer,
+  validateServices,
 } from "./order-operations.ts";
 
 /** The reasons for which certbot's lineage must change. */
@@ -90,7 +91,7 @@ function compare(
   const state = certificateState(spec.name, facts);
   if (state === null) return unsatisfiableFinding("not-observed");
   if (state.isDamaged) return unsatisfiableFinding("lineage-damaged");
-  const { services, hook, isUnvalidated } = compareHook(spec, facts, context);
+  const { services, validates, hook, isUnvalidated } = compareHook(spec, facts, context);
   if (hook?.severity === "error") return hook;
   const issued = issuedNames(state.lineage?.lines ?? []);
   const added = spec.domains.filter((name) => !issued.includes(name));
@@ -113,7 +114,7 @@ function compare(
     removed: removed.length === 0 ? undefined : removed,
     notifies: notified ? services : undefined,
     service: notified ? services.map(({ name }) => name).join(", ") : undefined,
-    validated: reasons.includes("hook-unvalidated") ? services : undefined,
+    validated: validates && services.length > 0 ? services : undefined,
   });
 }
 
@@ -126,7 +127,8 @@ function compareHook(spec: OrderSpec, facts: NodeFacts, context: CompareContext)
     compareRegularFile(deployHook(spec, those), facts, { ...context, earlierDrift: true });
   const found = compareWith(services);
   const isEarlier = found !== null && compareWith(services.map((one) => ({ ...one, isUnvalidated: true }))) === null;
-  return { services, hook: isEarlier ? null : found, isUnvalidated: isEarlier && resources.some(hasValidation) };
+  const validates = resources.some(hasValidation);
+  return { services, validates, hook: isEarlier ? null : found, isUnvalidated: isEarlier && validates };
 }
 
 function hasValidation({ spec }: DeclaredResource): boolean {
@@ -185,10 +187,14 @@ function actions({ spec }: DeclaredResource<OrderSpec>, { reasons, params }: Res
   ];
   const deploy = singleAction("deploy", [...writeHook, runDeployHook({ name, services })]);
   const update = reasons.includes("hook-unvalidated") ? singleAction("hook", writeHook) : [];
+  const deploys = reasons.some((reason) => DEPLOY_REASONS.has(reason));
+  // A damaged copy of the certificate may be what a service refuses.
+  const validates = deploys && params.validated !== undefined && !reasons.includes("copy");
   return [
+    ...(validates ? singleAction("validate", [validateServices({ name, services })]) : []),
     ...prepare,
     ...(reasons.some((reason) => ORDER_REASONS.has(reason)) ? [order] : []),
-    ...(reasons.some((reason) => DEPLOY_REASONS.has(reason)) ? deploy : update),
+    ...(deploys ? deploy : update),
   ];
 }
 

@@ -59,13 +59,18 @@ function notifyCommand(service: NotifiedService): string {
   return `! ${systemctl} is-active -q -- ${unit} || ${afterValidations(service, notify)}`;
 }
 
-/** A service would not start with files that it refuses. */
-function afterValidations({ name, user, isUnvalidated }: NotifiedService, command: string): string {
-  if (isUnvalidated) return command;
+/** Returns a command that fails if the service, or one that restarts with it, would not start with its files. */
+export function validationCommand({ name, user }: NotifiedService): string {
   const validation = name.startsWith("compose:")
     ? validateStackCommand(name.slice("compose:".length))
     : validateUnitCommand({ name, user });
-  const run = `said=$(timeout ${VALIDATION_SECONDS} /bin/sh -c ${quote(validation)} 2>&1)`;
+  return `timeout ${VALIDATION_SECONDS} /bin/sh -c ${quote(validation)}`;
+}
+
+function afterValidations(service: NotifiedService, command: string): string {
+  const { name, isUnvalidated } = service;
+  if (isUnvalidated) return command;
+  const run = `said=$(${validationCommand(service)} 2>&1)`;
   const refusal = quote(`${name} keeps running with its old certificate, because its validation failed:`);
   const report = `printf '%s %s\\n' ${refusal} "$(printf '%s\\n' "$said" | tail -n 3 | paste -sd' ')" >&2`;
   return `if ${run}; then\n    ${command}\n  else ${report}; false; fi`;

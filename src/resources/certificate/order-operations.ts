@@ -11,7 +11,7 @@ import { directoriesAbove } from "../paths/unsafe-path.ts";
 import { currentLink, hookPath, type OrderSpec, servedDirectory, wantedLines } from "./certificate-spec.ts";
 import { certificateState, isRenewalOff, RENEWAL_TIMERS, type RenewalTimer } from "./certificate-state.ts";
 import COPIES from "./copies.sh";
-import { type NotifiedService, notifyFunction } from "./deploy-hook.ts";
+import { type NotifiedService, notifyFunction, validationCommand } from "./deploy-hook.ts";
 import LINEAGE from "./lineage.sh";
 import MAKE_DIRECTORY from "./make-directory.sh";
 import ORDER from "./order.sh";
@@ -150,6 +150,17 @@ export const runDeployHook = defineOperation<Deployment>("run-deploy-hook", {
   runsKeptValidations: true,
   runsProgram: true,
   mayStartServices: true,
+});
+
+/** The hook validates too. But once it has run, the rollback notifies the services, perhaps without a kept command. */
+export const validateServices = defineOperation<Deployment>("validate-certificate-services", {
+  shell: ({ services }) =>
+    `${services.map((one) => `rc_timed ${validationCommand(one)}`).join(" &&\n")} || rc_fail config-refused`,
+  simulate: () => null,
+  inverse: () => [],
+  runsKeptValidations: true,
+  runsProgram: true,
+  flush: "itself",
 });
 
 const notifyServices = defineOperation<Deployment>("notify-certificate-services", {

@@ -116,7 +116,7 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   compare,
   runs: validationRuns,
   actions: (resource, finding, facts) => [
-    ...validation(resource.spec, finding, facts),
+    ...validation(resource, finding, facts),
     ...singleAction(finding.verb, operations(resource, finding, facts)),
   ],
   trigger: (resource, other, facts, siblings) =>
@@ -151,15 +151,19 @@ function compare(
  * Returns `validate` as a separate action. If it fails, the restart has not begun, so the rollback does not restart the
  * service either.
  */
-function validation(spec: UnitSpec, finding: ResourceFinding, facts: NodeFacts): readonly Action[] {
-  const unit = unitName(spec);
-  const own = ownValidations(spec, facts).map(({ run }): NodeOperation => ({ do: "validate-unit", run, unit }));
+function validation(
+  resource: DeclaredResource<UnitSpec>,
+  finding: ResourceFinding,
+  facts: NodeFacts,
+): readonly Action[] {
+  const unit = unitName(resource.spec);
+  const own = ownValidations(resource, facts).map((one): NodeOperation => ({ do: "validate-unit", ...one, unit }));
   const operations = [...own, ...dependentValidations(serverValidationsOf(finding), unit.user)];
   return operations.length === 0 || finding.verb !== "start" ? [] : singleAction("validate", operations);
 }
 
-function ownValidations(spec: UnitSpec, facts: NodeFacts): readonly UnitValidation[] {
-  return validationsWithKept(unitName(spec), spec.validate === undefined ? [] : [spec.validate], facts);
+function ownValidations({ spec, role }: DeclaredResource<UnitSpec>, facts: NodeFacts): readonly UnitValidation[] {
+  return validationsWithKept(unitName(spec), spec.validate === undefined ? [] : [spec.validate], facts, role);
 }
 
 /**
@@ -236,7 +240,7 @@ function operations(
   const enablement: NodeOperation[] =
     typeof enable === "boolean" ? [enable ? enabling : { do: "disable-unit", unit }] : [];
   const state: NodeOperation[] = [
-    stateOperation(finding, resource.spec, facts),
+    stateOperation(finding, resource, facts),
     ...partsToStart(finding).map((name) => ({ do: "start-unit", unit: { ...unit, name } }) as const),
     ...(due ? [{ do: "clear-pending", unit } as const] : []),
   ];
@@ -247,12 +251,16 @@ function operations(
  * Returns the start, stop, restart or reload operation. A stopped unit is restarted too, because an earlier step may
  * have started it with the old files.
  */
-function stateOperation(finding: ResourceFinding, spec: UnitSpec, facts: NodeFacts): NodeOperation {
+function stateOperation(
+  finding: ResourceFinding,
+  resource: DeclaredResource<UnitSpec>,
+  facts: NodeFacts,
+): NodeOperation {
   const { verb, params } = finding;
-  const unit = unitName(spec);
+  const unit = unitName(resource.spec);
   if (verb === "stop") return { do: "stop-unit", unit };
   if (params.restart !== true && params.reload !== true) return { do: "start-unit", unit };
-  const validated = [...ownValidations(spec, facts), ...serverValidationsOf(finding)];
+  const validated = [...ownValidations(resource, facts), ...serverValidationsOf(finding)];
   return {
     do: params.restart === true ? "restart-unit" : "reload-unit",
     unit,

@@ -22,9 +22,10 @@ export function validationsWithKept(
   unit: UnitName,
   declared: readonly string[],
   facts: NodeFacts,
+  role?: string,
 ): readonly UnitValidation[] {
-  const commands = declared.length === 0 && hasKeptValidation(unit, facts) ? [":"] : declared;
-  return commands.map((run) => ({ unit: unit.name, run }));
+  const commands = declared.length === 0 && hasKeptValidation(unit, facts, role) ? [":"] : declared;
+  return commands.map((run) => ({ unit: unit.name, run, ...(role && { role }) }));
 }
 
 /** Returns the validations of the other running servers that systemd stops or restarts together with a unit. */
@@ -75,6 +76,5 @@ export function dependentValidations(
     do: "validate-unit",
     run,
     unit: { name, user },
-    isDependent: true,
   }));
 }

@@ -44,15 +44,15 @@ const reloadUnit = (operation: Guarded): string =>
 
 function renderGuards({ unit, guards = [] }: Guarded): string {
   return guards
-    .map(({ unit: name, run }) => quoteWords(unit.name, name, keptOrDeclared({ ...unit, name }, run)))
+    .map(({ unit: name, run, role }) => quoteWords(unit.name, name, keptOrDeclared({ ...unit, name }, run, role)))
     .map((words) => `rc_my_guard_server ${who(unit)} ${words} && `)
     .join("");
 }
 
-const validateUnit: OperationBlock<"validate-unit"> = ({ run, unit, isDependent }) => {
+const validateUnit: OperationBlock<"validate-unit"> = ({ run, unit, role }) => {
   if (unit === undefined) return runValidation(run);
-  const command = keptOrDeclared(unit, run);
-  return isDependent ? runValidationOfDependent(command, unit.name) : runValidation(command);
+  const command = keptOrDeclared(unit, run, role);
+  return role === undefined ? runValidationOfDependent(command, unit.name) : runValidation(command);
 };
 
 /**

@@ -38,14 +38,15 @@ export function validationChecksum(command: string): string {
   return sha256Hex(command.replace(/\n+$/, ""));
 }
 
-export function hasKeptValidation(unit: UnitName, facts: NodeFacts): boolean {
-  return [...(keptValidations(facts)?.keys() ?? [])].some((file) => file.startsWith(unitValidationFile(unit, "")));
+export function hasKeptValidation(unit: UnitName, facts: NodeFacts, role?: string): boolean {
+  const wanted = unitValidationFile(unit, role ?? "");
+  return [...(keptValidations(facts)?.keys() ?? [])].some((file) => (role ? file === wanted : file.startsWith(wanted)));
 }
 
-/** Returns a command that runs what the node has kept for a unit, and the declared command only if it has kept nothing. */
-export function keptOrDeclared(unit: UnitName, declared: string): string {
+/** Returns a command that runs what the node has kept for a unit, of one role or of all, and the declared one only if there is none. */
+export function keptOrDeclared(unit: UnitName, declared: string, role?: string): string {
   return `status=''
-for kept in ${quote(`${STATE_DIRECTORY}/${unitValidationFile(unit, "")}`)}*; do
+for kept in ${quote(`${STATE_DIRECTORY}/${unitValidationFile(unit, role ?? "")}`)}${role ? "" : "*"}; do
 [ -f "$kept" ] || continue
 /bin/sh "$kept"
 case $? in 0) status=\${status:-0} ;; 126 | 127) status=127 ;; *) exit 1 ;; esac

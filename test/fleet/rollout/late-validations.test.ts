@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { AUTHORITY, startAuthority } from "../authority.ts";
 import { ParcelFleet } from "../parcels/parcel-fleet.ts";
 
 let fleet: ParcelFleet;
@@ -81,4 +82,46 @@ it("another role that restarts the proxy meets its kept validate, while main is 
   merge("app", [{ type: "file", path: "/etc/site", content: "new", restarts: ["proxy.service"] }]);
   const ran = await fleet.run("reconcile");
   expect([ran.text, await instance()]).toEqual([expect.stringContaining("config-refused"), before]);
+});
+
+it("two roles that declare the proxy move the script of their validate together", async () => {
+  await fleet.everywhere("touch /run/good");
+  for (const script of ["/opt/check", "/opt/moved"]) {
+    const restarting = (path: string) => ({ type: "file", path, content: script, restarts: ["proxy.service"] });
+    const [file, unit] = proxy(`sh ${script}`);
+    const old = script === "/opt/moved" ? [{ type: "file", path: "/opt/check", state: "absent" }] : [];
+    merge("edge", [...old, { type: "file", path: script, content: "exit 0" }, restarting("/etc/routes"), file, unit]);
+    fleet.change({
+      "host-roles/app.yaml": JSON.stringify({
+        role: "app",
+        version: String(fleet.generation),
+        description: "Test.",
+        requires: ["edge"],
+        resources: [restarting("/etc/site"), unit],
+      }),
+    });
+    const ran = await fleet.run("reconcile");
+    expect(ran.code, ran.text).toBe(0);
+  }
+});
+
+it("neither a certificate's change nor its rollback restarts a proxy whose first validate refuses", async () => {
+  const certificate = (...domains: string[]) => ({
+    type: "certificate",
+    name: "shop",
+    domains,
+    server: AUTHORITY,
+    webroot: "/var/www/acme",
+    restarts: ["proxy.service"],
+  });
+  for (const node of fleet.nodes) await startAuthority(node, { validates: false });
+  mergeApp("third");
+  merge("edge", [certificate("shop.test"), ...proxy(undefined)]);
+  const first = await fleet.run("reconcile");
+  expect(first.code, first.text).toBe(0);
+  const instances = () => fleet.everywhere("systemctl show -P InvocationID proxy");
+  const before = await instances();
+  merge("edge", [certificate("shop.test", "www.shop.test"), ...proxy("test -e /run/never")]);
+  const ran = await fleet.run("reconcile");
+  expect([ran.text, await instances()]).toEqual([expect.stringContaining("config-refused"), before]);
 });
