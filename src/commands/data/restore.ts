@@ -30,6 +30,8 @@ export interface RestoreOptions extends Omit<RestoreOrder, "node"> {
   readonly holder: string;
 }
 
+const INSTALL_BACKUP = { do: "reconcile", effect: "installs main's backup, or says why it cannot" } as const;
+
 /** Runs `rollcall restore` under the fleet lock. It reads main, never the working tree. */
 export async function runRestore(ports: RollbackPorts, options: RestoreOptions): Promise<CommandResult> {
   const wrong = checkOptions(options);
@@ -140,7 +142,7 @@ async function earlierReleases(
   };
 }
 
-function resultOf(order: RestoreOrder, { data, visits, notes }: RestoreResult): CommandResult {
+function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: RestoreResult): CommandResult {
   const failures = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
   const isDone = order.dryRun || (data.every((one) => one.isDone) && failures.length === 0);
   const undo = data.flatMap(({ unit, name, replaced }) => {
@@ -164,7 +166,9 @@ function resultOf(order: RestoreOrder, { data, visits, notes }: RestoreResult): 
     visits,
     notes,
     undo,
-    next: isDone ? [] : [{ ...stepOf(order), before: "correct the cause, then " }],
+    next: isDone
+      ? []
+      : [...(lacksBackup ? [INSTALL_BACKUP] : []), { ...stepOf(order), before: "correct the cause, then " }],
   };
   return {
     exitCode: isDone ? EXIT.ok : EXIT.failed,

@@ -1,7 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Snapshot } from "../../model/data/snapshot.ts";
-import { formatCommand } from "../../model/next-step.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
@@ -40,6 +39,8 @@ export interface RestoreResult {
   readonly visits: ReconcileResult["outcomes"];
   /** What else went wrong, or is not known yet. */
   readonly notes: readonly string[];
+  /** Set if the role with the backup could not be installed in the version that the node last ran. */
+  readonly lacksBackup?: true;
 }
 
 /** What the command provides for `--to`. */
@@ -84,9 +85,8 @@ export class NodeRestore {
     if (installedBackup(observed.facts) === null)
       return {
         ...this.#result(selected.map(withoutSnapshot), null),
-        notes: [
-          `its backup is not installed, so nothing was restored; ${formatCommand("reconcile")} installs it, or says why it cannot`,
-        ],
+        notes: ["its backup is not installed, so nothing was restored"],
+        lacksBackup: true,
       };
     const source = await this.#openSource(selected);
     const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });

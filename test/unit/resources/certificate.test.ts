@@ -406,7 +406,9 @@ it("the text of the hook is unchanged, because upgrading rollcall must not be dr
 it("so is the text of its validations", () => {
   const order = orderOf(declare(certificate(TWO)).spec);
   const services = ["web.service", "compose:edge/web"].map((name) => ({ name, user: null, how: "reload" }) as const);
-  expect(deployHook(order, services).content?.sha256).toMatchInlineSnapshot(`"0078b6b47899659f761fda9a71e3df46c9c8978f649f3169abb762e917963ba0"`);
+  expect(deployHook(order, services).content?.sha256).toMatchInlineSnapshot(
+    `"0078b6b47899659f761fda9a71e3df46c9c8978f649f3169abb762e917963ba0"`,
+  );
 });
 
 it.each([

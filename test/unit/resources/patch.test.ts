@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
+import { keptOrDeclared } from "../../../src/shell/services/kept-validations.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
 import { RecurringDesk } from "../../support/units/recurring-desk.ts";
@@ -31,7 +32,11 @@ function withPatch(all: Record<string, string>): Record<string, string> {
 
 it.each([
   ["the applied version", files(1, "app -t"), [{ unit: { name: "app.service", user: null }, validate: "app -t" }]],
-  ["a version that is held back", files(2, "new -t"), [{ unit: { name: "app.service", user: null }, validate: null }]],
+  [
+    "a version that is held back",
+    files(2, "new -t"),
+    [{ unit: { name: "app.service", user: null }, validate: keptOrDeclared({ name: "app.service", user: null }, ":") }],
+  ],
   ["an observed role", files(2, "app -t", "observe"), []],
 ])("a patch gets these services from %s", async (_title, role, expected) => {
   const desk = new FleetDesk(NAMES, files(1, "app -t"));
