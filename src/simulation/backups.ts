@@ -91,7 +91,7 @@ export function simulateRequest(node: MemoryNode, request: RestoreRequest): Oper
 }
 
 export function simulateRestore(node: MemoryNode, name: string): OperationResult {
-  forget(node, name, "request", "saved", "drilled", "handed-over");
+  forget(node, name, "request", "begun", "saved", "drilled", "handed-over");
   return null;
 }
 

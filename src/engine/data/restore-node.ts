@@ -5,7 +5,7 @@ import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { actionUnitId } from "../../model/operator-action.ts";
-import { chooseSnapshot } from "../../plan/data/choose-snapshot.ts";
+import { chooseSnapshot, LATEST } from "../../plan/data/choose-snapshot.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import { dataStatusOf, installedBackup } from "../../resources/data/node-records.ts";
 import { requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
@@ -162,8 +162,9 @@ export class NodeRestore {
     await source.repository.send([runBackupCommand({ command: "hand-over", names, units: source.sharedUnits })]);
     const due: PlannedRestore[] = [];
     for (const one of planned) {
-      const list =
-        one.snapshot || one.isRequested ? null : await repository.listSnapshots(one.data.set.name, source.names);
+      // The other node may have run again since an earlier attempt.
+      const wantsLast = one.isRequested ? (this.#order.snapshot ?? LATEST) === LATEST : one.snapshot === null;
+      const list = wantsLast ? await repository.listSnapshots(one.data.set.name, source.names) : null;
       const last = list && chooseSnapshot(list.snapshots, null);
       // The two nodes may see different storage at one address, as with a directory of their own.
       const own = list && chooseSnapshot((await source.repository.listSnapshots(one.data.set.name)).snapshots, null);
@@ -171,7 +172,7 @@ export class NodeRestore {
         const message = `${this.#order.from} has stopped ${one.data.set.name}, but ${this.#order.node.name} does not see its last backup`;
         throw refusal("no-backup", message, "give both nodes the same repository, and repeat the command");
       }
-      due.push({ ...one, snapshot: one.snapshot ?? last });
+      due.push(last === null || last.id === one.snapshot?.id ? one : { ...one, snapshot: last, isRequested: false });
     }
     return due;
   }

@@ -1,4 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
+import type { DataStatus } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { DataCapability, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { type DataSet, storageOf } from "./data-set.ts";
@@ -35,11 +36,19 @@ function outdatedFinding(resource: DeclaredResource, name: string): ResourceFind
   return { ...finding, params: { ...finding.params, ...move, is_outdated: true } };
 }
 
-/** Returns whether this run restores the data. A request that was abandoned before it changed anything is no longer enough. */
+/**
+ * Returns whether this run restores the data. A request that was abandoned before it changed anything is no longer enough.
+ * Only the command finishes a move, because the other node may have returned to service since.
+ */
 export function isRestoreDue({ data }: DeclaredResource, name: string, facts: NodeFacts): boolean {
   const status = dataStatusOf(name, facts);
   if (data === undefined || requestedSnapshot(status) === undefined) return false;
-  return data.isRestoring || status.begun !== undefined || status.restored !== undefined;
+  const isOwn = data.names.some((node) => status.request?.includes(`repository ${node}`));
+  return data.isRestoring || (isOwn && isUnfinished(status));
+}
+
+function isUnfinished({ request, begun, restored }: DataStatus): boolean {
+  return begun !== undefined || (request !== undefined && restored !== undefined);
 }
 
 export function isAwaiting(params: ResourceFinding["params"] | undefined): boolean {
@@ -68,6 +77,7 @@ export function findAwaitedData<Resource extends DeclaredResource>(
   const status = dataStatusOf(set.name, facts);
   const expected = resource.data?.expected.get(set.name);
   if (isRestoreDue(resource, set.name, facts)) return null;
+  if (isUnfinished(status)) return awaitingFinding(resource, set.name, "its restore has not finished");
   if (status.request !== undefined)
     return awaitingFinding(
       resource,
@@ -75,7 +85,6 @@ export function findAwaitedData<Resource extends DeclaredResource>(
       "a restore was interrupted before it changed anything",
       status.request.includes("overwrites yes"),
     );
-  if (status.begun !== undefined) return awaitingFinding(resource, set.name, "its restore has not finished");
   if (status["handed-over"] !== undefined) return outdatedFinding(resource, set.name);
   if (expected === undefined || status.accepted !== undefined || capability.isDeployed(resource, facts)) return null;
   // A directory that has just been marked as data may always have been empty.

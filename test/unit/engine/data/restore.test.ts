@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { dataFilePath } from "../../../../src/model/data/data-status.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { simulateRequest } from "../../../../src/simulation/backups.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { DATA, ShopFleet } from "../../../invariants/data-days/shop-fleet.ts";
 
 async function started(names = ["n1"], settings: Partial<ShopFleet> = {}): Promise<ShopFleet> {
@@ -203,6 +205,24 @@ it("a move back before any other run gets the later data, and not the node's own
   await ship(fleet, 0);
   fleet.add("n3", true);
   expect(await ship(fleet, 1)).not.toContain("--from n2");
+});
+
+it("no run finishes an abandoned move, and the command takes a new last backup", async () => {
+  const fleet = await started();
+  const [first] = fleet.nodes;
+  first.hasRole = false;
+  const second = fleet.add("n2", true);
+  await ship(fleet, 1);
+  const spared = { whole: [], directories: [] };
+  const snapshot = "a".repeat(64);
+  simulateRequest(fleet.desk.nodes.get("n2"), { name: DATA, snapshot, repository: "n1", overwrites: false, spared });
+  putFile(fleet.desk.nodes.get("n2"), dataFilePath(DATA, "begun"), `${snapshot}\n`);
+  fleet.setOrders(first, "later orders");
+  fleet.desk.sent.length = 0;
+  expect((await fleet.desk.reconcile(true)).text).toContain("restore role:shop n2 --from n1");
+  expect(JSON.stringify(fleet.desk.sent)).not.toContain("restore-data");
+  expect(await fleet.desk.restore("n2", { unit: "role:shop", from: "n1" })).toMatchObject({ exit: 0 });
+  expect([fleet.orders(second), fleet.serves(first)]).toEqual(["later orders", false]);
 });
 
 it("of two nodes that have left, the one that a restore has not named is offered next", async () => {
