@@ -152,8 +152,10 @@ export type NodeOperation =
       readonly run: string;
       /** The unit whose kept commands take the place of this one, because git may be ahead of the node. */
       readonly unit?: UnitName;
-      /** The role that restarts it. There is none for a server that only stops together with the changed unit. */
+      /** Set if only this role's command counts. */
       readonly role?: string;
+      /** Set if it is another role's, or that of a server which only stops together with the changed unit. */
+      readonly isDependent?: true;
     }
   /** `digest` names the rollout, for which the node records what ran before. */
   | { readonly do: "reboot"; readonly digest: string }

@@ -27,6 +27,7 @@ import {
   dependentValidations,
   serverValidationsOf,
   validationsOfDependents,
+  validationsOfOtherRoles,
   validationsWithKept,
   withServerValidations,
 } from "./unit-validations.ts";
@@ -141,10 +142,11 @@ function compare(
   const finding = compareUnit(resource, unitKey(unit), facts, context);
   // A unit that cannot reload is restarted instead.
   if (finding?.params.restart !== true && finding?.params.reload !== true) return finding;
-  return withServerValidations(
-    finding,
-    validationsOfDependents(unit, context.everyResource ?? context.siblings, facts),
-  );
+  const resources = context.everyResource ?? context.siblings;
+  return withServerValidations(finding, [
+    ...validationsOfOtherRoles(unit, { role: resource.role, validate: resource.spec.validate }, resources, facts),
+    ...validationsOfDependents(unit, resources, facts),
+  ]);
 }
 
 /**

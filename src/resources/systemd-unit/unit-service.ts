@@ -5,7 +5,7 @@ import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import type { Service, ServiceState } from "../service-contract.ts";
 import { hasCrashed, isCrashLooping, isUnitActive } from "../unit-state.ts";
 import type { TriggeredUnit } from "./unit-triggers.ts";
-import { dependentValidations, validationsOfDependents } from "./unit-validations.ts";
+import { dependentValidations, validationsOfDependents, validationsOfServer } from "./unit-validations.ts";
 
 interface DeclaredUnit extends TriggeredUnit {
   readonly enabled?: boolean | undefined;
@@ -23,7 +23,13 @@ export function unitService(spec: DeclaredUnit): Service {
     restart: (resources, _parts, facts) => ({
       validation: [
         ...(validate === undefined ? [] : [{ do: "validate-unit", run: validate } as const]),
-        ...dependentValidations(validationsOfDependents(unit, resources, facts), unit.user),
+        ...dependentValidations(
+          [
+            ...validationsOfServer(unit, resources, facts).filter(({ run }) => run !== validate),
+            ...validationsOfDependents(unit, resources, facts),
+          ],
+          unit.user,
+        ),
       ],
       operations: [{ do: "restart-unit", unit }],
     }),

@@ -1,8 +1,9 @@
+import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, UnitValidation } from "../../model/node/node-operation.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { hasKeptValidation } from "../../shell/services/kept-validations.ts";
-import type { ResourceFinding } from "../contract.ts";
+import type { DeclaredResource, ResourceFinding } from "../contract.ts";
 import type { NodeResources } from "../service-contract.ts";
 import { isFreeOfSecrets } from "../validate-key.ts";
 
@@ -58,6 +59,24 @@ export function validationsOfServer(
   return validationsWithKept(unit, declaredValidations(unit, resources), facts);
 }
 
+/**
+ * Returns what other roles have kept for a server that this one declares too. One that now declares the `own` command is
+ * left out, because both may be changing it.
+ */
+export function validationsOfOtherRoles(
+  unit: UnitName,
+  own: { readonly role: string; readonly validate: string | undefined },
+  resources: readonly DeclaredResource[],
+  facts: NodeFacts,
+): readonly UnitValidation[] {
+  if (!facts.units.get(unitKey(unit))?.server) return [];
+  return [...groupBy(resources, ({ role }) => role)].flatMap(([role, ofRole]) => {
+    const [declared] = declaredValidations(unit, ofRole);
+    const isDue = declared === undefined ? hasKeptValidation(unit, facts, role) : declared !== own.validate;
+    return role !== own.role && isDue ? { unit: unit.name, run: ":", role } : [];
+  });
+}
+
 /** Adds the parameter `validates` to a finding, unless there is nothing to validate. */
 export function withServerValidations(finding: ResourceFinding, validates: readonly UnitValidation[]): ResourceFinding {
   return validates.length === 0 ? finding : { ...finding, params: { ...finding.params, validates } };
@@ -72,9 +91,5 @@ export function dependentValidations(
   validations: readonly UnitValidation[],
   user: string | null = null,
 ): readonly NodeOperation[] {
-  return validations.map(({ unit: name, run }) => ({
-    do: "validate-unit",
-    run,
-    unit: { name, user },
-  }));
+  return validations.map((one) => ({ do: "validate-unit", ...one, unit: { name: one.unit, user }, isDependent: true }));
 }

@@ -49,10 +49,10 @@ function renderGuards({ unit, guards = [] }: Guarded): string {
     .join("");
 }
 
-const validateUnit: OperationBlock<"validate-unit"> = ({ run, unit, role }) => {
+const validateUnit: OperationBlock<"validate-unit"> = ({ run, unit, role, isDependent }) => {
   if (unit === undefined) return runValidation(run);
   const command = keptOrDeclared(unit, run, role);
-  return role === undefined ? runValidationOfDependent(command, unit.name) : runValidation(command);
+  return isDependent ? runValidationOfDependent(command, unit.name) : runValidation(command);
 };
 
 /**

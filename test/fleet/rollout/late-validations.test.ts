@@ -105,6 +105,24 @@ it("two roles that declare the proxy move the script of their validate together"
   }
 });
 
+it("a role that also declares the proxy, without a validate, meets that of the other", async () => {
+  const instances = () => fleet.everywhere("systemctl show -P InvocationID proxy");
+  const site = (content: string) => [
+    { type: "file", path: "/etc/site", content, restarts: ["proxy.service"] },
+    proxy(undefined)[1],
+  ];
+  merge("edge", proxy("test -e /run/good"));
+  merge("app", site("good"));
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
+  await fleet.everywhere("rm /run/good");
+  const before = await instances();
+  const restart = await fleet.run("restart", "role:app", "--reason", "a leak");
+  merge("app", site("bad"));
+  const ran = await fleet.run("reconcile");
+  expect([restart.code, ran.text, await instances()]).toEqual([1, expect.stringContaining("config-refused"), before]);
+  await fleet.everywhere("touch /run/good");
+});
+
 it("neither a certificate's change nor its rollback restarts a proxy whose first validate refuses", async () => {
   const certificate = (...domains: string[]) => ({
     type: "certificate",
