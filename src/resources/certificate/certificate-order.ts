@@ -188,10 +188,11 @@ function actions({ spec }: DeclaredResource<OrderSpec>, { reasons, params }: Res
   const deploy = singleAction("deploy", [...writeHook, runDeployHook({ name, services })]);
   const update = reasons.includes("hook-unvalidated") ? singleAction("hook", writeHook) : [];
   const deploys = reasons.some((reason) => DEPLOY_REASONS.has(reason));
-  // A damaged copy of the certificate may be what a service refuses.
-  const validates = deploys && params.validated !== undefined && !reasons.includes("copy");
+  const validates = deploys && params.validated !== undefined;
   return [
-    ...(validates ? singleAction("validate", [validateServices({ name, services })]) : []),
+    ...(validates
+      ? singleAction("validate", [validateServices({ name, services, repairsCopy: reasons.includes("copy") })])
+      : []),
     ...prepare,
     ...(reasons.some((reason) => ORDER_REASONS.has(reason)) ? [order] : []),
     ...(deploys ? deploy : update),

@@ -152,16 +152,27 @@ export const runDeployHook = defineOperation<Deployment>("run-deploy-hook", {
   mayStartServices: true,
 });
 
-/** The hook validates too. But once it has run, the rollback notifies the services, perhaps without a kept command. */
-export const validateServices = defineOperation<Deployment>("validate-certificate-services", {
-  shell: ({ services }) =>
-    `${services.map((one) => `rc_timed ${validationCommand(one)}`).join(" &&\n")} || rc_fail config-refused`,
-  simulate: () => null,
-  inverse: () => [],
-  runsKeptValidations: true,
-  runsProgram: true,
-  flush: "itself",
-});
+/**
+ * The hook validates too. But once it has run, the rollback notifies the services, perhaps without a kept command. A refusal
+ * of the certificate's own files does not count if the hook is about to repair them.
+ */
+export const validateServices = defineOperation<Deployment & { readonly repairsCopy: boolean }>(
+  "validate-certificate-services",
+  {
+    shell: ({ services, repairsCopy }) => {
+      const tolerated = repairsCopy ? "case $said in *.pem*) exit 0 ;; esac; " : "";
+      const runs = services.map(
+        (one) => `(said=$(${validationCommand(one)} 2>&1) || { ${tolerated}printf '%s\\n' "$said"; exit 1; })`,
+      );
+      return `rc_timed sh -c ${quote(runs.join(" &&\n"))} || rc_fail config-refused`;
+    },
+    simulate: () => null,
+    inverse: () => [],
+    runsKeptValidations: true,
+    runsProgram: true,
+    flush: "itself",
+  },
+);
 
 const notifyServices = defineOperation<Deployment>("notify-certificate-services", {
   shell: ({ name, services }) => `rc_timed sh -c ${quote(`${notifyFunction(services)}\nnotify_services`)} || return 1

@@ -142,4 +142,14 @@ it("neither a certificate's change nor its rollback restarts a proxy whose first
   merge("edge", [certificate("shop.test", "www.shop.test"), ...proxy("test -e /run/never")]);
   const ran = await fleet.run("reconcile");
   expect([ran.text, await instances()]).toEqual([expect.stringContaining("config-refused"), before]);
+
+  await fleet.everywhere("echo damaged >>/etc/ssl/rollcall/shop/chain.pem");
+  merge("edge", [certificate("shop.test", "m.shop.test"), ...proxy("test -e /run/never")]);
+  const damaged = await fleet.run("reconcile");
+  expect([damaged.text, await instances()]).toEqual([expect.stringContaining("config-refused"), before]);
+
+  const chain = "/etc/ssl/rollcall/shop/chain.pem";
+  merge("edge", [certificate("shop.test"), ...proxy(`! grep -H damaged ${chain}`)]);
+  const repaired = await fleet.run("reconcile");
+  expect(repaired.code, repaired.text).toBe(0);
 });
