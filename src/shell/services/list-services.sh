@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2046,SC2086
+# shellcheck shell=sh disable=SC2154,SC2034,SC2086
 # INDEX UNIT...: adds a line to rc_list for each service among these units and their dependents, as `watch-services.sh` reads it.
 rc_list_units() {
   local properties='Id,Type,SubState,InvocationID,NRestarts' shown word related='' dependents='' line
@@ -66,6 +66,7 @@ rc_add_to_list() {
 rc_await_jobs() {
   local tries=0
   $rc_manager list-jobs --no-legend 2>/dev/null | grep -q '\.service' || return 0
+  # shellcheck disable=SC2046 # One word for each unit.
   set -- "$@" $(rc_follow_units "$rc_relations" "$*" $rc_manager)
   while [ "$tries" -lt 90 ] && $rc_manager list-jobs --no-legend -- "$@" 2>/dev/null | grep -q '\.service'; do
     tries=$((tries + 1))
