@@ -92,9 +92,9 @@ export class NodeRestore {
     const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });
     if (source !== null) this.#visits.needFreeWay(new Set(planned.map(({ data }) => data.role.unit)), !dryRun);
     if (dryRun) return this.#result(planned, null);
-    this.#noteSource(planned);
     await this.#logRequest();
     const due = await this.#handOver(planned, source, repository);
+    await this.#noteSource(due);
     await this.#request(due, observed, repository);
     const after = await withRestoreProgress(observed.work.target, this.#run, this.#start(due));
     const result = this.#result(due, after);
@@ -105,8 +105,8 @@ export class NodeRestore {
     return { ...result, notes: [...warnings, ...(await this.#backUp(result.data, repository))] };
   }
 
-  /** Tells the ledger whose place this node takes, so that no other node is offered the same data. */
-  #noteSource(planned: readonly PlannedRestore[]): void {
+  /** Tells the ledger whose place this node takes, so that no other node is offered the same data, and its own is not forgotten. */
+  async #noteSource(planned: readonly PlannedRestore[]): Promise<void> {
     const { from, node } = this.#order;
     const { state, recorder } = this.#fleet;
     if (from === null) return;
@@ -114,6 +114,7 @@ export class NodeRestore {
       one.node === node.name && one.state === "awaited" && planned.some(({ data }) => data.set.name === one.data);
     const entries = ledgerEntriesOf(listDataHolders(state, recorder.observedState));
     recorder.setDataLedger(entries.map((one) => (isMoved(one) ? { ...one, from } : one)));
+    await this.#flush();
   }
 
   #select(observed: ObservedNode): readonly RoleData[] {

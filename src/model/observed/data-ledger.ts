@@ -12,8 +12,9 @@ const entrySchema = z.strictObject({
   /** Null in a fleet without stages, or if the node had left before anything was recorded. */
   stage: label.nullable(),
   /**
-   * A node has `held` the data once it was verified there. Until then it is `awaited` from another node, or `new`. A node
-   * that main no longer gives the data is `succeeded` once one that has waited has started.
+   * A node has `held` the data once it was verified there, or has lost it after a move to it had begun. Until then it is
+   * `awaited` from another node, or `new`. A node that main no longer gives the data is `succeeded` once one that has waited
+   * has started.
    */
   state: z.enum(["held", "awaited", "new", "succeeded"]),
   /** The node that a restore has named as the source of awaited data. */

@@ -42,6 +42,9 @@ export function listDataHolders(state: DesiredState, known: Known): readonly Dat
   );
   const names = new Set([...stored, ...declared.map(({ data }) => data)]);
   const wanted = new Set(declared.map(keyOf));
+  // The target of a move may have started, and taken writes, without ever being verified.
+  for (const { from, ...entry } of entries.values())
+    if (from !== undefined && entry.state === "awaited" && !wanted.has(keyOf(entry))) put({ ...entry, state: "held" });
   const arrived: Entry[] = [];
   for (const { data, node, machine_id } of listVerified(known).filter((one) => names.has(one.data))) {
     const before = entries.get(keyOf({ data, node }));

@@ -31,6 +31,7 @@ retire_writers() {
   [ -z "$stack" ] || docker ps -aq --filter "label=com.docker.compose.project=$stack" | xargs -r docker rm -f >/dev/null ||
     fail "its containers cannot be removed" || return
   store "$own/handed-over" "$(cut -d ' ' -f 2 "$own/saved")" || return
+  rm -f -- "$own/request" "$own/restored"
   for unit in $shared_units; do rm -f -- "$(hold_file "$unit")"; done
   systemctl daemon-reload
 }

@@ -18,7 +18,7 @@ save_newest() {
     rm -f -- "$own/saved" "$own/saved-record" "$own/drilled" "$own/drill-failure" "$own/drill-skipped"
     return 0
   fi
-  [ ! -f "$own/begun" ] && [ ! -f "$own/request" ] || fail "its restore has not finished" || return
+  need_restored || return
   rm -f -- "$own/empty"
   if ! storage_has_files; then
     store "$own/empty" yes

@@ -23,7 +23,7 @@ export class ShopFleet {
   nodes: ShopNode[] = [];
   role = "shop";
   release = 1;
-  /** Further keys of both roles. Only the shop gets `drain`. */
+  /** Further keys of both roles. Only the shop gets `drain` and `health`. */
   keys: object = {};
   backup: object | null = { repository: "sftp:vault:backups", password: { secret_ref: "env:KEY" } };
   /** The orders in the newest snapshot of each repository. */
@@ -70,7 +70,7 @@ export class ShopFleet {
         description: "A role.",
         resources,
         ...this.keys,
-        ...(name === "backup" && { drain: undefined }),
+        ...(name === "backup" && { drain: undefined, health: undefined }),
       }),
     });
     const nodeFile = ({ name, aliases, stage, hasRole }: ShopNode) => {

@@ -207,6 +207,24 @@ it("a move back before any other run gets the later data, and not the node's own
   expect(await ship(fleet, 1)).not.toContain("--from n2");
 });
 
+it("a move whose new node has started and failed can be reverted, with what that node has taken", async () => {
+  const fleet = await started(["n1"], { keys: { health: ["answers"] } });
+  const [first] = fleet.nodes;
+  first.hasRole = false;
+  const second = fleet.add("n2", true);
+  fleet.desk.nodes.get("n2").commands.set("answers", { exitCode: 1, output: "" });
+  await ship(fleet, 1);
+  const moved = await fleet.desk.restore("n2", { unit: "role:shop", from: "n1" });
+  expect(moved.exit, moved.text).toBe(1);
+  fleet.setOrders(second, "later orders");
+  [first.hasRole, second.hasRole] = [true, false];
+  const [command] = /rollcall restore role:shop n1 --from n2/.exec(await ship(fleet, 1));
+  await fleet.desk.reconcile();
+  expect(await fleet.type(command)).toMatchObject({ exit: 0 });
+  expect([fleet.orders(first), fleet.serves(first)]).toEqual(["later orders", true]);
+  await ship(fleet, 0);
+});
+
 it("no run finishes an abandoned move, and the command takes a new last backup", async () => {
   const fleet = await started();
   const [first] = fleet.nodes;
