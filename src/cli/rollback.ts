@@ -10,6 +10,7 @@ interface RollbackFlags {
   readonly stage?: string;
   readonly without?: readonly string[];
   readonly allowIrreversible: boolean;
+  readonly withData: boolean;
   readonly dryRun: boolean;
 }
 
@@ -23,6 +24,7 @@ export function addRollbackCommand(program: Command, run: ActionWrapper): void {
     .option("--stage <name>", "only this stage")
     .option("--without <nodes...>", "nodes that do not count against max_unavailable, and follow later")
     .option("--allow-irreversible", "also go back across a step without rollback", false)
+    .option("--with-data", "also restore the snapshot from before the release, for a stack with rollback_data", false)
     .option("--dry-run", "read the nodes and list the changes, without making them", false)
     .action(run((fleet, units: string[], flags: RollbackFlags) => rollBack(fleet, units, flags)));
 }
@@ -44,6 +46,7 @@ async function rollBack(fleet: FleetContext, units: readonly string[], flags: Ro
     stage,
     without,
     allowsIrreversible: allowIrreversible,
+    withData: flags.withData,
     dryRun,
     ...(await fleet.caller()),
   };

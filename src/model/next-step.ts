@@ -32,6 +32,7 @@ export interface RollBackRoleCommand {
   readonly stage?: string;
   readonly without?: readonly string[];
   readonly allowsIrreversible?: true;
+  readonly withData?: true;
   readonly dryRun?: true;
 }
 
@@ -91,6 +92,9 @@ export type Hint = Advice | string;
 
 export const RECONCILE: NextStep = { do: "reconcile" };
 
+/** The effect of `rollback --with-data`. */
+export const DISCARDS_WRITES = "also restores the data, which discards what was written since the release";
+
 export const REASON_FLAG = '--reason "…"';
 
 /** Returns the step for a command that has no variant above, because a comment on GitHub cannot replace it. */
@@ -137,7 +141,7 @@ export function leadOf({ before = "", repair }: NextStep): string {
   return repair === undefined ? before : `${before}repair ${repair}, then `;
 }
 
-function formatAction(action: Action): string {
+export function formatAction(action: Action): string {
   switch (action.do) {
     case "follow":
       return action.text;
@@ -210,6 +214,7 @@ export function rollbackWords({
   stage,
   without = [],
   allowsIrreversible,
+  withData,
   dryRun,
 }: RollBackRoleCommand): readonly string[] {
   return [
@@ -219,6 +224,7 @@ export function rollbackWords({
     ...(stage === undefined ? [] : ["--stage", stage]),
     ...(without.length === 0 ? [] : ["--without", ...without]),
     ...(allowsIrreversible ? ["--allow-irreversible"] : []),
+    ...(withData ? ["--with-data"] : []),
     dryRun ? "--dry-run" : REASON_FLAG,
   ];
 }

@@ -2,7 +2,13 @@
 
 import { sha256Hex } from "../kit/digest.ts";
 import { isWithin } from "../kit/paths.ts";
-import { BACKUP_DIRECTORY, DATA_DIRECTORY, type DataFile, dataFilePath } from "../model/data/data-status.ts";
+import {
+  BACKUP_DIRECTORY,
+  DATA_DIRECTORY,
+  type DataFile,
+  dataFilePath,
+  SKIPS_JOBS,
+} from "../model/data/data-status.ts";
 import { contentText } from "../model/text-content.ts";
 import { putFile, removeFile } from "./files/file-operations.ts";
 import type { MemoryNode, OperationResult } from "./memory-node.ts";
@@ -30,6 +36,10 @@ export interface RestoreRequest {
   /** Whether the node has data that the operator has agreed to replace. */
   readonly overwrites: boolean;
   readonly spared: SparedPaths;
+  /** Set if the role returns to an earlier release, which must not start without the data. */
+  readonly isRollback?: boolean;
+  /** Set if the data is from before a release, so that the stack's jobs have already run on it. */
+  readonly skipsJobs?: boolean;
 }
 
 /** What the node's roles declare in the storage. The content of the `directories` is data. */
@@ -38,8 +48,21 @@ export interface SparedPaths {
   readonly directories: readonly string[];
 }
 
-export function requestText({ repository, snapshot, overwrites, spared }: RestoreRequest): string {
-  const lines = [`snapshot ${snapshot}`, `repository ${repository}`, `overwrites ${overwrites ? "yes" : "no"}`];
+export function requestText({
+  repository,
+  snapshot,
+  overwrites,
+  spared,
+  isRollback,
+  skipsJobs,
+}: RestoreRequest): string {
+  const lines = [
+    `snapshot ${snapshot}`,
+    `repository ${repository}`,
+    `overwrites ${overwrites ? "yes" : "no"}`,
+    ...(isRollback ? ["rollback yes"] : []),
+    ...(skipsJobs ? [SKIPS_JOBS] : []),
+  ];
   const kept = [
     ...spared.whole.map((path) => `keep ${path}`),
     ...spared.directories.map((path) => `directory ${path}`),
@@ -52,6 +75,11 @@ const [ENV, SETTINGS] = [`${BACKUP_DIRECTORY}/env`, `${BACKUP_DIRECTORY}/setting
 function textOf(node: MemoryNode, path: string): string | undefined {
   const entry = node.files.get(path);
   return entry?.type === "file" ? contentText(entry.content) : undefined;
+}
+
+/** Returns the name of the node's repository, if it has a backup. */
+export function repositoryOf(node: MemoryNode): string | undefined {
+  return /^name (.*)/m.exec(textOf(node, SETTINGS) ?? "")?.[1];
 }
 
 function secondsOf(node: MemoryNode): number {
@@ -91,7 +119,7 @@ export function simulateRequest(node: MemoryNode, request: RestoreRequest): Oper
 }
 
 export function simulateRestore(node: MemoryNode, name: string): OperationResult {
-  forget(node, name, "request", "begun", "saved", "drilled", "handed-over");
+  forget(node, name, "request", "begun", "saved", "drilled", "handed-over", "releases");
   return null;
 }
 
@@ -120,6 +148,9 @@ export function readFilling(node: MemoryNode, directory: string): readonly strin
 export function readRepository(node: MemoryNode, key: string): readonly string[] {
   const [command, name = "", repository] = key.split(" ");
   if (command === "contents") return [`has ${name.replace("directory:", "")}`, "done"];
-  const own = /^name (.*)/m.exec(textOf(node, SETTINGS) ?? "")?.[1];
-  return [`repository ${repository ?? own}`, `snapshot ${sha256Hex(name)} 1-00000000 1 complete 0 0`, "done"];
+  return [
+    `repository ${repository ?? repositoryOf(node)}`,
+    `snapshot ${sha256Hex(name)} 1-00000000 1 complete 0 0`,
+    "done",
+  ];
 }

@@ -3,8 +3,9 @@ import type { ChangeRequest, UndoOperation, UnitRollback } from "../../model/nod
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import { rollbackNote } from "../../model/node/rollback-notes.ts";
+import { OPENED_NOTE, rollbackNote } from "../../model/node/rollback-notes.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
+import { HAS_OPENED } from "../../model/observed/failure-cause.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { simulateOperation } from "../../shell/operations/index.ts";
 import type { FileEntry } from "../../simulation/files/file-tree.ts";
@@ -54,6 +55,10 @@ export function noteCommand(
  * that a caller can interrupt it.
  */
 export function* rollBack(node: MemoryNode, unit: string, runId: string): Generator<"undo", RollbackOutcome> {
+  if (node.undo.get(unit)?.at(-1)?.notes.includes(OPENED_NOTE)) {
+    node.undone.set(unit, { state: "stays", runId, why: `its stack ${HAS_OPENED}` });
+    return { result: "stays", why: `its stack ${HAS_OPENED}` };
+  }
   const left: UndoEntry[] = [];
   let why = "";
   for (const entry of (node.undo.get(unit) ?? []).toReversed()) {

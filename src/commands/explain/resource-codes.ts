@@ -23,6 +23,8 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "kernel-path": "The path is on a virtual file system, where nothing persists.",
   "database-unlisted":
     "A stack's `holds_data` leaves out a service that looks like a database. A rollback may then give it an older image, and it may start without its storage.",
+  "rollback-data":
+    "A stack's data cannot go back with its release. That needs a backup with a repository, health checks, and a stack that nothing reaches except by its ports and networks.",
   "start-first":
     "A service cannot be under a stack's `start_first`, because a second container could not serve in its place. As a warning: a Compose file asks for that order, which has no effect without the key.",
   "mount-missing": "A stack mounts a relative path that nothing provides. The engine would create an empty directory.",

@@ -4,7 +4,7 @@ import type { RestoreView } from "../../render/data/render-restore.ts";
 import type { ListedData } from "../../render/data/render-snapshots.ts";
 import { type JsonObject, pickJsonFields } from "./fields.ts";
 
-function snapshotJson(snapshot: Snapshot): JsonObject {
+export function snapshotJson(snapshot: Snapshot): JsonObject {
   return { ...pickJsonFields(snapshot, "id", "state", "at", "bytes"), data_id: snapshot.dataId };
 }
 

@@ -1,8 +1,9 @@
-import { formatAdvice } from "../../model/next-step.ts";
+import { formatAdvice, formatStep } from "../../model/next-step.ts";
 import type { RollbackView } from "../../render/run/render-rollback.ts";
+import { snapshotJson } from "./data.ts";
 import { type JsonObject, pickJsonFields } from "./fields.ts";
 
-export function rollbackJson({ roles, isDryRun, isUnchanged, drains, stopped, next }: RollbackView): JsonObject {
+export function rollbackJson({ roles, data, isDryRun, isUnchanged, drains, stopped, next }: RollbackView): JsonObject {
   return {
     dry_run: isDryRun,
     recorded: !isDryRun,
@@ -16,6 +17,12 @@ export function rollbackJson({ roles, isDryRun, isUnchanged, drains, stopped, ne
         from: pickJsonFields(node.from, "version", "commit"),
         to: pickJsonFields(node.to, "version", "commit"),
       })),
+    })),
+    data: data.map((one) => ({
+      ...pickJsonFields(one, "node", "name", "replaced"),
+      snapshot: snapshotJson(one.snapshot),
+      done: one.isDone,
+      undo: one.undo && formatStep(one.undo),
     })),
     drains: drains.map((command) => pickJsonFields(command, "on", "what")),
     stopped,

@@ -12,7 +12,12 @@ import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { unitStatus } from "../../plan/fleet/unit-status.ts";
 import { describeHold } from "../../plan/rollback/role-rollback.ts";
-import { type RolledBackNode, type RolledBackRole, renderRollback } from "../../render/run/render-rollback.ts";
+import {
+  type ReturnedData,
+  type RolledBackNode,
+  type RolledBackRole,
+  renderRollback,
+} from "../../render/run/render-rollback.ts";
 import { serviceInterruptionOf } from "../../resources/due-restart.ts";
 import { rollbackJson } from "../json/rollbacks.ts";
 import { type CommandResult, EXIT } from "../result.ts";
@@ -22,6 +27,9 @@ interface ResultOptions {
   readonly preparesRevert: boolean;
   /** The commands that go further back, if the request only repeated one that had finished. */
   readonly further: Advice | null;
+  readonly data: readonly ReturnedData[];
+  /** The roles whose data could go back too. */
+  readonly offersData: readonly string[];
 }
 
 /** Returns whether every node had returned before the request was recorded. */
@@ -41,11 +49,17 @@ export function isRepetition(plans: readonly UnitPlan[], ran: ReconcileResult, {
 export function rollbackResult(
   plans: readonly UnitPlan[],
   ran: ReconcileResult,
-  { preview, preparesRevert, further }: ResultOptions,
+  { preview, preparesRevert, further, data, offersData }: ResultOptions,
 ): CommandResult {
   const roles = plans.flatMap((plan) => summarizeRole(plan, ran, preview) ?? []);
   const states = new Set(roles.flatMap(({ nodes }) => nodes.map(({ state }) => state)));
-  const hasFailed = ran.stopped !== null || states.has("failed") || states.has("waiting") || !states.has("restored");
+  const unfinished = preview === null ? data.filter(({ isDone }) => !isDone) : [];
+  const hasFailed =
+    ran.stopped !== null ||
+    unfinished.length > 0 ||
+    states.has("failed") ||
+    states.has("waiting") ||
+    !states.has("restored");
   const exitCode = hasFailed ? EXIT.failed : states.has("unreachable") ? EXIT.notObserved : EXIT.ok;
   const adviceOf = (plan: UnitPlan): Advice =>
     preparesRevert && plan.rollback?.isHolding ? plan.rollback.advice : unitStatus(plan).advice;
@@ -55,7 +69,23 @@ export function rollbackResult(
     drains: preview?.commands ?? [],
     stopped: ran.stopped?.reason ?? null,
     isUnchanged: further !== null && exitCode === EXIT.ok,
-    next: [...(further?.length ? [further] : []), ...(preview !== null && !hasFailed ? [] : plans.map(adviceOf))],
+    data,
+    next: [
+      ...unfinished.map(({ finish }) => [finish]),
+      ...(further?.length ? [further] : []),
+      ...(preview !== null && !hasFailed ? [] : plans.map(adviceOf)),
+      ...offersData.map(
+        (unit): Advice => [
+          {
+            do: "roll-back-role",
+            unit,
+            withData: true,
+            dryRun: true,
+            before: "its data stays as it is; to restore it too: ",
+          },
+        ],
+      ),
+    ],
   };
   return { exitCode, document: rollbackJson(view), text: (paint) => renderRollback(view, paint) };
 }

@@ -1,3 +1,4 @@
+import { refusal } from "../../engine/data/restore-order.ts";
 import { missingSecrets, secretValues } from "../../engine/node/secret-values.ts";
 import { unwrittenStore } from "../../engine/preview/preview-apply.ts";
 import { type PreviewLog, PreviewVisits } from "../../engine/preview/preview-visits.ts";
@@ -7,6 +8,7 @@ import { Visits } from "../../engine/visit/visits.ts";
 import { currentPlan } from "../../plan/fleet/unit-status.ts";
 import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { rollbackNotification } from "../../plan/rollback/rollback-notification.ts";
+import type { ObservedStore } from "../../ports/observed-store.ts";
 import { NO_PROGRESS } from "../../ports/progress.ts";
 import { refuseCopiedFleet } from "../copied-fleet.ts";
 import type { OpenedRun } from "../locked-run.ts";
@@ -15,6 +17,7 @@ import { loadMainRun, type MainRun, type MainRunPorts, runOnMain } from "../main
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { type RollbackOrder, recordRollback } from "./record-rollback.ts";
 import { isRepetition, recordedOnly, rollbackResult } from "./rollback-result.ts";
+import { checkDataOptions, crossesSavedData, type DataRollback, rollBackData } from "./rollback-with-data.ts";
 
 interface RollbackCaller extends Pick<RollbackOrder, "units" | "actor"> {
   /** A description of this process for the fleet lock. */
@@ -47,15 +50,43 @@ export async function runRollbackCommand(ports: RollbackPorts, options: Rollback
   const fleet = await loadMainRun(ports);
   if ("exitCode" in fleet) return fleet;
   const { merged, run } = fleet;
-  const store = options.dryRun ? unwrittenStore(await fleet.store.read()) : fleet.store;
+  const wrong = options.withData ? checkDataOptions(options) : null;
+  if (wrong !== null) return refused(wrong, EXIT.usage);
+  const store = options.dryRun || options.withData ? unwrittenStore(await fleet.store.read()) : fleet.store;
   const order = { comment: null, pullRequest: null, allowsSeveral: true, ...options, runId: `${run.runId}-request` };
   const units = await recordRollback(ports, merged, store, order);
   if ("code" in units) return refused(units, EXIT.refused);
+  if (options.withData) return runWithData(ports, { ...order, units }, fleet, store);
   if (!options.dryRun) return runUnderLock(ports, { ...options, units }, fleet);
   const silent = { merged, store, run: { ...run, progress: NO_PROGRESS } };
   return runOnMain(ports, silent, { actor: options.actor, holder: null }, (opened) =>
     runOpened(ports, { ...options, units }, opened, { visits: [], commands: [] }),
   );
+}
+
+/** `trial` has the request, which is recorded only under the lock, and after every node has been told to wait for its data. */
+async function runWithData(
+  ports: RollbackPorts,
+  order: RollbackOrder & RollbackCaller,
+  fleet: MainRun,
+  trial: ObservedStore,
+): Promise<CommandResult> {
+  const { actor, dryRun } = order;
+  const main = dryRun ? { ...fleet, store: trial, run: { ...fleet.run, progress: NO_PROGRESS } } : fleet;
+  return runOnMain(ports, main, { actor, holder: dryRun ? null : `${order.holder}, rollback` }, async (opened) => {
+    const { merged, store, run, state, recorder, commits } = opened;
+    const secrets = await secretValues(state, run.secrets);
+    if ("kind" in secrets) return refused(secrets, EXIT.refused);
+    const record = async (): Promise<void> => {
+      const recorded = await recordRollback(ports, merged, store, order);
+      if ("code" in recorded) throw refusal(recorded.code, recorded.message, recorded.hint);
+      await recorder.flush(`chore(rollout): roll back the data of ${order.units.join(" ")}`);
+    };
+    const own = { state, commit: merged.commit, actor, secrets, recorder, commits, interrupted: ports.interrupted };
+    const returned = await rollBackData(order, { trial, record: dryRun ? null : record }, own, run);
+    if ("code" in returned) return refused(returned, EXIT.refused);
+    return runOpened(ports, order, opened, dryRun ? { visits: [], commands: [] } : null, returned);
+  });
 }
 
 /** Carries out the rollbacks that a comment has recorded. */
@@ -77,6 +108,7 @@ async function runOpened(
   { units, actor, preparesRevert = false }: RollbackCaller,
   { merged, run, state, recorder, notifier, commits }: OpenedRun & MainRun,
   preview: PreviewLog | null,
+  returned: DataRollback = { data: [], visits: [] },
 ): Promise<CommandResult> {
   const { observedState } = recorder;
   const secrets = await secretValues(state, run.secrets);
@@ -96,14 +128,18 @@ async function runOpened(
     missingSecrets: missingSecrets(state, secrets),
     interrupted: ports.interrupted,
   };
-  const ran = await runRollback(new Set(units), request, run);
+  const rest = await runRollback(new Set(units), request, run);
+  const ran = { ...rest, outcomes: [...returned.visits, ...rest.outcomes] };
   const plans = currentPlan(state, recorder.observedState, run.clock.now()).units;
   const own = plans.filter(({ unit }) => units.includes(unit.id)).toReversed();
   const history = { state, observedState, commits, main: readMainCommits(ports, merged, observedState) };
   const allowsSeveral = !preparesRevert || state.fleet.github?.allow_comments?.includes("rollback-to") === true;
   const asked = { ...PLAIN_REQUEST, units, allowsSeveral, dryRun: preview !== null };
   const further = isRepetition(own, ran, observedState) ? await listChoices(asked, history) : null;
-  const result = rollbackResult(own, ran, { preview, preparesRevert, further });
+  const offersData = rollbacks.flatMap((one) =>
+    returned.data.length === 0 && crossesSavedData(one, state) ? one.unit : [],
+  );
+  const result = rollbackResult(own, ran, { preview, preparesRevert, further, data: returned.data, offersData });
   if (result.exitCode === EXIT.ok) notify("completed");
   return notifier.withDeliveryResult(result);
 }

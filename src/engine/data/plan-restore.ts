@@ -86,7 +86,12 @@ export async function planRestore(
   );
   const due = named.length > 0 ? named : listed;
   const missing = due.filter(
-    ([, { snapshots }]) => !setting.source?.isAnswering && !snapshots.some(({ state }) => state === "complete"),
+    ([{ set }, { snapshots }]) =>
+      !setting.source?.isAnswering &&
+      !snapshots.some(
+        ({ id, state }) =>
+          state === "complete" || id === requestedSnapshot(dataStatusOf(set.name, setting.observed.facts)),
+      ),
   );
   if (named.length === 0 && missing.length > 0 && !order.allowsMissing) throw refuseMissing(order, missing, due.length);
   const planned: PlannedRestore[] = [];

@@ -187,6 +187,7 @@ export class NodeRestore {
             snapshot: snapshot.id,
             repository,
             overwrites,
+            isRollback: this.#order.to !== null,
             spared: sparedPathsOf(data.set, work.everyRole),
           }),
     );

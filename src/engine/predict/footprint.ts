@@ -7,6 +7,7 @@ import { contentText } from "../../model/text-content.ts";
 import { lazyResourceNeeds } from "../../plan/drift/resource-needs.ts";
 import { assetsOf } from "../../resources/assets.ts";
 import type { DeclaredResource, ResourceSpec } from "../../resources/contract.ts";
+import { BACKUP_ASSET } from "../../resources/data/data-set.ts";
 import { declaredContainers, mountedPaths, serviceNames } from "../../resources/declared-services.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { canonicalPath } from "../../resources/paths/canonical-path.ts";
@@ -86,11 +87,16 @@ function declarationFootprint(resource: DeclaredResource): Footprint {
         ...[...paths.flatMap(ancestorsOf), ...(hasOwner ? ACCOUNT_FILES : [])].map(pathKey),
         ...(isPackage ? assetsOf(resource) : queries.packages.map((name) => `package:${name}`)),
         ...(units.length > 0 ? [ANY_UNIT] : []),
+        ...usedBackups(resource),
       ],
       // The probe of a package reads only that package.
       isUnbounded: (!isPackage && (queries.probes?.length ?? 0) > 0) || queries.terminals,
     };
   });
+}
+
+function usedBackups(resource: DeclaredResource): readonly string[] {
+  return resourceType(resource.spec.type).data?.setOf(resource)?.returnsWithRelease ? [BACKUP_ASSET] : [];
 }
 
 /** Leaves out the directories that a query reads only because they lead to another path. */

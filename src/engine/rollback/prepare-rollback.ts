@@ -1,4 +1,5 @@
 import { compareText } from "../../kit/compare-text.ts";
+import { DISCARDS_WRITES } from "../../model/next-step.ts";
 import type { RoleChange, RollbackPin, RollbackSpan } from "../../model/observed/rollback-events.ts";
 import { changesOnlyRules } from "../../model/observed/rollback-events.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
@@ -78,7 +79,7 @@ export async function prepareRollback(
       changed: withEarlier("changed", reviewed.changed),
       stays: withEarlier("stays", [...reviewed.stays, ...reviewed.newSecrets]),
       kept: withEarlier("kept", reviewed.kept),
-      irreversible: withEarlier("irreversible", reviewed.irreversible),
+      irreversible: withEarlier("irreversible", irreversibleSteps(asked, reviewed)),
     },
   };
 }
@@ -230,13 +231,18 @@ function refuseSeveral(span: Span): RollbackRefusal {
   };
 }
 
+function irreversibleSteps({ withData }: RollbackAsked, reviewed: ReviewedMoves): readonly string[] {
+  return withData ? reviewed.irreversibleWithData : reviewed.irreversible;
+}
+
 function refuseUnsafe(
   unit: string,
   asked: RollbackAsked,
   reviewed: ReviewedMoves,
   isContinued: boolean,
 ): RollbackRefusal | null {
-  const { unrestorable, irreversible, stays } = reviewed;
+  const { unrestorable, irreversibleWithData, stays } = reviewed;
+  const irreversible = irreversibleSteps(asked, reviewed);
   if (unrestorable.length > 0)
     return {
       code: "not-restorable",
@@ -248,9 +254,13 @@ function refuseUnsafe(
     return { code: NOTHING_TO_ROLL_BACK, message: `nothing of ${unit} can go back: ${stays.join("; ")}` };
   if (irreversible.length === 0 || asked.allowsIrreversible) return null;
   const override = commandOf({ ...asked, allowsIrreversible: true });
+  const withData = { ...commandOf({ ...asked, withData: true }), effect: DISCARDS_WRITES };
   return {
     code: "irreversible-release",
     message: `the release of ${unit} has a step without rollback: ${irreversible.join("; ")}`,
-    hint: [{ ...override, before: "if the earlier version can work with the result: " }],
+    hint: [
+      { ...override, before: "if the earlier version can work with the result: " },
+      ...(irreversibleWithData.length < irreversible.length ? [withData] : []),
+    ],
   };
 }

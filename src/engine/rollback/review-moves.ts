@@ -40,6 +40,8 @@ export interface ReviewedMoves {
   readonly newSecrets: readonly string[];
   readonly kept: readonly string[];
   readonly irreversible: readonly string[];
+  /** Those of them that remain if the data goes back too. */
+  readonly irreversibleWithData: readonly string[];
   /** One sentence for each changed resource or node that cannot be restored. */
   readonly unrestorable: readonly string[];
   /** Whether any resource goes back. */
@@ -81,6 +83,7 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
     commit: proof.commit,
     assignment,
   }));
+  const crossed = [...pairs, ...(await pairsInBetween(moves, byNode, fleet))];
   const restoresRules = changed.length === 0 && loaded.length > 0;
   return {
     pins,
@@ -90,7 +93,8 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
       ...moves.flatMap(({ running }) => describeSpared(running, byNode.get(running.node.name))),
     ]),
     kept: distinct(remarks.flatMap(({ kept }) => kept)),
-    irreversible: distinct([...pairs, ...(await pairsInBetween(moves, byNode, fleet))].map(whyIrreversible)),
+    irreversible: distinct(crossed.map(whyIrreversible)),
+    irreversibleWithData: distinct(crossed.filter((pair) => !savesData(pair)).map(whyIrreversible)),
     newSecrets: await describeNewSecrets(unit.id, returned, fleet),
     unrestorable: distinct([
       ...changed.map((pair) => whyUnrestorable(pair, fleet)),
@@ -226,6 +230,10 @@ function describePreexisting({ id, earlier, later }: ResourcePair, moves: readon
     step !== null && marker.proved?.resources.some((one) => one.id === id && one.on_release === null) ? node.name : [],
   );
   return nodes.length === 0 ? null : `${id} existed on ${abbreviateList(nodes)} before the release, and is not undone`;
+}
+
+function savesData({ later }: ResourcePair): boolean {
+  return later !== undefined && resourceType(later.spec.type).data?.setOf(later)?.returnsWithRelease === true;
 }
 
 function whyIrreversible({ id, earlier, later, isChanged }: ResourcePair): string | null {

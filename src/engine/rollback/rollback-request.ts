@@ -10,6 +10,8 @@ export interface RollbackAsked {
   readonly stage: string | null;
   readonly without: readonly string[];
   readonly allowsIrreversible: boolean;
+  /** Whether stacks with `rollback_data` return to their snapshots. */
+  readonly withData?: boolean;
   readonly dryRun: boolean;
   /** Whether a stage may go back by more than one release. */
   readonly allowsSeveral: boolean;
@@ -55,6 +57,7 @@ export function commandOf({
   stage,
   without,
   allowsIrreversible,
+  withData,
   dryRun,
 }: RollbackAsked): RollBackRoleCommand {
   return {
@@ -64,6 +67,7 @@ export function commandOf({
     ...(to !== null && { to }),
     ...(stage !== null && { stage }),
     ...(allowsIrreversible && { allowsIrreversible }),
+    ...(withData && { withData }),
     ...(dryRun && { dryRun }),
   };
 }

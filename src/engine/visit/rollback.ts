@@ -205,7 +205,7 @@ export function unattendedRollbackOutcome(
   const { facts, work } = observed;
   const record = facts.undone.get(unit.id);
   const isOfThis = earlier?.result === "begun" && earlier.digest === digest && earlier.run_id === record?.runId;
-  if (record === undefined || !isOfThis) return null;
+  if (record === undefined || !isOfThis || record.state === "stays") return null;
   if (unit.reversible && record.state !== "undo-failed") return null;
   const node = work.node.name;
   if (record.state === "undoing")

@@ -24,8 +24,13 @@ export const DATA_FILES = [
   "replaced",
   "accepted",
   "handed-over",
+  "releases",
 ] as const;
 export type DataFile = (typeof DATA_FILES)[number];
+
+/** Lines of a `request`. A closed release writes its own, and withdraws it when it opens. */
+export const IS_CLOSED = "closed yes";
+export const SKIPS_JOBS = "jobs no";
 
 /** The lines of each file that exists. For `declared`, the only line is its SHA-256. */
 export type DataStatus = Readonly<Partial<Record<DataFile, readonly string[]>>>;

@@ -12,6 +12,9 @@ import { sha256Hex } from "../../kit/digest.ts";
  */
 export type RollbackNoteKind = "change" | "passed" | "tolerated" | "running" | "ran" | "skipped";
 
+/** The note that a release whose data goes back has opened, after which no rollback runs. */
+export const OPENED_NOTE = "opened";
+
 /** Returns a note as one word. The subject is hashed, since a resource id can contain any character. */
 export function rollbackNote(kind: RollbackNoteKind, subject: string): string {
   return `${kind}:${sha256Hex(subject).slice(0, 16)}`;

@@ -142,6 +142,28 @@ export interface StackChange {
   readonly leftovers: readonly string[];
 }
 
+/** The input of the operations with which a release saves the stack's data, and starts closed. A plain change then opens it. */
+export interface ClosedRelease {
+  readonly change: StackChange;
+  /** The Compose file that closes it. */
+  readonly override: string;
+  readonly carried: readonly CarriedStorage[];
+  /** The volumes and paths that its backup covers. */
+  readonly storage: readonly string[];
+  /** Identifies the images and jobs that have written the data so far. */
+  readonly version: string;
+}
+
+/** Storage whose dump is loaded into new storage. */
+export interface CarriedStorage {
+  readonly from: string;
+  /** Where the old container has it, as `SERVICE:TARGET`. */
+  readonly mount: string;
+  /** The new storage, as the node's declaration names it, and as a volume or path. */
+  readonly key: string;
+  readonly source: string;
+}
+
 export interface ServiceChange extends ServiceGrants {
   /** `adopt` lets Compose decide which containers have to be created. A job that is adopted does not run. */
   readonly action: "create" | "adopt" | "restart" | "reload" | "start";
@@ -169,9 +191,9 @@ export interface ServiceChange extends ServiceGrants {
   /** Whether it gets the recorded image again, wherever its tag points by now. */
   readonly keepsImage: boolean;
   readonly hasVolumes: boolean;
-  /** Set after a restore of its data, on which a job runs even in a rollback. */
-  readonly isRestored?: true;
-  /** Set in a rollback of its role. It gets the image that it had with `releaseDigest`, and a job is created but not run. */
+  /** Set for a job that runs. Any other only gets its container. */
+  readonly isRun?: true;
+  /** Set in a rollback of its role. It gets the image that it had with `releaseDigest`. */
   readonly isReturning?: true;
   readonly digest: string;
   readonly firstDigest: string;
@@ -232,6 +254,8 @@ export interface StackRollback {
   /** Whether the change may have given the name of one container to another. */
   readonly movesNames: boolean;
   readonly wasAdopted: boolean;
+  /** Set if the change has started closed, so that the data may have to go back first. */
+  readonly wasClosed?: true;
   readonly leftovers: readonly string[];
 }
 

@@ -17,6 +17,8 @@ export type FailureCause = FailureKind & {
   readonly nodeFault?: "disk-full" | "engine-restarted";
   /** Set if the earlier version would meet converted data, or has already failed after its rollback. */
   readonly isForwardOnly?: true;
+  /** Set if a release whose data goes back has failed after it opened. */
+  readonly hasOpened?: true;
 };
 
 type FailureKind =
@@ -33,6 +35,7 @@ const DRAIN = /^drain\.(out|in) of role:(\S+) failed on ([^\s:]+): /;
 const CONFLICT = /conflicts-with (\w+:[^:\s]+): /g;
 
 export const ENGINE_RESTARTED = "Docker was stopped or restarted during the change";
+export const HAS_OPENED = "has opened, and may have taken writes";
 
 /** What a pattern in the message says about the cause. A later row overrides an earlier one. */
 const SIGNS: readonly (readonly [RegExp, Partial<FailureCause>])[] = [
@@ -42,6 +45,7 @@ const SIGNS: readonly (readonly [RegExp, Partial<FailureCause>])[] = [
   [new RegExp(ENGINE_RESTARTED), { nodeFault: "engine-restarted" }],
   [/not rolled back, because `compose:\S+` (gives .+ a new image|runs the jobs? )/, { isForwardOnly: true }],
   [/^restored, still unhealthy: /, { isForwardOnly: true }],
+  [new RegExp(`not rolled back.* ${HAS_OPENED}`), { hasOpened: true }],
 ];
 
 export function describeDrainFailure({ direction, role, host }: DrainFailure, cause: string): string {

@@ -39,14 +39,15 @@ export function awaitingCause(unit: string, node: string, item: RecordedItem): P
 function awaitingAdvice(
   unit: string,
   node: string,
-  { restorable, has_files: hasFiles }: Record<string, unknown>,
+  { restorable, has_files: hasFiles, is_unfinished: isUnfinished }: Record<string, unknown>,
   from: string | null,
 ): Advice {
   const empty = hasFiles
     ? restoreStep([unit, node, "--as-is"], "keeps the data that is there")
     : restoreStep([unit, node, "--empty"], "starts without the data");
   if (restorable !== true) return [empty];
-  return [from === null ? restoreStep([node]) : restoreStep([unit, node, "--from", from]), empty];
+  const restore = from === null ? restoreStep([node]) : restoreStep([unit, node, "--from", from]);
+  return isUnfinished ? [restore] : [restore, empty];
 }
 
 export function restoreStep([first = "", ...words]: readonly string[], effect?: string): NextStep {

@@ -57,6 +57,16 @@ function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement
       const now = set.storage.find(({ places }) => places.includes(place));
       if (now === undefined ? isKept(one, place) : now.source === one.source) return [];
       const [from, to] = [one.source ?? one.key, now?.source ?? now?.key];
+      const service = place.replace(/:.*/s, "");
+      const loaded = set.storage.find(({ dump }) => dump?.service === service);
+      const isNew = loaded !== undefined && !former.storage.some(({ source }) => source === loaded.source);
+      if (isNew && former.images.get(service) !== set.images.get(service) && (now ?? loaded) === loaded)
+        return [
+          [
+            "other-storage",
+            `${service} gets ${loaded.source ?? loaded.key}, loaded from a dump of ${from}, which stays on the node`,
+          ],
+        ];
       const change = to === undefined ? `no longer gets ${from}` : `gets ${to} instead of ${from}`;
       return [["other-storage", `${place} ${change}, whose data stays on the node, and is not copied`]];
     }),
@@ -79,12 +89,17 @@ function describeMissingData(node: string, set: DataSet, hasBackup: boolean, cha
 
 function describeCoverage(former: DataSet | undefined, set: DataSet): readonly Statement[] {
   const isNew = (one: DeclaredStorage): boolean =>
-    !former?.storage.some(({ key, use }) => key === one.key && use === one.use);
+    !former?.storage.some(
+      ({ key, use, dump }) => key === one.key && use === one.use && dump?.service === one.dump?.service,
+    );
   const keysOf = (...uses: readonly DeclaredStorage["use"][]): string =>
     abbreviateList(storageOf(set, ...uses).flatMap((one) => (isNew(one) ? one.key : [])));
+  const covered = storageOf(set, "covered").filter(isNew);
+  const dumped = abbreviateList(covered.flatMap(({ key, dump }) => (dump ? key : [])));
   const stall = set.writers.length === 0 ? "" : `; each backup stalls ${abbreviateList(set.writers)} for a moment`;
   const statements: readonly (readonly [...Statement, keys: string])[] = [
-    ["backed-up", stall, keysOf("covered")],
+    ["backed-up", stall, abbreviateList(covered.flatMap(({ key, dump }) => (dump ? [] : key)))],
+    ["backed-up", ", as a dump without a stall; it and the other files do not show one moment", dumped],
     ["not-backed-up", "; to decide that, name it under data", keysOf("uncovered")],
     ["not-backed-up", ", as data declares", keysOf("disposable", "external")],
   ];

@@ -42,9 +42,7 @@ export function listDataHolders(state: DesiredState, known: Known): readonly Dat
   );
   const names = new Set([...stored, ...declared.map(({ data }) => data)]);
   const wanted = new Set(declared.map(keyOf));
-  // The target of a move may have started, and taken writes, without ever being verified.
-  for (const { from, ...entry } of entries.values())
-    if (from !== undefined && entry.state === "awaited" && !wanted.has(keyOf(entry))) put({ ...entry, state: "held" });
+  listAbandonedTargets([...entries.values()], wanted).forEach(put);
   const arrived: Entry[] = [];
   for (const { data, node, machine_id } of listVerified(known).filter((one) => names.has(one.data))) {
     const before = entries.get(keyOf({ data, node }));
@@ -74,6 +72,13 @@ export function listDataHolders(state: DesiredState, known: Known): readonly Dat
     return { ...one, state, machine_id: null, ...(from !== undefined && { from }), isDeclared: true };
   });
   return [...kept, ...coming].sort((a, b) => compareText(keyOf(a), keyOf(b)));
+}
+
+/** The target of a move may have started, and taken writes, without ever being verified. */
+function listAbandonedTargets(entries: readonly Entry[], wanted: ReadonlySet<string>): readonly Entry[] {
+  return entries.flatMap(({ from, ...entry }) =>
+    from !== undefined && entry.state === "awaited" && !wanted.has(keyOf(entry)) ? { ...entry, state: "held" } : [],
+  );
 }
 
 /** A node that joins two others, none of which has left, is a replica. Otherwise this may be a move. */

@@ -1,7 +1,8 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Step, UnitRollback } from "../../model/node/node-operation.ts";
-import { rollbackNote } from "../../model/node/rollback-notes.ts";
+import { OPENED_NOTE, rollbackNote } from "../../model/node/rollback-notes.ts";
+import { HAS_OPENED } from "../../model/observed/failure-cause.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { Action } from "../../resources/contract.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
@@ -19,6 +20,8 @@ interface RollbackPlan extends Pick<UnitRollback, "operations" | "keep"> {
   readonly lasting: readonly { readonly resource: string; readonly why: string }[];
   /** The ids of the commands without `undo`, which prevent the rollback only if they run. */
   readonly commands: readonly string[];
+  /** Whether a service stays down until the change has succeeded or gone back. */
+  readonly isUrgent: boolean;
 }
 
 /** Computes the operations that restore the node's current state after these steps. */
@@ -49,6 +52,7 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
     keep: [...new Set(ordered.flatMap(({ operation }) => (operation.do === "restore-file" ? [operation.path] : [])))],
     lasting: [...lasting].map(([resource, why]) => ({ resource, why })),
     commands: [...commands],
+    isUrgent: ordered.some(({ phase }) => phase === "check"),
   };
 }
 
@@ -77,19 +81,27 @@ export interface UndoPolicy {
 }
 
 /**
- * The milliseconds after which a node rolls back an upgrade whose run died. It is short because the service may be
+ * The milliseconds after which a node rolls back an upgrade or a closed release whose run died. It is short because the service may be
  * down.
  */
 const DEAD_RUN_MS = 5000;
 
 /** Returns why these steps are not rolled back whichever commands run, or null if they are. */
 export function whyWithheld(steps: readonly Step[], facts: NodeFacts, policy: UndoPolicy): string | null {
-  return obstacleOf(undoOf(steps, facts), steps, policy);
+  return obstacleOf(undoOf(steps, facts), steps, facts, policy);
 }
 
 /** A rollback must restore neither repaired drift nor a resource that is no longer declared. */
-function obstacleOf({ lasting: [lasting] }: RollbackPlan, steps: readonly Step[], policy: UndoPolicy): string | null {
-  const { earlier, digest, rotatesSecret } = policy;
+function obstacleOf(
+  { lasting: [lasting] }: RollbackPlan,
+  steps: readonly Step[],
+  facts: NodeFacts,
+  policy: UndoPolicy,
+): string | null {
+  const { unit, earlier, digest, rotatesSecret } = policy;
+  const change = changeNote(digest, earlier);
+  if (storedAttempts(facts, unit.id).some((notes) => notes.includes(change) && notes.includes(OPENED_NOTE)))
+    return `its stack ${HAS_OPENED}`;
   if (earlier?.result === "converged" && earlier.digest === digest && rotatesSecret !== true)
     return "it repairs what was changed on the node";
   if (lasting !== undefined) return `\`${lasting.resource}\` ${lasting.why}`;
@@ -102,7 +114,7 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
   const { unit, digest, earlier, health } = policy;
   const plan = undoOf(steps, facts);
   const { operations, keep, commands } = plan;
-  const isWhole = obstacleOf(plan, steps, policy) === null;
+  const isWhole = obstacleOf(plan, steps, facts, policy) === null;
   const isGuarded = steps.some(({ confirm }) => confirm === true);
   const change = changeNote(digest, earlier);
   const isUnfinished = earlier?.result === "begun" || earlier?.result === "differs";
@@ -114,16 +126,20 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
     change,
     ...HEALTH_NOTES.flatMap((kind) => [...(health?.[kind] ?? [])].map((id) => rollbackNote(kind, id))),
   ];
-  const dead = unit.reversible ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;
+  const needsNoDecision = isWhole && unit.onFailure === "rollback" && commands.length === 0;
+  const dead =
+    unit.reversible || (plan.isUrgent && needsNoDecision) ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;
   return {
     unit: unit.id,
     operations,
     keep,
     ...(isWhole ? { notes, commands } : {}),
-    // Another change that ran a command has stayed, so this one is rolled back only as far as that.
-    afresh: !isUnfinished || stored.some((notes) => !notes.includes(change) && hasRunCommand(notes)),
+    // Another change that ran a command or has opened has stayed, so this one is rolled back only as far as that.
+    afresh:
+      !isUnfinished ||
+      stored.some((notes) => !notes.includes(change) && (hasRunCommand(notes) || notes.includes(OPENED_NOTE))),
     // If a command may have run, the controller decides after it has read the notes.
-    onFailure: isWhole && unit.onFailure === "rollback" && commands.length === 0 && !continues,
+    onFailure: needsNoDecision && !continues,
     guard: isGuarded && (operations.length > 0 || continues) ? { until: "confirm", waitMs: unit.confirmWaitMs } : dead,
   };
 }

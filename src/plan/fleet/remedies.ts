@@ -1,5 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
-import type { Advice, NextStep } from "../../model/next-step.ts";
+import { type Advice, DISCARDS_WRITES, type NextStep } from "../../model/next-step.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -32,6 +32,7 @@ export function suggestRemedies(
   surroundings: Surroundings,
 ): Advice {
   const failures = failed.flatMap(({ candidate: { node } }) => rollout?.failures.get(node) ?? []);
+  if (failures.some(({ cause }) => cause.hasOpened)) return remediesAfterOpening(unit.id);
   const isForwardOnly = failures.some(({ cause }) => cause.isForwardOnly);
   const steps = usualRemedies(unit, failed, rollout, surroundings).map((step) =>
     step.do === "revert" && isForwardOnly ? CORRECT : step,
@@ -43,6 +44,14 @@ export function suggestRemedies(
   // The change itself may be what does not fit.
   const before = `free disk space on ${abbreviateList(full)}, then `;
   return [{ ...retry, before }, ...steps.filter((step) => step !== retry)];
+}
+
+function remediesAfterOpening(unit: string): Advice {
+  return [
+    { do: "follow", text: "merge a corrected release, which keeps the data" },
+    { do: "roll-back-role", unit, withData: true, effect: DISCARDS_WRITES },
+    { do: "retry", unit },
+  ];
 }
 
 /**

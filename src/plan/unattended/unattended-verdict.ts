@@ -41,11 +41,29 @@ export function judgeUnattended(
 function serviceObstacles({ service, from, to, isChecked }: ImageUpdate): readonly UnattendedObstacle[] {
   const [before, after] = [parseImage(from).repository, parseImage(to.image).repository];
   if (before !== after) return [{ kind: "repository", message: `${service} moves from ${before} to ${after}` }];
-  const risks = [...to.risks, ...to.mounts.filter(mountGrantsAccess).map(({ source }) => `mounts ${source}`)];
+  const risks = [
+    ...to.risks,
+    ...majorVersionRisks(from, to),
+    ...to.mounts.filter(mountGrantsAccess).map(({ source }) => `mounts ${source}`),
+  ];
   return [
     ...risks.slice(0, 1).map((risk) => ({ kind: "service" as const, message: `${service} ${risk}` })),
     ...(isChecked ? [] : [{ kind: "unchecked" as const, message: `${service} has no healthcheck` }]),
   ];
+}
+
+/** Before 1.0, the second number is the major version. A tag without a number, such as `latest`, may hide any. */
+function majorVersionRisks(from: string, { image, keepsMajorVersion }: ImageUpdate["to"]): readonly string[] {
+  if (!keepsMajorVersion) return [];
+  // A tag may also name the database that an extension runs in, as `pg16` does.
+  const majorOf = (one: string): string | undefined => {
+    const { tag } = parseImage(one);
+    const own = /^v?(0\.\d+|\d+)/.exec(tag)?.[1];
+    return [own, /pg(\d+)/.exec(tag)?.[1]].filter(Boolean).join(" ") || undefined;
+  };
+  const [before, after] = [majorOf(from), majorOf(image)];
+  if (before === undefined || after === undefined) return ["holds data, and its tag names no major version"];
+  return before === after ? [] : ["holds data, and gets another major version"];
 }
 
 /** A newer image may contain the release that was rolled back, and would end its hold. */

@@ -1,6 +1,7 @@
 import {
   adviceOf,
   effectOf,
+  formatAction,
   freezeWords,
   type Hint,
   leadOf,
@@ -79,7 +80,7 @@ function onGitHub(step: NextStep): readonly Part[] {
     case "revert":
       return [comment("revert", step.unit)];
     case "roll-back-role":
-      return [comment(...rollbackWords(step))];
+      return [step.withData ? `on the command line, ${formatAction(step)}` : comment(...rollbackWords(step))];
     case "withdraw":
       return [comment("revert", step.unit, REASON_FLAG)];
     case "show-status":

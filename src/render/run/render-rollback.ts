@@ -1,6 +1,8 @@
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
-import type { Advice } from "../../model/next-step.ts";
+import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
+import { type Advice, formatStep, type NextStep } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { nameChanges } from "../../plan/rollback/role-rollback.ts";
 import type { Paint } from "../text/colour.ts";
@@ -33,8 +35,21 @@ export interface RolledBackRole {
   readonly hold: string | null;
 }
 
+/** The data of a stack on one node that goes back with its role. */
+export interface ReturnedData {
+  readonly node: string;
+  readonly name: string;
+  readonly snapshot: Snapshot;
+  readonly isDone: boolean;
+  /** The snapshot of what was discarded, and the command that brings it back. */
+  readonly replaced: string | null;
+  readonly undo: NextStep | null;
+  readonly finish: NextStep;
+}
+
 export interface RollbackView {
   readonly roles: readonly RolledBackRole[];
+  readonly data: readonly ReturnedData[];
   readonly isDryRun: boolean;
   /** Whether every node had returned before the request. */
   readonly isUnchanged: boolean;
@@ -47,7 +62,7 @@ export interface RollbackView {
 
 /** Renders the plan or the result of `rollback`. Nodes with the same result share their lines. */
 export function renderRollback(
-  { roles, isDryRun, isUnchanged, drains, stopped, next }: RollbackView,
+  { roles, data, isDryRun, isUnchanged, drains, stopped, next }: RollbackView,
   paint: Paint,
 ): string {
   const holds = new Set(roles.flatMap((role) => role.hold ?? []));
@@ -56,6 +71,7 @@ export function renderRollback(
   const lines = [
     ...(isUnchanged ? [paint.yellow("Nothing changed: every node had already returned.")] : []),
     ...roles.flatMap((role) => roleLines(role, isDryRun, paint)),
+    ...data.flatMap((one) => dataLines(one, isDryRun, paint)),
     ...drains.map(({ on, what }) => `would run ${what} on ${on}`),
     ...(stopped === null ? [] : [paint.red(`the run ended early (${stopped}); the next one continues`)]),
     "",
@@ -78,6 +94,17 @@ function roleLines(
     `  undoes: ${nameChanges(undoes)}`,
     ...stays.map((text) => paint.yellow(`  stays: ${escapeUnprintable(text)}`)),
     ...irreversible.map((text) => paint.yellow(`  overridden: ${escapeUnprintable(text)}`)),
+  ];
+}
+
+function dataLines({ node, name, snapshot, isDone, undo }: ReturnedData, isDryRun: boolean, paint: Paint): string[] {
+  const discarded = `what was written since ${formatTimestamp(snapshot.at)}`;
+  const source = `snapshot ${shortSnapshotId(snapshot.id)}`;
+  if (isDryRun)
+    return [paint.yellow(`  ${name} on ${node} would get ${source}: ${discarded} would be saved, and then discarded`)];
+  return [
+    `  ${name} on ${node} ${isDone ? `is back at ${source}, without ${discarded}` : paint.red(`is not back at ${source}`)}`,
+    ...(undo === null ? [] : [`  to bring those writes back: ${formatStep(undo)}`]),
   ];
 }
 

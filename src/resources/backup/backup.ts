@@ -6,6 +6,7 @@ import { DATA_STATUSES } from "../../shell/backup/backup-queries.ts";
 import { simulateActivation } from "../../simulation/backups.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding, ResourceProblem, ResourceType } from "../contract.ts";
 import { backupFacts } from "../data/backup-facts.ts";
+import { BACKUP_ASSET } from "../data/data-set.ts";
 import { BACKUP_ENV_FILE, dataStatuses, INSTALLED_BACKUP, installedBackup } from "../data/node-records.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { declaredPath } from "../paths/declared-path.ts";
@@ -46,7 +47,7 @@ export const backup: ResourceType<BackupSpec> = {
       : { external: spec.external };
   },
   problems,
-  assets: () => ["backup:node"],
+  assets: () => [BACKUP_ASSET],
   stands: (_resource, facts) => installedBackup(facts) !== null,
   removal: ({ state }) => (state === "absent" ? null : { state: "absent" }),
   writes: () => [],

@@ -10,7 +10,8 @@ const PARAMS = {
   restart: "true if a running container stops",
   reload: "true if a service under `reload_with` is reloaded",
   data_warning:
-    "set if a service that may hold data gets a new image, and the stack has no `holds_data`, or if a database would ignore its rotated password",
+    "what a release that may convert data does about it, or that a database would ignore its rotated password",
+  closed: "true if the stack stops, its data is saved, and it starts closed",
   because: "the resources whose change restarts a service",
   awaits_engine: "true if an earlier resource may change the engine, so that images are pulled only after the drain",
   secrets: "the secrets that this run lacks; nothing is changed without them",
@@ -76,6 +77,7 @@ export const COMPOSE_DOCS: ResourceDocs = {
       severity: "drift",
       means: "it shares a namespace with a service that changes, or depends on it with `restart: true`",
     },
+    { codes: ["closed-release"], severity: "drift", means: "a release whose data goes back stops every service" },
     {
       codes: ["cut-off"],
       severity: "drift",
@@ -165,6 +167,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       codes: ["data-missing"],
       severity: "error",
       means: "a service would start without data that it has had, so nothing of the role is changed",
+    },
+    {
+      codes: ["rollback-data"],
+      severity: "error",
+      means: "a release could not save its data or start closed, so nothing of the role is changed",
     },
     {
       codes: ["network-differs"],

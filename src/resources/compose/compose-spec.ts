@@ -15,6 +15,13 @@ export type StackVariables = Readonly<Record<string, string | SecretReference>>;
 /** Text for the container's `sh`, or a program and its arguments. */
 export type ContainerCommand = string | readonly string[];
 
+/** How a service writes its storage to a stream, and reads it back. */
+export interface StorageDump {
+  readonly service: string;
+  readonly dump: ContainerCommand;
+  readonly load: ContainerCommand;
+}
+
 export interface ComposeSpec extends ResourceSpec {
   readonly type: "compose";
   readonly name: string;
@@ -35,7 +42,7 @@ export interface ComposeSpec extends ResourceSpec {
     | undefined;
   readonly jobs?: readonly string[] | undefined;
   readonly holds_data?: readonly string[] | undefined;
-  readonly data?: Readonly<Record<string, "include" | "external" | "disposable">> | undefined;
+  readonly data?: Readonly<Record<string, "include" | "external" | "disposable" | StorageDump>> | undefined;
   readonly data_check?: Readonly<Record<string, ContainerCommand>> | undefined;
   readonly start_first?: readonly string[] | undefined;
   readonly build?: readonly string[] | undefined;
@@ -45,6 +52,7 @@ export interface ComposeSpec extends ResourceSpec {
     | undefined;
   readonly ensure_networks?: Readonly<Record<string, Omit<EnsuredNetwork, "name">>> | undefined;
   readonly rollback_after_jobs: boolean;
+  readonly rollback_data?: boolean | undefined;
   readonly timeout?: number | undefined;
   readonly derived?: StackModel;
 }
@@ -55,6 +63,11 @@ const OWNER = /^\w[\w.-]{0,31}\$?:\w[\w.-]{0,31}\$?$/;
 
 const names = z.array(z.string().regex(SERVICE_NAME, "must be a name from the Compose file")).optional();
 const command = z.union([text, z.array(text).min(1)], { error: "must be a command, as text or as a list of words" });
+const dump = z.strictObject({
+  service: z.string().regex(SERVICE_NAME, "must be a name from the Compose file"),
+  dump: command,
+  load: command,
+});
 const subnet = z.cidrv4({ error: "must be an IPv4 range, such as 172.30.0.0/24" });
 const secret = z.strictObject(
   { secret_ref: secretRef.transform(secretRefText) },
@@ -116,11 +129,13 @@ export const composeSchema = z
     data: z
       .record(
         z.string(),
-        z.enum(["include", "external", "disposable"], { error: "must be include, external or disposable" }),
+        z.union([z.enum(["include", "external", "disposable"]), dump], {
+          error: "must be include, external, disposable or { service, dump, load }",
+        }),
       )
       .optional()
       .describe(
-        "Volume or path, as the Compose file writes it → `include`, `external` (another tool saves it) or `disposable`. By default, a [backup](../../guides/backups.md) has the stack's local volumes and its mounts below `path`.",
+        "Volume or path, as the Compose file writes it → `include`, `external` (another tool saves it), `disposable`, or `{ service, dump, load }`: the commands with which that service prints and reads a [dump](../../guides/migrations.md#dumps). By default, a [backup](../../guides/backups.md) has the stack's local volumes and its mounts below `path`.",
       ),
     data_check: z
       .record(z.string().regex(SERVICE_NAME, "must be a name from the Compose file"), command)
@@ -163,6 +178,12 @@ export const composeSchema = z
     rollback_after_jobs: boolean
       .prefault("false")
       .describe("true: the old containers still work after the jobs have run, so a failed change is rolled back."),
+    rollback_data: boolean
+      .optional()
+      .meta({ default: false })
+      .describe(
+        "true: a release with a new image or a job stops the stack, saves its data, and starts without being reachable. If it fails then, [the data goes back](../../guides/migrations.md) with it.",
+      ),
     timeout: duration
       .optional()
       .describe("How long each pull, build, job or start may take. Default: the fleet's `step_timeout`."),

@@ -16,7 +16,7 @@ import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } f
 import { describeHiddenFiles } from "./data/hidden-files.ts";
 import { whyReleaseIsIrreversible } from "./data/irreversible-release.ts";
 import { missingMountProblems } from "./data/mounted-files.ts";
-import { dataChecksOf, STACK_DATA } from "./data/stack-data.ts";
+import { dataCommandsOf, STACK_DATA } from "./data/stack-data.ts";
 import type { ServiceModel } from "./project/stack-model.ts";
 import { neededReloads, type Surroundings, switchOf } from "./proxy/callers.ts";
 import { keptValidationsOf, reloadOf } from "./proxy/reloads.ts";
@@ -50,7 +50,7 @@ const stack: ResourceType<ComposeSpec> = {
   readsEarlier: () => true,
   stands: ({ spec }, facts) => existsOnNode(stackOnNode(spec.name, facts)),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  runs: dataChecksOf,
+  runs: dataCommandsOf,
   queries: (spec, _secrets, bound) => ({
     ...NO_QUERIES,
     stacks: [spec.name],

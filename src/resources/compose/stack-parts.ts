@@ -24,6 +24,7 @@ export function expandStack(
     ...rest,
     path: directory,
     rollback_after_jobs: String(rollback_after_jobs),
+    rollback_data: spec.rollback_data?.toString(),
     project_vars: project_vars?.toString(),
     ensure_networks: ensure_networks && writtenNetworks(ensure_networks),
     timeout: timeout === undefined ? undefined : `${timeout}ms`,

@@ -1,5 +1,5 @@
 import { abbreviateList } from "../../kit/text.ts";
-import type { DataStatus } from "../../model/data/data-status.ts";
+import { type DataStatus, IS_CLOSED } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { DataCapability, DeclaredResource, ResourceFinding } from "../contract.ts";
 import { type DataSet, storageOf } from "./data-set.ts";
@@ -28,6 +28,11 @@ export function awaitingFinding(
   return { verb: "noop", severity: "error", reasons: [DATA_MISSING, cause], params };
 }
 
+function unfinishedFinding(resource: DeclaredResource, name: string, cause: string): ResourceFinding {
+  const finding = awaitingFinding(resource, name, cause);
+  return { ...finding, params: { ...finding.params, is_unfinished: true } };
+}
+
 /** The node's own backups are as old as its copy, so only a move can bring the present data. */
 function outdatedFinding(resource: DeclaredResource, name: string): ResourceFinding {
   const finding = awaitingFinding(resource, name, "its data has moved to another node, so this copy is outdated", true);
@@ -38,13 +43,14 @@ function outdatedFinding(resource: DeclaredResource, name: string): ResourceFind
 
 /**
  * Returns whether this run restores the data. A request that was abandoned before it changed anything is no longer enough.
- * Only the command finishes a move, because the other node may have returned to service since.
+ * Only the command finishes a move, because the other node may have returned to service since. The same holds for
+ * the data of a failed release, which belongs to the release before it.
  */
 export function isRestoreDue({ data }: DeclaredResource, name: string, facts: NodeFacts): boolean {
   const status = dataStatusOf(name, facts);
   if (data === undefined || requestedSnapshot(status) === undefined) return false;
   const isOwn = data.names.some((node) => status.request?.includes(`repository ${node}`));
-  return data.isRestoring || (isOwn && isUnfinished(status));
+  return data.isRestoring || (isOwn && isUnfinished(status) && !status.request?.includes(IS_CLOSED));
 }
 
 function isUnfinished({ request, begun, restored }: DataStatus): boolean {
@@ -77,7 +83,9 @@ export function findAwaitedData<Resource extends DeclaredResource>(
   const status = dataStatusOf(set.name, facts);
   const expected = resource.data?.expected.get(set.name);
   if (isRestoreDue(resource, set.name, facts)) return null;
-  if (isUnfinished(status)) return awaitingFinding(resource, set.name, "its restore has not finished");
+  if (status.request?.includes(IS_CLOSED))
+    return unfinishedFinding(resource, set.name, "a release has not opened, and the data from before it is not back");
+  if (isUnfinished(status)) return unfinishedFinding(resource, set.name, "its restore has not finished");
   if (status.request !== undefined)
     return awaitingFinding(
       resource,

@@ -9,6 +9,10 @@ export interface DataSet {
   readonly holders: readonly string[];
   /** The image of each service. */
   readonly images: ReadonlyMap<string, string>;
+  /** For a stack, what identifies the images and jobs that write its data. */
+  readonly version?: string;
+  /** Set if its releases save the data first, so that a rollback can restore it. */
+  readonly returnsWithRelease?: boolean;
   /** What the node needs to know besides its containers. It is empty if the resource declares nothing. */
   readonly declaration: string;
 }
@@ -20,9 +24,13 @@ export interface DeclaredStorage {
   readonly source: string | null;
   /** Where services have it, as `SERVICE:TARGET`. */
   readonly places: readonly string[];
+  /** Set if it is saved as a dump, which this service writes and loads. */
+  readonly dump?: { readonly service: string } | undefined;
   /** `possible` is covered too, but may hold nothing except settings that the role ships. */
   readonly use: "covered" | "possible" | "disposable" | "external" | "uncovered";
 }
+
+export const BACKUP_ASSET = "backup:node";
 
 export type Filling = "filled" | "empty" | "missing";
 

@@ -14,7 +14,7 @@ export const TRANSFER_MS = 24 * 3_600_000;
 
 export const RESTORES_DATA = "restores data";
 
-const INSTALL_SCRIPT = `rc_my_store_for_backup "$rc_state/backup/backup" ${quote(BACKUP_SCRIPT)}`;
+export const INSTALL_SCRIPT = `rc_my_store_for_backup "$rc_state/backup/backup" ${quote(BACKUP_SCRIPT)}`;
 
 export function renderDataFile(name: string, file: DataFile): string {
   return `"$rc_state"${quote(dataFilePath(name, file).slice(STATE_DIRECTORY.length))}`;

@@ -1,10 +1,12 @@
 import followUnitsScript from "../services/follow-units.sh";
 import drillScript from "./drill.sh";
 import drillCopyScript from "./drill-copy.sh";
+import dumpScript from "./dump.sh";
 import extractScript from "./extract.sh";
 import frameScript from "./frame.sh";
 import handOverScript from "./hand-over.sh";
 import mainScript from "./main.sh";
+import releaseScript from "./release.sh";
 import repositoryScript from "./repository.sh";
 import restoreScript from "./restore.sh";
 import retentionScript from "./retention.sh";
@@ -12,7 +14,7 @@ import saveScript from "./save.sh";
 import stallScript from "./stall.sh";
 import storageScript from "./storage.sh";
 
-/** The script that a node's timer runs. It is in no digest, so only a change of the backup or an operator's command replaces it. */
+/** The script that a node's timer runs. It is in no digest, so only a change of the backup or of data, or an operator's command, replaces it. */
 export const BACKUP_SCRIPT = [
   frameScript,
   followUnitsScript,
@@ -20,10 +22,12 @@ export const BACKUP_SCRIPT = [
   storageScript,
   stallScript,
   saveScript,
+  dumpScript,
   retentionScript,
   extractScript,
   restoreScript,
   handOverScript,
+  releaseScript,
   drillScript,
   drillCopyScript,
   mainScript,

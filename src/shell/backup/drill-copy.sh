@@ -4,15 +4,16 @@ live_container() {
     --filter "label=com.docker.compose.service=$service" --filter label=com.docker.compose.oneoff=False | head -n 1
 }
 
-# Starts copies of the checked services on the storage below a root, each after those that it depends on.
+# ROOT SERVICE...: starts copies of services in turn, on the storage below a root. An empty root stands for the real storage.
 start_copy() {
   local root="$1" service
-  describe_copy "$root" >"$work/copy" || return
+  describe_copy "$@" >"$work/copy" || return
+  shift
   sed 's/\$/$$/g' "$work/copy" >"$work/copy.yaml"
-  for service in $(values_of start "$own/declared"); do
+  for service; do
     run_compose -f "$work/copy.yaml" up -d --wait --no-deps "$service" >"$home/check-output" 2>&1 </dev/null && continue
     docker logs --tail 200 "rollcall-drill-$service" >>"$home/check-output" 2>&1
-    fail "$service does not start on the restored data; $home/check-output on the node has its log" || return
+    fail "$service does not start in an isolated copy; $home/check-output on the node has its log" || return
   done
 }
 
@@ -25,6 +26,7 @@ run_compose() {
 # node. Without an address on its bridge, the network does not reach the node's own services either.
 describe_copy() {
   local root="$1" service id template
+  shift
   template='    image: {{json .Image}}
     entrypoint: {{with .Config.Entrypoint}}{{json .}}{{else}}[]{{end}}
     command: {{with .Config.Cmd}}{{json .}}{{else}}[]{{end}}
@@ -32,6 +34,7 @@ describe_copy() {
     user: {{json .Config.User}}
     working_dir: {{json .Config.WorkingDir}}
     hostname: {{json .Config.Hostname}}
+    stop_signal: {{with .Config.StopSignal}}{{json .}}{{else}}SIGTERM{{end}}
     group_add: {{with .HostConfig.GroupAdd}}{{json .}}{{else}}[]{{end}}
     cap_drop: {{with .HostConfig.CapDrop}}{{json .}}{{else}}[]{{end}}
     tmpfs: [{{range $path, $options := .HostConfig.Tmpfs}}{{json (printf "%s:%s" $path (or $options "rw"))}}, {{end}}]
@@ -42,7 +45,7 @@ describe_copy() {
   echo 'name: rollcall-drill
 networks: { default: { internal: true, driver_opts: { com.docker.network.bridge.inhibit_ipv4: "true" } } }
 services:'
-  for service in $(values_of start "$own/declared"); do
+  for service; do
     id=$(live_container "$service")
     [ -n "$id" ] || fail "$service has no container" || return
     echo "  \"$service\":
@@ -60,7 +63,7 @@ services:'
 # Every mount is below the root. Single files and the stack's own directories are copied there, which leaves sockets behind.
 # Other storage is empty.
 describe_mounts() {
-  local wanted="$1" root="$2" directory id type is_writable source target path
+  local wanted="$1" root="$2" directory id type is_writable is_read_only source target path
   directory=$(values_of path "$state/stack-$stack")
   while IFS=$tab read -r id _ _ _ type is_writable _ source target; do
     [ "$id" = "$wanted" ] || continue
@@ -71,6 +74,11 @@ describe_mounts() {
     path=$(source=$source awk -F "$tab" '$3 == ENVIRON["source"] { print $4; exit }' "$work/covered")
     path=${path:-$(readlink -m -- "$source")}
     [ -d "$path" ] || [ -f "$path" ] || continue
+    if [ -z "$root" ]; then
+      [ "$is_writable" = true ] && is_read_only=false || is_read_only=true
+      printf '      { type: bind, source: "%s", target: "%s", read_only: %s },\n' "$(escape_text "$path")" "$(escape_text "$target")" "$is_read_only"
+      continue
+    fi
     if is_restored "$path"; then
       copy_shipped "$path" "$root"
     elif [ -f "$path" ] || { [ "$is_writable" = false ] && is_within "$source" "$directory"; }; then
@@ -93,7 +101,7 @@ is_restored() {
   while IFS=$tab read -r _ _ _ _ _ _ restored; do
     if is_within "$path" "$restored"; then return 0; fi
   done <"$work/pairs"
-  return 1
+  cut -f 7 "$work/loads" | grep -qxF -- "$path"
 }
 
 copy_shipped() {

@@ -41,16 +41,18 @@ run_drill() {
     [ "$(measure "$root$path" | cut -f 1,2)" = "$files$tab$bytes" ] ||
       fail "$key was restored with other files than the $files that were saved" || return
   done <"$work/pairs"
+  while IFS=$tab read -r _ _ _ _ _ _ path; do create_empty_like "$path" "$root$path"; done <"$work/loads"
+  load_dumps "$root" || return
   grep -qs '^check ' "$own/declared" || return 0
   need_failing_checks || return
-  start_copy "$root" || return
+  start_checked_services "$root" || return
   run_checks pass && proof=checked
 }
 
 # A fifth more, and 200 MB, leave room for the live data to grow meanwhile.
 describe_lacking_room() {
   local needed service
-  needed=$(awk -F "$tab" '{ sum += $5 } END { printf "%.0f", sum * 1.2 + 204800 }' "$work/pairs")
+  needed=$(awk -F "$tab" '{ sum += $5 } END { printf "%.0f", sum * 1.2 + 204800 }' "$work/pairs" "$work/loads")
   if [ "$(free_kilobytes "$home")" -lt "$needed" ]; then
     echo "it needs $((needed / 1024)) MB free in $state"
     return
@@ -62,12 +64,18 @@ describe_lacking_room() {
   [ "$(awk '$1 == "MemAvailable:" { print $2 }' /proc/meminfo)" -ge "$needed" ] || echo "it needs $((needed / 1024)) MB of free memory"
 }
 
+# shellcheck disable=SC2046 # The names contain no spaces.
+start_checked_services() {
+  local root="$1"
+  start_copy "$root" $(values_of start "$own/declared")
+}
+
 # A check that passes on empty storage proves nothing, so a new one is tried there first.
 need_failing_checks() {
   local root="$home/drill-empty" path
   [ "$(cat -- "$own/checks-can-fail" 2>/dev/null)" != "$(sum_checks)" ] || return 0
   while IFS=$tab read -r _ _ _ _ _ _ path; do create_empty_like "$home/drill$path" "$root$path"; done <"$work/pairs"
-  if start_copy "$root"; then run_checks fail || return; fi
+  if start_checked_services "$root"; then run_checks fail || return; fi
   remove_copy
   rm -rf -- "$root"
   store "$own/checks-can-fail" "$(sum_checks)"
@@ -104,7 +112,6 @@ run_checks() {
 }
 
 remove_drill() {
-  [ -d "$home/drill" ] || [ -d "$home/drill-empty" ] || return 0
   remove_copy
   rm -rf --one-file-system -- "$home/drill" "$home/drill-empty"
 }

@@ -3,13 +3,15 @@ read_record() {
   local wanted="$1"
   run_restic 300 dump --no-lock "$wanted" "$own/record" || return
   head -c 1000000 "$work/output" >"$work/record"
-  grep -q '^storage ' "$work/record" || fail "the snapshot lists no storage"
+  grep -qE '^(storage|dump) ' "$work/record" || fail "the snapshot lists no storage"
 }
 
 # Pairs the record's storage with the present one, by its key or else by its mount. Writes $work/pairs, with tabs between
-# KEY TYPE FILES BYTES KILOBYTES FORMER_PATH PATH, and the former paths without a partner to $work/unused.
+# KEY TYPE FILES BYTES KILOBYTES FORMER_PATH PATH, and the former paths without a partner to $work/unused. It also pairs the dumps.
 pair_storage() {
   local lost
+  # What a closed release has dumped, it has left untouched.
+  if is_closed; then : >"$work/loads"; else pair_dumps; fi || return
   : >"$work/unused"
   lost=$(values_of storage "$work/record" | awk -F "$tab" -v OFS="$tab" -v pairs="$work/pairs" -v unused="$work/unused" '
     FILENAME != "-" { by_key[$1] = $4; by_mount[$2] = $4; present++; next }
@@ -26,12 +28,13 @@ pair_storage() {
       if (paired < present) print lost
     }' "$work/storage" -)
   [ -z "$lost" ] || fail "the snapshot has $lost, and the stack has other storage in its place; mount it under that name or at that target" || return
-  [ -s "$work/pairs" ] || fail "the snapshot has none of the present storage"
+  [ -s "$work/pairs" ] || grep -q '^dump ' "$work/record" || fail "the snapshot has none of the present storage"
 }
 
 # Restores the pairs below a root, which is empty for the real paths. They must hold nothing but what is excluded.
 extract() {
   local wanted="$1" root="$2" type path
+  [ -s "$work/pairs" ] || return 0
   while IFS=$tab read -r _ type _ _ _ _ path; do
     (umask 022 && mkdir -p -- "$(dirname -- "$root$path")") || fail "$path cannot be created" || return
     if [ "$type" = file ]; then

@@ -1,7 +1,9 @@
 clean_up() {
   systemctl stop rollcall-backup-stall.service 2>/dev/null
   thaw
+  systemctl stop rollcall-backup-copy.service 2>/dev/null
   remove_drill
+  forget_dumps
 }
 
 begin_work() {
@@ -68,7 +70,7 @@ print_snapshots() {
 print_contents() {
   open_for_reading "$1" "$2" && read_record "$3" || return
   grep '^image ' "$work/record" | head -n 200
-  values_of storage "$work/record" | head -n 200 | awk -F "$tab" '{ print "has " $1; print "has " $2 }'
+  list_saved "$work/record" | head -n 200 | awk -F "$tab" '{ print "has " $1; print "has " $2 }'
 }
 
 # Reading needs no lock, and must not disturb a backup.
@@ -97,6 +99,10 @@ main() {
     prepare-restore) begin_step && prepare_restore "$@" ;;
     put-back) begin_step && select_data "$1" && put_back ;;
     finish-restore) finish_restore "$@" ;;
+    begin-release) begin_step && select_data "$1" && shift && begin_release "$@" ;;
+    close-release) open_own_repository && select_data "$1" && shift && close_release "$@" ;;
+    open-release) select_data "$1" && open_release "$2" ;;
+    cancel-release) clean_up && select_data "$1" && cancel_release ;;
     accept) select_data "$1" && accept_storage ;;
     hand-over) begin_step && hand_over "$@" ;;
     snapshots) print_snapshots "$@" ;;
@@ -104,6 +110,7 @@ main() {
     restic) open_own_repository && exec restic "$@" ;;
     clean-up) clean_up ;;
     thaw) thaw ;;
+    remove-copy) remove_copy ;;
     stall) { open_own_repository && select_data "$1" && freeze && pass_while_still; } || report_to_parent ;;
     extract)
       { need_restic && open_own_repository && select_data "$1" && RESTIC_REPOSITORY=$2 && extract_confined "$3" "$4"; } ||

@@ -33,10 +33,11 @@ run_restic() {
   shift
   while :; do
     # shellcheck disable=SC2086 # The frame is a command with its arguments.
-    timeout -k 5 "$seconds" ${restic_frame-} restic "$@" >"$work/output" 2>"$work/errors" </dev/null 8>&-
+    timeout -k 5 "$seconds" ${restic_frame-} restic "$@" >"$work/output" 2>"$work/errors" <"${restic_input:-/dev/null}" 8>&-
     status=$?
     [ "$status" != 0 ] || return 0
-    [ "$tries" -lt 30 ] && grep -q 'already locked' "$work/errors" || break
+    # A stream cannot be read twice.
+    [ "$tries" -lt 30 ] && [ -z "${restic_input-}" ] && grep -q 'already locked' "$work/errors" || break
     # This removes only the locks of processes that have ended, such as a pass that was killed. Others get five minutes.
     [ "$tries" = 0 ] || sleep 10
     timeout 120 restic unlock >/dev/null 2>&1 </dev/null 8>&-
@@ -138,7 +139,7 @@ list_snapshots() {
       for (i = 1; i <= count; i++) {
         at = index(all[i], "=")
         if (at > 0) tag[substr(all[i], 1, at - 1)] = substr(all[i], at + 1)
-        else if (all[i] ~ /^(complete|emptied|replaced|unfinished)$/) tag["state"] = all[i]
+        else if (all[i] ~ /^(complete|emptied|replaced|dump|unfinished)$/) tag["state"] = all[i]
       }
     }
     /^id:/ && tag["data"] != "" && tag["id"] != "" && tag["state"] != "" {

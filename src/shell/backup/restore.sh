@@ -134,34 +134,40 @@ begin_together() { [ -f "$own/restored" ] || store "$own/begun" "$(values_of sna
 prepare_one() {
   [ ! -f "$own/restored" ] || return 0
   list_storage || return
-  if [ -f "$own/begun" ]; then stop_writers; else save_before_restore; fi
+  if is_closed; then
+    { [ -f "$own/begun" ] || save_failed_release; } && stop_writers && empty_fresh_storage
+  elif [ -f "$own/begun" ]; then
+    stop_writers
+  else
+    save_before_restore
+  fi
 }
 
-is_untouched() { [ "$(values_of overwrites "$own/request")" = yes ] && [ ! -f "$own/begun" ] && [ ! -f "$own/restored" ]; }
+is_untouched() {
+  [ "$(values_of overwrites "$own/request")" = yes ] && [ ! -f "$own/begun" ] && [ ! -f "$own/restored" ] && ! is_closed
+}
 
+# A request that belongs to a rollback stays, because the earlier release must wait for its data.
 withdraw_request() {
   resume_writers
-  rm -f -- "$own/request"
+  grep -qx 'rollback yes' "$own/request" || rm -f -- "$own/request"
 }
 
 save_before_restore() {
   open_source || return
   if [ -s "$work/storage" ]; then pair_storage && need_space || return; fi
   open_own_repository
-  if ! storage_has_files; then
-    stop_writers
-    return
-  fi
-  list_snapshots && number_snapshot && take_snapshot stop && label_snapshot replaced || return
-  store "$own/replaced" "$snapshot"
+  if storage_has_files; then save_replaced && store "$own/replaced" "$snapshot"; else stop_writers; fi
 }
+
+save_replaced() { list_snapshots && number_snapshot && take_snapshot stop && label_snapshot replaced; }
 
 # What the storage holds now makes room for the snapshot.
 need_space() {
   local kilobytes path lacking
-  lacking=$(while IFS=$tab read -r _ _ _ _ kilobytes _ path; do
+  lacking=$(cat -- "$work/pairs" "$work/loads" | while IFS=$tab read -r _ _ _ _ kilobytes _ path; do
     echo "$(free_kilobytes "$path") $((kilobytes - $(measure "$path" | cut -f 3)))"
-  done <"$work/pairs" | awk '{ needed[$1] += $2 } END { for (free in needed) if (needed[free] > free + 0) print int((needed[free] - free) / 1024) + 1 }')
+  done | awk '{ needed[$1] += $2 } END { for (free in needed) if (needed[free] > free + 0) print int((needed[free] - free) / 1024) + 1 }')
   [ -z "$lacking" ] || fail "the disk lacks ${lacking%%[!0-9]*} MB for the snapshot"
 }
 
@@ -171,21 +177,25 @@ put_back() {
   [ ! -f "$own/restored" ] || return 0
   list_storage && stop_writers && open_source && pair_storage || return
   # What the snapshot has left out stays, even if it counts as data by now.
-  values_of exclude "$work/record" >>"$work/excluded"
+  cut -f 6 "$work/loads" | escape_patterns >"$work/loaded"
+  values_of exclude "$work/record" | grep -vxFf "$work/loaded" >>"$work/excluded"
   list_declared keep | tee -- "$work/kept-files" | escape_patterns >>"$work/excluded"
   spare_shared_storage
   need_space || return
   store "$own/begun" "$wanted" || return
-  awk -F "$tab" '{ print $5, $7 }' "$work/pairs" >"$own/progress"
+  awk -F "$tab" '{ print $5, $7 }' "$work/pairs" "$work/loads" >"$own/progress"
   while IFS=$tab read -r _ _ _ _ _ _ path; do empty_path "$path" || return; done <"$work/pairs"
+  while IFS=$tab read -r _ _ _ _ _ _ path; do empty_path "$path" || return; done <"$work/loads"
   extract "$wanted" '' || return
   while IFS=$tab read -r key _ files _ _ _ path; do
     [ "$files" -le "$(grep -cF -- "$path/" "$work/kept-files")" ] || has_files "$path" || fail "restic has restored no file of $key" || return
   done <"$work/pairs"
   [ -z "$(values_of writer "$own/declared")" ] || map_owners || return
+  load_dumps '' || return
   flush_storage
-  open_own_repository && list_snapshots && start_id || return
-  store "$own/filled" "$(cut -f 7 "$work/pairs")" || return
+  # After a failed release, the snapshot is still the newest backup.
+  is_closed || { open_own_repository && list_snapshots && start_id && forget_later_releases; } || return
+  store "$own/filled" "$(cut -f 7 "$work/pairs" "$work/loads")" || return
   store "$own/restored" "$wanted" || return
   rm -f -- "$own/begun" "$own/progress" "$own/mark" "$own/handed-over"
 }

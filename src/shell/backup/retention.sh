@@ -1,11 +1,13 @@
 # Reads the list of one data's snapshots, and prints those that have expired. A backup must be old by the clock and by the
 # number of later ones, so that neither a wrong clock nor many manual backups remove it. Earlier IDs stay until this one has
-# passed a drill and is itself older than the retention.
+# passed a drill and is itself older than the retention. A dump goes with the snapshot that follows it.
 select_expired() {
   local own_id="$1" drilled="$2" oldest_time
   oldest_time=$(($(date +%s) - $(values_of retention "$home/settings")))
   awk -v own_id="$own_id" -v drilled="$drilled" -v oldest_time="$oldest_time" -v kept="$(values_of keep "$home/settings")" '
     { snapshot = $1; id = $3; label = $5; is_old = $6 < oldest_time }
+    label == "dump" { if (id in latest) owners[snapshot] = latest[id]; next }
+    label != "unfinished" { latest[id] = snapshot }
     id != own_id && id + 0 >= own_id + 0 { is_superseded = 1; next }
     id != own_id { if (is_old) earlier[snapshot]; next }
     label == "complete" { backups++; if (snapshot == drilled) has_drill = 1 }
@@ -13,8 +15,9 @@ select_expired() {
     is_old && backups > kept { has_lasted = 1; if (snapshot != drilled) expired[snapshot] }
     END {
       if (is_superseded) exit
+      if (has_drill && has_lasted) for (snapshot in earlier) expired[snapshot]
+      for (snapshot in owners) if (owners[snapshot] in expired) print snapshot
       for (snapshot in expired) print snapshot
-      if (has_drill && has_lasted) for (snapshot in earlier) print snapshot
     }'
 }
 

@@ -1,7 +1,11 @@
 # Backs up the selected data, and records the result. With `stop`, its writers are stopped for the second pass, and stay so.
+# All storage is then saved as files, except what a file of `carried` dumps lists.
 back_up() {
-  local how="${1-stall}"
-  if save_newest "$how"; then
+  local how="${1-stall}" carried="${2-/dev/null}" status
+  save_newest "$how" "$carried"
+  status=$?
+  forget_dumps
+  if [ "$status" = 0 ]; then
     rm -f -- "$own/failure" "$own/accepted"
     return 0
   fi
@@ -10,7 +14,7 @@ back_up() {
 }
 
 save_newest() {
-  local how="$1" emptied
+  local how="$1" carried="$2" emptied
   list_storage || return
   if [ -n "$stack" ]; then list_empty_services; else list_leaving_links; fi >>"$work/uncovered"
   store "$own/uncovered" "$(sort -u "$work/uncovered")" || return
@@ -32,6 +36,7 @@ save_newest() {
   number_snapshot || return
   # A service may remove its temporary files when it stops.
   if [ "$how" = stop ]; then write_record && emptied=$(find_lost_storage) || return; fi
+  if [ "$how" = stop ]; then cat -- "$carried" >"$work/dumps" && leave_out_dumps; else choose_dumps && take_dumps stall; fi || return
   take_snapshot "$how" || return
   [ "$how" = stop ] || emptied=$(find_lost_storage)
   if [ -n "$emptied" ]; then
@@ -141,7 +146,7 @@ take_snapshot() {
 take_second_pass() {
   local how="$1" status
   lock_node || return
-  if [ "$how" = stop ]; then stop_writers && pass_while_still; else stall_writers; fi
+  if [ "$how" = stop ]; then stop_writers && take_dumps stop && pass_while_still; else stall_writers; fi
   status=$?
   exec 8>&-
   return "$status"
@@ -149,7 +154,7 @@ take_second_pass() {
 
 # A run may have replaced the containers during the live pass.
 stall_writers() {
-  list_storage && list_groups || return
+  list_storage && leave_out_dumps && list_groups || return
   if [ -s "$work/groups" ]; then pass_while_stalled; else pass_while_still; fi
 }
 
@@ -180,8 +185,8 @@ find_changed() {
   done <"$work/storage"
 }
 
-# Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, disks, exclusions,
-# images and owners.
+# Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, dumps, disks,
+# exclusions, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
 write_record() {
   local key mount path type
   {
@@ -190,9 +195,12 @@ write_record() {
       [ ! -f "$path" ] || type="file"
       [ ! -e "$path" ] || printf 'storage %s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$type" "$(measure "$path")" "$path"
     done <"$work/storage"
+    [ ! -f "$work/dumped" ] || cat -- "$work/dumped"
     list_disks | sed 's/^/disk /'
     sed 's/^/exclude /' "$work/excluded"
-    if [ -n "$stack" ]; then
+    if is_closed; then
+      grep '^image ' "$own/request"
+    elif [ -n "$stack" ]; then
       awk '$1 == "service" { print "image", $2, $5 }' "$state/stack-$stack"
     else
       walk_storage -printf 'user %U %u\ngroup %G %g\n' 2>/dev/null | awk '!seen[$0]++'
@@ -200,14 +208,26 @@ write_record() {
   } >"$own/record" || fail "$state cannot be written; is its disk full?"
 }
 
+# Prints the lines of a record about its storage and its dumps, without their first word.
+list_saved() {
+  local record="$1"
+  values_of storage "$record"
+  values_of dump "$record"
+}
+
 run_pass() {
   local result="${1-$work/snapshot}" pattern bytes
   set --
   while IFS= read -r pattern; do set -- "$@" --exclude "$pattern"; done <"$work/excluded"
   { values_of storage "$own/record" | cut -f 7; echo "$own/record"; } >"$work/paths"
-  bytes=$(values_of storage "$own/record" | awk -F "$tab" '{ sum += $5 } END { printf "%.0f", sum }')
+  bytes=$(list_saved "$own/record" | awk -F "$tab" '{ sum += $5 } END { printf "%.0f", sum }')
   run_restic 0 backup --host "$host" --tag "$(cat -- "$work/tags"),time=$(date +%s),bytes=$bytes" \
     --files-from-verbatim "$work/paths" "$@" || return
+  note_saved_snapshot "$result"
+}
+
+note_saved_snapshot() {
+  local result="$1"
   sed -n 's/^snapshot \([0-9a-f]*\) saved$/\1/p' "$work/output" >"$result"
   [ -s "$result" ] || fail "restic has saved no snapshot"
 }

@@ -84,8 +84,8 @@ exclude_shares() {
 # Someone may have pruned a stopped container. Its service keeps the storage that it had in the last backup.
 cover_without_containers() {
   local key mount path
-  values_of storage "$own/saved-record" >"$work/former"
-  [ -s "$work/former" ] || values_of storage "$own/record" >"$work/former"
+  list_saved "$own/saved-record" >"$work/former"
+  [ -s "$work/former" ] || list_saved "$own/record" >"$work/former"
   while IFS=$tab read -r key mount _ _ _ _ path; do
     values_of service "$state/stack-$stack" | cut -d ' ' -f 1 | grep -qxF -- "${mount%%:*}" || continue
     if cut -f 3,4 "$work/mounts" | grep -qxF -- "$stack$tab${mount%%:*}"; then continue; fi

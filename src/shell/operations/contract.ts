@@ -6,9 +6,11 @@ import type { MemoryNode, OperationResult } from "../../simulation/memory-node.t
 
 /**
  * The order of a rollback. It is not the reverse of the change: a service that restarts before its old file is back
- * would run with the new one, and an account must outlive its processes.
+ * would run with the new one, and an account must outlive its processes. A `check` may fail with {@link STAYS}. It marks a
+ * change that keeps a service down until it has either succeeded or gone back, so the node rolls it back if its run dies.
  */
 export const ROLLBACK_PHASES = [
+  "check",
   "command",
   "stop",
   "own",
@@ -22,6 +24,9 @@ export const ROLLBACK_PHASES = [
   "gone",
   "record",
 ] as const;
+
+/** The failure with which a rollback ends before it has changed anything. */
+export const STAYS = "stays";
 
 export interface RollbackStep {
   readonly phase: (typeof ROLLBACK_PHASES)[number];

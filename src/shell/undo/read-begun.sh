@@ -19,6 +19,10 @@ rc_back() {
   rc_begun "$@" || return 0
   rc_code='' rc_detail=''
   "rc_undo_$rc_number" >&2 && return 0
+  if [ "$rc_code" = stays ]; then
+    printf '%s\n' "$rc_detail"
+    exit 3
+  fi
   rc_bad=1
   printf '%s\n' "${rc_code:-command-failed}${rc_detail:+: $rc_detail}"
 }

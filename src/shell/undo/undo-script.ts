@@ -14,7 +14,8 @@ import restoreScript from "./undo-script-restore.sh";
  * Returns the self-contained script that rolls back one visit. It is one brace group, so a truncated file runs nothing.
  * Each part is idempotent, and a failure does not stop the others. After a reboot, all steps count as started.
  *
- * It exits 0 on success, 1 if a part failed, and 3 if it did nothing because an old package version is unavailable.
+ * It exits 0 on success, 1 if a part failed, and 3 if it did nothing because an old package version is unavailable or a
+ * release has opened.
  */
 export function undoScript({ unit, operations }: UnitRollback, request: ChangeRequest): string {
   const all = operations.map(({ operation }) => operation);

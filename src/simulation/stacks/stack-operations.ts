@@ -1,5 +1,6 @@
 // The simulations of the operations in `shell/compose/`.
 
+import { dataFilePath } from "../../model/data/data-status.ts";
 import type {
   ImagePull,
   NetworkCreation,
@@ -96,14 +97,14 @@ function changeGroup(
 }
 
 function activate(node: MemoryNode, stack: string, service: ServiceChange): OperationResult {
-  const { name, action, isJob, isReturning, isRestored, reload } = service;
+  const { name, action, isJob, isRun, reload } = service;
   if (reload !== undefined) {
     const refusal = simulateValidation(node, reload.validate?.at(-1));
     if (refusal === null) node.engine.reloads.push(`${stack}/${name}`);
     return refusal;
   }
   if (action === "restart") stop(node, stack, name);
-  return isJob && ((isReturning && !isRestored) || action === "adopt") ? null : start(node, stack, name, isJob);
+  return isJob && !isRun ? null : start(node, stack, name, isJob);
 }
 
 /** A temporary container fails before the service's own one is touched. */
@@ -127,7 +128,8 @@ function createService(node: MemoryNode, stack: StackPlace, service: ServiceChan
   create(node, stack, name, wanted, replicas, action === "adopt" ? matching : []);
 }
 
-export function restoreStack(node: MemoryNode, { stack, services }: StackRollback): OperationResult {
+export function restoreStack(node: MemoryNode, { stack, services, wasClosed }: StackRollback): OperationResult {
+  if (wasClosed) removeFile(node, dataFilePath(`compose:${stack.name}`, "request"));
   for (const { name, invocation, isJob, wasRunning, formerReplicas, found } of services) {
     const own = containersOf(node, stack.name, name);
     const recorded = found ? { ...found, configuration: "found" } : recordedService(node, stack.name, name);
@@ -221,6 +223,10 @@ function crashOf(
 
 function stop(node: MemoryNode, stack: string, service: string): void {
   update(node, (one) => one.stack === stack && one.service === service, { isRunning: false });
+}
+
+export function stopStack(node: MemoryNode, name: string): void {
+  update(node, ({ stack }) => stack === name, { isRunning: false });
 }
 
 type Selection = (container: StackContainer) => boolean;

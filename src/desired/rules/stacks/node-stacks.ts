@@ -11,6 +11,7 @@ import { findContainerNameCollisions, findPortCollisions, findTraefikCollisions 
 import { findAmbiguousNames, findNetworkProblems } from "./networks.ts";
 import { findMissingMounts } from "./outside-mounts.ts";
 import type { NodeDeclarations, PlacedResource, PlacedService, StackProblem } from "./placed-service.ts";
+import { findUnreturnableData } from "./returning-data.ts";
 
 const CHECKS: readonly ((node: NodeDeclarations) => readonly StackProblem[])[] = [
   findPortCollisions,
@@ -19,6 +20,7 @@ const CHECKS: readonly ((node: NodeDeclarations) => readonly StackProblem[])[] =
   findNetworkProblems,
   findAmbiguousNames,
   findMissingMounts,
+  findUnreturnableData,
 ];
 
 /** Checks the Compose stacks of each node together. Nodes with the same declarations are checked once. */

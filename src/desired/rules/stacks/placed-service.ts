@@ -29,6 +29,6 @@ export interface StackProblem {
   readonly code: string;
   readonly message: string;
   readonly hint: string;
-  /** Set if the engine would refuse a container. Other problems are always warnings. */
+  /** Set if the engine would refuse a container, or rollcall a release. Other problems are always warnings. */
   readonly isErrorIfNew?: true;
 }

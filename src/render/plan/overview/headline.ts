@@ -25,7 +25,7 @@ export interface Headline {
   readonly alarms: readonly string[];
   /** The dangers that the plan rules out. */
   readonly assurances: readonly string[];
-  /** The changes of stacks that the action does not state. */
+  /** The changes of stacks that the action does not state, or not in full. */
   readonly otherStacks: readonly StackLine[];
 }
 
@@ -244,7 +244,7 @@ function actionWithStacks(
   const own = actionOfStack(stacks, clauses, count);
   return own === null
     ? { action: actionOf(clauses, units, count), otherStacks: stacks }
-    : { action: own, otherStacks: [] };
+    : { action: own, otherStacks: stacks.filter(({ isClosed }) => isClosed) };
 }
 
 /** Describes a plan that only updates or restarts one stack, or returns null for any other. */

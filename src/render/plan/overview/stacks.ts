@@ -20,6 +20,7 @@ export interface StackLine {
   readonly untouched: Phrase;
   readonly hasNewImage: boolean;
   readonly isInstall: boolean;
+  readonly isClosed: boolean;
   readonly dataWarning: string | null;
   readonly networkNote: string | null;
   readonly nodes: readonly string[];
@@ -46,6 +47,7 @@ export function stackLines(effects: readonly Effect[]): readonly StackLine[] {
       untouched: untouched.length === 0 ? [] : phrase` · ${list(untouched)} untouched`,
       hasNewImage: changesImage(item),
       isInstall: item.verb === "install",
+      isClosed: item.params.closed === true,
       dataWarning: dataWarning(item),
       networkNote: networkNote(item),
       nodes: nodesOf(those),

@@ -26,6 +26,8 @@ export function describeUnknownData({ holds_data }: ComposeSpec, { mounts }: Ser
   return writable.map(({ target }) => `may hold data in ${target}; set holds_data`);
 }
 
+const SUGGESTION = "with rollback_data: true, a failed release would go back together with its data";
+
 /** Warns that a failure would return a service to its older image, although the new one may have converted its data. */
 export function describeDowngradeRisk(spec: ComposeSpec, planned: readonly PlannedContainer[]): string | undefined {
   const { services } = modelOf(spec);
@@ -33,10 +35,15 @@ export function describeDowngradeRisk(spec: ComposeSpec, planned: readonly Plann
   const unknown = services.filter(
     (one) => !one.holdsData && !one.isJob && getsImage(one.name) && describeUnknownData(spec, one).length > 0,
   );
-  if (unknown.length === 0) return undefined;
+  const converts = services.some(({ name, holdsData, isJob }) =>
+    isJob
+      ? !spec.rollback_after_jobs && planned.some((one) => one.service === name && one.from)
+      : holdsData && getsImage(name),
+  );
+  if (unknown.length === 0) return converts && modelOf(spec).storage.length > 0 ? SUGGESTION : undefined;
   const known = services.filter(({ holdsData }) => holdsData);
   const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
-  return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then: set holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it is safe`;
+  return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then: set holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it is safe; ${SUGGESTION}`;
 }
 
 /** The images that take their password from a variable only while their data directory is empty. */

@@ -8,6 +8,7 @@ import { dataStatusOf } from "../../data/node-records.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
 import { isStopped, type StackOnNode, stackOnNode } from "../release/stack-state.ts";
+import { findCarried } from "./closed-release.ts";
 import { dataMounts, describeSource, isAnonymousVolume, isSystemPath } from "./moved-data.ts";
 import { guardedStorage } from "./stack-data.ts";
 
@@ -48,11 +49,13 @@ export function neededStorage(
   );
   const isNoData = ({ source }: MountFact): boolean =>
     modelOf(spec).storage.some((one) => one.source === source && one.use !== "covered");
+  const carried = findCarried(resource, planned, stack);
   return services.flatMap((service) => {
     const all = formerStorage(service, stack, storage).filter((one) => service.holdsData || !isNoData(one));
     return all.flatMap((former) => {
       const found = storage.get(former.source);
-      const source = presentSource(former, all, service, stack);
+      const isCarried = carried.some(({ from }) => from === former.source);
+      const source = isCarried ? former.source : presentSource(former, all, service, stack);
       const hasMoved = source !== former.source;
       if (hasMoved && found?.state === "empty" && found.identity === former.identity) return [];
       // An override for a lost disk lapses once new storage is recorded. One for an edit suits all nodes.

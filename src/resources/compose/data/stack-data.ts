@@ -1,13 +1,16 @@
+import { SKIPS_JOBS } from "../../../model/data/data-status.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ContainerFact } from "../../../model/node/stack-facts.ts";
 import { encodeBase64Lines, quoteWords } from "../../../shell/text.ts";
 import type { DataCapability, DeclaredResource, ReviewableScript } from "../../contract.ts";
 import { declaredFilesIn } from "../../data/declared-files.ts";
-import { dataStatuses } from "../../data/node-records.ts";
+import { dataStatuses, dataStatusOf } from "../../data/node-records.ts";
 import { RESTORE } from "../../data/with-data.ts";
 import { type ComposeSpec, type ContainerCommand, modelOf, stackServiceName } from "../compose-spec.ts";
 import { dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
+import { stackOnNode } from "../release/stack-state.ts";
+import { declaredDataVersion, deployedDataVersion } from "./closed-release.ts";
 
 type Stack = DeclaredResource<ComposeSpec>;
 
@@ -24,11 +27,15 @@ export const STACK_DATA: DataCapability<Stack> = {
     return {
       name: stackServiceName(spec.name),
       storage,
-      writers: [...new Set(saved.flatMap(({ places }) => places.map((place) => place.replace(/:.*/s, ""))))],
+      writers: [
+        ...new Set(saved.flatMap(({ places, dump }) => (dump ? [] : places.map((place) => place.replace(/:.*/s, ""))))),
+      ],
       holders: services.flatMap(({ name, holdsData, isJob }) =>
         holdsData && !isJob && isMeantToLast(name) ? name : [],
       ),
       images: new Map(services.map(({ name, image }) => [name, image])),
+      version: declaredDataVersion(spec),
+      returnsWithRelease: modelOf(spec).closing !== undefined,
       declaration: declarationOf(spec, beside?.files ?? []),
     };
   },
@@ -44,6 +51,7 @@ export const STACK_DATA: DataCapability<Stack> = {
     const state = stacks?.storage?.get(source)?.state ?? null;
     return state === "other" ? "filled" : state;
   },
+  deployedVersion: ({ spec }, facts) => deployedDataVersion(spec, stackOnNode(spec.name, facts)),
   // An engine that does not answer is an error of its own.
   isDeployed: ({ spec }, { stacks }) =>
     stacks === undefined ||
@@ -64,6 +72,9 @@ function declarationOf(spec: ComposeSpec, excluded: readonly string[]): string {
     ...storage.flatMap(({ nodeKey, stated }) =>
       stated ? `${stated === "include" ? "include" : "skip"} ${nodeKey}\n` : [],
     ),
+    ...storage.flatMap(({ nodeKey, dump }) =>
+      dump ? `dump ${dump.service} ${encodePipe(dump.dump)} ${encodePipe(dump.load)} ${nodeKey}\n` : [],
+    ),
     ...excluded.map((path) => `exclude ${path}\n`),
     ...started.map(({ name }) => `start ${name}\n`),
     ...checks.map(([service, command]) => `check ${service} ${encodeCommand(command)}\n`),
@@ -71,16 +82,37 @@ function declarationOf(spec: ComposeSpec, excluded: readonly string[]): string {
 }
 
 function encodeCommand(command: ContainerCommand): string {
-  const words = typeof command === "string" ? ["sh", "-c", command] : command;
-  return encodeBase64Lines(new TextEncoder().encode(quoteWords(...words))).replaceAll("\n", "");
+  return encodeWord(quoteWords(...(typeof command === "string" ? ["sh", "-c", command] : command)));
 }
 
-export function dataChecksOf({ data_check = {} }: ComposeSpec): readonly ReviewableScript[] {
-  return Object.entries(data_check).map(([service, command]) => ({
-    step: "health",
-    text: typeof command === "string" ? command : JSON.stringify(command),
-    as: `the drill's copy of ${service}`,
-  }));
+/** Runs its argument so that a failure anywhere in a pipe counts, if the container has a shell that can. */
+const WITH_PIPEFAIL = `if (set -o pipefail) 2>/dev/null; then set -o pipefail
+elif command -v bash >/dev/null; then exec bash -o pipefail -c "$0"; fi
+eval "$0"`;
+
+/** The node never evaluates these words, because it may read them from a snapshot. */
+function encodePipe(command: ContainerCommand): string {
+  return (typeof command === "string" ? ["sh", "-c", WITH_PIPEFAIL, command] : command).map(encodeWord).join(",");
+}
+
+function encodeWord(text: string): string {
+  return encodeBase64Lines(new TextEncoder().encode(text)).replaceAll("\n", "");
+}
+
+export function dataCommandsOf({ data = {}, data_check = {} }: ComposeSpec): readonly ReviewableScript[] {
+  const textOf = (command: ContainerCommand): string =>
+    typeof command === "string" ? command : JSON.stringify(command);
+  const dumps = Object.values(data).filter((one) => typeof one === "object");
+  return [
+    ...Object.entries(data_check).map(
+      ([service, command]) =>
+        ({ step: "health", text: textOf(command), as: `the drill's copy of ${service}` }) as const,
+    ),
+    ...dumps.flatMap(({ service, dump, load }) => [
+      { step: "apply", text: textOf(dump), as: `the container ${service}, for a backup` } as const,
+      { step: "apply", text: textOf(load), as: `a copy of ${service}, for a restore` } as const,
+    ]),
+  ];
 }
 
 /** Returns the storage without which a service must not start, or null if it has no such guard. */
@@ -101,11 +133,16 @@ export function findRestoreThatHolds(containers: readonly ContainerFact[], facts
   return [...dataStatuses(facts)].find(([, { begun, stopped }]) => begun !== undefined && stopped?.some(isListed))?.[0];
 }
 
-/** A restore gives every service new containers, which no boot starts, and runs the jobs on the restored data. */
-export function withRestore({ spec }: Stack, planned: readonly PlannedContainer[]): readonly PlannedContainer[] {
+/** A restore gives every service new containers, which no boot starts, and usually runs the jobs on the restored data. */
+export function withRestore(
+  { spec }: Stack,
+  planned: readonly PlannedContainer[],
+  facts: NodeFacts,
+): readonly PlannedContainer[] {
+  const skipsJobs = dataStatusOf(stackServiceName(spec.name), facts).request?.includes(SKIPS_JOBS) === true;
   const restored = modelOf(spec).services.map(({ name, isJob }): PlannedContainer => {
-    const { from, to } = planned.find(({ service }) => service === name) ?? {};
-    const action = isJob ? "run" : "recreate";
+    const { from, to, action: due } = planned.find(({ service }) => service === name) ?? {};
+    const action = isJob && (!skipsJobs || due === "run") ? "run" : "recreate";
     return { service: name, action, reason: RESTORE, ...(from && { from }), ...(to && { to }) };
   });
   return [...restored, ...planned.filter(({ action }) => action === "remove")];

@@ -25,12 +25,14 @@ export function readStackStorage(
   );
   const found = new Map<string, StackStorage>();
   const add = (place: string, one: Unstated): void => {
-    const use = stated.get(one.nodeKey)?.use;
+    const written = stated.get(one.nodeKey)?.use;
+    const use = typeof written === "object" ? "include" : written;
     const places = [...new Set([...(found.get(one.nodeKey)?.places ?? []), place])];
     found.set(one.nodeKey, {
       ...one,
       use: use === "include" ? "covered" : (use ?? one.use),
       stated: use,
+      ...(typeof written === "object" && { dump: written }),
       places,
     });
   };
@@ -50,7 +52,14 @@ export function readStackStorage(
   }
   const storage = [...found.values()];
   const unknown = [...stated].filter(([nodeKey]) => !found.has(nodeKey)).map(([, { key }]) => key);
-  return { storage, problems: [...unknown.map((key) => unknownKey(key, storage)), ...storage.flatMap(shareProblems)] };
+  return {
+    storage,
+    problems: [
+      ...unknown.map((key) => unknownKey(key, storage)),
+      ...storage.flatMap(shareProblems),
+      ...storage.flatMap((one) => dumpProblems(one, storage, services)),
+    ],
+  };
 }
 
 /**
@@ -96,6 +105,26 @@ function unknownKey(key: string, storage: readonly StackStorage[]): ResourceProb
   const known = storage.length === 0 ? "" : `It has ${storage.map((one) => one.key).join(", ")}. `;
   const hint = `${known}Write SERVICE:/TARGET for an image's volume.`;
   return resourceError("invalid-value", "data", `no service of the stack writes to ${key}`, hint);
+}
+
+function dumpProblems(
+  { key, dump, places }: StackStorage,
+  all: readonly StackStorage[],
+  services: readonly ServiceModel[],
+): readonly ResourceProblem[] {
+  if (dump === undefined) return [];
+  const refuse = (why: string, hint: string): readonly ResourceProblem[] => [
+    resourceError("invalid-value", "data", `${key} cannot be dumped, because ${why}`, hint),
+  ];
+  const service = services.find(({ name, isJob }) => name === dump.service && !isJob);
+  if (service === undefined || !places.some((place) => place.startsWith(`${dump.service}:`)))
+    return refuse(`no running service ${dump.service} writes to it`, "Name the service that mounts it.");
+  if (service.replicas > 1) return refuse(`${service.name} has several containers`, "Run one.");
+  if (all.some((one) => one.key !== key && one.dump?.service === service.name))
+    return refuse(`${service.name} has another dump`, "Keep all its data in one volume.");
+  return service.hasHealthCheck
+    ? []
+    : refuse(`nothing says when ${service.name} is ready for a load`, "Give its healthcheck a test.");
 }
 
 const SYSTEM_DIRECTORY = /^\/(s?bin|boot|etc|lib\w*|usr|var(\/lib(\/(docker|rollcall))?)?)?$/;

@@ -7,6 +7,7 @@ import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
 import { readBuilds } from "../build/builds.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
+import { readClosing, rollbackDataProblems } from "../data/closed-stack.ts";
 import { unlistedDatabaseProblems } from "../data/data-services.ts";
 import { readStackStorage } from "../data/stack-storage.ts";
 import { reloadProblems } from "../proxy/reloads.ts";
@@ -80,12 +81,14 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
     : { ...project, value: firstReading(roots, files, lookUpIn(spec, variables)) };
   const { services, objects, problems } = chooseReading(spec, project, first, loader);
   const { storage, problems: unfitData } = readStackStorage(spec, services, project);
+  const closing = spec.rollback_data || storage.some(({ dump }) => dump) ? readClosing(services, project) : undefined;
+  const unreturnable = closing ? rollbackDataProblems(spec, services, storage, closing) : [];
   const all = [
     ...ambiguousOverrideProblems(spec.files === undefined ? OVERRIDE_FILES.filter(isShipped) : []),
     ...[...new Set(read)].flatMap((path) => files.get(path) ?? []).flatMap(variableFileProblems),
     ...variableFiles.flatMap((path) => files.get(path) ?? []).flatMap(plainSecretProblems),
     ...problems,
-    ...(problems.some(isError) ? [] : unfitData),
+    ...(problems.some(isError) ? [] : [...unfitData, ...unreturnable]),
   ];
   const sources = [...paths, `${directory}/.env`];
   const definitions = Object.values(composeMap(project.value.services)).map(composeMap);
@@ -104,6 +107,7 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
       services,
       objects,
       storage,
+      ...(closing && { closing }),
       claims: services.map((service) => claimsOf(service, project, loader.relativeSources)),
       problems: withCausesFirst(all),
     },

@@ -92,6 +92,7 @@ export function modelOfService(
     platform: asText(service.platform) || null,
     replicas: replicasOf(service),
     isJob: spec.jobs?.includes(name) === true || isAwaitedAsJob(name, project.value),
+    hasHealthCheck: hasHealthCheck(service),
     holdsData: spec.holds_data?.includes(name) ?? isDatabase(image, mounts),
     isDatabase: isDatabase(image, mounts),
     ...digestOf(inputs, project, spec),
@@ -117,6 +118,12 @@ export function modelOfService(
       ...(build === null ? [] : ["no image"]),
     ],
   };
+}
+
+function hasHealthCheck({ healthcheck }: ComposeMap): boolean {
+  const { test, disable } = composeMap(healthcheck);
+  const [probe = "NONE"] = composeList(test).map(asText);
+  return probe !== "NONE" && !isTrue(disable);
 }
 
 function routingOf({ labels }: ComposeMap): string | null {

@@ -3,6 +3,7 @@ import type { EngineObject } from "../../../model/node/stack-change.ts";
 import type { PublishedPort } from "../../../model/node/stack-facts.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import type { DeclaredStorage } from "../../data/data-set.ts";
+import type { StorageDump } from "../compose-spec.ts";
 
 /** What the controller reads from a stack's Compose files. */
 export interface StackModel {
@@ -22,8 +23,17 @@ export interface StackModel {
   readonly services: readonly ServiceModel[];
   readonly objects: readonly EngineObject[];
   readonly storage: readonly StackStorage[];
+  /** Set if it has `rollback_data` or a dump, with which a release may start closed. */
+  readonly closing?: StackClosing;
   readonly claims: readonly ServiceClaims[];
   readonly problems: readonly ResourceProblem[];
+}
+
+export interface StackClosing {
+  /** The Compose file with which nothing reaches the stack. */
+  readonly override: string;
+  /** Why something would, or null. */
+  readonly obstacle: string | null;
 }
 
 export interface ServiceDigest {
@@ -47,6 +57,8 @@ export interface ServiceModel extends ServiceDigest {
   readonly platform: string | null;
   readonly replicas: number;
   readonly isJob: boolean;
+  /** Whether the Compose file gives it a test. An image's own is not known. */
+  readonly hasHealthCheck: boolean;
   readonly holdsData: boolean;
   /** Whether its image or its mounts are those of a well-known database. */
   readonly isDatabase: boolean;
@@ -95,6 +107,7 @@ export interface StackStorage extends DeclaredStorage {
   readonly nodeKey: string;
   /** What `data` says about it, if anything. */
   readonly stated: "include" | "external" | "disposable" | undefined;
+  readonly dump?: StorageDump | undefined;
 }
 
 export interface Mount {

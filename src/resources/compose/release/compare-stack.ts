@@ -9,6 +9,7 @@ import { notInForceFinding, warningFinding } from "../../not-in-force.ts";
 import { isDeclaredPresent } from "../../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../../unsatisfiable.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
+import { describeClosing, findCarried, startsClosed, whyNotClosed, withClosing } from "../data/closed-release.ts";
 import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-services.ts";
 import { describeMovedData } from "../data/moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
@@ -34,6 +35,8 @@ import { refuseTakeover } from "./takeover.ts";
 export interface StackParams {
   readonly containers: readonly PlannedContainer[];
   readonly untouched: readonly string[];
+  /** Set if the stack stops, its data is saved, and it starts closed. */
+  readonly closed?: true;
   /** Set if an earlier resource may install or configure the engine, so that nothing can be pulled before it. */
   readonly awaits_engine?: true;
   /** Set if only the node's Compose can tell which services change, once the new files are in place. */
@@ -132,13 +135,9 @@ function changeFinding(
   );
   const awaitsFiles = replacesSources && hasFirstDigestOnly(spec, stack, planned);
   const isUnverified = awaitsFiles || (replacesSources && stack.record?.reread === null);
-  const restores = isRestoreDue(resource, stackServiceName(spec.name), facts);
-  const refusal = refuseDataLoss(resource, planned, facts, context);
-  if (refusal !== null) return refusal;
-  const around = surroundingsOf(facts, context);
-  const containers = restores
-    ? withRestore(resource, planned).map((one) => withReloads(spec, one, around))
-    : withStartFirst(spec, stack, planned, around).map((one) => asStoppedWithEngine(one, facts));
+  const decided = decideAboutData(resource, planned, facts, context);
+  if ("verb" in decided) return decided;
+  const { containers, params } = decided;
   const isPending = facts.pending.has(stackServiceName(spec.name));
   if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
   const reasons = containers.length === 0 ? [isPending ? "restart-due" : "unverified"] : containers.flatMap(reasonsOf);
@@ -150,7 +149,7 @@ function changeFinding(
     {
       service: spec.name,
       ...containerParams(spec, containers, facts),
-      data_warning: restores ? undefined : describeDataRisk(resource, containers, stack),
+      ...params,
       because: because.length === 0 ? undefined : because,
       awaits_engine: mayChangeEngine(context) || undefined,
       needs_repair: (reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0) || undefined,
@@ -166,13 +165,38 @@ function asStoppedWithEngine(planned: PlannedContainer, { stacks }: NodeFacts): 
   return isStopped ? { ...planned, action: "start", reason: "stopped" } : planned;
 }
 
-function describeDataRisk(
-  { spec, returning }: DeclaredResource<ComposeSpec>,
-  containers: readonly PlannedContainer[],
-  stack: StackOnNode,
-): string | undefined {
-  if (returning) return undefined;
-  return describeDowngradeRisk(spec, containers) ?? describeIgnoredPassword(spec, containers, stack);
+/** A restore and a closed release replace all containers. Any other change keeps to those that differ. */
+function decideAboutData(
+  resource: DeclaredResource<ComposeSpec>,
+  planned: readonly PlannedContainer[],
+  facts: NodeFacts,
+  context: CompareContext,
+): { readonly containers: readonly PlannedContainer[]; readonly params: object } | ResourceFinding {
+  const { spec, returning } = resource;
+  const [stack, around] = [stackOnNode(spec.name, facts), surroundingsOf(facts, context)];
+  if (isRestoreDue(resource, stackServiceName(spec.name), facts))
+    return {
+      containers: withRestore(resource, planned, facts).map((one) => withReloads(spec, one, around)),
+      params: {},
+    };
+  const password = describeIgnoredPassword(spec, planned, stack);
+  if (!startsClosed(resource, planned, stack))
+    return (
+      refuseDataLoss(resource, planned, facts, context) ?? {
+        containers: withStartFirst(spec, stack, planned, around).map((one) => asStoppedWithEngine(one, facts)),
+        params: returning ? {} : { data_warning: describeDowngradeRisk(spec, planned) ?? password },
+      }
+    );
+  const all = withClosing(spec, planned);
+  const obstacle = whyNotClosed(resource, planned, facts);
+  if (obstacle !== null) return unsatisfiableFinding("rollback-data", obstacle);
+  const warnings = [describeClosing(spec, findCarried(resource, planned, stack)), password ?? []].flat();
+  return (
+    refuseDataLoss(resource, all, facts, context) ?? {
+      containers: all.map((one) => withReloads(spec, one, around)),
+      params: { closed: true, data_warning: warnings.join("; ") },
+    }
+  );
 }
 
 /** This reason keeps an automatic repair from rebuilding an image only because rollcall was upgraded. */
@@ -211,7 +235,6 @@ function refuseDataLoss(
   context: CompareContext,
 ): ResourceFinding | null {
   const { spec } = resource;
-  if (isRestoreDue(resource, stackServiceName(spec.name), facts)) return null;
   const restoring = findRestoreThatHolds(stackOnNode(spec.name, facts).containers, facts);
   if (restoring !== undefined) {
     const text = `it writes to the storage of ${restoring}, and stays stopped until that restore is finished`;

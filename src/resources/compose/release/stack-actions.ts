@@ -3,6 +3,7 @@ import type { NodeOperation } from "../../../model/node/node-operation.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ImagePull, ServiceChange, StackChange } from "../../../model/node/stack-change.ts";
 import { RESTORES_DATA, TRANSFER_MS } from "../../../shell/backup/backup-operations.ts";
+import { closeStack, tryStack } from "../../../shell/compose/data/closed-release.ts";
 import { restoreStackData } from "../../../shell/compose/data/restore-data.ts";
 import { changeStack } from "../../../shell/compose/release/change-stack.ts";
 import {
@@ -18,6 +19,7 @@ import { encodeBase64Lines } from "../../../shell/text.ts";
 import type { Action, DeclaredResource, ResourceFinding } from "../../contract.ts";
 import { isRestoring, RESTORE } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, placeOf, stackServiceName } from "../compose-spec.ts";
+import { closedRelease, openingOf } from "../data/closed-steps.ts";
 import { whyChangeIsIrreversible } from "../data/irreversible-release.ts";
 import { isUnshippedFile } from "../data/mounted-files.ts";
 import { neededStorage } from "../data/needed-storage.ts";
@@ -48,7 +50,7 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
     return { name, operations, timeoutMs: spec.timeout ?? null, undo: null };
   };
   if (finding.verb === "remove") return [action("remove", [removeStack({ name: spec.name })])];
-  const { containers, awaits_engine, awaits_files, secrets } = finding.params as unknown as StackParams;
+  const { containers, closed, awaits_engine, awaits_files, secrets } = finding.params as unknown as StackParams;
   // Without a secret nothing is changed, and the role waits for a run that has it.
   if (secrets !== undefined) return [action("start", [])];
   const planned = modelOf(spec).services.flatMap((service) => {
@@ -97,6 +99,17 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
   const restoring = isRestoring(finding)
     ? [...creatingNetworks, ...listing, restoreStackData(changeOf(resource, finding, planned, facts))]
     : [];
+  const clearing = mayBePending ? [{ do: "clear-pending", unit } as const] : [];
+  if (closed) {
+    const release = closedRelease(resource, changeOf(resource, finding, planned, facts), containers, onNode);
+    return [
+      ...noting,
+      ...preparations,
+      { ...action("save", [...creatingNetworks, ...listing, closeStack(release)]), timeoutMs: TRANSFER_MS },
+      action("start closed", [tryStack(release)]),
+      { ...action("open", [changeStack(openingOf(release.change)), ...clearing]), undo: [] },
+    ];
+  }
   return [
     ...(readsFiles ? noting : []),
     ...preparations,
@@ -105,7 +118,7 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
       ...creatingNetworks,
       ...(containers.length === 0 ? [] : [changeStack(changeOf(resource, finding, planned, facts))]),
       ...listing,
-      ...(mayBePending ? [{ do: "clear-pending", unit } as const] : []),
+      ...clearing,
     ]),
   ];
 }
@@ -241,7 +254,7 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
     keepsImage: change.to === undefined,
     hasVolumes: service.mounts.some(({ kind }) => kind === "volume" || kind === "anonymous"),
     ...(resource.returning && { isReturning: true }),
-    ...(change.reason === RESTORE && { isRestored: true }),
+    ...(change.action === "run" && { isRun: true }),
     grants,
     digest,
     firstDigest: first.digest,

@@ -5,11 +5,11 @@ import type { DeclaredResource } from "../../contract.ts";
 import { declaredPath } from "../../paths/declared-path.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import { describeUnknownData } from "../data/data-services.ts";
-import { asText, type ComposeMap, composeList, composeMap, isTrue } from "../project/compose-value.ts";
+import { type ComposeMap, composeMap } from "../project/compose-value.ts";
 import { privilegesOf } from "../project/container-privileges.ts";
 import { loadProject } from "../project/read-stack.ts";
 import { inputsOf, type Project } from "../project/service-inputs.ts";
-import type { ServiceModel } from "../project/stack-model.ts";
+import type { ServiceModel, StackStorage } from "../project/stack-model.ts";
 import { stackInputs } from "../stack-parts.ts";
 
 /** The node's time zone and CA certificates. A new image gains nothing by reading them. */
@@ -61,8 +61,15 @@ function imageOf(
   spec: ComposeSpec,
 ): ServiceImage {
   const { name, image, isJob, holdsData, sharesWith, mounts } = service;
-  const { test, disable } = composeMap(definition.healthcheck);
-  const [probe = "NONE"] = composeList(test).map(asText);
+  const isJudgedClosed = spec.rollback_data === true;
+  const writes = ({ places }: StackStorage): boolean => places.some((place) => place.startsWith(`${name}:`));
+  const dataRisks = isJudgedClosed
+    ? modelOf(spec).storage.flatMap((one) =>
+        writes(one) && ["uncovered", "external"].includes(one.use)
+          ? `writes to ${one.key}, which does not go back`
+          : [],
+      )
+    : [...(isJob ? ["is a job"] : []), ...(holdsData ? ["holds data"] : []), ...describeUnknownData(spec, service)];
   const paths = mounts.filter(({ kind }) => kind === "path" || kind === "shipped");
   const risks = [
     // A published port lets others reach the container, and gives the container nothing.
@@ -74,9 +81,10 @@ function imageOf(
       return isWritable && sources.some((file) => isWithin(file, source)) ? "can rewrite its Compose files" : [];
     }),
     ...(service.build === null ? [] : ["is built on the node"]),
-    ...(isJob ? ["is a job"] : []),
-    ...(holdsData ? ["holds data"] : []),
-    ...describeUnknownData(spec, service),
+    ...dataRisks,
   ];
-  return { name, image, risks, mounts, hasHealthCheck: probe !== "NONE" && !isTrue(disable) };
+  const keepsMajorVersion =
+    isJudgedClosed && (holdsData || service.isDatabase || describeUnknownData(spec, service).length > 0);
+  const hasHealthCheck = service.hasHealthCheck || (isJudgedClosed && isJob);
+  return { name, image, risks, mounts, hasHealthCheck, keepsMajorVersion };
 }

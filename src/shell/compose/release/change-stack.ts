@@ -42,17 +42,13 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     const changed = new Set(groups.flat().map(({ name }) => name));
     const switches = new Set([...leftovers, ...groups.flat().flatMap(({ name, switched }) => (switched ? name : []))]);
     const serving = new Set(groups.flat().flatMap((one) => (keepsRunning(one) ? one.name : [])));
-    const created = groups.flat().filter(({ action }) => action === "create" || action === "adopt");
+    const created = groups.flat().filter(isCreated);
     const change = (group: readonly ServiceChange[]): string => inTurn(changeGroup(group, sources, leftovers, adopts));
     const steps = groups.map((group) => sparing(groups.flat(), changeValidated(group, change)));
     return inTurn([
       open(stack),
       ...(switches.size > 0 ? ["rc_sw_lock"] : []),
-      ...(created.length === 0 ? [] : [`rc_st_check_grants real ${quote(grantLines(created))}`]),
-      ...groups
-        .flat()
-        .flatMap(({ name, neededFiles }) => neededFiles.map((path) => `rc_st_need ${quoteWords(name, path)}`)),
-      ...groups.flat().flatMap(needStorage),
+      ...checkNeeds(groups.flat()),
       ...created.flatMap(({ name, firstDigest, releaseDigest, image, isReturning, keepsImage }) =>
         isReturning && !keepsImage && buildHashOf(image) === null
           ? `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest, image)}`
@@ -74,7 +70,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
   },
   functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],
   simulate: simulateStackChange,
-  inverse: rollbackOfChange,
+  inverse: (change) => rollbackOfChange(change, false),
   runsProgram: true,
   mayStartServices: true,
   onlyReloads,
@@ -98,13 +94,34 @@ function keepsRunning({ isJob, replicas }: ServiceChange): boolean {
   return !isJob && replicas > 0;
 }
 
+function isCreated({ action }: ServiceChange): boolean {
+  return action === "create" || action === "adopt";
+}
+
+/** Renders the checks of what services are granted, and of the files and storage that they need. */
+export function checkNeeds(services: readonly ServiceChange[]): readonly string[] {
+  const created = services.filter(isCreated);
+  return [
+    ...(created.length === 0 ? [] : [`rc_st_check_grants real ${quote(grantLines(created))}`]),
+    ...services.flatMap(({ name, neededFiles }) => neededFiles.map((path) => `rc_st_need ${quoteWords(name, path)}`)),
+    ...services.flatMap(needStorage),
+  ];
+}
+
 function needStorage({ name, neededStorage }: ServiceChange): readonly string[] {
   return neededStorage.map(
     ({ source, identity, override }) => `rc_st_need_storage ${quoteWords(name, source, identity, override)}`,
   );
 }
 
-function noteHiddenFiles({ name, image, action, isJob, keepsImage, hasVolumes }: ServiceChange): readonly string[] {
+export function noteHiddenFiles({
+  name,
+  image,
+  action,
+  isJob,
+  keepsImage,
+  hasVolumes,
+}: ServiceChange): readonly string[] {
   const mayHide = action === "create" && hasVolumes && !isJob && !keepsImage;
   return mayHide ? [`rc_st_note_hidden ${quoteWords(name, image)}`] : [];
 }
@@ -115,7 +132,7 @@ function noteStorage({ name, storage }: ServiceChange): readonly string[] {
 }
 
 /** A failure is reported, and so rolled back, only when the new databases have had time to initialize. */
-function sparing(services: readonly ServiceChange[], commands: string): string {
+export function sparing(services: readonly ServiceChange[], commands: string): string {
   const names = services.flatMap(({ name, initializes }) => (initializes ? name : []));
   return names.length === 0
     ? commands
@@ -164,26 +181,15 @@ function changeGroup(
 ): readonly string[] {
   const having = (...actions: ServiceChange["action"][]): readonly ServiceChange[] =>
     services.filter(({ action }) => actions.includes(action));
-  const note = (those: readonly ServiceChange[]): readonly string[] => [
-    ...(those.length === 0
-      ? []
-      : [`rc_st_note_hashes ${quoteWords(those.map(({ name }) => name).join(" "), ...sources)}`]),
-    ...those.map(
-      (one) => `rc_st_note ${quoteWords(one.name, one.firstDigest, one.secrets, one.image, recordedDigests(one))}`,
-    ),
-  ];
+  const note = (those: readonly ServiceChange[]): readonly string[] => noteCreated(those, sources);
   const created = having("create", "adopt");
   const jobs = services.filter(({ isJob }) => isJob);
-  const started = services.filter(({ isJob, isReturning, isRestored, action }) =>
-    isJob ? (!isReturning || isRestored) && action !== "adopt" : action !== "reload",
-  );
+  const started = services.filter(({ isJob, isRun, action }) => (isJob ? isRun : action !== "reload"));
   const reloaded = having("reload");
   return [
     ...services.flatMap((one) => (created.includes(one) || one.switched ? pinImage(one) : [])),
     ...services.flatMap((one) => (adopts && one.action === "adopt" ? prepareAdoption(one) : startSwitch(one))),
-    ...created.flatMap(({ name, containerName }) =>
-      containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
-    ),
+    ...claimNames(created),
     ...createAll(created, adopts),
     ...note(created.filter(({ isJob }) => !isJob)),
     ...checkRestarts(
@@ -203,6 +209,22 @@ function changeGroup(
       services.filter((one) => keepsRunning(one) && (one.switched || leftovers.includes(one.name))),
     ),
   ];
+}
+
+export function noteCreated(services: readonly ServiceChange[], sources: readonly string[]): readonly string[] {
+  if (services.length === 0) return [];
+  return [
+    `rc_st_note_hashes ${quoteWords(services.map(({ name }) => name).join(" "), ...sources)}`,
+    ...services.map(
+      (one) => `rc_st_note ${quoteWords(one.name, one.firstDigest, one.secrets, one.image, recordedDigests(one))}`,
+    ),
+  ];
+}
+
+export function claimNames(services: readonly ServiceChange[]): readonly string[] {
+  return services.flatMap(({ name, containerName }) =>
+    containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
+  );
 }
 
 function startSwitch(service: ServiceChange): readonly string[] {

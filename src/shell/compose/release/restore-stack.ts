@@ -1,23 +1,20 @@
 import type { ServiceBefore, StackChange, StackRollback } from "../../../model/node/stack-change.ts";
 import { stackRecordPath } from "../../../model/node/stack-facts.ts";
 import * as simulated from "../../../simulation/stacks/stack-operations.ts";
+import { BACKUP_STEPS } from "../../backup/backup-operations.ts";
 import { defineOperation, type OperationRollback, restoreFile } from "../../operations/contract.ts";
 import { quote, quoteWords } from "../../text.ts";
+import closedReleaseScript from "../data/closed-release.sh";
 import { cover, reloadCallers, reloadRestoredCallers, START_FIRST_FUNCTIONS } from "../proxy/start-first.ts";
 import { COMPOSE, inTurn, open, RELOAD_FUNCTIONS, STORAGE, yesOrNo } from "../stack-script.ts";
 import removeStackScript from "./remove-stack.sh";
 import restoreStackScript from "./restore-stack.sh";
 
 /** The record is restored like a file, and then tells the node which images to return to. */
-export function rollbackOfChange({
-  stack,
-  adopts,
-  irreversible,
-  previous,
-  before,
-  groups,
-  leftovers,
-}: StackChange): OperationRollback {
+export function rollbackOfChange(
+  { stack, adopts, irreversible, previous, before, groups, leftovers }: StackChange,
+  wasClosed: boolean,
+): OperationRollback {
   if (irreversible !== null) return irreversible;
   const movesNames = groups.flat().some(({ containerName }) => containerName !== null);
   return [
@@ -27,13 +24,20 @@ export function rollbackOfChange({
       ? { phase: "stop", operation: withdrawStack({ name: stack.name }) }
       : {
           phase: "service",
-          operation: restoreStack({ stack: previous, services: before, movesNames, wasAdopted: adopts, leftovers }),
+          operation: restoreStack({
+            stack: previous,
+            services: before,
+            movesNames,
+            wasAdopted: adopts,
+            leftovers,
+            ...(wasClosed && { wasClosed }),
+          }),
         },
   ];
 }
 
 const restoreStack = defineOperation<StackRollback>("restore-stack", {
-  shell: ({ stack, services, movesNames, wasAdopted, leftovers }) => {
+  shell: ({ stack, services, movesNames, wasAdopted, wasClosed, leftovers }) => {
     const switched = services.filter((one) => one.switched !== undefined);
     const covered = [...new Set([...switched.map(({ name }) => name), ...leftovers])];
     const last = services.filter(({ outlastsSwitches }) => outlastsSwitches);
@@ -50,7 +54,7 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
       open(stack),
       ...(covered.length === 0 ? [] : ["rc_sw_lock"]),
       ...(wasAdopted ? [`rc_st_assume_record ${quote(foundLines(services))}`] : []),
-      ...restoreAll,
+      ...(wasClosed ? restoreWithData(services, restoreAll) : restoreAll),
       // A service that went last may have held a port, name or address that an earlier one needs back.
       ...(last.length === 0 ? [] : [`{ [ -z "$rc_st_lost" ] || { ${inTurn(restoreAll)}; }; }`]),
       ...reloadCallers(services),
@@ -60,12 +64,31 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
       "rc_st_report_failure",
     ]);
   },
-  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, ...RELOAD_FUNCTIONS, restoreStackScript],
+  functions: [
+    ...COMPOSE,
+    ...STORAGE,
+    ...START_FIRST_FUNCTIONS,
+    ...RELOAD_FUNCTIONS,
+    BACKUP_STEPS,
+    restoreStackScript,
+    closedReleaseScript,
+  ],
   simulate: simulated.restoreStack,
   inverse: () => [],
   runsProgram: true,
   mayStartServices: true,
 });
+
+/** Until the node has the request, the new version has not started, and the data is as it was. */
+function restoreWithData(services: readonly ServiceBefore[], withoutData: readonly string[]): readonly string[] {
+  const started = services.flatMap(({ name, isJob, wasRunning }) => (wasRunning && !isJob ? name : []));
+  const cancel = '{ rc_my_backup cancel-release "compose:$rc_st_name" || rc_st_forget_failure; }';
+  return [
+    "rc_st_lost=''",
+    `if rc_st_is_closed; then rc_st_return_data ${quoteWords(...started)}; else ${inTurn([cancel, ...withoutData])}; fi`,
+    "rc_st_remove_closed_networks",
+  ];
+}
 
 /** If the earlier version cannot run in a temporary container, it is restored with an interruption. */
 function restoreGroup(services: readonly ServiceBefore[], movesNames: boolean): readonly string[] {

@@ -100,7 +100,7 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
     ),
     ...note(
       findings.otherStorage,
-      "Decide holds_data in the role: a bad image of % is rolled back, even after a migration.",
+      "Decide rollback_data or holds_data in the role: a bad image of % is rolled back, even after a migration.",
     ),
     ...note(stack.jobs, "Listed under jobs, because it has ended: %."),
     ...note(stack.rewritten, "Written out in the files, because .env does not set it: %."),

@@ -82,10 +82,16 @@ function stackLines(stack: ProposedStack, findings: StackFindings): readonly str
 
 /** Listing an application would end the rollback of its bad tags, and leaving it out would call its data disposable. */
 function dataLines({ databases, otherStorage }: StackFindings): readonly string[] {
-  if (otherStorage.length === 0) return listLines("holds_data", databases);
+  const suggestion = [
+    `${INDENT}# With a backup and health checks, a failed migration can go back together with its data.`,
+    `${INDENT}# rollback_data: true`,
+  ];
+  if (otherStorage.length === 0)
+    return [...listLines("holds_data", databases), ...(databases.length > 0 ? suggestion : [])];
   return [
     `${INDENT}# Keep the databases, and the services whose new versions migrate their data. These are never downgraded.`,
     `${INDENT}# holds_data: [${[...databases, ...otherStorage].map(literal).join(", ")}]`,
+    ...suggestion,
   ];
 }
 

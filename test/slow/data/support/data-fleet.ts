@@ -69,22 +69,24 @@ export class DataFleet {
   readonly repository: FleetRepository;
   readonly nodes: readonly FleetNode[];
   readonly vault: FleetNode;
+  /** It has the layers of the stores. */
+  readonly registry: Registry;
   /** Everything that rollcall has printed. */
   printed = "";
 
-  private constructor(fleet: ComposeFleet) {
+  private constructor(fleet: ComposeFleet, layers: string) {
     this.fleet = fleet;
     this.nodes = fleet.nodes;
     this.vault = fleet.registryNode;
+    this.registry = new Registry(this.vault.address, layers, IMAGE_STORE === "containerd");
     this.repository = new FleetRepository(fleet, { BACKUP_KEY: PASSWORD, NEXT_KEY: `${PASSWORD}-staple` });
   }
 
   static async start(id: string, count: number, disk?: FleetOptions["disk"]): Promise<DataFleet> {
     const layers = await buildLayers("stores");
-    const started = new DataFleet(await startComposeFleet(id, count, [], disk));
-    const registry = new Registry(started.vault.address, layers, IMAGE_STORE === "containerd");
+    const started = new DataFleet(await startComposeFleet(id, count, [], disk), layers);
     // The registry can lose a layer that two pushes upload at once.
-    for (const tag of ["1", "2"]) await registry.pushStores(tag);
+    for (const tag of ["1", "2"]) await started.registry.pushStores(tag);
     await Promise.all(started.nodes.map((node) => started.#connect(node)));
     started.repository.writeFleet({ backup: backupRole() });
     started.repository.write({ "roster/fleet.yaml": FLEET_FILE });
@@ -118,7 +120,7 @@ export class DataFleet {
 
   /** Types the first command of an output that matches, as it is printed. */
   runPrinted(code: number, output: string, pattern: RegExp): Promise<string> {
-    const commands = [...output.matchAll(/rollcall (restore .*?--reason) \S+/g)].map(([, words]) => words);
+    const commands = [...output.matchAll(/rollcall ((?:restore|rollback) .*?--reason) \S+/g)].map(([, words]) => words);
     const found = commands.find((one) => pattern.test(one));
     expect(found, output).toBeDefined();
     return this.run(code, ...found.split(" "), "a test");

@@ -11,9 +11,9 @@ export async function askShop(address: string, query: string): Promise<string> {
 }
 
 /** Asks each store whether it is intact, and for its orders. */
-export async function readOrders(address: string): Promise<Map<string, Set<number>>> {
+export async function readOrders(address: string, stores = STORES): Promise<Map<string, Set<number>>> {
   const lines = (await askShop(address, "orders")).split("\n").map((line) => line.trim().split(" "));
-  expect(lines.map(([store, state]) => `${store} ${state}`)).toEqual(STORES.map((store) => `${store} intact`));
+  expect(lines.map(([store, state]) => `${store} ${state}`)).toEqual(stores.map((store) => `${store} intact`));
   return new Map(lines.map(([store, , ...orders]) => [store, new Set(orders.map(Number))]));
 }
 
@@ -25,6 +25,11 @@ export class Writer {
   /** The longest that an order has taken since `during` began. */
   slowestMs = 0;
   #last = 0;
+  readonly #stores: readonly string[];
+
+  constructor(stores = STORES) {
+    this.#stores = stores;
+  }
 
   async order(address: string): Promise<void> {
     const [number, startMs] = [++this.#last, Date.now()];
@@ -56,9 +61,9 @@ export class Writer {
 
   /** Expects intact stores that all have these orders, and that show one moment: only one order may be under way. */
   async expectOrders(address: string, wanted: readonly number[] = this.acknowledged): Promise<Set<number>> {
-    const stores = await readOrders(address);
+    const stores = await readOrders(address, this.#stores);
     const lost = [...stores].map(([store, orders]) => [store, wanted.filter((one) => !orders.has(one))]);
-    expect(lost).toEqual(STORES.map((store) => [store, []]));
+    expect(lost).toEqual(this.#stores.map((store) => [store, []]));
     const all = new Set([...stores.values()].flatMap((orders) => [...orders]));
     const partial = [...all].filter(
       (one) => !this.failed.has(one) && [...stores.values()].some((own) => !own.has(one)),

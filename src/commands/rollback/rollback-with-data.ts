@@ -1,0 +1,89 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { NodeRestore, type RestoreResult } from "../../engine/data/restore-node.ts";
+import { RestoreRefusal, stepOf } from "../../engine/data/restore-order.ts";
+import type { RestoreFleet } from "../../engine/data/restore-run.ts";
+import { orderOf, planDataRollback, type ReturningData } from "../../engine/data/return-data.ts";
+import type { RunContext } from "../../engine/node/run-context.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
+import { shortSnapshotId } from "../../model/data/snapshot.ts";
+import { withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
+import { restoreStep } from "../../plan/data/awaiting-cause.ts";
+import { type RoleRollback, roleRollbacks } from "../../plan/rollback/role-rollback.ts";
+import type { ObservedStore } from "../../ports/observed-store.ts";
+import type { ReturnedData } from "../../render/run/render-rollback.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
+import { dataOf } from "../../units/node-data.ts";
+import type { Refusal } from "../result.ts";
+import type { RollbackOrder } from "./record-rollback.ts";
+
+export interface DataRollback {
+  readonly data: readonly ReturnedData[];
+  readonly visits: RestoreResult["visits"];
+}
+
+export function checkDataOptions({ units, without }: Pick<RollbackOrder, "units" | "without">): Refusal | null {
+  if (units.length > 1) return { code: "usage", message: "--with-data takes one role", hint: "roll each back in turn" };
+  if (without.length === 0) return null;
+  const message = "a node under --without would later get the earlier release without its data";
+  return { code: "usage", message, hint: "leave out --without or --with-data" };
+}
+
+/**
+ * Returns the data that goes back, given a store that has the request. Unless `record` is null, it then leaves every node its
+ * request, records the rollback, and restores the nodes in turn. So no earlier release meets later data.
+ */
+export async function rollBackData(
+  { units: [unit = ""], reason }: Pick<RollbackOrder, "units" | "reason">,
+  { trial, record }: { readonly trial: ObservedStore; readonly record: (() => Promise<void>) | null },
+  fleet: RestoreFleet,
+  run: RunContext,
+): Promise<DataRollback | Refusal> {
+  const { observed, live } = await trial.read();
+  const known = withCurrentNodeNames(readObservedState(observed, live), fleet.state.nodes);
+  const pins = roleRollbacks(fleet.state, known).get(unit)?.pins ?? new Map();
+  try {
+    const planned = await planDataRollback(unit, pins, fleet, run);
+    const data = planned.map((one) => pendingData(unit, one));
+    if (record === null) return { data, visits: [] };
+    for (const { request } of planned) await request();
+    await record();
+    const visits: RestoreResult["visits"][number][] = [];
+    const releases = { findRelease: async () => null, requestRollback: record };
+    for (const [index, one] of planned.entries()) {
+      const result = await new NodeRestore({ ...orderOf(unit, one), reason }, { ...fleet, ...releases }, run).run();
+      visits.push(...result.visits);
+      data[index] = returnedData(unit, one, result);
+      if (!data[index].isDone) break;
+    }
+    return { data, visits };
+  } catch (error) {
+    if (!(error instanceof ExpectedError)) throw error;
+    return {
+      code: error.code,
+      message: error.message,
+      hint: error instanceof RestoreRefusal ? error.advice : error.hint,
+    };
+  }
+}
+
+/** Returns whether a rollback changes a stack whose releases save its data. */
+export function crossesSavedData({ unit, pins, request }: RoleRollback, state: DesiredState): boolean {
+  const roles = [...pins.keys()].flatMap((node) => assignmentIn(state, unit, node) ?? []);
+  return dataOf(roles).some(
+    ({ set, resource }) => set.returnsWithRelease && request.changed.includes(resource.spec.id),
+  );
+}
+
+function pendingData(unit: string, one: ReturningData): ReturnedData {
+  const { node, name, snapshot } = one;
+  const finish = { ...stepOf(orderOf(unit, one)), before: "correct the cause, then " };
+  return { node: node.name, name, snapshot, isDone: false, replaced: null, undo: null, finish };
+}
+
+function returnedData(unit: string, one: ReturningData, { data }: RestoreResult): ReturnedData {
+  const { isDone = false, replaced = null } = data.find(({ name }) => name === one.name) ?? {};
+  const words = [unit, one.node.name, "--snapshot", shortSnapshotId(replaced ?? ""), "--keep-images"];
+  const undo = replaced === null ? null : restoreStep(words, "the release that runs then must be able to read them");
+  return { ...pendingData(unit, one), isDone, replaced, undo };
+}

@@ -1,0 +1,131 @@
+import { sha256Hex } from "../../../kit/digest.ts";
+import { isWithin } from "../../../kit/paths.ts";
+import { abbreviateList } from "../../../kit/text.ts";
+import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import type { PlannedContainer } from "../../../model/node/planned-container.ts";
+import type { CarriedStorage } from "../../../model/node/stack-change.ts";
+import type { DeclaredResource } from "../../contract.ts";
+import { storageOf } from "../../data/data-set.ts";
+import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import type { ServiceModel } from "../project/stack-model.ts";
+import { type StackOnNode, stackOnNode } from "../release/stack-state.ts";
+import { dataMounts, isAnonymousVolume } from "./moved-data.ts";
+
+type Stack = DeclaredResource<ComposeSpec>;
+
+export const CLOSED_RELEASE = "closed-release";
+
+/** Returns whether a change stops the stack, saves its data and starts closed. A first install has nothing to return to. */
+export function startsClosed(resource: Stack, planned: readonly PlannedContainer[], stack: StackOnNode): boolean {
+  const { spec, returning } = resource;
+  if (returning || !stack.record?.services.size) return false;
+  const mayMigrate = planned.some(({ action, to }) => action === "run" || to !== undefined);
+  return (spec.rollback_data === true && mayMigrate) || findCarried(resource, planned, stack).length > 0;
+}
+
+/** Returns the storage with a dump that a service gets together with a new image, in place of other storage. */
+export function findCarried(
+  { spec, returning }: Stack,
+  planned: readonly PlannedContainer[],
+  { containers }: StackOnNode,
+): readonly CarriedStorage[] {
+  const { storage, services } = modelOf(spec);
+  return storage.flatMap(({ dump, source, nodeKey }) => {
+    const service = services.find(({ name }) => name === dump?.service);
+    const target = service?.mounts.find((one) => one.source === nodeKey)?.target;
+    const container = containers.find((one) => one.service === service?.name);
+    const getsImage = planned.some((one) => one.service === service?.name && one.from !== undefined);
+    if (returning || !getsImage || !service || !container || source === null || target === undefined) return [];
+    const had = dataMounts(container);
+    if (had.some((one) => one.source === nodeKey)) return [];
+    const left = had.filter((one) => !service.mounts.some((mount) => mount.source === one.source));
+    const former =
+      left.find((one) => one.target === target) ??
+      left.find((one) => isWithin(one.target, target) || isWithin(target, one.target)) ??
+      left.find((one) => !isAnonymousVolume(one.source));
+    return former ? { from: former.source, mount: `${service.name}:${former.target}`, key: nodeKey, source } : [];
+  });
+}
+
+/** Returns why a change that has to start closed cannot, or null. */
+export function whyNotClosed(resource: Stack, planned: readonly PlannedContainer[], facts: NodeFacts): string | null {
+  const { spec, data } = resource;
+  const { closing, services } = modelOf(spec);
+  if (data === undefined || "external" in data.backup)
+    return "the node has no backup with a repository, which would save the data first; give it one";
+  if (closing?.obstacle) return `the stack cannot start closed, because ${closing.obstacle}`;
+  const unchecked = services.filter(
+    ({ name, isJob, hasHealthCheck }) =>
+      !isJob && !hasHealthCheck && planned.some(({ service, to }) => service === name && to !== undefined),
+  );
+  if (unchecked.length > 0)
+    return `no health check would judge the new image of ${abbreviateList(unchecked.map(({ name }) => name))}; add one`;
+  const filled = findCarried(resource, planned, stackOnNode(spec.name, facts)).find(({ source }) =>
+    ["filled", "other"].includes(facts.stacks?.storage?.get(source)?.state ?? ""),
+  );
+  return filled
+    ? `${filled.source} already has files, so the data of ${filled.from} cannot be loaded into it; name a new volume`
+    : null;
+}
+
+/** Every service stops, and gets new containers. Only the jobs that are due run. */
+export function withClosing(spec: ComposeSpec, planned: readonly PlannedContainer[]): readonly PlannedContainer[] {
+  const all = modelOf(spec).services.flatMap(({ name, isJob }): PlannedContainer | [] => {
+    const own = planned.find(({ service }) => service === name);
+    if (isJob || own?.action === "create" || own?.action === "recreate") return own ?? [];
+    return { service: name, action: "recreate", reason: own?.reason ?? CLOSED_RELEASE };
+  });
+  return [...all, ...planned.filter(({ action }) => action === "remove")];
+}
+
+/** Tells a reviewer that the stack stops, what is saved, and what does not go back. */
+export function describeClosing(spec: ComposeSpec, carried: readonly CarriedStorage[]): string {
+  const keysOf = (...uses: Parameters<typeof storageOf>[1][]): string[] =>
+    storageOf(modelOf(spec), ...uses).flatMap(({ key, source }) =>
+      carried.some((one) => one.source === source) ? [] : key,
+    );
+  const saved = keysOf("covered", "possible");
+  const outside = [...keysOf("disposable", "external", "uncovered"), "what it does outside"];
+  return [
+    "the stack stops, and starts closed: without ports, and cut off from other stacks",
+    ...carried.map(({ from, source }) => `${from} is dumped and loaded into ${source}, and stays as it is`),
+    ...(saved.length === 0 ? [] : [`saved first, and restored unless it becomes healthy: ${abbreviateList(saved)}`]),
+    `not restored: ${abbreviateList(outside)}, and anything once it has opened`,
+  ].join("; ");
+}
+
+type Versioned = Pick<ServiceModel, "name" | "image"> & { readonly definition: string | undefined };
+
+/** Two releases have the same version of data unless a closed release lies between them, or a service has left. */
+function hashVersion(services: readonly Versioned[]): string {
+  const lines = services.map(({ name, image, definition = "" }) => `${name} ${image} ${definition}`);
+  return sha256Hex(lines.sort().join("\n")).slice(0, 16);
+}
+
+/** Any change of a job runs it, and any change of a service that always pulls may bring another image. */
+function isVersionedByDefinition({ isJob, pullPolicy }: ServiceModel): boolean {
+  return isJob || pullPolicy === "always";
+}
+
+export function declaredDataVersion(spec: ComposeSpec): string {
+  return hashVersion(
+    modelOf(spec).services.map((one) => ({
+      name: one.name,
+      image: one.image,
+      definition: isVersionedByDefinition(one) ? one.releaseDigest : undefined,
+    })),
+  );
+}
+
+/** The record does not say which services are jobs, so one that the stack no longer has counts as such if it has ended. */
+export function deployedDataVersion(spec: ComposeSpec, { record, containers }: StackOnNode): string {
+  return hashVersion(
+    [...(record?.services ?? [])].map(([name, { image, releaseDigest }]) => {
+      const declared = modelOf(spec).services.find((one) => one.name === name);
+      const counts = declared
+        ? isVersionedByDefinition(declared)
+        : containers.some((one) => one.service === name && ["exited", "created"].includes(one.status));
+      return { name, image, definition: counts ? releaseDigest : undefined };
+    }),
+  );
+}

@@ -1,0 +1,82 @@
+import type { ResourceProblem } from "../../contract.ts";
+import { resourceError } from "../../paths/path-problems.ts";
+import type { ComposeSpec } from "../compose-spec.ts";
+import { asText, type ComposeMap, composeList, composeMap, isTrue } from "../project/compose-value.ts";
+import { networkNames } from "../project/container-privileges.ts";
+import type { Project } from "../project/service-inputs.ts";
+import type { ServiceModel, StackClosing, StackStorage } from "../project/stack-model.ts";
+
+/** These bring requests in over a connection that they open themselves. */
+const TUNNEL_IMAGE = /(^|\/)(cloudflared|tailscale|ngrok|newt|frpc|wireguard|netbird|zerotier)([:@][^/]*)?$/;
+
+/** Says how a stack starts without being reachable, or why it cannot. */
+export function readClosing(services: readonly ServiceModel[], project: Project): StackClosing {
+  const definitions = services.map(({ name }) => [name, composeMap(composeMap(project.value.services)[name])] as const);
+  const keys = new Set(definitions.flatMap(([, definition]) => networkNames(definition)));
+  const networks = [...keys].map((key) => {
+    const internal = isTrue(composeMap(composeMap(project.value.networks)[key]).internal);
+    const standIn = { name: `${project.name}_${key}-closed`, internal, labels: { "rollcall.closed": "true" } };
+    return `  ${asYaml(key)}: !override ${asYaml(standIn)}`;
+  });
+  const lines = [
+    "services:",
+    ...definitions.flatMap(([name, definition]) => [`  ${asYaml(name)}:`, ...closeService(definition)]),
+    ...(networks.length === 0 ? [] : ["networks:", ...networks]),
+  ];
+  const obstacles = definitions.flatMap(([name, definition]) => whyReachable(name, definition) ?? []);
+  return { override: lines.join("\n"), obstacle: obstacles[0] ?? null };
+}
+
+/** Without its labels, no proxy that reads them finds the container. A fixed address belongs to the real network. */
+function closeService(definition: ComposeMap): readonly string[] {
+  const networks = networkNames(definition).map((key) => {
+    const aliases = composeList(composeMap(composeMap(definition.networks)[key]).aliases).map(asText);
+    return [key, { aliases }];
+  });
+  return [
+    "    ports: !reset []",
+    `    labels: !override ${asYaml({ "traefik.enable": "false" })}`,
+    ...(networks.length === 0 ? [] : [`    networks: !override ${asYaml(Object.fromEntries(networks))}`]),
+  ];
+}
+
+function asYaml(value: unknown): string {
+  return JSON.stringify(value).replaceAll("$", "$$$$");
+}
+
+function whyReachable(name: string, { network_mode, image }: ComposeMap): string | null {
+  const mode = asText(network_mode);
+  if (!["", "bridge", "none"].includes(mode) && !mode.startsWith("service:"))
+    return `${name} has network_mode: ${mode}`;
+  return TUNNEL_IMAGE.test(asText(image)) ? `${name} brings requests in through a tunnel` : null;
+}
+
+export function rollbackDataProblems(
+  spec: ComposeSpec,
+  services: readonly ServiceModel[],
+  storage: readonly StackStorage[],
+  { obstacle }: StackClosing,
+): readonly ResourceProblem[] {
+  if (!spec.rollback_data) return [];
+  const refuse = (why: string, way: string): ResourceProblem =>
+    resourceError(
+      "rollback-data",
+      "rollback_data",
+      `the data cannot go back, because ${why}`,
+      `${way}, or remove the key.`,
+    );
+  const hasData = storage.some(({ use }) => use === "covered" || use === "possible");
+  const usesData = ({ name, dependsOn }: ServiceModel): boolean =>
+    services.some((one) => [name, ...dependsOn].includes(one.name) && (one.isJob || one.storage.length > 0));
+  const unchecked = services.filter(({ isJob, hasHealthCheck }) => !isJob && !hasHealthCheck);
+  return [
+    ...(obstacle === null ? [] : [refuse(obstacle, "Reach it by a published port or a proxy in another stack")]),
+    ...(spec.start_first?.length ? [refuse("start_first would keep taking writes", "Remove start_first")] : []),
+    ...(hasData ? [] : [refuse("no backup covers any storage of the stack", "Name it under data")]),
+    ...unchecked.map((one) => ({
+      ...refuse(`no health check would judge a new image of ${one.name}`, "Give its healthcheck a test"),
+      // Only a release of such a service is refused, because some images have no program for a test.
+      ...(usesData(one) ? {} : { severity: "warning" as const }),
+    })),
+  ];
+}

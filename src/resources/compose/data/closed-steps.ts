@@ -1,0 +1,42 @@
+import type { PlannedContainer } from "../../../model/node/planned-container.ts";
+import type { ClosedRelease, ServiceChange, StackChange } from "../../../model/node/stack-change.ts";
+import type { DeclaredResource } from "../../contract.ts";
+import { storageOf } from "../../data/data-set.ts";
+import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import type { StackOnNode } from "../release/stack-state.ts";
+import { deployedDataVersion, findCarried } from "./closed-release.ts";
+
+/** Databases need no other service, so they start first. A crash of what follows them then needs no grace. */
+export function closedRelease(
+  resource: DeclaredResource<ComposeSpec>,
+  change: StackChange,
+  planned: readonly PlannedContainer[],
+  stack: StackOnNode,
+): ClosedRelease {
+  const model = modelOf(resource.spec);
+  const startsFirst = ({ name }: ServiceChange): boolean =>
+    model.services.some(
+      (one) => one.name === name && one.isDatabase && one.hasHealthCheck && !one.isJob && one.dependsOn.length === 0,
+    );
+  const rest = change.groups.map((group) => group.filter((one) => !startsFirst(one)));
+  const groups = [change.groups.flat().filter(startsFirst), ...rest].filter((group) => group.length > 0);
+  return {
+    change: { ...change, groups, irreversible: null },
+    override: model.closing?.override ?? "",
+    carried: findCarried(resource, planned, stack),
+    storage: storageOf(model, "covered", "possible").flatMap(({ source }) => source ?? []),
+    version: deployedDataVersion(resource.spec, stack),
+  };
+}
+
+/** Returns the change that gives the services the images that they have run while closed, and runs no job. */
+export function openingOf(change: StackChange): StackChange {
+  const open = ({ isRun: _isRun, ...service }: ServiceChange): ServiceChange => ({
+    ...service,
+    keepsImage: true,
+    initializes: false,
+    neededStorage: [],
+    validate: undefined,
+  });
+  return { ...change, groups: [change.groups.flat().map(open)] };
+}

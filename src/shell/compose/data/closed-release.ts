@@ -1,0 +1,111 @@
+import { OPENED_NOTE } from "../../../model/node/rollback-notes.ts";
+import type { ClosedRelease, ServiceChange } from "../../../model/node/stack-change.ts";
+import { stackRecordHeader } from "../../../model/node/stack-facts.ts";
+import { HAS_OPENED } from "../../../model/observed/failure-cause.ts";
+import { unitOfOwner } from "../../../model/unit.ts";
+import * as simulated from "../../../simulation/stacks/closed-release.ts";
+import { BACKUP_STEPS, INSTALL_SCRIPT } from "../../backup/backup-operations.ts";
+import { defineOperation, type OperationRollback, STAYS } from "../../operations/contract.ts";
+import { quote, quoteWords } from "../../text.ts";
+import {
+  CHANGE_FUNCTIONS,
+  checkNeeds,
+  claimNames,
+  createAll,
+  noteCreated,
+  noteHiddenFiles,
+  pinImage,
+  sparing,
+} from "../release/change-stack.ts";
+import { rollbackOfChange } from "../release/restore-stack.ts";
+import { graceOf, inTurn, open } from "../stack-script.ts";
+import closedReleaseScript from "./closed-release.sh";
+
+const FUNCTIONS = [...CHANGE_FUNCTIONS, BACKUP_STEPS, closedReleaseScript];
+
+const namesOf = (services: readonly ServiceChange[]): string => quoteWords(...services.map(({ name }) => name));
+
+/**
+ * Stops a stack, saves its data, and creates closed containers. The snapshot is requested only then, because an old container
+ * could still start at a boot, and take writes.
+ */
+export const closeStack = defineOperation<ClosedRelease>("close-stack", {
+  shell: ({ change: { stack, role, groups, removals }, override, carried, storage }) => {
+    const services = groups.flat();
+    const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
+    const images = services.map(({ name, image }) => `${name} ${image}`).join("\n");
+    return inTurn([
+      open(stack),
+      "rc_sw_lock",
+      "rc_st_need_overrides",
+      ...checkNeeds(services),
+      ...services.flatMap(noteHiddenFiles),
+      `rc_st_store .closed ${quote(override)}`,
+      `rc_st_unfilled=$(rc_st_list_unfilled ${quoteWords(...storage)})`,
+      INSTALL_SCRIPT,
+      `rc_my_backup begin-release ${quoteWords(`compose:${stack.name}`, ...carried.flatMap(({ mount, key }) => [mount, key]))}`,
+      `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} no`,
+      "rc_st_use_closed_files",
+      ...services.flatMap(pinImage),
+      ...claimNames(services),
+      ...createAll(services, false),
+      `rc_st_need_closed ${namesOf(services)}`,
+      ...(leaving === "" ? [] : [`rc_ct update --restart no ${leaving} >/dev/null`]),
+      `rc_st_close ${quote(images)} "$rc_st_unfilled"`,
+    ]);
+  },
+  functions: FUNCTIONS,
+  simulate: simulated.simulateClosing,
+  inverse: rollbackOfRelease,
+  flush: "at-end",
+  runsProgram: true,
+  mayStartServices: true,
+});
+
+function rollbackOfRelease({ change }: ClosedRelease): OperationRollback {
+  const steps = rollbackOfChange(change, true);
+  const check = needUnopened({ name: change.stack.name });
+  return typeof steps === "string" ? steps : [{ phase: "check", operation: check }, ...steps];
+}
+
+/** A step whose script was killed may still be running, and may yet open the stack. */
+const needUnopened = defineOperation<{ readonly name: string }>("need-unopened", {
+  shell: ({ name }) => `exec 5>>"$rc_state"/stack-${quote(name)}.lock
+flock 5
+! grep -qw ${OPENED_NOTE} "$rc_attempt/notes" || rc_fail ${STAYS} ${quote(`compose:${name} ${HAS_OPENED}`)}`,
+  simulate: () => null,
+  inverse: () => [],
+});
+
+/** Runs the jobs, and starts the closed services. Once they are healthy, the release no longer goes back by itself. */
+export const tryStack = defineOperation<ClosedRelease>("try-stack", {
+  shell: ({ change: { stack, role, groups, sources }, version }) => {
+    const services = groups.flat();
+    return inTurn([
+      open(stack),
+      "rc_sw_lock",
+      "rc_st_use_closed_files",
+      ...groups.map((group) => sparing(services, inTurn(startClosed(group)))),
+      "rc_st_use_open_files",
+      "rc_st_ask_hashes",
+      ...noteCreated(services, sources),
+      `rc_st_note_closed ${namesOf(services.filter(({ isJob }) => !isJob))}`,
+      "rc_flush_disks",
+      `rc_st_end_rollbacks ${quoteWords(unitOfOwner(role), OPENED_NOTE)}`,
+      `rc_my_backup open-release ${quoteWords(`compose:${stack.name}`, version)}`,
+      "{ rc_st_compose stop || rc_st_refused; }",
+      "rc_st_remove_closed_networks",
+    ]);
+  },
+  functions: FUNCTIONS,
+  simulate: simulated.simulateTrial,
+  inverse: () => [],
+  flush: "at-end",
+  runsProgram: true,
+  mayStartServices: true,
+});
+
+function startClosed(services: readonly ServiceChange[]): readonly string[] {
+  const jobs = services.flatMap(({ name, isJob }) => (isJob ? name : [])).join(" ");
+  return [`rc_st_start ${namesOf(services)}`, `rc_st_settle ${graceOf(services)} ${quote(jobs)} ${namesOf(services)}`];
+}
