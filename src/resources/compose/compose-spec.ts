@@ -4,23 +4,13 @@ import { absolutePath, boolean, duration, mode, text } from "../../model/scalar.
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { commonKeys, presenceSchema, relativePaths, sourcePath } from "../common-keys.ts";
 import type { ResourceSpec } from "../contract.ts";
-import { EMPTY_STACK, type StackModel } from "./project/stack-model.ts";
+import { type ContainerCommand, EMPTY_STACK, type StackModel, type StorageDump } from "./project/stack-model.ts";
 
 interface SecretReference {
   readonly secret_ref: string;
 }
 
 export type StackVariables = Readonly<Record<string, string | SecretReference>>;
-
-/** Text for the container's `sh`, or a program and its arguments. */
-export type ContainerCommand = string | readonly string[];
-
-/** How a service writes its storage to a stream, and reads it back. */
-export interface StorageDump {
-  readonly service: string;
-  readonly dump: ContainerCommand;
-  readonly load: ContainerCommand;
-}
 
 export interface ComposeSpec extends ResourceSpec {
   readonly type: "compose";

@@ -4,16 +4,11 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { backupRole, DataFleet } from "./support/data-fleet.ts";
+import { cutLink, cutPower, fillDisk } from "./support/faults.ts";
 import { isWriting, NOTES, notesFiles, sumNotes, trapRestic, writeNotes } from "./support/notes.ts";
 
 let data: DataFleet;
 let node: FleetNode;
-
-const fill = (one: FleetNode) => () =>
-  sh(
-    one,
-    "fallocate -l $(($(df -B1 --output=avail / | tail -n 1) - 65536)) /filler; ! cat /dev/zero >>/filler 2>/dev/null",
-  );
 
 /** Each fault returns what ends it. */
 const FAULTS = {
@@ -22,22 +17,12 @@ const FAULTS = {
     return async () => {};
   },
   "the power is cut": async () => {
-    await node.kill({ afterCommit: true });
-    await node.start();
+    await cutPower(node);
     return async () => {};
   },
-  "the repository's link is cut": async () => {
-    await data.vault.cut();
-    return () => data.vault.heal();
-  },
-  "the node's disk is full": async () => {
-    await fill(node)();
-    return () => sh(node, "rm /filler");
-  },
-  "the repository's disk is full": async () => {
-    await fill(data.vault)();
-    return () => sh(data.vault, "rm /filler");
-  },
+  "the repository's link is cut": () => cutLink(data.vault),
+  "the node's disk is full": () => fillDisk(node),
+  "the repository's disk is full": () => fillDisk(data.vault),
 };
 
 const newest = async (): Promise<string> =>

@@ -7,8 +7,8 @@ import type { DataCapability, DeclaredResource, ReviewableScript } from "../../c
 import { declaredFilesIn } from "../../data/declared-files.ts";
 import { dataStatuses, dataStatusOf } from "../../data/node-records.ts";
 import { RESTORE } from "../../data/with-data.ts";
-import { type ComposeSpec, type ContainerCommand, modelOf, stackServiceName } from "../compose-spec.ts";
-import { dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
+import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
+import { type ContainerCommand, dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
 import { stackOnNode } from "../release/stack-state.ts";
 import { declaredDataVersion, deployedDataVersion } from "./closed-release.ts";
 

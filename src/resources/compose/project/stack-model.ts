@@ -3,7 +3,6 @@ import type { EngineObject } from "../../../model/node/stack-change.ts";
 import type { PublishedPort } from "../../../model/node/stack-facts.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import type { DeclaredStorage } from "../../data/data-set.ts";
-import type { StorageDump } from "../compose-spec.ts";
 
 /** What the controller reads from a stack's Compose files. */
 export interface StackModel {
@@ -108,6 +107,16 @@ export interface StackStorage extends DeclaredStorage {
   /** What `data` says about it, if anything. */
   readonly stated: "include" | "external" | "disposable" | undefined;
   readonly dump?: StorageDump | undefined;
+}
+
+/** Text for the container's `sh`, or a program and its arguments. */
+export type ContainerCommand = string | readonly string[];
+
+/** How a service writes its storage to a stream, and reads it back. */
+export interface StorageDump {
+  readonly service: string;
+  readonly dump: ContainerCommand;
+  readonly load: ContainerCommand;
 }
 
 export interface Mount {

@@ -5,8 +5,8 @@ import { quoteWords } from "../../../shell/text.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
 import type { Service } from "../../service-contract.ts";
-import type { ComposeSpec, ContainerCommand } from "../compose-spec.ts";
-import type { ServiceModel } from "../project/stack-model.ts";
+import type { ComposeSpec } from "../compose-spec.ts";
+import type { ContainerCommand, ServiceModel } from "../project/stack-model.ts";
 
 function commandsOf({ reload_with = {} }: ComposeSpec, name: string): (typeof reload_with)[string] | undefined {
   return Object.hasOwn(reload_with, name) ? reload_with[name] : undefined;

@@ -16,13 +16,21 @@ export interface OrdersOptions {
   readonly migrates?: "job" | "start";
   readonly keys?: string;
   readonly roleKeys?: string;
+  readonly rollout?: string;
   readonly databaseTag?: string;
   readonly volume?: string;
 }
 
 /** The stack of orders-app.sh. It answers on port 80, and through the stack `edge` on port 81. */
 export function ordersFiles(tag: string, options: OrdersOptions = {}): Record<string, string> {
-  const { migrates = "job", keys = "rollback_data: true", roleKeys = "", databaseTag = "1", volume = "pg" } = options;
+  const {
+    migrates = "job",
+    keys = "rollback_data: true",
+    roleKeys = "",
+    rollout = "",
+    databaseTag = "1",
+    volume = "pg",
+  } = options;
   const job = `
   migrate:
     <<: *app
@@ -32,7 +40,7 @@ export function ordersFiles(tag: string, options: OrdersOptions = {}): Record<st
     "host-roles/orders.yaml": `role: orders
 description: Orders.
 health: [{ http_ok: "http://127.0.0.1/cgi-bin/index.cgi" }]
-rollout: { health_timeout: 3s }
+rollout: { health_timeout: 3s, ${rollout} }
 ${roleKeys}
 resources:
   - { type: compose, name: orders, source: orders, timeout: 15s, modes: { app.sh: "0755" }, ensure_networks: { edge: {} }, ${keys} }

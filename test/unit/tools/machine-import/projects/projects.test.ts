@@ -127,7 +127,7 @@ it("holds_data is written if only databases have storage, and otherwise suggeste
   const { stack, after, text } = await run("volumes: [./uploads:/uploads]");
   expect(stack().holds_data).toBeUndefined();
   expect(after["host-roles/shop.yaml"]).toContain("# holds_data: [db, app]");
-  expect(text).toContain("Decide holds_data");
+  expect(text).toContain("Decide rollback_data or holds_data");
 });
 
 it.each([
