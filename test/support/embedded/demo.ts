@@ -2,15 +2,16 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { quote, quoteWords } from "../../../src/shell/text.ts";
+import { migrationScenes } from "./demo/migration-scenes.ts";
 import { SHORT_STORY } from "./demo/short-story.ts";
 import { type Stage, setStage } from "./demo/stage.ts";
 import { story } from "./demo/story.ts";
 import { type Audience, narrator, runQuietly, tell } from "./demo/tell.ts";
 
 /**
- * The `npm start` demo runs real commands over real SSH against simulated nodes. It exits 0 if everything went as
- * scripted, 1 if not, and 130 if interrupted. `--stay` keeps the fleet running afterwards, and `--full` plays the long
- * tour.
+ * The `npm start` demo runs real commands over real SSH against simulated nodes; only the migration scenes use the
+ * in-memory transport. It exits 0 if everything went as scripted, 1 if not, and 130 if interrupted. `--stay` keeps the
+ * fleet running afterwards, and `--full` plays the long tour.
  */
 const here = dirname(fileURLToPath(import.meta.url));
 const say = narrator(process.stdout);
@@ -46,7 +47,8 @@ async function play(set: Stage): Promise<number> {
   // A terminal redraws progress in place. Anywhere else, a line for each step would bury the short story.
   const progress = isFull || process.stderr.isTTY ? "inherit" : "ignore";
   const audience: Audience = { stream: process.stdout, signal, stdio: ["ignore", "inherit", progress], commentFile };
-  const trouble = await tell(isFull ? story() : SHORT_STORY, set, audience);
+  const scenes = isFull ? story() : [...SHORT_STORY, ...migrationScenes(join(source, "../orders"))];
+  const trouble = await tell(scenes, set, audience);
   if (interruption.signal.aborted) return 130;
   if (trouble !== null) {
     console.error(`\nThe story did not come out as told: ${trouble}`);

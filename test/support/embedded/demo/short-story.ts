@@ -3,7 +3,7 @@ import { everywhere, type Scene } from "./story.ts";
 const CONFIG = "host-roles/web/files/shop.conf";
 const SERVING = "systemctl is-active nginx.service && grep -q 'gzip on' /etc/nginx/shop.conf";
 
-/** The default demo. It uses only packages, files and services, so a new resource type needs no simulated program for it. */
+/** The default demo's scenes over SSH. They use only packages, files and services, which need few simulated programs. */
 export const SHORT_STORY: readonly Scene[] = [
   {
     title: "A pull request",

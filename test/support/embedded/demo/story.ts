@@ -1,11 +1,19 @@
 import type { EmbeddedFleet } from "../fleet.ts";
+import type { Stage } from "./stage.ts";
+import type { Audience } from "./tell.ts";
 
 /** One step of the demo, with its narration, its action and the expected result. */
 export interface Scene {
   readonly title: string;
   /** Plain lines, at most 100 characters each. */
   readonly says: readonly string[];
-  readonly does: RollcallCommand | AtTheConsole | MergedChange | ProposedEdit | { readonly kind: "comment" };
+  readonly does:
+    | RollcallCommand
+    | AtTheConsole
+    | MergedChange
+    | ProposedEdit
+    | CustomAction
+    | { readonly kind: "comment" };
   /** Checks the nodes directly. Returns a message if they are not as expected, and otherwise null. */
   readonly proof?: (fleet: EmbeddedFleet) => Promise<string | null>;
 }
@@ -42,6 +50,12 @@ export interface MergedChange {
   readonly adds?: string;
   /** `from` must occur exactly once in its file. */
   readonly edits: readonly { readonly path: string; readonly from: string; readonly to: string }[];
+}
+
+/** An action that does not use the embedded nodes. `run` returns what went wrong, or null. */
+interface CustomAction {
+  readonly kind: "function";
+  readonly run: (stage: Stage, audience: Audience) => Promise<string | null>;
 }
 
 const VICTIM = "web-01";

@@ -45,6 +45,7 @@ export async function tell(scenes: readonly Scene[], stage: Stage, audience: Aud
 async function perform(does: Scene["does"], stage: Stage, audience: Audience): Promise<string | null> {
   if (does.kind === "rollcall") return runRollcall(does, stage, audience);
   if (does.kind === "edit") return propose(does, stage, audience);
+  if (does.kind === "function") return does.run(stage, audience);
   if (does.kind === "comment") return showComment(stage, audience);
   return does.kind === "console" ? workByHand(does, stage, audience) : merge(does, stage, audience);
 }
@@ -60,7 +61,7 @@ export function runQuietly(stage: Stage, args: readonly string[], signal: AbortS
   });
 }
 
-async function propose({ path, from, to }: ProposedEdit, stage: Stage, audience: Audience): Promise<null> {
+export async function propose({ path, from, to }: ProposedEdit, stage: Stage, audience: Audience): Promise<null> {
   const file = join(stage.repository, path);
   writeFileSync(file, readFileSync(file, "utf8").replace(from, to));
   narrator(audience.stream).line(`${path}\n  - ${from}\n  + ${to}`);
