@@ -148,6 +148,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/data/interrupted-release",
     "slow/data/move",
     "slow/data/proof",
+    "slow/data/release-features",
     "slow/data/services",
     "slow/data/twenty-restores",
     "slow/docker-host/addresses",

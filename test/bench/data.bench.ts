@@ -6,6 +6,7 @@ import { sh } from "../slow/compose/support/docker-node.ts";
 import { installCondaPackages } from "../slow/conda-packages.ts";
 import { DataFleet, SCRIPT, shopRole, shopStack } from "../slow/data/support/data-fleet.ts";
 import { trapRestic } from "../slow/data/support/notes.ts";
+import { Orders } from "../slow/data/support/orders.ts";
 import { askShop } from "../slow/data/support/writer.ts";
 import { BENCH_TIMEOUT_MS, median, RUNS } from "./measured-fleet.ts";
 
@@ -99,5 +100,46 @@ test("backups, restores and stalls", { timeout: BENCH_TIMEOUT_MS }, async () => 
     }
   } finally {
     await data.stop();
+  }
+});
+
+/** Returns the longest time in seconds between two acknowledged orders while a release runs. */
+async function outageOf(orders: Orders, code: number): Promise<number> {
+  const { writer, node, data } = orders;
+  let [count, last, longest] = [writer.acknowledged.length, performance.now(), 0];
+  const watch = setInterval(() => {
+    if (writer.acknowledged.length === count) return;
+    longest = Math.max(longest, performance.now() - last);
+    [count, last] = [writer.acknowledged.length, performance.now()];
+  }, 20);
+  await writer.during([node.address], () => data.run(code, "reconcile")).finally(() => clearInterval(watch));
+  return longest / 1000;
+}
+
+test("releases whose data goes back", { timeout: BENCH_TIMEOUT_MS }, async () => {
+  const orders = await Orders.start("bench-releases", { hasDefaultWaits: true });
+  try {
+    await sh(
+      orders.node,
+      `docker exec orders-db-1 psql -U postgres -c "create table ballast as select (select string_agg(md5(random()::text || n + m), '')
+from generate_series(1, 30) m) from generate_series(1, 100000) n" -c checkpoint`,
+    );
+    await orders.data.run(0, "backup", "role:orders");
+    let version = 1;
+    for (const [name, fault, options] of [
+      ["a job that crashes", "-crash", {}],
+      ["a good release", "", {}],
+      ["a good release without the key", "", { keys: "" }],
+      ["a crash at the start", "-crash", { migrates: "start" }],
+    ] as const) {
+      const runs = [];
+      for (let run = 0; run < RUNS; run++) {
+        await orders.merge(`${++version}${fault}`, { hasDefaultWaits: true, ...options });
+        runs.push(await outageOf(orders, fault === "" ? 0 : 1));
+      }
+      console.log(`${name}: ${median(runs).toFixed(1)} s`);
+    }
+  } finally {
+    await orders.data.stop();
   }
 });

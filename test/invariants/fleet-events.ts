@@ -64,6 +64,10 @@ export const FLEET_EVENTS = {
     commands: ["backup", "restore"],
     playedIn: ["data-days/data-days.test.ts"],
   },
+  migrations: {
+    means: "a release converts its data, and fails before or after it has opened",
+    playedIn: ["data-days/release-days.test.ts"],
+  },
   compactions: { means: "observed state is compacted", commands: ["observed compact"], unrelated: true },
 
   killed: { means: "a run is killed" },

@@ -3,11 +3,19 @@ import type { ParcelFleet } from "../parcels/parcel-fleet.ts";
 export const ROLES = ["first", "second"] as const;
 export type RoleName = (typeof ROLES)[number];
 
+const BACKUP_ROLE = `role: backup
+version: 1
+description: Test.
+resources: [{ type: backup, repository: /var/backups/pairs, password: { secret_ref: "env:BACKUP_KEY" } }]
+`;
+
 /** One real node with two Jinja roles, and a secret for each that comes from the environment or from a file. */
 export class MeetingFleet {
   readonly fleet: ParcelFleet;
   readonly #manifests = new Map<RoleName, string>();
   #version = 0;
+  /** A meeting gets a backup once a stack needs one. */
+  #hasBackup = false;
 
   private constructor(fleet: ParcelFleet) {
     this.fleet = fleet;
@@ -15,13 +23,12 @@ export class MeetingFleet {
 
   static async on(fleet: ParcelFleet): Promise<MeetingFleet> {
     const { repository, canary } = fleet;
-    const nodeFile = `roster/nodes/${canary.name}.yaml`;
     repository.write({
       ".gitignore": "/secrets\n",
-      [nodeFile]: repository.read(nodeFile).replace("roles: []", `roles: [${ROLES}]`),
       "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}rollout: { health_wait: 100ms, health_timeout: 100ms }
-secrets: { env: [SECRET_first, SECRET_second], folder: ${repository.directory}/secrets }\n`,
+secrets: { env: [SECRET_first, SECRET_second, BACKUP_KEY], folder: ${repository.directory}/secrets }\n`,
     });
+    fleet.environment.BACKUP_KEY = "correct-horse-battery";
     await canary.exec(`git config --system user.name t; git config --system user.email t@example.org
 git config --system safe.directory '*'; mkdir /srv/sources`);
     return new MeetingFleet(fleet);
@@ -39,6 +46,14 @@ git config --system safe.directory '*'; mkdir /srv/sources`);
   /** Commits the manifests that differ from the last ones. */
   merge(roles: Readonly<Record<RoleName, object>>): void {
     this.#version += 1;
+    const { repository, canary } = this.fleet;
+    const nodeFile = `roster/nodes/${canary.name}.yaml`;
+    this.#hasBackup ||= JSON.stringify(roles).includes("rollback_data");
+    const names = [...(this.#hasBackup ? ["backup"] : []), ...ROLES];
+    repository.write({
+      [nodeFile]: repository.read(nodeFile).replace(/^roles: .*/m, `roles: [${names}]`),
+      ...(this.#hasBackup && { "host-roles/backup.yaml": BACKUP_ROLE }),
+    });
     const changed = ROLES.filter((role) => this.#manifests.get(role) !== JSON.stringify(roles[role]));
     for (const role of changed) this.#manifests.set(role, JSON.stringify(roles[role]));
     const head = { version: String(this.#version), description: "Test.", syntax: "jinja", risk: "safe" };
@@ -57,5 +72,6 @@ git config --system safe.directory '*'; mkdir /srv/sources`);
     const refs = repository.git("for-each-ref", "--format=%(refname)").split("\n");
     for (const ref of refs.filter((name) => name.includes("observed"))) repository.git("update-ref", "-d", ref);
     this.#manifests.clear();
+    this.#hasBackup = false;
   }
 }

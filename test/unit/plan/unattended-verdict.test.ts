@@ -65,6 +65,28 @@ it.each<[string, Stack]>([
 });
 
 it.each([
+  ["shop/app", "2.4", "2.5", {}, null],
+  ["shop/app", "2.4", "3.0", {}, "holds data, and gets another major version"],
+  ["shop/app", "v0.4.1", "v0.5.0", {}, "holds data, and gets another major version"],
+  ["postgres", "17.1-alpine", "17.2-alpine", {}, null],
+  ["postgres", "17", "18", {}, "holds data, and gets another major version"],
+  ["pgvector/pgvector", "0.8.0-pg16", "0.8.1-pg17", {}, "holds data, and gets another major version"],
+  ["postgres", `latest@${OLD_DIGEST}`, `latest@${NEW_DIGEST}`, {}, "holds data, and its tag names no major version"],
+  ["shop/app", "2.4", "3.0", { holds_data: [] }, null],
+  ["shop/app", "2.4", "2.5", { data: { "./files": "external" } }, "writes to ./files, which does not go back"],
+])("with rollback_data, %s from %s to %s with %j has the obstacle: %s", (name, from, to, keys, obstacle) => {
+  const make = (tag: string) =>
+    stack(
+      { image: `${name}:${tag}`, volumes: ["./data:/data", "./files:/files"] },
+      { stack: { rollback_data: true, jobs: ["migrate"], ...keys } },
+      {},
+      { migrate: { image: `${name}:${tag}` } },
+    );
+  const own = judge(make(from), make(to)).obstacles.filter(({ message }) => !message.includes("/migrate holds"));
+  expect(own.map(({ message }) => message)).toEqual(obstacle === null ? [] : [`compose:shop/app ${obstacle}`]);
+});
+
+it.each([
   ["app:1", `app:1@${NEW_DIGEST}`, null],
   [`app:1@${OLD_DIGEST}`, `app:1@${NEW_DIGEST}`, null],
   [`app@${OLD_DIGEST}`, `app@${NEW_DIGEST}`, null],

@@ -15,7 +15,8 @@ export interface OrdersOptions {
   /** Whether a job migrates, or the application when it starts. */
   readonly migrates?: "job" | "start";
   readonly keys?: string;
-  readonly roleKeys?: string;
+  /** Whether the role sets no `health_timeout`, which would also be the time for which a container may crash. */
+  readonly hasDefaultWaits?: boolean;
   readonly rollout?: string;
   readonly databaseTag?: string;
   readonly volume?: string;

@@ -1,0 +1,150 @@
+import { expect, it } from "vitest";
+import { loadDesired } from "../../../../../src/desired/load-desired.ts";
+import { dataFilePath } from "../../../../../src/model/data/data-status.ts";
+import { removeFile } from "../../../../../src/simulation/files/file-operations.ts";
+import { MigratingFleet, type MigratingOptions } from "../../../../invariants/data-days/migrating-fleet.ts";
+import { textFiles } from "../../../../support/desired/text-files.ts";
+
+const DUMP = { service: "db", dump: "pg_dumpall", load: "psql" };
+
+async function started(options: Partial<MigratingOptions> = {}, stages?: Record<string, string>) {
+  const fleet = new MigratingFleet(stages);
+  await ship(fleet, options, 0);
+  return fleet;
+}
+
+async function ship(fleet: MigratingFleet, options: Partial<MigratingOptions>, exit: number): Promise<string> {
+  fleet.merge(options);
+  fleet.desk.sent.length = 0;
+  const answer = await fleet.desk.reconcile();
+  expect(answer.exit, answer.text).toBe(exit);
+  return answer.text.replace(/\s+/g, " ");
+}
+
+const sentNames = ({ desk }: MigratingFleet): string[] =>
+  desk.sent.flatMap(({ steps }) => steps.flatMap(({ operations }) => operations.map((one) => one.name)));
+
+async function planOf(fleet: MigratingFleet, options: Partial<MigratingOptions>): Promise<string> {
+  fleet.desk.earlier = fleet.desk.files;
+  fleet.merge(options);
+  return (await fleet.desk.plan()).text.replace(/\s+/g, " ");
+}
+
+it.each<[string, Partial<MigratingOptions>, string, string]>([
+  ["no backup", { backup: null }, "no backup has a repository", "error"],
+  ["another tool's backup", { backup: { external: "Borg" } }, "no backup has a repository", "error"],
+  ["a database without a check", { services: { db: { healthcheck: undefined } } }, "a new image of db", "error"],
+  ["a sidecar without a check", { services: { cron: { image: "cron:1" } } }, "a new image of cron", "warning"],
+  ["the host's network", { services: { db: { network_mode: "host" } } }, "db has network_mode: host", "error"],
+  ["a tunnel", { services: { edge: { image: "cloudflare/cloudflared:1" } } }, "through a tunnel", "error"],
+  [
+    "only disposable data",
+    { stack: { rollback_data: "true", data: { pg: "disposable" } } },
+    "no backup covers",
+    "error",
+  ],
+  [
+    "start_first",
+    { stack: { rollback_data: "true", start_first: ["app"] }, services: { app: { ports: ["127.0.0.1:80:80"] } } },
+    "start_first would keep taking writes",
+    "error",
+  ],
+])("validate explains rollback_data with %s", (_what, options, message, severity) => {
+  const fleet = new MigratingFleet();
+  fleet.merge(options);
+  const { diagnostics } = loadDesired(textFiles(fleet.desk.files));
+  const found = diagnostics.find((one) => one.code === "rollback-data" && one.message.includes(message));
+  expect(found?.isErrorIfNew ? "error" : found?.severity, JSON.stringify(diagnostics)).toBe(severity);
+});
+
+it("the plan says that the stack stops, what is saved and what is not, and otherwise suggests the key", async () => {
+  const stack = { data: { "./cache": "disposable" } };
+  const services = { app: { volumes: ["./cache:/cache"] } };
+  const plan = await planOf(await started({ stack: { ...stack, rollback_data: "true" }, services }), { tag: "2" });
+  expect(plan).toMatch(/Containers: .* the stack stops.* becomes healthy: pg; not restored: .\/cache/);
+  expect(plan).toContain("If it fails, the node is rolled back");
+  expect(await planOf(await started({ stack: {} }), { tag: "2" })).toContain("with rollback_data: true");
+});
+
+it.each<[string, Partial<MigratingOptions>, boolean]>([
+  ["a new image", { databaseTag: "17.2" }, true],
+  ["a job that runs", { services: { migrate: { command: ["again"] } } }, true],
+  ["another setting", { greeting: "hi" }, false],
+])("%s starts closed: %s", async (_what, options, isClosed) => {
+  const fleet = await started();
+  expect(sentNames(fleet)).not.toContain("close-stack");
+  const jobs = fleet.desk.nodes.get("n1").engine.jobRuns;
+  await ship(fleet, options, 0);
+  expect(sentNames(fleet).includes("close-stack")).toBe(isClosed);
+  expect(jobs.length).toBe(options.services ? 2 : 1);
+});
+
+it("refuses a new image that no health check would judge, and changes nothing", async () => {
+  const fleet = await started({ services: { cron: { image: "cron:1", restart: "always" } } });
+  const printed = await ship(fleet, { services: { cron: { image: "cron:2", restart: "always" } } }, 1);
+  expect(printed).toContain("no health check would judge the new image of cron");
+  expect(sentNames(fleet)).toEqual([]);
+});
+
+it("takes a failed release back only as far as one that has opened", async () => {
+  const fleet = await started();
+  fleet.late.add("2");
+  expect(await ship(fleet, { tag: "2" }, 1)).toContain("rollcall rollback role:shop --with-data");
+  await fleet.desk.signal("retry", "role:shop");
+  await fleet.desk.reconcile();
+  expect(fleet.tagOn("n1")).toBe("2");
+  fleet.crashes("3");
+  await ship(fleet, { tag: "3" }, 1);
+  expect([fleet.tagOn("n1"), fleet.hasRequest("n1")]).toEqual(["2", false]);
+});
+
+it("carries a database over with a new image and a new volume, also without rollback_data", async () => {
+  const fleet = await started({ stack: {} });
+  const next = { databaseTag: "18", volume: "pg18", stack: { data: { pg18: DUMP } } };
+  expect(await planOf(fleet, next)).toContain("db gets shop_pg18, loaded from a dump of shop_pg, which stays");
+  fleet.desk.earlier = null;
+  await ship(fleet, {}, 0);
+  const closing = fleet.desk.sent.flatMap(({ steps }) => steps.flatMap(({ operations }) => operations));
+  expect(closing.find(({ name }) => name === "close-stack").input.carried).toMatchObject([
+    { from: "shop_pg", source: "shop_pg18" },
+  ]);
+});
+
+const goBack = (fleet: MigratingFleet, more: object = {}) =>
+  fleet.desk.rollBack("role:shop", { withData: true, ...more });
+
+it("rollback --with-data restores every node in a freeze, runs no job, and holds the role", async () => {
+  const fleet = await started({}, { n1: "production", n2: "production" });
+  await ship(fleet, { tag: "2" }, 0);
+  await fleet.desk.freeze("an incident");
+  fleet.desk.sent.length = 0;
+  expect((await goBack(fleet, { dryRun: true })).text).toContain("would be saved, and then discarded");
+  expect(sentNames(fleet)).toEqual([]);
+  const { exit, text, document } = await goBack(fleet);
+  expect([exit, fleet.tagOn("n1"), fleet.tagOn("n2")], text).toEqual([0, "1", "1"]);
+  expect(document).toMatchObject({ units: [{ held: true }], data: [{ done: true }, { done: true }] });
+  expect(sentNames(fleet).filter((name) => name === "restore-stack-data")).toHaveLength(2);
+  expect(fleet.desk.nodes.get("n1").engine.jobRuns).toHaveLength(2);
+  expect((await goBack(fleet)).document).toMatchObject({ error: { code: "nothing-to-restore" } });
+});
+
+it("a plain rollback leaves the data and mentions the option, which still works afterwards", async () => {
+  const fleet = await started();
+  await ship(fleet, { tag: "2" }, 0);
+  fleet.desk.sent.length = 0;
+  expect((await fleet.desk.rollBack("role:shop", { allowsIrreversible: true })).text).toContain("--with-data");
+  expect(sentNames(fleet).filter((name) => /^(close-stack|restore-stack-data)$/.test(name))).toEqual([]);
+  const { exit, text } = await goBack(fleet);
+  expect([exit, sentNames(fleet).includes("restore-stack-data")], text).toEqual([0, true]);
+});
+
+it("rollback --with-data records nothing unless every node has the snapshot from before that release", async () => {
+  const fleet = await started({}, { n1: "production", n2: "production" });
+  await ship(fleet, { tag: "2" }, 0);
+  await ship(fleet, { greeting: "hi" }, 0);
+  expect((await goBack(fleet)).document).toMatchObject({ error: { code: "nothing-to-restore" } });
+  removeFile(fleet.desk.nodes.get("n2"), dataFilePath("compose:shop", "releases"));
+  const { document } = await goBack(fleet, { to: fleet.desk.commitBefore(2) });
+  expect(document).toMatchObject({ error: { code: "unknown-snapshot" } });
+  expect([fleet.hasRequest("n1"), (await fleet.desk.reconcile()).exit, fleet.tagOn("n1")]).toEqual([false, 0, "2"]);
+});
