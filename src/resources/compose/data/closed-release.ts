@@ -13,7 +13,7 @@ import { dataMounts, isAnonymousVolume } from "./moved-data.ts";
 
 type Stack = DeclaredResource<ComposeSpec>;
 
-export const CLOSED_RELEASE = "closed-release";
+const CLOSED_RELEASE = "closed-release";
 
 /** Returns whether a change stops the stack, saves its data and starts closed. A first install has nothing to return to. */
 export function startsClosed(resource: Stack, planned: readonly PlannedContainer[], stack: StackOnNode): boolean {

@@ -58,12 +58,6 @@ rc_st_end_rollbacks() {
   done
 }
 
-rc_st_remove_closed_networks() {
-  rc_ct network ls --format '{{.Name}}' --filter "label=com.docker.compose.project=$rc_st_name" --filter label=rollcall.closed |
-    xargs -r timeout 60 docker network rm >/dev/null 2>&1
-  rm -f -- "$rc_st_record.closed"
-}
-
 rc_st_is_closed() { grep -qsx 'closed yes' "$rc_state/data/compose:$rc_st_name/request"; }
 
 # SERVICE...: restores the snapshot from before a closed release, and starts these services. The record and the files are the

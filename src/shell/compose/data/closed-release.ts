@@ -94,7 +94,6 @@ export const tryStack = defineOperation<ClosedRelease>("try-stack", {
       `rc_st_end_rollbacks ${quoteWords(unitOfOwner(role), OPENED_NOTE)}`,
       `rc_my_backup open-release ${quoteWords(`compose:${stack.name}`, version)}`,
       "{ rc_st_compose stop || rc_st_refused; }",
-      "rc_st_remove_closed_networks",
     ]);
   },
   functions: FUNCTIONS,

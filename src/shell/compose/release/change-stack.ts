@@ -65,7 +65,9 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
       ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
       "rc_st_commit",
       ...(data === "restored" ? [`rc_my_backup finish-restore ${quote(dataName)}`] : []),
-      ...(data === undefined ? [] : [`rm -f -- ${renderDataFile(dataName, "accepted")}`]),
+      ...(data === undefined
+        ? []
+        : [`rm -f -- ${renderDataFile(dataName, "accepted")}`, "rc_st_remove_closed_networks"]),
     ]);
   },
   functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],

@@ -24,3 +24,11 @@ rc_st_has_lost_network() {
   existing=$(rc_ct network ls -q --no-trunc) || return 1
   rc_ct_ask "$id" '{{range .NetworkSettings.Networks}}{{println .NetworkID}}{{end}}' | grep . | grep -qvxF -- "$existing"
 }
+
+# A release that has started closed leaves its stand-ins for the networks.
+rc_st_remove_closed_networks() {
+  [ -e "$rc_st_record.closed" ] || return 0
+  rc_ct network ls --format '{{.Name}}' --filter "label=com.docker.compose.project=$rc_st_name" --filter label=rollcall.closed |
+    xargs -r timeout 60 docker network rm >/dev/null 2>&1
+  rm -f -- "$rc_st_record.closed"
+}

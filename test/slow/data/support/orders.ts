@@ -4,12 +4,8 @@ import type { FleetOptions } from "../../../fleet/fleet.ts";
 import type { FleetNode } from "../../../fleet/fleet-node.ts";
 import { sh } from "../../compose/support/docker-node.ts";
 import { REGISTRY } from "../../compose/support/registry.ts";
-import { DataFleet } from "./data-fleet.ts";
+import { DataFleet, FLEET_FILE } from "./data-fleet.ts";
 import { askShop, Writer } from "./writer.ts";
-
-export const POSTGRES_DUMP = `service: db,
-      dump: "pg_dumpall -U postgres -c --if-exists",
-      load: "sed '1,/^ALTER ROLE postgres /{/ROLE.* postgres;/d}' | psql -X -U postgres -v ON_ERROR_STOP=1"`;
 
 export interface OrdersOptions {
   /** Whether a job migrates, or the application when it starts. */
@@ -23,15 +19,8 @@ export interface OrdersOptions {
 }
 
 /** The stack of orders-app.sh. It answers on port 80, and through the stack `edge` on port 81. */
-export function ordersFiles(tag: string, options: OrdersOptions = {}): Record<string, string> {
-  const {
-    migrates = "job",
-    keys = "rollback_data: true",
-    roleKeys = "",
-    rollout = "",
-    databaseTag = "1",
-    volume = "pg",
-  } = options;
+function ordersFiles(tag: string, options: OrdersOptions = {}): Record<string, string> {
+  const { migrates = "job", keys = "rollback_data: true", rollout = "", databaseTag = "1", volume = "pg" } = options;
   const job = `
   migrate:
     <<: *app
@@ -41,8 +30,7 @@ export function ordersFiles(tag: string, options: OrdersOptions = {}): Record<st
     "host-roles/orders.yaml": `role: orders
 description: Orders.
 health: [{ http_ok: "http://127.0.0.1/cgi-bin/index.cgi" }]
-rollout: { health_timeout: 3s, ${rollout} }
-${roleKeys}
+rollout: { ${options.hasDefaultWaits ? "" : "health_timeout: 3s,"} ${rollout} }
 resources:
   - { type: compose, name: orders, source: orders, timeout: 15s, modes: { app.sh: "0755" }, ensure_networks: { edge: {} }, ${keys} }
 `,
@@ -106,6 +94,7 @@ export class Orders {
       orders.data.nodes.map((_, index) => [`n${index + 1}`, ["backup", "edge", "orders"]]),
     );
     orders.data.commit({ ...EDGE_FILES, ...ordersFiles("1", options) }, roles);
+    if (options.hasDefaultWaits) orders.data.commit({ "roster/fleet.yaml": FLEET_FILE.replace(/^rollout.*\n/m, "") });
     await orders.data.run(0, "reconcile");
     await orders.writer.order(orders.node.address);
     return orders;
