@@ -3,9 +3,7 @@ import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { isSecretChange } from "../../observed/recorded-items.ts";
 import { noteLostResources } from "../../plan/drift/lost-resources.ts";
-import { planRollback, whyWithheld } from "../../plan/drift/rollback.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
@@ -13,31 +11,16 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
-import {
-  compareWithFacts,
-  driftReport,
-  isTakeover,
-  type NodeObservation,
-  type ObservedNode,
-} from "../node/observe-node.ts";
+import { driftReport, isTakeover, type NodeObservation, type ObservedNode } from "../node/observe-node.ts";
 import { withWayToOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
+import { type ChangedNode, NodeChange } from "./change-node.ts";
 import type { CheckedFleet } from "./check-cache.ts";
 import { CheckCache, rolesToCheck } from "./check-cache.ts";
-import {
-  asCompanion,
-  type CompanionRequest,
-  type CompanionResult,
-  companionRequest,
-  withCompanionResult,
-  withFirstRoleJudged,
-} from "./companion-visit.ts";
-import { type ConvergeResult, convergeNode } from "./converge-node.ts";
-import { attemptsAtChange, decideRollback } from "./decide-rollback.ts";
-import { findEarlyCompanions, followEarly, withDeferredWait } from "./early-companions.ts";
-import { resumeInterruptedChange, withHealthBeforeInterruption } from "./interrupted-change.ts";
+import { asCompanion } from "./companion-visit.ts";
+import { attemptsAtChange } from "./decide-rollback.ts";
+import { withHealthBeforeInterruption } from "./interrupted-change.ts";
 import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
-import { awaitRestartedNeighbors, judgeAgain } from "./judge-again.ts";
 import { keepValidations } from "./keep-validations.ts";
 import type { LateCheckScope } from "./late-failures.ts";
 import { rollBackLateFailures } from "./late-failures.ts";
@@ -50,31 +33,19 @@ import {
   verificationGradeOfVisit,
   visitKind,
 } from "./markers.ts";
-import { rebootIfNeeded } from "./needed-reboot.ts";
 import { type NodeCheckResult, uncontactedNodeCheck } from "./node-check.ts";
 import type { CommandFailure, ServedRole } from "./node-commands.ts";
 import { isServing, runNodeCommand } from "./node-commands.ts";
 import { prepareVisit } from "./prepare-visit.ts";
-import { savedCopiesOfRun, unreportedCopies } from "./reported-copies.ts";
-import { withVerifiedHealth } from "./restored-health.ts";
-import {
-  forgetRollbacks,
-  judgeRollback,
-  settleChange,
-  unattendedRollbackOutcome,
-  withFailedReversal,
-  withSavedLogs,
-} from "./rollback.ts";
+import { forgetRollbacks } from "./rollback.ts";
 import { SelfCheckRecords } from "./self-check-records.ts";
 import { uploadMissingPayloads } from "./shipped-payloads.ts";
-import { findLostResources, judgeSideEffects, type StartedVisit } from "./side-effects.ts";
+import { findLostResources, type StartedVisit } from "./side-effects.ts";
 import { SkippedCommands } from "./skipped-commands.ts";
 import { StartedServices } from "./started-services.ts";
 import { failAfterUnfinishedVisits } from "./unfinished-visits.ts";
 
 type CheckedVisit = StartedVisit & { readonly check: NodeCheckResult };
-
-type ChangedNode = ConvergeResult & Required<Pick<ConvergeResult, "saved">> & Pick<VisitResult, "isHealthFailure">;
 
 /** Performs a run's changes on nodes. A visit applies one unit, and its final observation counts as the next check. */
 export class Visits {
@@ -173,83 +144,12 @@ export class Visits {
     const isolation = mayBreak ? await this.checks.isolate(checked, isolated, run) : null;
     const before = isolation?.before ?? checked;
     const visit = { unit, target, attempt, before, isolation, check, run };
-    const changed = (await rolledBackByNode(visit)) ?? (await this.#change(visit));
+    const changed = await new NodeChange(visit, this.checks, this.#started).run();
     const { after, isUnreachable } = changed;
     if (after !== null && unit.repeats && changed.outcome.outcome === "converged") await keepValidations(after, run);
     // The slow checks of other roles run last, so that they never delay a confirmation or rollback.
     if (after === null || after === before || isUnreachable) return this.#finishVisit(visit, changed);
     return this.#finishVisit(visit, { ...changed, after: await this.checks.withRemainingChecks(after, run) });
-  }
-
-  /** Sends the steps, reboots the node if that is needed, and rolls back if the result fails verification. */
-  async #change(visit: StartedVisit): Promise<ChangedNode> {
-    const { unit, target, attempt, before, run } = visit;
-    const { earlier, othersFollow } = attempt;
-    const rotatesSecret = before.entries.some(({ item }) => isSecretChange(item));
-    const policy = { unit, digest: target.digest, earlier, rotatesSecret, health: before.work.health };
-    let withheld: string | undefined;
-    const companions = findEarlyCompanions(visit, this.checks);
-    const applied = await convergeNode(withDeferredWait(before, companions), run, (steps, facts) => {
-      if (steps.length > 0) withheld ??= whyWithheld(steps, facts, policy) ?? undefined;
-      return [planRollback(steps, facts, policy)];
-    });
-    const resumed = await resumeInterruptedChange(before, applied, policy, run);
-    const rebooted = await rebootIfNeeded(
-      resumed,
-      unit,
-      target.digest,
-      isUnfinishedAttempt(earlier, target.digest),
-      run,
-    );
-    const withCompanion = (now: ConvergeResult, request: CompanionRequest | null): Promise<ConvergeResult> =>
-      this.#withCompanion(now, request, visit);
-    const first = await followEarly(
-      decideRollback({ ...rebooted, withheld }, policy),
-      companions,
-      visit,
-      withCompanion,
-    );
-    const alone = first.companion === undefined ? await awaitRestartedNeighbors(first, visit) : first;
-    const own = await withCompanion(alone, first.companion === undefined ? companionRequest(alone, run) : null);
-    const decided = withFirstRoleJudged(own, attempt.asCompanion);
-    const judged = await judgeSideEffects(decided, visit, withCompanion);
-    const isHealthFailure = decided !== own || companionRequest(decided, run) !== null;
-    const ended = await withSavedLogs(await settleChange(before, judged, unit, othersFollow, run), run);
-    // If the answer to the steps was lost, a later observation still lists the copies.
-    const laterCopies = ended.after === null || !applied.acted ? [] : savedCopiesOfRun(ended.after.facts, run.runId);
-    const saved = [...unreportedCopies(before.facts, earlier), ...(applied.saved ?? laterCopies)];
-    const restored = await judgeRollback({ ...ended, isHealthFailure, saved }, visit, run);
-    return visitKind(unit, target, false).undoes ? { ...restored, ...withFailedReversal(restored) } : restored;
-  }
-
-  /** Lets another due role of the node cure what a change has broken, and judges the change again. */
-  async #withCompanion(
-    ended: ConvergeResult,
-    request: CompanionRequest | null,
-    visit: StartedVisit,
-  ): Promise<ConvergeResult> {
-    const { unit, attempt, before, run } = visit;
-    const { applyCompanion } = attempt;
-    if (applyCompanion === undefined || request === null || ended.after === null) return ended;
-    const { work, facts } = ended.after;
-    // An inherited wait finds out by itself what has started.
-    if (request.wait === undefined) this.#started.note(unit, work.node.name, before.facts, facts);
-    this.checks.keep(await this.checks.withRemainingChecks(ended.after, run), run);
-    const applying: Promise<CompanionResult | null> = applyCompanion({
-      ...request,
-      followed: [unit.id, ...(work.followed ?? [])],
-      judgeFirst: (now) => withFirstRoleJudged(judgeAgain(ended, now, visit), attempt.asCompanion).outcome,
-    });
-    const result = await applying;
-    if (result === null) return ended;
-    await this.checks.check([work.node.name], run, work.only);
-    const now = this.checks.observed(work.node.name, new Set());
-    return withCompanionResult(
-      ended,
-      result,
-      now && compareWithFacts(work, now.facts, now.startedAt, now.finishedAt),
-      run,
-    );
   }
 
   /** Keeps the final observation as the node's latest check, and turns the outcome into a marker and reports. */
@@ -417,14 +317,4 @@ function visitOptions(
     isResumed: isResumed(attempt, target),
     isRepair: isSameMachine && earlier.result !== "released" && earlier.proved?.digest === target.digest,
   };
-}
-
-/** Returns the failure of an earlier visit that the node has since rolled back by itself, or null if there was none. */
-async function rolledBackByNode(visit: StartedVisit): Promise<ChangedNode | null> {
-  const { unit, target, attempt, before, run } = visit;
-  const outcome = unattendedRollbackOutcome(unit, target.digest, before, attempt.earlier, run);
-  if (outcome === null) return null;
-  const after = withVerifiedHealth(before, attempt.earlier);
-  const saved = unreportedCopies(before.facts, attempt.earlier);
-  return judgeRollback({ outcome, after, saved, acted: false, rollbacks: [], undo: null }, visit, run);
 }
