@@ -10,18 +10,20 @@ import { askShop } from "./support/writer.ts";
 let orders: Orders;
 let [running, last] = ["1", 1];
 
-/** Makes docker and restic wait before the Nth call that matches a pattern. A boot ends that. */
+/** Makes docker and restic wait before the Nth call that matches a pattern. A boot ends that. A restore cannot write to /run. */
 const TRAPS = `for program in docker restic; do cat >/usr/local/sbin/$program <<END
 #!/bin/sh
 if [ -e /run/trap ]; then
   case "$program \\$*" in \\$(cat /run/trap))
-    echo >>/run/calls
-    [ "\\$(wc -l </run/calls)" != "\\$(cat /run/nth)" ] || { echo \\$\\$ >/run/trapped; while [ -e /run/trap ]; do sleep 0.1; done; } ;;
+    [ "\\$(cat /run/nth)" = 1 ] || echo >>/run/calls
+    [ "\\$(wc -l </run/calls)" != "\\$(cat /run/nth)" ] || while [ -e /run/trap ]; do sleep 0.123; done ;;
   esac
 fi
 exec /usr/bin/$program "\\$@"
 END
 chmod +x /usr/local/sbin/$program; done; sync`;
+
+const AWAIT_TRAP = `timeout 100 sh -c 'until ps -o ppid= -p "$(pgrep -xf "sleep 0.123")" 2>/dev/null; do sleep 0.2; done' | tr -d ' ' | grep . >/run/trapped`;
 
 /** The pattern and its call, and the fault of the release that reaches the step. */
 const STEPS = {
@@ -50,9 +52,9 @@ async function interrupt(step: Step, fault: (kill: () => void) => Promise<unknow
   const [pattern, nth, suffix] = STEPS[step];
   const tag = `${++last}${suffix}`;
   await orders.merge(tag);
-  await sh(node, `rm -f /run/calls /run/trapped; echo ${nth} >/run/nth; echo '${pattern}' >/run/trap`);
+  await sh(node, `echo >/run/calls; [ ${nth} = 1 ] || : >/run/calls; echo ${nth} >/run/nth; echo '${pattern}' >/run/trap`);
   const run = data.repository.start(join(data.repository.directory, ".git/pid"), "reconcile");
-  await sh(node, "timeout 100 sh -c 'until [ -s /run/trapped ]; do sleep 0.2; done'");
+  await sh(node, AWAIT_TRAP);
   await fault(() => run.process.kill("SIGKILL"));
   await sh(node, "rm -f /run/trap");
   return { tag, ...(await run.ended) };
