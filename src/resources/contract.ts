@@ -403,6 +403,4 @@ export interface DataCapability<Resource> {
   fillingOf(source: string, facts: NodeFacts): Filling | null;
   /** Returns whether rollcall has deployed the resource on this machine. */
   isDeployed(resource: Resource, facts: NodeFacts): boolean;
-  /** Returns the `version` of the data set that the node runs. */
-  deployedVersion?(resource: Resource, facts: NodeFacts): string;
 }

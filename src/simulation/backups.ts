@@ -1,4 +1,4 @@
-// The simulations of `shell/backup/`. A simulated node has no repository: its backups succeed, and list one snapshot.
+// The simulations of `shell/backup/`. A simulated node has no repository: its backups succeed, and list one snapshot, besides those of releases.
 
 import { sha256Hex } from "../kit/digest.ts";
 import { isWithin } from "../kit/paths.ts";
@@ -7,6 +7,7 @@ import {
   DATA_DIRECTORY,
   type DataFile,
   dataFilePath,
+  IS_CLOSED,
   SKIPS_JOBS,
 } from "../model/data/data-status.ts";
 import { contentText } from "../model/text-content.ts";
@@ -118,8 +119,30 @@ export function simulateRequest(node: MemoryNode, request: RestoreRequest): Oper
   return null;
 }
 
+function requestOf(node: MemoryNode, name: string): string | undefined {
+  return /^snapshot (.*)/.exec(textOf(node, dataFilePath(name, "request")) ?? "")?.[1];
+}
+
+function releasesOf(node: MemoryNode, name: string): readonly string[] {
+  return textOf(node, dataFilePath(name, "releases"))?.split("\n").filter(Boolean) ?? [];
+}
+
+export function nextSnapshot({ starts }: MemoryNode, name: string): string {
+  return sha256Hex(`${name} ${starts}`);
+}
+
+export function noteRelease(node: MemoryNode, name: string, generation: number): void {
+  const lines = [`${requestOf(node, name)} ${generation}`, ...releasesOf(node, name)];
+  putFile(node, dataFilePath(name, "releases"), lines.join("\n"));
+}
+
 export function simulateRestore(node: MemoryNode, name: string): OperationResult {
-  forget(node, name, "request", "begun", "saved", "drilled", "handed-over", "releases");
+  const releases = releasesOf(node, name);
+  if (releases.length > 0 && !textOf(node, dataFilePath(name, "request"))?.includes(IS_CLOSED)) {
+    const restored = releases.findIndex((line) => line.startsWith(`${requestOf(node, name)} `));
+    putFile(node, dataFilePath(name, "releases"), restored < 0 ? "" : releases.slice(restored + 1).join("\n"));
+  }
+  forget(node, name, "request", "begun", "saved", "drilled", "handed-over");
   return null;
 }
 
@@ -148,9 +171,8 @@ export function readFilling(node: MemoryNode, directory: string): readonly strin
 export function readRepository(node: MemoryNode, key: string): readonly string[] {
   const [command, name = "", repository] = key.split(" ");
   if (command === "contents") return [`has ${name.replace("directory:", "")}`, "done"];
-  return [
-    `repository ${repository ?? repositoryOf(node)}`,
-    `snapshot ${sha256Hex(name)} 1-00000000 1 complete 0 0`,
-    "done",
-  ];
+  const ids = [sha256Hex(name), ...releasesOf(node, name).map((line) => line.slice(0, 64))];
+  const closed = textOf(node, dataFilePath(name, "request"))?.includes(IS_CLOSED) ? [requestOf(node, name)] : [];
+  const snapshots = [...ids, ...closed].map((id) => `snapshot ${id} 1-00000000 1 complete 0 0`);
+  return [`repository ${repository ?? repositoryOf(node)}`, ...snapshots, "done"];
 }

@@ -51,12 +51,15 @@ export function withDataContext(roles: readonly Assignment[], node: Node, state:
     backup,
     names: [node.name, ...node.aliases],
     declared: new Set(all.map(({ set }) => set.name)),
+    generation: state.fleet.generation,
     isRestoring: state.restoring === node.name,
     expected: state.expectedData?.get(node.name) ?? new Map(),
   };
   return roles.map((role) => {
+    const isEarlier = "pinned" in state && role.unitDigest !== state.roles.get(role.name)?.digest;
+    const own = data !== null && isEarlier ? { ...data, generation: 0 } : data;
     const resources = role.resources.map((resource) => {
-      const known = data === null ? resource : { ...resource, data };
+      const known = own === null ? resource : { ...resource, data: own };
       const completed = resourceType(resource.spec.type).data?.withSiblings?.(known, role.resources) ?? known;
       return data === null && role.mode === "observe" ? { ...completed, isDataUndeclared: true as const } : completed;
     });

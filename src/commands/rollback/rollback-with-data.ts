@@ -41,9 +41,10 @@ export async function rollBackData(
 ): Promise<DataRollback | Refusal> {
   const { observed, live } = await trial.read();
   const known = withCurrentNodeNames(readObservedState(observed, live), fleet.state.nodes);
-  const pins = roleRollbacks(fleet.state, known).get(unit)?.pins ?? new Map();
+  const rollback = roleRollbacks(fleet.state, known).get(unit);
+  if (rollback === undefined) throw new Error(`the rollback of ${unit} was not recorded`);
   try {
-    const planned = await planDataRollback(unit, pins, fleet, run);
+    const planned = await planDataRollback(rollback, fleet, run);
     const data = planned.map((one) => pendingData(unit, one));
     if (record === null) return { data, visits: [] };
     for (const { request } of planned) await request();

@@ -1,15 +1,17 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { recommendCommand } from "../../model/next-step.ts";
-import type { RollbackPin } from "../../model/observed/rollback-events.ts";
 import { restoreStep } from "../../plan/data/awaiting-cause.ts";
+import { describeOtherImages } from "../../plan/data/choose-snapshot.ts";
+import type { RoleRollback } from "../../plan/rollback/role-rollback.ts";
+import { isSavedBefore } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
-import { resourceType } from "../../resources/index.ts";
 import { requestRestore } from "../../shell/backup/backup-operations.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import { dataOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
 import type { RunContext } from "../node/run-context.ts";
+import { unreadableVersion } from "../rollback/rollback-request.ts";
 import { NodeRepository } from "./node-repository.ts";
 import { type RestoreOrder, refusal } from "./restore-order.ts";
 import { type RestoreFleet, RestoreRun } from "./restore-run.ts";
@@ -26,21 +28,25 @@ export interface ReturningData {
 
 /** Finds the snapshot to which each node of a rollback returns. It refuses all if one has none, and changes nothing. */
 export async function planDataRollback(
-  unit: string,
-  pins: ReadonlyMap<string, RollbackPin>,
+  { unit, pins, span }: RoleRollback,
   fleet: RestoreFleet,
   run: RunContext,
 ): Promise<readonly ReturningData[]> {
+  const load = (commit: string): Promise<DesiredState | null> => fleet.commits.load(commit, unit, TODAY);
+  // A release that an earlier rollback has left is none of these changes.
+  const generations: number[] = [];
+  for (const { commit } of span.changes) generations.push((await load(commit))?.fleet.generation ?? 0);
+  const oldest = generations.length === 0 ? 0 : Math.min(...generations);
   const planned: ReturningData[] = [];
   for (const [name, { from, to }] of pins) {
     const node = nodeIn(fleet.state, name);
     if (from === null || node === undefined) continue;
-    const dataAt = async (commit: string) => dataIn(await fleet.commits.load(commit, unit, TODAY), unit, name);
-    const [later, earlier] = [await dataAt(from.commit), await dataAt(to.commit)];
-    for (const { set } of later.filter((one) => one.set.returnsWithRelease)) {
-      const target = earlier.find((one) => one.set.name === set.name);
-      if (target === undefined || target.set.version === set.version) continue;
-      planned.push(...(await planOne(node, target, fleet, run)));
+    const [later, earlier] = [await load(from.commit), await load(to.commit)];
+    if (earlier === null) throw unreadableVersion(unit, to.commit);
+    const since = Math.max(oldest, earlier.fleet.generation + 1);
+    for (const { set } of dataIn(later, unit, name)) {
+      const target = dataIn(earlier, unit, name).find((one) => one.set.name === set.name);
+      if (target && isSavedBefore(target.set, set)) planned.push(...(await planOne(node, target, since, fleet, run)));
     }
   }
   if (planned.length > 0) return planned;
@@ -55,24 +61,23 @@ function dataIn(state: DesiredState | null, unit: string, node: string): readonl
 
 async function planOne(
   node: Node,
-  { role, resource, set }: RoleData,
+  { role, set }: RoleData,
+  since: number,
   fleet: RestoreFleet,
   run: RunContext,
 ): Promise<readonly ReturningData[]> {
   const { work, facts } = await new RestoreRun(node.name, fleet, run).observe();
   const status = dataStatusOf(set.name, facts);
-  const [wanted] =
-    status.releases?.flatMap((line) => (line.endsWith(` ${set.version}`) ? line.slice(0, 64) : [])) ?? [];
+  const undone = status.releases?.filter((line) => Number(line.slice(65)) >= since) ?? [];
+  const wanted = undone.at(-1)?.slice(0, 64);
   const listing = {
     ...recommendCommand("backup", role.unit, node.name, "--list"),
     effect: "lists what restore can bring",
   };
   if (wanted === undefined) {
-    if (
-      status.request === undefined &&
-      resourceType(resource.spec.type).data?.deployedVersion?.(resource, facts) === set.version
-    )
-      return [];
+    const deployed = facts.stacks?.records.get(set.name.replace("compose:", ""))?.services ?? [];
+    const images = new Map([...deployed].map(([service, { image }]) => [service, image]));
+    if (status.request === undefined && describeOtherImages(images, set.images).length === 0) return [];
     const message = `${node.name} knows no snapshot of ${set.name} from before the release`;
     throw refusal("unknown-snapshot", message, status.request ? [restoreStep([node.name])] : [listing]);
   }
@@ -83,6 +88,17 @@ async function planOne(
     const message = `the repository of ${node.name} no longer has snapshot ${shortSnapshotId(wanted)} of ${set.name}, from before the release`;
     throw refusal("unknown-snapshot", message, [listing]);
   }
+  // The second guard, besides the node's list: the earlier release must be what wrote it.
+  const changes = describeOtherImages(
+    (await repository.readContents(set.name, list.repository, wanted)).images,
+    set.images,
+  );
+  if (changes.length > 0)
+    throw refusal(
+      "other-images",
+      `other images wrote the snapshot of ${set.name} on ${node.name}: ${changes.join(", ")}`,
+      [listing],
+    );
   const request = requestRestore({
     name: set.name,
     snapshot: wanted,

@@ -11,6 +11,7 @@ import { purgedDirectories } from "../../plan/drift/ownership.ts";
 import type { RunningVersion } from "../../plan/releases/running-versions.ts";
 import { hasMoved, isRemovedByRollback } from "../../plan/rollback/additions.ts";
 import { pairResources, type ResourcePair } from "../../plan/rollback/changed-resources.ts";
+import { isSavedBefore } from "../../resources/data/data-set.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
@@ -232,8 +233,9 @@ function describePreexisting({ id, earlier, later }: ResourcePair, moves: readon
   return nodes.length === 0 ? null : `${id} existed on ${abbreviateList(nodes)} before the release, and is not undone`;
 }
 
-function savesData({ later }: ResourcePair): boolean {
-  return later !== undefined && resourceType(later.spec.type).data?.setOf(later)?.returnsWithRelease === true;
+function savesData({ earlier, later }: ResourcePair): boolean {
+  const [before, after] = [earlier, later].map((one) => one && resourceType(one.spec.type).data?.setOf(one));
+  return after != null && isSavedBefore(before, after);
 }
 
 function whyIrreversible({ id, earlier, later, isChanged }: ResourcePair): string | null {

@@ -25,6 +25,7 @@ export const DATA_FILES = [
   "accepted",
   "handed-over",
   "releases",
+  "outdated",
 ] as const;
 export type DataFile = (typeof DATA_FILES)[number];
 

@@ -150,8 +150,8 @@ export interface ClosedRelease {
   readonly carried: readonly CarriedStorage[];
   /** The volumes and paths that its backup covers. */
   readonly storage: readonly string[];
-  /** Identifies the images and jobs that have written the data so far. */
-  readonly version: string;
+  /** Tells a rollback which release the snapshot precedes. */
+  readonly generation: number;
 }
 
 /** Storage whose dump is loaded into new storage. */

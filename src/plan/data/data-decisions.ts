@@ -3,7 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDecision, PlannedUnit } from "../../model/document/plan-document.ts";
-import { type DataSet, type DeclaredStorage, storageOf } from "../../resources/data/data-set.ts";
+import { type DataSet, type DeclaredStorage, findLoadedStorage, storageOf } from "../../resources/data/data-set.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { backupOf, dataOf } from "../../units/node-data.ts";
 
@@ -58,9 +58,8 @@ function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement
       if (now === undefined ? isKept(one, place) : now.source === one.source) return [];
       const [from, to] = [one.source ?? one.key, now?.source ?? now?.key];
       const service = place.replace(/:.*/s, "");
-      const loaded = set.storage.find(({ dump }) => dump?.service === service);
-      const isNew = loaded !== undefined && !former.storage.some(({ source }) => source === loaded.source);
-      if (isNew && former.images.get(service) !== set.images.get(service) && (now ?? loaded) === loaded)
+      const loaded = findLoadedStorage(former, set).find(({ dump }) => dump?.service === service);
+      if (loaded !== undefined && (now ?? loaded) === loaded)
         return [
           [
             "other-storage",

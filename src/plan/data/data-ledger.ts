@@ -42,7 +42,7 @@ export function listDataHolders(state: DesiredState, known: Known): readonly Dat
   );
   const names = new Set([...stored, ...declared.map(({ data }) => data)]);
   const wanted = new Set(declared.map(keyOf));
-  listAbandonedTargets([...entries.values()], wanted).forEach(put);
+  listAbandonedMoves([...entries.values()], wanted).forEach(put);
   const arrived: Entry[] = [];
   for (const { data, node, machine_id } of listVerified(known).filter((one) => names.has(one.data))) {
     const before = entries.get(keyOf({ data, node }));
@@ -74,11 +74,15 @@ export function listDataHolders(state: DesiredState, known: Known): readonly Dat
   return [...kept, ...coming].sort((a, b) => compareText(keyOf(a), keyOf(b)));
 }
 
-/** The target of a move may have started, and taken writes, without ever being verified. */
-function listAbandonedTargets(entries: readonly Entry[], wanted: ReadonlySet<string>): readonly Entry[] {
-  return entries.flatMap(({ from, ...entry }) =>
-    from !== undefined && entry.state === "awaited" && !wanted.has(keyOf(entry)) ? { ...entry, state: "held" } : [],
-  );
+/** The target of a move may have started, and taken writes, without ever being verified. Its source's copy is then outdated. */
+function listAbandonedMoves(entries: readonly Entry[], wanted: ReadonlySet<string>): readonly Entry[] {
+  return entries.flatMap(({ from, ...target }): readonly Entry[] => {
+    if (from === undefined || target.state !== "awaited" || wanted.has(keyOf(target))) return [];
+    const sources = entries.filter(
+      (one) => one.data === target.data && [one.node, ...one.aliases].includes(from) && !wanted.has(keyOf(one)),
+    );
+    return [{ ...target, state: "held" }, ...sources.map((one): Entry => ({ ...one, state: "succeeded" }))];
+  });
 }
 
 /** A node that joins two others, none of which has left, is a replica. Otherwise this may be a move. */

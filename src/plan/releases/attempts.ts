@@ -1,4 +1,5 @@
 import { isFinalOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
+import { decodeFailureCause } from "../../model/observed/failure-cause.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 
@@ -20,6 +21,8 @@ export interface Attempt {
   readonly machine?: string | undefined;
   /** Set if the node had changed its stage since the commit. */
   readonly hasMoved?: true;
+  /** Set if it failed after its stack had opened, so that no rollback of a later attempt has taken it back. */
+  readonly hasOpened?: true;
   /** A node whose rollout was canceled before it was reached counts as failed. One that did not answer stays open. */
   readonly result: "verified" | "failed" | "open";
 }
@@ -37,11 +40,19 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
   let waiting = new Set<string>();
   const found = new Map<string, Attempt>();
   const machines = new Map<string, string | undefined>();
-  const note = (node: string, result: Attempt["result"], { run_id: runId, at }: RolloutEvent): void => {
-    const version = planned.get(node);
+  const note = (node: string, result: Attempt["result"], event: RolloutEvent): void => {
+    const [{ run_id: runId, at }, version] = [event, planned.get(node)];
+    const hasOpened = event.event === "node-failed" && decodeFailureCause(event.outcome, event.message).hasOpened;
     // A version can still fail on a node after its wave, so the last event of a visit decides.
     if (version !== undefined)
-      found.set(`${node} ${runId} ${version.commit}`, { ...version, runId, at, result, machine: machines.get(node) });
+      found.set(`${node} ${runId} ${version.commit}`, {
+        ...version,
+        runId,
+        at,
+        result,
+        machine: machines.get(node),
+        ...(hasOpened && { hasOpened }),
+      });
   };
   for (const event of events) {
     if (event.event === "created") {

@@ -9,8 +9,6 @@ export interface DataSet {
   readonly holders: readonly string[];
   /** The image of each service. */
   readonly images: ReadonlyMap<string, string>;
-  /** For a stack, what identifies the images and jobs that write its data. */
-  readonly version?: string;
   /** Set if its releases save the data first, so that a rollback can restore it. */
   readonly returnsWithRelease?: boolean;
   /** What the node needs to know besides its containers. It is empty if the resource declares nothing. */
@@ -46,6 +44,8 @@ export interface DataContext {
   readonly names: readonly string[];
   /** The names of all data that the node's roles declare. */
   readonly declared: ReadonlySet<string>;
+  /** The fleet's generation, or 0 for a role that keeps an earlier version. */
+  readonly generation: number;
   /** Whether this run may begin a requested restore. Any run finishes one that has begun. */
   readonly isRestoring: boolean;
   /** The data that existed before this machine was given it, by name. */
@@ -71,4 +71,19 @@ export function storageOf(
   ...uses: readonly DeclaredStorage["use"][]
 ): readonly DeclaredStorage[] {
   return storage.filter(({ use }) => uses.includes(use));
+}
+
+/** Returns the new storage with a dump that a service gets together with a new image. */
+export function findLoadedStorage(earlier: DataSet, later: DataSet): readonly DeclaredStorage[] {
+  return later.storage.filter(
+    ({ dump, source }) =>
+      dump !== undefined &&
+      earlier.images.get(dump.service) !== later.images.get(dump.service) &&
+      !earlier.storage.some((one) => one.source === source),
+  );
+}
+
+/** Returns whether the release from one declaration to a later one saves the data, if it may convert it. */
+export function isSavedBefore(earlier: DataSet | null | undefined, later: DataSet): boolean {
+  return later.returnsWithRelease === true || (earlier != null && findLoadedStorage(earlier, later).length > 0);
 }

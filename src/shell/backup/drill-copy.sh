@@ -35,6 +35,8 @@ describe_copy() {
     working_dir: {{json .Config.WorkingDir}}
     hostname: {{json .Config.Hostname}}
     stop_signal: {{with .Config.StopSignal}}{{json .}}{{else}}SIGTERM{{end}}
+{{with .Config.StopTimeout}}    stop_grace_period: {{json .}}s{{end}}
+{{with .HostConfig.Init}}    init: {{json .}}{{end}}
     group_add: {{with .HostConfig.GroupAdd}}{{json .}}{{else}}[]{{end}}
     cap_drop: {{with .HostConfig.CapDrop}}{{json .}}{{else}}[]{{end}}
     tmpfs: [{{range $path, $options := .HostConfig.Tmpfs}}{{json (printf "%s:%s" $path (or $options "rw"))}}, {{end}}]

@@ -108,8 +108,8 @@ END
 
 # Loads the paired dumps into the storage below a root, which must be empty.
 load_dumps() {
-  local root="$1" dump service command status
-  while IFS=$tab read -r _ dump service command _; do
+  local root="$1" key dump service command path status
+  while IFS=$tab read -r key dump service command _ _ path; do
     start_server "$root" "$service" </dev/null || return
     rm -f -- "$work/has-read"
     { restic dump --no-lock "$dump" /dump 2>"$home/errors" </dev/null 8>&- && : >"$work/has-read"; } |
@@ -118,6 +118,7 @@ load_dumps() {
     stop_server "$service"
     [ "$status" = 0 ] || fail "the load of $service failed; $home/dump-output on the node has its messages" || return
     [ -f "$work/has-read" ] || fail "the dump of $service was not read to its end; $home/errors on the node has restic's messages" || return
+    has_files "$root$path" || fail "the load has left $key empty; mount it where the image of $service keeps its data" || return
   done <"$work/loads"
 }
 
@@ -149,7 +150,7 @@ tie_copy_to_script() {
 stop_server() {
   local service="$1"
   [ -f "$work/copy.yaml" ] || return 0
-  docker stop -t 600 "rollcall-drill-$service" >/dev/null 2>&1 </dev/null
+  docker stop "rollcall-drill-$service" >/dev/null 2>&1 </dev/null
   systemctl stop rollcall-backup-copy.service 2>/dev/null
   remove_copy
 }

@@ -10,8 +10,8 @@ read_record() {
 # KEY TYPE FILES BYTES KILOBYTES FORMER_PATH PATH, and the former paths without a partner to $work/unused. It also pairs the dumps.
 pair_storage() {
   local lost
-  # What a closed release has dumped, it has left untouched.
-  if is_closed; then : >"$work/loads"; else pair_dumps; fi || return
+  pair_dumps || return
+  if grep -qsx 'jobs no' "$own/request"; then spare_carried_storage; fi
   : >"$work/unused"
   lost=$(values_of storage "$work/record" | awk -F "$tab" -v OFS="$tab" -v pairs="$work/pairs" -v unused="$work/unused" '
     FILENAME != "-" { by_key[$1] = $4; by_mount[$2] = $4; present++; next }

@@ -1,4 +1,5 @@
 clean_up() {
+  rm -f -- "$home/reserve" "$work/added"
   systemctl stop rollcall-backup-stall.service 2>/dev/null
   thaw
   systemctl stop rollcall-backup-copy.service 2>/dev/null

@@ -1,20 +1,35 @@
 # A release whose data goes back starts closed. Until it opens, the node has a request to restore the snapshot from before it,
-# so that every way out of a failure is a restore. `releases` lists the snapshots of those that have opened.
+# so that every way out of a failure is a restore. `releases` lists the snapshots of those that have opened, and `outdated`
+# the storage from which they have carried the data away.
 
-# [MOUNT KEY]...: stops the stack, and saves its data. The storage at each MOUNT is dumped, to be loaded into KEY.
+# SOURCES [MOUNT KEY]...: stops the stack, and saves its data. SOURCES lists the storage of the new version, which may be more.
+# The storage at each MOUNT is dumped, to be loaded into KEY. A disk that fills up must still let the old version start.
 begin_release() {
   local cause
   rm -f -- "$own/stopped"
-  save_before_release "$@" && store "$own/before-release" "$snapshot" && return 0
+  fallocate -l 64M -- "$home/reserve" || head -c 64M /dev/zero >"$home/reserve" || fail "the disk of $state is nearly full"
+  [ -z "$problem" ] && save_before_release "$@" && store "$own/before-release" "$snapshot
+$(cat -- "$work/added")" && return 0
   cause=$problem
   clean_up
   resume_writers
   fail "$cause; the release has not begun"
 }
 
+# Prints `extra KEY PATH` for the storage that no container has yet, or `fresh KEY` if it does not exist.
+list_added_storage() {
+  local sources="$1" source path
+  printf '%s\n' "$sources" | while IFS= read -r source; do
+    [ -n "$source" ] && ! cut -f 1,4 "$work/covered" | tr '\t' '\n' | grep -qxF -- "$source" || continue
+    case $source in /*) path=$source ;; *) path=$(volume_path "$source" 2>/dev/null) ;; esac
+    if [ -e "$path" ]; then printf 'extra %s\t%s\n' "$source" "$path"; else printf 'fresh %s\n' "$source"; fi
+  done
+}
+
 save_before_release() {
-  local mount key path service commands
-  list_storage || return
+  local sources="$1" mount key path service commands
+  shift
+  list_storage && list_added_storage "$sources" >"$work/adding" && mv -f -- "$work/adding" "$work/added" && list_storage || return
   [ -s "$work/storage" ] || fail "it has no storage that a backup covers" || return
   # No backup may be empty, but a release must not wait for the first write.
   if ! storage_has_files && [ ! -f "$own/saved-record" ]; then
@@ -36,21 +51,20 @@ END
   back_up stop "$work/carried"
 }
 
-# IMAGES SOURCE...: requests the snapshot, once the new containers exist. The SOURCEs had no file before that.
+# IMAGES: requests the snapshot, once the new containers exist.
 close_release() {
   local images="$1" source
-  shift
   cp -- "$own/record" "$work/record" && list_storage || return
-  list_saved "$work/record" | cut -f 7 >"$work/saved-paths"
-  for source; do
+  values_of fresh "$own/before-release" | while IFS= read -r source; do
     source=$source awk -F "$tab" '$1 == ENVIRON["source"] || $4 == ENVIRON["source"] { print $4; exit }' "$work/covered"
-  done | grep -vxFf "$work/saved-paths" >"$work/fresh"
-  store "$own/request" "snapshot $(cat -- "$own/before-release")
+  done >"$work/fresh"
+  store "$own/request" "snapshot $(head -n 1 "$own/before-release")
 repository $host
 overwrites yes
 closed yes
 jobs no
 $(printf '%s\n' "$images" | sed 's/^/image /')
+$(grep '^extra ' "$own/before-release")
 $(sed 's/^/fresh /' "$work/fresh")" || return
   rm -f -- "$own/before-release" "$own/replaced"
   carry_over
@@ -58,20 +72,33 @@ $(sed 's/^/fresh /' "$work/fresh")" || return
 
 is_closed() { grep -qsx 'closed yes' "$own/request"; }
 
+is_rollback() { grep -qsxE '(closed|rollback) yes' "$own/request"; }
+
 carry_over() {
   local key path
   pair_dumps || return
   while IFS=$tab read -r key _ _ _ _ _ path; do
-    grep -qxF -- "$path" "$work/fresh" || fail "$key is not empty, so nothing is loaded into it" || return
+    grep -qxF -- "$path" "$work/fresh" || values_of storage "$work/record" | cut -f 4,7 | grep -qxF -- "0$tab$path" ||
+      fail "$key is not empty, so nothing is loaded into it" || return
     empty_path "$path" || return
   done <"$work/loads"
   load_dumps ''
 }
 
-# VERSION: the line names the snapshot, and the version of the stack that has written it.
+# What a release has dumped, it has left untouched, so going back loads it only if it is gone.
+spare_carried_storage() {
+  local line
+  while IFS= read -r line; do
+    has_files "${line##*"$tab"}" || printf '%s\n' "$line"
+  done <"$work/loads" >"$work/kept"
+  mv -f -- "$work/kept" "$work/loads"
+}
+
+# GENERATION: the line names the snapshot, and the generation of the fleet that has brought the release.
 open_release() {
-  local version="$1"
-  store "$own/releases" "$(values_of snapshot "$own/request") $version
+  local generation="$1"
+  store "$own/outdated" "$({ values_of dump "$own/record" | cut -f 1 && cat -- "$own/outdated"; } 2>/dev/null | grep . | head -n 20)" || return
+  store "$own/releases" "$(values_of snapshot "$own/request") $generation
 $(head -n 19 "$own/releases" 2>/dev/null)" || return
   rm -f -- "$own/request" && sync -- "$own" || fail "$state cannot be written" || return
   cancel_release
@@ -80,7 +107,7 @@ $(head -n 19 "$own/releases" 2>/dev/null)" || return
 # The stack's own containers are left to the caller.
 cancel_release() {
   resume_other_containers
-  rm -f -- "$own/stopped" "$own/before-release"
+  rm -f -- "$own/stopped" "$own/before-release" "$home/reserve" "$work/added"
 }
 
 # Nobody has seen this data, so its writers get no time to stop. After a boot, the network may not be up yet.
@@ -88,13 +115,11 @@ save_failed_release() {
   local tries=0
   timeout 60 docker ps -q --filter "label=com.docker.compose.project=$stack" | xargs -r docker stop -t 0 >/dev/null
   stop_writers || return
-  until list_snapshots; do
+  until save_still_storage; do
     tries=$((tries + 1))
     [ "$tries" -lt 6 ] && [ "$(cut -d . -f 1 /proc/uptime)" -lt 300 ] || return 1
     sleep 5
   done
-  touch -- "$own/mark"
-  number_snapshot && pass_while_still && label_snapshot replaced || return
   store "$own/replaced" "$snapshot" && store "$own/begun" "$(values_of snapshot "$own/request")"
 }
 
@@ -106,6 +131,21 @@ empty_fresh_storage() {
     values_of storage "$own/record" | cut -f 7 | grep -qxF -- "$path" || continue
     empty_path "$path" || return
   done <"$work/fresh"
+}
+
+# The earlier version may mount storage that the later one did not, and that is therefore not saved yet.
+save_other_storage() {
+  local path
+  [ ! -f "$own/progress" ] || return 0
+  cut -f 7 "$work/pairs" "$work/loads" | while IFS= read -r path; do
+    values_of storage "$own/record" | cut -f 7 | grep -qxF -- "$path" || ! has_files "$path" || echo "$path"
+  done | grep -q . || return 0
+  open_own_repository && save_still_storage && open_source
+}
+
+save_still_storage() {
+  touch -- "$own/mark"
+  list_snapshots && number_snapshot && pass_while_still && label_snapshot replaced
 }
 
 # After a restore, only the releases before its snapshot can still be undone.

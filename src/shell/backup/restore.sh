@@ -133,13 +133,14 @@ begin_together() { [ -f "$own/restored" ] || store "$own/begun" "$(values_of sna
 
 prepare_one() {
   [ ! -f "$own/restored" ] || return 0
+  [ -f "$own/begun" ] || rm -f -- "$own/progress"
   list_storage || return
   if is_closed; then
     { [ -f "$own/begun" ] || save_failed_release; } && stop_writers && empty_fresh_storage
   elif [ -f "$own/begun" ]; then
     stop_writers
   else
-    save_before_restore
+    save_before_restore && { ! is_rollback || store "$own/begun" "$wanted"; }
   fi
 }
 
@@ -150,12 +151,13 @@ is_untouched() {
 # A request that belongs to a rollback stays, because the earlier release must wait for its data.
 withdraw_request() {
   resume_writers
-  grep -qx 'rollback yes' "$own/request" || rm -f -- "$own/request"
+  is_rollback || rm -f -- "$own/request"
 }
 
 save_before_restore() {
   open_source || return
-  if [ -s "$work/storage" ]; then pair_storage && need_space || return; fi
+  # In a rollback, the containers are still those of the later version, whose storage need not fit the snapshot.
+  if [ -s "$work/storage" ] && ! is_rollback; then pair_storage && need_space || return; fi
   open_own_repository
   if storage_has_files; then save_replaced && store "$own/replaced" "$snapshot"; else stop_writers; fi
 }
@@ -175,7 +177,11 @@ need_space() {
 put_back() {
   local key files path
   [ ! -f "$own/restored" ] || return 0
-  list_storage && stop_writers && open_source && pair_storage || return
+  open_source || return
+  # The earlier version may not declare all the data that the release has saved.
+  if is_rollback; then list_saved "$work/record" | cut -f 1 | sed 's/^/saved /' >"$work/added"; fi
+  list_storage && stop_writers && pair_storage || return
+  if is_rollback; then save_other_storage || return; fi
   # What the snapshot has left out stays, even if it counts as data by now.
   cut -f 6 "$work/loads" | escape_patterns >"$work/loaded"
   values_of exclude "$work/record" | grep -vxFf "$work/loaded" >>"$work/excluded"
@@ -197,7 +203,7 @@ put_back() {
   is_closed || { open_own_repository && list_snapshots && start_id && forget_later_releases; } || return
   store "$own/filled" "$(cut -f 7 "$work/pairs" "$work/loads")" || return
   store "$own/restored" "$wanted" || return
-  rm -f -- "$own/begun" "$own/progress" "$own/mark" "$own/handed-over"
+  rm -f -- "$work/added" "$own/begun" "$own/progress" "$own/mark" "$own/handed-over"
 }
 
 # Prints the real places of paths that roles declare in the storage. Backups have them too, but in an earlier version.

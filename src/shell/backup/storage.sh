@@ -31,7 +31,7 @@ list_storage() {
   list_other_data >>"$work/others"
   case $repositories in /* | local:/*) printf '%s\n' "${repositories#local:}" >>"$work/others" ;; esac
   if [ -n "$stack" ]; then
-    classify_mounts && cover_without_containers || return
+    classify_mounts && cover_without_containers && cover_added_storage || return
   else
     cover "${data#directory:}" - - "${data#directory:}" || return
   fi
@@ -94,6 +94,13 @@ cover_without_containers() {
   done <"$work/former"
 }
 
+# A closed release also saves and restores the storage that only its new version mounts.
+cover_added_storage() {
+  local key path
+  { values_of extra "$work/added" && values_of extra "$own/request"; } >"$work/extra"
+  while IFS=$tab read -r key path; do cover "$key" - "$path" "$path" || return; done <"$work/extra"
+}
+
 escape_patterns() { sed 's/[][*?\\]/\\&/g'; }
 
 cover() {
@@ -141,6 +148,7 @@ classify_mounts() {
     case $target/ in /run/* | /var/run/*) use=none ;; esac
     if values_of include "$own/declared" | grep -qxF -- "$key"; then use=include; fi
     if values_of skip "$own/declared" | grep -qxF -- "$key"; then use=skip; fi
+    if values_of saved "$work/added" | grep -qxF -- "$key"; then use=include; fi
     case "$use $path" in
       'include /'*) cover "$key" "$service:$target" "$source" "$path" || return ;;
       'none '*) ;;

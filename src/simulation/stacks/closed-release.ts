@@ -1,11 +1,10 @@
 // The simulations of `shell/compose/data/closed-release.ts`. Simulated containers have no data, and nothing reaches them.
 
-import { sha256Hex } from "../../kit/digest.ts";
 import { dataFilePath, IS_CLOSED } from "../../model/data/data-status.ts";
 import { OPENED_NOTE } from "../../model/node/rollback-notes.ts";
 import type { ClosedRelease } from "../../model/node/stack-change.ts";
 import { unitOfOwner } from "../../model/unit.ts";
-import { repositoryOf, requestText } from "../backups.ts";
+import { nextSnapshot, noteRelease, repositoryOf, requestText } from "../backups.ts";
 import { putFile, removeFile } from "../files/file-operations.ts";
 import type { MemoryNode, OperationResult } from "../memory-node.ts";
 import { simulateStackChange, stopStack } from "./stack-operations.ts";
@@ -18,7 +17,7 @@ export function simulateClosing(node: MemoryNode, { change: { stack } }: ClosedR
   const request = requestText({
     name,
     repository,
-    snapshot: sha256Hex(name),
+    snapshot: nextSnapshot(node, name),
     overwrites: true,
     spared,
     skipsJobs: true,
@@ -27,13 +26,13 @@ export function simulateClosing(node: MemoryNode, { change: { stack } }: ClosedR
   return null;
 }
 
-export function simulateTrial(node: MemoryNode, { change, version }: ClosedRelease): OperationResult {
+export function simulateTrial(node: MemoryNode, { change, generation }: ClosedRelease): OperationResult {
   const failure = simulateStackChange(node, { ...change, removals: [] });
   if (failure !== null) return failure;
   const [name, unit] = [`compose:${change.stack.name}`, unitOfOwner(change.role)];
   const attempts = node.undo.get(unit)?.map((one) => ({ ...one, notes: [...one.notes, OPENED_NOTE] }));
   if (attempts !== undefined) node.undo.set(unit, attempts);
-  putFile(node, dataFilePath(name, "releases"), `${sha256Hex(name)} ${version}\n`);
+  noteRelease(node, name, generation);
   stopStack(node, change.stack.name);
   return removeFile(node, dataFilePath(name, "request"));
 }

@@ -1,5 +1,6 @@
-// Releases whose data goes back, together with a build, a secret, a drain and a second node.
-import { afterAll, beforeAll, expect, it } from "vitest";
+// Releases whose data goes back, together with a build, a secret, a drain, a second node and other storage.
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose has the same syntax for its variables
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
 import { DataFleet, PASSWORD } from "./support/data-fleet.ts";
@@ -58,4 +59,69 @@ it("a good one reaches both nodes, and rollback --with-data takes both back in a
   await data.run(0, "rollback", "role:notes", "--with-data", "--reason", "a test");
   expect(await onNodes(`${STATE}; head -n 1 /root/drains`)).toEqual(["one one\nin\nout", "one one\nin\nout"]);
   expect(data.printed).not.toContain(PASSWORD);
+});
+
+describe("a release that also changes its storage", () => {
+  const service = (tag: string, volumes: readonly string[], more: object = {}) => ({
+    image: `${REGISTRY}/app:${tag}`,
+    restart: "unless-stopped",
+    stop_grace_period: "0s",
+    command: ["sh", "-c", "for one in /data/*/; do echo $$VERSION >>$${one}schema; done; exec app"],
+    healthcheck: { test: "[ $$VERSION != bad ]", interval: "500ms", retries: 1 },
+    volumes,
+    ...more,
+  });
+
+  async function release(code: number, services: object, keys: object = {}, more: object = {}): Promise<string> {
+    const resources = [{ type: "compose", name: "wiki", source: "wiki", rollback_data: true, ...keys }];
+    const role = { role: "wiki", description: "A wiki.", rollout: { health_timeout: "1s" }, resources };
+    const compose = { services, volumes: { pages: {}, redis: {}, valkey: {}, index: {} } };
+    const own = {
+      "host-roles/wiki.yaml": JSON.stringify(role),
+      "host-roles/wiki/files/wiki/compose.yaml": JSON.stringify(compose),
+    };
+    data.commit({ ...own, ...more }, { n1: ["backup", "notes", "wiki"] });
+    return data.run(code, "reconcile");
+  }
+
+  const schemas = (): Promise<string> =>
+    sh(
+      data.nodes[0],
+      "cd /var/lib/docker/volumes; for one in wiki_*/_data /mnt/media /srv/wiki/*/; do echo $one $(cat $one/schema 2>/dev/null); done",
+    );
+  const FIRST = ["pages:/data/pages", "/mnt/media:/data/media"];
+  const named = { container_name: "wiki" };
+
+  beforeAll(async () => {
+    for (const tag of ["1", "2", "bad"]) await data.fleet.registry.pushApp(tag);
+    await data.run(0, "unfreeze");
+    await data.run(0, "rollout", "start", "role:notes");
+    await sh(data.nodes[0], "mkdir -p /mnt/media /srv/wiki/old; echo original >/srv/wiki/old/schema");
+    await release(0, { app: service("1", FIRST, named), redis: service("1", ["redis:/data/cache"]) });
+  });
+
+  it("takes back what it has newly included, newly mounted or created", async () => {
+    const added = ["./old:/data/old", "./plugins:/data/plugins", "index:/data/index"];
+    const services = { app: service("bad", [...FIRST, ...added], named), redis: service("1", ["redis:/data/cache"]) };
+    const shipped = { "host-roles/wiki/files/wiki/plugins/settings": "on\n" };
+    expect(await release(1, services, { data: { "/mnt/media": "include" } }, shipped)).toContain("and was rolled back");
+    expect((await schemas()).split("\n")).toEqual([
+      "wiki_index/_data",
+      "wiki_pages/_data 1 1",
+      "wiki_redis/_data 1 1",
+      "/mnt/media 1 1",
+      "/srv/wiki/old/ original",
+      "/srv/wiki/plugins/",
+    ]);
+  });
+
+  it("goes back with its data across a renamed and a replaced service", async () => {
+    await sh(data.nodes[0], "docker compose -p wiki down");
+    await release(0, { web: service("2", FIRST, named), valkey: service("2", ["valkey:/data/cache"]) });
+    await data.run(0, "rollback", "role:wiki", "--with-data", "--reason", "a test");
+    expect(await schemas()).toMatch(/wiki_pages\/_data 1 1 1\nwiki_redis\/_data 1 1 1\n/);
+    expect(await sh(data.nodes[0], "docker ps -a -f name=wiki --format '{{.Image}} {{.State}}' | uniq")).toBe(
+      `${REGISTRY}/app:1 running`,
+    );
+  });
 });

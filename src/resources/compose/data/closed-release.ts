@@ -1,4 +1,3 @@
-import { sha256Hex } from "../../../kit/digest.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
@@ -6,8 +5,8 @@ import type { PlannedContainer } from "../../../model/node/planned-container.ts"
 import type { CarriedStorage } from "../../../model/node/stack-change.ts";
 import type { DeclaredResource } from "../../contract.ts";
 import { storageOf } from "../../data/data-set.ts";
-import { type ComposeSpec, modelOf } from "../compose-spec.ts";
-import type { ServiceModel } from "../project/stack-model.ts";
+import { dataStatusOf } from "../../data/node-records.ts";
+import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type StackOnNode, stackOnNode } from "../release/stack-state.ts";
 import { dataMounts, isAnonymousVolume } from "./moved-data.ts";
 
@@ -68,6 +67,21 @@ export function whyNotClosed(resource: Stack, planned: readonly PlannedContainer
     : null;
 }
 
+/** Describes storage that a service would return to, although its data has been carried away from there, or returns null. */
+export function describeOutdatedStorage({ spec }: Stack, facts: NodeFacts): string | null {
+  const { outdated = [] } = dataStatusOf(stackServiceName(spec.name), facts);
+  const mounted = stackOnNode(spec.name, facts).record?.storage.map(({ source }) => source) ?? [];
+  const found = modelOf(spec).storage.find(
+    ({ nodeKey, source }) =>
+      outdated.includes(nodeKey) &&
+      !mounted.includes(nodeKey) &&
+      facts.stacks?.storage?.get(source ?? "")?.state === "filled",
+  );
+  return found
+    ? `${found.nodeKey} lacks what was written since its data was loaded into other storage; to discard that, use rollback --with-data, and to keep it, declare a dump and a new volume`
+    : null;
+}
+
 /** Every service stops, and gets new containers. Only the jobs that are due run. */
 export function withClosing(spec: ComposeSpec, planned: readonly PlannedContainer[]): readonly PlannedContainer[] {
   const all = modelOf(spec).services.flatMap(({ name, isJob }): PlannedContainer | [] => {
@@ -92,40 +106,4 @@ export function describeClosing(spec: ComposeSpec, carried: readonly CarriedStor
     ...(saved.length === 0 ? [] : [`saved first, and restored unless it becomes healthy: ${abbreviateList(saved)}`]),
     `not restored: ${abbreviateList(outside)}, and anything once it has opened`,
   ].join("; ");
-}
-
-type Versioned = Pick<ServiceModel, "name" | "image"> & { readonly definition: string | undefined };
-
-/** Two releases have the same version of data unless a closed release lies between them, or a service has left. */
-function hashVersion(services: readonly Versioned[]): string {
-  const lines = services.map(({ name, image, definition = "" }) => `${name} ${image} ${definition}`);
-  return sha256Hex(lines.sort().join("\n")).slice(0, 16);
-}
-
-/** Any change of a job runs it, and any change of a service that always pulls may bring another image. */
-function isVersionedByDefinition({ isJob, pullPolicy }: ServiceModel): boolean {
-  return isJob || pullPolicy === "always";
-}
-
-export function declaredDataVersion(spec: ComposeSpec): string {
-  return hashVersion(
-    modelOf(spec).services.map((one) => ({
-      name: one.name,
-      image: one.image,
-      definition: isVersionedByDefinition(one) ? one.releaseDigest : undefined,
-    })),
-  );
-}
-
-/** The record does not say which services are jobs, so one that the stack no longer has counts as such if it has ended. */
-export function deployedDataVersion(spec: ComposeSpec, { record, containers }: StackOnNode): string {
-  return hashVersion(
-    [...(record?.services ?? [])].map(([name, { image, releaseDigest }]) => {
-      const declared = modelOf(spec).services.find((one) => one.name === name);
-      const counts = declared
-        ? isVersionedByDefinition(declared)
-        : containers.some((one) => one.service === name && ["exited", "created"].includes(one.status));
-      return { name, image, definition: counts ? releaseDigest : undefined };
-    }),
-  );
 }

@@ -4,7 +4,7 @@ import type { DeclaredResource } from "../../contract.ts";
 import { storageOf } from "../../data/data-set.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
 import type { StackOnNode } from "../release/stack-state.ts";
-import { deployedDataVersion, findCarried } from "./closed-release.ts";
+import { findCarried } from "./closed-release.ts";
 
 /** Databases need no other service, so they start first. A crash of what follows them then needs no grace. */
 export function closedRelease(
@@ -25,7 +25,7 @@ export function closedRelease(
     override: model.closing?.override ?? "",
     carried: findCarried(resource, planned, stack),
     storage: storageOf(model, "covered", "possible").flatMap(({ source }) => source ?? []),
-    version: deployedDataVersion(resource.spec, stack),
+    generation: resource.data?.generation ?? 0,
   };
 }
 

@@ -9,8 +9,6 @@ import { dataStatuses, dataStatusOf } from "../../data/node-records.ts";
 import { RESTORE } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type ContainerCommand, dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
-import { stackOnNode } from "../release/stack-state.ts";
-import { declaredDataVersion, deployedDataVersion } from "./closed-release.ts";
 
 type Stack = DeclaredResource<ComposeSpec>;
 
@@ -34,8 +32,7 @@ export const STACK_DATA: DataCapability<Stack> = {
         holdsData && !isJob && isMeantToLast(name) ? name : [],
       ),
       images: new Map(services.map(({ name, image }) => [name, image])),
-      version: declaredDataVersion(spec),
-      returnsWithRelease: modelOf(spec).closing !== undefined,
+      returnsWithRelease: spec.rollback_data === true,
       declaration: declarationOf(spec, beside?.files ?? []),
     };
   },
@@ -51,7 +48,6 @@ export const STACK_DATA: DataCapability<Stack> = {
     const state = stacks?.storage?.get(source)?.state ?? null;
     return state === "other" ? "filled" : state;
   },
-  deployedVersion: ({ spec }, facts) => deployedDataVersion(spec, stackOnNode(spec.name, facts)),
   // An engine that does not answer is an error of its own.
   isDeployed: ({ spec }, { stacks }) =>
     stacks === undefined ||

@@ -9,7 +9,14 @@ import { notInForceFinding, warningFinding } from "../../not-in-force.ts";
 import { isDeclaredPresent } from "../../paths/declared-path.ts";
 import { unsatisfiableFinding } from "../../unsatisfiable.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
-import { describeClosing, findCarried, startsClosed, whyNotClosed, withClosing } from "../data/closed-release.ts";
+import {
+  describeClosing,
+  describeOutdatedStorage,
+  findCarried,
+  startsClosed,
+  whyNotClosed,
+  withClosing,
+} from "../data/closed-release.ts";
 import { describeDowngradeRisk, describeIgnoredPassword } from "../data/data-services.ts";
 import { describeMovedData } from "../data/moved-data.ts";
 import { describeLostStorage, isStorageLost, type NeededStorage, neededStorage } from "../data/needed-storage.ts";
@@ -241,6 +248,8 @@ function refuseDataLoss(
     // An error would keep a role that has both stacks from finishing the restore, which starts these containers.
     return notInForceFinding(context, "shares-restore", text);
   }
+  const outdated = describeOutdatedStorage(resource, facts);
+  if (outdated !== null) return unsatisfiableFinding("data-would-move", outdated);
   const downgraded = findDowngradedDatabase(spec, stackOnNode(spec.name, facts), planned);
   if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
   const lost = neededStorage(resource, planned, facts).filter(

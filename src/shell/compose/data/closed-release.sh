@@ -16,31 +16,12 @@ rc_st_use_closed_files() {
 
 rc_st_use_open_files() { rc_st_files=$rc_st_open_files; }
 
-# SOURCE...: prints the volumes and paths that have no file.
-rc_st_list_unfilled() {
-  local source
-  for source; do
-    case $(rc_st_storage "$source") in missing* | empty*) printf '%s\n' "$source" ;; esac
-  done
-}
-
 # SERVICE...: the second guard, besides the override file. It asks the engine.
 rc_st_need_closed() {
   local template='{{range $port, $_ := .HostConfig.PortBindings}}{{println $port}}{{end}}{{range $name, $_ := .NetworkSettings.Networks}}{{println $name}}{{end}}' found
   found=$(rc_ct container inspect -f "$template" $(rc_st_containers "$@" | rc_st_containers_awk '{ print id }')) || rc_st_fail_engine || return
   found=$(printf '%s\n' "$found" | grep -vE -- '-closed$|^(bridge|none|)$' | paste -sd ' ' -)
   [ -z "$found" ] || rc_fail container-failed "the stack could be reached through $found, so it was not started"
-}
-
-# IMAGES SOURCES: a restart of Docker may have started an old container since the snapshot.
-rc_st_close() {
-  local images="$1" sources="$2" source
-  rc_st_need_same_engine || return
-  set --
-  while IFS= read -r source; do [ -z "$source" ] || set -- "$@" "$source"; done <<RC_ALL
-$sources
-RC_ALL
-  rc_my_backup close-release "compose:$rc_st_name" "$images" "$@"
 }
 
 # SERVICE...: until they are created again, their containers differ from the record, so the next run opens them.

@@ -10,11 +10,9 @@ import { quote, quoteWords } from "../../text.ts";
 import {
   CHANGE_FUNCTIONS,
   checkNeeds,
-  claimNames,
-  createAll,
   noteCreated,
   noteHiddenFiles,
-  pinImage,
+  replaceAll,
   sparing,
 } from "../release/change-stack.ts";
 import { rollbackOfChange } from "../release/restore-stack.ts";
@@ -30,9 +28,9 @@ const namesOf = (services: readonly ServiceChange[]): string => quoteWords(...se
  * could still start at a boot, and take writes.
  */
 export const closeStack = defineOperation<ClosedRelease>("close-stack", {
-  shell: ({ change: { stack, role, groups, removals }, override, carried, storage }) => {
+  shell: ({ change, override, carried, storage }) => {
+    const { stack, role, groups } = change;
     const services = groups.flat();
-    const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
     const images = services.map(({ name, image }) => `${name} ${image}`).join("\n");
     return inTurn([
       open(stack),
@@ -41,17 +39,15 @@ export const closeStack = defineOperation<ClosedRelease>("close-stack", {
       ...checkNeeds(services),
       ...services.flatMap(noteHiddenFiles),
       `rc_st_store .closed ${quote(override)}`,
-      `rc_st_unfilled=$(rc_st_list_unfilled ${quoteWords(...storage)})`,
       INSTALL_SCRIPT,
-      `rc_my_backup begin-release ${quoteWords(`compose:${stack.name}`, ...carried.flatMap(({ mount, key }) => [mount, key]))}`,
+      `rc_my_backup begin-release ${quoteWords(`compose:${stack.name}`, storage.join("\n"), ...carried.flatMap(({ mount, key }) => [mount, key]))}`,
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} no`,
       "rc_st_use_closed_files",
-      ...services.flatMap(pinImage),
-      ...claimNames(services),
-      ...createAll(services, false),
+      ...replaceAll(change),
       `rc_st_need_closed ${namesOf(services)}`,
-      ...(leaving === "" ? [] : [`rc_ct update --restart no ${leaving} >/dev/null`]),
-      `rc_st_close ${quote(images)} "$rc_st_unfilled"`,
+      // A restart of Docker may have started an old container since the snapshot.
+      "rc_st_need_same_engine",
+      `rc_my_backup close-release ${quoteWords(`compose:${stack.name}`, images)}`,
     ]);
   },
   functions: FUNCTIONS,
@@ -79,7 +75,7 @@ flock 5
 
 /** Runs the jobs, and starts the closed services. Once they are healthy, the release no longer goes back by itself. */
 export const tryStack = defineOperation<ClosedRelease>("try-stack", {
-  shell: ({ change: { stack, role, groups, sources }, version }) => {
+  shell: ({ change: { stack, role, groups, sources }, generation }) => {
     const services = groups.flat();
     return inTurn([
       open(stack),
@@ -92,7 +88,7 @@ export const tryStack = defineOperation<ClosedRelease>("try-stack", {
       `rc_st_note_closed ${namesOf(services.filter(({ isJob }) => !isJob))}`,
       "rc_flush_disks",
       `rc_st_end_rollbacks ${quoteWords(unitOfOwner(role), OPENED_NOTE)}`,
-      `rc_my_backup open-release ${quoteWords(`compose:${stack.name}`, version)}`,
+      `rc_my_backup open-release ${quoteWords(`compose:${stack.name}`, String(generation))}`,
       "{ rc_st_compose stop || rc_st_refused; }",
     ]);
   },

@@ -3,7 +3,7 @@ import { stackRecordHeader } from "../../../model/node/stack-facts.ts";
 import { BACKUP_STEPS, RESTORES_DATA } from "../../backup/backup-operations.ts";
 import { defineOperation } from "../../operations/contract.ts";
 import { quote } from "../../text.ts";
-import { CHANGE_FUNCTIONS, createAll, pinImage } from "../release/change-stack.ts";
+import { CHANGE_FUNCTIONS, replaceAll } from "../release/change-stack.ts";
 import { inTurn, open } from "../stack-script.ts";
 
 /**
@@ -11,15 +11,16 @@ import { inTurn, open } from "../stack-script.ts";
  * Docker sets the owner of a new volume, and because no boot starts a container that has never run.
  */
 export const restoreStackData = defineOperation<StackChange>("restore-stack-data", {
-  shell: ({ stack, role, groups }) =>
-    inTurn([
+  shell: (change) => {
+    const { stack, role } = change;
+    return inTurn([
       open(stack),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} no`,
       `rc_my_backup prepare-restore ${quote(`compose:${stack.name}`)}`,
-      ...groups.flat().flatMap(pinImage),
-      ...createAll(groups.flat(), false),
+      ...replaceAll(change),
       `rc_my_backup put-back ${quote(`compose:${stack.name}`)}`,
-    ]),
+    ]);
+  },
   functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],
   simulate: () => null,
   inverse: () => RESTORES_DATA,

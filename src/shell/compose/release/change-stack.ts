@@ -170,7 +170,7 @@ function checkRecreation(service: ServiceChange): readonly string[] {
   ];
 }
 
-export function pinImage({ name, keepsImage }: ServiceChange): readonly string[] {
+function pinImage({ name, keepsImage }: ServiceChange): readonly string[] {
   return keepsImage ? [`{ rc_st_pin_image ${quote(name)} || :; }`] : [];
 }
 
@@ -223,7 +223,18 @@ export function noteCreated(services: readonly ServiceChange[], sources: readonl
   ];
 }
 
-export function claimNames(services: readonly ServiceChange[]): readonly string[] {
+/** Gives every service containers that have never run, and keeps those of removed services from starting at a boot. */
+export function replaceAll({ groups, removals }: StackChange): readonly string[] {
+  const [services, leaving] = [groups.flat(), removals.flatMap(({ containers }) => containers)];
+  return [
+    ...services.flatMap(pinImage),
+    ...claimNames(services),
+    ...createAll(services, false),
+    ...(leaving.length === 0 ? [] : [`rc_ct update --restart no ${quoteWords(...leaving)} >/dev/null`]),
+  ];
+}
+
+function claimNames(services: readonly ServiceChange[]): readonly string[] {
   return services.flatMap(({ name, containerName }) =>
     containerName === null ? [] : `rc_st_claim_name ${quoteWords(name, containerName)}`,
   );
@@ -264,7 +275,7 @@ function pointTag({ image, foundImageId }: ServiceChange): readonly string[] {
   return foundImageId === undefined ? [] : [`rc_st_use_found ${quoteWords(image, foundImageId)}`];
 }
 
-export function createAll(services: readonly ServiceChange[], adopts: boolean): readonly string[] {
+function createAll(services: readonly ServiceChange[], adopts: boolean): readonly string[] {
   return roundsOf(services).flatMap((round) => [
     ...round.flatMap(pointTag),
     ...call(

@@ -225,6 +225,19 @@ it("a move whose new node has started and failed can be reverted, with what that
   await ship(fleet, 0);
 });
 
+it("such a move that goes on to a third node is offered the later data", async () => {
+  const fleet = await started(["n1"], { keys: { health: ["answers"] } });
+  fleet.nodes[0].hasRole = false;
+  const second = fleet.add("n2", true);
+  fleet.desk.nodes.get("n2").commands.set("answers", { exitCode: 1, output: "" });
+  await ship(fleet, 1);
+  await fleet.desk.restore("n2", { unit: "role:shop", from: "n1" });
+  second.hasRole = false;
+  fleet.add("n3", true);
+  expect(await ship(fleet, 1)).toContain("restore role:shop n3 --from n2");
+  expect((await fleet.desk.reconcile()).text).toContain("restore role:shop n3 --from n2");
+});
+
 it("no run finishes an abandoned move, and the command takes a new last backup", async () => {
   const fleet = await started();
   const [first] = fleet.nodes;

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import { dataFilePath } from "../../../../../src/model/data/data-status.ts";
+import { contentText } from "../../../../../src/model/text-content.ts";
 import { removeFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { MigratingFleet, type MigratingOptions } from "../../../../invariants/data-days/migrating-fleet.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
@@ -147,4 +148,53 @@ it("rollback --with-data records nothing unless every node has the snapshot from
   const { document } = await goBack(fleet, { to: fleet.desk.commitBefore(2) });
   expect(document).toMatchObject({ error: { code: "unknown-snapshot" } });
   expect([fleet.hasRequest("n1"), (await fleet.desk.reconcile()).exit, fleet.tagOn("n1")]).toEqual([false, 0, "2"]);
+});
+
+const snapshotsOf = ({ desk }: MigratingFleet): string[] =>
+  contentText(desk.nodes.get("n1").files.get(dataFilePath("compose:shop", "releases")).content)
+    .split("\n")
+    .map((line) => line.slice(0, 64));
+
+it.each(["a revert", "a plain rollback and its revert", "a plain rollback"])(
+  "rollback --with-data never goes back to the snapshot of a release that %s has left",
+  async (way) => {
+    const fleet = await started();
+    await ship(fleet, { tag: "2" }, 0);
+    if (way !== "a revert") await fleet.desk.rollBack("role:shop", { allowsIrreversible: true });
+    if (way !== "a plain rollback") await ship(fleet, { tag: "1" }, 0);
+    await ship(fleet, { tag: "3" }, 0);
+    const [id] = snapshotsOf(fleet);
+    const { document, text } = await goBack(fleet);
+    expect(document, text).toMatchObject({ data: [{ done: true, snapshot: { id } }] });
+    expect((await goBack(fleet)).document).toMatchObject({ error: { code: "nothing-to-restore" } });
+  },
+);
+
+it("rollback --with-data --to takes the snapshot from before the first release that it undoes", async () => {
+  const fleet = await started({ services: { cron: { image: "cron:1", restart: "always", pull_policy: "always" } } });
+  await ship(fleet, { services: {} }, 0);
+  for (const command of ["one", "two"]) await ship(fleet, { services: { migrate: { command } } }, 0);
+  const [, id] = snapshotsOf(fleet);
+  const { document, text } = await goBack(fleet, { to: fleet.desk.commitBefore(3) });
+  expect(document, text).toMatchObject({ data: [{ done: true, snapshot: { id } }] });
+});
+
+it.each(["3", "1"])(
+  "rollback --with-data undoes a release that has opened, after version %s has failed closed",
+  async (tag) => {
+    const fleet = await started();
+    fleet.late.add("2");
+    await ship(fleet, { tag: "2" }, 1);
+    fleet.crashes(tag);
+    await ship(fleet, { tag }, 1);
+    fleet.desk.nodes.get("n1").engine.crashing.clear();
+    const { exit, text } = await goBack(fleet, tag === "3" ? { to: "v1" } : {});
+    expect([exit, fleet.tagOn("n1")], text).toEqual([0, "1"]);
+  },
+);
+
+it("a rollback offers the data only across a release that has saved it", async () => {
+  const fleet = await started({ stack: { data: { pg: DUMP } } });
+  await ship(fleet, { tag: "2" }, 0);
+  expect((await fleet.desk.rollBack("role:shop")).text).toMatch(/^(?!.*--with-data).*--allow-irreversible/s);
 });
