@@ -76,10 +76,11 @@ save_dump() {
   save_stream
   status=$?
   wait
-  [ "$status" = 0 ] || return 1
+  # restic calls an empty stream unreadable.
+  [ "$status" = 0 ] || [ "$status" = 3 ] || return 1
   [ -f "$work/has-dumped" ] || fail "the dump of $service failed; $home/dump-output on the node has its messages" || return
   [ "$(dumped_bytes)" -gt 0 ] || fail "the dump of $service is empty; its command must print the data" || return
-  note_saved_snapshot "$work/snapshot" && label_snapshot dump
+  [ "$status" = 0 ] && note_saved_snapshot "$work/snapshot" && label_snapshot dump
 }
 
 save_stream() {

@@ -38,6 +38,7 @@ const STATE = "docker exec notes sh -c 'echo $SCHEMA $(uniq /data/schema)'; tail
 beforeAll(async () => {
   data = await DataFleet.start("data-features", 2);
   await data.fleet.registry.pushApp("1.0");
+  await onNodes("echo in >/root/drains");
   data.commit(files("one"), { n1: ["backup", "notes"], n2: ["backup", "notes"] });
   await data.run(0, "reconcile");
 });
