@@ -39,6 +39,18 @@ rc_st_end_rollbacks() {
   done
 }
 
+# SERVICE...: Compose leaves a service stopped if its database cannot start, as on a full disk. Docker keeps trying both.
+rc_st_resume_stopped() {
+  local service image_id
+  [ -n "$rc_st_lost" ] || return 0
+  for service; do
+    image_id=$(rc_st_service_awk "$service" '{ print image_id }')
+    rc_st_containers "$service" | rc_st_containers_awk 'image == wanted { print id }' wanted="$image_id" |
+      xargs -r timeout 60 docker start >/dev/null 2>&1
+  done
+  return 0
+}
+
 rc_st_is_closed() { grep -qsx 'closed yes' "$rc_state/data/compose:$rc_st_name/request"; }
 
 # SERVICE...: restores the snapshot from before a closed release, and starts these services. The record and the files are the

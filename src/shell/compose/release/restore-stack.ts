@@ -83,9 +83,10 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
 function restoreWithData(services: readonly ServiceBefore[], withoutData: readonly string[]): readonly string[] {
   const started = services.flatMap(({ name, isJob, wasRunning }) => (wasRunning && !isJob ? name : []));
   const cancel = '{ rc_my_backup cancel-release "compose:$rc_st_name" || rc_st_forget_failure; }';
+  const resume = `rc_st_resume_stopped ${quoteWords(...started)}`;
   return [
     "rc_st_lost=''",
-    `if rc_st_is_closed; then rc_st_return_data ${quoteWords(...started)}; else ${inTurn([cancel, ...withoutData])}; fi`,
+    `if rc_st_is_closed; then rc_st_return_data ${quoteWords(...started)}; else ${inTurn([cancel, ...withoutData, resume])}; fi`,
     "rc_st_remove_closed_networks",
   ];
 }

@@ -113,7 +113,7 @@ export class Orders {
   /** Expects this version at both addresses, with these orders in its own schema. */
   async expectRunning(tag: string, wanted?: readonly number[]): Promise<Set<number>> {
     for (const address of [this.node.address, `${this.node.address}:81`])
-      await expect.poll(() => askShop(address, "").catch(String), { timeout: 60_000 }).toBe(`version=${tag}`);
+      await expect.poll(() => askShop(address, "").catch(String), { timeout: 120_000 }).toBe(`version=${tag}`);
     expect(await sh(this.node, "docker network ls -q -f name=closed; docker ps -aq -f name=drill")).toBe("");
     return this.writer.expectOrders(this.node.address, wanted);
   }
