@@ -112,6 +112,8 @@ export class Orders {
 
   /** Expects this version at both addresses, with these orders in its own schema. */
   async expectRunning(tag: string, wanted?: readonly number[]): Promise<Set<number>> {
+    // Docker may still be waiting before it starts the database again.
+    await expect.poll(() => askShop(this.node.address, "health").catch(String), { timeout: 120_000 }).toMatch(/^\d+$/);
     for (const address of [this.node.address, `${this.node.address}:81`])
       await expect.poll(() => askShop(address, "").catch(String), { timeout: 120_000 }).toBe(`version=${tag}`);
     expect(await sh(this.node, "docker network ls -q -f name=closed; docker ps -aq -f name=drill")).toBe("");
