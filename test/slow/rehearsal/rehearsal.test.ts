@@ -284,6 +284,37 @@ networks: { web: { external: true } }`,
     expect((await shell(fleet, "one", "curl -s 127.0.0.1")).stdout).toContain("version=1 greeting=hello");
   });
 
+  if (isDeep)
+    it("a release whose data goes back is saved in the machine, and starts closed", async () => {
+      const packages = ["docker.io", "docker-cli", "docker-compose", "restic"];
+      onTestFinished(await host.serveStacks(packages));
+      const fleet = smallFleet(
+        "  - { type: directory, path: /etc/docker }",
+        `  - { type: file, path: /etc/docker/daemon.json, content: '{"insecure-registries": ["registry.test:5000"]}' }`,
+        `  - { type: package, names: [${packages}] }`,
+        '  - { type: backup, repository: "sftp:vault.example.org:backups", password: { secret_ref: "env:KEY" } }',
+      );
+      fleet.append("roster/fleet.yaml", "rehearsal: { image: debian:13 }\nsecrets: { env: [KEY] }");
+      fleet.append("roster/nodes/one.yaml", "roles: [shop]");
+      fleet.write(
+        "host-roles/shop.yaml",
+        "role: shop\ndescription: A shop.\nresources: [{ type: compose, name: shop, source: shop, jobs: [migrate], rollback_data: true }]\n",
+      );
+      const stack = (schema) => `services:
+  migrate: { image: registry.test:5000/app:1, command: [sh, -c, "echo ${schema} >>/data/schema"], volumes: ["data:/data"] }
+  app: { image: registry.test:5000/app:1, restart: always, volumes: ["data:/data"], healthcheck: { test: "true", interval: 1s } }
+volumes: { data: {} }`;
+      fleet.write("host-roles/shop/files/shop/compose.yaml", stack("first"));
+      fleet.commit();
+      fleet.write("host-roles/shop/files/shop/compose.yaml", stack("second"));
+      const { code, printed } = await fleet.rehearse(["--keep"]);
+      expect(code, printed).toBe(0);
+      const saved =
+        "sh /var/lib/rollcall/backup/backup restic dump latest /var/lib/docker/volumes/shop_data/_data/schema";
+      const { stdout } = await shell(fleet, "one", `${saved}; docker exec shop-app-1 cat /data/schema`);
+      expect(stdout).toBe("first\nfirst\nsecond\n");
+    });
+
   describe("cleaning up", () => {
     /** Starts a rehearsal whose change never ends, and returns its process once the change runs. */
     async function startEndlessRehearsal(fleet, options) {
