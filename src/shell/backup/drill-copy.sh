@@ -7,8 +7,8 @@ live_container() {
 # ROOT SERVICE...: starts copies of services in turn, on the storage below a root. An empty root stands for the real storage.
 start_copy() {
   local root="$1" service
-  describe_copy "$@" >"$work/copy" || return
   shift
+  describe_copy "$root" "$@" >"$work/copy" || return
   sed 's/\$/$$/g' "$work/copy" >"$work/copy.yaml"
   for service; do
     run_compose -f "$work/copy.yaml" up -d --wait --no-deps "$service" >"$home/check-output" 2>&1 </dev/null && continue
