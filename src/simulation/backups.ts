@@ -8,6 +8,7 @@ import {
   type DataFile,
   dataFilePath,
   IS_CLOSED,
+  IS_ROLLBACK,
   SKIPS_JOBS,
 } from "../model/data/data-status.ts";
 import { contentText } from "../model/text-content.ts";
@@ -61,7 +62,7 @@ export function requestText({
     `snapshot ${snapshot}`,
     `repository ${repository}`,
     `overwrites ${overwrites ? "yes" : "no"}`,
-    ...(isRollback ? ["rollback yes"] : []),
+    ...(isRollback ? [IS_ROLLBACK] : []),
     ...(skipsJobs ? [SKIPS_JOBS] : []),
   ];
   const kept = [
@@ -168,9 +169,15 @@ export function readFilling(node: MemoryNode, directory: string): readonly strin
   return [isFilled ? "filled" : "empty"];
 }
 
+/** A simulated snapshot has all storage that the data has ever had. */
+function listStorage({ engine }: MemoryNode, name: string): readonly string[] {
+  if (name.startsWith("directory:")) return [name.replace("directory:", "")];
+  return [...engine.configurations.values()].flatMap(({ mounts }) => mounts.map(({ source }) => source));
+}
+
 export function readRepository(node: MemoryNode, key: string): readonly string[] {
   const [command, name = "", repository] = key.split(" ");
-  if (command === "contents") return [`has ${name.replace("directory:", "")}`, "done"];
+  if (command === "contents") return [...listStorage(node, name).map((one) => `has ${one}`), "done"];
   const ids = [sha256Hex(name), ...releasesOf(node, name).map((line) => line.slice(0, 64))];
   const closed = textOf(node, dataFilePath(name, "request"))?.includes(IS_CLOSED) ? [requestOf(node, name)] : [];
   const snapshots = [...ids, ...closed].map((id) => `snapshot ${id} 1-00000000 1 complete 0 0`);

@@ -56,8 +56,8 @@ export function noteCommand(
  */
 export function* rollBack(node: MemoryNode, unit: string, runId: string): Generator<"undo", RollbackOutcome> {
   if (node.undo.get(unit)?.at(-1)?.notes.includes(OPENED_NOTE)) {
-    node.undone.set(unit, { state: "stays", runId, why: `its stack ${HAS_OPENED}` });
-    return { result: "stays", why: `its stack ${HAS_OPENED}` };
+    node.undone.set(unit, { state: "stays", runId, why: HAS_OPENED });
+    return { result: "stays", why: HAS_OPENED };
   }
   const left: UndoEntry[] = [];
   let why = "";

@@ -1,5 +1,6 @@
 import { isWithin } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import { IS_ROLLBACK } from "../../model/data/data-status.ts";
 import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { type Advice, recommendCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -119,15 +120,8 @@ async function planOne(
   const snapshot = chooseSnapshot(list.snapshots, choice) ?? null;
   const requested = requestedSnapshot(status);
   const base = { data, repository: list.repository, snapshot, isRequested: false };
-  if (requested !== undefined && (choice === null || snapshot?.id === requested)) {
-    const own = list.snapshots.find(({ id }) => id === requested) ?? null;
-    return {
-      ...base,
-      snapshot: own,
-      overwrites: status.request?.includes("overwrites yes") === true,
-      isRequested: true,
-    };
-  }
+  if (requested !== undefined && (choice === null || snapshot?.id === requested))
+    return planRequested(order, data, list, setting);
   const overwrites = hasData(data, observed);
   const own = { ...order, unit: data.role.unit };
   const takesLastBackup = source?.isAnswering === true && (choice === null || order.snapshot === LATEST);
@@ -149,6 +143,24 @@ async function planOne(
     await refuseOtherImages(order, data, images, setting);
   }
   return { ...base, snapshot: takesLastBackup ? null : snapshot, overwrites };
+}
+
+/** Finishes what the node has been asked for. The rollback that has left such a request may have been given up since. */
+async function planRequested(
+  order: RestoreOrder,
+  data: RoleData,
+  { repository, snapshots }: SnapshotList,
+  setting: RestoreSetting,
+): Promise<PlannedRestore> {
+  const status = dataStatusOf(data.set.name, setting.observed.facts);
+  const snapshot = snapshots.find(({ id }) => id === requestedSnapshot(status)) ?? null;
+  const isRollback = status.request?.includes(IS_ROLLBACK) === true;
+  if (isRollback && snapshot !== null) {
+    const { images } = await setting.repository.readContents(data.set.name, repository, snapshot.id);
+    await refuseOtherImages(order, data, images, setting);
+  }
+  const overwrites = status.request?.includes("overwrites yes") === true;
+  return { data, repository, snapshot, overwrites, isRequested: !(isRollback && order.keepsImages) };
 }
 
 /** Storage may have been added since the backup, or may have had no container then. */

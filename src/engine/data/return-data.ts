@@ -1,10 +1,11 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { isWithin } from "../../kit/paths.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import { restoreStep } from "../../plan/data/awaiting-cause.ts";
 import { describeOtherImages } from "../../plan/data/choose-snapshot.ts";
 import type { RoleRollback } from "../../plan/rollback/role-rollback.ts";
-import { isSavedBefore } from "../../resources/data/data-set.ts";
+import { type DataSet, isSavedBefore, storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { requestRestore } from "../../shell/backup/backup-operations.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
@@ -12,7 +13,7 @@ import { dataOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { unreadableVersion } from "../rollback/rollback-request.ts";
-import { NodeRepository } from "./node-repository.ts";
+import { NodeRepository, type SnapshotContents } from "./node-repository.ts";
 import { type RestoreOrder, refusal } from "./restore-order.ts";
 import { type RestoreFleet, RestoreRun } from "./restore-run.ts";
 
@@ -88,15 +89,11 @@ async function planOne(
     const message = `the repository of ${node.name} no longer has snapshot ${shortSnapshotId(wanted)} of ${set.name}, from before the release`;
     throw refusal("unknown-snapshot", message, [listing]);
   }
-  // The second guard, besides the node's list: the earlier release must be what wrote it.
-  const changes = describeOtherImages(
-    (await repository.readContents(set.name, list.repository, wanted)).images,
-    set.images,
-  );
-  if (changes.length > 0)
+  const misfit = describeMisfit(set, await repository.readContents(set.name, list.repository, wanted));
+  if (misfit !== null)
     throw refusal(
       "other-images",
-      `other images wrote the snapshot of ${set.name} on ${node.name}: ${changes.join(", ")}`,
+      `the snapshot of ${set.name} on ${node.name} does not fit the earlier release: ${misfit}`,
       [listing],
     );
   const request = requestRestore({
@@ -112,6 +109,19 @@ async function planOne(
   return [
     { node, name: set.name, snapshot, request: async () => (isRequested ? undefined : repository.send([request])) },
   ];
+}
+
+/** The second guard, besides the node's list: the earlier release must be what wrote the snapshot. */
+function describeMisfit(set: DataSet, { images, storage }: SnapshotContents): string | null {
+  const changes = describeOtherImages(images, set.images);
+  if (changes.length > 0) return changes.join(", ");
+  const saved = storageOf(set, "covered", "possible").filter(({ source, places }) =>
+    storage.some((one) => one === source || places.includes(one)),
+  );
+  const lacking = storageOf(set, "covered").find(
+    (one) => !saved.some((other) => other === one || isWithin(one.source ?? "-", other.source ?? "+")),
+  );
+  return lacking === undefined ? null : `it lacks ${lacking.key}`;
 }
 
 /** Returns the order that carries a request out, once the rollback is recorded. */

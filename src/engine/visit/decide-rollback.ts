@@ -1,3 +1,5 @@
+import { OPENED_NOTE } from "../../model/node/rollback-notes.ts";
+import { HAS_OPENED } from "../../model/observed/failure-cause.ts";
 import type { UndoPolicy } from "../../plan/drift/rollback.ts";
 import { type AttemptNotes, changeNote, hasRunCommand, storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -13,12 +15,15 @@ export function attemptsAtChange(
   return storedAttempts(facts, unit.id).filter((notes) => notes.includes(change));
 }
 
-/** Decides whether a change can be rolled back, from the commands that this attempt and earlier ones really ran. */
+/** Decides whether a change can be rolled back, from the commands that this attempt and earlier ones really ran, and what they opened. */
 export function decideRollback(ended: ConvergeResult, policy: UndoPolicy): ConvergeResult {
   const { after, rollbacks, ran = [] } = ended;
   const [rollback] = rollbacks;
-  if (after === null || rollback?.notes === undefined) return ended;
+  if (after === null) return ended;
   const attempts = attemptsAtChange(after, policy);
+  if (attempts.some((notes) => notes.includes(OPENED_NOTE)))
+    return { ...ended, withheld: HAS_OPENED, rollbacks: rollbacks.map((one) => ({ ...one, onFailure: false })) };
+  if (rollback?.notes === undefined) return ended;
   const irreversible = after.work.roles
     .flatMap(({ resources }) => resources.flatMap(({ spec }) => (resourceType(spec.type).runs ? spec.id : [])))
     .filter(

@@ -31,6 +31,7 @@ export type DataFile = (typeof DATA_FILES)[number];
 
 /** Lines of a `request`. A closed release writes its own, and withdraws it when it opens. */
 export const IS_CLOSED = "closed yes";
+export const IS_ROLLBACK = "rollback yes";
 export const SKIPS_JOBS = "jobs no";
 
 /** The lines of each file that exists. For `declared`, the only line is its SHA-256. */

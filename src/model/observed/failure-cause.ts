@@ -35,7 +35,7 @@ const DRAIN = /^drain\.(out|in) of role:(\S+) failed on ([^\s:]+): /;
 const CONFLICT = /conflicts-with (\w+:[^:\s]+): /g;
 
 export const ENGINE_RESTARTED = "Docker was stopped or restarted during the change";
-export const HAS_OPENED = "has opened, and may have taken writes";
+export const HAS_OPENED = "its stack has opened, and may have taken writes";
 
 /** What a pattern in the message says about the cause. A later row overrides an earlier one. */
 const SIGNS: readonly (readonly [RegExp, Partial<FailureCause>])[] = [

@@ -101,7 +101,7 @@ function obstacleOf(
   const { unit, earlier, digest, rotatesSecret } = policy;
   const change = changeNote(digest, earlier);
   if (storedAttempts(facts, unit.id).some((notes) => notes.includes(change) && notes.includes(OPENED_NOTE)))
-    return `its stack ${HAS_OPENED}`;
+    return HAS_OPENED;
   if (earlier?.result === "converged" && earlier.digest === digest && rotatesSecret !== true)
     return "it repairs what was changed on the node";
   if (lasting !== undefined) return `\`${lasting.resource}\` ${lasting.why}`;

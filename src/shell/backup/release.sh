@@ -29,7 +29,13 @@ list_added_storage() {
 save_before_release() {
   local sources="$1" mount key path service commands
   shift
-  list_storage && list_added_storage "$sources" >"$work/adding" && mv -f -- "$work/adding" "$work/added" && list_storage || return
+  list_storage && list_added_storage "$sources" >"$work/adding" || return
+  # A snapshot has the outer path only, which the earlier version could not restore.
+  values_of extra "$work/adding" | cut -f 2 | tr '\n' '\0' | xargs -0 -r readlink -m -- >"$work/extra"
+  while IFS=$tab read -r key _ _ path; do
+    ! is_within_any "${path%/*}" "$work/extra" || fail "a new mount contains $key; add that mount in a change of its own" || return
+  done <"$work/storage"
+  mv -f -- "$work/adding" "$work/added" && list_storage || return
   [ -s "$work/storage" ] || fail "it has no storage that a backup covers" || return
   # No backup may be empty, but a release must not wait for the first write.
   if ! storage_has_files && [ ! -f "$own/saved-record" ]; then

@@ -134,6 +134,8 @@ begin_together() { [ -f "$own/restored" ] || store "$own/begun" "$(values_of sna
 prepare_one() {
   [ ! -f "$own/restored" ] || return 0
   [ -f "$own/begun" ] || rm -f -- "$own/progress"
+  # The earlier version may not count the storage of a failed release as data.
+  values_of fresh "$own/request" | sed "s/.*/extra &$tab&/" >"$work/added"
   list_storage || return
   if is_closed; then
     { [ -f "$own/begun" ] || save_failed_release; } && stop_writers && empty_fresh_storage
@@ -179,7 +181,7 @@ put_back() {
   [ ! -f "$own/restored" ] || return 0
   open_source || return
   # The earlier version may not declare all the data that the release has saved.
-  if is_rollback; then list_saved "$work/record" | cut -f 1 | sed 's/^/saved /' >"$work/added"; fi
+  if is_rollback; then list_saved "$work/record" | cut -f 1 | sed 's/^/saved /'; fi >"$work/added"
   list_storage && stop_writers && pair_storage || return
   if is_rollback; then save_other_storage || return; fi
   # What the snapshot has left out stays, even if it counts as data by now.

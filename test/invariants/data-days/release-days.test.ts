@@ -17,6 +17,8 @@ class Data {
     for (const { name, input } of journal.slice(this.#read).map(({ operation }) => operation)) {
       const tag = input?.change?.groups.flat().find((one) => one.name === "migrate")?.image;
       if (name === "close-stack") [this.#closed, this.version] = [this.version, tag.replace("app:", "")];
+      if (name === "change-stack" && input.data === "kept")
+        expect(this.#closed, "a closed stack was opened").toBe(null);
       if (name === "try-stack") this.#closed = null;
       if (name !== "restore-stack-data" && !(name === "restore-stack" && input.wasClosed)) continue;
       const discards = this.#closed === null && name === "restore-stack-data";

@@ -51,7 +51,7 @@ it("keeps the data of a release that fails after it has opened, and prints both 
   const kept = [...writer.acknowledged];
   await orders.merge("4-late");
   const result = await orders.whileOrdering(() => data.run(1, "reconcile"));
-  expect(result).toContain("not rolled back: compose:orders has opened");
+  expect(result).toContain("not rolled back, because its stack has opened");
   expect(result).toContain("merge a corrected release");
   await writer.expectOrders(node.address);
   await data.runPrinted(0, result, /--with-data/);

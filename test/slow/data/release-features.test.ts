@@ -116,6 +116,12 @@ describe("a release that also changes its storage", () => {
     ]);
   });
 
+  it("does not begin if a new mount contains existing data", async () => {
+    const services = { app: service("2", [...FIRST, "/var/lib/docker/volumes:/volumes"], named) };
+    const refusal = await release(1, services, { data: { "/var/lib/docker/volumes": "include" } });
+    expect(refusal).toContain("a new mount contains wiki_pages");
+  });
+
   it("goes back with its data across a renamed and a replaced service", async () => {
     await sh(data.nodes[0], "docker compose -p wiki down");
     await release(0, { web: service("2", FIRST, named), valkey: service("2", ["valkey:/data/cache"]) });

@@ -86,7 +86,9 @@ export function compareStack(
     everyResource.some(
       (one) => one.spec.type === "compose" && isDeclaredPresent(one) && (one.spec as ComposeSpec).name === name,
     );
-  const moved = describeMovedData(resource, stacks, isKept);
+  // A restore brings the data to wherever the stack has it then.
+  const isRestored = stack.record !== null && isRestoreDue(resource, stackServiceName(spec.name), facts);
+  const moved = isRestored ? null : describeMovedData(resource, stacks, isKept);
   if (moved !== null) return unsatisfiableFinding("data-would-move", moved);
   const network = describeDifferingNetwork(spec, stacks);
   if (network !== null) return unsatisfiableFinding("network-differs", network);

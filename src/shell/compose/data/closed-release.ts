@@ -68,7 +68,7 @@ function rollbackOfRelease({ change }: ClosedRelease): OperationRollback {
 const needUnopened = defineOperation<{ readonly name: string }>("need-unopened", {
   shell: ({ name }) => `exec 5>>"$rc_state"/stack-${quote(name)}.lock
 flock 5
-! grep -qw ${OPENED_NOTE} "$rc_attempt/notes" || rc_fail ${STAYS} ${quote(`compose:${name} ${HAS_OPENED}`)}`,
+! grep -qw ${OPENED_NOTE} "$rc_attempt/notes" || rc_fail ${STAYS} ${quote(HAS_OPENED)}`,
   simulate: () => null,
   inverse: () => [],
 });

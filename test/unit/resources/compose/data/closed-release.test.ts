@@ -198,3 +198,24 @@ it("a rollback offers the data only across a release that has saved it", async (
   await ship(fleet, { tag: "2" }, 0);
   expect((await fleet.desk.rollBack("role:shop")).text).toMatch(/^(?!.*--with-data).*--allow-irreversible/s);
 });
+
+it.each(["a rotated secret", "on_failure: print", "a retry"])(
+  "a release that has opened and failed gets both ways forward, also with %s",
+  async (what) => {
+    const fleet = await started(what === "on_failure: print" ? { role: { rollout: { on_failure: "print" } } } : {});
+    if (what === "a rotated secret") fleet.desk.secrets = { ...fleet.desk.secrets, "env:TOKEN": "second-token" };
+    fleet.late.add("2");
+    await ship(fleet, { tag: "2" }, 1);
+    if (what === "a retry") await fleet.desk.signal("retry", "role:shop");
+    expect((await fleet.desk.reconcile()).text).toMatch(/merge a corrected release.*--with-data/s);
+  },
+);
+
+it("no run opens a stack that has failed closed without a rollback", async () => {
+  const fleet = await started({ role: { rollout: { on_failure: "print" } } });
+  fleet.crashes("2");
+  await ship(fleet, { tag: "2" }, 1);
+  expect(await ship(fleet, { tag: "1" }, 1)).toContain("rollcall restore n1");
+  expect(sentNames(fleet)).toEqual([]);
+  expect([(await fleet.desk.restore("n1")).exit, fleet.tagOn("n1"), fleet.hasRequest("n1")]).toEqual([0, "1", false]);
+});
