@@ -53,7 +53,7 @@
 - name: rollback-by-the-node-is-not-judged
   test: test/unit/engine/visit/honest-rollback.test.ts
   title: after its controller was killed is judged too
-  file: src/engine/visit/visits.ts
+  file: src/engine/visit/change-node.ts
   find: withVerifiedHealth(before, attempt.earlier)
   replace: "null"
 - name: rollback-is-deleted-after-confirmation

@@ -52,7 +52,10 @@ async function interrupt(step: Step, fault: (kill: () => void) => Promise<unknow
   const [pattern, nth, suffix] = STEPS[step];
   const tag = `${++last}${suffix}`;
   await orders.merge(tag);
-  await sh(node, `echo >/run/calls; [ ${nth} = 1 ] || : >/run/calls; echo ${nth} >/run/nth; echo '${pattern}' >/run/trap`);
+  await sh(
+    node,
+    `echo >/run/calls; [ ${nth} = 1 ] || : >/run/calls; echo ${nth} >/run/nth; echo '${pattern}' >/run/trap`,
+  );
   const run = data.repository.start(join(data.repository.directory, ".git/pid"), "reconcile");
   await sh(node, AWAIT_TRAP);
   await fault(() => run.process.kill("SIGKILL"));
