@@ -19,11 +19,16 @@ $(cat -- "$work/added")" && return 0
 # Prints `extra KEY PATH` for the storage that no container has yet, or `fresh KEY` if it does not exist.
 list_added_storage() {
   local sources="$1" source path
-  printf '%s\n' "$sources" | while IFS= read -r source; do
+  printf '%s\n' "$sources" >"$work/sources"
+  timeout 60 docker volume ls -q >"$work/volumes" || fail "Docker does not answer" || return
+  while IFS= read -r source; do
     [ -n "$source" ] && ! cut -f 1,4 "$work/covered" | tr '\t' '\n' | grep -qxF -- "$source" || continue
-    case $source in /*) path=$source ;; *) path=$(volume_path "$source" 2>/dev/null) ;; esac
+    case $source in /*) path=$source ;; *) path='' ;; esac
+    if grep -qxF -- "$source" "$work/volumes"; then
+      path=$(volume_path "$source") && [ -e "$path" ] || fail "the files of $source cannot be found" || return
+    fi
     if [ -e "$path" ]; then printf 'extra %s\t%s\n' "$source" "$path"; else printf 'fresh %s\n' "$source"; fi
-  done
+  done <"$work/sources"
 }
 
 save_before_release() {
