@@ -11,6 +11,7 @@ const SOURCES = [
   "library",
   "roster",
   "test/support/embedded",
+  "test/support/engine/given-secrets.ts",
   ".github/action",
   ".gitignore",
   "package.json",
