@@ -5,7 +5,6 @@ import { unitKey } from "../../model/node/node-query.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
-import type { NewReport } from "../../observed/merge-report.ts";
 import { planRollback } from "../../plan/drift/rollback.ts";
 import { planSteps } from "../../plan/drift/steps.ts";
 import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
@@ -18,17 +17,14 @@ import { withDamage } from "../isolation/describe-damage.ts";
 import type { Isolation } from "../isolation/isolation.ts";
 import type { HealthExpectation } from "../node/node-work.ts";
 import { affectedRoles } from "../node/node-work.ts";
-import { compareWithFacts, driftReport, type ObservedNode } from "../node/observe-node.ts";
+import { compareWithFacts, type ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { type ConvergeResult, convergeNode } from "./converge-node.ts";
 import { determineNodeOutcome } from "./determine-node-outcome.ts";
-import {
-  type ApplyAttemptContext,
-  finishedVisitMarker,
-  type VisitResult,
-  verificationGradeOfVisit,
-} from "./markers.ts";
+import type { ApplyAttemptContext } from "./markers.ts";
 import { judgeRollback, settleChange, withSavedLogs } from "./rollback.ts";
+import { findLostResources } from "./side-effects.ts";
+import { NO_EFFECTS, type VisitEffects } from "./visit-result.ts";
 
 /** One unit's part in a visit that applies several units. */
 export interface JointVisitPart {
@@ -76,13 +72,12 @@ function unitsOf({ resources }: Assignment): ReadonlySet<string> {
 /** The result of a joint visit for one of its units. */
 interface UnitEnd extends ConvergeResult {
   readonly part: JointVisitPart;
-  readonly stopped?: readonly string[];
 }
 
 interface JointEnd {
   /** The last observation, or null if the node could not be read again. */
   readonly after: ObservedNode | null;
-  readonly ends: readonly UnitEnd[];
+  readonly ends: readonly (UnitEnd & VisitEffects)[];
 }
 
 /** Applies the steps of several units in one round trip. Each unit that fails is rolled back separately. */
@@ -100,7 +95,10 @@ export async function runJointVisit(
   const ended = await settleChange(before, { ...made, rollbacks: [] }, joint, othersFollow, run);
   const { after: met } = ended;
   if (met === null)
-    return { after: null, ends: parts.map((part) => ({ ...ended, part, saved: copiesFor(part.unit, made) })) };
+    return {
+      after: null,
+      ends: parts.map((part) => ({ ...ended, ...NO_EFFECTS, part, saved: copiesFor(part.unit, made) })),
+    };
   const ends: UnitEnd[] = [];
   const damage = await confirmDamage(isolation, met, run, (entry) => !isolation.isDue(entry));
   let latest = damage.after;
@@ -130,7 +128,8 @@ export async function runJointVisit(
     judged.push({ ...last, after: end.after });
   }
   const stopped = isolation.findStopped(latest);
-  return { after: latest, ends: judged.map((end) => ({ ...end, stopped })) };
+  const lost = findLostResources(isolation, latest);
+  return { after: latest, ends: judged.map((end) => ({ ...end, stopped, lost })) };
 }
 
 function copiesFor(unit: Unit, { saved = [], done }: ConvergeResult): readonly SavedCopy[] {
@@ -172,30 +171,7 @@ function outcomeFor(
   return determineNodeOutcome({ ...seen, steps, results: own, recorded, redact });
 }
 
-/** Builds one unit's result from a joint visit. `newReport` is the node's latest report. */
-export function jointVisitResult(
-  { part: { unit, target, attempt }, outcome, after, rollbacks, saved = [], stopped }: UnitEnd,
-  { before: whole, newReport }: { readonly before: ObservedNode; readonly newReport: NewReport | null },
-  run: RunContext,
-): VisitResult {
-  const before = ofUnit(whole, unit);
-  const first = driftReport(before, run, { dryRun: false, stage: "before" });
-  if (after === null) return { outcome, marker: null, newReport, saved, drift: [first] };
-  const grade = verificationGradeOfVisit(before, target, attempt);
-  return {
-    outcome,
-    marker: OUTCOMES[outcome.outcome].open
-      ? null
-      : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, run }),
-    newReport,
-    rollback: rollbacks[0] ?? null,
-    stopped,
-    saved,
-    drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
-  };
-}
-
-function ofUnit(observed: ObservedNode, { id }: Unit): ObservedNode {
+export function ofUnit(observed: ObservedNode, { id }: Unit): ObservedNode {
   const name = ownerOf(id);
   const { work, entries } = observed;
   const roles = work.roles.filter((role) => role.name === name);

@@ -229,20 +229,11 @@ interface EndedVisit {
   readonly after: ObservedNode;
   readonly outcome: NodeOutcome;
   /** The resources of other units that the visit broke, and that a retry must find repaired. */
-  readonly lost?: readonly DriftEntry[];
+  readonly lost: readonly DriftEntry[];
   readonly run: RunContext;
 }
 
-export function finishedVisitMarker({
-  unit,
-  target,
-  attempt,
-  grade,
-  after,
-  outcome,
-  lost = [],
-  run,
-}: EndedVisit): Marker {
+export function finishedVisitMarker({ unit, target, attempt, grade, after, outcome, lost, run }: EndedVisit): Marker {
   const { marker: before, commit } = attempt;
   const visited: MarkerContext = {
     unit,

@@ -1,5 +1,4 @@
 import { inParallel } from "../../kit/in-parallel.ts";
-import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -11,7 +10,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
-import { driftReport, isTakeover, type NodeObservation, type ObservedNode } from "../node/observe-node.ts";
+import { isTakeover, type NodeObservation, type ObservedNode } from "../node/observe-node.ts";
 import { withWayToOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { type ChangedNode, NodeChange } from "./change-node.ts";
@@ -20,19 +19,11 @@ import { CheckCache, rolesToCheck } from "./check-cache.ts";
 import { asCompanion } from "./companion-visit.ts";
 import { attemptsAtChange } from "./decide-rollback.ts";
 import { withHealthBeforeInterruption } from "./interrupted-change.ts";
-import { asIndependentUnits, type JointVisitPart, jointVisitResult, runJointVisit } from "./joint-visit.ts";
+import { asIndependentUnits, type JointVisitPart, ofUnit, runJointVisit } from "./joint-visit.ts";
 import { keepValidations } from "./keep-validations.ts";
 import type { LateCheckScope } from "./late-failures.ts";
 import { rollBackLateFailures } from "./late-failures.ts";
-import {
-  type ApplyAttemptContext,
-  finishedVisitMarker,
-  isResumed,
-  isUnfinishedAttempt,
-  type VisitResult,
-  verificationGradeOfVisit,
-  visitKind,
-} from "./markers.ts";
+import { type ApplyAttemptContext, isResumed, isUnfinishedAttempt, type VisitResult, visitKind } from "./markers.ts";
 import { type NodeCheckResult, uncontactedNodeCheck } from "./node-check.ts";
 import type { CommandFailure, ServedRole } from "./node-commands.ts";
 import { isServing, runNodeCommand } from "./node-commands.ts";
@@ -43,7 +34,7 @@ import { uploadMissingPayloads } from "./shipped-payloads.ts";
 import { findLostResources, type StartedVisit } from "./side-effects.ts";
 import { SkippedCommands } from "./skipped-commands.ts";
 import { StartedServices } from "./started-services.ts";
-import { failAfterUnfinishedVisits } from "./unfinished-visits.ts";
+import { buildVisitResult, NO_EFFECTS } from "./visit-result.ts";
 
 type CheckedVisit = StartedVisit & { readonly check: NodeCheckResult };
 
@@ -154,56 +145,50 @@ export class Visits {
 
   /** Keeps the final observation as the node's latest check, and turns the outcome into a marker and reports. */
   #finishVisit(visit: CheckedVisit, changed: ChangedNode): VisitResult {
-    const { after, rollbacks, isUnreachable, saved, withheld, isHealthFailure = false } = changed;
-    const { unit, target, attempt, before, isolation, check, run } = visit;
-    // The first role's message quotes that of its companion.
-    const outcome = attempt.asCompanion ? changed.outcome : withWayToOutput(changed.outcome, unit.id, before.work);
-    const isOpen = OUTCOMES[outcome.outcome].open;
-    this.checks.forget([target.node]);
+    const { after, outcome, isUnreachable, isHealthFailure = false } = changed;
+    const { unit, target, before, isolation, check, run } = visit;
     run.progress.event({ kind: "finished", node: target.node, outcome: outcome.outcome });
     this.skippedCommands.noteVisit(before, changed);
-    const first = this.skippedCommands.removeFrom(driftReport(before, run, { dryRun: false, stage: "before" }));
-    if (after === null) {
-      const holdsOthers = attempt.othersFollow && isOpen;
-      const end = holdsOthers
-        ? failAfterUnfinishedVisits(outcome, attempt.marker, before, { unit, target, run })
-        : null;
-      // The report from before the node stopped answering still counts for its other units.
-      return { outcome, marker: null, newReport: check.newReport, saved, drift: [first], ...end };
-    }
-    this.#started.note(unit, target.node, before.facts, after.facts);
+    const newReport = this.#keepCheck(check, after, isUnreachable === true, run);
+    const effects =
+      after === null
+        ? NO_EFFECTS
+        : { lost: findLostResources(isolation, after), stopped: isolation?.findStopped(after) };
+    const result = buildVisitResult(visit, { ...changed, ...effects }, newReport);
+    const drift = result.drift.map((report) => this.skippedCommands.removeFrom(report));
+    if (after === null) return { ...result, drift };
+    this.#noteVisit({ unit, target }, before, after, result);
+    return { ...result, drift, isHealthFailure, isolation };
+  }
+
+  /** Returns the node's latest report. If the node has stopped answering, that of the first check still counts for its other units. */
+  #keepCheck(
+    first: NodeCheckResult,
+    after: ObservedNode | null,
+    isUnreachable: boolean,
+    run: RunContext,
+  ): VisitResult["newReport"] {
+    this.checks.forget([first.node]);
+    if (after === null) return first.newReport;
     const last = this.checks.forAllUnits(after);
-    if (!isUnreachable) this.checks.store(target.node, last, run);
-    const isReleased = target.action === "release" && outcome.outcome === "converged";
+    if (!isUnreachable) this.checks.store(first.node, last, run);
+    return buildNodeReport(last.observed, run.secrets);
+  }
+
+  /** Notes what the rest of the run must know about a finished visit. */
+  #noteVisit(
+    { unit, target }: Pick<StartedVisit, "unit" | "target">,
+    before: ObservedNode,
+    after: ObservedNode,
+    { outcome, rollback = null }: VisitResult,
+  ): void {
+    const { node } = target;
+    const isConverged = outcome.outcome === "converged";
+    const isReleased = target.action === "release" && isConverged;
+    this.#started.note(unit, node, before.facts, after.facts);
     this.selfChecks.noteVisit(after, unit.id, isReleased ? (unit.repeats ? "released" : "restored") : null);
-    const [rollback = null] = rollbacks;
-    this.#keepRollback(unit, target.node, { outcome, rollback });
-    const grade = verificationGradeOfVisit(before, target, attempt);
-    return {
-      outcome,
-      marker: isOpen
-        ? null
-        : finishedVisitMarker({
-            unit,
-            target,
-            attempt,
-            grade,
-            after,
-            outcome,
-            lost: findLostResources(isolation, after),
-            run,
-          }),
-      newReport: buildNodeReport(last.observed, run.secrets),
-      rollback,
-      withheld,
-      isHealthFailure,
-      isRestored: changed.undo?.result === "undone" || (!changed.acted && !isResumed(attempt, target)),
-      stopped: isolation?.findStopped(after),
-      isolation,
-      saved,
-      drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
-      isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.spec)),
-    };
+    if (isConverged && rollback !== null)
+      this.#rollbacks.set(node, new Set([...(this.#rollbacks.get(node) ?? []), unit.id]));
   }
 
   /**
@@ -233,14 +218,14 @@ export class Visits {
       run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
     if (after !== null && ends.every(({ outcome }) => outcome.outcome === "converged"))
       await keepValidations(after, run);
-    this.checks.forget([name]);
-    const last = after === null ? null : this.checks.forAllUnits(after);
-    if (last !== null && !ends.some(({ isUnreachable }) => isUnreachable)) this.checks.store(name, last, run);
-    const whole = { before, newReport: last === null ? check.newReport : buildNodeReport(last.observed, run.secrets) };
-    const done = new Map(ends.map((end) => [end.part, jointVisitResult(end, whole, run)]));
-    for (const [{ unit }, end] of done) {
-      this.#keepRollback(unit, name, end);
-      if (after !== null) this.selfChecks.noteVisit(after, unit.id, null);
+    const isUnreachable = ends.some((end) => end.isUnreachable);
+    const newReport = this.#keepCheck(check, after, isUnreachable, run);
+    const done = new Map<JointVisitPart, VisitResult>();
+    for (const end of ends) {
+      const { part } = end;
+      const result = buildVisitResult({ ...part, before: ofUnit(before, part.unit), run }, end, newReport);
+      if (after !== null) this.#noteVisit(part, before, after, result);
+      done.set(part, result);
     }
     return done;
   }
@@ -287,11 +272,6 @@ export class Visits {
       this.#rollbacks.delete(node);
       await forgetRollbacks(this.checks.targetOf(node), [...units], run);
     });
-  }
-
-  #keepRollback({ id }: Unit, node: string, { outcome, rollback }: Pick<VisitResult, "outcome" | "rollback">): void {
-    if (outcome.outcome === "converged" && (rollback ?? null) !== null)
-      this.#rollbacks.set(node, new Set([...(this.#rollbacks.get(node) ?? []), id]));
   }
 }
 

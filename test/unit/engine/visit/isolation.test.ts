@@ -1,5 +1,6 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
+import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { advanceTime } from "../../../../src/simulation/passing-time.ts";
 import { restartUnit, startUnit, stopUnit } from "../../../../src/simulation/units/unit-operations.ts";
@@ -109,6 +110,45 @@ describe.each([
     const fleet = await start({ drift: { ignore } });
     expect(await fleet.stage(fleet.base(command(run)))).toMatchObject({ exit: 0 });
   });
+});
+
+it("new roles that share a visit and break another role do not pass a retry while it is broken", async () => {
+  const fleet = await start();
+  const added = ["one", "two"].map((name) =>
+    fleet.declare(name, [file(`/etc/${name}`, "new")], { rollout: { on_failure: "print" } }),
+  );
+  const canary = fleet.desk.nodes.get("p1");
+  const write = canary.files.put.bind(canary.files);
+  canary.files.put = (path, entry) => {
+    if (path === "/etc/one") putFile(canary, "/etc/shop", "overwritten");
+    return write(path, entry);
+  };
+  const roster = fleet.nodeFiles({ roles: ["base", "shop", "one", "two"] });
+  const { text } = await fleet.stage(Object.assign(roster, ...added));
+  expect(flat(text)).toContain("it broke file:/etc/shop of role:shop");
+  expect(fleet.desk.sent.map(({ steps }) => steps.map(({ role }) => role).join())).toContain("one,two");
+  await fleet.desk.apply({ nodes: ["p1"], unit: "role:one" });
+  await fleet.desk.reconcile();
+  expect(NAMES.map((name) => fleet.text(name, "/etc/one"))).toEqual(["new", null, null]);
+});
+
+it("a role that follows services which were installed in one visit gets its whole time to wait for them", async () => {
+  const fleet = await start();
+  const change = vi.spyOn(MemoryTransport.prototype, "change");
+  onTestFinished(() => change.mockRestore());
+  await fleet.stage({
+    ...fleet.nodeFiles({ roles: ["base", "shop", "db", "cache", "app"] }),
+    ...fleet.declare("db", service("db")),
+    ...fleet.declare("cache", service("cache")),
+    ...fleet.declare("app", service("app"), { requires: ["db"] }),
+  });
+  const requests = change.mock.calls.flatMap(([{ name }, { steps, healthWait }]) =>
+    name === "p1" && steps.length > 0 ? [[new Set(steps.map(({ role }) => role)), healthWait?.watch?.isPatient]] : [],
+  );
+  expect(requests).toEqual([
+    [new Set(["cache", "db"]), undefined],
+    [new Set(["app"]), true],
+  ]);
 });
 
 it("a service that was down before does not fail a change, and costs no further request", async () => {
