@@ -3,9 +3,10 @@ import { groupBy } from "../../kit/group-by.ts";
 import { backups } from "./backups.ts";
 import { certificates } from "./certificates.ts";
 import type { AgingKind } from "./contract.ts";
+import { selfChecks } from "./self-checks.ts";
 
 /** Each key names a list in the reports of nodes, in the units of the board, and in the JSON of the audit. */
-const KINDS = { certificates, backups } as const;
+const KINDS = { certificates, backups, self_checks: selfChecks } as const;
 
 export type AgingKey = keyof typeof KINDS;
 type DetailsOf<Key extends AgingKey> = Parameters<(typeof KINDS)[Key]["time"]>[0];

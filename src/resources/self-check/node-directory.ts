@@ -14,13 +14,16 @@ export const CHECK_SCRIPT: string = `${EXIT_FUNCTIONS}\n${checkScript}`;
 /** The key under which a simulated node keeps the path of its metrics file. */
 export const SIMULATED = "self-check";
 
-/** Reads the settings of the self-check, and the differences that it has found. */
+/** Reads the settings of the self-check, when it last completed or was installed, and the differences that it has found. */
 export const SELF_CHECK_STATE: ProbeQuery = {
   key: "state",
   probe: defineProbe({
     name: "selfcheck",
     script: `[ -f "$rc_state/self-check/check" ] && read -r rc_line <"$rc_state/self-check/metrics-file" || return 0
 rc_answer state "metrics $rc_line"
+rc_file=$rc_state/self-check/checked
+[ -e "$rc_file" ] || rc_file=$rc_state/self-check/metrics-file
+[ ! -s "$rc_state/self-check/list" ] || rc_answer state "checked $(date -r "$rc_file" +%s) $(date +%s)"
 [ -s "$rc_state/self-check/differences" ] || return 0
 head -n 200 "$rc_state/self-check/differences" | while IFS= read -r rc_line; do rc_answer state "$rc_line"; done`,
     simulate: (node) => (node.values.has(SIMULATED) ? [`metrics ${node.values.get(SIMULATED)}`] : []),
@@ -31,6 +34,13 @@ head -n 200 "$rc_state/self-check/differences" | while IFS= read -r rc_line; do 
 export function installedMetricsFile(facts: NodeFacts): string | null {
   const [first = ""] = probeAnswerLines(SELF_CHECK_STATE, facts);
   return first.startsWith("metrics") ? first.slice("metrics ".length) : null;
+}
+
+/** Returns since when no check has completed, and the time of the read, both by the node's clock. Null if it has nothing to check. */
+export function readLastCheck(facts: NodeFacts): { readonly sinceMs: number; readonly nowMs: number } | null {
+  const [, second = ""] = probeAnswerLines(SELF_CHECK_STATE, facts);
+  const [, since, now] = /^checked (\d{9,10}) (\d{9,10})$/.exec(second) ?? [];
+  return since === undefined ? null : { sinceMs: Number(since) * 1000, nowMs: Number(now) * 1000 };
 }
 
 /** Returns since when each path or service has differed, as the node itself has noted. */

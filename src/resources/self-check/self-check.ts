@@ -1,13 +1,15 @@
 import * as z from "zod";
+import type { StatedFact } from "../../model/aging/aging-facts.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { absolutePath } from "../../model/scalar.ts";
 import { setSimulatedValue } from "../../simulation/assumptions.ts";
 import { commonKeys, presenceSchema, withDefaultId } from "../common-keys.ts";
-import type { ResourceType, WrittenResource } from "../contract.ts";
+import type { DeclaredResource, ResourceType, WrittenResource } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
 import { singleAction } from "../single-action.ts";
-import { installedMetricsFile, SELF_CHECK_STATE, SIMULATED, setSelfCheck } from "./node-directory.ts";
+import { installedMetricsFile, readLastCheck, SELF_CHECK_STATE, SIMULATED, setSelfCheck } from "./node-directory.ts";
 
 const schema = z
   .strictObject({
@@ -79,6 +81,18 @@ function declaredMetricsFile({ state, metrics_file = "" }: SelfCheckSpec): strin
   return state === "absent" ? null : metrics_file;
 }
 
+const PERIOD_HOURS: Readonly<Record<SelfCheckSpec["schedule"], number>> = { hourly: 1, daily: 24, weekly: 7 * 24 };
+
+/** A check is overdue after two periods and a day, which leaves time for long runs and for a node that was switched off. */
+function agingFacts({ spec }: DeclaredResource<SelfCheckSpec>, facts: NodeFacts): readonly StatedFact[] {
+  const last = spec.state === "absent" ? null : readLastCheck(facts);
+  if (last === null) return [];
+  const overdueMs = last.sinceMs + (2 * PERIOD_HOURS[spec.schedule] + 24) * 3_600_000;
+  if (last.nowMs < overdueMs) return [];
+  const details = { since: new Date(last.sinceMs).toISOString() };
+  return [{ kind: "self_checks", name: TIMER, details, overdue_at: new Date(overdueMs).toISOString() }];
+}
+
 export const selfCheck: ResourceType<SelfCheckSpec> = {
   type: "self_check",
   summary: "A systemd timer with which the node compares itself with what was last verified there.",
@@ -102,6 +116,7 @@ export const selfCheck: ResourceType<SelfCheckSpec> = {
   schema,
   expand,
   isSelfCheck: true,
+  agingFacts,
   problems: () => [],
   assets: () => ["self_check:node"],
   stands: (_resource, facts) => installedMetricsFile(facts) !== null,

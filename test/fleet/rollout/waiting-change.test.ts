@@ -125,3 +125,17 @@ cd /var/lib/rollcall/self-check; echo $(($(cat contact) - 9 * 86400)) >contact`)
     /^hunter2 .*differences: 4 .*, 0 hours ago/,
   );
 });
+
+it("an audit names a node whose weekly self-check has not completed for 15 days, until one does", async () => {
+  const audit = async () => JSON.parse((await fleet.repository.rollcall("audit", "n2", "--json")).stdout).self_checks;
+  const age = (days: number) => production(`touch -d '${days} days ago' /var/lib/rollcall/self-check/checked`);
+  await age(14);
+  expect(await audit()).toEqual([]);
+  await age(16);
+  await production("mkdir /var/lib/rollcall/self-check/facts");
+  expect(await audit()).toMatchObject([{ node: "n2", unit: "role:host", overdue: true }]);
+  expect((await fleet.run("board")).text).toMatch(/no self-check has completed on n2 since/);
+  await production("rmdir /var/lib/rollcall/self-check/facts; systemctl start rollcall-self-check");
+  expect(await audit()).toEqual([]);
+  expect((await fleet.run("board")).text).not.toContain("no self-check");
+});
