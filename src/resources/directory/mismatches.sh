@@ -1,23 +1,23 @@
 # Lists the files and directories below each directory whose attributes differ from the stated ones.
 # A key is OWNER:GROUP:DIRECTORY_MODE:FILE_MODE:PATH. One find reads all trees, and one awk compares them.
 rc_list_trees() {
-  rc_users='' rc_groups=''
-  for rc_key; do
+  local users='' groups='' key rest path
+  for key; do
     shift
-    rc_rest=${rc_key#*:}
-    rc_users="$rc_users ${rc_key%%:*}" rc_groups="$rc_groups ${rc_rest%%:*}"
-    [ ! -d "/${rc_key#*/}" ] || set -- "$@" "/${rc_key#*/}"
+    rest=${key#*:}
+    users="$users ${key%%:*}" groups="$groups ${rest%%:*}"
+    [ ! -d "/${key#*/}" ] || set -- "$@" "/${key#*/}"
   done
   [ $# -gt 0 ] || return 0
   # Without any name, getent would list the whole database.
-  getent passwd root $rc_users | sed 's/^/user:/'
-  getent group root $rc_groups | sed 's/^/group:/'
+  getent passwd root $users | sed 's/^/user:/'
+  getent group root $groups | sed 's/^/group:/'
   {
     find "$@" -xdev -ignore_readdir_race \
       '(' -type f -o -type d ')' -printf '%H\t%y\t%U\t%G\t%m\t%P\0' ||
-      for rc_path; do
+      for path; do
         # The exit status does not identify the tree that failed, so each tree is checked separately.
-        find "$rc_path" -xdev -ignore_readdir_race -printf %m >/dev/null || printf '%s\tfailed\0' "$rc_path"
+        find "$path" -xdev -ignore_readdir_race -printf %m >/dev/null || printf '%s\tfailed\0' "$path"
       done
   } | tr '\n\0' '?\n'
 }

@@ -11,7 +11,7 @@ done
 
 # PROGRAM KEY...: runs an awk program with the arrays `keys`, `records` and `roots` filled in from the keys.
 rc_awk_over_archives() {
-  rc_program=$1
+  local program="$1"
   shift
   awk -v probe="$rc_probe" -v downloads="$rc_state/downloads" '
     BEGIN {
@@ -23,7 +23,7 @@ rc_awk_over_archives() {
       }
       ARGC = 1
     }
-    '"$rc_program" "$@"
+    '"$program" "$@"
 }
 
 rc_list_unpacked() {

@@ -26,13 +26,13 @@ done'
 
 # UID:GID KEY...: reads the checkouts that belong to this owner, running git as that user.
 rc_read_checkouts_of() {
-  rc_ids=$1
+  local ids="$1" key
   shift
-  for rc_key; do
+  for key; do
     shift
     case $rc_owners in *"
-$rc_ids ${rc_key#* }
-"*) [ ! -e "${rc_key#* }/.git" ] || set -- "$@" "$rc_key" ;; esac
+$ids ${key#* }
+"*) [ ! -e "${key#* }/.git" ] || set -- "$@" "$key" ;; esac
   done
   [ $# -gt 0 ] || return 0
   {

@@ -1,7 +1,10 @@
-# DIRECTORY GUARDED: fails if a path on stdin is among the lines of GUARDED and exists in the working directory.
+# Fails if a path on stdin is among the guarded ones and exists in the working directory.
 rc_my_refuse_guarded() {
-  [ -n "$2" ] || return 0
-  rc_my_bad=$(grep -xF -- "$2" | while IFS= read -r rc_my_entry; do [ ! -f "$rc_my_entry" ] || printf '%s\n' "$rc_my_entry"; done | head -n 1)
-  [ -z "$rc_my_bad" ] ||
-    rc_fail write-failed "another role edits $1${rc_my_bad#.}, and this would undo that; move its resources for that file below this one"
+  local directory="$1" guarded="$2" entry edited
+  [ -n "$guarded" ] || return 0
+  edited=$(grep -xF -- "$guarded" | while IFS= read -r entry; do
+    [ ! -f "$entry" ] || printf '%s\n' "$entry"
+  done | head -n 1)
+  [ -z "$edited" ] || rc_fail write-failed \
+    "another role edits $directory${edited#.}, and this would undo that; move its resources for that file below this one"
 }

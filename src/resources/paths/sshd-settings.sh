@@ -12,31 +12,31 @@ rc_sshd_effective() {
     END { exit !is_understood }'
 }
 
-# FILE: prints "ROUND NUMBER SECTION LINE" for each setting. A keyword that occurs again belongs to the next round.
+# Prints "ROUND NUMBER SECTION LINE" for each setting. A keyword that occurs again belongs to the next round.
 rc_sshd_lines() {
+  local file="$1"
   awk '
     { sub(/\r$/, ""); sub(/^[ \t]+/, ""); keyword = tolower($0); sub(/[ \t=].*/, "", keyword) }
     keyword == "match" { section = tolower($2) == "all" ? 0 : NR; next }
-    keyword ~ /^[a-z]/ && keyword != "include" && keyword != "subsystem" { print ++seen[keyword], NR, section + 0, $0 }' "$1"
+    keyword ~ /^[a-z]/ && keyword != "include" && keyword != "subsystem" { print ++seen[keyword], NR, section + 0, $0 }' "$file"
 }
 
-command -v sshd >/dev/null || return 0
-rc_sshd_now=$(rc_sshd_effective) || rc_sshd_now=''
-for rc_key; do
-  [ -f "$rc_key" ] || continue
-  [ -n "$rc_sshd_now" ] || { rc_answer "$rc_key" unchecked && continue; }
-  rc_sshd_all=$(rc_sshd_lines "$rc_key")
-  for rc_round in 1 2 3; do
+# Reports the lines of one file that differ from the effective settings.
+rc_sshd_report_ignored() {
+  local file="$1" now="$2" lines round line_round line forced
+  lines=$(rc_sshd_lines "$file")
+  for round in 1 2 3; do
     set --
-    while read -r rc_number _ _ rc_line; do
-      [ "$rc_number" != "$rc_round" ] || set -- "$@" -o "$rc_line"
+    while read -r line_round _ _ line; do
+      [ "$line_round" != "$round" ] || set -- "$@" -o "$line"
     done <<RC_LINES
-$rc_sshd_all
+$lines
 RC_LINES
-    [ $# -gt 0 ] && rc_sshd_forced=$(rc_sshd_effective "$@") || break
+    [ $# -gt 0 ] || break
+    forced=$(rc_sshd_effective "$@") || break
     set -- /etc/ssh/sshd_config.d/*.conf
     [ -e "$1" ] || set --
-    printf '%s\n\n%s\n\n%s\n' "$rc_sshd_now" "$rc_sshd_forced" "$rc_sshd_all" | awk -v probe="$rc_probe" -v round="$rc_round" '
+    printf '%s\n\n%s\n\n%s\n' "$now" "$forced" "$lines" | awk -v probe="$rc_probe" -v round="$round" '
       BEGIN { key = ARGV[1]; ARGV[1] = "" }
       FILENAME != "-" {
         if (FNR == 1) inMatch = 0
@@ -51,6 +51,13 @@ RC_LINES
       part == 2 && $1 == round {
         word = tolower($4); sub(/=.*/, "", word)
         if (word in differs) print probe " " key "\t" $2, $3, (word in source ? source[word] : "-"), value[word]
-      }' "$rc_key" "$@" /etc/ssh/sshd_config -
+      }' "$file" "$@" /etc/ssh/sshd_config -
   done
+}
+
+command -v sshd >/dev/null || return 0
+rc_sshd_now=$(rc_sshd_effective) || rc_sshd_now=''
+for rc_key; do
+  [ -f "$rc_key" ] || continue
+  if [ -n "$rc_sshd_now" ]; then rc_sshd_report_ignored "$rc_key" "$rc_sshd_now"; else rc_answer "$rc_key" unchecked; fi
 done
