@@ -1,32 +1,36 @@
-# NAME: sets the paths of a certificate. certbot calls its files a lineage. The shelf holds earlier states of the lineage.
+# Selects a certificate, and sets its paths. certbot calls its files a lineage. The shelf holds earlier states of that.
 rc_my_cert_paths() {
-  rc_my_lineage=$1
-  rc_my_served=/etc/ssl/rollcall/$1
-  rc_my_live=/etc/letsencrypt/live/$1
-  rc_my_archive=/etc/letsencrypt/archive/$1
-  rc_my_conf=/etc/letsencrypt/renewal/$1.conf
-  rc_my_shelf=/etc/letsencrypt/rollcall/$1
+  local name="$1"
+  rc_my_lineage=$name
+  rc_my_served=/etc/ssl/rollcall/$name
+  rc_my_live=/etc/letsencrypt/live/$name
+  rc_my_archive=/etc/letsencrypt/archive/$name
+  rc_my_conf=/etc/letsencrypt/renewal/$name.conf
+  rc_my_shelf=/etc/letsencrypt/rollcall/$name
 }
 
 # Prints none, intact or damaged. Beside a damaged lineage, certbot would order, and then save under another name or not at all.
 rc_my_cert_condition() {
+  local entries part file
   if [ ! -e "$rc_my_conf" ] && [ -z "$(ls -A -- "$rc_my_live" 2>/dev/null; ls -A -- "$rc_my_archive" 2>/dev/null)" ]; then
     echo none
     return
   fi
-  rc_my_entries=$(rc_my_cert_entries "$rc_my_conf" 2>/dev/null) || rc_my_entries=''
-  for rc_my_part in cert chain fullchain privkey; do
-    rc_my_file=$rc_my_live/$rc_my_part.pem
-    [ -L "$rc_my_file" ] && [ -s "$rc_my_file" ] && printf '%s\n' "$rc_my_entries" | grep -qxF -e "top $rc_my_part $rc_my_file" && continue
+  entries=$(rc_my_cert_entries "$rc_my_conf" 2>/dev/null) || entries=''
+  for part in cert chain fullchain privkey; do
+    file=$rc_my_live/$part.pem
+    [ -L "$file" ] && [ -s "$file" ] &&
+      printf '%s\n' "$entries" | grep -qxF -e "top $part $file" && continue
     echo damaged
     return
   done
   echo intact
 }
 
-# FILE: prints each entry of a renewal file as SECTION KEY VALUE, and fails if certbot cannot parse the file. Values of several
-# lines are left out.
+# Prints each entry of a renewal file as SECTION KEY VALUE, and fails if certbot cannot parse the file. Values of
+# several lines are left out.
 rc_my_cert_entries() {
+  local file="$1"
   awk -v section=top '
     quotes != "" { if (index($0, quotes)) quotes = ""; next }
     { sub(/^[ \t]+/, ""); sub(/[ \t\r]+$/, "") }
@@ -42,15 +46,20 @@ rc_my_cert_entries() {
         value = substr(value, 1, index(value, quotes) - 1); quotes = ""
       } else sub(/[ \t]*#.*/, "", value)
       print section, key, value
-    }' "$1"
+    }' "$file"
 }
 
-# SERVER: prints the directory of certbot's accounts with an authority.
-rc_my_cert_accounts() { printf '%s\n' "/etc/letsencrypt/accounts/${1#https://}"; }
+# Prints the directory of certbot's accounts with an authority.
+rc_my_cert_accounts() {
+  local server="$1"
+  printf '%s\n' "/etc/letsencrypt/accounts/${server#https://}"
+}
 
-# SOURCE: prints the names of a certificate, the start and end of its life, and whether under a quarter of that, or of 90 days, is left.
+# Prints the names of a certificate, the start and end of its life, and whether under a quarter of that, or of 90 days,
+# is left.
 rc_my_cert_read() {
-  openssl x509 -in "$1/fullchain.pem" -noout -dates -ext subjectAltName 2>/dev/null | awk -v now="$(date +%s)" '
+  local source="$1"
+  openssl x509 -in "$source/fullchain.pem" -noout -dates -ext subjectAltName 2>/dev/null | awk -v now="$(date +%s)" '
     function seconds(line,  field, month, year, days) {
       split(substr(line, index(line, "=") + 1), field, /[ :]+/)
       month = (index("JanFebMarAprMayJunJulAugSepOctNovDec", field[1]) + 2) / 3
@@ -68,10 +77,11 @@ rc_my_cert_read() {
     }'
 }
 
-# FILE: prints the settings with which certbot renews.
+# Prints the settings with which certbot renews.
 rc_my_cert_settings() {
-  rc_my_entries=$(rc_my_cert_entries "$1")
-  printf '%s\n' "$rc_my_entries" | awk '
+  local file="$1" entries account
+  entries=$(rc_my_cert_entries "$file")
+  printf '%s\n' "$entries" | awk '
     function add_webroots(list,  paths, count, at) {
       count = split(list, paths, / *, */)
       for (at = 1; at <= count; at++) { sub(/\/+$/, "", paths[at]); if (paths[at] != "") webroots[paths[at]] = 1 }
@@ -91,11 +101,15 @@ rc_my_cert_settings() {
       if ((prefix "_credentials") in setting) print "credentials " setting[prefix "_credentials"]
       if ((prefix "_propagation_seconds") in setting) print "wait " setting[prefix "_propagation_seconds"]
     }'
-  rc_my_account=$(rc_my_cert_entry account)
+  account=$(rc_my_cert_entry account "$entries")
+  [ -n "$account" ] || return 0
+  [ ! -d "$(rc_my_cert_accounts "$(rc_my_cert_entry server "$entries")")/$account" ] || return 0
   # certbot also finds the accounts of the first API of Let's Encrypt.
-  [ -z "$rc_my_account" ] || [ -d "$(rc_my_cert_accounts "$(rc_my_cert_entry server)")/$rc_my_account" ] ||
-    [ -d "$(rc_my_cert_accounts acme-v01.api.letsencrypt.org/directory)/$rc_my_account" ] || echo no-account
+  [ -d "$(rc_my_cert_accounts acme-v01.api.letsencrypt.org/directory)/$account" ] || echo no-account
 }
 
-# KEY: prints a renewal setting from the entries that were read last.
-rc_my_cert_entry() { printf '%s\n' "$rc_my_entries" | sed -n "s/^renewalparams $1 //p"; }
+# Prints one renewal setting.
+rc_my_cert_entry() {
+  local key="$1" entries="$2"
+  printf '%s\n' "$entries" | sed -n "s/^renewalparams $key //p"
+}

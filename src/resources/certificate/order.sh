@@ -1,60 +1,76 @@
-# SOURCE SETTINGS_FILE WANTED fresh|any: succeeds if a certificate has exactly the wanted names, the wanted settings and its account.
+# Succeeds if a certificate has exactly the names and settings in rc_my_wanted, and its account. Its age is fresh or any.
 rc_my_cert_matches() {
-  rc_my_found=$(rc_my_cert_read "$1" && rc_my_cert_settings "$2") || return 1
-  ! printf '%s\n' "$3" | grep -qvxF -e "$rc_my_found" &&
-    ! printf '%s\n' "$rc_my_found" | grep -e '^name ' -e '^no-account$' | grep -qvxF -e "$3" &&
-    { [ "$4" = any ] || ! printf '%s\n' "$rc_my_found" | grep -qx overdue; }
+  local source="$1" settings_file="$2" age="$3" found
+  found=$(rc_my_cert_read "$source" && rc_my_cert_settings "$settings_file") || return 1
+  ! printf '%s\n' "$rc_my_wanted" | grep -qvxF -e "$found" || return 1
+  ! printf '%s\n' "$found" | grep -e '^name ' -e '^no-account$' | grep -qvxF -e "$rc_my_wanted" || return 1
+  [ "$age" = any ] || ! printf '%s\n' "$found" | grep -qx overdue
 }
 
-# NAME WANTED fresh|any CREDENTIALS ARGUMENT...: makes the lineage match. It orders only if no earlier certificate does.
+# NAME WANTED fresh|any CREDENTIALS ARGUMENT...: sets rc_my_wanted, and makes the lineage match it. It orders only if no
+# earlier certificate does.
 rc_my_cert_obtain() {
-  rc_my_cert_paths "$1"
-  rc_my_wanted=$2 rc_my_age=$3 rc_my_credentials=$4
+  local name="$1" age="$3" credentials="$4" earlier option
+  rc_my_wanted=$2
   shift 4
+  rc_my_cert_paths "$name"
   case $(rc_my_cert_condition) in
     damaged)
-      rc_fail order-failed "certbot's files for $rc_my_lineage are damaged; restore them, or remove $rc_my_conf, $rc_my_live and $rc_my_archive"
+      rc_fail order-failed \
+        "certbot's files for $name are damaged; restore them, or remove $rc_my_conf, $rc_my_live and $rc_my_archive"
       return 1
       ;;
     none)
-      (umask 077 && mkdir -p -- "$rc_my_shelf") && : >"$rc_my_shelf/created" || { rc_fail write-failed; return 1; }
+      (umask 077 && mkdir -p -- "$rc_my_shelf") || rc_fail write-failed || return
+      : >"$rc_my_shelf/created" || rc_fail write-failed || return
       ;;
     intact)
-      ! rc_my_cert_matches "$rc_my_live" "$rc_my_conf" "$rc_my_wanted" "$rc_my_age" || return 0
-      for rc_my_earlier in "$rc_my_shelf"/*/; do
-        rc_my_cert_matches "$rc_my_earlier" "$rc_my_earlier/renewal.conf" "$rc_my_wanted" fresh || continue
-        rc_my_cert_unshelve "$rc_my_earlier" || rc_fail write-failed
+      ! rc_my_cert_matches "$rc_my_live" "$rc_my_conf" "$age" || return 0
+      for earlier in "$rc_my_shelf"/*/; do
+        rc_my_cert_matches "$earlier" "$earlier/renewal.conf" fresh || continue
+        rc_my_cert_unshelve "$earlier" || rc_fail write-failed
         return
       done
-      rc_my_cert_shelve || { rc_fail write-failed; return 1; }
+      rc_my_cert_shelve || rc_fail write-failed || return
       # certbot would ignore changed settings.
       set -- "$@" --force-renewal
       ;;
   esac
-  while IFS= read -r rc_my_option; do [ -z "$rc_my_option" ] || set -- "$@" "$rc_my_option"; done <<END
+  while IFS= read -r option; do [ -z "$option" ] || set -- "$@" "$option"; done <<END
 $(rc_my_cert_inherited_options)
 END
-  rc_my_cert_order "$@" && return 0
-  [ "$(rc_my_cert_condition)" != none ] || { rm -f -- "$rc_my_shelf/created"; rmdir -- "$rc_my_shelf" "${rc_my_shelf%/*}" 2>/dev/null; }
+  rc_my_cert_order "$credentials" "$@" && return 0
+  if [ "$(rc_my_cert_condition)" = none ]; then
+    rm -f -- "$rc_my_shelf/created"
+    rmdir -- "$rc_my_shelf" "${rc_my_shelf%/*}" 2>/dev/null
+  fi
   return 1
 }
 
-# Prints one option a line for what the node has and no declaration covers. An order discards every setting that it does not repeat.
+# Prints one option a line for what the node has and no declaration covers. An order discards every setting that it does
+# not repeat.
 rc_my_cert_inherited_options() {
-  rc_my_entries=$(rc_my_cert_entries "$rc_my_conf" 2>/dev/null)
+  local entries accounts account kept
+  entries=$(rc_my_cert_entries "$rc_my_conf" 2>/dev/null)
   # With several accounts, certbot would ask which one to use.
-  rc_my_accounts=$(rc_my_cert_accounts "$(printf '%s\n' "$rc_my_wanted" | sed -n 's/^server //p')")
+  accounts=$(rc_my_cert_accounts "$(printf '%s\n' "$rc_my_wanted" | sed -n 's/^server //p')")
   grep -qs '^ *account *=' /etc/letsencrypt/cli.ini ||
-    for rc_my_account in "$rc_my_accounts/$(rc_my_cert_entry account)" "$rc_my_accounts"/*; do
-      [ ! -f "$rc_my_account/private_key.json" ] || { echo "--account=${rc_my_account##*/}"; break; }
+    for account in "$accounts/$(rc_my_cert_entry account "$entries")" "$accounts"/*; do
+      [ ! -f "$account/private_key.json" ] || { echo "--account=${account##*/}"; break; }
     done
-  [ -n "$rc_my_entries" ] || return 0
+  [ -n "$entries" ] || return 0
   # Older versions do not store the type of the key.
-  case $(openssl x509 -in "$rc_my_live/cert.pem" -noout -text) in *rsaEncryption*) echo --key-type=rsa ;; *) echo --key-type=ecdsa ;; esac
+  case $(openssl x509 -in "$rc_my_live/cert.pem" -noout -text) in
+    *rsaEncryption*) echo --key-type=rsa ;;
+    *) echo --key-type=ecdsa ;;
+  esac
+  kept='renew_hook|deploy_hook|rsa_key_size|elliptic_curve|reuse_key|preferred_chain|preferred_profile|required_profile'
   # A standalone lineage's hooks stop and start the web server, which must now answer the challenge.
-  rc_my_around='pre_hook|post_hook|'
-  [ "$(rc_my_cert_entry authenticator)" != standalone ] || [ -z "$(rc_my_cert_entry pre_hook)" ] || rc_my_around=''
-  printf '%s\n' "$rc_my_entries" | awk -v kept="^(${rc_my_around}renew_hook|deploy_hook|rsa_key_size|elliptic_curve|reuse_key|preferred_chain|preferred_profile|required_profile)\$" '
+  if [ "$(rc_my_cert_entry authenticator "$entries")" != standalone ] ||
+    [ -z "$(rc_my_cert_entry pre_hook "$entries")" ]; then
+    kept="pre_hook|post_hook|$kept"
+  fi
+  printf '%s\n' "$entries" | awk -v kept="^($kept)\$" '
     $1 == "renewalparams" && $2 ~ kept {
       value = substr($0, length($1 $2) + 3)
       option = $2 == "renew_hook" ? "deploy_hook" : $2; gsub(/_/, "-", option)
@@ -62,39 +78,44 @@ rc_my_cert_inherited_options() {
     }'
 }
 
-# ARGUMENT...: runs certbot. Its output may quote the credentials, so it stays out of the step's log.
+# CREDENTIALS ARGUMENT...: runs certbot. Its output may quote the credentials, so it stays out of the step's log.
 rc_my_cert_order() {
-  if [ -n "$rc_my_credentials" ] && [ ! -f "$rc_my_credentials" ]; then
-    rc_fail order-failed "$rc_my_credentials does not exist; declare it as a file with mode 0600"
-    return 1
-  fi
-  rc_my_output=$rc_state/certbot-output rc_my_log=/var/log/letsencrypt/letsencrypt.log rc_my_waited=0
+  local credentials="$1" output="$rc_state/certbot-output" log=/var/log/letsencrypt/letsencrypt.log
+  local waited=0 logged status cause
+  shift
+  [ -z "$credentials" ] || [ -f "$credentials" ] ||
+    rc_fail order-failed "$credentials does not exist; declare it as a file with mode 0600" || return
   while :; do
-    rc_my_logged=$(stat -c '%i %s' "$rc_my_log" 2>/dev/null)
-    rc_timed env "PATH=$PATH:/snap/bin" certbot certonly "$@" >"$rc_my_output" 2>&1
-    rc_my_status=$?
+    logged=$(stat -c '%i %s' "$log" 2>/dev/null)
+    rc_timed env "PATH=$PATH:/snap/bin" certbot certonly "$@" >"$output" 2>&1
+    status=$?
+    [ "$status" != 0 ] && [ "$waited" -lt "$rc_timeout" ] || break
     # While the timer's certbot holds the lock, this one ends before it contacts the authority.
-    [ "$rc_my_status" != 0 ] && [ "$rc_my_waited" -lt "$rc_timeout" ] && grep -q '^Another instance of Certbot' "$rc_my_output" || break
+    grep -q '^Another instance of Certbot' "$output" || break
     sleep 3
-    rc_my_waited=$((rc_my_waited + 4))
+    waited=$((waited + 4))
   done
-  if [ "$rc_my_status" != 0 ]; then
-    rc_my_cause=$({ cat "$rc_my_output"; echo rc_log; rc_my_cert_new_log; } | rc_my_cert_hide_credentials | rc_my_cert_cause)
-    rc_fail "${rc_my_cause%% *}" "${rc_my_cause#* }"
+  if [ "$status" != 0 ]; then
+    cause=$({ cat "$output"; echo rc_log; rc_my_cert_new_log "$log" "$logged"; } |
+      rc_my_cert_hide_credentials "$credentials" | rc_my_cert_cause)
+    rc_fail "${cause%% *}" "${cause#* }"
   fi
-  rm -f -- "$rc_my_output"
-  return "$rc_my_status"
+  rm -f -- "$output"
+  return "$status"
 }
 
-# Prints what the last run of certbot has logged. Depending on its configuration, it appends or starts a new file.
+# Prints what certbot has logged since its log had this "INODE SIZE". Depending on its configuration, it appends or
+# starts a new file.
 rc_my_cert_new_log() {
-  [ "$(stat -c %i "$rc_my_log" 2>/dev/null)" = "${rc_my_logged% *}" ] || rc_my_logged=0
-  tail -c "+$((${rc_my_logged#* } + 1))" "$rc_my_log" 2>/dev/null
+  local log="$1" logged="$2"
+  [ "$(stat -c %i "$log" 2>/dev/null)" = "${logged% *}" ] || logged=0
+  tail -c "+$((${logged#* } + 1))" "$log" 2>/dev/null
 }
 
 # Hides every longer word of the credentials file, except the names of its settings.
 rc_my_cert_hide_credentials() {
-  awk -v file="${rc_my_credentials:-/dev/null}" '
+  local credentials="$1"
+  awk -v file="${credentials:-/dev/null}" '
     BEGIN {
       while ((getline line <file) > 0) {
         sub(/^[ \t]*[a-z0-9_:]*dns_[a-z0-9_]+[ \t]*=/, "", line)
