@@ -38,18 +38,19 @@ sync -d -- "$@" >/dev/null 2>&1 || { [ -n "$portable" ] && sync >/dev/null 2>&1;
 exit'
 
 # SCRIPT PATH...: runs one of the scripts above within the time limit. No signal ends a flush that waits for a disk, so the limit
-# applies to a shell around it, and the flush holds none of the node's locks or channels.
+# applies to a shell around it, and the flush holds none of the node's locks or channels. Sets rc_flushed to the
+# paths that the script has reached.
 rc_run_flusher() {
-  rc_flusher=$1 rc_flush_limit=$rc_timeout
+  local script="$1" limit="$rc_timeout" error
   shift
-  [ "$rc_flush_limit" -ge "$rc_min_flush_seconds" ] || rc_flush_limit=$rc_min_flush_seconds
-  rc_flushed=$(timeout "$rc_flush_limit" /bin/sh -c "$rc_flusher" sh "$rc_portable" "$@" 2>/dev/null 3>&- 4>&- 5>&- 7>&- 8>&- 9>&-)
+  [ "$limit" -ge "$rc_min_flush_seconds" ] || limit=$rc_min_flush_seconds
+  rc_flushed=$(timeout "$limit" /bin/sh -c "$script" sh "$rc_portable" "$@" 2>/dev/null 3>&- 4>&- 5>&- 7>&- 8>&- 9>&-)
   case $? in
     0) return 0 ;;
-    124 | 143) rc_flush_error="was still being written to disk after $rc_flush_limit seconds" ;;
-    *) rc_flush_error='could not be written to disk' ;;
+    124 | 143) error="was still being written to disk after $limit seconds" ;;
+    *) error='could not be written to disk' ;;
   esac
-  rc_fail flush-failed "$(printf '%s\n' "$rc_flushed" | tail -n 1) $rc_flush_error"
+  rc_fail flush-failed "$(printf '%s\n' "$rc_flushed" | tail -n 1) $error"
 }
 
 # [PATH...]: flushes the file systems of these paths, or all local ones.
@@ -59,13 +60,15 @@ rc_flush_files() { rc_run_flusher "$rc_file_flusher" "$@"; }
 
 # Succeeds if so much waits to be written that files are better flushed one by one than with their file system.
 rc_is_disk_busy() {
-  rc_kilobytes=0
-  { while read -r rc_word rc_kilobytes rc_rest && [ "$rc_word" != Dirty: ]; do :; done </proc/meminfo; } 2>/dev/null
-  [ "${rc_kilobytes:-0}" -gt "$rc_busy_kilobytes" ]
+  local word kilobytes=0
+  { while read -r word kilobytes _ && [ "$word" != Dirty: ]; do :; done </proc/meminfo; } 2>/dev/null
+  [ "${kilobytes:-0}" -gt "$rc_busy_kilobytes" ]
 }
 
-# NAME: notes on disk that the current operation has begun. The note stays until the operation's writes are on disk too.
+# Notes on disk that the current operation has begun, and sets rc_unfinished to that note. It stays until the
+# operation's writes are on disk too.
 rc_note_unfinished() {
-  rc_unfinished=$rc_state/unfinished/$1
-  rc_store "unfinished/$1" '' || rc_fail write-failed
+  local name="$1"
+  rc_unfinished=$rc_state/unfinished/$name
+  rc_store "unfinished/$name" '' || rc_fail write-failed
 }

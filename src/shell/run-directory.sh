@@ -1,25 +1,24 @@
 # Empties the previous run's log. A killed run could not do so itself, and a step may have printed a secret there.
 rc_forget() {
-  rc_old=''
-  { read -r rc_old <"$rc_state/last"; } 2>/dev/null || return 0
-  [ ! -s "$rc_state/runs/$rc_old/log" ] || printf '' >"$rc_state/runs/$rc_old/log"
-  [ "$rc_old" != "$rc_run" ] || return 0
-  for rc_file in "$rc_state/runs/$rc_old"/step-* "$rc_state/runs/$rc_old"/check-*; do
-    [ ! -e "$rc_file" ] || rm -f -- "$rc_file"
+  local previous="$1" directory="$rc_state/runs/$1" file
+  [ ! -s "$directory/log" ] || printf '' >"$directory/log"
+  [ "$previous" != "$rc_run" ] || return 0
+  for file in "$directory"/step-* "$directory"/check-*; do
+    [ ! -e "$file" ] || rm -f -- "$file"
   done
 }
 
-# MOST KEPT: once there are more than MOST run directories, removes all but the newest KEPT.
+# Once there are too many run directories, removes all but the newest.
 rc_prune() {
-  rc_most_runs=$1 rc_kept_runs=$2
+  local most="$1" kept="$2" old
   set -- "$rc_state"/runs/*
-  [ $# -gt "$rc_most_runs" ] || return 0
+  [ $# -gt "$most" ] || return 0
   # shellcheck disable=SC2046 # Run ids contain no spaces.
   set -- $(ls -1t "$rc_state/runs")
-  shift "$rc_kept_runs"
-  for rc_old; do
+  shift "$kept"
+  for old; do
     shift
-    [ "$rc_old" = "$rc_run" ] || set -- "$@" "$rc_state/runs/$rc_old"
+    [ "$old" = "$rc_run" ] || set -- "$@" "$rc_state/runs/$old"
   done
   rm -rf -- "$@"
 }
@@ -27,10 +26,12 @@ rc_prune() {
 # Moves the steps into a scope of their own if the login has none, as with a VPN's built-in SSH server. Otherwise a step that stops or
 # updates that service would be killed with it. OpenSSH's service leaves its sessions alone.
 rc_leave_login_service() {
+  local pid=''
   [ -d /run/systemd/system ] && rc_is_in_login_service || return 0
-  read -r rc_pid rc_rest </proc/self/stat
+  read -r pid _ </proc/self/stat
   timeout 10 busctl -q --allow-interactive-authorization=no call org.freedesktop.systemd1 /org/freedesktop/systemd1 \
-    org.freedesktop.systemd1.Manager StartTransientUnit 'ssa(sv)a(sa(sv))' "rollcall-$rc_pid.scope" fail 1 PIDs au 1 "$rc_pid" 0 || return 0
+    org.freedesktop.systemd1.Manager StartTransientUnit 'ssa(sv)a(sa(sv))' \
+    "rollcall-$pid.scope" fail 1 PIDs au 1 "$pid" 0 || return 0
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     rc_is_in_login_service || return 0
     sleep 0.2
@@ -38,9 +39,10 @@ rc_leave_login_service() {
 }
 
 rc_is_in_login_service() {
+  local line
   [ -r /proc/self/cgroup ] || return 1
-  while IFS= read -r rc_line; do
-    case $rc_line in
+  while IFS= read -r line; do
+    case $line in
       */ssh.service | */sshd.service) ;;
       0::*.service | *:name=systemd:*.service) return 0 ;;
     esac
@@ -50,7 +52,9 @@ rc_is_in_login_service() {
 
 # Creates this run's directory and marks the node as busy.
 rc_begin_run() {
-  rc_home=$rc_state/runs/$rc_run rc_failed='' rc_lost='' rc_done=' ' rc_folders='' rc_disks='' rc_known_disks='' rc_begun=/dev/null
+  local previous=''
+  rc_home=$rc_state/runs/$rc_run rc_failed='' rc_lost='' rc_done=' '
+  rc_folders='' rc_disks='' rc_known_disks='' rc_begun=/dev/null
   [ -d "$rc_home" ] || mkdir -p -- "$rc_home"
   rc_outcome=$rc_home/outcome rc_log=$rc_home/log
   umask 077
@@ -59,6 +63,8 @@ rc_begin_run() {
   umask 022
   printf '%s\n' "$rc_run" >"$rc_state/at-work"
   rc_record "run $rc_epoch $rc_run"
-  rc_forget
-  [ "$rc_old" = "$rc_run" ] || { printf '%s\n' "$rc_run" >"$rc_state/last.new" && mv -f -- "$rc_state/last.new" "$rc_state/last"; }
+  if { read -r previous <"$rc_state/last"; } 2>/dev/null; then rc_forget "$previous"; fi
+  [ "$previous" != "$rc_run" ] || return 0
+  printf '%s\n' "$rc_run" >"$rc_state/last.new" || return
+  mv -f -- "$rc_state/last.new" "$rc_state/last"
 }

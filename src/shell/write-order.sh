@@ -1,37 +1,42 @@
 # PATH...: flushes this run's rollbacks before its first step, with their copies of these files and the list of staging directories.
 rc_flush_backups() {
+  local path before attempt
   if ! rc_is_disk_busy; then
     rc_flush_disks "$rc_state"
     return
   fi
-  for rc_one; do
+  for path; do
     shift
-    for rc_copy in "$rc_state"/undo/*/[0-9]*-"$rc_run"/before; do
-      [ ! -f "$rc_copy$rc_one" ] || [ -L "$rc_copy$rc_one" ] || set -- "$@" "$rc_copy$rc_one" "$rc_copy${rc_one%/*}"
+    for before in "$rc_state"/undo/*/[0-9]*-"$rc_run"/before; do
+      [ ! -f "$before$path" ] || [ -L "$before$path" ] || set -- "$@" "$before$path" "$before${path%/*}"
     done
   done
-  for rc_one in "$rc_state"/undo/*/[0-9]*-"$rc_run"; do set -- "$@" "$rc_one" "$rc_one/do" "$rc_one/notes"; done
-  rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/staged "$rc_state"/baseline-* "$rc_home" "$rc_state"/undo "$rc_state"/undo/* "$@"
+  for attempt in "$rc_state"/undo/*/[0-9]*-"$rc_run"; do set -- "$@" "$attempt" "$attempt/do" "$attempt/notes"; done
+  rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/staged "$rc_state"/baseline-* "$rc_home" \
+    "$rc_state"/undo "$rc_state"/undo/* "$@"
 }
 
 # FUNCTION [NOTE]: runs an operation, and flushes whatever it wrote before the next one can rely on it. Its own error comes first.
 rc_run_and_flush() {
+  local operation="$1" status code detail
   rc_unfinished=${2-}
   sync "$rc_outcome"
-  "$1"
-  set -- "$?" "$rc_code" "$rc_detail"
+  "$operation"
+  status=$? code=$rc_code detail=$rc_detail
   if rc_flush_disks; then
     [ -z "$rc_unfinished" ] || rm -f -- "$rc_unfinished"
-  elif [ "$1" = 0 ]; then
+  elif [ "$status" = 0 ]; then
     return 1
   fi
-  rc_code=$2 rc_detail=$3
-  return "$1"
+  rc_code=$code rc_detail=$detail
+  return "$status"
 }
 
-# ALL: flushes what the steps have left unflushed. That can be on any disk if ALL is true, a step failed or an earlier flush is due.
+# Flushes what the steps have left unflushed. That can be on any disk if the caller says so, a step failed or an earlier
+# flush is due.
 rc_flush_changes() {
-  if "$1" || [ -n "$rc_failed" ] || [ -e "$rc_flush_due" ]; then
+  local flushes_all="$1"
+  if "$flushes_all" || [ -n "$rc_failed" ] || [ -e "$rc_flush_due" ]; then
     rc_flush_disks || return 1
     [ ! -e "$rc_flush_due" ] || rm -f -- "$rc_flush_due"
   elif [ -n "$rc_folders" ]; then

@@ -19,21 +19,21 @@ if [ -n "$rc_portable" ]; then
 
   # timeout [-k SECONDS] SECONDS COMMAND... ends the command with its descendants and returns 124.
   timeout() {
-    rc_po_grace=5
-    if [ "$1" = -k ]; then rc_po_grace=$2; shift 2; fi
-    if [ "$2" = flock ]; then rc_po_await_lock "$3" "$1"; return; fi
+    local grace=5 limit child status
+    if [ "$1" = -k ]; then grace=$2; shift 2; fi
+    limit=$1
+    shift
+    if [ "$1" = flock ]; then rc_po_await_lock "$2" "$limit"; return; fi
     (
-      rc_po_limit=$1
-      shift
       { "$@" <&6 6<&- & } 6<&0
-      rc_po_child=$!
-      /bin/sh -c "$rc_po_watchdog" sh "$rc_po_child" "$rc_po_limit" "$rc_po_grace" </dev/null >/dev/null 2>&1 3>&- 7>&- 8>&- 9>&- &
-      wait "$rc_po_child" 2>/dev/null
-      rc_po_status=$?
+      child=$!
+      /bin/sh -c "$rc_po_watchdog" sh "$child" "$limit" "$grace" </dev/null >/dev/null 2>&1 3>&- 7>&- 8>&- 9>&- &
+      wait "$child" 2>/dev/null
+      status=$?
       kill "$!" 2>/dev/null
       wait "$!" 2>/dev/null
       [ $? != 124 ] || exit 124
-      exit "$rc_po_status"
+      exit "$status"
     )
   }
   rc_po_watchdog='left=$2
@@ -45,10 +45,10 @@ if [ -n "$rc_portable" ]; then
     exit 124'
 
   rc_po_await_lock() {
-    rc_po_left=$2
-    until flock -n "$1"; do
-      [ "$rc_po_left" != 0 ] || return 1
-      rc_po_left=$((rc_po_left - 1))
+    local descriptor="$1" left="$2"
+    until flock -n "$descriptor"; do
+      [ "$left" != 0 ] || return 1
+      left=$((left - 1))
       sleep 1
     done
   }
@@ -58,43 +58,47 @@ if ! command -v flock >/dev/null 2>&1; then
   # A lock is a symbolic link that names a keeper process. The descriptor is reopened on a FIFO that the keeper reads, so the lock is
   # released when the last copy of the descriptor closes, as with flock(2). The numbers are the ones that rollcall's scripts use.
   flock() {
-    for rc_po_fd in "$@"; do :; done
-    case $rc_po_fd in
-      7) rc_po_lock=$rc_stack/lock.held ;;
-      8) rc_po_lock=$rc_state/${rc_lock_on_8:-fence-lock}.held ;;
-      *) rc_po_lock=$rc_state/lock.held ;;
+    local descriptor lock
+    for descriptor in "$@"; do :; done
+    case $descriptor in
+      7) lock=$rc_stack/lock.held ;;
+      8) lock=$rc_state/${rc_lock_on_8:-fence-lock}.held ;;
+      *) lock=$rc_state/lock.held ;;
     esac
     case $1 in
-      -s) ! rc_po_held ;;
-      -u) eval "exec $rc_po_fd>&-" ;;
-      -n) rc_po_take_lock ;;
-      *) rc_po_await_lock "$rc_po_fd" -1 ;;
+      -s) ! rc_po_held "$lock" ;;
+      -u) eval "exec $descriptor>&-" ;;
+      -n) rc_po_take_lock "$lock" "$descriptor" ;;
+      *) rc_po_await_lock "$descriptor" -1 ;;
     esac
   }
 
   # Succeeds if the lock is held. The keeper is checked by name, because after a power loss another process may have its
   # pid.
   rc_po_held() {
-    rc_po_keeper=$(readlink "$rc_po_lock") && kill -0 "$rc_po_keeper" 2>/dev/null || return 1
-    rc_po_keeper=$(ps -A -o pid -o args 2>/dev/null | grep "^ *$rc_po_keeper ") || return 0
-    case $rc_po_keeper in *rollcall-lock*) ;; *) return 1 ;; esac
+    local lock="$1" keeper process
+    keeper=$(readlink "$lock") || return 1
+    kill -0 "$keeper" 2>/dev/null || return 1
+    process=$(ps -A -o pid -o args 2>/dev/null | grep "^ *$keeper ") || return 0
+    case $process in *rollcall-lock*) ;; *) return 1 ;; esac
   }
 
   rc_po_take_lock() {
-    if rc_po_stale=$(readlink "$rc_po_lock"); then
-      ! rc_po_held || return 1
-      [ "$(readlink "$rc_po_lock")" != "$rc_po_stale" ] || rm -f "$rc_po_lock"
+    local lock="$1" descriptor="$2" fifo="$1.$$" stale
+    if stale=$(readlink "$lock"); then
+      ! rc_po_held "$lock" || return 1
+      [ "$(readlink "$lock")" != "$stale" ] || rm -f "$lock"
     fi
-    rc_po_fifo=$rc_po_lock.$$
-    rm -f "$rc_po_fifo" && mkfifo -m 600 "$rc_po_fifo" || return 1
+    rm -f "$fifo" || return 1
+    mkfifo -m 600 "$fifo" || return 1
     # Opening for both directions does not block. A blocking open can be interrupted by the previous keeper's exit, which ends the shell.
-    eval "exec $rc_po_fd<>\"\$rc_po_fifo\""
+    eval "exec $descriptor<>\"\$fifo\""
     {
       /bin/sh -c ': rollcall-lock; trap "" HUP; read -r line; [ "$(readlink "$1")" != $$ ] || rm -f "$1"; exit' \
-        sh "$rc_po_lock" <&6 >/dev/null 2>&1 3>&- 7>&- 8>&- 9>&- &
-    } 6<"$rc_po_fifo"
-    rm -f "$rc_po_fifo"
-    ln -s "$!" "$rc_po_lock" 2>/dev/null
+        sh "$lock" <&6 >/dev/null 2>&1 3>&- 7>&- 8>&- 9>&- &
+    } 6<"$fifo"
+    rm -f "$fifo"
+    ln -s "$!" "$lock" 2>/dev/null
   }
 fi
 
@@ -109,11 +113,12 @@ for rc_po_bin in /usr/local/bin /usr/bin; do
     sync() { { [ "$1" != -f ] && command sync -d "$@" 2>/dev/null; } || command sync "$@"; }
     # With -k, older versions report a timeout as 125. The elapsed time distinguishes that from a program's own 125.
     timeout() {
-      read -r rc_po_began rc_po_rest </proc/uptime
+      local began ended status
+      read -r began _ </proc/uptime
       command timeout "$@"
-      rc_po_status=$?
-      read -r rc_po_ended rc_po_rest </proc/uptime
-      [ "$rc_po_status $1" = '125 -k' ] && [ $((${rc_po_ended%.*} - ${rc_po_began%.*})) -ge "$3" ] || return "$rc_po_status"
+      status=$?
+      read -r ended _ </proc/uptime
+      [ "$status $1" = '125 -k' ] && [ $((${ended%.*} - ${began%.*})) -ge "$3" ] || return "$status"
       return 124
     }
   fi
@@ -177,46 +182,53 @@ rc_replace_record "$@" || return 1
 sync "${rc_to%/*}" || { [ ! -d "${rc_to%/*}" ] && sync "${rc_to%/*/*}"; }
 }
 rc_kill_after_seconds=10
-# Succeeds if the file system of the directory $1 has less than $2 KiB free, or no free inode.
+# Succeeds if the file system of a directory has fewer KiB free than needed, or no free inode.
 rc_disk_full() {
-  [ -d "$1" ] || set -- "${1%/*}/" "$2"
+  local directory="$1" needed="$2" free_blocks block_size inodes free_inodes
+  [ -d "$directory" ] || directory=${directory%/*}/
   # shellcheck disable=SC2046
-  set -- "$2" $(stat -f -c '%a %S %c %d' -- "$1" 2>/dev/null)
-  [ $# = 5 ] || return 1
-  [ $(($2 * $3 / 1024)) -lt "$1" ] || { [ "$4" != 0 ] && [ "$5" = 0 ]; }
+  set -- $(stat -f -c '%a %S %c %d' -- "$directory" 2>/dev/null)
+  [ $# = 4 ] || return 1
+  free_blocks=$1 block_size=$2 inodes=$3 free_inodes=$4
+  [ $((free_blocks * block_size / 1024)) -lt "$needed" ] || { [ "$inodes" != 0 ] && [ "$free_inodes" = 0 ]; }
 }
 
+# Sets rc_now to the seconds since the boot, or to nothing if they are unknown.
 rc_clock() {
   rc_now=
-  { read -r rc_now rc_rest </proc/uptime; } 2>/dev/null
+  { read -r rc_now _ </proc/uptime; } 2>/dev/null
   rc_now=${rc_now%%.*}
 }
 
+# PROGRAM ARGUMENT...: sets rc_since to the time at which the program started.
 rc_timed() {
+  local status
   rc_clock
   rc_since=$rc_now
   timeout -k "$rc_kill_after_seconds" "$rc_timeout" "$@"
-  rc_left=$?
-  case $rc_left in 124 | 137) ;; *) return "$rc_left" ;; esac
+  status=$?
+  case $status in 124 | 137) ;; *) return "$status" ;; esac
   rc_clock
   if [ -n "$rc_now" ]; then
-    if [ $((rc_now - rc_since)) -lt "$rc_timeout" ]; then return "$rc_left"; fi
-  elif [ "$rc_left" != 124 ]; then
-    return "$rc_left"
+    if [ $((rc_now - rc_since)) -lt "$rc_timeout" ]; then return "$status"; fi
+  elif [ "$status" != 124 ]; then
+    return "$status"
   fi
   rc_fail step-timeout "still running after $rc_timeout seconds: $1"
   return 124
 }
 
 rc_fail() {
-  if [ "$1" = write-failed ] && rc_disk_full "$rc_state" 64; then set -- disk-full "${2-}"; fi
-  [ "$rc_code" = step-timeout ] || { rc_code=$1 rc_detail=${2-}; }
+  local code="$1" detail="${2-}"
+  if [ "$code" = write-failed ] && rc_disk_full "$rc_state" 64; then code=disk-full; fi
+  [ "$rc_code" = step-timeout ] || { rc_code=$code rc_detail=$detail; }
   return 1
 }
 
-# BYTES: prints the end of its input. A line or word that is cut is left out, because a part of a secret is not redacted.
+# Prints the end of its input. A line or word that is cut is left out, because a part of a secret is not redacted.
 rc_tail() {
-  tail -c "$(($1 + 1))" | awk -v most="$1" '
+  local bytes="$1"
+  tail -c "$((bytes + 1))" | awk -v most="$bytes" '
     { lines[NR] = $0; size += length($0) + 1 }
     END {
       if (size > most && NR == 1) sub(/^[^ ]*/, "...", lines[1])
@@ -276,18 +288,19 @@ sync -d -- "$@" >/dev/null 2>&1 || { [ -n "$portable" ] && sync >/dev/null 2>&1;
 exit'
 
 # SCRIPT PATH...: runs one of the scripts above within the time limit. No signal ends a flush that waits for a disk, so the limit
-# applies to a shell around it, and the flush holds none of the node's locks or channels.
+# applies to a shell around it, and the flush holds none of the node's locks or channels. Sets rc_flushed to the
+# paths that the script has reached.
 rc_run_flusher() {
-  rc_flusher=$1 rc_flush_limit=$rc_timeout
+  local script="$1" limit="$rc_timeout" error
   shift
-  [ "$rc_flush_limit" -ge "$rc_min_flush_seconds" ] || rc_flush_limit=$rc_min_flush_seconds
-  rc_flushed=$(timeout "$rc_flush_limit" /bin/sh -c "$rc_flusher" sh "$rc_portable" "$@" 2>/dev/null 3>&- 4>&- 5>&- 7>&- 8>&- 9>&-)
+  [ "$limit" -ge "$rc_min_flush_seconds" ] || limit=$rc_min_flush_seconds
+  rc_flushed=$(timeout "$limit" /bin/sh -c "$script" sh "$rc_portable" "$@" 2>/dev/null 3>&- 4>&- 5>&- 7>&- 8>&- 9>&-)
   case $? in
     0) return 0 ;;
-    124 | 143) rc_flush_error="was still being written to disk after $rc_flush_limit seconds" ;;
-    *) rc_flush_error='could not be written to disk' ;;
+    124 | 143) error="was still being written to disk after $limit seconds" ;;
+    *) error='could not be written to disk' ;;
   esac
-  rc_fail flush-failed "$(printf '%s\n' "$rc_flushed" | tail -n 1) $rc_flush_error"
+  rc_fail flush-failed "$(printf '%s\n' "$rc_flushed" | tail -n 1) $error"
 }
 
 # [PATH...]: flushes the file systems of these paths, or all local ones.
@@ -297,15 +310,17 @@ rc_flush_files() { rc_run_flusher "$rc_file_flusher" "$@"; }
 
 # Succeeds if so much waits to be written that files are better flushed one by one than with their file system.
 rc_is_disk_busy() {
-  rc_kilobytes=0
-  { while read -r rc_word rc_kilobytes rc_rest && [ "$rc_word" != Dirty: ]; do :; done </proc/meminfo; } 2>/dev/null
-  [ "${rc_kilobytes:-0}" -gt "$rc_busy_kilobytes" ]
+  local word kilobytes=0
+  { while read -r word kilobytes _ && [ "$word" != Dirty: ]; do :; done </proc/meminfo; } 2>/dev/null
+  [ "${kilobytes:-0}" -gt "$rc_busy_kilobytes" ]
 }
 
-# NAME: notes on disk that the current operation has begun. The note stays until the operation's writes are on disk too.
+# Notes on disk that the current operation has begun, and sets rc_unfinished to that note. It stays until the
+# operation's writes are on disk too.
 rc_note_unfinished() {
-  rc_unfinished=$rc_state/unfinished/$1
-  rc_store "unfinished/$1" '' || rc_fail write-failed
+  local name="$1"
+  rc_unfinished=$rc_state/unfinished/$name
+  rc_store "unfinished/$name" '' || rc_fail write-failed
 }
 
 rc_start_patience=0
@@ -315,67 +330,70 @@ rc_no_health_data=no-health-data
 rc_not_needed=not-needed
 rc_words_kept=2000
 rc_step() {
-  rc_index=$1 rc_role=$2 rc_told=$3 rc_why=''
+  local index="$1" role="$2" shows_progress="$3" skipped='' need said status
   shift 3
-  for rc_need; do
-    case " $rc_failed " in *" $rc_need "*) rc_why=blocked ;; esac
+  for need; do
+    case " $rc_failed " in *" $need "*) skipped=blocked ;; esac
   done
   if [ -z "$rc_lost" ]; then
     rc_read_fence
     [ "$rc_fence" = "$rc_epoch $rc_run" ] || rc_lost=yes
   fi
-  [ -z "$rc_lost" ] || rc_why=fenced
-  if [ -n "$rc_why" ]; then
-    rc_record "end $rc_index skipped $rc_why"
+  [ -z "$rc_lost" ] || skipped=fenced
+  if [ -n "$skipped" ]; then
+    rc_record "end $index skipped $skipped"
     return
   fi
-  rc_record "start $rc_index"
-  printf '%s\n' "$rc_index" >>"$rc_begun"
-  [ "$rc_told" = no ] || printf '\n%s step %s\n' "$rc_mark" "$rc_index" >&3
+  rc_record "start $index"
+  printf '%s\n' "$index" >>"$rc_begun"
+  [ "$shows_progress" = no ] || printf '\n%s step %s\n' "$rc_mark" "$index" >&3
   printf '' >"$rc_log" || rc_log=/dev/null
-  rc_said=$(
+  said=$(
     exec 3>&- 9>&-
     rc_code='' rc_detail=''
-    "rc_step_$rc_index" >>"$rc_log" 2>&1
+    "rc_step_$index" >>"$rc_log" 2>&1
     printf '%s %s %s' "$?" "${rc_code:--}" "$rc_detail"
   )
-  rc_left=$?
-  [ -n "$rc_said" ] || rc_said="$rc_left - "
-  rc_status=${rc_said%% *} rc_said=${rc_said#* }
-  rc_code=${rc_said%% *} rc_detail=${rc_said#* }
-  if [ "$rc_status" = 0 ]; then
-    rc_done="$rc_done$rc_index "
-    if [ "$rc_code" = "$rc_not_needed" ]; then rc_record "end $rc_index done $rc_code"; else rc_record "end $rc_index done"; fi
+  status=$?
+  [ -n "$said" ] || said="$status - "
+  status=${said%% *} said=${said#* }
+  rc_code=${said%% *} rc_detail=${said#* }
+  if [ "$status" = 0 ]; then
+    rc_done="$rc_done$index "
+    if [ "$rc_code" = "$rc_not_needed" ]; then rc_record "end $index done $rc_code"; else rc_record "end $index done"; fi
     return
   fi
-  [ "$rc_code" = "$rc_no_health_data" ] || rc_failed="$rc_failed $rc_role"
-  rc_record "end $rc_index failed $rc_status $rc_code"
-  if [ -n "$rc_detail" ]; then printf '%s\n' "$rc_detail"; else rc_tail 65536 <"$rc_log" | rc_excerpt 30 | rc_tail "$rc_words_kept"; fi | rc_words
-  rc_keep_step_output
+  [ "$rc_code" = "$rc_no_health_data" ] || rc_failed="$rc_failed $role"
+  rc_record "end $index failed $status $rc_code"
+  if [ -n "$rc_detail" ]; then
+    printf '%s\n' "$rc_detail"
+  else
+    rc_tail 65536 <"$rc_log" | rc_excerpt 30 | rc_tail "$rc_words_kept"
+  fi | rc_words
+  rc_keep_step_output "$index"
 }
 
 # Empties the previous run's log. A killed run could not do so itself, and a step may have printed a secret there.
 rc_forget() {
-  rc_old=''
-  { read -r rc_old <"$rc_state/last"; } 2>/dev/null || return 0
-  [ ! -s "$rc_state/runs/$rc_old/log" ] || printf '' >"$rc_state/runs/$rc_old/log"
-  [ "$rc_old" != "$rc_run" ] || return 0
-  for rc_file in "$rc_state/runs/$rc_old"/step-* "$rc_state/runs/$rc_old"/check-*; do
-    [ ! -e "$rc_file" ] || rm -f -- "$rc_file"
+  local previous="$1" directory="$rc_state/runs/$1" file
+  [ ! -s "$directory/log" ] || printf '' >"$directory/log"
+  [ "$previous" != "$rc_run" ] || return 0
+  for file in "$directory"/step-* "$directory"/check-*; do
+    [ ! -e "$file" ] || rm -f -- "$file"
   done
 }
 
-# MOST KEPT: once there are more than MOST run directories, removes all but the newest KEPT.
+# Once there are too many run directories, removes all but the newest.
 rc_prune() {
-  rc_most_runs=$1 rc_kept_runs=$2
+  local most="$1" kept="$2" old
   set -- "$rc_state"/runs/*
-  [ $# -gt "$rc_most_runs" ] || return 0
+  [ $# -gt "$most" ] || return 0
   # shellcheck disable=SC2046 # Run ids contain no spaces.
   set -- $(ls -1t "$rc_state/runs")
-  shift "$rc_kept_runs"
-  for rc_old; do
+  shift "$kept"
+  for old; do
     shift
-    [ "$rc_old" = "$rc_run" ] || set -- "$@" "$rc_state/runs/$rc_old"
+    [ "$old" = "$rc_run" ] || set -- "$@" "$rc_state/runs/$old"
   done
   rm -rf -- "$@"
 }
@@ -383,10 +401,12 @@ rc_prune() {
 # Moves the steps into a scope of their own if the login has none, as with a VPN's built-in SSH server. Otherwise a step that stops or
 # updates that service would be killed with it. OpenSSH's service leaves its sessions alone.
 rc_leave_login_service() {
+  local pid=''
   [ -d /run/systemd/system ] && rc_is_in_login_service || return 0
-  read -r rc_pid rc_rest </proc/self/stat
+  read -r pid _ </proc/self/stat
   timeout 10 busctl -q --allow-interactive-authorization=no call org.freedesktop.systemd1 /org/freedesktop/systemd1 \
-    org.freedesktop.systemd1.Manager StartTransientUnit 'ssa(sv)a(sa(sv))' "rollcall-$rc_pid.scope" fail 1 PIDs au 1 "$rc_pid" 0 || return 0
+    org.freedesktop.systemd1.Manager StartTransientUnit 'ssa(sv)a(sa(sv))' \
+    "rollcall-$pid.scope" fail 1 PIDs au 1 "$pid" 0 || return 0
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     rc_is_in_login_service || return 0
     sleep 0.2
@@ -394,9 +414,10 @@ rc_leave_login_service() {
 }
 
 rc_is_in_login_service() {
+  local line
   [ -r /proc/self/cgroup ] || return 1
-  while IFS= read -r rc_line; do
-    case $rc_line in
+  while IFS= read -r line; do
+    case $line in
       */ssh.service | */sshd.service) ;;
       0::*.service | *:name=systemd:*.service) return 0 ;;
     esac
@@ -406,7 +427,9 @@ rc_is_in_login_service() {
 
 # Creates this run's directory and marks the node as busy.
 rc_begin_run() {
-  rc_home=$rc_state/runs/$rc_run rc_failed='' rc_lost='' rc_done=' ' rc_folders='' rc_disks='' rc_known_disks='' rc_begun=/dev/null
+  local previous=''
+  rc_home=$rc_state/runs/$rc_run rc_failed='' rc_lost='' rc_done=' '
+  rc_folders='' rc_disks='' rc_known_disks='' rc_begun=/dev/null
   [ -d "$rc_home" ] || mkdir -p -- "$rc_home"
   rc_outcome=$rc_home/outcome rc_log=$rc_home/log
   umask 077
@@ -415,8 +438,10 @@ rc_begin_run() {
   umask 022
   printf '%s\n' "$rc_run" >"$rc_state/at-work"
   rc_record "run $rc_epoch $rc_run"
-  rc_forget
-  [ "$rc_old" = "$rc_run" ] || { printf '%s\n' "$rc_run" >"$rc_state/last.new" && mv -f -- "$rc_state/last.new" "$rc_state/last"; }
+  if { read -r previous <"$rc_state/last"; } 2>/dev/null; then rc_forget "$previous"; fi
+  [ "$previous" != "$rc_run" ] || return 0
+  printf '%s\n' "$rc_run" >"$rc_state/last.new" || return
+  mv -f -- "$rc_state/last.new" "$rc_state/last"
 }
 
 rc_remove_staged() {
@@ -451,38 +476,43 @@ rc_step_1() { rc_run_and_flush rc_effect_1_0; }
 rc_flush_due=$rc_state/unfinished/flush
 # PATH...: flushes this run's rollbacks before its first step, with their copies of these files and the list of staging directories.
 rc_flush_backups() {
+  local path before attempt
   if ! rc_is_disk_busy; then
     rc_flush_disks "$rc_state"
     return
   fi
-  for rc_one; do
+  for path; do
     shift
-    for rc_copy in "$rc_state"/undo/*/[0-9]*-"$rc_run"/before; do
-      [ ! -f "$rc_copy$rc_one" ] || [ -L "$rc_copy$rc_one" ] || set -- "$@" "$rc_copy$rc_one" "$rc_copy${rc_one%/*}"
+    for before in "$rc_state"/undo/*/[0-9]*-"$rc_run"/before; do
+      [ ! -f "$before$path" ] || [ -L "$before$path" ] || set -- "$@" "$before$path" "$before${path%/*}"
     done
   done
-  for rc_one in "$rc_state"/undo/*/[0-9]*-"$rc_run"; do set -- "$@" "$rc_one" "$rc_one/do" "$rc_one/notes"; done
-  rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/staged "$rc_state"/baseline-* "$rc_home" "$rc_state"/undo "$rc_state"/undo/* "$@"
+  for attempt in "$rc_state"/undo/*/[0-9]*-"$rc_run"; do set -- "$@" "$attempt" "$attempt/do" "$attempt/notes"; done
+  rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/staged "$rc_state"/baseline-* "$rc_home" \
+    "$rc_state"/undo "$rc_state"/undo/* "$@"
 }
 
 # FUNCTION [NOTE]: runs an operation, and flushes whatever it wrote before the next one can rely on it. Its own error comes first.
 rc_run_and_flush() {
+  local operation="$1" status code detail
   rc_unfinished=${2-}
   sync "$rc_outcome"
-  "$1"
-  set -- "$?" "$rc_code" "$rc_detail"
+  "$operation"
+  status=$? code=$rc_code detail=$rc_detail
   if rc_flush_disks; then
     [ -z "$rc_unfinished" ] || rm -f -- "$rc_unfinished"
-  elif [ "$1" = 0 ]; then
+  elif [ "$status" = 0 ]; then
     return 1
   fi
-  rc_code=$2 rc_detail=$3
-  return "$1"
+  rc_code=$code rc_detail=$detail
+  return "$status"
 }
 
-# ALL: flushes what the steps have left unflushed. That can be on any disk if ALL is true, a step failed or an earlier flush is due.
+# Flushes what the steps have left unflushed. That can be on any disk if the caller says so, a step failed or an earlier
+# flush is due.
 rc_flush_changes() {
-  if "$1" || [ -n "$rc_failed" ] || [ -e "$rc_flush_due" ]; then
+  local flushes_all="$1"
+  if "$flushes_all" || [ -n "$rc_failed" ] || [ -e "$rc_flush_due" ]; then
     rc_flush_disks || return 1
     [ ! -e "$rc_flush_due" ] || rm -f -- "$rc_flush_due"
   elif [ -n "$rc_folders" ]; then
@@ -506,55 +536,73 @@ rc_report_unflushed() {
 # A package's script does not flush what it generates, such as a key, and skips a file that exists. One that a power cut has left
 # empty would therefore stay empty, although the package counts as installed.
 
+# Sets rc_boot to the id of this boot.
 rc_read_boot() { { read -r rc_boot </proc/sys/kernel/random/boot_id; } 2>/dev/null; }
 
-# FUNCTION: runs an operation that runs such scripts. Until its writes are on disk, the note of a due flush names this boot.
+# Runs an operation that runs such scripts. Until its writes are on disk, the note of a due flush names this boot.
 rc_run_package_scripts() {
+  local operation="$1" status
   rc_read_boot && rc_store "${rc_flush_due#"$rc_state"/}" "$rc_boot"
-  rc_run_and_flush "$1" "$rc_flush_due"
-  set -- "$?"
+  rc_run_and_flush "$operation" "$rc_flush_due"
+  status=$?
   sync "${rc_flush_due%/*}"
-  return "$1"
+  return "$status"
 }
 
-# Prints the empty files that were written between that note and this boot, other than locks and backups. Outside /etc, an empty
-# file may be a database's own.
+rc_print_boot_time() {
+  awk '$1 == "btime" { machine = $2 } FILENAME == "/proc/1/stat" { printf "%.0f", machine + $22 / 100 + 2 }' \
+    /proc/stat /proc/1/stat
+}
+
+# Prints the empty files that were written between that note and this boot, other than locks and backups. Outside /etc,
+# an empty file may be a database's own.
 rc_list_emptied_files() {
-  rc_booted=$(awk '$1 == "btime" { machine = $2 } FILENAME == "/proc/1/stat" { printf "%.0f", machine + $22 / 100 + 2 }' /proc/stat /proc/1/stat)
-  timeout "$rc_timeout" find /etc -xdev -name .git -prune -o -type f -size 0 -newer "$rc_flush_due" ! -newermt "@$rc_booted" \
+  local booted="$1"
+  timeout "$rc_timeout" find /etc -xdev -name .git -prune -o \
+    -type f -size 0 -newer "$rc_flush_due" ! -newermt "@$booted" \
     ! -name '*.lock' ! -name '*[-+~]' ! -name '*.dpkg-*' ! -name '*;*' ! -path '*[[:cntrl:]]*' -print
 }
 
 rc_configure_again() (
+  local booted="$1"
   export DEBIAN_FRONTEND=noninteractive DEBCONF_NONINTERACTIVE_SEEN=true NEEDRESTART_MODE=l UCF_FORCE_CONFFOLD=1
   rc_timed dpkg --force-confdef --force-confold --configure -a
   # One package that fails must not keep the others from their turn.
-  find /var/lib/dpkg/info -name '*.list' -newer "$rc_flush_due" ! -newermt "@$rc_booted" | sed 's,.*/,,; s/\.list$//' |
+  find /var/lib/dpkg/info -name '*.list' -newer "$rc_flush_due" ! -newermt "@$booted" | sed 's,.*/,,; s/\.list$//' |
     rc_timed xargs -r -n 1 dpkg-reconfigure
 )
 
-# Moves those files away, and lets the packages generate them again. Puts back and prints the ones that no package has generated.
+# Moves those files away, and lets the packages generate them again. Puts back and prints the ones that no package has
+# generated.
 rc_regenerate_emptied_files() (
+  local aside="$rc_state/emptied" booted file
   exec </dev/null 3>&- 9>&-
-  rc_aside=$rc_state/emptied
-  mkdir -p "$rc_aside" && rc_list_emptied_files >"$rc_aside/list"
-  while IFS= read -r rc_file; do
-    cp -a --parents "$rc_file" "$rc_aside" && sync "$rc_aside$rc_file" && rm -f "$rc_file" || printf ' %s' "$rc_file"
-  done <"$rc_aside/list"
-  if [ -d "$rc_aside/etc" ]; then
-    rc_configure_again >/dev/null
-    find "$rc_aside/etc" -type f -printf '/etc/%P\n' | while IFS= read -r rc_file; do
-      [ ! -e "$rc_file" ] && [ ! -L "$rc_file" ] || continue
-      cp -a "$rc_aside$rc_file" "$rc_file"
-      printf ' %s' "$rc_file"
+  booted=$(rc_print_boot_time)
+  mkdir -p "$aside" && rc_list_emptied_files "$booted" >"$aside/list"
+  while IFS= read -r file; do
+    cp -a --parents "$file" "$aside" && sync "$aside$file" && rm -f "$file" || printf ' %s' "$file"
+  done <"$aside/list"
+  if [ -d "$aside/etc" ]; then
+    rc_configure_again "$booted" >/dev/null
+    find "$aside/etc" -type f -printf '/etc/%P\n' | while IFS= read -r file; do
+      [ ! -e "$file" ] && [ ! -L "$file" ] || continue
+      cp -a "$aside$file" "$file"
+      printf ' %s' "$file"
     done
   fi
-  rc_flush_disks && rm -rf "$rc_aside" && printf '' >"$rc_flush_due" && sync "$rc_flush_due"
+  rc_flush_disks || exit
+  rm -rf "$aside" || exit
+  printf '' >"$rc_flush_due" || exit
+  sync "$rc_flush_due"
 )
 
-# Repairs what a power cut during such an operation has left. Fails, once, if files stay empty, and names them in rc_emptied.
+# Repairs what a power cut during such an operation has left. Fails, once, if files stay empty, and names them in
+# rc_emptied.
 rc_repair_after_cut() {
-  { read -r rc_noted_boot <"$rc_flush_due"; } 2>/dev/null && rc_read_boot && [ "$rc_noted_boot" != "$rc_boot" ] || return 0
+  local noted_boot
+  { read -r noted_boot <"$rc_flush_due"; } 2>/dev/null || return 0
+  rc_read_boot || return 0
+  [ "$noted_boot" != "$rc_boot" ] || return 0
   rc_emptied=$(rc_regenerate_emptied_files)
   [ -z "$rc_emptied" ]
 }
@@ -609,14 +657,14 @@ rc_fence="$rc_fence_epoch $rc_fence_run"
 rc_section identity
 # Prints which machine this is, which tools it has, and which run has claimed it.
 rc_print_identity() {
-  rc_kernel=''
-  { read -r rc_kernel </proc/sys/kernel/ostype; } 2>/dev/null
-  printf 'kernel %s\n' "${rc_kernel:-$(uname -s)}"
-  { read -r rc_line </proc/sys/kernel/random/boot_id; } 2>/dev/null && printf 'boot %s\n' "$rc_line"
+  local kernel='' line='' file
+  { read -r kernel </proc/sys/kernel/ostype; } 2>/dev/null
+  printf 'kernel %s\n' "${kernel:-$(uname -s)}"
+  { read -r line </proc/sys/kernel/random/boot_id; } 2>/dev/null && printf 'boot %s\n' "$line"
   [ ! -e /run/reboot-required ] || echo reboot-required
   if [ -r /etc/machine-id ]; then
-    while IFS= read -r rc_line; do printf 'machine-id %s\n' "$rc_line"; done </etc/machine-id
-    printf 'machine-id-rest %s\n' "$rc_line"
+    while IFS= read -r line; do printf 'machine-id %s\n' "$line"; done </etc/machine-id
+    printf 'machine-id-rest %s\n' "$line"
   fi
   if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; elif command -v dnf >/dev/null 2>&1; then
     echo 'has rpm'
@@ -628,7 +676,7 @@ rc_print_identity() {
   rc_read_fence
   [ -z "$rc_fence" ] || printf 'fence %s\n' "$rc_fence"
   [ -z "$rc_authority" ] || printf 'authority %s\n' "$rc_authority"
-  for rc_file in "$rc_state"/unfinished/*; do [ ! -e "$rc_file" ] || printf 'unfinished %s\n' "${rc_file##*/}"; done
+  for file in "$rc_state"/unfinished/*; do [ ! -e "$file" ] || printf 'unfinished %s\n' "${file##*/}"; done
   if [ -s "$rc_state/at-work" ] && command -v flock >/dev/null 2>&1; then
     flock -s -n 9 9<"$rc_state/lock" || [ $? -ne 1 ] || echo busy
   fi
@@ -636,20 +684,21 @@ rc_print_identity() {
 
 # Prints the restarts and reloads that are still due.
 rc_print_pending() {
-  for rc_file in "$rc_state"/pending/*; do
-    case $rc_file in *.new) continue ;; esac
-    { IFS= read -r rc_line <"$rc_file"; } 2>/dev/null && printf '%s\n' "$rc_line"
+  local file line
+  for file in "$rc_state"/pending/*; do
+    case $file in *.new) continue ;; esac
+    { IFS= read -r line <"$file"; } 2>/dev/null && printf '%s\n' "$line"
   done
 }
 
 # Prints the owned resources and the last run's outcome, with one process.
 rc_print_stored() {
+  local last=''
   set --
   [ ! -r "$rc_state/owned" ] || set -- "$rc_state/owned"
-  rc_last=''
-  { read -r rc_last <"$rc_state/last"; } 2>/dev/null
-  case $rc_last in '' | [!A-Za-z0-9]* | *[!A-Za-z0-9._-]*) ;; *)
-    [ ! -r "$rc_state/runs/$rc_last/outcome" ] || set -- "$@" "$rc_state/runs/$rc_last/outcome"
+  { read -r last <"$rc_state/last"; } 2>/dev/null
+  case $last in '' | [!A-Za-z0-9]* | *[!A-Za-z0-9._-]*) ;; *)
+    [ ! -r "$rc_state/runs/$last/outcome" ] || set -- "$@" "$rc_state/runs/$last/outcome"
     ;;
   esac
   [ $# -eq 0 ] || cat "$@"
@@ -680,13 +729,15 @@ rc_section left-behind
 rc_print_stored
 }
 rc_leave() { rc_section verdict; printf '%s\n' "$*"; rc_end 0; }
-# Succeeds if the file system of the directory $1 has less than $2 KiB free, or no free inode.
+# Succeeds if the file system of a directory has fewer KiB free than needed, or no free inode.
 rc_disk_full() {
-  [ -d "$1" ] || set -- "${1%/*}/" "$2"
+  local directory="$1" needed="$2" free_blocks block_size inodes free_inodes
+  [ -d "$directory" ] || directory=${directory%/*}/
   # shellcheck disable=SC2046
-  set -- "$2" $(stat -f -c '%a %S %c %d' -- "$1" 2>/dev/null)
-  [ $# = 5 ] || return 1
-  [ $(($2 * $3 / 1024)) -lt "$1" ] || { [ "$4" != 0 ] && [ "$5" = 0 ]; }
+  set -- $(stat -f -c '%a %S %c %d' -- "$directory" 2>/dev/null)
+  [ $# = 4 ] || return 1
+  free_blocks=$1 block_size=$2 inodes=$3 free_inodes=$4
+  [ $((free_blocks * block_size / 1024)) -lt "$needed" ] || { [ "$inodes" != 0 ] && [ "$free_inodes" = 0 ]; }
 }
 
 rc_unwritable() { rc_disk_full "$rc_state" 64 && rc_leave full; rc_leave unwritable; }

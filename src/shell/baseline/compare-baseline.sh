@@ -9,22 +9,24 @@ rc_list_stopped_units() {
     if (unit["ActiveState"] == "failed" || !is_on_demand) print unit["Id"]'
 }
 
-# CONTAINER POLICY: succeeds unless the container may have finished its work.
+# Succeeds unless the container, given as ENGINE/NAME, may have finished its work.
 rc_was_container_stopped() {
-  rc_engine_is_up "${1%/*}" || return 0
-  case $(timeout 20 "${1%/*}" container inspect -f '{{.State.Status}} {{.State.ExitCode}}' "${1#*/}" </dev/null) in
+  local engine="${1%/*}" name="${1#*/}" policy="$2"
+  rc_engine_is_up "$engine" || return 0
+  case $(timeout 20 "$engine" container inspect -f '{{.State.Status}} {{.State.ExitCode}}' "$name" </dev/null) in
     running* | restarting*) return 1 ;;
     *' 137' | *' 143') return 0 ;;
   esac
-  [ "$2" = always ] || [ "$2" = unless-stopped ] || [ -n "$(find "/run/${1%/*}.pid" -newer "$rc_baseline.running")" ] ||
-    rc_was_container_signaled "$1"
+  case $policy in always | unless-stopped) return 0 ;; esac
+  [ -z "$(find "/run/$engine.pid" -newer "$rc_baseline.running")" ] || return 0
+  [ "$engine" = docker ] && rc_was_container_signaled "$name"
 }
 
-# CONTAINER: one that shuts down cleanly or is removed looks like a finished job, except in Docker's recent events.
+# A container that shuts down cleanly or is removed looks like a finished job, except in Docker's recent events.
 rc_was_container_signaled() {
-  [ "${1%/*}" = docker ] || return 1
+  local name="$1"
   timeout 20 docker events --since "$(stat -c %.9Y "$rc_baseline.running")" --until 0s --filter event=kill \
-    --format '{{.Actor.Attributes.name}}' </dev/null | grep -qxF -- "${1#*/}"
+    --format '{{.Actor.Attributes.name}}' </dev/null | grep -qxF -- "$name"
 }
 
 # Succeeds if its input is a time of this boot, after the visit's first steps, at which none ran. A step's job may begin a second after its end.
@@ -65,8 +67,9 @@ rc_print_container_stop() {
 
 # Prints "PROTOCOL ADDRESS:PORT UNIT assigned|gone" for each address that nothing listens on. A wildcard serves every address.
 rc_list_closed_addresses() {
-  rc_sockets=$(timeout 20 ss -Hlntu) || return 0
-  { printf '%s\n' "$rc_sockets"; ip -o address show; cat "$rc_baseline.running"; } | awk '
+  local sockets
+  sockets=$(timeout 20 ss -Hlntu) || return 0
+  { printf '%s\n' "$sockets"; ip -o address show; cat "$rc_baseline.running"; } | awk '
     $1 == "tcp" || $1 == "udp" { protocol = $1; address = $5; listens[protocol, address] }
     $3 ~ /^inet6?$/ { host = $4; sub(/\/.*/, "", host); assigned[host]; assigned["[" host "]"] }
     $1 == "address" {
@@ -79,34 +82,38 @@ rc_list_closed_addresses() {
     }'
 }
 
-rc_baseline=$rc_state/baseline-$1 rc_ended_units='' rc_running_now='' rc_has_addresses=false
-[ -f "$rc_baseline.running" ] || return 0
-while read -r rc_kind rc_name rc_policy rc_project; do
-  case $rc_kind in
-    unit) [ -L "/run/systemd/units/invocation:$rc_name" ] || rc_ended_units="$rc_ended_units $rc_name" ;;
-    address) rc_has_addresses=true ;;
-    container)
-      [ -n "$rc_running_now" ] || rc_running_now=" $(rc_describe_running_containers </dev/null)"
-      case $rc_running_now in *" $rc_name "*) continue ;; esac
-      rc_stop=$(rc_print_container_stop "$rc_name")
-      if echo "$rc_stop" | rc_is_between_steps; then
-        rc_answer "$1" "halted compose:$rc_project ${rc_stop#* }"
-      elif rc_was_container_stopped "$rc_name" "$rc_policy"; then
-        rc_answer "$1" "stopped $rc_name $rc_project"
+rc_report_losses() {
+  local key="$1" ended_units='' running_now='' has_addresses=false kind name policy project stop stopped_units line
+  while read -r kind name policy project; do
+    case $kind in
+      unit) [ -L "/run/systemd/units/invocation:$name" ] || ended_units="$ended_units $name" ;;
+      address) has_addresses=true ;;
+      container)
+        [ -n "$running_now" ] || running_now=" $(rc_describe_running_containers </dev/null)"
+        case $running_now in *" $name "*) continue ;; esac
+        stop=$(rc_print_container_stop "$name")
+        if echo "$stop" | rc_is_between_steps; then
+          rc_answer "$key" "halted compose:$project ${stop#* }"
+        elif rc_was_container_stopped "$name" "$policy"; then
+          rc_answer "$key" "stopped $name $project"
+        fi
+        ;;
+    esac
+  done <"$rc_baseline.running"
+  if [ -n "$ended_units" ]; then
+    stopped_units=" $(rc_list_stopped_units $ended_units | tr '\n' ' ')"
+    for name in $ended_units; do
+      if rc_print_unit_stop "$name" | rc_is_between_steps; then
+        rc_answer "$key" "halted $name"
+      else
+        case $stopped_units in *" $name "*) rc_answer "$key" "stopped $name -" ;; esac
       fi
-      ;;
-  esac
-done <"$rc_baseline.running"
-if [ -n "$rc_ended_units" ]; then
-  rc_stopped_units=" $(rc_list_stopped_units $rc_ended_units | tr '\n' ' ')"
-  for rc_name in $rc_ended_units; do
-    if rc_print_unit_stop "$rc_name" | rc_is_between_steps; then
-      rc_answer "$1" "halted $rc_name"
-    else
-      case $rc_stopped_units in *" $rc_name "*) rc_answer "$1" "stopped $rc_name -" ;; esac
-    fi
-  done
-fi
-if "$rc_has_addresses"; then
-  rc_list_closed_addresses | while read -r rc_line; do rc_answer "$1" "closed $rc_line"; done
-fi
+    done
+  fi
+  if "$has_addresses"; then
+    rc_list_closed_addresses | while read -r line; do rc_answer "$key" "closed $line"; done
+  fi
+}
+
+rc_baseline=$rc_state/baseline-$1
+[ ! -f "$rc_baseline.running" ] || rc_report_losses "$1"

@@ -1,27 +1,29 @@
-# NAME ID NOTES LISTS_ADDRESSES: stores a baseline. What runs is listed only before the first request with this id.
+# Stores a baseline, and sets rc_baseline to the prefix of its files. What runs is listed only before the first request
+# with this id.
 rc_store_baseline() {
-  rc_baseline=$rc_state/baseline-$1 rc_baseline_id=''
-  [ ! -e "$rc_baseline.notes" ] || read -r rc_baseline_id _ <"$rc_baseline.notes"
-  if [ "$rc_baseline_id" != "$2" ]; then
+  local name="$1" id="$2" notes="$3" lists_addresses="$4" stored_id='' link
+  rc_baseline=$rc_state/baseline-$name
+  [ ! -e "$rc_baseline.notes" ] || read -r stored_id _ <"$rc_baseline.notes"
+  if [ "$stored_id" != "$id" ]; then
     {
       # systemd keeps a link for each active unit, so that listing them starts no process.
-      for rc_link in /run/systemd/units/invocation:*.service; do
-        [ ! -L "$rc_link" ] || [ -e "/run/systemd/transient/${rc_link#*:}" ] || printf 'unit %s\n' "${rc_link#*:}"
+      for link in /run/systemd/units/invocation:*.service; do
+        [ ! -L "$link" ] || [ -e "/run/systemd/transient/${link#*:}" ] || printf 'unit %s\n' "${link#*:}"
       done
       rc_describe_running_containers
-      if "$4"; then rc_list_fixed_addresses; fi
+      if "$lists_addresses"; then rc_list_fixed_addresses; fi
     } >"$rc_baseline.running" 3>&- 9>&-
     : >"$rc_baseline.steps"
   fi
-  printf '%s %s\n' "$2" "$3" >"$rc_baseline.notes"
+  printf '%s %s\n' "$id" "$notes" >"$rc_baseline.notes"
 }
 
-# began|ended: notes when steps run, because what is stopped at another time was stopped by someone else.
+# Notes when steps began or ended, because what is stopped at another time was stopped by someone else.
 # The times have their own file, because the date of the list of what runs says when the visit began.
 rc_note_steps() {
-  local boot=''
+  local event="$1" boot=''
   { read -r boot </proc/sys/kernel/random/boot_id; } 2>/dev/null
-  printf '%s %s %s\n' "$1" "$(date +%s.%N)" "$boot" >>"$rc_baseline.steps"
+  printf '%s %s %s\n' "$event" "$(date +%s.%N)" "$boot" >>"$rc_baseline.steps"
 }
 
 # Prints "address PROTOCOL ADDRESS:PORT UNIT" for the sockets that a service will open again after a restart. That leaves out ports that

@@ -23,7 +23,7 @@ export function keepOutput(file: string, to: string): string {
   return `(umask 077; tail -c ${BYTES_PER_SOURCE + 1} -- ${file} >${to}) 2>/dev/null`;
 }
 
-/** Defines `rc_keep_step_output`, and `rc_save_logs`, which saves the logs of a failure if the request has one. */
+/** Defines `rc_keep_step_output INDEX`, and `rc_save_logs`, which saves the logs of a failure if the request has one. */
 export function saveLogsFunctions({ failureLogs, steps }: ChangeRequest): string {
   if (failureLogs === undefined) return "rc_keep_step_output() { :; }\nrc_save_logs() { :; }";
   const { units, services, stacks, checks, secrets, isDue } = failureLogs;
@@ -44,7 +44,7 @@ ${sources.join("\n") || ":"}
 }
 rc_keep_step_output() {
 [ -z "$rc_detail" ] || printf '%s\\n' "$rc_detail" >>"$rc_log"
-${keepOutput('"$rc_log"', outputFile("step", "$rc_index"))}
+${keepOutput('"$rc_log"', outputFile("step", "$1"))}
 }
 rc_save_logs() {
 ${isDue ? "" : '[ -n "$rc_failed" ] || return 0'}

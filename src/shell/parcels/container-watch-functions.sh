@@ -1,24 +1,28 @@
 rc_ct_process() {
+  local process='{{.State.Status}} {{.State.Pid}} {{.RestartCount}} {{.State.ExitCode}}'
+  local health='{{if .State.Health}}{{.State.Health.Status}} {{.Config.Healthcheck.Interval}}{{end}}'
   rc_up_state='' rc_up_pid='' rc_up_again=0 rc_ct_health='' rc_ct_every=''
   # shellcheck disable=SC2046
-  set -- $(rc_ct_ask "$rc_up_name" '{{.State.Status}} {{.State.Pid}} {{.RestartCount}} {{.State.ExitCode}} {{if .State.Health}}{{.State.Health.Status}} {{.Config.Healthcheck.Interval}}{{end}}')
+  set -- $(rc_ct_ask "$rc_up_name" "$process $health")
   [ $# -ge 4 ] || return 0
   rc_up_state=$1 rc_up_pid=$2 rc_up_again=$3 rc_up_exit=$4 rc_ct_health=$5 rc_ct_every=$6
-  case $1 in running) rc_up_state=active ;; exited | dead | created) rc_up_state=inactive ;; esac
+  case $rc_up_state in running) rc_up_state=active ;; exited | dead | created) rc_up_state=inactive ;; esac
   rc_up_count_crashes 0 rc_judge_container_exit docker "$rc_up_name"
   [ "$rc_ct_health" != unhealthy ] || rc_up_state=unhealthy
 }
 
 rc_ct_sick() {
-  rc_up_logs=$(rc_ct logs --tail 3 "$rc_up_name" 2>&1 | tr '\n' '|')
-  rc_fail unhealthy "$rc_up_name: $1 (exit status ${rc_up_exit:-unknown})${rc_up_logs:+; its log ends with: $rc_up_logs}"
+  local why="$1" logs
+  logs=$(rc_ct logs --tail 3 "$rc_up_name" 2>&1 | tr '\n' '|')
+  rc_fail unhealthy "$rc_up_name: $why (exit status ${rc_up_exit:-unknown})${logs:+; its log ends with: $logs}"
 }
 
 rc_ct_lasts() {
-  rc_up_name=$1
+  local name="$1" seconds="$2"
+  rc_up_name=$name
   rc_ct_process
   rc_up_same=$rc_up_pid
-  sleep "$2"
+  sleep "$seconds"
   rc_ct_process
   if [ "$rc_up_state" = active ] && rc_up_has_lasted; then return 0; fi
   rc_ct_sick "the version before does not last either"

@@ -1,7 +1,12 @@
+# Sets rc_my_shared to a directory of this account, with a copy of the backup.
 rc_my_share_backup() {
-  [ -d "$1" ] || return 0
-  (umask 022; mkdir -p -- "$rc_payloads") && rc_my_shared=$(mktemp -d "$rc_payloads/state.XXXXXX") || return 1
-  cp -pPR -- "$1" "$rc_my_shared/before" && chmod 755 "$rc_my_shared/before" && chown -- "$2" "$rc_my_shared"
+  local backup="$1" account="$2"
+  [ -d "$backup" ] || return 0
+  (umask 022; mkdir -p -- "$rc_payloads") || return 1
+  rc_my_shared=$(mktemp -d "$rc_payloads/state.XXXXXX") || return 1
+  cp -pPR -- "$backup" "$rc_my_shared/before" || return
+  chmod 755 "$rc_my_shared/before" || return
+  chown -- "$account" "$rc_my_shared"
 }
 
 rc_my_unshare_backup() {

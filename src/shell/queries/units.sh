@@ -1,49 +1,50 @@
-# rc_units INDEX UNIT...: prints the properties of the units, as reported by the manager in $rc_manager.
+# INDEX UNIT...: prints the properties of the units, as reported by the manager in $rc_manager.
 rc_units() {
-  rc_index=$1 rc_uptime=''
+  local index="$1" number=0 unit_lines='' as_shown='' to_ask='' numbers='' shown line
   shift
-  rc_shown=$($rc_manager show --no-pager -p "$rc_properties" -- "$@" 2>/dev/null)
-  { read -r rc_uptime rc_rest </proc/uptime; } 2>/dev/null
-  printf 'manager %s %s\n%s\n' "$rc_index" "$rc_uptime" "$rc_shown"
-  rc_number=0 rc_unit_lines='' rc_files='' rc_numbers='' rc_true='' rc_scripts='' rc_script_states=''
+  rc_uptime='' rc_scripts='' rc_script_states=''
+  shown=$($rc_manager show --no-pager -p "$rc_properties" -- "$@" 2>/dev/null)
+  { read -r rc_uptime _ </proc/uptime; } 2>/dev/null
+  printf 'manager %s %s\n%s\n' "$index" "$rc_uptime" "$shown"
   IFS='
 '
   set -f
   # systemd promises no order of properties, only an empty line between units. Field splitting drops empty lines, so they get a dot.
-  for rc_line in $(printf '%s\n\n' "$rc_shown" | sed 's/^$/./'); do
-    if [ "$rc_line" != . ]; then
-      rc_unit_lines=$rc_unit_lines$rc_line$IFS
+  for line in $(printf '%s\n\n' "$shown" | sed 's/^$/./'); do
+    if [ "$line" != . ]; then
+      unit_lines=$unit_lines$line$IFS
       continue
     fi
-    rc_read_unit $rc_unit_lines
-    rc_unit_lines='' rc_number=$((rc_number + 1))
+    rc_read_unit $unit_lines
+    unit_lines='' number=$((number + 1))
     rc_note_if_failed "$rc_invocation"
     case "${rc_restarts:-0} $rc_active" in
-      *auto-restart* | [1-9]*) echo "exit $rc_number $(unset IFS; rc_judge_unit_exit "$rc_manager" "$rc_id")" ;;
+      *auto-restart* | [1-9]*) echo "exit $number $(unset IFS; rc_judge_unit_exit "$rc_manager" "$rc_id")" ;;
     esac
     if rc_select_server "$rc_pid"; then
-      rc_print_server "$rc_number" "$rc_pid"
-      echo "needs $rc_number $(unset IFS; rc_follow_units "$rc_needed_units" "$rc_id" $rc_manager | head -n 200 | paste -sd ' ' -)"
+      rc_print_server "$number" "$rc_pid"
+      echo "needs $number $(unset IFS; rc_follow_units "$rc_needed_units" "$rc_id" $rc_manager | head -n 200 | paste -sd ' ' -)"
     fi
-    case $rc_source in /etc/init.d/* | /etc/rc.d/init.d/*) rc_note_init_script "$rc_number" "${rc_source##*/}" ;; esac
+    case $rc_source in /etc/init.d/* | /etc/rc.d/init.d/*) rc_note_init_script "$number" "${rc_source##*/}" ;; esac
     # is-enabled stops at a unit whose file is gone, and runs init scripts for generated ones.
     case $rc_file in '' | /run/systemd/generator*) continue ;; esac
     [ -e "$rc_file" ] || continue
     if rc_is_as_shown "$rc_id"; then
-      rc_true="$rc_true $rc_number"
+      as_shown="$as_shown $number"
     else
-      rc_files="$rc_files \"\${$rc_number}\"" rc_numbers="$rc_numbers $rc_number"
+      to_ask="$to_ask \"\${$number}\"" numbers="$numbers $number"
     fi
   done
   set +f
   unset IFS
-  printf 'shown%s\n' "$rc_true"
-  [ -n "$rc_scripts$rc_numbers" ] || return 0
-  printf 'enabled%s\n%s' "$rc_scripts$rc_numbers" "$rc_script_states"
-  [ -z "$rc_files" ] || eval "$rc_manager is-enabled -- $rc_files" 2>/dev/null
+  printf 'shown%s\n' "$as_shown"
+  [ -n "$rc_scripts$numbers" ] || return 0
+  printf 'enabled%s\n%s' "$rc_scripts$numbers" "$rc_script_states"
+  [ -z "$to_ask" ] || eval "$rc_manager is-enabled -- $to_ask" 2>/dev/null
 }
 
 # systemd calls the unit of an init script "generated". It starts at boot if a multi-user runlevel links to the script.
+# Adds the unit to rc_scripts, and its state to rc_script_states.
 rc_note_init_script() {
   local number="$1" name="$2" state=disabled link
   set +f
@@ -56,48 +57,51 @@ rc_note_init_script() {
 "
 }
 
-# PROPERTY=VALUE...: parses the properties of one unit into variables.
+# PROPERTY=VALUE...: parses the properties of one unit into variables, and adds related services to rc_related.
 rc_read_unit() {
-  rc_id='' rc_active=/ rc_restarts='' rc_up='' rc_invocation='' rc_file='' rc_file_state='' rc_outdated='' rc_source='' rc_pid=0
-  for rc_line in "$@"; do
-    case $rc_line in
-      Id=*) rc_id=${rc_line#*=} ;;
-      ActiveState=*) rc_active=${rc_line#*=}$rc_active ;;
-      SubState=*) rc_active=$rc_active${rc_line#*=} ;;
-      NRestarts=*) rc_restarts=${rc_line#*=} ;;
-      ActiveEnterTimestampMonotonic=*) rc_up=${rc_line#*=} ;;
-      MainPID=*) rc_pid=${rc_line#*=} ;;
-      InvocationID=*) rc_invocation=${rc_line#*=} ;;
-      FragmentPath=*) rc_file=${rc_line#*=} ;;
-      SourcePath=*) rc_source=${rc_line#*=} ;;
-      UnitFileState=*) rc_file_state=${rc_line#*=} ;;
-      NeedDaemonReload=*) rc_outdated=${rc_line#*=} ;;
-      *.service*) case ,$rc_relations, in *",${rc_line%%=*},"*) rc_related="$rc_related ${rc_line#*=}" ;; esac ;;
+  local line
+  rc_id='' rc_active=/ rc_restarts='' rc_up='' rc_invocation='' rc_pid=0
+  rc_file='' rc_file_state='' rc_outdated='' rc_source=''
+  for line in "$@"; do
+    case $line in
+      Id=*) rc_id=${line#*=} ;;
+      ActiveState=*) rc_active=${line#*=}$rc_active ;;
+      SubState=*) rc_active=$rc_active${line#*=} ;;
+      NRestarts=*) rc_restarts=${line#*=} ;;
+      ActiveEnterTimestampMonotonic=*) rc_up=${line#*=} ;;
+      MainPID=*) rc_pid=${line#*=} ;;
+      InvocationID=*) rc_invocation=${line#*=} ;;
+      FragmentPath=*) rc_file=${line#*=} ;;
+      SourcePath=*) rc_source=${line#*=} ;;
+      UnitFileState=*) rc_file_state=${line#*=} ;;
+      NeedDaemonReload=*) rc_outdated=${line#*=} ;;
+      *.service*) case ,$rc_relations, in *",${line%%=*},"*) rc_related="$rc_related ${line#*=}" ;; esac ;;
     esac
   done
 }
 
 # Succeeds if the links on disk confirm the UnitFileState that the manager has cached.
 rc_is_as_shown() {
+  local unit="$1" state=disabled link
   [ "$rc_manager $rc_outdated" = 'systemctl no' ] || return 1
-  rc_links=disabled
   set +f
-  for rc_link in /etc/systemd/system/*.wants/"$1" /etc/systemd/system/*.requires/"$1"; do
-    [ ! -L "$rc_link" ] || rc_links=enabled
+  for link in /etc/systemd/system/*.wants/"$unit" /etc/systemd/system/*.requires/"$unit"; do
+    [ ! -L "$link" ] || state=enabled
   done
-  for rc_link in /etc/systemd/system/"$1" /run/systemd/system/"$1" /run/systemd/system/*/"$1"; do
-    [ ! -L "$rc_link" ] || rc_links=''
+  for link in /etc/systemd/system/"$unit" /run/systemd/system/"$unit" /run/systemd/system/*/"$unit"; do
+    [ ! -L "$link" ] || state=''
   done
   set -f
-  [ "$rc_links" = "$rc_file_state" ]
+  [ "$state" = "$rc_file_state" ]
 }
 
 rc_units_and_dependents() {
-  rc_related='' rc_dependents=''
+  local index="$1" dependents='' unit
+  rc_related=''
   rc_units "$@"
-  for rc_word in $rc_related; do
-    case " $* $rc_dependents " in *" $rc_word "*) continue ;; esac
-    case $rc_word in *.service) rc_dependents="$rc_dependents $rc_word" ;; esac
+  for unit in $rc_related; do
+    case " $* $dependents " in *" $unit "*) continue ;; esac
+    case $unit in *.service) dependents="$dependents $unit" ;; esac
   done
-  [ -z "$rc_dependents" ] || rc_units "$1+" $rc_dependents
+  [ -z "$dependents" ] || rc_units "$index+" $dependents
 }

@@ -1,35 +1,37 @@
 # Reports the updates in the package lists that the node already has. It fetches nothing, and writes no cache or log.
 # The key is the stamp of an earlier answer. If that still holds, the updates are not listed again.
-rc_updates_key=$1
-rc_updates_say() { while IFS= read -r rc_line; do rc_answer "$rc_updates_key" "$rc_line"; done; }
 
 rc_updates_apt() {
+  local earlier_stamp="$1" lists stamp text
   set -- /var/lib/apt/lists/*_Packages*
   [ -e "$1" ] || return 0
   # A list has the server's modification time, so its change time says when it was fetched.
   set -- "$@" /var/lib/apt/lists/*Release /var/lib/apt/periodic/update-success-stamp
   grep -qx changed "$rc_state/apt-sources" || set -- "$@" "$rc_state/apt-sources"
-  rc_updates_lists=$(stat -c %Z "$@" | sort -n | tail -n 1)
-  rc_updates_stamp=$(find /var/lib/dpkg/status /var/lib/apt/lists /etc/apt -type f -printf '%p %s %C@\n' | sort | cksum | tr -d ' ')
-  if [ "$rc_updates_stamp" = "$rc_updates_key" ]; then
+  lists=$(stat -c %Z "$@" | sort -n | tail -n 1)
+  stamp=$(find /var/lib/dpkg/status /var/lib/apt/lists /etc/apt -type f -printf '%p %s %C@\n' | sort | cksum | tr -d ' ')
+  if [ "$stamp" = "$earlier_stamp" ]; then
     echo unchanged
   else
-    rc_updates_text=$(rc_list_apt_updates) || return 0
-    printf '%s\n' "$rc_updates_text" | cut -s -d ' ' -f 1-4
+    text=$(rc_list_apt_updates) || return 0
+    printf '%s\n' "$text" | cut -s -d ' ' -f 1-4
   fi
   rc_updates_sources
-  echo "stamp $rc_updates_stamp"
-  echo "lists $rc_updates_lists"
+  echo "stamp $stamp"
+  echo "lists $lists"
 }
 
 # Prints where each source is declared, and either that its lists are missing or expired, or when it is last known to have been refreshed.
 # apt leaves no trace of a refresh that fails, nor of one that finds nothing new. So that time is when any list of the same repository
 # changed, or when rollcall refreshed all sources.
 rc_updates_sources() {
+  local list expiry
   {
-    for rc_updates_list in /var/lib/apt/lists/*Release; do
-      rc_updates_until=$(sed -n 's/^Valid-Until: //p; /^ /q' "$rc_updates_list")
-      if [ -n "$rc_updates_until" ] && [ "$(date -d "$rc_updates_until" +%s)" -lt "$(date +%s)" ]; then echo "expired ${rc_updates_list%_*}_"; fi
+    for list in /var/lib/apt/lists/*Release; do
+      expiry=$(sed -n 's/^Valid-Until: //p; /^ /q' "$list")
+      if [ -n "$expiry" ] && [ "$(date -d "$expiry" +%s)" -lt "$(date +%s)" ]; then
+        echo "expired ${list%_*}_"
+      fi
     done
     stat -c 'list %n %Z' /var/lib/apt/lists/*Release /var/lib/apt/lists/*_Packages* | sed 's/_[^_]* \([0-9]*\)$/_ \1/'
     grep -qx changed "$rc_state/apt-sources" || stat -c 'refreshed %Z' "$rc_state/apt-sources"
@@ -59,13 +61,15 @@ rc_updates_sources() {
 }
 
 rc_updates_dnf() {
-  rc_updates_logs=$(mktemp -d) || return 0
-  set -- timeout 60 dnf -C -q "--setopt=logdir=$rc_updates_logs" '--setopt=*.skip_if_unavailable=false' repoquery --upgrades --latest-limit 1
-  rc_updates_text=$("$@" --qf 'update %{name} %{evr} other\n' && "$@" --security --qf 'security %{name}\n') && {
-    printf '%s\n' "$rc_updates_text"
+  local logs text
+  logs=$(mktemp -d) || return 0
+  set -- timeout 60 dnf -C -q "--setopt=logdir=$logs" '--setopt=*.skip_if_unavailable=false' \
+    repoquery --upgrades --latest-limit 1
+  text=$("$@" --qf 'update %{name} %{evr} other\n' && "$@" --security --qf 'security %{name}\n') && {
+    printf '%s\n' "$text"
     echo "lists $(stat -c %Y /var/cache/dnf/*/repodata/* | sort -n | tail -n 1)"
   }
-  rm -rf "$rc_updates_logs"
+  rm -rf "$logs"
 }
 
 {
@@ -74,10 +78,10 @@ rc_updates_dnf() {
     echo manager
     # apt offers no update for a package whose newest version is half installed.
     rc_my_unfinished | sed 's/^[^ ]*/unfinished/; 500q'
-    rc_updates_apt
+    rc_updates_apt "$1"
   elif command -v dnf >/dev/null; then
     echo manager
     # dnf 5 has other options, and a locked release never shows a fix. Their updates stay unknown.
     [ /usr/bin/dnf -ef /usr/bin/dnf5 ] || rc_is_release_locked || rc_updates_dnf
   fi
-} | rc_updates_say
+} | while IFS= read -r rc_line; do rc_answer "$1" "$rc_line"; done
