@@ -1,6 +1,6 @@
 rc_my_step() {
   local seconds="$1" shell="$2" login="$3" parcel="$4" node="$5" digest="$6" round_start="$7" home uid
-  PARCEL=$parcel NODE=$node STATE=${rc_my_shared:-$rc_state/undo/parcel:$parcel} PAYLOAD=''
+  PARCEL=$parcel NODE=$node STATE=${rc_my_backup_copy:-$rc_state/undo/parcel:$parcel} PAYLOAD=''
   [ "$digest" = none ] || PAYLOAD=$rc_payloads/$digest
   export PARCEL NODE STATE PAYLOAD
   if [ -n "${round_start-}" ]; then export ROUND_START="$round_start"; else unset ROUND_START; fi

@@ -36,6 +36,21 @@ describe("a parcel", () => {
     expect(fleet.repository.git("grep", "-h", "evidence", "observed")).toContain('"as wanted x');
     expect(fleet.repository.git("grep", "-h", "-o", "evidence.*", "observed").length).toBeLessThan(3 * 450);
   });
+
+  it("finds its backup in $STATE if the file is in a directory that others can write", async () => {
+    const node = fleet.canary;
+    await node.exec("mkdir -m 775 /srv/team; echo old >/srv/team/notes");
+    fleet.merge("shared", {
+      targets: [node.name],
+      nodes: [node.name],
+      apply: 'cp "$STATE/before/srv/team/notes" /srv/team/notes.old',
+      verify: "test -e /srv/team/notes.old",
+      backup: ["/srv/team/notes"],
+      rollback: "rm -f /srv/team/notes.old",
+    });
+    const run = await fleet.repository.rollcall("reconcile");
+    expect([run.code, (await node.exec("cat /srv/team/notes.old")).stdout], run.stdout).toEqual([0, "old\n"]);
+  });
 });
 
 /** A wrapper that blocks on call number /root/turn until /root/go is written. */
