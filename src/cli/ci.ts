@@ -89,7 +89,7 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
     .option("--shard <name>", "apply one job's part of a wave")
     .option("--wave <name>", "record the results of a wave's jobs, and start nothing")
     .option("--cancelled", "with --wave: a job was cancelled, so start no further run")
-    .option("--outputs-missing", "with --wave: the runner dropped a job output, so release the lock and fail")
+    .option("--outputs-missing", "with --wave: the runner dropped a job output, so free the lock and fail")
     .option("--after-cancel", "comment where a canceled run stopped; contacts no node")
     .option("--replan", "afterwards, plan the open pull requests again whose plan this run has outdated")
     .option(...SCHEDULE)

@@ -21,7 +21,7 @@ export function addWorkflows(program: Command, run: ActionWrapper): void {
     .option("--rehearse", "add the workflows that rehearse each pull request; later calls keep them", false)
     .option(
       "--action <action>",
-      "OWNER/rollcall@COMMIT to use (default: this version's release, or else a copy pushed to your repository)",
+      "OWNER/rollcall@COMMIT to use (default: this version's published action, or else a copy pushed to your repository)",
     )
     .action(
       run(async (fleet, options: { write: boolean; rehearse: boolean; action?: string }) => {

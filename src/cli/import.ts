@@ -60,7 +60,7 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
         if (settings.some((setting) => setting.length === 0)) return usage("-e takes NAME=VALUE");
         const { DISTRIBUTION_NAMES, factsOfSystem } = await import("../tools/ansible-import/playbooks/systems.ts");
         if (flags.system?.some((name) => factsOfSystem(name) === undefined))
-          return usage(`--system takes NAME or NAME-RELEASE, where NAME is one of ${DISTRIBUTION_NAMES.join(", ")}`);
+          return usage(`--system takes NAME or NAME-VERSION, where NAME is one of ${DISTRIBUTION_NAMES.join(", ")}`);
         const { ansibleSource } = await import("../adapters/files/ansible-source.ts");
         const { readInventoryFiles } = await import("../adapters/files/inventory-files.ts");
         const { runImportPlaybooks } = await import("../tools/ansible-import/commands/import-playbooks.ts");

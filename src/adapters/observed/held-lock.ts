@@ -17,7 +17,7 @@ export interface LockPorts {
   readonly alone: <T>(work: () => Promise<T>) => Promise<T>;
 }
 
-const RELEASED = "none, it was released";
+const RELEASED = "none, it was freed";
 
 export function releasedLockRecord(record: LockRecord): LockRecord {
   return { ...record, holder: null, process: null };

@@ -72,5 +72,5 @@ export function describeLockHolder(seen: ObservedLock): string {
   if (seen.kind === "absent") return "nobody, its branch was deleted";
   if (seen.kind === "damaged") return "unknown, the lock's record cannot be read";
   const { holder, run_id, taken_at } = seen.record;
-  return holder === null ? `none, it was released after run ${run_id}` : `${holder} (run ${run_id}, since ${taken_at})`;
+  return holder === null ? `none, it was freed after run ${run_id}` : `${holder} (run ${run_id}, since ${taken_at})`;
 }

@@ -101,7 +101,7 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
   "package-owned":
     "A package of the system brought this program and would replace it again. Upgrade the package with a role, or install the program elsewhere.",
   "package-unknown":
-    "No source of the node has this package or version. Check the name, the release and apt-get update.",
+    "No source of the node has this package or version. Check the name, the distribution's version and apt-get update.",
   "parent-missing": "The parent directory does not exist. Declare it above the file.",
   "rate-limited":
     "The authority refuses further orders for now. Retry the rollout after the time that the message names.",

@@ -88,5 +88,5 @@ export const PENDING_REASON_EXPLANATIONS: Readonly<Record<PendingReason, string>
   paused: "An operator paused the rollout. To continue: rollcall rollout resume UNIT.",
   canceled: "An operator canceled the rollout. To restart it: rollcall rollout start UNIT.",
   due: "The next run applies it.",
-  leaving: "The node no longer has the role, and the next run releases what it left there.",
+  leaving: "The node no longer has the role, and the next run stops managing what it left there.",
 };

@@ -45,7 +45,7 @@ function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<stri
     describeActionEvent(rollout, event) ??
     describeEvent(
       event,
-      isLeaving ? (isContinuousUnit(rollout.slice(0, rollout.lastIndexOf("@"))) ? "released" : "rolled back") : null,
+      isLeaving ? (isContinuousUnit(rollout.slice(0, rollout.lastIndexOf("@"))) ? "unassigned" : "rolled back") : null,
     );
   if (description === null) return null;
   const { at, actor } = event;
@@ -56,7 +56,7 @@ function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<stri
  * Describes an event, or returns null if it is not worth showing. `left` is the word for a removal, or null if the unit
  * is being applied.
  */
-function describeEvent(event: RolloutEvent, left: "released" | "rolled back" | null): string | null {
+function describeEvent(event: RolloutEvent, left: "unassigned" | "rolled back" | null): string | null {
   switch (event.event) {
     case "created":
       return `${left === null ? "started" : `to be ${left}, started`} by ${event.created_by}: ${abbreviateList(event.targets.map(({ node }) => node))}, generation ${event.generation}${event.commit === null ? ", not merged" : `, commit ${event.commit.slice(0, 7)}`}`;

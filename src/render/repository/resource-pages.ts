@@ -42,7 +42,7 @@ ${markdownTable(
   SEVERITIES.map((severity) => [inlineCode(severity), ...SEVERITY_ROWS[severity]]),
 )}
 
-A resource that rollcall created and that no role of the node declares any more is *released*: a \`warn\` whose first reason is
+A resource that rollcall created and that no role of the node declares any more is no longer managed: a \`warn\` whose first reason is
 \`released\`. It is kept unless its role has \`on_release: remove\`. Even then, what existed on the node before stays. A kept resource is reported until the next
 apply of its role, and a kept [login](../../guides/access.md#removing-a-person) until it is gone.
 

@@ -86,7 +86,7 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
       const story = stories[index] ?? "";
       return story === "" || story === stories[index + 1] ? [heading] : [heading, story];
     }),
-    ...releasedLines(view, paint),
+    ...unmanagedLines(view, paint),
     ...quietLines(quiet, paint),
     "",
     summary(view),
@@ -97,8 +97,8 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** Lists roles that this run released from their last nodes, since they no longer appear as units. */
-function releasedLines({ units, outcomes }: ReconcileView, paint: Paint): readonly string[] {
+/** Lists roles that this run took off their last nodes, since they no longer appear as units. */
+function unmanagedLines({ units, outcomes }: ReconcileView, paint: Paint): readonly string[] {
   const known = new Set(units.map(({ unit }) => unit));
   const gone = groupBy(
     outcomes.filter(({ unit }) => !known.has(unit)),
@@ -106,7 +106,7 @@ function releasedLines({ units, outcomes }: ReconcileView, paint: Paint): readon
   );
   return [...gone].flatMap(([unit, own]) => [
     ...wrapAndIndent(
-      `released: ${unit} from ${formatNodeNames([...new Set(own.map(({ node }) => node))].sort())}`,
+      `no longer managed: ${unit} on ${formatNodeNames([...new Set(own.map(({ node }) => node))].sort())}`,
       "",
       paint.dim,
     ),

@@ -72,7 +72,7 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
 
 function refuseLegacy(files: ObservedFiles): void {
   if (isLegacyState(files))
-    throw needsMigration("the observed state was written by the first release of rollcall", formatCommand("migrate"));
+    throw needsMigration("the observed state was written by the early 0.1.0 of rollcall", formatCommand("migrate"));
 }
 
 function needsMigration(message: string, hint: string): RefusedError {

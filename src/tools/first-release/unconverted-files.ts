@@ -65,7 +65,7 @@ export async function withMigrationAdvice(
   );
 }
 
-const ADVICE = `To convert a fleet of the first release, run: ${formatCommand("migrate")}`;
+const ADVICE = `To convert a fleet of the early 0.1.0, run: ${formatCommand("migrate")}`;
 
 function nameOf({ code, file, key }: Diagnostic): string {
   return [code, file, key].join("\n");

@@ -6,7 +6,7 @@
 - name: so does one whose declaration is deleted
   fleet: n1 n2 d1 | a
   steps:
-    - { do: [delete or restore a, reconcile], exit: 0, waves: n1 | d1 | n2, changed: "", owned: "", says: ["released: a from d1 n1 n2"] }
+    - { do: [delete or restore a, reconcile], exit: 0, waves: n1 | d1 | n2, changed: "", owned: "", says: ["no longer managed: a on d1 n1 n2"] }
     - { do: reconcile, asked: "", commits: 0 }
 - name: its files go where it says remove
   fleet: n1 n2 d1 | a | remove

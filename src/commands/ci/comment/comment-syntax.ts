@@ -92,7 +92,7 @@ export const COMMENT_SYNTAX = {
   start: signal(
     "start",
     "",
-    "release a rolled-back role again, restart a canceled rollout, or begin a round of a recurring parcel",
+    "end the hold of a rolled-back role, restart a canceled rollout, or begin a round of a recurring parcel",
   ),
   retry: signal("retry", "[NODE…]", "retry the failed nodes, or the nodes named"),
   skip: signal("skip", 'NODE… --reason "…"', "parcels only: continue without these nodes; recorded as an override"),

@@ -87,7 +87,7 @@ it("log records a manual change on a node once, and past boards show it as drift
   expect(await then(fleet.refs.observed)).toMatchObject([[{ applied: NAMES, oldest_read: visited }], { items: [] }]);
 });
 
-it("log reports a role that was removed from a node as released, not applied", async () => {
+it("log reports a role that was removed from a node as unassigned, not applied", async () => {
   const fleet = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "one\n"));
   await fleet.reconcile();
   const file = JSON.parse(fleet.files["roster/nodes/n2.yaml"] ?? "");
@@ -95,9 +95,9 @@ it("log reports a role that was removed from a node as released, not applied", a
   await fleet.reconcile();
   const { entries } = (await fleet.log("role:web")).document as { entries: { node: string | null; what: string }[] };
   const [end, begin] = entries.filter(({ node }) => node === null);
-  expect(entries.filter(({ node }) => node === "n2").map(({ what }) => what)).toEqual(["released", "applied"]);
+  expect(entries.filter(({ node }) => node === "n2").map(({ what }) => what)).toEqual(["unassigned", "applied"]);
   expect([end?.what, begin?.what]).toEqual([
-    "released on all of them",
-    expect.stringMatching(/^to be released, started by/),
+    "unassigned on all of them",
+    expect.stringMatching(/^to be unassigned, started by/),
   ]);
 });

@@ -115,14 +115,14 @@ generation 42 at cccccccccccc: nothing to do
     expect(told.split("no such port")).toHaveLength(2);
   });
 
-  it("reports a role that was released from all nodes", () => {
+  it("reports a role that was taken off all nodes", () => {
     const outcomes = ["web-01", "db-01"].map((node) => ({
       unit: "role:edge",
       node,
       outcome: "converged" as const,
       message: "",
     }));
-    expect(text({ units: [unit("role:host")], outcomes })).toContain("released: role:edge from db-01 web-01\n");
+    expect(text({ units: [unit("role:host")], outcomes })).toContain("no longer managed: role:edge on db-01 web-01\n");
   });
 
   it("omits a role that no node has, and suggests audit when there is nothing to do", () => {
