@@ -48,7 +48,8 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "conflicting-resources": "Two roles of one node want the same thing differently. Declare it in one of them.",
   "creates-missing": "Nothing says when the command must run. Add unless:, creates: or run_on:.",
   "cut-by-comment": "YAML takes ' #' for a comment, and the rest of the line was lost. Quote the line.",
-  deprecated: "An earlier version of rollcall used this key or value. It is still accepted, and the hint names its replacement.",
+  deprecated:
+    "An earlier version of rollcall used this key or value. It is still accepted, and the hint names its replacement.",
   "duplicate-id": "Two resources of a role have the same id. Rename one.",
   "duplicate-key": "A key appears twice, often left by a merge. Keep one.",
   "duplicate-machine-id": "Two nodes have one machine_id: a clone, or an old file of a renamed node.",
