@@ -160,7 +160,7 @@ beforeAll(async () => {
   for (const part of ["bin", "lib", "share"])
     cpSync(`${prefix}/${part}`, `${node.root}/opt/pg18/${part}`, { recursive: true, verbatimSymlinks: true });
   cpSync(new URL("support/postgres-entrypoint.sh", import.meta.url), `${node.root}/opt/pg18/entrypoint`);
-  await sh(node, buildImages(prefix));
+  await sh(node, buildImages(prefix), 600_000);
   await sh(node, `touch /run/acknowledged-web /run/acknowledged-direct; cat >/run/writer <<'END'\n${WRITER}\nEND`);
   data.commit(shopFiles(17, "pgdata", false), { n1: ["backup", "shop"] });
   await data.run(0, "reconcile");

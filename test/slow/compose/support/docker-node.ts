@@ -15,8 +15,8 @@ export interface Container {
 }
 
 /** Runs a script on the node as root, and returns its output. Every command in it must succeed. */
-export async function sh(node: FleetNode, script: string): Promise<string> {
-  const { code, stdout, stderr } = await node.exec(`set -e\n${script}`, { timeoutMs: 120_000 });
+export async function sh(node: FleetNode, script: string, timeoutMs = 120_000): Promise<string> {
+  const { code, stdout, stderr } = await node.exec(`set -e\n${script}`, { timeoutMs });
   if (code !== 0) throw new Error(`${node.name}: exit ${code}: ${stderr}${stdout}\n${script}`);
   return stdout.trim();
 }

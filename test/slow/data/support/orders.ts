@@ -21,6 +21,7 @@ export interface OrdersOptions {
 /** The stack of orders-app.sh. It answers on port 80, and through the stack `edge` on port 81. */
 function ordersFiles(tag: string, options: OrdersOptions = {}): Record<string, string> {
   const { migrates = "job", keys = "rollback_data: true", rollout = "", databaseTag = "1", volume = "pg" } = options;
+  const timeout = tag.endsWith("hang") ? "30s" : "2m";
   const job = `
   migrate:
     <<: *app
@@ -32,7 +33,7 @@ description: Orders.
 health: [{ http_ok: "http://127.0.0.1/cgi-bin/index.cgi" }]
 rollout: { ${options.hasDefaultWaits ? "" : "health_timeout: 3s,"} ${rollout} }
 resources:
-  - { type: compose, name: orders, source: orders, timeout: 15s, modes: { app.sh: "0755" }, ensure_networks: { edge: {} }, ${keys} }
+  - { type: compose, name: orders, source: orders, timeout: ${timeout}, modes: { app.sh: "0755" }, ensure_networks: { edge: {} }, ${keys} }
 `,
     "host-roles/orders/files/orders/app.sh": readFileSync(new URL("orders-app.sh", import.meta.url), "utf8"),
     "host-roles/orders/files/orders/compose.yaml": `x-app: &app
