@@ -5,9 +5,11 @@ import { loadDesired } from "../../desired/load-desired.ts";
 import { loadWithPeers } from "../../desired/with-peers.ts";
 import { ownerOf, rolloutId, unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { attemptsOf } from "../../plan/releases/attempts.ts";
 import { renderAlike, renderingOf } from "../../plan/releases/rendering.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
 import type { UnitReverter } from "../../units/contract.ts";
 import { MergeHistory, type Search, WITHOUT_GITHUB } from "../ci/status/merge-history.ts";
 import type { Ports } from "../ports.ts";
@@ -64,6 +66,33 @@ export async function findChangeOutsideRoleFiles(
     const states = [loadWithPeers(before, after, name)?.state ?? had, has] as const;
     if (nodesIn(states[0]).length > 0 && nodesIn(has).length > 0 && !renderAlike(states, unit, nodesIn(has)))
       return { why: `the last change of ${unit} is a value outside the role`, commits: [commit] };
+  }
+  return null;
+}
+
+/** Detects a role that fails on a node which has verified its present files, with other secrets or peers. */
+export async function findFailureOutsideRoleFiles(
+  { unit, name, earlier, observedState }: RevertedUnit,
+  now: DesiredFiles,
+  ports: HistoryPorts,
+): Promise<RevertAmbiguity | null> {
+  const attempts = attemptsOf(observedState.rollouts, unit);
+  const failed = attempts.findLast(({ result }) => result === "failed");
+  if (failed === undefined) return null;
+  const digestIn = (files: DesiredFiles): string | undefined => {
+    const { state } = loadDesired(files);
+    return state === null ? undefined : assignmentIn(state, unit, failed.node)?.digest;
+  };
+  const resultOf = (digest: string | undefined) =>
+    attempts.findLast((one) => one.node === failed.node && one.digest === digest)?.result;
+  if (resultOf(digestIn(now)) !== "failed") return null;
+  const commits: string[] = [];
+  for await (const { commit, before, after } of changesOf({ units: [unit] }, ports)) {
+    if (earlier.content(name, before) !== earlier.content(name, after)) return null;
+    const digest = digestIn(before);
+    if (digest !== digestIn(after)) commits.push(commit);
+    if (resultOf(digest) === "verified")
+      return { why: `${unit} worked on ${failed.node} until a secret or another value outside it changed`, commits };
   }
   return null;
 }

@@ -30,7 +30,12 @@ import { runEdit } from "./edit-result.ts";
 import { withReplacedRoles } from "./replaced-roles.ts";
 import { type RevertWithRemovals, withRemovedAdditions } from "./revert-additions.ts";
 import type { RevertAmbiguity, RevertedUnit } from "./revert-ambiguity.ts";
-import { findChangeOutsideRoleFiles, findDoubtfulReplacement, findDoubtfulVersion } from "./revert-ambiguity.ts";
+import {
+  findChangeOutsideRoleFiles,
+  findDoubtfulReplacement,
+  findDoubtfulVersion,
+  findFailureOutsideRoleFiles,
+} from "./revert-ambiguity.ts";
 import { describeEditedHeirs, describeHoldsAfter, guardRevert, type RevertRemark } from "./revert-guards.ts";
 import { joinWrites, onlyPaths, type RevertWrites, revertRange } from "./revert-range.ts";
 import { withReleasesUndone } from "./revert-releases.ts";
@@ -352,7 +357,9 @@ function ambiguous({ why, commits }: RevertAmbiguity): Refused {
 /** Finds the commit to restore: that of the last verified release, or else the one before the unit's latest change. */
 async function sourceOf(ports: RevertPorts, now: DesiredFiles, reverted: RevertedUnit): Promise<Source | Refused> {
   const { unit, name, earlier, observedState } = reverted;
-  const elsewhere = await findChangeOutsideRoleFiles(reverted, now, ports);
+  const elsewhere =
+    (await findFailureOutsideRoleFiles(reverted, now, ports)) ??
+    (await findChangeOutsideRoleFiles(reverted, now, ports));
   if (elsewhere !== null) return ambiguous(elsewhere);
   const release = await findLastGoodRelease(ports, now, unit, observedState);
   if (release !== undefined) {

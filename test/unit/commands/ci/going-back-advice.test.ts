@@ -66,6 +66,21 @@ describe("after a change that is no release, a rollback changes nothing and offe
 });
 
 it.each([
+  ["has had one release", ["one"]],
+  ["has had two", ["one", "two"]],
+])("after a wrong secret has failed, the revert of a role that %s names that commit", async (_, tags) => {
+  const team = await newTeam();
+  await release(team, encrypted(team, "correct-horse"));
+  for (const tag of tags) await release(team, login(tag));
+  await team.land(encrypted(team, "mistyped"), { faults: [failsOn(STAGING)] });
+  const issue = incident(team);
+  const { reply } = await command(team, issue, "/rollcall revert role:cart", 1);
+  expect(offers(reply)[0]).toBe(`/rollcall revert ${team.git.main.slice(0, 12)}`);
+  await landBranch(team, (await command(team, issue, offers(reply)[0])).branch);
+  expect(team.read(STAGING, "/etc/cart")).toBe(`${tags.at(-1)} correct-horse 3`);
+});
+
+it.each([
   ["during its hold", false],
   ["after its revert", true],
 ])("a rollback that is repeated %s says that nothing changed, and offers to go further", async (_, isReverted) => {
