@@ -82,12 +82,15 @@ export class NodeRestore {
     }
     const repository = new NodeRepository(observed.work.target, this.#run);
     if (isEmpty) return this.#startEmpty(selected, repository);
-    if (installedBackup(observed.facts) === null)
+    if (installedBackup(observed.facts) === null) {
+      // What holds a move also keeps the backup from a new node.
+      if (this.#order.from !== null) this.#visits.needFreeWay(new Set(selected.map(({ role }) => role.unit)), false);
       return {
         ...this.#result(selected.map(withoutSnapshot), null),
         notes: ["its backup is not installed, so nothing was restored"],
         lacksBackup: true,
       };
+    }
     const source = await this.#openSource(selected);
     const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });
     if (source !== null) this.#visits.needFreeWay(new Set(planned.map(({ data }) => data.role.unit)), !dryRun);

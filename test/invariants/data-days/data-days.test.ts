@@ -14,6 +14,7 @@ class Days {
   readonly #retired: ShopNode[] = [];
   readonly #random: () => number;
   #count = 0;
+  #isFrozen = false;
 
   constructor(seed: number) {
     this.#random = randomNumbers(seed * 7919);
@@ -39,11 +40,20 @@ class Days {
     this.#takeOrders();
     for (let day = 0; day < 4; day++) {
       for (let count = this.#pick([1, 1, 2]); count > 0; count--) this.#happen();
+      if (!this.#isFrozen && this.#pick([true, false, false])) await this.#setFreeze(true);
       fleet.merge();
       await this.#run(this.#pick(["reconcile", "reconcile", "apply", "audit"]));
       await this.#run("reconcile");
       if (this.#pick([true, true, false]) || day === 3) await this.#recover();
     }
+  }
+
+  async #setFreeze(isFrozen: boolean): Promise<void> {
+    const { desk } = this.#fleet;
+    const { exit, text } = await (isFrozen ? desk.freeze("an incident") : desk.unfreeze());
+    expect(exit, text).toBe(0);
+    this.story.push(text);
+    this.#isFrozen = isFrozen;
   }
 
   #machine({ name }: ShopNode): unknown {
@@ -101,13 +111,14 @@ class Days {
     }
   }
 
-  /** Types the first command that the board prints, until nothing waits. */
+  /** Types the first command that the board prints, until nothing waits. A freeze ends only once no restore is offered. */
   async #recover(): Promise<void> {
     const fleet = this.#fleet;
     let answer = await fleet.desk.board();
     for (let tries = 0; answer.exit !== 0 || !answer.text.includes("units applied"); tries++) {
       expect(tries, answer.text).toBeLessThan(24);
       const [command] = /rollcall restore .*?--reason/.exec(answer.text) ?? [];
+      if (command === undefined && this.#isFrozen) await this.#setFreeze(false);
       if (command === undefined) await this.#run("reconcile");
       const result = command === undefined ? null : await this.#restore(command);
       answer = result?.exit === 2 ? result : await fleet.desk.board();
