@@ -2,7 +2,7 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
-import { noteLostResources } from "../../plan/drift/lost-resources.ts";
+import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Isolation } from "../isolation/isolation.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";

@@ -4,7 +4,6 @@ import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf, parseUnit, unitOfOwner } from "../../model/unit.ts";
 import { isSecretChange } from "../../observed/recorded-items.ts";
 import { compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
-import { noteLostResources, wasLost } from "../../plan/drift/lost-resources.ts";
 import { faultsNotedAs, planBaseline, REVOKES_ACCESS } from "../../plan/isolation/baseline-notes.ts";
 import { earlierFaultsOf, faultsOf, faultsOfHalted } from "../../plan/isolation/faults.ts";
 import { revokesAccess } from "../../plan/isolation/revokes-access.ts";
@@ -82,8 +81,7 @@ export class Isolation {
     this.#guarded = guarded;
     const found = this.compare(before);
     this.#rotating = new Set(found.flatMap(({ role, item }) => (isSecretChange(item) ? role.name : [])));
-    const lost = noteLostResources([], earlier, digest).instances;
-    const faults = found.flatMap((entry) => (wasLost(entry, lost) ? [] : earlierFaultsOf(entry, facts)));
+    const faults = found.map((entry) => ({ entry, faults: earlierFaultsOf(entry, facts) }));
     const { baselineName: name, answersForBoot, changesUnit } = this.#policy;
     const { bootId } = facts.identity;
     const attempt = { digest, earlier, runId: run.runId, bootId, startedAt, answersForBoot };

@@ -11,8 +11,8 @@ import type { Marker, Proof, VerificationGrade } from "../../model/observed/mark
 import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { noteLostResources } from "../../plan/drift/lost-resources.ts";
 import { ownedResource } from "../../plan/drift/released.ts";
+import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";

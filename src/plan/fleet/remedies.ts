@@ -3,7 +3,7 @@ import { type Advice, DISCARDS_WRITES, type NextStep } from "../../model/next-st
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
-import { hasLostResources } from "../drift/lost-resources.ts";
+import { hasLostResources } from "../isolation/lost-resources.ts";
 import { attemptsOf } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";

@@ -3,6 +3,7 @@ import type { Baseline } from "../../model/node/baseline.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { Unit } from "../../units/contract.ts";
 import { changeNote } from "../drift/stored-attempts.ts";
+import { type FaultyResource, withoutLostResources } from "./lost-resources.ts";
 
 // The notes of a baseline are words of the form KIND:HASH.
 //
@@ -37,16 +38,14 @@ export function baselineName({ id, kind, repeats, action }: Unit): string {
   return repeats ? id : kind;
 }
 
-/** Decides which of the `faults` that a node has now are not the doing of this change, or of an earlier attempt at it. */
-export function planBaseline(faults: readonly string[], stored: Notes | null, attempt: BaselineAttempt): Notes {
+/** Decides which of the faults that a node has now are not the doing of this change, or of an earlier attempt at it. */
+export function planBaseline(found: readonly FaultyResource[], stored: Notes | null, attempt: BaselineAttempt): Notes {
   const { digest, earlier, runId, bootId, startedAt, unrelated = [] } = attempt;
   const change = changeNote(digest, earlier);
   const isRetry = earlier?.digest === digest && earlier.result !== "converged" && stored?.notes.includes(change);
-  const lost = faultsNotedAs("lost", isRetry ? stored : null);
+  const { faults, keptNotes } = withoutLostResources(found, attempt, isRetry && stored ? stored.notes : []);
   const continued = isRetry && stored !== null && wasInterrupted(stored, attempt) ? stored : null;
-  const tolerated = continued
-    ? [...new Set([...faultsNotedAs("tolerated", continued), ...unrelated])]
-    : faults.filter((one) => !lost.has(one));
+  const tolerated = continued ? [...new Set([...faultsNotedAs("tolerated", continued), ...unrelated])] : faults;
   const orphaned = findOrphanedFaults(faults, stored, attempt);
   return {
     id: continued?.id ?? hashOf(`${runId} ${digest} ${startedAt.toISOString()}`),
@@ -57,7 +56,7 @@ export function planBaseline(faults: readonly string[], stored: Notes | null, at
       ...(attempt.revokes || (isRetry && stored?.notes.includes(REVOKES_ACCESS)) ? [REVOKES_ACCESS] : []),
       ...tolerated.map((fault) => `tolerated:${fault}`),
       ...orphaned.map((fault) => `orphaned:${fault}`),
-      ...[...lost].map((fault) => `lost:${fault}`),
+      ...keptNotes,
     ],
   };
 }
@@ -81,7 +80,7 @@ function wasInterrupted({ notes }: Notes, { earlier, bootId, answersForBoot }: B
   return earlier.failures > 0 || notes.includes(`run:${hashOf(earlier.run_id)}`);
 }
 
-export function faultsNotedAs(kind: "tolerated" | "lost" | "orphaned", baseline: Notes | null): ReadonlySet<string> {
+export function faultsNotedAs(kind: "tolerated" | "orphaned", baseline: Notes | null): ReadonlySet<string> {
   return new Set(baseline?.notes.flatMap((note) => (note.startsWith(`${kind}:`) ? note.slice(kind.length + 1) : [])));
 }
 

@@ -3,7 +3,7 @@ import { type Advice, formatAdvice, formatStep } from "../../model/next-step.ts"
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { describeSecretChange, needsExplicitApply } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
-import { hasLostResources } from "../drift/lost-resources.ts";
+import { hasLostResources } from "../isolation/lost-resources.ts";
 import { describeRollback } from "../rollout/fold-rollout.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
 import { recoveryAdvice } from "../rollout/rolled-back.ts";

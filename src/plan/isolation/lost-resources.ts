@@ -1,11 +1,9 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import type { DriftEntry } from "./drift.ts";
+import type { DriftEntry } from "../drift/drift.ts";
 
 // A visit is not blamed for drift that existed before it. A failed attempt therefore records the resources that it broke
 // in its marker. Otherwise a retry would ignore them as existing drift, and the rollout would continue to other nodes.
-
-type ResourceNotes = NonNullable<Marker["instances"]>;
 
 const LOST = "lost";
 
@@ -14,8 +12,25 @@ function resourceNoteKey({ role, resource }: DriftEntry): string {
   return `differs ${sha256Hex(`${role.name} ${(resource.shown ?? resource).spec.id}`).slice(0, 12)}`;
 }
 
-export function wasLost(entry: DriftEntry, notes: ResourceNotes = {}): boolean {
-  return notes[resourceNoteKey(entry)] === LOST;
+/** A resource that differs before a visit. */
+export interface FaultyResource {
+  readonly entry: DriftEntry;
+  readonly faults: readonly string[];
+}
+
+/**
+ * Leaves out the faults that an earlier attempt at this digest has caused. Version 0.5.0 noted them on the node instead,
+ * so those of the retried attempt's `nodeNotes` count too, and are returned to be stored again.
+ */
+export function withoutLostResources(
+  found: readonly FaultyResource[],
+  { earlier, digest }: { readonly earlier: Marker | undefined; readonly digest: string },
+  nodeNotes: readonly string[],
+): { readonly faults: readonly string[]; readonly keptNotes: readonly string[] } {
+  const { instances = {} } = noteLostResources([], earlier, digest);
+  const keptNotes = nodeNotes.filter((note) => note.startsWith(`${LOST}:`));
+  const faults = found.flatMap((one) => (resourceNoteKey(one.entry) in instances ? [] : one.faults));
+  return { faults: faults.filter((fault) => !keptNotes.includes(`${LOST}:${fault}`)), keptNotes };
 }
 
 /** Returns whether a failed visit has broken a resource of a role. Only an `apply` repairs that, and a retry does not. */
