@@ -165,8 +165,12 @@ export function readSettings(node: MemoryNode, file: string): readonly string[] 
 
 export function readFilling(node: MemoryNode, directory: string): readonly string[] {
   if (node.files.get(directory) === undefined) return ["missing"];
-  const isFilled = node.files.entries().some(([path, { type }]) => type !== "directory" && isWithin(path, directory));
-  return [isFilled ? "filled" : "empty"];
+  const files = node.files.entries().filter(([path, { type }]) => type !== "directory" && isWithin(path, directory));
+  if (files.length === 0) return ["empty"];
+  const hasData = files.some(
+    ([path, one]) => one.type === "file" && !node.written.get(path)?.includes(one.content.sha256),
+  );
+  return [hasData ? "filled" : "declared"];
 }
 
 /** A simulated snapshot has all storage that the data has ever had. */

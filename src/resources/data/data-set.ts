@@ -30,7 +30,9 @@ export interface DeclaredStorage {
 
 export const BACKUP_ASSET = "backup:node";
 
-export type Filling = "filled" | "empty" | "missing";
+/** Storage is `declared` if all its files come from git. */
+export const FILLINGS = ["filled", "declared", "empty", "missing"] as const;
+export type Filling = (typeof FILLINGS)[number];
 
 /** What a node's `backup` resource declares. */
 export type BackupSettings =

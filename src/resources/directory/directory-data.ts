@@ -13,7 +13,7 @@ import type {
   ResourceProblem,
 } from "../contract.ts";
 import { awaitingFinding, isRestoreDue } from "../data/awaited-data.ts";
-import type { Filling } from "../data/data-set.ts";
+import { FILLINGS, type Filling } from "../data/data-set.ts";
 import { declaredFilesIn } from "../data/declared-files.ts";
 import { dataStatusOf } from "../data/node-records.ts";
 import { RESTORE } from "../data/with-data.ts";
@@ -49,7 +49,7 @@ function nameOf({ spec }: Declared): string {
 
 function fillingOf(path: string, facts: NodeFacts): Filling | null {
   const [answer] = probeAnswerLines({ probe: DIRECTORY_FILLING, key: path }, facts);
-  return answer === "filled" || answer === "empty" || answer === "missing" ? answer : null;
+  return FILLINGS.find((one) => one === answer) ?? null;
 }
 
 export const DIRECTORY_DATA: DataCapability<Declared> = {

@@ -2,6 +2,7 @@ import { DATA_FILES } from "../../model/data/data-status.ts";
 import type { Probe, ProbeQuery } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
 import * as simulated from "../../simulation/backups.ts";
+import dataFilesScript from "./data-files.sh";
 
 /** Reads what the node has recorded about all of its data. It does not contact the repository. */
 export const DATA_STATUSES: ProbeQuery = {
@@ -31,13 +32,15 @@ done 2>/dev/null`,
   simulate: simulated.readSettings,
 });
 
-/** The key is a directory. The answer is `filled` if it has anything but directories. */
+/** The key is a directory. The answer is `declared` if it has only links and files that roles have written. */
 export const DIRECTORY_FILLING: Probe = defineProbe({
   name: "filling",
-  script: `for rc_my_path; do
+  script: `${dataFilesScript}
+for rc_my_path; do
 if [ ! -d "$rc_my_path" ]; then rc_answer "$rc_my_path" missing
 elif rc_my_file=$(timeout -k 5 20 find "$rc_my_path/" ! -type d -print -quit) && [ -z "$rc_my_file" ]; then rc_answer "$rc_my_path" empty
-else rc_answer "$rc_my_path" filled
+elif { timeout -k 5 20 find "$rc_my_path/" -type f || echo /; } 2>/dev/null | rc_has_data_file "$rc_state/written"; then rc_answer "$rc_my_path" filled
+else rc_answer "$rc_my_path" declared
 fi
 done`,
   simulate: simulated.readFilling,

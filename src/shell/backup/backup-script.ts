@@ -1,4 +1,5 @@
 import followUnitsScript from "../services/follow-units.sh";
+import dataFilesScript from "./data-files.sh";
 import drillScript from "./drill.sh";
 import drillCopyScript from "./drill-copy.sh";
 import dumpScript from "./dump.sh";
@@ -19,6 +20,7 @@ export const BACKUP_SCRIPT = [
   frameScript,
   followUnitsScript,
   repositoryScript,
+  dataFilesScript,
   storageScript,
   stallScript,
   saveScript,

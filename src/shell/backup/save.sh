@@ -185,8 +185,8 @@ find_changed() {
   done <"$work/storage"
 }
 
-# Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, dumps, disks,
-# exclusions, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
+# Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, the keys that are
+# filled with data, dumps, disks, exclusions, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
 write_record() {
   local key mount path type
   {
@@ -194,6 +194,7 @@ write_record() {
       type=directory
       [ ! -f "$path" ] || type="file"
       [ ! -e "$path" ] || printf 'storage %s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$type" "$(measure "$path")" "$path"
+      if walk "$path" -type f -print 2>/dev/null | rc_has_data_file "$state/written"; then printf 'filled %s\n' "$key"; fi
     done <"$work/storage"
     [ ! -f "$work/dumped" ] || cat -- "$work/dumped"
     list_disks | sed 's/^/disk /'
@@ -234,13 +235,13 @@ note_saved_snapshot() {
 
 find_lost_storage() { { find_emptied; find_unmounted; } | head -n 1; }
 
-# Prints the first storage that had files in the last backup, is still in use, and has none now.
+# Prints the storage that had data in the last backup, is still in use, and has none now.
 find_emptied() {
-  [ -f "$own/saved-record" ] || return 0
-  sed 's/^storage //' "$own/record" "$own/saved-record" | awk -F "$tab" -v lines="$(wc -l <"$own/record")" '
-    FILENAME != "-" { in_use[$1]; next }
-    FNR <= lines { files[$1] = $4; next }
-    $4 > 0 && ($1 in in_use) && !(files[$1] > 0) { print $1; exit }' "$work/storage" -
+  local key
+  values_of filled "$own/saved-record" | while IFS= read -r key; do
+    cut -f 1 "$work/storage" | grep -qxF -- "$key" || continue
+    grep -qxF -- "filled $key" "$own/record" || printf '%s\n' "$key"
+  done
 }
 
 # Prints the mount points in the storage that have files.

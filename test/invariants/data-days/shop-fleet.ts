@@ -26,6 +26,8 @@ export class ShopFleet {
   /** Further keys of both roles. Only the shop gets `drain` and `health`. */
   keys: object = {};
   backup: object | null = { repository: "sftp:vault:backups", password: { secret_ref: "env:KEY" } };
+  /** Further resources of the role with the backup. */
+  beside: object[] = [];
   /** The orders in the newest snapshot of each repository. */
   readonly saved = new Map<string, string>();
   #generation = 0;
@@ -92,7 +94,7 @@ export class ShopFleet {
         ...(hasStages && { stages }),
       }),
       ...Object.fromEntries(this.nodes.map(nodeFile)),
-      ...role("backup", this.backup === null ? [] : [{ type: "backup", ...this.backup }]),
+      ...role("backup", this.backup === null ? [] : [{ type: "backup", ...this.backup }, ...this.beside]),
       ...role(this.role, [
         { type: "directory", path: "/var/lib/shop", data: { written_by: [] } },
         { type: "file", path: "/etc/shop", content: `release ${this.release}` },

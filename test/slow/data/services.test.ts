@@ -174,6 +174,25 @@ it("a restore leaves alone what another role declares in the directory", async (
   await data.run(0, "reconcile");
 });
 
+it("what another role declares in a directory does not hide that its data is gone", async () => {
+  const resources = [
+    { type: "file", path: "/srv/site/index/settings", content: "fast" },
+    { type: "file", path: "/srv/index/seed", content: "none", create_only: true },
+    { type: "link", path: "/srv/index/words", target: "/usr/share" },
+  ];
+  const role = JSON.stringify({ role: "access", description: "Access.", resources });
+  data.commit({ "host-roles/access.yaml": role }, { n1: ["backup", "site", "access"] });
+  await data.run(0, "reconcile");
+  await data.run(0, "backup", "role:site");
+  await sh(node, "mv /srv/index/state /run/state");
+  expect(await data.run(1, "backup", "role:site")).toContain("/srv/index is missing or has become empty");
+  await sh(node, "echo written >>/srv/index/seed");
+  await data.run(0, "backup", "role:site");
+  await sh(node, "mv /run/state /srv/index/state");
+  data.commit({}, { n1: ["backup", "site"] });
+  await data.run(0, "reconcile");
+});
+
 it("only the timer removes expired snapshots, and it frees their space", async () => {
   const [state, index] = ["/var/lib/rollcall/backup", "directory:/srv/index"];
   const kilobytes = async () => Number(await sh(node, "du -sk /mnt/usb/restic | cut -f 1"));

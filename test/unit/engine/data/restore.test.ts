@@ -73,8 +73,17 @@ describe("a rebuilt node", () => {
     ).not.toContain("data.json");
   });
 
-  it("waits for another tool, whose backups are only claimed", async () => {
-    const fleet = await started(["n1"], { backup: { external: "Borg" } });
+  it.each([
+    ["whose backups are only claimed", []],
+    [
+      "although another role has put a file there",
+      [
+        { type: "directory", path: "/var/lib/shop/etc", parents: true },
+        { type: "file", path: "/var/lib/shop/etc/borg", content: "all" },
+      ],
+    ],
+  ])("waits for another tool, %s", async (_, beside) => {
+    const fleet = await started(["n1"], { backup: { external: "Borg" }, beside });
     expect((await fleet.desk.board()).text).toContain(`${DATA} on n1 is claimed to be backed up by Borg`);
     fleet.rebuild(fleet.nodes[0]);
     await fleet.desk.apply();
