@@ -45,8 +45,8 @@ export interface DeclaredImages {
 export interface ServiceImage extends Pick<ContainerSettings, "name" | "mounts"> {
   readonly image: string;
   readonly hasHealthCheck: boolean;
-  /** Whether it holds data, so that only an update within its major version is routine. */
-  readonly keepsMajorVersion: boolean;
+  /** Set if it holds data, so that only an update within its major version is routine. */
+  readonly holds: "database" | "data" | null;
   /** Why a bad image could do harm that a rollback does not undo, such as "holds data". */
   readonly risks: readonly string[];
 }

@@ -52,18 +52,24 @@ function serviceObstacles({ service, from, to, isChecked }: ImageUpdate): readon
   ];
 }
 
-/** Before 1.0, the second number is the major version. A tag without a number, such as `latest`, may hide any. */
-function majorVersionRisks(from: string, { image, keepsMajorVersion }: ImageUpdate["to"]): readonly string[] {
-  if (!keepsMajorVersion) return [];
-  // A tag may also name the database that an extension runs in, as `pg16` does.
-  const majorOf = (one: string): string | undefined => {
-    const { tag } = parseImage(one);
-    const own = /^v?(0\.\d+|\d+)/.exec(tag)?.[1];
-    return [own, /pg(\d+)/.exec(tag)?.[1]].filter(Boolean).join(" ") || undefined;
-  };
-  const [before, after] = [majorOf(from), majorOf(image)];
-  if (before === undefined || after === undefined) return ["holds data, and its tag names no major version"];
-  return before === after ? [] : ["holds data, and gets another major version"];
+/** A tag without a version, such as `latest` or a commit, may hide any. Another variant may sort text differently. */
+function majorVersionRisks(from: string, { image, holds }: ImageUpdate["to"]): readonly string[] {
+  if (holds === null) return [];
+  const [old, now] = [parseImage(from).tag, parseImage(image).tag];
+  // MySQL 8.4 and MariaDB 10.11 are major versions, and PostgreSQL 17.2 is not.
+  const hasTwoNumbers = holds === "database" && !/postgres[^/]*$/.test(image);
+  const [before, after] = [old, now].map((tag) => majorVersionOf(tag, hasTwoNumbers));
+  if (before === "" || after === "") return ["holds data, and its tag names no major version"];
+  if (before !== after) return ["holds data, and gets another major version"];
+  const variantOf = (tag: string): string => tag.replace(/[\d.]/g, "");
+  return holds === "database" && variantOf(old) !== variantOf(now) ? ["holds data, and gets another variant"] : [];
+}
+
+/** Before 1.0, the second number counts too. A tag may also name the database that an extension runs in, as `pg16` does. */
+function majorVersionOf(tag: string, hasTwoNumbers: boolean): string {
+  const numbers = /^v?(\d+(?:\.\d+)*)(?![\da-z])/i.exec(tag)?.[1]?.split(".") ?? [];
+  const length = numbers[0] === "0" || hasTwoNumbers ? 2 : 1;
+  return [...numbers.slice(0, length), ...(/pg\d+/.exec(tag) ?? [])].join(" ");
 }
 
 /** A newer image may contain the release that was rolled back, and would end its hold. */

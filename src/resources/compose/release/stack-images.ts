@@ -83,8 +83,8 @@ function imageOf(
     ...(service.build === null ? [] : ["is built on the node"]),
     ...dataRisks,
   ];
-  const keepsMajorVersion =
-    isJudgedClosed && (holdsData || service.isDatabase || describeUnknownData(spec, service).length > 0);
+  const hasData = holdsData || service.isDatabase || describeUnknownData(spec, service).length > 0;
+  const kind = service.isDatabase ? "database" : "data";
   const hasHealthCheck = service.hasHealthCheck || (isJudgedClosed && isJob);
-  return { name, image, risks, mounts, hasHealthCheck, keepsMajorVersion };
+  return { name, image, risks, mounts, hasHealthCheck, holds: isJudgedClosed && hasData ? kind : null };
 }
