@@ -10,7 +10,7 @@ import { installCondaPackages } from "../conda-packages.ts";
 import { DataFleet } from "./support/data-fleet.ts";
 
 const [GUIDE_DUMP] = codeBlocks("docs/guides/migrations.md").flatMap(
-  ({ text }) => /^ +service: db\n +dump: .*\n +load: .*\n/m.exec(text) ?? [],
+  ({ text }) => /^ +service: db\n +dump: .*\n +load: .*\n(?: {8}.*\n)*/m.exec(text) ?? [],
 );
 const IMAGE = `${REGISTRY}/library/postgres`;
 const MOUNTS = { 17: "/var/lib/postgresql/data", 18: "/var/lib/postgresql" };
