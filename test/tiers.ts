@@ -142,6 +142,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/compose/power-cuts",
     "slow/compose/takeover",
     "slow/data/classic-server",
+    "slow/data/dump-storage",
     "slow/data/dumps",
     "slow/data/gaps",
     "slow/data/interrupted",

@@ -111,6 +111,8 @@ END
 load_dumps() {
   local root="$1" key dump service command path status
   while IFS=$tab read -r key dump service command _ _ path; do
+    # Docker creates the directory of a bind mount only when its own container starts.
+    [ -n "$root" ] || (umask 022 && mkdir -p -- "$path") || fail "$path cannot be created" || return
     start_server "$root" "$service" </dev/null || return
     rm -f -- "$work/has-read"
     { restic dump --no-lock "$dump" /dump 2>"$home/errors" </dev/null 8>&- && : >"$work/has-read"; } |

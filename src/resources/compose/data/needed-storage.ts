@@ -51,7 +51,7 @@ export function neededStorage(
     modelOf(spec).storage.some((one) => one.source === source && one.use !== "covered");
   const carried = findCarried(resource, planned, stack);
   return services.flatMap((service) => {
-    const all = formerStorage(service, stack, storage).filter((one) => service.holdsData || !isNoData(one));
+    const all = formerStorage(service, spec, stack, storage).filter((one) => service.holdsData || !isNoData(one));
     return all.flatMap((former) => {
       const found = storage.get(former.source);
       const isCarried = carried.some(({ from }) => from === former.source);
@@ -84,11 +84,22 @@ export function describeLostStorage(lost: readonly NeededStorage[], { stacks }: 
   return `${causes.join("; ")}; bring the data back, or give the stack start_empty: [${overrides}]`;
 }
 
-/** A renamed service inherits the records of the storage that it mounts. */
-function formerStorage(service: ServiceModel, stack: StackOnNode, storage: Storage): readonly FormerStorage[] {
+/** A renamed service inherits the records of the storage that it mounts, and with a dump also of what its own replaces. */
+function formerStorage(
+  service: ServiceModel,
+  spec: ComposeSpec,
+  stack: StackOnNode,
+  storage: Storage,
+): readonly FormerStorage[] {
+  const model = modelOf(spec);
   const isNew = stack.record?.services.has(service.name) !== true;
+  const hasDump = model.storage.some(({ dump }) => dump?.service === service.name);
+  const isInherited = (one: MountFact): boolean =>
+    service.storage.some((own) => own.source === one.source || (hasDump && isDropped(one) && overlap(own, one)));
+  const isDropped = ({ source }: MountFact): boolean =>
+    !isAnonymousVolume(source) && !model.storage.some((one) => one.source === source);
   const recorded = (stack.record?.storage ?? []).filter((one) =>
-    isNew ? service.storage.some(({ source }) => source === one.source) : one.service === service.name,
+    isNew ? isInherited(one) : one.service === service.name,
   );
   if (recorded.length === 0) return inferStorage(service, stack, storage);
   return recorded.flatMap(({ source, target, identity }) =>
@@ -139,5 +150,9 @@ function presentSource(
     return held.find((one) => one.target === target)?.source ?? null;
   }
   const added = storage.filter((one) => one.target !== "" && !all.some((former) => former.source === one.source));
-  return added.find((one) => isWithin(one.target, target) || isWithin(target, one.target))?.source ?? null;
+  return added.find((one) => overlap(one, { source, target }))?.source ?? null;
+}
+
+function overlap(one: MountFact, other: MountFact): boolean {
+  return isWithin(one.target, other.target) || isWithin(other.target, one.target);
 }

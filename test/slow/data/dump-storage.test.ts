@@ -1,0 +1,54 @@
+// A database whose dump replaces a bind mount, and whose service or storage changes.
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { sh } from "../compose/support/docker-node.ts";
+import { REGISTRY } from "../compose/support/registry.ts";
+import { DataFleet } from "./support/data-fleet.ts";
+
+let data: DataFleet;
+
+function release(code: number, service: string, tag: string): Promise<string> {
+  const dump = { service, dump: "cat /data/orders", load: "cat >/data/orders" };
+  const resources = [{ type: "compose", name: "shop", source: "shop", data: { [`./db${tag}`]: dump } }];
+  const database = {
+    image: `${REGISTRY}/app:${tag}`,
+    container_name: "database",
+    restart: "always",
+    stop_grace_period: "0s",
+    healthcheck: { test: "true", interval: "2s" },
+    volumes: [`./db${tag}:/data`],
+  };
+  const files = {
+    "host-roles/shop.yaml": JSON.stringify({ role: "shop", description: "A shop.", resources }),
+    "host-roles/shop/files/shop/compose.yaml": JSON.stringify({ services: { [service]: database } }),
+  };
+  data.commit(files, { n1: ["backup", "shop"] });
+  return data.run(code, "reconcile");
+}
+
+const running = (): Promise<string> =>
+  sh(data.nodes[0], "docker exec database sh -c 'echo $VERSION $(cat /data/orders)'");
+
+beforeAll(async () => {
+  data = await DataFleet.start("data-dump-storage", 1);
+  for (const tag of ["1", "2"]) await data.fleet.registry.pushApp(tag);
+  await release(0, "db", "1");
+  await sh(data.nodes[0], "echo order >/srv/shop/db1/orders");
+});
+afterAll(() => data?.stop());
+
+it("refuses a major version that also renames the service, which would start empty", async () => {
+  expect(await release(1, "db2", "2")).toContain("start_empty");
+  expect(await running()).toBe("1 order");
+});
+
+it("carries the data into a directory that does not exist yet", async () => {
+  await release(0, "db", "2");
+  expect(await running()).toBe("2 order");
+});
+
+it("loads the dump on a new machine", async () => {
+  await data.run(0, "backup", "role:shop");
+  await data.rebuild(data.nodes[0]);
+  await data.run(0, "restore", "n1", "--reason", "it was lost");
+  expect(await running()).toBe("2 order");
+});
