@@ -1,3 +1,4 @@
+import { cached } from "../../kit/cached.ts";
 import { indexByPath, type PathIndex } from "../../kit/path-index.ts";
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -58,6 +59,9 @@ export function changesFromReleases(released: readonly DriftEntry[]): PendingCha
   return { changing: new Set(released.flatMap(leavingPaths)), earlierDrift: false };
 }
 
+/** The comparisons of one node share this list, and with it the indexes of its paths. */
+const resourcesOfRoles = new WeakMap<readonly ApplicableUnit[], readonly DeclaredResource[]>();
+
 /**
  * Compares a node's resources with its facts, in apply order. `before` has the changes of resources compared earlier,
  * and the returned `changes` add those found here.
@@ -67,7 +71,7 @@ export function compareNode(
   { host, facts, at, everyRole, appliedRoles, knownApplied }: NodeComparison,
   before: PendingChanges = changesFromReleases([]),
 ): { readonly entries: readonly DriftEntry[]; readonly changes: PendingChanges } {
-  const everyResource = everyRole.flatMap(({ resources }) => resources);
+  const everyResource = cached(resourcesOfRoles, everyRole, () => everyRole.flatMap(({ resources }) => resources));
   const isDeclared = (path: string): boolean => resourcesAt(path, { everyResource }).some(isDeclaredPresent);
   let declaredPaths: PathIndex<string> | undefined;
   const declaredPathsWithin = (directory: string): readonly string[] => {

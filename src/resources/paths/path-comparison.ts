@@ -115,5 +115,7 @@ export function withAttributeDefaults<R extends OptionalFileAttributes>(
   spec: R,
   mode: string,
 ): R & Omit<OwnedPath, "path"> {
+  // Every comparison of a file comes here, and nearly all have their defaults already.
+  if (spec.mode && spec.owner && spec.group) return spec as R & Omit<OwnedPath, "path">;
   return { ...spec, mode: spec.mode ?? mode, owner: spec.owner ?? "root", group: spec.group ?? "root" };
 }
