@@ -72,6 +72,7 @@ function looksLikeArguments(line: string): boolean {
 function parseTokens([first, ...rest]: readonly Token[]): CommentCommand {
   if (first === undefined) return { kind: "help" };
   const verb = first.text.toLowerCase();
+  if (verb === "restore") return unclear("a comment cannot restore data", "run the command in a terminal");
   const syntax = SYNTAX.get(verb);
   if (syntax === undefined) {
     const near = findClosestName(verb, [...SYNTAX.keys()]);
