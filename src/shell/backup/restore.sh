@@ -18,6 +18,7 @@ stop_writers() {
   for id in $(values_of other "$own/stopped" | cut -d ' ' -f 1); do
     timeout 60 docker update --restart no "$id" >/dev/null 2>&1 && containers="$containers $id"
   done
+  [ -z "$stack" ] || [ "$(echo "$containers" | wc -w)" -lt 2 ] || stop_in_order
   # shellcheck disable=SC2086 # One word for each container.
   [ -z "$containers" ] || docker stop $containers >/dev/null || fail "its containers do not stop" || return
   hold_services || return
@@ -25,6 +26,20 @@ stop_writers() {
     systemctl stop -- "$unit" 2>/dev/null || ! systemctl -q is-active -- "$unit" || fail "$unit does not stop" || return
   done
   need_no_other_writer
+}
+
+# A service may still write to its database while it stops. Compose knows the dependencies, and what it leaves is stopped next.
+stop_in_order() {
+  local kind value directory=/
+  set --
+  while read -r kind value; do
+    case $kind in
+      path) directory=$value ;;
+      file) set -- "$@" -f "$value" ;;
+      profile) set -- "$@" "--profile=$value" ;;
+    esac
+  done <"$state/stack-$stack"
+  (cd -- "$directory" && run_compose -p "$stack" --project-directory . "$@" stop) >/dev/null 2>&1 </dev/null
 }
 
 # Lists a writer for the next start, with the units that systemd stops with it. The sockets and timers that would start any
