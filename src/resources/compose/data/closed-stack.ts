@@ -73,10 +73,25 @@ export function rollbackDataProblems(
     ...(obstacle === null ? [] : [refuse(obstacle, "Reach it by a published port or a proxy in another stack")]),
     ...(spec.start_first?.length ? [refuse("start_first would keep taking writes", "Remove start_first")] : []),
     ...(hasData ? [] : [refuse("no backup covers any storage of the stack", "Name it under data")]),
+    ...services.flatMap((one) => {
+      const key = findUnsavedData(one, storage)?.key;
+      return key ? refuse(`${one.name} holds data in ${key}, which no backup covers`, "Include it under data") : [];
+    }),
     ...unchecked.map((one) => ({
       ...refuse(`no health check would judge a new image of ${one.name}`, "Give its healthcheck a test"),
       // Only a release of such a service is refused, because some images have no program for a test.
       ...(usesData(one) ? {} : { severity: "warning" as const }),
     })),
   ];
+}
+
+/** The old version would start on what the new one has left there. External storage beside covered one may be media or dumps. */
+function findUnsavedData(
+  { name, holdsData, isDatabase }: ServiceModel,
+  storage: readonly StackStorage[],
+): StackStorage | undefined {
+  if (!holdsData && !isDatabase) return undefined;
+  const own = storage.filter(({ places }) => places.some((place) => place.startsWith(`${name}:`)));
+  const hasCovered = own.some(({ use }) => use === "covered");
+  return own.find(({ use }) => use === "uncovered" || (use === "external" && !hasCovered));
 }

@@ -40,6 +40,9 @@ export function describeDowngradeRisk(spec: ComposeSpec, planned: readonly Plann
       ? !spec.rollback_after_jobs && planned.some((one) => one.service === name && one.from)
       : holdsData && getsImage(name),
   );
+  const dumped = modelOf(spec).storage.find(({ dump }) => dump && getsImage(dump.service));
+  if (unknown.length === 0 && dumped)
+    return `${dumped.key} stays in use, and a new major version may need a new volume in its place; ${SUGGESTION}`;
   if (unknown.length === 0) return converts && modelOf(spec).storage.length > 0 ? SUGGESTION : undefined;
   const known = services.filter(({ holdsData }) => holdsData);
   const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");

@@ -22,6 +22,7 @@ export interface NeededStorage {
   readonly identity: string;
   /** The entry of `start_empty` that waives this need. */
   readonly override: string;
+  readonly isNewDumpStorage: boolean;
 }
 
 interface FormerStorage extends MountFact {
@@ -62,7 +63,15 @@ export function neededStorage(
       const event = hasMoved ? [source] : [former.identity, facts.identity.machineId];
       const override = `${service.name}@${sha256Hex(JSON.stringify([former.source, ...event])).slice(0, 8)}`;
       if (spec.start_empty?.includes(override)) return [];
-      return { service: service.name, former, source, identity: hasMoved ? NO_IDENTITY : former.identity, override };
+      const isNewDumpStorage = hasMoved && modelOf(spec).storage.some((one) => one.dump && one.source === source);
+      return {
+        isNewDumpStorage,
+        service: service.name,
+        former,
+        source,
+        identity: hasMoved ? NO_IDENTITY : former.identity,
+        override,
+      };
     });
   });
 }
@@ -81,7 +90,10 @@ export function describeLostStorage(lost: readonly NeededStorage[], { stacks }: 
     return `${had}${source === former.source ? "" : `, and would get ${source}`}, which is ${state}`;
   });
   const overrides = lost.map(({ override }) => override).join(", ");
-  return `${causes.join("; ")}; bring the data back, or give the stack start_empty: [${overrides}]`;
+  const way = lost.some(({ isNewDumpStorage }) => isNewDumpStorage)
+    ? "to load a dump, first run the earlier image on the earlier storage, and then change only those two, in one merge"
+    : "bring the data back";
+  return `${causes.join("; ")}; ${way}, or give the stack start_empty: [${overrides}]`;
 }
 
 /** A renamed service inherits the records of the storage that it mounts, and with a dump also of what its own replaces. */
