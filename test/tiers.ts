@@ -151,6 +151,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/data/move",
     "slow/data/proof",
     "slow/data/real-application",
+    "slow/data/release-edges",
     "slow/data/release-features",
     "slow/data/services",
     "slow/data/twenty-restores",

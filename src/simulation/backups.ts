@@ -11,6 +11,7 @@ import {
   IS_ROLLBACK,
   SKIPS_JOBS,
 } from "../model/data/data-status.ts";
+import { stackRecordPath } from "../model/node/stack-facts.ts";
 import { contentText } from "../model/text-content.ts";
 import { putFile, removeFile } from "./files/file-operations.ts";
 import type { MemoryNode, OperationResult } from "./memory-node.ts";
@@ -132,6 +133,13 @@ export function nextSnapshot({ starts }: MemoryNode, name: string): string {
   return sha256Hex(`${name} ${starts}`);
 }
 
+/** Notes the images of a stack's record as those that wrote its next snapshot. */
+export function noteImages(node: MemoryNode, stack: string): void {
+  const services = textOf(node, stackRecordPath(stack))?.matchAll(/^service (\S+) \S+ \S+ (\S+)/gm) ?? [];
+  const lines = [...services].map(([, service, image]) => `image ${service} ${image}`);
+  node.values.set(`images ${nextSnapshot(node, `compose:${stack}`)}`, lines.join("\n"));
+}
+
 export function noteRelease(node: MemoryNode, name: string, generation: number): void {
   const lines = [`${requestOf(node, name)} ${generation}`, ...releasesOf(node, name)];
   putFile(node, dataFilePath(name, "releases"), lines.join("\n"));
@@ -180,8 +188,9 @@ function listStorage({ engine }: MemoryNode, name: string): readonly string[] {
 }
 
 export function readRepository(node: MemoryNode, key: string): readonly string[] {
-  const [command, name = "", repository] = key.split(" ");
-  if (command === "contents") return [...listStorage(node, name).map((one) => `has ${one}`), "done"];
+  const [command, name = "", repository, snapshot] = key.split(" ");
+  const images = node.values.get(`images ${snapshot}`)?.split("\n") ?? [];
+  if (command === "contents") return [...images, ...listStorage(node, name).map((one) => `has ${one}`), "done"];
   const ids = [sha256Hex(name), ...releasesOf(node, name).map((line) => line.slice(0, 64))];
   const closed = textOf(node, dataFilePath(name, "request"))?.includes(IS_CLOSED) ? [requestOf(node, name)] : [];
   const snapshots = [...ids, ...closed].map((id) => `snapshot ${id} 1-00000000 1 complete 0 0`);

@@ -1,6 +1,6 @@
 import { isWithin } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import { IS_ROLLBACK } from "../../model/data/data-status.ts";
+import { IS_CLOSED, IS_ROLLBACK } from "../../model/data/data-status.ts";
 import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { type Advice, recommendCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -154,7 +154,7 @@ async function planRequested(
 ): Promise<PlannedRestore> {
   const status = dataStatusOf(data.set.name, setting.observed.facts);
   const snapshot = snapshots.find(({ id }) => id === requestedSnapshot(status)) ?? null;
-  const isRollback = status.request?.includes(IS_ROLLBACK) === true;
+  const isRollback = [IS_ROLLBACK, IS_CLOSED].some((line) => status.request?.includes(line));
   if (isRollback && snapshot !== null) {
     const { images } = await setting.repository.readContents(data.set.name, repository, snapshot.id);
     await refuseOtherImages(order, data, images, setting);

@@ -7,13 +7,14 @@ import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { actionUnitId } from "../../model/operator-action.ts";
 import { chooseSnapshot, LATEST } from "../../plan/data/choose-snapshot.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
-import { dataStatusOf, installedBackup } from "../../resources/data/node-records.ts";
+import { dataStatusOf, installedBackup, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
 import { backupOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
 import { type DataSource, openDataSource } from "./data-source.ts";
+import { findUnverifiedWriter } from "./find-release.ts";
 import { NodeRepository } from "./node-repository.ts";
 import { planRestore, type RestoreSetting, selectData, withoutSnapshot } from "./plan-restore.ts";
 import { orderWords, type PlannedRestore, type RestoreOrder, refusal, stepOf } from "./restore-order.ts";
@@ -71,7 +72,7 @@ export class NodeRestore {
   async run(): Promise<RestoreResult> {
     const { dryRun, isEmpty } = this.#order;
     let observed = await this.#visits.observe();
-    const selected = this.#select(observed);
+    let selected = this.#select(observed);
     if (dryRun && (isEmpty || installedBackup(observed.facts) === null)) return this.#previewWithoutList(selected);
     if (!dryRun) {
       await this.#visit(
@@ -91,6 +92,10 @@ export class NodeRestore {
         lacksBackup: true,
       };
     }
+    if (await this.#followNewestData(selected, observed, repository)) {
+      observed = await this.#visits.observe();
+      selected = this.#select(observed);
+    }
     const source = await this.#openSource(selected);
     const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });
     if (source !== null) this.#visits.needFreeWay(new Set(planned.map(({ data }) => data.role.unit)), !dryRun);
@@ -105,7 +110,36 @@ export class NodeRestore {
     const warnings = shared.map(
       (unit) => `${unit} runs again on ${this.#order.from} for its other roles, and can still write to the old copy`,
     );
-    return { ...result, notes: [...warnings, ...(await this.#backUp(result.data, repository))] };
+    const failing = [...this.#visits.unverified.keys()]
+      .filter((unit) => result.data.some((one) => one.unit === unit && !one.isDone))
+      .map(
+        (unit) =>
+          `a release of ${unit} that had failed wrote this data; if only its checks fail, merge a corrected release`,
+      );
+    return { ...result, notes: [...warnings, ...failing, ...(await this.#backUp(result.data, repository))] };
+  }
+
+  /** A release that failed its checks may have stayed, and converted the data. Returns whether the node gets such a one again. */
+  async #followNewestData(
+    selected: readonly RoleData[],
+    { facts }: ObservedNode,
+    repository: NodeRepository,
+  ): Promise<boolean> {
+    const { node, snapshot, from, to, keepsImages } = this.#order;
+    if (snapshot !== null || from !== null || to !== null || keepsImages) return false;
+    const history = { observedState: this.#fleet.recorder.observedState, commits: this.#fleet.commits };
+    for (const data of selected) {
+      const { name } = data.set;
+      const readImages = async (): Promise<ReadonlyMap<string, string>> => {
+        const list = await repository.listSnapshots(name);
+        const requested = list.snapshots.find(({ id }) => id === requestedSnapshot(dataStatusOf(name, facts)));
+        const due = requested ?? chooseSnapshot(list.snapshots, null);
+        return due ? (await repository.readContents(name, list.repository, due.id)).images : new Map();
+      };
+      const release = await findUnverifiedWriter(node, data, readImages, history);
+      if (release !== null) this.#visits.unverified.set(data.role.unit, release);
+    }
+    return this.#visits.unverified.size > 0;
   }
 
   /** Tells the ledger whose place this node takes, so that no other node is offered the same data, and its own is not forgotten. */

@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { withoutWaiting } from "../../plan/data/awaiting-cause.ts";
-import { isReturning } from "../../plan/deployed/deployed-version.ts";
+import { isReturning, type UnverifiedRelease } from "../../plan/deployed/deployed-version.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { PlanOptions, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
@@ -33,6 +33,8 @@ export interface RestoreFleet {
 
 /** The visits of a restore. They give one node the releases that it last ran, and release nothing of main. */
 export class RestoreRun {
+  /** The releases that take the place of the last verified ones, by unit. */
+  readonly unverified = new Map<string, UnverifiedRelease>();
   readonly #node: string;
   readonly #fleet: RestoreFleet;
   readonly #run: RunContext;
@@ -103,7 +105,13 @@ export class RestoreRun {
 
   #options(units: ReadonlySet<string>, later = units): PlanOptions {
     const nodes = new Set([this.#node]);
-    return { heal: false, isExplicit: true, nodes, namedDown: nodes, restores: { node: this.#node, units, later } };
+    return {
+      heal: false,
+      isExplicit: true,
+      nodes,
+      namedDown: nodes,
+      restores: { node: this.#node, units, later, unverified: this.unverified },
+    };
   }
 
   #withoutOthers(plan: UnitPlan, units: ReadonlySet<string>): UnitPlan {

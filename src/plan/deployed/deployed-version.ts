@@ -18,6 +18,11 @@ export interface VerifiedVersion {
   readonly surroundings?: Surroundings | undefined;
 }
 
+export type UnverifiedRelease = Pick<
+  VerifiedVersion["proof"],
+  "commit" | "digest" | "unit_digest" | "spec" | "version"
+>;
+
 /**
  * The version of a unit that has been released to a node which lacks the newest one. Audits compare the node with it,
  * and repairs restore it.

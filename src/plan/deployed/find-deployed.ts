@@ -14,7 +14,7 @@ import type { BoardCell } from "../status/cell.ts";
 import type { NodeObservedSummary, ProofContext, ProofStatus } from "../status/proof-status.ts";
 import { mayInstallUpgrade } from "../upgrades/upgrade-history.ts";
 import { hasOtherRules } from "../waves/role-versions.ts";
-import type { DeployedVersion, VerifiedVersion } from "./deployed-version.ts";
+import type { DeployedVersion, UnverifiedRelease, VerifiedVersion } from "./deployed-version.ts";
 import { StageVersions } from "./stage-versions.ts";
 
 export interface DeployedContext extends ProofContext {
@@ -25,6 +25,8 @@ export interface DeployedContext extends ProofContext {
   readonly withdrawn: readonly { readonly parcel: string }[];
   /** The node of a `restore`, whose own version counts even if it is the newest. */
   readonly restored?: string | undefined;
+  /** What that node has run since, if it is known from its data. */
+  readonly unverified?: UnverifiedRelease | undefined;
 }
 
 interface UnitState {
@@ -74,7 +76,9 @@ function lastRunVersion(
   const isUnfinished = last.result !== "converged" && last.digest === version.proof.digest;
   const isInstall = last.machine_id !== seen.machine || isUnfinished;
   const condition = isInstall ? "missing" : "intact";
-  return { ...version, node: seen.node.name, isInstall, condition, drift: [], isAdopted: false, adopted: [] };
+  const later = last.result === "converged" ? undefined : context.unverified;
+  const ran = later ? { ...version, proof: { ...version.proof, ...later }, surroundings: undefined } : version;
+  return { ...ran, node: seen.node.name, isInstall, condition, drift: [], isAdopted: false, adopted: [] };
 }
 
 function withKeptPaths(version: DeployedVersion, rollback: RoleRollback | undefined): DeployedVersion {

@@ -2,7 +2,7 @@ import type { Advice } from "../../model/next-step.ts";
 import type { SkipReason, StrategyName, WaveReasons } from "../../model/observed/rollout-event.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
 import type { GateOverride, Unit } from "../../units/contract.ts";
-import type { DeployedVersion } from "../deployed/deployed-version.ts";
+import type { DeployedVersion, UnverifiedRelease } from "../deployed/deployed-version.ts";
 import type { RoleRollback } from "../rollback/role-rollback.ts";
 import type { HeldRollout } from "../rollout/holder.ts";
 import type { Rollout, RolloutState } from "../rollout/rollout.ts";
@@ -77,6 +77,8 @@ export interface PlanOptions {
     readonly node: string;
     readonly units: ReadonlySet<string>;
     readonly later: ReadonlySet<string>;
+    /** The releases that have failed on the node after they wrote its newest data, by unit. */
+    readonly unverified: ReadonlyMap<string, UnverifiedRelease>;
   };
   /** The nodes that have never answered and that the run reads before it plans. */
   readonly readFirst?: ReadonlySet<string>;

@@ -66,6 +66,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
       withdrawn: state.fleet.withdrawn,
       rollback,
       restored: options.restores?.node,
+      unverified: options.restores?.unverified.get(unit.id),
     },
   );
   const returning = nodesThatReturnFirst({ unit, deployed }, rollback);

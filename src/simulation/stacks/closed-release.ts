@@ -4,7 +4,7 @@ import { dataFilePath, IS_CLOSED } from "../../model/data/data-status.ts";
 import { OPENED_NOTE } from "../../model/node/rollback-notes.ts";
 import type { ClosedRelease } from "../../model/node/stack-change.ts";
 import { unitOfOwner } from "../../model/unit.ts";
-import { nextSnapshot, noteRelease, repositoryOf, requestText } from "../backups.ts";
+import { nextSnapshot, noteImages, noteRelease, repositoryOf, requestText } from "../backups.ts";
 import { putFile, removeFile } from "../files/file-operations.ts";
 import type { MemoryNode, OperationResult } from "../memory-node.ts";
 import { simulateStackChange, stopStack } from "./stack-operations.ts";
@@ -13,6 +13,7 @@ export function simulateClosing(node: MemoryNode, { change: { stack } }: ClosedR
   const name = `compose:${stack.name}`;
   const repository = repositoryOf(node) ?? "";
   stopStack(node, stack.name);
+  noteImages(node, stack.name);
   const spared = { whole: [], directories: [] };
   const request = requestText({
     name,

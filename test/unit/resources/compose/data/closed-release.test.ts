@@ -37,6 +37,15 @@ it.each<[string, Partial<MigratingOptions>, string, string]>([
   ["a database without a check", { services: { db: { healthcheck: undefined } } }, "a new image of db", "error"],
   ["a sidecar without a check", { services: { cron: { image: "cron:1" } } }, "a new image of cron", "warning"],
   ["the host's network", { services: { db: { network_mode: "host" } } }, "db has network_mode: host", "error"],
+  ...[{}, { "/mnt/pg": "external" }].map((data): [string, Partial<MigratingOptions>, string, string] => [
+    `a database outside the backup, and ${JSON.stringify(data)}`,
+    {
+      stack: { rollback_data: "true", data },
+      services: { db: { volumes: ["/mnt/pg:/data"] }, app: { volumes: ["pg:/uploads"] } },
+    },
+    "db holds data in /mnt/pg",
+    "error",
+  ]),
   ["a tunnel", { services: { edge: { image: "cloudflare/cloudflared:1" } } }, "through a tunnel", "error"],
   [
     "only disposable data",
@@ -218,4 +227,27 @@ it("no run opens a stack that has failed closed without a rollback", async () =>
   expect(await ship(fleet, { tag: "1" }, 1)).toContain("rollcall restore n1");
   expect(sentNames(fleet)).toEqual([]);
   expect([(await fleet.desk.restore("n1")).exit, fleet.tagOn("n1"), fleet.hasRequest("n1")]).toEqual([0, "1", false]);
+});
+
+it.each([
+  ["with", { rollback_data: "true" }],
+  ["without", {}],
+])("the printed restore returns to a release that has failed and stayed, %s the key", async (_, stack) => {
+  const fleet = await started({ stack, role: { rollout: { on_failure: "print" } } });
+  fleet.late.add("2");
+  await ship(fleet, { tag: "2" }, 1);
+  fleet.crashes("3");
+  await ship(fleet, { tag: "3", stack: { rollback_data: "true" } }, 1);
+  const { exit, text } = await fleet.desk.restore("n1");
+  expect(text).toContain("merge a corrected release");
+  expect([exit, fleet.tagOn("n1"), fleet.hasRequest("n1")], text).toEqual([1, "2", false]);
+  await fleet.desk.reconcile(true);
+  expect(fleet.tagOn("n1")).toBe("2");
+  await ship(fleet, { tag: "4" }, 0);
+  expect(fleet.tagOn("n1")).toBe("4");
+});
+
+it("the plan of a database's new image on its old volume mentions a new one", async () => {
+  const fleet = await started({ stack: { data: { pg: DUMP } } });
+  expect(await planOf(fleet, { databaseTag: "18" })).toContain("may need a new volume");
 });

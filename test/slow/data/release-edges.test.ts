@@ -1,0 +1,81 @@
+// Closed releases of an application that writes while it stops, and whose role edits a file in its data.
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { sh } from "../compose/support/docker-node.ts";
+import { REGISTRY } from "../compose/support/registry.ts";
+import { DataFleet } from "./support/data-fleet.ts";
+
+const DATABASE = "touch /data/orders; exec nc -ll -p 9000 -e sh -c 'head -n 1 >>/data/orders'";
+/** It needs its own version in its settings, and migrates. Version 3 fails the role's check, and 9 its own. */
+const APPLICATION = `grep -x version=$VERSION /data/settings || exit 1
+[ "$(cat /data/schema)" -gt $VERSION ] || echo $VERSION >/data/schema
+trap '[ ! -e /buffer ] || { sleep 3; nc -w 2 db 9000 </buffer; }; exit' TERM
+[ $VERSION = 9 ] || touch /ready
+sleep 9999 & wait`;
+
+let data: DataFleet;
+
+const service = (tag: string, script: string, test: string, more: object) => ({
+  image: `${REGISTRY}/stores:${tag}`,
+  init: true,
+  restart: "always",
+  entrypoint: ["sh", "-c", script.replaceAll("$", "$$$$")],
+  healthcheck: { test, interval: "2s", retries: 3 },
+  ...more,
+});
+
+async function release(code: number, tag: string, rollout: object = {}): Promise<string> {
+  await data.registry.pushStores(tag);
+  const role = {
+    role: "shop",
+    description: "A shop.",
+    health: ["! grep -x 3 /srv/shop/data/schema"],
+    rollout: { health_timeout: "5s", ...rollout },
+    resources: [
+      { type: "line", path: "/srv/shop/data/settings", line: `version=${tag}`, match: "^version=" },
+      { type: "compose", name: "shop", source: "shop", rollback_data: true },
+    ],
+  };
+  const services = {
+    db: service("1", DATABASE, "true", { volumes: ["./db:/data"] }),
+    app: service(tag, APPLICATION, "[ -e /ready ]", { volumes: ["./data:/data"], depends_on: ["db"] }),
+  };
+  const files = {
+    "host-roles/shop.yaml": JSON.stringify(role),
+    "host-roles/shop/files/shop/compose.yaml": JSON.stringify({ services }),
+  };
+  data.commit(files, { n1: ["backup", "shop"] });
+  return data.run(code, "reconcile");
+}
+
+const inApplication = (script: string): Promise<string> =>
+  sh(data.nodes[0], `docker exec shop-app-1 sh -c '${script}'`);
+const running = (): Promise<string> => inApplication("echo $VERSION on $(cat /data/schema)");
+
+beforeAll(async () => {
+  data = await DataFleet.start("data-release-edges", 1);
+  await sh(data.nodes[0], "mkdir -p /srv/shop/data; echo version=1 >/srv/shop/data/settings");
+  await release(0, "1");
+});
+afterAll(() => data?.stop());
+
+it("a failed release keeps what was written at the stop, and takes its edit of the data back", async () => {
+  await inApplication("echo acknowledged >/buffer");
+  expect(await release(1, "9")).toContain("and was rolled back");
+  expect([await running(), await sh(data.nodes[0], "cat /srv/shop/db/orders")]).toEqual(["1 on 1", "acknowledged"]);
+});
+
+it("rollback --with-data restores that edit with the snapshot, and the printed command corrects it", async () => {
+  await release(0, "2");
+  await data.runPrinted(
+    0,
+    await data.run(1, "rollback", "role:shop", "--with-data", "--reason", "a test"),
+    /^(apply|rollback)/,
+  );
+  expect(await running()).toBe("1 on 1");
+});
+
+it("the printed restore returns to a release that has failed after it opened", async () => {
+  await release(1, "3");
+  await data.runPrinted(1, await release(1, "9", { on_failure: "print" }), /^restore n1/);
+  expect(await running()).toBe("3 on 3");
+});
