@@ -14,11 +14,13 @@ import retentionScript from "./retention.sh";
 import saveScript from "./save.sh";
 import stallScript from "./stall.sh";
 import storageScript from "./storage.sh";
+import watchResticScript from "./watch-restic.sh";
 
 /** The script that a node's timer runs. It is in no digest, so only a change of the backup or of data, or an operator's command, replaces it. */
 export const BACKUP_SCRIPT = [
   frameScript,
   followUnitsScript,
+  watchResticScript,
   repositoryScript,
   dataFilesScript,
   storageScript,

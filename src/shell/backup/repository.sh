@@ -29,11 +29,12 @@ need_restic() {
 
 # SECONDS ARGUMENT...: leaves restic's output in $work/output. Its other messages name users' files, and stay on the node.
 run_restic() {
-  local seconds="$1" status cause tries=0
+  local seconds="$1" status cause tries=0 watch=''
   shift
+  [ "$seconds" != 0 ] || watch=run_watched
   while :; do
     # shellcheck disable=SC2086 # The frame is a command with its arguments.
-    timeout -k 5 "$seconds" ${restic_frame-} restic "$@" >"$work/output" 2>"$work/errors" <"${restic_input:-/dev/null}" 8>&-
+    $watch timeout -k 5 "$seconds" ${restic_frame-} restic "$@" >"$work/output" 2>"$work/errors" <"${restic_input:-/dev/null}" 8>&-
     status=$?
     [ "$status" != 0 ] || return 0
     # A stream cannot be read twice.
@@ -50,7 +51,8 @@ run_restic() {
     *'already locked'*) problem="another restic keeps the repository locked" ;;
     *'no space'*) problem="a disk is full, on the node or under the repository" ;;
     *'Is there'* | *'not exist'*) problem="the repository of ${RESTIC_REPOSITORY##*/} is missing or cannot be reached" ;;
-    '124 '* | '137 '*) problem="the repository did not answer within $seconds seconds" ;;
+    '137 '*) problem="restic was killed, or has stood still for minutes; check the disks and the repository" ;;
+    '124 '*) problem="the repository did not answer within $seconds seconds" ;;
     '3 '*) problem="restic could not read every file" ;;
     *) problem="restic $1 failed with status $status" ;;
   esac

@@ -55,6 +55,22 @@ it("a stack that exceeds its stall does not keep other data from being saved", a
   expect(await filesOf("directory:/var/lib/site")).toContain("/var/lib/site/users");
 });
 
+it.each([
+  ["stands still is ended", "sleep 900", 1],
+  ["is slow goes on", "for n in $(seq 50); do head -c 1M /dev/zero >/dev/null; sleep 0.3; done", 0],
+])("a transfer that %s", async (_, delay, code) => {
+  await sh(
+    node,
+    `cd /usr/local/sbin
+printf '#!/bin/sh\\n[ "$1 $2" != "300 tail" ] || { shift; set -- 5 "$@"; }\\nexec /usr/bin/timeout "$@"\\n' >timeout
+printf '#!/bin/sh\\n[ "$1" != backup ] || ! rm /run/once || ${delay}\\nexec /usr/bin/restic "$@"\\n' >restic
+chmod +x timeout restic; touch /run/once`,
+  );
+  const result = await data.run(code, "backup", "role:notes");
+  await sh(node, "rm /usr/local/sbin/timeout /usr/local/sbin/restic; ! pgrep -xf 'sleep 900'");
+  expect(result.includes("has stood still")).toBe(code === 1);
+});
+
 it("a backup has the storage of a pruned container, and neither a declared secret nor what is behind a link", async () => {
   await data.run(0, "backup", "role:notes");
   const first = await savedOf("compose:notes");

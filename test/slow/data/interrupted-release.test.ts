@@ -23,7 +23,7 @@ exec /usr/bin/$program "\\$@"
 END
 chmod +x /usr/local/sbin/$program; done; sync`;
 
-const AWAIT_TRAP = `timeout 100 sh -c 'until ps -o ppid= -p "$(pgrep -xf "sleep 0.123")" 2>/dev/null; do sleep 0.2; done' | tr -d ' ' | grep . >/run/trapped`;
+const AWAIT_TRAP = `timeout 400 sh -c 'until ps -o ppid= -p "$(pgrep -xf "sleep 0.123")" 2>/dev/null; do sleep 0.2; done' | tr -d ' ' | grep . >/run/trapped`;
 
 /** The pattern and its call, and the fault of the release that reaches the step. */
 const STEPS = {
@@ -57,7 +57,7 @@ async function interrupt(step: Step, fault: (kill: () => void) => Promise<unknow
     `echo >/run/calls; [ ${nth} = 1 ] || : >/run/calls; echo ${nth} >/run/nth; echo '${pattern}' >/run/trap`,
   );
   const run = data.repository.start(join(data.repository.directory, ".git/pid"), "reconcile");
-  await sh(node, AWAIT_TRAP);
+  await sh(node, AWAIT_TRAP, 420_000);
   await fault(() => run.process.kill("SIGKILL"));
   await sh(node, "rm -f /run/trap");
   return { tag, ...(await run.ended) };
