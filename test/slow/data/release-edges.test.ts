@@ -64,13 +64,9 @@ it("a failed release keeps what was written at the stop, and takes its edit of t
   expect([await running(), await sh(data.nodes[0], "cat /srv/shop/db/orders")]).toEqual(["1 on 1", "acknowledged"]);
 });
 
-it("rollback --with-data restores that edit with the snapshot, and the printed command corrects it", async () => {
+it("rollback --with-data takes that edit back too", async () => {
   await release(0, "2");
-  await data.runPrinted(
-    0,
-    await data.run(1, "rollback", "role:shop", "--with-data", "--reason", "a test"),
-    /^(apply|rollback)/,
-  );
+  await data.run(0, "rollback", "role:shop", "--with-data", "--reason", "a test");
   expect(await running()).toBe("1 on 1");
 });
 
