@@ -3,7 +3,7 @@ import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
 import { composeMap } from "../project/compose-value.ts";
-import { engineName, type Project } from "../project/service-inputs.ts";
+import { engineName, objectsUsedBy, type Project } from "../project/service-inputs.ts";
 import type { Mount, ServiceModel, StackStorage } from "../project/stack-model.ts";
 import { isSystemPath } from "./moved-data.ts";
 
@@ -57,7 +57,7 @@ export function readStackStorage(
     problems: [
       ...unknown.map((key) => unknownKey(key, storage)),
       ...storage.flatMap(shareProblems),
-      ...storage.flatMap((one) => dumpProblems(one, storage, services)),
+      ...storage.flatMap((one) => dumpProblems(one, storage, services, project)),
     ],
   };
 }
@@ -111,6 +111,7 @@ function dumpProblems(
   { key, dump, places }: StackStorage,
   all: readonly StackStorage[],
   services: readonly ServiceModel[],
+  project: Project,
 ): readonly ResourceProblem[] {
   if (dump === undefined) return [];
   const refuse = (why: string, hint: string): readonly ResourceProblem[] => [
@@ -122,6 +123,15 @@ function dumpProblems(
   if (service.replicas > 1) return refuse(`${service.name} has several containers`, "Run one.");
   if (all.some((one) => one.key !== key && one.dump?.service === service.name))
     return refuse(`${service.name} has another dump`, "Keep all its data in one volume.");
+  // Compose writes these into the container, and the copy gets only its mounts.
+  const used = objectsUsedBy(composeMap(composeMap(project.value.services)[service.name]), project);
+  const [written] =
+    used.find(([, { environment, content }]) => environment !== undefined || content !== undefined) ?? [];
+  if (written !== undefined)
+    return refuse(
+      `the copy of ${service.name} that loads it would lack ${written.replace(" ", ".")}`,
+      "Give that a file, or use a variable.",
+    );
   return service.hasHealthCheck
     ? []
     : refuse(`nothing says when ${service.name} is ready for a load`, "Give its healthcheck a test.");

@@ -138,7 +138,7 @@ export function firstInputsOf(service: ComposeMap, project: Project): ServiceInp
   };
 }
 
-function objectsUsedBy(service: ComposeMap, project: Project): readonly (readonly [string, ComposeMap])[] {
+export function objectsUsedBy(service: ComposeMap, project: Project): readonly (readonly [string, ComposeMap])[] {
   return Object.entries(usedObjects(service)).flatMap(([kind, keys]) =>
     keys.map((key) => [`${kind} ${key}`, objectOf(project, kind as ObjectKind, key)] as const),
   );
