@@ -5,6 +5,7 @@ import { rolloutId, unitId } from "../../model/unit.ts";
 import { driftFromProof } from "../../observed/found-drift.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { adoptsAllDrift, isAdoptedBy } from "../keep/adopted-drift.ts";
+import { attemptsOf, failuresSinceSuccess } from "../releases/attempts.ts";
 import { pinnedVersion } from "../rollback/pinned-versions.ts";
 import type { RoleRollback } from "../rollback/role-rollback.ts";
 import { surroundingsOf } from "../rollback/rollback-log.ts";
@@ -194,8 +195,19 @@ function unfinishedCondition(
     ({ unit, result, machine_id }) =>
       line.has(unit) && (result === "begun" || result === "differs") && (machine_id ?? seen.machine) === seen.machine,
   );
-  if (unfinished.some((one) => !isRepair(one) && !wasRolledBack(seen.node.name, one, context.observedState)))
-    return "partial";
+  if (unfinished.some((one) => !isRepair(one) && !isBackAtProof(one, seen, context))) return "partial";
   const repair = unfinished.find(isRepair);
   return repair === undefined ? null : repair.result === "begun" ? "interrupted" : "failed";
+}
+
+/** A rollback returns only to what ran before its visit, which may be a failed release that has converted the data. */
+function isBackAtProof(marker: Marker, { node }: NodeObservedSummary, { observedState }: DeployedContext): boolean {
+  if (!wasRolledBack(node.name, marker, observedState)) return false;
+  if (marker.failures < 2) return true;
+  const failed = failuresSinceSuccess(
+    marker,
+    [node.name, ...node.aliases],
+    attemptsOf(observedState.rollouts, marker.unit),
+  );
+  return !failed.some(({ hasOpened, isForwardOnly }) => hasOpened || isForwardOnly);
 }

@@ -1,5 +1,6 @@
 import { isFinalOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { decodeFailureCause } from "../../model/observed/failure-cause.ts";
+import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 
@@ -23,6 +24,8 @@ export interface Attempt {
   readonly hasMoved?: true;
   /** Set if it failed after its stack had opened, so that no rollback of a later attempt has taken it back. */
   readonly hasOpened?: true;
+  /** Set if it has stayed because an earlier version would meet converted data. */
+  readonly isForwardOnly?: true;
   /** A node whose rollout was canceled before it was reached counts as failed. One that did not answer stays open. */
   readonly result: "verified" | "failed" | "open";
 }
@@ -35,6 +38,18 @@ export function attemptsOf(rollouts: ObservedState["rollouts"], unit: string): r
   return attempts.sort((a, b) => a.generation - b.generation);
 }
 
+/** Returns the attempts at the changes that have failed on a node since its last success. */
+export function failuresSinceSuccess(
+  { result, failures }: Marker,
+  names: readonly string[],
+  all: Iterable<Attempt>,
+): readonly Attempt[] {
+  if (result === "converged" || failures === 0) return [];
+  const failed = [...all].filter((one) => names.includes(one.node) && one.result === "failed");
+  const recent = [...new Set(failed.toReversed().map(({ digest }) => digest))].slice(0, failures);
+  return failed.filter(({ digest }) => recent.includes(digest));
+}
+
 function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
   const planned = new Map<string, Planned>();
   let waiting = new Set<string>();
@@ -42,7 +57,8 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
   const machines = new Map<string, string | undefined>();
   const note = (node: string, result: Attempt["result"], event: RolloutEvent): void => {
     const [{ run_id: runId, at }, version] = [event, planned.get(node)];
-    const hasOpened = event.event === "node-failed" && decodeFailureCause(event.outcome, event.message).hasOpened;
+    const { hasOpened, isForwardOnly } =
+      event.event === "node-failed" ? decodeFailureCause(event.outcome, event.message) : {};
     // A version can still fail on a node after its wave, so the last event of a visit decides.
     if (version !== undefined)
       found.set(`${node} ${runId} ${version.commit}`, {
@@ -52,6 +68,7 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
         result,
         machine: machines.get(node),
         ...(hasOpened && { hasOpened }),
+        ...(isForwardOnly && { isForwardOnly }),
       });
   };
   for (const event of events) {

@@ -4,7 +4,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Surroundings } from "../deployed/deployed-version.ts";
 import { rollbacksByUnit, surroundingsOf } from "../rollback/rollback-log.ts";
 import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
-import { type Attempt, attemptsOf } from "./attempts.ts";
+import { attemptsOf, failuresSinceSuccess } from "./attempts.ts";
 
 /** The version of a role that a node runs, or was getting when its last visit ended. */
 export interface RunningVersion {
@@ -35,23 +35,11 @@ export function runningVersions(
     const attempt = isUnfinished ? names.map((one) => attempts.get(`${one} ${run_id} ${digest}`)).find(Boolean) : null;
     const version =
       attempt ??
-      findOpened(marker, names, attempts.values()) ??
+      failuresSinceSuccess(marker, names, attempts.values()).findLast(({ hasOpened }) => hasOpened) ??
       (proved?.commit ? { ...proved, commit: proved.commit, unitDigest: proved.unit_digest } : null);
     if (version === null) return [];
     const { commit, unitDigest } = version;
     const surroundings = surroundingsOf(version, rollbacks) ?? { secrets: commit };
     return { node, marker, commit, unitDigest, digest: version.digest, surroundings };
   });
-}
-
-/** Returns the latest of the changes that have failed since the last success, and whose stack has opened. */
-function findOpened(
-  { result, failures }: Marker,
-  names: readonly string[],
-  all: Iterable<Attempt>,
-): Attempt | undefined {
-  if (result === "converged" || failures === 0) return undefined;
-  const failed = [...all].filter((one) => names.includes(one.node) && one.result === "failed");
-  const recent = [...new Set(failed.toReversed().map(({ digest }) => digest))].slice(0, failures);
-  return failed.findLast(({ digest, hasOpened }) => hasOpened && recent.includes(digest));
 }

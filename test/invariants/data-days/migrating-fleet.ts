@@ -100,6 +100,7 @@ export class MigratingFleet {
         version: "2",
         generation: String(this.#generation),
         signatures: "off",
+        drift: { heal: "true" },
         secrets: { env: ["KEY", "TOKEN"] },
         ...(Object.values(this.#stages).includes("staging") && { stages }),
       }),

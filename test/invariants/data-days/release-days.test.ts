@@ -61,6 +61,7 @@ class Days {
       desk.faults = [];
       desk.nowMs += 3 * 3_600_000;
       for (const node of desk.nodes.values()) runAutomaticRollback(Object.assign(node, { nowMs: node.nowMs + 60_000 }));
+      await this.#run("audit", desk.audit());
       await this.#run("reconcile", desk.reconcile(true));
     }
     await desk.unfreeze();

@@ -251,3 +251,29 @@ it("the plan of a database's new image on its old volume mentions a new one", as
   const fleet = await started({ stack: { data: { pg: DUMP } } });
   expect(await planOf(fleet, { databaseTag: "18" })).toContain("may need a new volume");
 });
+
+it.each([
+  ["has opened", { rollback_data: "true" }],
+  ["has run a job", {}],
+])("no repair downgrades a failed release that %s, after its correction was rolled back", async (_, stack) => {
+  const fleet = await started({ stack });
+  fleet.late.add("2");
+  await ship(fleet, { tag: "2" }, 1);
+  fleet.crashes("3");
+  await ship(fleet, { tag: "3", stack: { rollback_data: "true" } }, 1);
+  await fleet.desk.audit();
+  const { text } = await fleet.desk.reconcile(true);
+  expect(fleet.tagOn("n1"), text).toBe("2");
+});
+
+it.each([
+  ["secrets", { environment: "TOKEN" }],
+  ["configs", { content: "text" }],
+])("validate refuses a dump whose load would lack %s that are no files", (kind, definition) => {
+  const fleet = new MigratingFleet();
+  fleet.merge({ stack: { data: { pg: DUMP } }, services: { db: { [kind]: ["one"] } } });
+  const path = "host-roles/shop/files/shop/compose.yaml";
+  const text = JSON.stringify({ ...JSON.parse(fleet.desk.files[path]), [kind]: { one: definition } });
+  const { diagnostics } = loadDesired(textFiles({ ...fleet.desk.files, [path]: text }));
+  expect(diagnostics.map(({ message }) => message).join()).toContain(`would lack ${kind}.one`);
+});
