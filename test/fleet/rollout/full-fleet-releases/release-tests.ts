@@ -1,9 +1,10 @@
 // Released builds wrote the fixtures. If a test here fails, fix the code and never a fixture.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { edgeFiles, READ_EDGE } from "../../../compatibility/full-fleet/built-stack.ts";
 import { FixtureFleet } from "../../../compatibility/full-fleet/fixture-fleet.ts";
 import { printedJsonFields } from "../../../compatibility/full-fleet/json-fields.ts";
+import { readJsonFields } from "../../../compatibility/full-fleet/recorded-json-fields.ts";
 import { REMEMBER_ANSIBLE } from "../../../compatibility/full-fleet/remembered-ansible.ts";
 import { FRONT_URL, priceRole } from "../../../compatibility/full-fleet/rolled-back-roles.ts";
 import { storeFiles } from "../../../compatibility/full-fleet/served-node.ts";
@@ -266,7 +267,7 @@ function testJsonOutput(version: ReleaseVersion): void {
       await fleet.nodes[0].exec(`mkdir /run/systemd/system/service.d
 printf '[Service]\\nRestartSec=1h\\n' >/run/systemd/system/service.d/wait.conf; systemctl daemon-reload
 timeout 60 sh -c 'until systemctl show -p SubState rollcall-agents | grep -q auto-restart; do sleep 0.1; done'`);
-    const released = readFileSync(fixturePath(fleet.release, "json-fields.txt"), "utf8").trimEnd().split("\n");
+    const released = readJsonFields(version);
     const current = new Set(await printedJsonFields(fleet));
     const isPrinted = (line: string): boolean =>
       current.has(line) || CORRECTED.some(([items, elsewhere]) => current.has(line.replace(items, elsewhere)));
