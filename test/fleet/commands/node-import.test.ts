@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { FleetRepository, fleetFile } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
@@ -120,4 +120,20 @@ test("node import adopts a hand-built machine without drift or restarts, even on
     expect.stringContaining("roles: [n1]"),
     role,
   ]);
+});
+
+test("if sudo wants a password, the printed command creates an account with which the import works", async () => {
+  const [node] = fleet.nodes;
+  const fresh = new FleetRepository(fleet);
+  onTestFinished(() => fresh.remove());
+  fresh.write({ "roster/fleet.yaml": fleetFile() });
+  const importAs = (user: string) =>
+    fresh.rollcall("node", "import", node.address, "--port", String(node.port), "--scan", "--user", user);
+  const refused = await importAs("asks");
+  const [, remote] = /^ {2}ssh -t (?:-p \d+ )?'?asks@\S+ (".*")$/m.exec(refused.stdout) ?? [];
+  expect([refused.code, remote]).toEqual([4, expect.any(String)]);
+  const created = await node.exec(`runuser -u asks -- sh -c "echo asks | "${remote.replace("sudo", "sudo -S")}`);
+  expect(created.code, created.stderr).toBe(0);
+  const { code, stdout } = await importAs("rollcall");
+  expect(code, stdout).toBe(0);
 });

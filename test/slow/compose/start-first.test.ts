@@ -42,16 +42,16 @@ it("a release that never becomes healthy gets no request, and touches no contain
   expect(await version()).toBe(before);
 });
 
-if (isDeep) {
-  it("a release that fails the role's health check is rolled back without a lost request", async () => {
-    const before = await version();
-    const tag = await site.commitRelease({
-      role: { health: [`curl -s 127.0.0.1:3001 | grep -q 'version=${before} '`] },
-    });
-    expect(await losingNothing(() => site.run(1, "reconcile"))).toEqual([before, tag]);
-    expect(await version()).toBe(before);
+it("a release that fails the role's health check is rolled back without a lost request", async () => {
+  const before = await version();
+  const tag = await site.commitRelease({
+    role: { health: [`curl -s 127.0.0.1:3001 | grep -q 'version=${before} '`] },
   });
+  expect(await losingNothing(() => site.run(1, "reconcile"))).toEqual([before, tag]);
+  expect(await version()).toBe(before);
+});
 
+if (isDeep) {
   it("a rollback pulls the old image again if it was pruned during the release", async () => {
     const before = await version();
     await site.commitRelease({ role: { health: [`curl -s 127.0.0.1:3001 | grep -q 'version=${before} '`] } });

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { isDeep, sampled } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
+import { ask } from "../compose/support/requests.ts";
 import { DockerHost } from "./docker-host.ts";
 import { PROXIES } from "./projects.ts";
 
@@ -64,6 +65,15 @@ describe.each(sampled(["caddy", "nginx"] as const, (name) => name === "caddy"))(
     await unnoticed(0, "reconcile");
     expect(await host.edition()).toBe("second");
   });
+
+  // The other proxies and cases are in releases.test.ts, which is in the deep tier.
+  if (proxy === "caddy")
+    it("a release of an application with start_first loses no request", async () => {
+      const env = { VERSION: "2", DB_PASSWORD: { secret_ref: "env:DB_PASSWORD" } };
+      host.commit({ shop: { stack: { env, start_first: ["shop"] } } });
+      await host.losingNothing(() => host.run(0, "reconcile"));
+      expect(await ask(host.origin)).toMatch(/^version=2 site=shop/);
+    });
 
   if (!isDeep) return;
 

@@ -7,6 +7,7 @@ import { MAIN } from "../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
 import { type CodeBlock, codeBlocks } from "../../support/docs/code-blocks.ts";
+import { sampled } from "../../tiers.ts";
 import { offerDebianPackages } from "../debian-packages.ts";
 import { asShell, tutorialBlocks } from "./tutorial-blocks.ts";
 
@@ -82,6 +83,9 @@ const EXAMPLES: readonly Example[] = [
   { page: "guides/incidents", prints: /site is down/ },
 ];
 
+/** CI runs those among the manual's first ten pages. */
+const TESTED = sampled(EXAMPLES, ({ page }) => ["guides/drift", "guides/roles", "guides/secrets"].includes(page));
+
 const END_OF_EXAMPLE = "--- end of example ---";
 const APPLY = "git add -A; git commit -qm change --allow-empty; rollcall reconcile";
 const directory = mkdtempSync(join(tmpdir(), "rollcall-guides-"));
@@ -135,7 +139,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-it.each(EXAMPLES)("the opening example of $page works on real nodes", async ({ page, before, after, prints }) => {
+it.each(TESTED)("the opening example of $page works on real nodes", async ({ page, before, after, prints }) => {
   const blocks = openingBlocks(`docs/${page}.md`);
   expect(blocks).not.toEqual([]);
   const output = await runAsReader([

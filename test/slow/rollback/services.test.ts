@@ -52,6 +52,19 @@ if (isDeep)
     expect(await web.pages()).toEqual(["old", "old"]);
   });
 
+it("a reload that nginx refuses is rolled back on the canary, and no request fails", async () => {
+  const [main, unit] = site("serving");
+  await release([main, unit]);
+  // sshd has this port, which only the running server finds out.
+  const taken = { type: "file", path: "/etc/nginx/port.extra", content: "listen 22;\n", reloads: ["nginx.service"] };
+  web.merge([main, taken, unit]);
+  const answers = await web.answersDuring(async () => {
+    expect(await web.run(1, "reconcile")).toMatch(/rolled.back.*keeps\s+its\s+earlier.*0\.0\.0\.0:22\s+failed/s);
+  });
+  expect(answers).toEqual(["serving"]);
+  expect(await web.onServers("find /etc/nginx -name port.extra")).toEqual(["", ""]);
+});
+
 it("in a freeze, nginx drops a file that the release added, as the dry run says, and no request fails", async () => {
   await release(site("good"), site("good", ADDED));
   await web.run(0, "freeze", "--reason", "holidays");

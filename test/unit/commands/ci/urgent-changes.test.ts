@@ -91,3 +91,14 @@ it.each([
     expect(await auditExit(team)).toBe(exit);
   },
 );
+
+it("a pause on an open pull request keeps its merge from every node until the resume", async () => {
+  const team = await shop();
+  const number = await team.open(role("cart", { limit: "2" }));
+  await team.command(number, "/rollcall pause role:cart");
+  team.merge(number);
+  await team.reconcile();
+  expect(valuesOn(team, "stg-01", "limit")).toEqual(["1", "1", "1"]);
+  await team.command(number, "/rollcall resume role:cart");
+  expect(valuesOn(team, "stg-01", "limit")).toEqual(["1", "2", "1"]);
+});
