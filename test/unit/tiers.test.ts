@@ -21,6 +21,20 @@ it("CI keeps a test file of every directory that has a deep one", () => {
   expect(files.filter((file) => !inCi.has(dirname(file)))).toEqual([]);
 });
 
+it("claims.md covers the README and the first ten pages, with files that CI runs", () => {
+  const claims = readFileSync("test/claims.md", "utf8");
+  const pages = [...readFileSync("docs/README.md", "utf8").matchAll(/^\| \d+\. \[.*?\]\((.*?)\)/gm)];
+  expect([...claims.matchAll(/^\| \[.*?\]\(\.\.\/(.*?)\)/gm)].map(([, page]) => page)).toEqual([
+    "README.md",
+    ...pages.map(([, page]) => `docs/${page}`),
+  ]);
+  const [, ...rows] = claims.split("\n").filter((line) => line.startsWith("| "));
+  const named = rows
+    .flatMap((row) => row.split("|")[3].split(","))
+    .map((name) => `${name.trim().slice(1, -1)}.test.ts`);
+  expect(named.filter((file) => !files.includes(file) || tierOf(file) === "deep")).toEqual([]);
+});
+
 it("CI upgrades real nodes from the newest release, and from no other", () => {
   const inCi = Object.keys(RELEASE_COMMITS).filter((version) =>
     files.some((file) => file.endsWith(`full-fleet-releases/${version}.test.ts`) && tierOf(file) === "ci"),
