@@ -2,7 +2,13 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stageNameOf } from "../../desired/stage-of.ts";
 import { findReleaseWithImages } from "../../engine/data/find-release.ts";
 import { type EarlierReleases, NodeRestore, type RestoreResult } from "../../engine/data/restore-node.ts";
-import { type RestoreOrder, RestoreRefusal, refusal, stepOf } from "../../engine/data/restore-order.ts";
+import {
+  type RestoreOrder,
+  RestoreRefusal,
+  refusal,
+  stepAfterFailure,
+  stepOf,
+} from "../../engine/data/restore-order.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { unwrittenStore } from "../../engine/preview/preview-apply.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
@@ -168,7 +174,13 @@ function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: Res
     undo,
     next: isDone
       ? []
-      : [...(lacksBackup ? [INSTALL_BACKUP] : []), { ...stepOf(order), before: "correct the cause, then " }],
+      : [
+          ...(lacksBackup ? [INSTALL_BACKUP] : []),
+          stepAfterFailure(
+            order,
+            data.every(({ hasArrived }) => hasArrived),
+          ),
+        ],
   };
   return {
     exitCode: isDone ? EXIT.ok : EXIT.failed,

@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { NodeRestore, type RestoreResult } from "../../engine/data/restore-node.ts";
-import { RestoreRefusal, stepOf } from "../../engine/data/restore-order.ts";
+import { RestoreRefusal, stepAfterFailure } from "../../engine/data/restore-order.ts";
 import type { RestoreFleet } from "../../engine/data/restore-run.ts";
 import { orderOf, planDataRollback, type ReturningData } from "../../engine/data/return-data.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
@@ -78,13 +78,19 @@ export function crossesSavedData({ unit, pins, request }: RoleRollback, state: D
 
 function pendingData(unit: string, one: ReturningData): ReturnedData {
   const { node, name, snapshot } = one;
-  const finish = { ...stepOf(orderOf(unit, one)), before: "correct the cause, then " };
+  const finish = stepAfterFailure(orderOf(unit, one), false);
   return { node: node.name, name, snapshot, isDone: false, replaced: null, undo: null, finish };
 }
 
 function returnedData(unit: string, one: ReturningData, { data }: RestoreResult): ReturnedData {
-  const { isDone = false, replaced = null } = data.find(({ name }) => name === one.name) ?? {};
-  const words = [unit, one.node.name, "--snapshot", shortSnapshotId(replaced ?? ""), "--keep-images"];
-  const undo = replaced === null ? null : restoreStep(words, "the release that runs then must be able to read them");
-  return { ...pendingData(unit, one), isDone, replaced, undo };
+  const { isDone = false, hasArrived = false, replaced = null } = data.find(({ name }) => name === one.name) ?? {};
+  const words = [unit, one.node.name, "--snapshot", shortSnapshotId(replaced ?? "")];
+  const undo = replaced === null ? null : restoreStep(words, "first merge a release that can read them");
+  return {
+    ...pendingData(unit, one),
+    isDone,
+    replaced,
+    undo,
+    finish: stepAfterFailure(orderOf(unit, one), hasArrived),
+  };
 }

@@ -22,6 +22,8 @@ export type DataSource = {
       readonly repository: NodeRepository;
       /** The services that its other roles declare, which have to run again after the last backup. */
       readonly sharedUnits: readonly string[];
+      /** Whether it has already stopped all this data for a move, so that its last backup has nothing new. */
+      readonly hasHandedOver: boolean;
       /** Returns the images that a stack runs there. */
       imagesOf(data: string): ReadonlyMap<string, string>;
     }
@@ -86,5 +88,13 @@ export async function openDataSource(
   const sharedUnits = selected.flatMap(({ set }) =>
     set.writers.filter((name) => name.endsWith(".service") && needed.has(name)),
   );
-  return { names, isAnswering: true, repository: new NodeRepository(target, run), sharedUnits, imagesOf };
+  const hasHandedOver = selected.every(({ set }) => dataStatusOf(set.name, facts)["handed-over"] !== undefined);
+  return {
+    names,
+    isAnswering: true,
+    hasHandedOver,
+    repository: new NodeRepository(target, run),
+    sharedUnits,
+    imagesOf,
+  };
 }

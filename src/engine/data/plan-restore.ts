@@ -20,7 +20,7 @@ import { dataOf, type RoleData } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { DataSource } from "./data-source.ts";
 import type { NodeRepository } from "./node-repository.ts";
-import { type PlannedRestore, type RestoreOrder, refusal, stepOf } from "./restore-order.ts";
+import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "./restore-order.ts";
 
 /** How many earlier backups a refusal offers. */
 const OFFERED = 3;
@@ -239,8 +239,14 @@ function refuseUnnamed(
   const newest = chooseSnapshot(list.snapshots, null);
   if (overwrites) {
     const message = `${order.node.name} has data in ${name}, so the snapshot that replaces it must be named`;
-    const last = stepOf({ ...order, snapshot: LATEST }, `takes a last backup on ${order.from}`);
-    throw refusal("data-exists", message, source?.isAnswering ? [last] : offer(OFFERED));
+    if (!source?.isAnswering) throw refusal("data-exists", message, offer(OFFERED));
+    const last = (effect: string): Advice[number] => stepOf({ ...order, snapshot: LATEST }, effect);
+    const again = [stepAfterFailure(order, true), last(`discards what was written since ${order.from} stopped`)];
+    throw refusal(
+      "data-exists",
+      message,
+      source.hasHandedOver ? again : [last(`takes a last backup on ${order.from}`)],
+    );
   }
   if (newest === undefined || source?.isAnswering) return;
   if (source !== null) {

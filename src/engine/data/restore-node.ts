@@ -30,6 +30,8 @@ export interface RestoredData {
   readonly replaced: string | null;
   /** Whether it has no backup, and starts as it is. */
   readonly isMissing: boolean;
+  /** Whether the node has the data. It may take writes from then on, which a second restore would replace. */
+  readonly hasArrived: boolean;
   /** Whether the node has the data, and its role is verified with it. */
   readonly isDone: boolean;
 }
@@ -263,10 +265,12 @@ export class NodeRestore {
     const data = planned.map(({ data: { set, role }, snapshot, overwrites, isMissing = false }): RestoredData => {
       const status = after && dataStatusOf(set.name, after.facts);
       const visit = this.#outcomes.findLast(({ unit }) => unit === role.unit);
-      const isDone =
-        status !== null && status.request === undefined && visit !== undefined && OUTCOMES[visit.outcome].good;
+      const isClear = status !== null && status.request === undefined;
+      const isDone = isClear && visit !== undefined && OUTCOMES[visit.outcome].good;
       const replaced = overwrites ? (status?.replaced?.find((id) => /^[0-9a-f]{64}$/.test(id)) ?? null) : null;
-      return { name: set.name, unit: role.unit, snapshot, overwrites, replaced, isMissing, isDone };
+      // The node also withdraws a request if it cannot save the present data.
+      const hasArrived = isDone || (isClear && snapshot !== null && (!overwrites || replaced !== null));
+      return { name: set.name, unit: role.unit, snapshot, overwrites, replaced, isMissing, hasArrived, isDone };
     });
     if (after !== null && data.every(({ isDone }) => isDone)) this.#log({ event: "completed" });
     const lastVisits = new Map(this.#outcomes.map((one) => [one.unit, one]));

@@ -68,6 +68,13 @@ export function stepOf(order: RestoreOrder, effect?: string): NextStep {
   return restoreStep(orderWords(order), effect);
 }
 
+/** Once the data has arrived, the role fails like any other, and a second restore would replace what it has written since. */
+export function stepAfterFailure(order: RestoreOrder, hasArrived: boolean): NextStep {
+  return hasArrived
+    ? { do: "show-board", effect: "says how to repair the role; its data needs no further restore" }
+    : { ...stepOf(order), before: "correct the cause, then " };
+}
+
 /** Stops a restore, and offers commands. */
 export class RestoreRefusal extends ExpectedError {
   readonly advice: Hint;

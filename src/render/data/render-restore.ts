@@ -14,6 +14,7 @@ interface DataView {
   readonly overwrites: boolean;
   readonly replaced: string | null;
   readonly isMissing: boolean;
+  readonly hasArrived: boolean;
   readonly isDone: boolean;
 }
 
@@ -59,7 +60,8 @@ function describePlanned(one: DataView, view: RestoreView): string {
 
 function describeResult(one: DataView, view: RestoreView, paint: Paint): string {
   const saved = one.replaced === null ? "" : `; what it had is in snapshot ${shortSnapshotId(one.replaced)}`;
-  if (!one.isDone) return `${paint.red("not finished")}${saved}`;
+  if (!one.hasArrived) return `${paint.red("not finished")}${saved}`;
+  if (!one.isDone) return `restored from ${describeSource(one, view)}, but ${paint.red("not verified")}${saved}`;
   return view.isEmpty || one.isMissing
     ? "runs with its storage as it was"
     : `${paint.green("restored")} from ${describeSource(one, view)}${saved}`;

@@ -168,7 +168,7 @@ is_untouched() {
 # A request that belongs to a rollback stays, because the earlier release must wait for its data.
 withdraw_request() {
   resume_writers
-  is_rollback || rm -f -- "$own/request"
+  is_rollback || rm -f -- "$own/request" "$own/replaced"
 }
 
 save_before_restore() {

@@ -42,7 +42,7 @@ it("releases a good migration, which rollback --with-data undoes until the print
 
   await orders.merge("3");
   await data.run(0, "reconcile");
-  await data.runPrinted(0, result, /--keep-images/);
+  await data.runPrinted(0, await data.runPrinted(2, result, /--snapshot/), /--keep-images/);
   await orders.expectRunning("3");
 });
 

@@ -234,6 +234,23 @@ it("a move whose new node has started and failed can be reverted, with what that
   await ship(fleet, 0);
 });
 
+it("such a move is finished by the board's command, and no advice replaces what that node has taken", async () => {
+  const fleet = await started(["n1"], { keys: { health: ["answers"] } });
+  const { desk } = fleet;
+  fleet.nodes[0].hasRole = false;
+  const second = fleet.add("n2", true);
+  desk.nodes.get("n2").commands.set("answers", { exitCode: 1, output: "" });
+  await ship(fleet, 1);
+  const move = () => desk.restore("n2", { unit: "role:shop", from: "n1" });
+  expect((await move()).text).toMatch(/restored from .* not verified.*next: rollcall board/s);
+  fleet.setOrders(second, "later orders");
+  expect((await move()).text).toMatch(/rollcall board.*discards/s);
+  expect((await desk.board()).text).toContain("rollcall rollout retry role:shop");
+  desk.nodes.get("n2").commands.delete("answers");
+  await desk.signal("retry", "role:shop");
+  expect([(await desk.reconcile()).exit, fleet.orders(second)]).toEqual([0, "later orders"]);
+});
+
 it("such a move that goes on to a third node is offered the later data", async () => {
   const fleet = await started(["n1"], { keys: { health: ["answers"] } });
   fleet.nodes[0].hasRole = false;
