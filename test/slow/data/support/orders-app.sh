@@ -25,8 +25,8 @@ answer() {
       ;;
     orders)
       in_pg=$(pg "select id from orders where $column = 'x'") && in_lite=$(lite "select id from orders where orders.$column = 'x'") || return
-      echo "postgres intact $(echo "$in_pg" | xargs)"
-      echo "sqlite intact $(echo "$in_lite" | xargs)"
+      echo "postgres intact $(echo "$in_pg" | tr '\n' ' ')"
+      echo "sqlite intact $(echo "$in_lite" | tr '\n' ' ')"
       ;;
     health) [ "$fault" != sick ] && [ "$fault" != crash ] && pg "select count($column) from orders" ;;
     *) [ "$fault" != late ] && echo "version=$VERSION" ;;
