@@ -69,7 +69,7 @@ function majorVersionRisks(from: string, { image, holds }: ImageUpdate["to"]): r
 function majorVersionOf(tag: string, hasTwoNumbers: boolean): string {
   const numbers = /^v?(\d+(?:\.\d+)*)(?![\da-z])/i.exec(tag)?.[1]?.split(".") ?? [];
   const length = numbers[0] === "0" || hasTwoNumbers ? 2 : 1;
-  return [...numbers.slice(0, length), ...(/pg\d+/.exec(tag) ?? [])].join(" ");
+  return [...(numbers.length < length ? [] : numbers.slice(0, length)), ...(/pg\d+/.exec(tag) ?? [])].join(" ");
 }
 
 /** A newer image may contain the release that was rolled back, and would end its hold. */

@@ -73,6 +73,7 @@ it.each([
   ["postgres", "17-bookworm", "17-alpine", {}, "holds data, and gets another variant"],
   ["mysql", "8.0.40", "8.0.41", {}, null],
   ["mysql", "8.0.40", "8.4.3", {}, "holds data, and gets another major version"],
+  ["mysql", `8@${OLD_DIGEST}`, `8@${NEW_DIGEST}`, {}, "holds data, and its tag names no major version"],
   ["mariadb", "10.6", "10.11", {}, "holds data, and gets another major version"],
   ["shop/app", "31fa9c1", "31b00e1", {}, "holds data, and its tag names no major version"],
   ["pgvector/pgvector", "0.8.0-pg16", "0.8.1-pg17", {}, "holds data, and gets another major version"],
