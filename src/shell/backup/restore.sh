@@ -39,7 +39,14 @@ stop_in_order() {
       profile) set -- "$@" "--profile=$value" ;;
     esac
   done <"$state/stack-$stack"
-  (cd -- "$directory" && run_compose -p "$stack" --project-directory . "$@" stop) >/dev/null 2>&1 </dev/null
+  set -- -p "$stack" --project-directory . "$@"
+  (
+    cd -- "$directory" && run_compose "$@" config --services >"$work/services" || exit
+    # A release has already replaced the files. The services that it removes or renames stop first.
+    timeout 60 docker ps --filter "label=com.docker.compose.project=$stack" --format '{{.Label "com.docker.compose.service"}} {{.ID}}' |
+      awk 'FILENAME != "-" { named[$0]; next } !($1 in named) { print $2 }' "$work/services" - | xargs -r docker stop
+    run_compose "$@" stop
+  ) >/dev/null 2>&1 </dev/null
 }
 
 # Lists a writer for the next start, with the units that systemd stops with it. The sockets and timers that would start any
