@@ -2,14 +2,14 @@ import type { Node } from "../../desired/desired-state.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { describeOtherImages } from "../../plan/data/choose-snapshot.ts";
 import type { UnverifiedRelease } from "../../plan/deployed/deployed-version.ts";
-import { attemptsOf } from "../../plan/releases/attempts.ts";
+import { attemptsOf, findStayedAttempt } from "../../plan/releases/attempts.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
-import type { Assignment } from "../../units/contract.ts";
 import { unitsOf } from "../../units/index.ts";
 import { dataOf, type RoleData } from "../../units/node-data.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
 import type { FleetHistory } from "../releases/fleet-history.ts";
 import { listReleases, runningRelease } from "../releases/list-releases.ts";
+import { unreadableVersion } from "../rollback/rollback-request.ts";
 
 /**
  * Returns the commit of the newest earlier release that has these images. A rollback takes a whole stage back, so there is
@@ -28,34 +28,26 @@ export async function findReleaseWithImages(
   const earlier = stage && running ? stage.releases.slice(stage.releases.indexOf(running) + 1) : [];
   for (const { commit } of earlier.filter(({ state }) => state === "verified")) {
     const state = await fleet.commits.load(commit, unit, TODAY);
-    if (state && hasImages(assignmentIn(state, unit, node.name), set.name, images)) return commit.slice(0, 12);
+    const role = state && assignmentIn(state, unit, node.name);
+    const then = role && dataOf([role]).find((one) => one.set.name === set.name);
+    if (then && describeOtherImages(images, then.set.images).length === 0) return commit.slice(0, 12);
   }
   return null;
 }
 
-/** Returns the release that wrote some data, if the node has tried it since its last verified one. Only then are the images read. */
-export async function findUnverifiedWriter(
-  node: Node,
-  { role: { unit }, set }: RoleData,
-  readImages: () => Promise<ReadonlyMap<string, string>>,
+/** Returns the release of a role that has failed and stayed on a node since its last verified one, or null. */
+export async function findStayedRelease(
+  { name, aliases }: Node,
+  unit: string,
   { observedState, commits }: Omit<FleetHistory, "state">,
 ): Promise<UnverifiedRelease | null> {
-  const attempts = attemptsOf(observedState.rollouts, unit).filter((one) => one.node === node.name);
-  const later = attempts.slice(attempts.findLastIndex(({ result }) => result === "verified") + 1);
-  if (later.length === 0) return null;
-  const images = await readImages();
-  if (describeOtherImages(images, set.images).length === 0) return null;
-  // Of several with these images, the first has brought them, and the others may have been rolled back to it.
-  for (const { commit, digest, unitDigest } of later) {
-    const state = await commits.load(commit, unit);
-    const declared = state && unitsOf(state, EMPTY_OBSERVED_STATE).find(({ id }) => id === unit);
-    if (declared && hasImages(assignmentIn(state, unit, node.name), set.name, images))
-      return { commit, digest, unit_digest: unitDigest, spec: declared.spec, version: declared.version };
-  }
-  return null;
-}
-
-function hasImages(role: Assignment | undefined, data: string, images: ReadonlyMap<string, string>): boolean {
-  const own = role && dataOf([role]).find(({ set }) => set.name === data);
-  return own !== undefined && describeOtherImages(images, own.set.images).length === 0;
+  const marker = observedState.states.get(name)?.markers.find((one) => one.unit === unit);
+  const attempt =
+    marker?.proved && findStayedAttempt(marker, [name, ...aliases], attemptsOf(observedState.rollouts, unit));
+  if (!attempt) return null;
+  const { commit, digest, unitDigest } = attempt;
+  const state = await commits.load(commit, unit);
+  const declared = state && unitsOf(state, EMPTY_OBSERVED_STATE).find(({ id }) => id === unit);
+  if (!declared) throw unreadableVersion(unit, commit);
+  return { commit, digest, unit_digest: unitDigest, spec: declared.spec, version: declared.version };
 }

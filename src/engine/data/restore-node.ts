@@ -5,7 +5,7 @@ import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { actionUnitId } from "../../model/operator-action.ts";
-import { chooseSnapshot, LATEST } from "../../plan/data/choose-snapshot.ts";
+import { chooseSnapshot, describeOtherImages, LATEST, parseSnapshotChoice } from "../../plan/data/choose-snapshot.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import { dataStatusOf, installedBackup, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
@@ -14,7 +14,7 @@ import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
 import { type DataSource, openDataSource } from "./data-source.ts";
-import { findUnverifiedWriter } from "./find-release.ts";
+import { findStayedRelease } from "./find-release.ts";
 import { NodeRepository } from "./node-repository.ts";
 import { planRestore, type RestoreSetting, selectData, withoutSnapshot } from "./plan-restore.ts";
 import { orderWords, type PlannedRestore, type RestoreOrder, refusal, stepOf } from "./restore-order.ts";
@@ -84,8 +84,7 @@ export class NodeRestore {
       if (this.#outcomes.length > 0) observed = await this.#visits.observe();
     }
     const repository = new NodeRepository(observed.work.target, this.#run);
-    if (isEmpty) return this.#startEmpty(selected, repository);
-    if (installedBackup(observed.facts) === null) {
+    if (!isEmpty && installedBackup(observed.facts) === null) {
       // What holds a move also keeps the backup from a new node.
       if (this.#order.from !== null) this.#visits.needFreeWay(new Set(selected.map(({ role }) => role.unit)), false);
       return {
@@ -94,10 +93,11 @@ export class NodeRestore {
         lacksBackup: true,
       };
     }
-    if (await this.#followNewestData(selected, observed, repository)) {
+    if (await this.#keepStayedReleases(selected, observed, repository)) {
       observed = await this.#visits.observe();
       selected = this.#select(observed);
     }
+    if (isEmpty) return this.#startEmpty(selected, repository);
     const source = await this.#openSource(selected);
     const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });
     if (source !== null) this.#visits.needFreeWay(new Set(planned.map(({ data }) => data.role.unit)), !dryRun);
@@ -115,33 +115,35 @@ export class NodeRestore {
     const failing = [...this.#visits.unverified.keys()]
       .filter((unit) => result.data.some((one) => one.unit === unit && !one.isDone))
       .map(
-        (unit) =>
-          `a release of ${unit} that had failed wrote this data; if only its checks fail, merge a corrected release`,
+        (unit) => `${unit} keeps a release that had already failed; if only its checks fail, merge a corrected release`,
       );
     return { ...result, notes: [...warnings, ...failing, ...(await this.#backUp(result.data, repository))] };
   }
 
-  /** A release that failed its checks may have stayed, and converted the data. Returns whether the node gets such a one again. */
-  async #followNewestData(
+  /** A failed release may have stayed, and converted the data. Returns whether the node keeps such a one. */
+  async #keepStayedReleases(
     selected: readonly RoleData[],
-    { facts }: ObservedNode,
+    observed: ObservedNode,
     repository: NodeRepository,
   ): Promise<boolean> {
-    const { node, snapshot, from, to, keepsImages } = this.#order;
-    if (snapshot !== null || from !== null || to !== null || keepsImages) return false;
+    const { node, from, to, isEmpty, keepsImages } = this.#order;
+    if (from !== null || to !== null) return false;
     const history = { observedState: this.#fleet.recorder.observedState, commits: this.#fleet.commits };
     for (const data of selected) {
-      const { name } = data.set;
-      const readImages = async (): Promise<ReadonlyMap<string, string>> => {
-        const list = await repository.listSnapshots(name);
-        const requested = list.snapshots.find(({ id }) => id === requestedSnapshot(dataStatusOf(name, facts)));
-        const due = requested ?? chooseSnapshot(list.snapshots, null);
-        return due ? (await repository.readContents(name, list.repository, due.id)).images : new Map();
-      };
-      const release = await findUnverifiedWriter(node, data, readImages, history);
-      if (release !== null) this.#visits.unverified.set(data.role.unit, release);
+      const release = await findStayedRelease(node, data.role.unit, history);
+      if (release !== null && (isEmpty || keepsImages || (await this.#hasOtherImages(data, observed, repository))))
+        this.#visits.unverified.set(data.role.unit, release);
     }
     return this.#visits.unverified.size > 0;
+  }
+
+  /** Returns whether other images than these wrote the snapshot that the order means. */
+  async #hasOtherImages({ set }: RoleData, { facts }: ObservedNode, repository: NodeRepository): Promise<boolean> {
+    const named = this.#order.snapshot ?? requestedSnapshot(dataStatusOf(set.name, facts));
+    const list = await repository.listSnapshots(set.name);
+    const snapshot = chooseSnapshot(list.snapshots, named === undefined ? null : parseSnapshotChoice(named));
+    const contents = snapshot && (await repository.readContents(set.name, list.repository, snapshot.id));
+    return contents !== undefined && describeOtherImages(contents.images, set.images).length > 0;
   }
 
   /** Tells the ledger whose place this node takes, so that no other node is offered the same data, and its own is not forgotten. */

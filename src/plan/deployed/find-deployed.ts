@@ -5,7 +5,7 @@ import { rolloutId, unitId } from "../../model/unit.ts";
 import { driftFromProof } from "../../observed/found-drift.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { adoptsAllDrift, isAdoptedBy } from "../keep/adopted-drift.ts";
-import { attemptsOf, failuresSinceSuccess } from "../releases/attempts.ts";
+import { attemptsOf, findStayedAttempt } from "../releases/attempts.ts";
 import { pinnedVersion } from "../rollback/pinned-versions.ts";
 import type { RoleRollback } from "../rollback/role-rollback.ts";
 import { surroundingsOf } from "../rollback/rollback-log.ts";
@@ -26,7 +26,7 @@ export interface DeployedContext extends ProofContext {
   readonly withdrawn: readonly { readonly parcel: string }[];
   /** The node of a `restore`, whose own version counts even if it is the newest. */
   readonly restored?: string | undefined;
-  /** What that node has run since, if it is known from its data. */
+  /** What that node has run since, if a release has failed and stayed. */
   readonly unverified?: UnverifiedRelease | undefined;
 }
 
@@ -204,10 +204,6 @@ function unfinishedCondition(
 function isBackAtProof(marker: Marker, { node }: NodeObservedSummary, { observedState }: DeployedContext): boolean {
   if (!wasRolledBack(node.name, marker, observedState)) return false;
   if (marker.failures < 2) return true;
-  const failed = failuresSinceSuccess(
-    marker,
-    [node.name, ...node.aliases],
-    attemptsOf(observedState.rollouts, marker.unit),
-  );
-  return !failed.some(({ hasOpened, isForwardOnly }) => hasOpened || isForwardOnly);
+  const attempts = attemptsOf(observedState.rollouts, marker.unit);
+  return findStayedAttempt(marker, [node.name, ...node.aliases], attempts) === undefined;
 }

@@ -77,7 +77,7 @@ export interface PlanOptions {
     readonly node: string;
     readonly units: ReadonlySet<string>;
     readonly later: ReadonlySet<string>;
-    /** The releases that have failed on the node after they wrote its newest data, by unit. */
+    /** The releases that have failed and stayed on the node, and that it keeps, by unit. */
     readonly unverified: ReadonlyMap<string, UnverifiedRelease>;
   };
   /** The nodes that have never answered and that the run reads before it plans. */

@@ -22,10 +22,8 @@ export interface Attempt {
   readonly machine?: string | undefined;
   /** Set if the node had changed its stage since the commit. */
   readonly hasMoved?: true;
-  /** Set if it failed after its stack had opened, so that no rollback of a later attempt has taken it back. */
-  readonly hasOpened?: true;
-  /** Set if it has stayed because an earlier version would meet converted data. */
-  readonly isForwardOnly?: true;
+  /** Set if it failed and may have converted data, so that no rollback of a later attempt has taken it back. */
+  readonly hasStayed?: true;
   /** A node whose rollout was canceled before it was reached counts as failed. One that did not answer stays open. */
   readonly result: "verified" | "failed" | "open";
 }
@@ -38,16 +36,16 @@ export function attemptsOf(rollouts: ObservedState["rollouts"], unit: string): r
   return attempts.sort((a, b) => a.generation - b.generation);
 }
 
-/** Returns the attempts at the changes that have failed on a node since its last success. */
-export function failuresSinceSuccess(
+/** Returns the latest of the changes that have failed and stayed on a node since its last success. */
+export function findStayedAttempt(
   { result, failures }: Marker,
   names: readonly string[],
   all: Iterable<Attempt>,
-): readonly Attempt[] {
-  if (result === "converged" || failures === 0) return [];
+): Attempt | undefined {
+  if (result === "converged" || failures === 0) return undefined;
   const failed = [...all].filter((one) => names.includes(one.node) && one.result === "failed");
   const recent = [...new Set(failed.toReversed().map(({ digest }) => digest))].slice(0, failures);
-  return failed.filter(({ digest }) => recent.includes(digest));
+  return failed.findLast((one) => one.hasStayed && recent.includes(one.digest));
 }
 
 function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
@@ -57,8 +55,6 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
   const machines = new Map<string, string | undefined>();
   const note = (node: string, result: Attempt["result"], event: RolloutEvent): void => {
     const [{ run_id: runId, at }, version] = [event, planned.get(node)];
-    const { hasOpened, isForwardOnly } =
-      event.event === "node-failed" ? decodeFailureCause(event.outcome, event.message) : {};
     // A version can still fail on a node after its wave, so the last event of a visit decides.
     if (version !== undefined)
       found.set(`${node} ${runId} ${version.commit}`, {
@@ -67,8 +63,7 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
         at,
         result,
         machine: machines.get(node),
-        ...(hasOpened && { hasOpened }),
-        ...(isForwardOnly && { isForwardOnly }),
+        ...(hasStayed(event) && { hasStayed: true }),
       });
   };
   for (const event of events) {
@@ -84,6 +79,12 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
     if (event.event === "node-succeeded") waiting.delete(event.node);
   }
   return [...found.values()];
+}
+
+function hasStayed(event: RolloutEvent): boolean {
+  if (event.event !== "node-failed") return false;
+  const { hasOpened = false, isForwardOnly = false } = decodeFailureCause(event.outcome, event.message);
+  return hasOpened || (isForwardOnly && event.outcome !== "failed-rollback");
 }
 
 /** Returns the nodes that an event speaks of, and what it says about them. `waiting` have not succeeded yet. */

@@ -4,7 +4,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Surroundings } from "../deployed/deployed-version.ts";
 import { rollbacksByUnit, surroundingsOf } from "../rollback/rollback-log.ts";
 import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
-import { attemptsOf, failuresSinceSuccess } from "./attempts.ts";
+import { attemptsOf, findStayedAttempt } from "./attempts.ts";
 
 /** The version of a role that a node runs, or was getting when its last visit ended. */
 export interface RunningVersion {
@@ -35,7 +35,7 @@ export function runningVersions(
     const attempt = isUnfinished ? names.map((one) => attempts.get(`${one} ${run_id} ${digest}`)).find(Boolean) : null;
     const version =
       attempt ??
-      failuresSinceSuccess(marker, names, attempts.values()).findLast(({ hasOpened }) => hasOpened) ??
+      findStayedAttempt(marker, names, attempts.values()) ??
       (proved?.commit ? { ...proved, commit: proved.commit, unitDigest: proved.unit_digest } : null);
     if (version === null) return [];
     const { commit, unitDigest } = version;
