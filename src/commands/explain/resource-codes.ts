@@ -23,6 +23,8 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "kernel-path": "The path is on a virtual file system, where nothing persists.",
   "database-unlisted":
     "A stack's `holds_data` leaves out a service that looks like a database. A rollback may then give it an older image, and it may start without its storage.",
+  "hostname-changes":
+    "RabbitMQ keeps its data under its host name, which Docker changes with each container. Set the service's `hostname`, to the present one if it has data.",
   "rollback-data":
     "A stack's data cannot go back with its release. That needs a backup with a repository, health checks, and a stack that nothing reaches except by its ports and networks.",
   "start-first":

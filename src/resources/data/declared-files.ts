@@ -38,3 +38,13 @@ function pathsIn(
     return path !== null && directories.some((directory) => isWithin(path, directory)) && isWanted(one) ? path : [];
   });
 }
+
+/** Returns the paths in these directories that the resources edit or remove, and that a snapshot therefore has as edited. */
+export function editedPathsIn(
+  directories: readonly string[],
+  resources: readonly DeclaredResource[],
+): readonly string[] {
+  const edits = (one: DeclaredResource): boolean =>
+    ["line", "block", "link"].includes(one.spec.type) || !isDeclaredPresent(one);
+  return pathsIn(directories, resources, edits);
+}

@@ -1,6 +1,4 @@
-import { isWithin } from "../../kit/paths.ts";
 import type { ChangeRequest, UndoOperation, UnitRollback } from "../../model/node/node-operation.ts";
-import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { packageShellArguments } from "../functions/packages.ts";
 import { operationLibrary } from "../library.ts";
@@ -24,12 +22,6 @@ export function undoScript({ unit, operations }: UnitRollback, request: ChangeRe
   const functions = operationFunctions(all.flatMap((operation) => (isOwn(operation) ? NEEDED : [operation])));
   const bodies = all.map((operation, index) => `rc_undo_${index}() {\n${renderUndo(operation)}\n}`);
   const calls = operations.map(({ steps }, index) => `rc_back ${index} ${steps.join(" ")}`);
-  const isRoleFile = (one: UndoOperation | undefined): boolean =>
-    one?.do === "restore-file" && !isWithin(one.path, STATE_DIRECTORY);
-  const files = calls.filter((_, index) => isRoleFile(all[index]));
-  // A snapshot of data has the files in it as this visit had edited them, so its restore repeats these parts.
-  if (functions.includes("rc_restore_files"))
-    bodies.push(`rc_restore_files() (\nrc_bad=0\n${files.join("\n")}\nexit "$rc_bad"\n)`);
   const wanted = operations.flatMap(({ operation, steps }) =>
     operation.do === "change-packages"
       ? [`rc_begun ${steps.join(" ")} && rc_need ${packageShellArguments(operation.changes)}`]

@@ -5,9 +5,8 @@ import { REGISTRY } from "../compose/support/registry.ts";
 import { DataFleet } from "./support/data-fleet.ts";
 
 const DATABASE = "touch /data/orders; exec nc -ll -p 9000 -e sh -c 'head -n 1 >>/data/orders'";
-/** It needs its own version in its settings, and migrates. Version 3 fails the role's check, and 9 its own. */
-const APPLICATION = `grep -x version=$VERSION /data/settings || exit 1
-[ "$(cat /data/schema)" -gt $VERSION ] || echo $VERSION >/data/schema
+/** It migrates at its start. Version 3 fails the role's check, and 9 its own. */
+const APPLICATION = `[ "$(cat /data/schema)" -gt $VERSION ] || echo $VERSION >/data/schema
 trap '[ ! -e /buffer ] || { sleep 3; nc -w 2 db 9000 </buffer; }; exit' TERM
 [ $VERSION = 9 ] || touch /ready
 sleep 9999 & wait`;
@@ -23,7 +22,7 @@ const service = (tag: string, script: string, test: string, more: object) => ({
   ...more,
 });
 
-async function release(code: number, tag: string, rollout: object = {}): Promise<string> {
+async function release(code: number, tag: string, { rollout = {}, mode = "fast", name = "app" } = {}): Promise<string> {
   await data.registry.pushStores(tag);
   const role = {
     role: "shop",
@@ -31,13 +30,13 @@ async function release(code: number, tag: string, rollout: object = {}): Promise
     health: ["! grep -x 3 /srv/shop/data/schema"],
     rollout: { health_timeout: "5s", ...rollout },
     resources: [
-      { type: "line", path: "/srv/shop/data/settings", line: `version=${tag}`, match: "^version=" },
+      { type: "line", path: "/srv/shop/data/settings", line: `mode=${mode}`, match: "^mode=" },
       { type: "compose", name: "shop", source: "shop", rollback_data: true },
     ],
   };
   const services = {
     db: service("1", DATABASE, "true", { volumes: ["./db:/data"] }),
-    app: service(tag, APPLICATION, "[ -e /ready ]", { volumes: ["./data:/data"], depends_on: ["db"] }),
+    [name]: service(tag, APPLICATION, "[ -e /ready ]", { volumes: ["./data:/data"], depends_on: ["db"] }),
   };
   const files = {
     "host-roles/shop.yaml": JSON.stringify(role),
@@ -53,25 +52,24 @@ const running = (): Promise<string> => inApplication("echo $VERSION on $(cat /da
 
 beforeAll(async () => {
   data = await DataFleet.start("data-release-edges", 1);
-  await sh(data.nodes[0], "mkdir -p /srv/shop/data; echo version=1 >/srv/shop/data/settings");
+  await sh(data.nodes[0], "mkdir -p /srv/shop/data; echo mode=fast >/srv/shop/data/settings");
   await release(0, "1");
 });
 afterAll(() => data?.stop());
 
-it("a failed release keeps what was written at the stop, and takes its edit of the data back", async () => {
-  await inApplication("echo acknowledged >/buffer");
-  expect(await release(1, "9")).toContain("and was rolled back");
-  expect([await running(), await sh(data.nodes[0], "cat /srv/shop/db/orders")]).toEqual(["1 on 1", "acknowledged"]);
+it.each(["app", "renamed"])("a failed release of the service %s keeps what was written at the stop", async (name) => {
+  await inApplication(`echo ${name} >/buffer`);
+  expect(await release(1, "9", { name })).toContain("and was rolled back");
+  expect([await running(), await sh(data.nodes[0], "tail -n 1 /srv/shop/db/orders")]).toEqual(["1 on 1", name]);
 });
 
-it("rollback --with-data takes that edit back too", async () => {
-  await release(0, "2");
-  await data.run(0, "rollback", "role:shop", "--with-data", "--reason", "a test");
-  expect(await running()).toBe("1 on 1");
+it("a release that also edits a file in the data is refused, and changes nothing", async () => {
+  expect(await release(1, "2", { mode: "slow" })).toContain("merge that on its own");
+  expect([await running(), await inApplication("cat /data/settings")]).toEqual(["1 on 1", "mode=fast"]);
 });
 
 it("the printed restore returns to a release that has failed after it opened", async () => {
   await release(1, "3");
-  await data.runPrinted(1, await release(1, "9", { on_failure: "print" }), /^restore n1/);
+  await data.runPrinted(1, await release(1, "9", { rollout: { on_failure: "print" } }), /^restore n1/);
   expect(await running()).toBe("3 on 3");
 });

@@ -3,8 +3,9 @@ import { abbreviateList } from "../../../kit/text.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { CarriedStorage } from "../../../model/node/stack-change.ts";
-import type { DeclaredResource } from "../../contract.ts";
+import type { CompareContext, DeclaredResource } from "../../contract.ts";
 import { storageOf } from "../../data/data-set.ts";
+import { editedPathsIn } from "../../data/declared-files.ts";
 import { dataStatusOf } from "../../data/node-records.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type StackOnNode, stackOnNode } from "../release/stack-state.ts";
@@ -47,7 +48,12 @@ export function findCarried(
 }
 
 /** Returns why a change that has to start closed cannot, or null. */
-export function whyNotClosed(resource: Stack, planned: readonly PlannedContainer[], facts: NodeFacts): string | null {
+export function whyNotClosed(
+  resource: Stack,
+  planned: readonly PlannedContainer[],
+  facts: NodeFacts,
+  { siblings, changingIds }: CompareContext,
+): string | null {
   const { spec, data } = resource;
   const { closing, services } = modelOf(spec);
   if (data === undefined || "external" in data.backup)
@@ -59,6 +65,13 @@ export function whyNotClosed(resource: Stack, planned: readonly PlannedContainer
   );
   if (unchecked.length > 0)
     return `no health check would judge the new image of ${abbreviateList(unchecked.map(({ name }) => name))}; add one`;
+  const saved = storageOf(modelOf(spec), "covered", "possible").flatMap(({ source }) => source ?? []);
+  const edited = editedPathsIn(
+    saved,
+    siblings.filter((one) => changingIds.has(one.spec.id)),
+  );
+  if (edited.length > 0)
+    return `the role would change ${abbreviateList(edited)} before the data is saved; merge that on its own, without a new image or a job`;
   const filled = findCarried(resource, planned, stackOnNode(spec.name, facts)).find(({ source }) =>
     ["filled", "other"].includes(facts.stacks?.storage?.get(source)?.state ?? ""),
   );

@@ -5,6 +5,7 @@ import { asText, type ComposeMap, composeList, composeMap, isTrue } from "../pro
 import { networkNames } from "../project/container-privileges.ts";
 import type { Project } from "../project/service-inputs.ts";
 import type { ServiceModel, StackClosing, StackStorage } from "../project/stack-model.ts";
+import { DATABASE_DIRECTORY } from "./data-services.ts";
 
 /** These bring requests in over a connection that they open themselves. */
 const TUNNEL_IMAGE = /(^|\/)(cloudflared|tailscale|ngrok|newt|frpc|wireguard|netbird|zerotier)([:@][^/]*)?$/;
@@ -75,7 +76,12 @@ export function rollbackDataProblems(
     ...(hasData ? [] : [refuse("no backup covers any storage of the stack", "Name it under data")]),
     ...services.flatMap((one) => {
       const key = findUnsavedData(one, storage)?.key;
-      return key ? refuse(`${one.name} holds data in ${key}, which no backup covers`, "Include it under data") : [];
+      return key
+        ? refuse(
+            `${one.name} holds data, and writes to ${key}, which no backup covers`,
+            "Include it under data. If it has only settings or dumps, mount it read-only or mark it external",
+          )
+        : [];
     }),
     ...unchecked.map((one) => ({
       ...refuse(`no health check would judge a new image of ${one.name}`, "Give its healthcheck a test"),
@@ -93,5 +99,7 @@ function findUnsavedData(
   if (!holdsData && !isDatabase) return undefined;
   const own = storage.filter(({ places }) => places.some((place) => place.startsWith(`${name}:`)));
   const hasCovered = own.some(({ use }) => use === "covered");
-  return own.find(({ use }) => use === "uncovered" || (use === "external" && !hasCovered));
+  const isMain = ({ places }: StackStorage): boolean =>
+    !hasCovered || places.some((place) => DATABASE_DIRECTORY.test(place.replace(`${name}:`, "")));
+  return own.find((one) => one.use === "uncovered" || (one.use === "external" && isMain(one)));
 }

@@ -1,6 +1,8 @@
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import { composeMap } from "../project/compose-value.ts";
+import type { Project } from "../project/service-inputs.ts";
 import type { Mount, ServiceModel } from "../project/stack-model.ts";
 import type { StackOnNode } from "../release/stack-state.ts";
 
@@ -9,7 +11,7 @@ const DATABASE_IMAGE =
   /(^|\/)((zulip-)?postgres(ql)?|postgis|pgvector|pgvecto-rs|pgautoupgrade|timescaledb(-ha)?|mysql(-server)?|mariadb|percona(-server)?|mssql\/server|mongo(db(-(community|enterprise)-server)?)?|(cp-)?kafka|redis|valkey|elasticsearch|opensearch|meilisearch|clickhouse(-server)?|cassandra|couchdb|cockroach|influxdb|neo4j|etcd|rabbitmq|minio)([:@][^/]*)?$/;
 
 /** Where those keep their data, under whatever name the image has. */
-const DATABASE_DIRECTORY =
+export const DATABASE_DIRECTORY =
   /^(\/var\/lib\/(postgresql|mysql|mongodb|clickhouse|cassandra|influxdb2?|rabbitmq|kafka)|\/data\/db|\/var\/opt\/mssql|\/usr\/share\/(elasticsearch|opensearch)\/data|\/bitnami\/(postgresql|mysql|mariadb|mongodb))(\/|$)/;
 
 export function isDatabase(image: string, mounts: readonly Mount[]): boolean {
@@ -86,4 +88,24 @@ export function unlistedDatabaseProblems(services: readonly ServiceModel[]): rea
       message: `${name} looks like a database, and holds_data leaves it out`,
       hint: `Add ${name}, unless its data may be lost, or read by an older image.`,
     }));
+}
+
+/** RabbitMQ finds its data by its host name, which Docker changes with each container. A closed release replaces them all. */
+export function hostNameProblems(
+  services: readonly ServiceModel[],
+  { value }: Project,
+  startsClosed: boolean,
+): readonly ResourceProblem[] {
+  return services.flatMap(({ name, storage }): ResourceProblem | [] => {
+    const { hostname, network_mode, environment } = composeMap(composeMap(value.services)[name]);
+    const isFixed = hostname !== undefined || network_mode === "host" || "RABBITMQ_NODENAME" in composeMap(environment);
+    if (isFixed || !storage.some(({ target }) => /^\/var\/lib\/rabbitmq(\/|$)/.test(target))) return [];
+    return {
+      code: "hostname-changes",
+      severity: startsClosed ? "error" : "warning",
+      key: "source",
+      message: `${name} keeps its data under its host name, so it starts empty in each new container, also after a restore`,
+      hint: "Set its hostname. If it already has data, use the name that its container has now.",
+    };
+  });
 }

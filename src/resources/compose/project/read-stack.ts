@@ -8,7 +8,7 @@ import { resourceError } from "../../paths/path-problems.ts";
 import { readBuilds } from "../build/builds.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
 import { readClosing, rollbackDataProblems } from "../data/closed-stack.ts";
-import { unlistedDatabaseProblems } from "../data/data-services.ts";
+import { hostNameProblems, unlistedDatabaseProblems } from "../data/data-services.ts";
 import { readStackStorage } from "../data/stack-storage.ts";
 import { reloadProblems } from "../proxy/reloads.ts";
 import { startFirstProblems } from "../proxy/start-first-problems.ts";
@@ -88,7 +88,9 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
     ...[...new Set(read)].flatMap((path) => files.get(path) ?? []).flatMap(variableFileProblems),
     ...variableFiles.flatMap((path) => files.get(path) ?? []).flatMap(plainSecretProblems),
     ...problems,
-    ...(problems.some(isError) ? [] : [...unfitData, ...unreturnable]),
+    ...(problems.some(isError)
+      ? []
+      : [...unfitData, ...unreturnable, ...hostNameProblems(services, project, closing !== undefined)]),
   ];
   const sources = [...paths, `${directory}/.env`];
   const definitions = Object.values(composeMap(project.value.services)).map(composeMap);

@@ -197,7 +197,7 @@ function decideAboutData(
       }
     );
   const all = withClosing(spec, planned);
-  const obstacle = whyNotClosed(resource, planned, facts);
+  const obstacle = whyNotClosed(resource, planned, facts, context);
   if (obstacle !== null) return unsatisfiableFinding("rollback-data", obstacle);
   const warnings = [describeClosing(spec, findCarried(resource, planned, stack)), password ?? []].flat();
   return (

@@ -65,9 +65,7 @@ rc_st_return_data() {
     rc_st_pin_image "$service" || rc_fail backup-missing "the image that $service ran is no longer on the node" || return
   done
   rc_st_stops='' rc_st_creates=$recorded rc_st_starts=''
-  rc_st_restore yes && rc_my_backup put-back "$data" || return
-  rc_restore_files || rc_fail write-failed "a file that the release has edited in the data cannot be restored" || return
-  rc_my_backup finish-restore "$data" || return
+  rc_st_restore yes && rc_my_backup put-back "$data" && rc_my_backup finish-restore "$data" || return
   rc_st_creates='' rc_st_starts=$starts
   rc_st_restore no
 }

@@ -5,7 +5,6 @@ import { defineOperation } from "../../operations/contract.ts";
 import { quote } from "../../text.ts";
 import { CHANGE_FUNCTIONS, replaceAll } from "../release/change-stack.ts";
 import { inTurn, open } from "../stack-script.ts";
-import restoreDataScript from "./restore-data.sh";
 
 /**
  * Puts the requested snapshot in place, before the change that starts the stack. Its containers are created first, because
@@ -16,14 +15,13 @@ export const restoreStackData = defineOperation<StackChange>("restore-stack-data
     const { stack, role } = change;
     return inTurn([
       open(stack),
-      "rc_st_keep_reverted_files",
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} no`,
       `rc_my_backup prepare-restore ${quote(`compose:${stack.name}`)}`,
       ...replaceAll(change),
       `rc_my_backup put-back ${quote(`compose:${stack.name}`)}`,
     ]);
   },
-  functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS, restoreDataScript],
+  functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],
   simulate: () => null,
   inverse: () => RESTORES_DATA,
   runsProgram: true,

@@ -41,9 +41,12 @@ it.each<[string, Partial<MigratingOptions>, string, string]>([
     `a database outside the backup, and ${JSON.stringify(data)}`,
     {
       stack: { rollback_data: "true", data },
-      services: { db: { volumes: ["/mnt/pg:/data"] }, app: { volumes: ["pg:/uploads"] } },
+      services: {
+        db: { volumes: ["/mnt/pg:/var/lib/postgresql/data", "./dumps:/dumps"] },
+        app: { volumes: ["pg:/uploads"] },
+      },
     },
-    "db holds data in /mnt/pg",
+    "db holds data, and writes to /mnt/pg",
     "error",
   ]),
   ["a tunnel", { services: { edge: { image: "cloudflare/cloudflared:1" } } }, "through a tunnel", "error"],
@@ -276,4 +279,23 @@ it.each([
   const text = JSON.stringify({ ...JSON.parse(fleet.desk.files[path]), [kind]: { one: definition } });
   const { diagnostics } = loadDesired(textFiles({ ...fleet.desk.files, [path]: text }));
   expect(diagnostics.map(({ message }) => message).join()).toContain(`would lack ${kind}.one`);
+});
+
+it("restore --as-is keeps a failed release that has opened", async () => {
+  const fleet = await started();
+  fleet.late.add("2");
+  await ship(fleet, { tag: "2" }, 1);
+  const { text } = await fleet.desk.restore("n1", { unit: "role:shop", isEmpty: true });
+  expect(fleet.tagOn("n1"), text).toBe("2");
+});
+
+it.each([
+  [{ rollback_data: "true" }, {}, "error"],
+  [{}, {}, "warning"],
+  [{ rollback_data: "true" }, { hostname: "broker" }, undefined],
+])("RabbitMQ in a stack with %j and with %j gets the verdict %s", (stack, keys, severity) => {
+  const fleet = new MigratingFleet();
+  fleet.merge({ stack, services: { db: { image: "rabbitmq:4.1", volumes: ["pg:/var/lib/rabbitmq"], ...keys } } });
+  const found = loadDesired(textFiles(fleet.desk.files)).diagnostics.find(({ code }) => code === "hostname-changes");
+  expect(found?.isErrorIfNew ? "error" : found?.severity).toBe(severity);
 });
