@@ -3,7 +3,7 @@ import { isDeep } from "../../tiers.ts";
 import { People } from "./people.ts";
 
 const FIRST = Number(process.env.BAD_DAY_SEED ?? 1);
-const COUNT = Number(process.env.BAD_DAYS ?? (isDeep ? 500 : 1));
+const COUNT = Number(process.env.BAD_DAYS ?? (isDeep ? 500 : 8));
 /** These seeds have found a fault, so they always run. */
 const REGRESSIONS = [44, 55, 68, 76];
 

@@ -10,28 +10,8 @@ import { fleetOf } from "./world/declared.ts";
 // README.md explains these tests, and how to replay one sequence or run a long random search.
 const { LAWS_PLAY: play, LAWS_MINUTES: minutes } = process.env;
 
-/** The searches that must find a recorded fault. */
+/** The searches that must find a recorded fault. Outside the deep tier, the others stop one operation earlier. */
 const FINDS_FAULT = new Set(readFaults().flatMap((fault) => ("search" in fault ? [fault.search] : [])));
-
-/** CI stops these one operation earlier. The last four are large, and their recorded faults have other tests. */
-const SHORTENED = new Set([
-  "versions and nodes that are off",
-  "operators' signals",
-  "killed runs",
-  "stages",
-  "secrets",
-  "going back",
-  "drains that fail",
-  "down marks that lapse",
-  "freezes",
-  "a role that breaks another",
-]);
-
-function chooseDepth({ name, depth }: (typeof SEARCHES)[number]): number {
-  if (isDeep) return depth;
-  if (SHORTENED.has(name)) return depth - 1;
-  return FINDS_FAULT.has(name) ? depth : 1;
-}
 
 if (play !== undefined) {
   it("the sequence of operations in LAWS_PLAY breaks no invariant", async () => {
@@ -64,10 +44,10 @@ if (play !== undefined) {
 } else {
   describe("exhaustive search of operations on a simulated fleet", () => {
     it.each(SEARCHES)("no sequence breaks an invariant: $name", async (search) => {
-      const depth = chooseDepth(search);
-      const { states, findings } = await searched({ ...search, depth });
+      const isWhole = isDeep || search.depth === 1 || FINDS_FAULT.has(search.name);
+      const { states, findings } = await searched(isWhole ? search : { ...search, depth: search.depth - 1 });
       expect(findings.map(findingText)).toEqual([]);
-      expect(states).toBeGreaterThan(depth === search.depth ? search.states : 1);
+      expect(states).toBeGreaterThan(isWhole ? search.states : 1);
     });
   });
 }

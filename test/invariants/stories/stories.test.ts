@@ -6,7 +6,6 @@ import type { BoardDocument } from "../../../src/model/document/board.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { boardOf } from "../../../src/plan/fleet/board.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
-import { isDeep } from "../../tiers.ts";
 import { findingText, Judge, settled } from "../laws/search.ts";
 import { fleetOf } from "../laws/world/declared.ts";
 import { KINDS, kindNamed } from "../laws/world/kind.ts";
@@ -23,12 +22,7 @@ const stories = topics.map((file): [string, readonly Story[]] => [
 describe.each([...KINDS.keys()])("rollout scenarios for the unit kind %s", (name) => {
   const kind = kindNamed(name);
   const judge = new Judge();
-  // Of the stories that a role can play too, CI gives another kind only the first of each topic.
-  const isKept = (story: Story, index: number): boolean =>
-    isDeep || name === "role" || index === 0 || !canPlay(kindNamed("role"), story);
-  const playable = stories.map(
-    ([topic, all]) => [topic, all.filter((story) => canPlay(kind, story)).filter(isKept)] as const,
-  );
+  const playable = stories.map(([topic, all]) => [topic, all.filter((story) => canPlay(kind, story))] as const);
   describe.each(playable.filter(([, all]) => all.length > 0))("topic %s", (_topic, all) => {
     it.each(all.map((story) => [story.name, story] as const))(
       "meets every step's expectations and breaks no invariant: %s",

@@ -66,7 +66,7 @@ describe.each(sampled(["caddy", "nginx"] as const, (name) => name === "caddy"))(
     expect(await host.edition()).toBe("second");
   });
 
-  // The other proxies and cases are in releases.test.ts, which is in the deep tier.
+  // The other proxies and cases are in releases.test.ts.
   if (proxy === "caddy")
     it("a release of an application with start_first loses no request", async () => {
       const env = { VERSION: "2", DB_PASSWORD: { secret_ref: "env:DB_PASSWORD" } };

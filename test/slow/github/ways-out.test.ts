@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
 import type { MergeTrial } from "../../integration/commands/ci/merge/merge-trial.ts";
 import { closeServers } from "../../support/github/forge-fixture.ts";
-import { sampled } from "../../tiers.ts";
 import {
   editFile,
   failsOn,
@@ -126,18 +125,9 @@ const commentsIn = (text: string) => [
 ];
 const progressOf = (status: string) => status.replace(/^(<|\*\*next).*$/gm, "");
 
-const CASES = Object.entries(STATES).flatMap(([name, state]) =>
-  state.comments.map((comment) => [name, comment, state] as const),
-);
-const commandOf = (comment: string) => comment.split(" ")[1];
-
-/** CI follows each command in the first state that names it. */
-const TESTED = sampled(
-  CASES,
-  ([, comment], index) => index === CASES.findIndex(([, other]) => commandOf(other) === commandOf(comment)),
-);
-
-it.each(TESTED)(
+it.each(
+  Object.entries(STATES).flatMap(([name, state]) => state.comments.map((comment) => [name, comment, state] as const)),
+)(
   "after %s, the pull request names %s, which makes progress",
   async (_name, comment, {
     fleet = {},

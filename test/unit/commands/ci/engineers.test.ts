@@ -13,7 +13,6 @@ import {
   valuesOn,
 } from "../../../support/github/team/shop.ts";
 import { MINUTE, type Ran, type RunOptions, type Team } from "../../../support/github/team/team.ts";
-import { isDeep } from "../../../tiers.ts";
 
 type Role = (typeof ROLES)[number];
 
@@ -272,7 +271,7 @@ function hasNewFailure({ document }: Ran, node: string | null): boolean {
   return outcomes.some((one) => one.node === node && one.message.includes("no room"));
 }
 
-const STORIES = Number(process.env.ENGINEER_STORIES ?? (isDeep ? 6 : 2));
+const STORIES = Number(process.env.ENGINEER_STORIES ?? 6);
 
 it.each(
   fc
