@@ -65,11 +65,12 @@ export function whyNotClosed(
   );
   if (unchecked.length > 0)
     return `no health check would judge the new image of ${abbreviateList(unchecked.map(({ name }) => name))}; add one`;
+  const changing = siblings.filter((one) => changingIds.has(one.spec.id));
+  const other = changing.find((one) => one.spec.type === "compose" && mayStartClosed(one.spec as ComposeSpec, facts));
+  if (other !== undefined)
+    return `${other.spec.id} gets a release in the same change, and only one stack of a role can go back with its data; merge one after the other`;
   const saved = storageOf(modelOf(spec), "covered", "possible").flatMap(({ source }) => source ?? []);
-  const edited = editedPathsIn(
-    saved,
-    siblings.filter((one) => changingIds.has(one.spec.id)),
-  );
+  const edited = editedPathsIn(saved, changing);
   if (edited.length > 0)
     return `the role would change ${abbreviateList(edited)} before the data is saved; merge that on its own, without a new image or a job`;
   const filled = findCarried(resource, planned, stackOnNode(spec.name, facts)).find(({ source }) =>
@@ -78,6 +79,14 @@ export function whyNotClosed(
   return filled
     ? `${filled.source} already has files, so the data of ${filled.from} cannot be loaded into it; name a new volume`
     : null;
+}
+
+function mayStartClosed(spec: ComposeSpec, facts: NodeFacts): boolean {
+  const deployed = stackOnNode(spec.name, facts).record?.services;
+  if (spec.state === "absent" || !deployed?.size) return false;
+  const { services, storage } = modelOf(spec);
+  const upgraded = services.filter(({ name, image }) => deployed.get(name)?.image !== image);
+  return spec.rollback_data === true || upgraded.some(({ name }) => storage.some(({ dump }) => dump?.service === name));
 }
 
 /** Describes storage that a service would return to, although its data has been carried away from there, or returns null. */

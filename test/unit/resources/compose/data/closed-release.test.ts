@@ -299,3 +299,15 @@ it.each([
   const found = loadDesired(textFiles(fleet.desk.files)).diagnostics.find(({ code }) => code === "hostname-changes");
   expect(found?.isErrorIfNew ? "error" : found?.severity).toBe(severity);
 });
+
+it("refuses major versions of two stacks of one role before the first step", async () => {
+  const both = (volume: string) => ({
+    volume,
+    role: {
+      resources: ["one", "two"].map((name) => ({ type: "compose", name, source: "shop", data: { [volume]: DUMP } })),
+    },
+  });
+  const fleet = await started({ ...both("pg"), services: { app: { ports: [] } } });
+  expect(await ship(fleet, { ...both("pg18"), databaseTag: "18" }, 1)).toContain("merge one after the other");
+  expect(sentNames(fleet)).toEqual([]);
+});
