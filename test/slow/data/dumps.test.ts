@@ -20,6 +20,14 @@ function roleWith(postgres: object = {}): Record<string, string> {
   return { "host-roles/shop.yaml": shopRole(`data: ${JSON.stringify(dumps)}, data_check: ${JSON.stringify(checks)}`) };
 }
 
+const FURTHER_CONTENTS = `create database wiki; create table wiki.pages as select 'a page' as text;
+create user clerk@localhost identified by 'clerk-secret'; grant select on wiki.pages to clerk@localhost;
+create definer = clerk@localhost view wiki.shown as select text from wiki.pages`;
+
+/** The image's MariaDB has no accounts by default. */
+const WITH_ACCOUNTS = `echo "create user if not exists root; grant all on *.* to root;" >/tmp/root.sql
+sed 's,--skip-grant-tables,--init-file=/tmp/root.sql,' /bin/shop >/tmp/shop; exec sh /tmp/shop mariadb`;
+
 let data: DataFleet;
 let node: FleetNode;
 
@@ -29,7 +37,12 @@ const backups = async (): Promise<number> =>
 beforeAll(async () => {
   data = await DataFleet.start("data-dumps", 1);
   [node] = data.nodes;
-  data.commit({ ...roleWith(), "host-roles/shop/files/shop/compose.yaml": shopStack() }, { n1: ["backup", "shop"] });
+  const stack = parse(shopStack(), { merge: true });
+  stack.services.mariadb.entrypoint = ["sh", "-c", WITH_ACCOUNTS];
+  data.commit(
+    { ...roleWith(), "host-roles/shop/files/shop/compose.yaml": JSON.stringify(stack) },
+    { n1: ["backup", "shop"] },
+  );
   expect(await data.run(0, "plan")).toMatch(/postgres.* mariadb, as a dump without a stall/);
   await data.run(0, "reconcile");
   await data.writer.order(node.address);
@@ -71,10 +84,14 @@ it("counts no backup whose dump is cut off with its container", async () => {
   expect(await backups()).toBe(before);
 });
 
-it("fails a drill whose load fails, and brings a lost server back from the dumps", async () => {
+it("fails a drill whose load fails", async () => {
   data.commit(roleWith({ load: "psql -U postgres -v ON_ERROR_STOP=1" }));
   await data.run(0, "reconcile");
   expect(await data.run(1, "backup", "role:shop", "--drill")).toContain("the load of postgres failed");
+});
+
+it("brings a lost server back from the dumps, with every database and account", async () => {
+  await sh(node, `docker exec shop-mariadb-1 mariadb -e "${FURTHER_CONTENTS}"`);
   data.commit(roleWith());
   await data.run(0, "reconcile");
   await data.writer.order(node.address);
@@ -83,6 +100,9 @@ it("fails a drill whose load fails, and brings a lost server back from the dumps
   await data.rebuild(node);
   await data.run(0, "restore", "n1", "--reason", "a test");
   expect(await readOrders(node.address)).toEqual(saved);
+  const asClerk = "mariadb -u clerk -pclerk-secret -Ne 'select text from wiki.pages'";
+  expect(await sh(node, `docker exec shop-mariadb-1 ${asClerk}`)).toBe("a page");
+  expect(await sh(node, "docker exec shop-mariadb-1 mariadb -Ne 'select text from wiki.shown'")).toBe("a page");
 
   await data.writer.order(node.address);
   const result = await data.run(0, "restore", "role:shop", "n1", "--snapshot", "latest", "--reason", "a test");
