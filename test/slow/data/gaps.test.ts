@@ -71,6 +71,34 @@ chmod +x timeout restic; touch /run/once`,
   expect(result.includes("has stood still")).toBe(code === 1);
 });
 
+it.each([
+  ["a wrong password", "export RESTIC_PASSWORD=wrong", "the password does not open the repository"],
+  ["an old restic", '[ "$1" != version ] || exec echo restic 0.12.1', "restic 0.12 is too old"],
+])("with %s, a backup and a restore name the cause, and change nothing", async (_, script, message) => {
+  await data.run(0, "backup", "role:notes");
+  const read = () => Promise.all([sumNotes(node), savedOf("compose:notes"), sh(node, "docker ps -q")]);
+  await writeNotes(node);
+  const before = await read();
+  await sh(
+    node,
+    `cd /usr/local/sbin; printf '#!/bin/sh\\n${script}\\nexec /usr/bin/restic "$@"\\n' >restic; chmod +x restic`,
+  );
+  const backup = await data.run(1, "backup", "role:notes");
+  const restore = await data.repository.rollcall(
+    "restore",
+    "role:notes",
+    "n1",
+    "--snapshot",
+    "latest",
+    "--reason",
+    "r",
+  );
+  await sh(node, "rm /usr/local/sbin/restic");
+  for (const text of [backup, (restore.stdout + restore.stderr).replace(/\s+/g, " ")]) expect(text).toContain(message);
+  expect(await read()).toEqual(before);
+  expect(await sh(node, "ls /var/lib/rollcall/data/compose:notes")).not.toContain("request");
+});
+
 it("a backup has the storage of a pruned container, and neither a declared secret nor what is behind a link", async () => {
   await data.run(0, "backup", "role:notes");
   const first = await savedOf("compose:notes");

@@ -123,7 +123,7 @@ beforeAll(async () => {
   cpSync(new URL("support/gitea-entrypoint.sh", import.meta.url), `${context}/common/bin/entrypoint`);
   cpSync(`${oldPrefix}/bin/gitea`, `${context}/${OLD}`);
   cpSync(`${newPrefix}/bin/gitea`, `${context}/${NEW}`);
-  await sh(node, BUILD_IMAGES);
+  await sh(node, BUILD_IMAGES, 600_000);
   data.commit(giteaFiles(OLD), { n1: ["backup", "gitea"] });
   await data.run(0, "reconcile");
   const admin = "docker exec -u git gitea-server-1 gitea admin user";
