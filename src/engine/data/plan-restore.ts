@@ -197,7 +197,7 @@ async function refuseOtherImages(
   if (order.to !== null && order.to === release) return;
   const keep = stepOf(
     { ...order, to: null, keepsImages: true },
-    "keeps the present images, and runs their jobs on that data",
+    "keeps the present images, which must be able to read that data, and runs their jobs",
   );
   const back =
     release && stepOf({ ...order, unit: data.role.unit, to: release }, "returns to those images, and holds the role");

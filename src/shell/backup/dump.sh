@@ -58,6 +58,7 @@ take_dumps() {
     [ "$status" = 0 ] || return 1
     printf 'dump %s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$snapshot" "${commands#* }" "$(dumped_bytes)" \
       "$(du -sk -- "$path" 2>/dev/null | cut -f 1)" "$path" >>"$work/dumped"
+    stat -c "owner $snapshot %u:%g %a" -- "$path" >>"$work/dumped"
   done <"$work/dumps"
   number_snapshot
 }
@@ -111,8 +112,7 @@ END
 load_dumps() {
   local root="$1" key dump service command path status
   while IFS=$tab read -r key dump service command _ _ path; do
-    # Docker creates the directory of a bind mount only when its own container starts.
-    [ -n "$root" ] || (umask 022 && mkdir -p -- "$path") || fail "$path cannot be created" || return
+    [ -n "$root" ] || [ -e "$path" ] || create_for_dump "$dump" "$path" || fail "$path cannot be created" || return
     start_server "$root" "$service" </dev/null || return
     rm -f -- "$work/has-read"
     { restic dump --no-lock "$dump" /dump 2>"$home/errors" </dev/null 8>&- && : >"$work/has-read"; } |
@@ -123,6 +123,14 @@ load_dumps() {
     [ -f "$work/has-read" ] || fail "the dump of $service was not read to its end; $home/errors on the node has restic's messages" || return
     has_files "$root$path" || fail "the load has left $key empty; mount it where the image of $service keeps its data" || return
   done <"$work/loads"
+}
+
+# Docker creates the directory of a bind mount only when its own container starts, and gives it to root.
+create_for_dump() {
+  local dump="$1" path="$2" recorded
+  (umask 022 && mkdir -p -- "$path") || return
+  recorded=$(values_of "owner $dump" "$work/record" | grep -m 1 -xE '[0-9]+:[0-9]+ [0-7]+') || return 0
+  chown -- "${recorded% *}" "$path" && chmod -- "${recorded#* }" "$path"
 }
 
 # Starts an isolated copy of a service. While an image initializes its storage, it often runs a server that passes the health

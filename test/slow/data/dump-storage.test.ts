@@ -32,7 +32,7 @@ beforeAll(async () => {
   data = await DataFleet.start("data-dump-storage", 1);
   for (const tag of ["1", "2"]) await data.fleet.registry.pushApp(tag);
   await release(0, "db", "1");
-  await sh(data.nodes[0], "echo order >/srv/shop/db1/orders");
+  await sh(data.nodes[0], "echo order >/srv/shop/db1/orders; chown 1001:1002 /srv/shop/db1; chmod 750 /srv/shop/db1");
 });
 afterAll(() => data?.stop());
 
@@ -50,5 +50,6 @@ it("loads the dump on a new machine", async () => {
   await data.run(0, "backup", "role:shop");
   await data.rebuild(data.nodes[0]);
   await data.run(0, "restore", "n1", "--reason", "it was lost");
+  expect(await sh(data.nodes[0], "stat -c '%u:%g %a' /srv/shop/db2")).toBe("1001:1002 750");
   expect(await running()).toBe("2 order");
 });

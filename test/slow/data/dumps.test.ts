@@ -25,7 +25,8 @@ create user clerk@localhost identified by 'clerk-secret'; grant select on wiki.p
 create definer = clerk@localhost view wiki.shown as select text from wiki.pages`;
 
 /** The image's MariaDB has no accounts by default. */
-const WITH_ACCOUNTS = `echo "create user if not exists root; grant all on *.* to root;" >/tmp/root.sql
+const WITH_ACCOUNTS = `echo "create user if not exists root;
+grant all on *.* to root;" >/tmp/root.sql
 sed 's,--skip-grant-tables,--init-file=/tmp/root.sql,' /bin/shop >/tmp/shop; exec sh /tmp/shop mariadb`;
 
 let data: DataFleet;
