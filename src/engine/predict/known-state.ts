@@ -5,7 +5,7 @@ import type { NodeReport } from "../../model/observed/node-record.ts";
 import { isActionUnit } from "../../model/operator-action.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
-import { wasRolledBack } from "../../plan/rollout/rolled-back-visits.ts";
+import { followsStayedAttempt, isBackAtProof } from "../../plan/releases/attempts.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -87,13 +87,13 @@ export function baselineAssignments(
   });
 }
 
-/** Returns the units whose last change on the node was interrupted or failed, each with its verified digest. */
-function leftHalfway(node: string, { states }: ObservedState): ReadonlyMap<string, string | undefined> {
-  const markers = states.get(node)?.markers ?? [];
+/** Returns the units whose last change on the node was interrupted or failed, each with the verified digest from which it started. */
+function leftHalfway(node: string, observedState: ObservedState): ReadonlyMap<string, string | undefined> {
+  const markers = observedState.states.get(node)?.markers ?? [];
   return new Map(
-    markers.flatMap(({ unit, result, proved }) =>
-      result === "begun" || result === "differs" ? [[unit, proved?.digest]] : [],
-    ),
+    markers
+      .filter(({ result }) => result === "begun" || result === "differs")
+      .map((one) => [one.unit, followsStayedAttempt(node, one, observedState) ? undefined : one.proved?.digest]),
   );
 }
 
@@ -146,7 +146,7 @@ export function validMarkers(node: string, observedState: ObservedState): Readon
     if (marker.machine_id !== machine || isActionUnit(marker.unit)) return [];
     if (marker.result === "converged") return [marker];
     const { proved } = marker;
-    return proved !== null && wasRolledBack(node, marker, observedState) ? [{ ...marker, digest: proved.digest }] : [];
+    return proved !== null && isBackAtProof(node, marker, observedState) ? [{ ...marker, digest: proved.digest }] : [];
   });
   return new Map(valid.map((marker) => [marker.unit, marker]));
 }

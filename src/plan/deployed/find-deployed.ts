@@ -5,12 +5,11 @@ import { rolloutId, unitId } from "../../model/unit.ts";
 import { driftFromProof } from "../../observed/found-drift.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { adoptsAllDrift, isAdoptedBy } from "../keep/adopted-drift.ts";
-import { attemptsOf, findStayedAttempt } from "../releases/attempts.ts";
+import { isBackAtProof } from "../releases/attempts.ts";
 import { pinnedVersion } from "../rollback/pinned-versions.ts";
 import type { RoleRollback } from "../rollback/role-rollback.ts";
 import { surroundingsOf } from "../rollback/rollback-log.ts";
 import { foldRollout } from "../rollout/fold-rollout.ts";
-import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
 import type { BoardCell } from "../status/cell.ts";
 import type { NodeObservedSummary, ProofContext, ProofStatus } from "../status/proof-status.ts";
 import { mayInstallUpgrade } from "../upgrades/upgrade-history.ts";
@@ -195,15 +194,12 @@ function unfinishedCondition(
     ({ unit, result, machine_id }) =>
       line.has(unit) && (result === "begun" || result === "differs") && (machine_id ?? seen.machine) === seen.machine,
   );
-  if (unfinished.some((one) => !isRepair(one) && !isBackAtProof(one, seen, context))) return "partial";
+  if (
+    unfinished.some(
+      (one) => !isRepair(one) && !isBackAtProof(seen.node.name, one, context.observedState, seen.node.aliases),
+    )
+  )
+    return "partial";
   const repair = unfinished.find(isRepair);
   return repair === undefined ? null : repair.result === "begun" ? "interrupted" : "failed";
-}
-
-/** A rollback returns only to what ran before its visit, which may be a failed release that has converted the data. */
-function isBackAtProof(marker: Marker, { node }: NodeObservedSummary, { observedState }: DeployedContext): boolean {
-  if (!wasRolledBack(node.name, marker, observedState)) return false;
-  if (marker.failures < 2) return true;
-  const attempts = attemptsOf(observedState.rollouts, marker.unit);
-  return findStayedAttempt(marker, [node.name, ...node.aliases], attempts) === undefined;
 }

@@ -4,7 +4,7 @@ import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { hasLostResources } from "../isolation/lost-resources.ts";
-import { attemptsOf } from "../releases/attempts.ts";
+import { attemptsOf, followsStayedAttempt } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
 import type { Rollout } from "../rollout/rollout.ts";
@@ -33,7 +33,11 @@ export function suggestRemedies(
 ): Advice {
   const failures = failed.flatMap(({ candidate: { node } }) => rollout?.failures.get(node) ?? []);
   if (failures.some(({ cause }) => cause.hasOpened)) return remediesAfterOpening(unit.id);
-  const isForwardOnly = failures.some(({ cause }) => cause.isForwardOnly);
+  const isForwardOnly = failures.some(
+    ({ node, cause }) =>
+      cause.isForwardOnly ||
+      followsStayedAttempt(node, markerOf(unit.id, node, surroundings), surroundings.observedState),
+  );
   const steps = usualRemedies(unit, failed, rollout, surroundings).map((step) =>
     step.do === "revert" && isForwardOnly ? CORRECT : step,
   );

@@ -3,6 +3,7 @@ import { decodeFailureCause } from "../../model/observed/failure-cause.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
 
 /** How many verified releases of a stage are listed, and can be returned to. */
 export const MAX_RELEASES = 10;
@@ -46,6 +47,27 @@ export function findStayedAttempt(
   const failed = [...all].filter((one) => names.includes(one.node) && one.result === "failed");
   const recent = [...new Set(failed.toReversed().map(({ digest }) => digest))].slice(0, failures);
   return failed.findLast((one) => one.hasStayed && recent.includes(one.digest));
+}
+
+/** Returns whether the marker's failure came after another one that has stayed, and may have converted the data. */
+export function followsStayedAttempt(
+  node: string,
+  marker: Marker | undefined,
+  { rollouts }: ObservedState,
+  aliases: readonly string[] = [],
+): boolean {
+  if (marker === undefined || marker.failures < 2) return false;
+  return findStayedAttempt(marker, [node, ...aliases], attemptsOf(rollouts, marker.unit)) !== undefined;
+}
+
+/** A rollback returns only to what ran before its visit, which need not be the verified version. */
+export function isBackAtProof(
+  node: string,
+  marker: Marker,
+  observedState: ObservedState,
+  aliases: readonly string[] = [],
+): boolean {
+  return wasRolledBack(node, marker, observedState) && !followsStayedAttempt(node, marker, observedState, aliases);
 }
 
 function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {

@@ -258,16 +258,21 @@ it("the plan of a database's new image on its old volume mentions a new one", as
 it.each([
   ["has opened", { rollback_data: "true" }],
   ["has run a job", {}],
-])("no repair downgrades a failed release that %s, after its correction was rolled back", async (_, stack) => {
-  const fleet = await started({ stack });
-  fleet.late.add("2");
-  await ship(fleet, { tag: "2" }, 1);
-  fleet.crashes("3");
-  await ship(fleet, { tag: "3", stack: { rollback_data: "true" } }, 1);
-  await fleet.desk.audit();
-  const { text } = await fleet.desk.reconcile(true);
-  expect(fleet.tagOn("n1"), text).toBe("2");
-});
+])(
+  "no repair or advice downgrades a failed release that %s, after its correction was rolled back",
+  async (_, stack) => {
+    const fleet = await started({ stack });
+    fleet.late.add("2");
+    await ship(fleet, { tag: "2" }, 1);
+    fleet.crashes("3");
+    const result = await ship(fleet, { tag: "3", stack: { rollback_data: "true" } }, 1);
+    expect(result).toMatch(/^(?!.*rollcall revert).*merge a corrected release/);
+    await fleet.desk.audit();
+    const { text } = await fleet.desk.reconcile(true);
+    expect(fleet.tagOn("n1"), text).toBe("2");
+    expect(await planOf(fleet, { tag: "1", stack })).toMatch(/app[: ].{0,20}→ (app:)?1/);
+  },
+);
 
 it.each([
   ["secrets", { environment: "TOKEN" }],
