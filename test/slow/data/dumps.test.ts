@@ -89,12 +89,12 @@ it("fails a drill whose load fails", async () => {
   data.commit(roleWith({ load: "psql -U postgres -v ON_ERROR_STOP=1" }));
   await data.run(0, "reconcile");
   expect(await data.run(1, "backup", "role:shop", "--drill")).toContain("the load of postgres failed");
+  data.commit(roleWith());
+  await data.run(0, "reconcile");
 });
 
 it("brings a lost server back from the dumps, with every database and account", async () => {
   await sh(node, `docker exec shop-mariadb-1 mariadb -e "${FURTHER_CONTENTS}"`);
-  data.commit(roleWith());
-  await data.run(0, "reconcile");
   await data.writer.order(node.address);
   const saved = await readOrders(node.address);
   await data.run(0, "backup", "role:shop");
