@@ -11,7 +11,7 @@ const INDEX = "README";
 const MAX_MATCHES = 10;
 
 /** Such a page only keeps a path alive that an earlier release prints, and says where its text is now. */
-const MOVED = /^<!-- Released builds print this path.*\nThis page is now \[.*\]\((.*)\)/;
+const MOVED = /^<!--.*-->\nThis page is now \[.*\]\((.*)\)/;
 
 /** Runs `manual`, which prints the index, a page or a section, or else searches for the words. */
 export function runManual(files: Pages, words: readonly string[]): CommandResult {
