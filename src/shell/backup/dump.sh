@@ -74,7 +74,7 @@ save_dump() {
   mkfifo -- "$work/stream" || fail "$state cannot be written; is its disk full?" || return
   { run_in_container "$container" "$command" 2>"$home/dump-output" && : >"$work/has-dumped"; } 8>&- |
     dd bs=64K of="$work/stream" 2>"$work/counted" 8>&- &
-  save_stream
+  save_stream "$!"
   status=$?
   wait
   # restic calls an empty stream unreadable.
@@ -85,7 +85,7 @@ save_dump() {
 }
 
 save_stream() {
-  local restic_input="$work/stream"
+  local restic_feeder="$1" restic_input="$work/stream"
   run_restic 0 backup --host "$host" --stdin --stdin-filename dump --tag "$(cat -- "$work/tags"),time=$(date +%s)"
 }
 

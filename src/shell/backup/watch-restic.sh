@@ -12,7 +12,7 @@ run_watched() {
   return "$status"
 }
 
-# An idle restic still renews its lock. It may wait for a dump as long as that takes.
+# An idle restic still renews its lock.
 watch_group() {
   local group="$1" before=0 now
   while :; do
@@ -20,10 +20,15 @@ watch_group() {
     [ $? = 124 ] || return 0
     now=$(measure_work "$group")
     if [ "$before" != 0 ] && [ "$now" -ge "$before" ] && [ $((now - before)) -lt 100000 ]; then
-      if [ -z "${restic_input-}" ] || [ -f "$work/has-dumped" ]; then kill -s KILL -- "-$group"; fi
+      awaits_dump || kill -s KILL -- "-$group"
     fi
     before=$now
   done
+}
+
+# A dump may pause for any time. If the process that passes it on cannot write, it is restic that has stopped.
+awaits_dump() {
+  [ -n "${restic_feeder-}" ] && [ -e "/proc/$restic_feeder/fd/1" ] && ! grep -qs pipe_write "/proc/$restic_feeder/wchan"
 }
 
 # Prints the bytes that a process group has read and written, plus 1,000 for each tick of its CPU time.

@@ -7,7 +7,7 @@ import { DataFleet } from "./support/data-fleet.ts";
 let data: DataFleet;
 
 function release(code: number, service: string, tag: string): Promise<string> {
-  const dump = { service, dump: "cat /data/orders", load: "cat >/data/orders" };
+  const dump = { service, dump: "[ ! -e /before ] || . /before; cat /data/orders", load: "cat >/data/orders" };
   const resources = [{ type: "compose", name: "shop", source: "shop", data: { [`./db${tag}`]: dump } }];
   const database = {
     image: `${REGISTRY}/app:${tag}`,
@@ -52,4 +52,19 @@ it("loads the dump on a new machine", async () => {
   await data.run(0, "restore", "n1", "--reason", "it was lost");
   expect(await sh(data.nodes[0], "stat -c '%u:%g %a' /srv/shop/db2")).toBe("1001:1002 750");
   expect(await running()).toBe("2 order");
+});
+
+it.each([
+  ["restic that stops reading a dump is ended", "head -c 9000000 /dev/zero", "sleep 900", 1],
+  ["dump may pause", "sleep 25", "true", 0],
+])("a %s", async (_, beforeDump, beforeRestic, code) => {
+  await sh(
+    data.nodes[0],
+    `docker exec database sh -c 'echo ${beforeDump} >/before'
+cd /usr/local/sbin
+printf '#!/bin/sh\\n[ "$1 $2" != "300 tail" ] || { shift; set -- 5 "$@"; }\\nexec /usr/bin/timeout "$@"\\n' >timeout
+printf '#!/bin/sh\\n[ "$4" != --stdin ] || ${beforeRestic}\\nexec /usr/bin/restic "$@"\\n' >restic
+chmod +x timeout restic`,
+  );
+  expect((await data.run(code, "backup", "role:shop")).includes("has stood still")).toBe(code === 1);
 });
