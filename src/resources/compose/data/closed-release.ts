@@ -125,7 +125,7 @@ export function describeClosing(spec: ComposeSpec, carried: readonly CarriedStor
   return [
     "the stack stops, and starts closed: without ports, and cut off from other stacks",
     ...carried.map(({ from, source }) => `${from} is dumped and loaded into ${source}, and stays as it is`),
-    ...(saved.length === 0 ? [] : [`saved first, and restored unless it becomes healthy: ${abbreviateList(saved)}`]),
+    ...(saved.length === 0 ? [] : [`saved first, and restored by a rollback: ${abbreviateList(saved)}`]),
     `not restored: ${abbreviateList(outside)}, and anything once it has opened`,
   ].join("; ");
 }
