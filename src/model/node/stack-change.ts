@@ -148,6 +148,8 @@ export interface ClosedRelease {
   /** The Compose file that closes it. */
   readonly override: string;
   readonly carried: readonly CarriedStorage[];
+  /** The ports of the node that the stack does not have yet. */
+  readonly newPorts: readonly PublishedPort[];
   /** The volumes and paths that its backup covers. */
   readonly storage: readonly string[];
   /** Tells a rollback which release the snapshot precedes. */

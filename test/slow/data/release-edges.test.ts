@@ -22,7 +22,11 @@ const service = (tag: string, script: string, test: string, more: object) => ({
   ...more,
 });
 
-async function release(code: number, tag: string, { rollout = {}, mode = "fast", name = "app" } = {}): Promise<string> {
+async function release(
+  code: number,
+  tag: string,
+  { rollout = {}, mode = "fast", name = "app", ports = [] } = {},
+): Promise<string> {
   await data.registry.pushStores(tag);
   const role = {
     role: "shop",
@@ -36,7 +40,7 @@ async function release(code: number, tag: string, { rollout = {}, mode = "fast",
   };
   const services = {
     db: service("1", DATABASE, "true", { volumes: ["./db:/data"] }),
-    [name]: service(tag, APPLICATION, "[ -e /ready ]", { volumes: ["./data:/data"], depends_on: ["db"] }),
+    [name]: service(tag, APPLICATION, "[ -e /ready ]", { volumes: ["./data:/data"], depends_on: ["db"], ports }),
   };
   const files = {
     "host-roles/shop.yaml": JSON.stringify(role),
@@ -68,8 +72,20 @@ it("a release that also edits a file in the data is refused, and changes nothing
   expect([await running(), await inApplication("cat /data/settings")]).toEqual(["1 on 1", "mode=fast"]);
 });
 
+it.each(["22:80", "127.0.0.1:22:80"])("a release that publishes the taken port %s does not begin", async (port) => {
+  const started = (): Promise<string> => sh(data.nodes[0], "docker inspect -f '{{.State.StartedAt}}' shop-app-1");
+  const before = await started();
+  expect(await release(1, "2", { ports: [port] })).toMatch(/port 22 is in use.*stop (sshd|systemd)/);
+  expect([await running(), await started()]).toEqual(["1 on 1", before]);
+});
+
+it("a release may publish a port that is taken only for another protocol", async () => {
+  await release(0, "2", { ports: ["22:80/udp"] });
+  expect(await running()).toBe("2 on 2");
+});
+
 it("the printed restore returns to a release that has failed after it opened", async () => {
-  await release(1, "3");
+  await release(1, "3", { ports: ["22:80/udp"] });
   await data.runPrinted(1, await release(1, "9", { rollout: { on_failure: "print" } }), /^restore n1/);
   expect(await running()).toBe("3 on 3");
 });

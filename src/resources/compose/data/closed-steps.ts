@@ -20,10 +20,14 @@ export function closedRelease(
     );
   const rest = change.groups.map((group) => group.filter((one) => !startsFirst(one)));
   const groups = [change.groups.flat().filter(startsFirst), ...rest].filter((group) => group.length > 0);
+  const owned = new Set(stack.containers.flatMap(({ ports }) => ports.map(({ published }) => published)));
   return {
     change: { ...change, groups, irreversible: null },
     override: model.closing?.override ?? "",
     carried: findCarried(resource, planned, stack),
+    newPorts: model.services
+      .flatMap(({ ports }) => ports)
+      .filter(({ published }) => /^\d+$/.test(published) && !owned.has(published)),
     storage: storageOf(model, "covered", "possible").flatMap(({ source }) => source ?? []),
     generation: resource.data?.generation ?? 0,
   };

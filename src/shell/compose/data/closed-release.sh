@@ -9,6 +9,17 @@ rc_st_need_overrides() {
   esac
 }
 
+# The engine would notice a taken port only when the stack opens, and nothing goes back then.
+rc_st_need_free_port() {
+  local protocol="$1" port="$2" address="$3" listeners
+  listeners=$(ss -Hln "--$protocol" "sport = :$port" 2>/dev/null | awk '{ print $4 }')
+  case $address in
+    '' | 0.0.0.0) ;;
+    *) listeners=$(printf '%s\n' "$listeners" | grep -xF -e "$address:$port" -e "0.0.0.0:$port" -e "*:$port") ;;
+  esac
+  [ -z "$listeners" ] || rc_fail container-failed "port $port is in use, so the release has not begun$(rc_st_name_listener "0:$port ")"
+}
+
 rc_st_use_closed_files() {
   rc_st_open_files=$rc_st_files
   rc_st_files="$rc_st_files -f $rc_st_record.closed"

@@ -28,7 +28,7 @@ const namesOf = (services: readonly ServiceChange[]): string => quoteWords(...se
  * could still start at a boot, and take writes.
  */
 export const closeStack = defineOperation<ClosedRelease>("close-stack", {
-  shell: ({ change, override, carried, storage }) => {
+  shell: ({ change, override, carried, newPorts, storage }) => {
     const { stack, role, groups } = change;
     const services = groups.flat();
     const images = services.map(({ name, image }) => `${name} ${image}`).join("\n");
@@ -36,6 +36,7 @@ export const closeStack = defineOperation<ClosedRelease>("close-stack", {
       open(stack),
       "rc_sw_lock",
       "rc_st_need_overrides",
+      ...newPorts.map((one) => `rc_st_need_free_port ${quoteWords(one.protocol, one.published, one.address)}`),
       ...checkNeeds(services),
       ...services.flatMap(noteHiddenFiles),
       `rc_st_store .closed ${quote(override)}`,
