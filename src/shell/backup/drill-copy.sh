@@ -22,7 +22,7 @@ run_compose() {
   timeout -k 5 900 "$@"
 }
 
-# Prints a Compose file in which only the listed settings survive: no port, device, capability, label or namespace of the
+# Prints a Compose file in which only the listed settings survive: no port, device, privilege, label or namespace of the
 # node. Without an address on its bridge, the network does not reach the node's own services either.
 describe_copy() {
   local root="$1" service id template
@@ -56,10 +56,19 @@ services:'
     oom_score_adj: 1000
     labels: { traefik.enable: \"false\" }"
     timeout 60 docker container inspect -f "$template" "$id" || fail "Docker does not answer" || return
+    echo "    cap_add: [$(list_default_capabilities "$id")]"
     echo '    volumes: ['
     describe_mounts "$id" "$root"
     echo '    ]'
   done
+}
+
+# A service that drops all capabilities adds some of Docker's default ones again, and cannot start without them.
+list_default_capabilities() {
+  local id="$1"
+  timeout 60 docker container inspect -f '{{range .HostConfig.CapAdd}}{{println .}}{{end}}' "$id" |
+    grep -ixE '(CAP_)?(AUDIT_WRITE|CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|MKNOD|NET_BIND_SERVICE|NET_RAW|SETFCAP|SETGID|SETPCAP|SETUID|SYS_CHROOT)' |
+    paste -sd , -
 }
 
 # Every mount is below the root. Single files and the stack's own directories are copied there, which leaves sockets behind.

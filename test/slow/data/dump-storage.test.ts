@@ -7,12 +7,16 @@ import { DataFleet } from "./support/data-fleet.ts";
 let data: DataFleet;
 
 function release(code: number, service: string, tag: string): Promise<string> {
-  const dump = { service, dump: "[ ! -e /before ] || . /before; cat /data/orders", load: "cat >/data/orders" };
+  // The copy has the first two capabilities, and no other.
+  const load = "grep -E '^CapEff:.0+3$' /proc/self/status && cat >/data/orders";
+  const dump = { service, dump: "[ ! -e /before ] || . /before; cat /data/orders", load };
   const resources = [{ type: "compose", name: "shop", source: "shop", data: { [`./db${tag}`]: dump } }];
   const database = {
     image: `${REGISTRY}/app:${tag}`,
     container_name: "database",
     restart: "always",
+    cap_drop: ["ALL"],
+    cap_add: ["CHOWN", "DAC_OVERRIDE", "NET_ADMIN"],
     stop_grace_period: "0s",
     healthcheck: { test: "true", interval: "2s" },
     volumes: [`./db${tag}:/data`],
