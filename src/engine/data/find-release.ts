@@ -2,7 +2,7 @@ import type { Node } from "../../desired/desired-state.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { describeOtherImages } from "../../plan/data/choose-snapshot.ts";
 import type { UnverifiedRelease } from "../../plan/deployed/deployed-version.ts";
-import { attemptsOf, findStayedAttempt } from "../../plan/releases/attempts.ts";
+import { attemptsOf } from "../../plan/releases/attempts.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import { unitsOf } from "../../units/index.ts";
 import { dataOf, type RoleData } from "../../units/node-data.ts";
@@ -28,26 +28,36 @@ export async function findReleaseWithImages(
   const earlier = stage && running ? stage.releases.slice(stage.releases.indexOf(running) + 1) : [];
   for (const { commit } of earlier.filter(({ state }) => state === "verified")) {
     const state = await fleet.commits.load(commit, unit, TODAY);
-    const role = state && assignmentIn(state, unit, node.name);
-    const then = role && dataOf([role]).find((one) => one.set.name === set.name);
-    if (then && describeOtherImages(images, then.set.images).length === 0) return commit.slice(0, 12);
+    if (hasImages(state && assignmentIn(state, unit, node.name), set.name, images)) return commit.slice(0, 12);
   }
   return null;
 }
 
-/** Returns the release of a role that has failed and stayed on a node since its last verified one, or null. */
+/** Returns the first release with these images that has begun on a node since its verified one. A later one may have crashed. */
 export async function findStayedRelease(
   { name, aliases }: Node,
-  unit: string,
+  { role: { unit }, set }: RoleData,
+  images: ReadonlyMap<string, string>,
   { observedState, commits }: Omit<FleetHistory, "state">,
 ): Promise<UnverifiedRelease | null> {
-  const marker = observedState.states.get(name)?.markers.find((one) => one.unit === unit);
-  const attempt =
-    marker?.proved && findStayedAttempt(marker, [name, ...aliases], attemptsOf(observedState.rollouts, unit));
-  if (!attempt) return null;
-  const { commit, digest, unitDigest } = attempt;
-  const state = await commits.load(commit, unit);
-  const declared = state && unitsOf(state, EMPTY_OBSERVED_STATE).find(({ id }) => id === unit);
-  if (!declared) throw unreadableVersion(unit, commit);
-  return { commit, digest, unit_digest: unitDigest, spec: declared.spec, version: declared.version };
+  const proof = observedState.states.get(name)?.markers.find((one) => one.unit === unit)?.proved;
+  const own = attemptsOf(observedState.rollouts, unit).filter(({ node }) => node === name || aliases.includes(node));
+  const since = own.slice(own.findLastIndex((one) => one.result === "verified" && one.digest === proof?.digest) + 1);
+  for (const { node, commit, digest, unitDigest } of since.filter((one) => one.result !== "verified")) {
+    const state = await commits.load(commit, unit);
+    const declared = state && unitsOf(state, EMPTY_OBSERVED_STATE).find(({ id }) => id === unit);
+    if (!declared) throw unreadableVersion(unit, commit);
+    if (hasImages(assignmentIn(state, unit, node), set.name, images))
+      return { commit, digest, unit_digest: unitDigest, spec: declared.spec, version: declared.version };
+  }
+  return null;
+}
+
+function hasImages(
+  role: RoleData["role"] | null | undefined,
+  name: string,
+  images: ReadonlyMap<string, string>,
+): boolean {
+  const data = role ? dataOf([role]).find(({ set }) => set.name === name) : undefined;
+  return data !== undefined && describeOtherImages(images, data.set.images).length === 0;
 }

@@ -6,7 +6,9 @@ import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { actionUnitId } from "../../model/operator-action.ts";
 import { chooseSnapshot, describeOtherImages, LATEST, parseSnapshotChoice } from "../../plan/data/choose-snapshot.ts";
+import { deployedImages } from "../../plan/data/converted-data.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
+import { markerOf } from "../../plan/fleet/plan-context.ts";
 import { dataStatusOf, installedBackup, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
 import { backupOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
@@ -130,20 +132,30 @@ export class NodeRestore {
     if (from !== null || to !== null) return false;
     const history = { observedState: this.#fleet.recorder.observedState, commits: this.#fleet.commits };
     for (const data of selected) {
-      const release = await findStayedRelease(node, data.role.unit, history);
-      if (release !== null && (isEmpty || keepsImages || (await this.#hasOtherImages(data, observed, repository))))
-        this.#visits.unverified.set(data.role.unit, release);
+      const marker = markerOf(data.role.unit, node.name, history);
+      if (!marker?.proved || marker.result === "converged") continue;
+      const images =
+        isEmpty || keepsImages
+          ? deployedImages(data.set, observed.facts)
+          : await this.#readSnapshotImages(data, observed, repository);
+      if (describeOtherImages(images, data.set.images).length === 0) continue;
+      const release = await findStayedRelease(node, data, images, history);
+      if (release !== null) this.#visits.unverified.set(data.role.unit, release);
     }
     return this.#visits.unverified.size > 0;
   }
 
-  /** Returns whether other images than these wrote the snapshot that the order means. */
-  async #hasOtherImages({ set }: RoleData, { facts }: ObservedNode, repository: NodeRepository): Promise<boolean> {
+  /** Returns the images that wrote the snapshot that the order means. */
+  async #readSnapshotImages(
+    { set }: RoleData,
+    { facts }: ObservedNode,
+    repository: NodeRepository,
+  ): Promise<ReadonlyMap<string, string>> {
     const named = this.#order.snapshot ?? requestedSnapshot(dataStatusOf(set.name, facts));
     const list = await repository.listSnapshots(set.name);
     const snapshot = chooseSnapshot(list.snapshots, named === undefined ? null : parseSnapshotChoice(named));
     const contents = snapshot && (await repository.readContents(set.name, list.repository, snapshot.id));
-    return contents !== undefined && describeOtherImages(contents.images, set.images).length > 0;
+    return contents?.images ?? new Map();
   }
 
   /** Tells the ledger whose place this node takes, so that no other node is offered the same data, and its own is not forgotten. */

@@ -4,6 +4,7 @@ import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import { restoreStep } from "../../plan/data/awaiting-cause.ts";
 import { describeOtherImages } from "../../plan/data/choose-snapshot.ts";
+import { deployedImages } from "../../plan/data/converted-data.ts";
 import type { RoleRollback } from "../../plan/rollback/role-rollback.ts";
 import { type DataSet, isSavedBefore, storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
@@ -76,8 +77,7 @@ async function planOne(
     effect: "lists what restore can bring",
   };
   if (wanted === undefined) {
-    const deployed = facts.stacks?.records.get(set.name.replace("compose:", ""))?.services ?? [];
-    const images = new Map([...deployed].map(([service, { image }]) => [service, image]));
+    const images = deployedImages(set, facts);
     if (status.request === undefined && describeOtherImages(images, set.images).length === 0) return [];
     const message = `${node.name} knows no snapshot of ${set.name} from before the release`;
     throw refusal("unknown-snapshot", message, status.request ? [restoreStep([node.name])] : [listing]);

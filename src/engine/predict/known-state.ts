@@ -5,7 +5,8 @@ import type { NodeReport } from "../../model/observed/node-record.ts";
 import { isActionUnit } from "../../model/operator-action.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
-import { followsStayedAttempt, isBackAtProof } from "../../plan/releases/attempts.ts";
+import { hasConvertedData } from "../../plan/data/converted-data.ts";
+import { isBackAtProof } from "../../plan/rollout/rolled-back-visits.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -93,7 +94,7 @@ function leftHalfway(node: string, observedState: ObservedState): ReadonlyMap<st
   return new Map(
     markers
       .filter(({ result }) => result === "begun" || result === "differs")
-      .map((one) => [one.unit, followsStayedAttempt(node, one, observedState) ? undefined : one.proved?.digest]),
+      .map((one) => [one.unit, hasConvertedData(one) ? undefined : one.proved?.digest]),
   );
 }
 

@@ -167,7 +167,7 @@ export class RunningWave {
       this.#results.earlierMarkers.set(target.node, before);
       // What was verified on a replaced machine must not make an interrupted first install look like a later change.
       const kept = before && this.#plan.next.together ? { ...before, proved: null } : before;
-      const marker = { ...begunMarker(kept, visited), ...visits.noteBeforeVisit(target, before) };
+      const marker = { ...begunMarker(kept, visited), ...visits.noteBeforeVisit(target, before, unit) };
       const drained = [...new Set([...(marker.drained ?? []), ...(this.#drains?.markerEntries(target.node) ?? [])])];
       recorder.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });
       this.#results.append(nodeStartedEvent(target.node, marker));

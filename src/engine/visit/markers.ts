@@ -10,12 +10,15 @@ import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { Marker, Proof, VerificationGrade } from "../../model/observed/marker.ts";
 import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
+import { noteImagesAfter, noteImagesBefore } from "../../plan/data/converted-data.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { ownedResource } from "../../plan/drift/released.ts";
 import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
+import type { DataSet } from "../../resources/data/data-set.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
+import { dataOf } from "../../units/node-data.ts";
 import type { Isolation } from "../isolation/isolation.ts";
 import type { Neighbors } from "../isolation/neighbors.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -220,6 +223,24 @@ function isSameProof(known: Proof, proof: Proof): boolean {
   );
 }
 
+/** Returns what a `begun` marker must hold, so that a later run can judge the visit. `observed` is null for an unread node. */
+export function noteUnfinishedVisit(
+  { unit, target }: Pick<MarkerContext, "unit" | "target">,
+  earlier: Marker | undefined,
+  observed: ObservedNode | null,
+): Pick<Marker, "instances"> {
+  const images = noteImagesBefore(earlier, observed ? dataSetsOf(unit, observed) : [], observed?.facts ?? null);
+  return withNotes(noteLostResources([], earlier, target.digest), images);
+}
+
+function dataSetsOf({ id }: Unit, { work }: ObservedNode): readonly DataSet[] {
+  return dataOf(work.everyRole).flatMap(({ role, set }) => (role.unit === id ? set : []));
+}
+
+function withNotes(field: Pick<Marker, "instances">, notes: Record<string, string>): Pick<Marker, "instances"> {
+  return Object.keys(notes).length === 0 ? field : { instances: { ...field.instances, ...notes } };
+}
+
 /** The details of a finished visit. */
 interface EndedVisit {
   readonly unit: Unit;
@@ -243,8 +264,13 @@ export function finishedVisitMarker({ unit, target, attempt, grade, after, outco
     machineId: after.facts.identity.machineId,
     at: after.finishedAt,
   };
-  const notes = noteLostResources(lost, before, target.digest);
-  if (outcome.outcome !== "converged") return { ...differingMarker(before, visited), ...notes };
+  if (outcome.outcome !== "converged") {
+    const images = noteImagesAfter(before, dataSetsOf(unit, after), after.facts, outcome.outcome === "rolled-back");
+    return {
+      ...differingMarker(before, visited),
+      ...withNotes(noteLostResources(lost, before, target.digest), images),
+    };
+  }
   if (target.action === "release") return releasedMarker(before, visited);
   return provedMarker(before, visited, after, { grade, commit });
 }

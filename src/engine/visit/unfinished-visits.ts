@@ -1,7 +1,7 @@
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
-import { differingMarker, type MarkerContext } from "./markers.ts";
+import { differingMarker, type MarkerContext, noteUnfinishedVisit } from "./markers.ts";
 
 /** The number of consecutive unfinished visits after which a reachable node counts as failed. */
 const MAX_UNFINISHED = 3;
@@ -19,5 +19,8 @@ export function failAfterUnfinishedVisits(
   if (marker === undefined || marker.failures + 1 < MAX_UNFINISHED) return null;
   const message = `no visit has come to its end, ${MAX_UNFINISHED} times in a row; the last one: ${left.message}`;
   const visited = { ...visit, node, machineId: facts.identity.machineId, at };
-  return { outcome: { node: node.name, outcome: "failed", message }, marker: differingMarker(marker, visited) };
+  return {
+    outcome: { node: node.name, outcome: "failed", message },
+    marker: { ...differingMarker(marker, visited), ...noteUnfinishedVisit(visited, marker, null) },
+  };
 }

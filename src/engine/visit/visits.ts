@@ -3,7 +3,6 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
-import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -23,7 +22,14 @@ import { asIndependentUnits, type JointVisitPart, ofUnit, runJointVisit } from "
 import { keepValidations } from "./keep-validations.ts";
 import type { LateCheckScope } from "./late-failures.ts";
 import { rollBackLateFailures } from "./late-failures.ts";
-import { type ApplyAttemptContext, isResumed, isUnfinishedAttempt, type VisitResult, visitKind } from "./markers.ts";
+import {
+  type ApplyAttemptContext,
+  isResumed,
+  isUnfinishedAttempt,
+  noteUnfinishedVisit,
+  type VisitResult,
+  visitKind,
+} from "./markers.ts";
 import { type NodeCheckResult, uncontactedNodeCheck } from "./node-check.ts";
 import type { CommandFailure, ServedRole } from "./node-commands.ts";
 import { isServing, runNodeCommand } from "./node-commands.ts";
@@ -81,13 +87,16 @@ export class Visits {
   hasBegun(unit: Unit, target: RolloutTarget, earlier: Marker | undefined): boolean {
     const observed = this.checks.observedFor(unit, target.node, visitKind(unit, target, false));
     if (observed === null) return false;
-    if (attemptsAtChange(observed, { unit, digest: target.digest, earlier }).length > 0) return true;
+    // A later visit, such as a restore, may have left that rollback behind.
+    const isLatest = earlier?.digest === target.digest;
+    if (isLatest && attemptsAtChange(observed, { unit, digest: target.digest, earlier }).length > 0) return true;
     return !mayReboot(unit, observed) && observed.entries.every(({ resource }) => isHealthCheck(resource.spec));
   }
 
   /** Returns what a `begun` marker must hold, so that a later run can judge the visit. */
-  noteBeforeVisit({ digest }: RolloutTarget, earlier: Marker | undefined): Pick<Marker, "instances"> {
-    return noteLostResources([], earlier, digest);
+  noteBeforeVisit(target: RolloutTarget, earlier: Marker | undefined, unit: Unit): Pick<Marker, "instances"> {
+    const known = this.checks.observation(target.node);
+    return noteUnfinishedVisit({ unit, target }, earlier, known?.kind === "observed" ? known.observed : null);
   }
 
   /** Does what can fail before the node is drained or changed. Returns the failed result, or null if the visit can go on. */

@@ -88,7 +88,8 @@ export const markerSchema = z.strictObject({
   drained: z.array(label).optional(),
   /**
    * For a restart or reboot that has begun, the invocation id of each service or the boot id from before it. If the run
-   * is killed, they show what has happened. After a failed visit, it notes the resources that stayed broken.
+   * is killed, they show what has happened. After a failed visit, it notes the resources that stayed broken. Until
+   * a role with a stack is verified again, it notes the verified images, and whether others may have converted the data.
    */
   instances: z.record(z.string().max(400), z.string().max(200)).optional(),
   /** The number of consecutive distinct changes that failed on this node. */

@@ -5,11 +5,11 @@ import { rolloutId, unitId } from "../../model/unit.ts";
 import { driftFromProof } from "../../observed/found-drift.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { adoptsAllDrift, isAdoptedBy } from "../keep/adopted-drift.ts";
-import { isBackAtProof } from "../releases/attempts.ts";
 import { pinnedVersion } from "../rollback/pinned-versions.ts";
 import type { RoleRollback } from "../rollback/role-rollback.ts";
 import { surroundingsOf } from "../rollback/rollback-log.ts";
 import { foldRollout } from "../rollout/fold-rollout.ts";
+import { isBackAtProof } from "../rollout/rolled-back-visits.ts";
 import type { BoardCell } from "../status/cell.ts";
 import type { NodeObservedSummary, ProofContext, ProofStatus } from "../status/proof-status.ts";
 import { mayInstallUpgrade } from "../upgrades/upgrade-history.ts";
@@ -194,11 +194,7 @@ function unfinishedCondition(
     ({ unit, result, machine_id }) =>
       line.has(unit) && (result === "begun" || result === "differs") && (machine_id ?? seen.machine) === seen.machine,
   );
-  if (
-    unfinished.some(
-      (one) => !isRepair(one) && !isBackAtProof(seen.node.name, one, context.observedState, seen.node.aliases),
-    )
-  )
+  if (unfinished.some((one) => !isRepair(one) && !isBackAtProof(seen.node.name, one, context.observedState)))
     return "partial";
   const repair = unfinished.find(isRepair);
   return repair === undefined ? null : repair.result === "begun" ? "interrupted" : "failed";

@@ -100,8 +100,8 @@ function obstacleOf(
 ): string | null {
   const { unit, earlier, digest, rotatesSecret } = policy;
   const change = changeNote(digest, earlier);
-  if (storedAttempts(facts, unit.id).some((notes) => notes.includes(change) && notes.includes(OPENED_NOTE)))
-    return HAS_OPENED;
+  const stored = earlier?.result === "converged" ? [] : storedAttempts(facts, unit.id);
+  if (stored.some((notes) => notes.includes(change) && notes.includes(OPENED_NOTE))) return HAS_OPENED;
   if (earlier?.result === "converged" && earlier.digest === digest && rotatesSecret !== true)
     return "it repairs what was changed on the node";
   if (lasting !== undefined) return `\`${lasting.resource}\` ${lasting.why}`;

@@ -1,10 +1,13 @@
+import { abbreviateList } from "../../kit/text.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { managedSecret } from "../../model/secret/managed-secret.ts";
 import type { CompareContext, DeclaredResource, ResourceFinding } from "../../resources/contract.ts";
+import { isRestoreDue } from "../../resources/data/awaited-data.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { unsatisfiableFinding } from "../../resources/unsatisfiable.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
+import { findReplacedConverters } from "../data/converted-data.ts";
 
 /** The drift reason of a resource that a repair leaves to the waiting change. */
 export const WITHHELD = "waits-for-change";
@@ -16,12 +19,37 @@ export const WITHHELD = "waits-for-change";
 export function withheldFromRepair(
   finding: ResourceFinding | null,
   resource: DeclaredResource,
-  { isPinned, returnsFrom = [] }: ApplicableUnit,
+  role: ApplicableUnit,
   facts: NodeFacts,
   context: CompareContext,
 ): ResourceFinding | null {
-  if (finding === null || isPinned !== true) return finding;
-  const absent = secretRefsOf(resource).filter((reference) => resource.secrets?.valueOf(reference) === null);
+  if (finding === null || role.isPinned !== true) return finding;
+  // A restore creates every container again, and no run has the earlier value of a secret from the environment.
+  const absent = absentSecrets(resource);
+  const isComplete = resource.isWithheld !== true && absent.length === 0;
+  if (awaitsRestore(resource, facts)) {
+    const needed = absent.length === 0 ? "what main has taken from it" : abbreviateList(absent);
+    return isComplete ? finding : unsatisfiableFinding("secret-absent", `the restore needs ${needed}`);
+  }
+  const isRestored = isComplete && context.siblings.some((one) => awaitsRestore(one, facts));
+  return (
+    refuseDowngrade(finding, resource, facts) ??
+    (isRestored ? finding : withholdAccess(finding, resource, role, facts, context))
+  );
+}
+
+function absentSecrets(resource: DeclaredResource): readonly string[] {
+  return secretRefsOf(resource).filter((reference) => resource.secrets?.valueOf(reference) === null);
+}
+
+function withholdAccess(
+  finding: ResourceFinding,
+  resource: DeclaredResource,
+  { returnsFrom = [] }: ApplicableUnit,
+  facts: NodeFacts,
+  context: CompareContext,
+): ResourceFinding {
+  const absent = absentSecrets(resource);
   // A resource with only a warning is as declared, so there is nothing to withhold.
   if (finding.verb === "noop" && finding.severity === "warn" && absent.length === 0) return finding;
   const isRotated = finding.params.new_secret === true || finding.reasons.includes("secret-rotated");
@@ -43,4 +71,24 @@ export function withheldFromRepair(
     reasons: [...new Set([WITHHELD, ...(absent.length === 0 ? finding.reasons : ["secret-absent"])])],
     params: absent.length === 0 ? finding.params : { secrets: absent },
   };
+}
+
+function awaitsRestore(resource: DeclaredResource, facts: NodeFacts): boolean {
+  const name = resourceType(resource.spec.type).data?.nameOf(resource);
+  return name !== undefined && isRestoreDue(resource, name, facts);
+}
+
+/** The second guard, besides the marker: the node's own record says that another release has reached the data. */
+function refuseDowngrade(
+  finding: ResourceFinding,
+  resource: DeclaredResource,
+  facts: NodeFacts,
+): ResourceFinding | null {
+  // With `ignore-rules`, only rollcall's name for a built image has changed.
+  if (resource.returning || finding.verb === "noop" || finding.reasons.includes("ignore-rules")) return null;
+  const set = resourceType(resource.spec.type).data?.setOf(resource);
+  const replaced = set ? findReplacedConverters(set, facts) : [];
+  if (replaced.length === 0) return null;
+  const text = `another release has given ${abbreviateList(replaced)} an image that may have converted the data; merge a corrected release`;
+  return unsatisfiableFinding("image-replaced", text);
 }

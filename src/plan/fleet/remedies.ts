@@ -3,8 +3,9 @@ import { type Advice, DISCARDS_WRITES, type NextStep } from "../../model/next-st
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
+import { convertsData, hasConvertedData } from "../data/converted-data.ts";
 import { hasLostResources } from "../isolation/lost-resources.ts";
-import { attemptsOf, followsStayedAttempt } from "../releases/attempts.ts";
+import { attemptsOf } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
 import type { Rollout } from "../rollout/rollout.ts";
@@ -33,11 +34,10 @@ export function suggestRemedies(
 ): Advice {
   const failures = failed.flatMap(({ candidate: { node } }) => rollout?.failures.get(node) ?? []);
   if (failures.some(({ cause }) => cause.hasOpened)) return remediesAfterOpening(unit.id);
-  const isForwardOnly = failures.some(
-    ({ node, cause }) =>
-      cause.isForwardOnly ||
-      followsStayedAttempt(node, markerOf(unit.id, node, surroundings), surroundings.observedState),
-  );
+  const markers = unit.targets.map(({ node }) => markerOf(unit.id, node, surroundings));
+  const isForwardOnly =
+    failures.some(({ cause }) => cause.isForwardOnly) ||
+    markers.some(surroundings.isSomewhere ? convertsData : hasConvertedData);
   const steps = usualRemedies(unit, failed, rollout, surroundings).map((step) =>
     step.do === "revert" && isForwardOnly ? CORRECT : step,
   );

@@ -1,9 +1,6 @@
 import { isFinalOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
-import { decodeFailureCause } from "../../model/observed/failure-cause.ts";
-import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
 
 /** How many verified releases of a stage are listed, and can be returned to. */
 export const MAX_RELEASES = 10;
@@ -23,8 +20,6 @@ export interface Attempt {
   readonly machine?: string | undefined;
   /** Set if the node had changed its stage since the commit. */
   readonly hasMoved?: true;
-  /** Set if it failed and may have converted data, so that no rollback of a later attempt has taken it back. */
-  readonly hasStayed?: true;
   /** A node whose rollout was canceled before it was reached counts as failed. One that did not answer stays open. */
   readonly result: "verified" | "failed" | "open";
 }
@@ -35,39 +30,6 @@ type Planned = Omit<Attempt, "runId" | "at" | "result">;
 export function attemptsOf(rollouts: ObservedState["rollouts"], unit: string): readonly Attempt[] {
   const attempts = [...rollouts].flatMap(([id, events]) => (id.startsWith(`${unit}@`) ? attemptsIn(events) : []));
   return attempts.sort((a, b) => a.generation - b.generation);
-}
-
-/** Returns the latest of the changes that have failed and stayed on a node since its last success. */
-export function findStayedAttempt(
-  { result, failures }: Marker,
-  names: readonly string[],
-  all: Iterable<Attempt>,
-): Attempt | undefined {
-  if (result === "converged" || failures === 0) return undefined;
-  const failed = [...all].filter((one) => names.includes(one.node) && one.result === "failed");
-  const recent = [...new Set(failed.toReversed().map(({ digest }) => digest))].slice(0, failures);
-  return failed.findLast((one) => one.hasStayed && recent.includes(one.digest));
-}
-
-/** Returns whether the marker's failure came after another one that has stayed, and may have converted the data. */
-export function followsStayedAttempt(
-  node: string,
-  marker: Marker | undefined,
-  { rollouts }: ObservedState,
-  aliases: readonly string[] = [],
-): boolean {
-  if (marker === undefined || marker.failures < 2) return false;
-  return findStayedAttempt(marker, [node, ...aliases], attemptsOf(rollouts, marker.unit)) !== undefined;
-}
-
-/** A rollback returns only to what ran before its visit, which need not be the verified version. */
-export function isBackAtProof(
-  node: string,
-  marker: Marker,
-  observedState: ObservedState,
-  aliases: readonly string[] = [],
-): boolean {
-  return wasRolledBack(node, marker, observedState) && !followsStayedAttempt(node, marker, observedState, aliases);
 }
 
 function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
@@ -85,7 +47,6 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
         at,
         result,
         machine: machines.get(node),
-        ...(hasStayed(event) && { hasStayed: true }),
       });
   };
   for (const event of events) {
@@ -101,12 +62,6 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
     if (event.event === "node-succeeded") waiting.delete(event.node);
   }
   return [...found.values()];
-}
-
-function hasStayed(event: RolloutEvent): boolean {
-  if (event.event !== "node-failed") return false;
-  const { hasOpened = false, isForwardOnly = false } = decodeFailureCause(event.outcome, event.message);
-  return hasOpened || (isForwardOnly && event.outcome !== "failed-rollback");
 }
 
 /** Returns the nodes that an event speaks of, and what it says about them. `waiting` have not succeeded yet. */

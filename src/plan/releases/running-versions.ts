@@ -1,10 +1,11 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { stayedDigest } from "../data/converted-data.ts";
 import type { Surroundings } from "../deployed/deployed-version.ts";
 import { rollbacksByUnit, surroundingsOf } from "../rollback/rollback-log.ts";
 import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
-import { attemptsOf, findStayedAttempt } from "./attempts.ts";
+import { attemptsOf } from "./attempts.ts";
 
 /** The version of a role that a node runs, or was getting when its last visit ended. */
 export interface RunningVersion {
@@ -33,9 +34,10 @@ export function runningVersions(
     const names = [node.name, ...node.aliases];
     const isUnfinished = digest !== proved?.digest && !names.some((one) => wasRolledBack(one, marker, observedState));
     const attempt = isUnfinished ? names.map((one) => attempts.get(`${one} ${run_id} ${digest}`)).find(Boolean) : null;
+    const stayed = stayedDigest(marker);
     const version =
       attempt ??
-      findStayedAttempt(marker, names, attempts.values()) ??
+      (stayed ? [...attempts.values()].findLast((one) => one.digest === stayed && names.includes(one.node)) : null) ??
       (proved?.commit ? { ...proved, commit: proved.commit, unitDigest: proved.unit_digest } : null);
     if (version === null) return [];
     const { commit, unitDigest } = version;

@@ -1,6 +1,7 @@
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { hasConvertedData } from "../data/converted-data.ts";
 
 /** Returns whether the failed visit of this marker was rolled back completely. */
 export function wasRolledBack(
@@ -12,6 +13,11 @@ export function wasRolledBack(
   for (const [id, events] of rollouts)
     if (id.startsWith(`${unit}@`) && rolledBackVisits(events).has(`${node} ${run_id}`)) return true;
   return false;
+}
+
+/** A rollback returns only to what ran before its visit, which need not be the verified version. */
+export function isBackAtProof(node: string, marker: Marker, observedState: Pick<ObservedState, "rollouts">): boolean {
+  return wasRolledBack(node, marker, observedState) && !hasConvertedData(marker);
 }
 
 /** Logs only grow, so their length tells whether a cached result still holds. */

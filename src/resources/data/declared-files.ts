@@ -39,12 +39,12 @@ function pathsIn(
   });
 }
 
-/** Returns the paths in these directories that the resources edit or remove, and that a snapshot therefore has as edited. */
+/** Returns the paths in these directories that the resources change, and that a snapshot therefore has as changed. */
 export function editedPathsIn(
   directories: readonly string[],
   resources: readonly DeclaredResource[],
 ): readonly string[] {
-  const edits = (one: DeclaredResource): boolean =>
-    ["line", "block", "link"].includes(one.spec.type) || !isDeclaredPresent(one);
-  return pathsIn(directories, resources, edits);
+  const isHarmless = (one: DeclaredResource): boolean =>
+    ["file", "env", "directory", "compose"].includes(one.spec.type) && isDeclaredPresent(one);
+  return pathsIn(directories, resources, (one) => !isHarmless(one));
 }

@@ -1,120 +1,55 @@
 // The law of Preservation for releases: a stack that takes requests runs the version that has written its data, and data that
 // has been open goes back only by a person's command.
-import { expect, it } from "vitest";
-import { runAutomaticRollback } from "../../../src/adapters/memory/undo.ts";
+import { it } from "vitest";
 import { isDeep } from "../../tiers.ts";
 import { randomNumbers } from "../laws/days.ts";
-import { MigratingFleet } from "./migrating-fleet.ts";
+import { EVENTS, FLEETS, type History, ReleaseDays, ROLES } from "./release-days.ts";
 
-/** What the operations on one machine have done to its data. */
-class Data {
-  version = "1";
-  /** The version in the snapshot of a release that has not opened. */
-  #closed: string | null = null;
-  #read = 0;
+const [GOOD, CRASHING, LATE] = ["good release", "crashing release", "release that fails once open"];
+const [KILL, KEY, WITH_DATA] = ["controller is killed", "toggle the key", "rollback --with-data"];
 
-  follow(journal: readonly { operation }[]): void {
-    for (const { name, input } of journal.slice(this.#read).map(({ operation }) => operation)) {
-      const tag = input?.change?.groups.flat().find((one) => one.name === "migrate")?.image;
-      if (name === "close-stack") [this.#closed, this.version] = [this.version, tag.replace("app:", "")];
-      if (name === "change-stack" && input.data === "kept")
-        expect(this.#closed, "a closed stack was opened").toBe(null);
-      if (name === "try-stack") this.#closed = null;
-      if (name !== "restore-stack-data" && !(name === "restore-stack" && input.wasClosed)) continue;
-      const discards = this.#closed === null && name === "restore-stack-data";
-      expect(discards, "data that was open has gone back without a command").toBe(false);
-      this.version = this.#closed ?? this.version;
-      this.#closed = null;
-    }
-    this.#read = journal.length;
-  }
+async function play(history: History): Promise<void> {
+  const days = new ReleaseDays(history);
+  await days.play().catch((error) => {
+    error.message += `\n${JSON.stringify(history)}\n${days.story.join("\n")}`;
+    throw error;
+  });
 }
 
-class Days {
-  readonly story: string[] = [];
-  readonly #fleet: MigratingFleet;
-  readonly #data = new Map<string, Data>();
-  readonly #random: () => number;
-  #count = 1;
-
-  constructor(seed: number) {
-    this.#random = randomNumbers(seed * 7919);
-    this.#fleet = new MigratingFleet(
-      this.#pick([{ n1: "production" }, { n1: "production", n2: "production" }, { n1: "staging", n2: "production" }]),
-    );
-    for (const name of this.#fleet.desk.nodes.keys()) this.#data.set(name, new Data());
-  }
-
-  #pick<Item>(items: readonly Item[]): Item {
-    return items[Math.floor(this.#random() * items.length)];
-  }
-
-  async play(): Promise<void> {
-    const [fleet, { desk }] = [this.#fleet, this.#fleet];
-    const drained = { drain: { out: "take out", in: "put back" }, rollout: { max_unavailable: "1" } };
-    fleet.merge({ role: this.#pick([{}, drained, { rollout: { on_failure: "print" } }]) });
-    expect(await this.#run("the first rollout", desk.reconcile())).toBe(0);
-    for (let day = 0; day < 5; day++) {
-      await this.#happen();
-      desk.faults = this.#pick([false, true]) ? [this.#kill()] : [];
-      await this.#run(`reconcile ${JSON.stringify(desk.faults)}`, desk.reconcile());
-      desk.faults = [];
-      desk.nowMs += 3 * 3_600_000;
-      for (const node of desk.nodes.values()) runAutomaticRollback(Object.assign(node, { nowMs: node.nowMs + 60_000 }));
-      await this.#run("audit", desk.audit());
-      await this.#run("reconcile", desk.reconcile(true));
-    }
-    await desk.unfreeze();
-    for (const name of this.#data.keys()) if (fleet.hasRequest(name)) await this.#run("restore", desk.restore(name));
-    fleet.merge({ tag: String(++this.#count) });
-    await desk.signal("start", "role:shop", { reason: "it is correct" });
-    expect(await this.#run("the last release", desk.reconcile())).toBe(0);
-    for (const name of this.#data.keys()) expect(fleet.tagOn(name)).toBe(fleet.options.tag);
-  }
-
-  #kill() {
-    const at = { step: this.#pick([3, 4, 5, 6]), operation: this.#pick([0, 1]) };
-    const [node, orphan] = [this.#pick([...this.#data.keys()]), this.#pick(["dies", "finishes"])];
-    return { node, on: { kind: "change" }, fault: "link-lost", at, orphan };
-  }
-
-  async #happen(): Promise<void> {
-    const [fleet, { desk }] = [this.#fleet, this.#fleet];
-    const tag = String(++this.#count);
-    const events = {
-      "a good release": () => fleet.merge({ tag }),
-      "a release that crashes": () => [fleet.crashes(tag), fleet.merge({ tag })],
-      "a release that fails once it is open": () => [fleet.late.add(tag), fleet.merge({ tag })],
-      "another setting": () => fleet.merge({ greeting: tag }),
-      "another secret": () => Object.assign(desk.secrets, { "env:TOKEN": `token-number-${tag}` }),
-      "a freeze": () => desk.freeze("an incident"),
-      "the end of a freeze": () => desk.unfreeze(),
-      "a retry": () => desk.signal("retry", "role:shop"),
-    };
-    const name = this.#pick(Object.keys(events));
-    this.story.push(`${name} (${tag})`);
-    await events[name]();
-  }
-
-  async #run(what: string, answer: ReturnType<MigratingFleet["desk"]["reconcile"]>): Promise<number> {
-    const { exit, text } = await answer;
-    this.story.push(`${what}\n${text}`);
-    for (const [name, data] of this.#data) {
-      data.follow(this.#fleet.desk.nodes.get(name).journal);
-      const tag = this.#fleet.tagOn(name);
-      if (tag !== undefined && !this.#fleet.hasRequest(name)) expect(tag, `the data on ${name}`).toBe(data.version);
-    }
-    return exit;
-  }
+function generateHistory(seed: number): History {
+  const random = randomNumbers(seed * 7919);
+  const pick = (items: readonly string[]): string => items[Math.floor(random() * items.length)];
+  const events = Array.from({ length: 7 }, () =>
+    pick(random() < 0.25 ? [LATE, CRASHING, WITH_DATA] : Object.keys(EVENTS)),
+  );
+  return [pick(Object.keys(FLEETS)), pick(Object.keys(ROLES)), pick([GOOD, LATE]), ...events] as History;
 }
+
+it.each<[string, History]>([
+  ["a failed correction", ["one node", "plain", LATE, CRASHING]],
+  ["a failed pull", ["one node", "plain", LATE, "mistyped tag", CRASHING]],
+  ["a failed pull and a closed stack", ["one node", "print", LATE, "mistyped tag", CRASHING]],
+  ["a canceled visit", ["one node", "print", LATE, "script dies at step 6", CRASHING, "cancel"]],
+  ["a failure that counts twice", ["one node", "plain", LATE, GOOD, KILL, CRASHING, "night", "restore --as-is"]],
+  ["an opening that no run saw", ["one node", "plain", KILL, GOOD, CRASHING]],
+  ["an opening that no run saw, and a closed stack", ["one node", "print", KILL, GOOD, CRASHING]],
+  ["a job that no run saw", ["one node", "plain", KEY, KILL, LATE, "night", KEY, CRASHING]],
+  ["the rollback of an unfinished release", ["one node", "plain", "link is lost", GOOD, WITH_DATA]],
+  ["a killed rollback", ["one node", "plain", GOOD, KILL, WITH_DATA]],
+  ["a canceled hold", ["one node", "plain", GOOD, WITH_DATA, "cancel", "other setting"]],
+  ["a new secret for a closed stack", ["one node", "print", CRASHING, "other secret"]],
+  ["a new secret before a restore", ["one node", "plain", "freeze", "other secret", "restore the backup"]],
+  ["a new secret before a rollback", ["one node", "plain", LATE, "other secret", WITH_DATA]],
+])("a version runs on its own data after %s", (_, history) => play(history));
+
+it.each<[string, History]>([
+  ["a failed pull", ["one node", "plain", LATE, "mistyped tag"]],
+  ["a retry", ["one node", "plain", KEY, LATE, "retry"]],
+  ["a lost connection", ["one node", "plain", "link is lost", GOOD]],
+  ["a failure in the last stage", ["stages", "plain", "release that crashes on the last node"]],
+])("no downgrade is advised after %s", (_, history) => play(history));
 
 it.each(Array.from({ length: isDeep ? 200 : 10 }, (_, index) => index + 1))(
   "history %i never runs a version on the data of another",
-  async (seed) => {
-    const days = new Days(seed);
-    await days.play().catch((error) => {
-      error.message += `\n${days.story.join("\n")}`;
-      throw error;
-    });
-  },
+  (seed) => play(generateHistory(seed)),
 );

@@ -72,7 +72,7 @@ export function whyNotClosed(
   const saved = storageOf(modelOf(spec), "covered", "possible").flatMap(({ source }) => source ?? []);
   const edited = editedPathsIn(saved, changing);
   if (edited.length > 0)
-    return `the role would change ${abbreviateList(edited)} before the data is saved; merge that on its own, without a new image or a job`;
+    return `the role would change ${abbreviateList(edited)} before the data is saved; merge that on its own, or leave it out of the role until this release is done`;
   const filled = findCarried(resource, planned, stackOnNode(spec.name, facts)).find(({ source }) =>
     ["filled", "other"].includes(facts.stacks?.storage?.get(source)?.state ?? ""),
   );

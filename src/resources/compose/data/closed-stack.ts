@@ -78,8 +78,8 @@ export function rollbackDataProblems(
       const key = findUnsavedData(one, storage)?.key;
       return key
         ? refuse(
-            `${one.name} holds data, and writes to ${key}, which no backup covers`,
-            "Include it under data. If it has only settings or dumps, mount it read-only or mark it external",
+            `${one.name} writes to ${key}, which no backup covers`,
+            "Include it under data. If it need not go back, mount it read-only or mark it external",
           )
         : [];
     }),
@@ -96,10 +96,11 @@ function findUnsavedData(
   { name, holdsData, isDatabase }: ServiceModel,
   storage: readonly StackStorage[],
 ): StackStorage | undefined {
-  if (!holdsData && !isDatabase) return undefined;
   const own = storage.filter(({ places }) => places.some((place) => place.startsWith(`${name}:`)));
   const hasCovered = own.some(({ use }) => use === "covered");
   const isMain = ({ places }: StackStorage): boolean =>
     !hasCovered || places.some((place) => DATABASE_DIRECTORY.test(place.replace(`${name}:`, "")));
-  return own.find((one) => one.use === "uncovered" || (one.use === "external" && isMain(one)));
+  return own.find(
+    (one) => one.use === "uncovered" || (one.use === "external" && (holdsData || isDatabase) && isMain(one)),
+  );
 }

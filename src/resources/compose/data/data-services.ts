@@ -1,7 +1,7 @@
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
 import type { ResourceProblem } from "../../contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
-import { composeMap } from "../project/compose-value.ts";
+import { asText, composeMap } from "../project/compose-value.ts";
 import type { Project } from "../project/service-inputs.ts";
 import type { Mount, ServiceModel } from "../project/stack-model.ts";
 import type { StackOnNode } from "../release/stack-state.ts";
@@ -98,7 +98,10 @@ export function hostNameProblems(
 ): readonly ResourceProblem[] {
   return services.flatMap(({ name, storage }): ResourceProblem | [] => {
     const { hostname, network_mode, environment } = composeMap(composeMap(value.services)[name]);
-    const isFixed = hostname !== undefined || network_mode === "host" || "RABBITMQ_NODENAME" in composeMap(environment);
+    const isFixed =
+      hostname !== undefined ||
+      network_mode === "host" ||
+      asText(composeMap(environment).RABBITMQ_NODENAME).includes("@");
     if (isFixed || !storage.some(({ target }) => /^\/var\/lib\/rabbitmq(\/|$)/.test(target))) return [];
     return {
       code: "hostname-changes",

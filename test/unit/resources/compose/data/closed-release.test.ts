@@ -3,6 +3,7 @@ import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import { dataFilePath } from "../../../../../src/model/data/data-status.ts";
 import { contentText } from "../../../../../src/model/text-content.ts";
 import { removeFile } from "../../../../../src/simulation/files/file-operations.ts";
+import { stopStack } from "../../../../../src/simulation/stacks/stack-operations.ts";
 import { MigratingFleet, type MigratingOptions } from "../../../../invariants/data-days/migrating-fleet.ts";
 import { textFiles } from "../../../../support/desired/text-files.ts";
 
@@ -46,9 +47,15 @@ it.each<[string, Partial<MigratingOptions>, string, string]>([
         app: { volumes: ["pg:/uploads"] },
       },
     },
-    "db holds data, and writes to /mnt/pg",
+    "db writes to /mnt/pg",
     "error",
   ]),
+  [
+    "files outside the backup",
+    { services: { app: { volumes: ["/opt/app:/data"] } } },
+    "app writes to /opt/app",
+    "error",
+  ],
   ["a tunnel", { services: { edge: { image: "cloudflare/cloudflared:1" } } }, "through a tunnel", "error"],
   [
     "only disposable data",
@@ -297,6 +304,8 @@ it("restore --as-is keeps a failed release that has opened", async () => {
 it.each([
   [{ rollback_data: "true" }, {}, "error"],
   [{}, {}, "warning"],
+  [{}, { environment: ["RABBITMQ_NODENAME=rabbit"] }, "warning"],
+  [{}, { environment: ["RABBITMQ_NODENAME=rabbit@localhost"] }, undefined],
   [{ rollback_data: "true" }, { hostname: "broker" }, undefined],
 ])("RabbitMQ in a stack with %j and with %j gets the verdict %s", (stack, keys, severity) => {
   const fleet = new MigratingFleet();
@@ -316,3 +325,78 @@ it("refuses major versions of two stacks of one role before the first step", asy
   expect(await ship(fleet, { ...both("pg18"), databaseTag: "18" }, 1)).toContain("merge one after the other");
   expect(sentNames(fleet)).toEqual([]);
 });
+
+const STACK = {
+  type: "compose",
+  name: "shop",
+  source: "shop",
+  jobs: ["migrate"],
+  rollback_data: "true",
+  env: { TOKEN: { secret_ref: "env:TOKEN" } },
+};
+
+it.each([
+  { type: "line", line: "mode=fast", create: "true" },
+  { type: "download", url: "https://example.org/plugin.jar", sha256: "a".repeat(64) },
+  { type: "git", repo: "https://example.org/theme.git", commit: "a".repeat(40) },
+])("a $type in the data does not change together with a closed release", async (keys) => {
+  const [directory, edit] = [
+    { type: "directory", path: "/srv/shop/data" },
+    { ...keys, path: "/srv/shop/data/part" },
+  ];
+  const fleet = await started({
+    services: { app: { volumes: ["./data:/data"] } },
+    role: { resources: [directory, STACK] },
+  });
+  expect(await ship(fleet, { tag: "2", role: { resources: [directory, edit, STACK] } }, 1)).toContain("leave it out");
+  expect(sentNames(fleet)).toEqual([]);
+  await ship(fleet, { role: { resources: [directory, STACK] } }, 0);
+  await ship(fleet, { role: { resources: [directory, edit, STACK] } }, 0);
+  expect(fleet.tagOn("n1")).toBe("2");
+});
+
+it("no repair downgrades a failed release whose command has migrated the data", async () => {
+  const stack = { ...STACK, rollback_data: "false", rollback_after_jobs: "true" };
+  const command = { type: "command", id: "migrate", run: "migrate", run_on: ["compose:shop"] };
+  const fleet = await started({ role: { resources: [stack, command] } });
+  fleet.late.add("2");
+  await ship(fleet, { tag: "2" }, 1);
+  fleet.crashes("3");
+  await ship(fleet, { tag: "3" }, 1);
+  await fleet.desk.audit();
+  await fleet.desk.reconcile(true);
+  expect(fleet.tagOn("n1")).toBe("2");
+});
+
+it("the node's record stops a downgrade that no marker knows of", async () => {
+  const [fleet, other] = [await started(), await started({ tag: "2" })];
+  const [node, { files, engine }] = [fleet.desk.nodes.get("n1"), other.desk.nodes.get("n1")];
+  fleet.crashes("3");
+  await ship(fleet, { tag: "3" }, 1);
+  Object.assign(node, { files, engine });
+  await fleet.desk.audit();
+  const { text } = await fleet.desk.reconcile(true);
+  expect(text.replace(/\s+/g, " ")).toContain("may have converted the data");
+  expect(other.tagOn("n1")).toBe("2");
+});
+
+it("a restore names the secret that it lacks", async () => {
+  const fleet = await started({ role: { rollout: { on_failure: "print" } } });
+  fleet.crashes("2");
+  await ship(fleet, { tag: "2" }, 1);
+  fleet.desk.secrets = { "env:KEY": "correct-horse" };
+  expect((await fleet.desk.restore("n1")).text).toContain("env:TOKEN");
+});
+
+it.each([{ rollback_data: "true" }, { rollback_after_jobs: "true" }])(
+  "a release that was rolled back with %j may be reverted, and the node is still repaired",
+  async (stack) => {
+    const fleet = await started({ stack });
+    fleet.crashes("2");
+    expect(await ship(fleet, { tag: "2" }, 1)).toContain("rollcall revert role:shop");
+    stopStack(fleet.desk.nodes.get("n1"), "shop");
+    await fleet.desk.audit();
+    await fleet.desk.reconcile(true);
+    expect(fleet.tagOn("n1")).toBe("1");
+  },
+);
