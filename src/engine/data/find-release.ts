@@ -33,17 +33,16 @@ export async function findReleaseWithImages(
   return null;
 }
 
-/** Returns the first release with these images that has begun on a node since its verified one. A later one may have crashed. */
+/** Returns the newest of these changes of a node that has these images, or null. */
 export async function findStayedRelease(
   { name, aliases }: Node,
   { role: { unit }, set }: RoleData,
+  digests: readonly (string | undefined)[],
   images: ReadonlyMap<string, string>,
   { observedState, commits }: Omit<FleetHistory, "state">,
 ): Promise<UnverifiedRelease | null> {
-  const proof = observedState.states.get(name)?.markers.find((one) => one.unit === unit)?.proved;
   const own = attemptsOf(observedState.rollouts, unit).filter(({ node }) => node === name || aliases.includes(node));
-  const since = own.slice(own.findLastIndex((one) => one.result === "verified" && one.digest === proof?.digest) + 1);
-  for (const { node, commit, digest, unitDigest } of since.filter((one) => one.result !== "verified")) {
+  for (const { node, commit, digest, unitDigest } of own.filter((one) => digests.includes(one.digest)).toReversed()) {
     const state = await commits.load(commit, unit);
     const declared = state && unitsOf(state, EMPTY_OBSERVED_STATE).find(({ id }) => id === unit);
     if (!declared) throw unreadableVersion(unit, commit);

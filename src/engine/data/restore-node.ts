@@ -6,7 +6,7 @@ import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { actionUnitId } from "../../model/operator-action.ts";
 import { chooseSnapshot, describeOtherImages, LATEST, parseSnapshotChoice } from "../../plan/data/choose-snapshot.ts";
-import { deployedImages } from "../../plan/data/converted-data.ts";
+import { isLeftClosed, listStayedDigests, stayedDigest } from "../../plan/data/converted-data.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import { markerOf } from "../../plan/fleet/plan-context.ts";
 import { dataStatusOf, installedBackup, requestedSnapshot } from "../../resources/data/node-records.ts";
@@ -15,6 +15,7 @@ import { backupOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
+import { roleOnNode } from "../visit/markers.ts";
 import { type DataSource, openDataSource } from "./data-source.ts";
 import { findStayedRelease } from "./find-release.ts";
 import { NodeRepository } from "./node-repository.ts";
@@ -128,18 +129,18 @@ export class NodeRestore {
     observed: ObservedNode,
     repository: NodeRepository,
   ): Promise<boolean> {
-    const { node, from, to, isEmpty, keepsImages } = this.#order;
+    const { node, from, to, snapshot, isEmpty, keepsImages } = this.#order;
     if (from !== null || to !== null) return false;
     const history = { observedState: this.#fleet.recorder.observedState, commits: this.#fleet.commits };
     for (const data of selected) {
       const marker = markerOf(data.role.unit, node.name, history);
       if (!marker?.proved || marker.result === "converged") continue;
-      const images =
-        isEmpty || keepsImages
-          ? deployedImages(data.set, observed.facts)
-          : await this.#readSnapshotImages(data, observed, repository);
-      if (describeOtherImages(images, data.set.images).length === 0) continue;
-      const release = await findStayedRelease(node, data, images, history);
+      const now = roleOnNode(data.role.unit, observed);
+      const keepsPresent = isEmpty || keepsImages || (snapshot === null && isLeftClosed(data.set, observed.facts));
+      const images = keepsPresent ? new Map() : await this.#readSnapshotImages(data, observed, repository);
+      if (!keepsPresent && describeOtherImages(images, data.set.images).length === 0) continue;
+      const digests = keepsPresent ? [stayedDigest(marker, now)] : listStayedDigests(marker, now);
+      const release = await findStayedRelease(node, data, digests, images, history);
       if (release !== null) this.#visits.unverified.set(data.role.unit, release);
     }
     return this.#visits.unverified.size > 0;

@@ -165,7 +165,8 @@ function secretsInUse(
   main: DesiredState,
 ): Pick<CurrentDeclarations, "formerPasswords" | "isUsable"> {
   const former = source.exposedSecrets.filter((value) => !main.exposedSecrets.includes(value));
-  if (!isReturning(version) && version.surroundings?.peers === undefined) return { formerPasswords: former };
+  const isRequested = isReturning(version) || (main.restoring === version.node && !version.isInstall);
+  if (!isRequested && version.surroundings?.peers === undefined) return { formerPasswords: former };
   const deployed = later?.resources ?? [];
   const references = new Set(deployed.flatMap(secretRefsOf));
   return {

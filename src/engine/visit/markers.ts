@@ -10,12 +10,11 @@ import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { Marker, Proof, VerificationGrade } from "../../model/observed/marker.ts";
 import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
-import { noteImagesAfter, noteImagesBefore } from "../../plan/data/converted-data.ts";
+import { noteDataAfter, noteDataBefore, type RoleOnNode } from "../../plan/data/converted-data.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { ownedResource } from "../../plan/drift/released.ts";
 import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
-import type { DataSet } from "../../resources/data/data-set.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { dataOf } from "../../units/node-data.ts";
@@ -229,12 +228,12 @@ export function noteUnfinishedVisit(
   earlier: Marker | undefined,
   observed: ObservedNode | null,
 ): Pick<Marker, "instances"> {
-  const images = noteImagesBefore(earlier, observed ? dataSetsOf(unit, observed) : [], observed?.facts ?? null);
-  return withNotes(noteLostResources([], earlier, target.digest), images);
+  const notes = noteDataBefore(earlier, observed && roleOnNode(unit.id, observed));
+  return withNotes(noteLostResources([], earlier, target.digest), notes);
 }
 
-function dataSetsOf({ id }: Unit, { work }: ObservedNode): readonly DataSet[] {
-  return dataOf(work.everyRole).flatMap(({ role, set }) => (role.unit === id ? set : []));
+export function roleOnNode(unit: string, { work, facts }: ObservedNode): RoleOnNode {
+  return { sets: dataOf(work.everyRole).flatMap(({ role, set }) => (role.unit === unit ? set : [])), facts };
 }
 
 function withNotes(field: Pick<Marker, "instances">, notes: Record<string, string>): Pick<Marker, "instances"> {
@@ -265,10 +264,10 @@ export function finishedVisitMarker({ unit, target, attempt, grade, after, outco
     at: after.finishedAt,
   };
   if (outcome.outcome !== "converged") {
-    const images = noteImagesAfter(before, dataSetsOf(unit, after), after.facts, outcome.outcome === "rolled-back");
+    const notes = noteDataAfter(before, roleOnNode(unit.id, after), outcome);
     return {
       ...differingMarker(before, visited),
-      ...withNotes(noteLostResources(lost, before, target.digest), images),
+      ...withNotes(noteLostResources(lost, before, target.digest), notes),
     };
   }
   if (target.action === "release") return releasedMarker(before, visited);

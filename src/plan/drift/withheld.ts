@@ -28,7 +28,7 @@ export function withheldFromRepair(
   const absent = absentSecrets(resource);
   const isComplete = resource.isWithheld !== true && absent.length === 0;
   if (awaitsRestore(resource, facts)) {
-    const needed = absent.length === 0 ? "what main has taken from it" : abbreviateList(absent);
+    const needed = absent.length === 0 ? "a secret that main has removed; merge it back" : abbreviateList(absent);
     return isComplete ? finding : unsatisfiableFinding("secret-absent", `the restore needs ${needed}`);
   }
   const isRestored = isComplete && context.siblings.some((one) => awaitsRestore(one, facts));

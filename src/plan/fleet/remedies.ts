@@ -35,9 +35,10 @@ export function suggestRemedies(
   const failures = failed.flatMap(({ candidate: { node } }) => rollout?.failures.get(node) ?? []);
   if (failures.some(({ cause }) => cause.hasOpened)) return remediesAfterOpening(unit.id);
   const markers = unit.targets.map(({ node }) => markerOf(unit.id, node, surroundings));
+  const isAnyAhead =
+    surroundings.isSomewhere || new Set(markers.flatMap((one) => one?.proved?.unit_digest ?? [])).size > 1;
   const isForwardOnly =
-    failures.some(({ cause }) => cause.isForwardOnly) ||
-    markers.some(surroundings.isSomewhere ? convertsData : hasConvertedData);
+    failures.some(({ cause }) => cause.isForwardOnly) || markers.some(isAnyAhead ? convertsData : hasConvertedData);
   const steps = usualRemedies(unit, failed, rollout, surroundings).map((step) =>
     step.do === "revert" && isForwardOnly ? CORRECT : step,
   );

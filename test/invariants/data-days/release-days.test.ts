@@ -46,6 +46,7 @@ it.each<[string, History]>([
   ["a failed pull", ["one node", "plain", LATE, "mistyped tag"]],
   ["a retry", ["one node", "plain", KEY, LATE, "retry"]],
   ["a lost connection", ["one node", "plain", "link is lost", GOOD]],
+  ["a failure while staging is ahead", ["stages", "plain", "release that crashes on the last node", CRASHING]],
   ["a failure in the last stage", ["stages", "plain", "release that crashes on the last node"]],
 ])("no downgrade is advised after %s", (_, history) => play(history));
 

@@ -189,7 +189,7 @@ export class ReleaseDays {
 
   async releaseWithout(command: string): Promise<void> {
     const { program } = this.lastNode;
-    this.lastNode.program = (...call) => (call[1] === command ? { exitCode: 1, output: "no" } : program(...call));
+    this.lastNode.program = (...call) => (call[1].endsWith(command) ? { exitCode: 1, output: "no" } : program(...call));
     await this.release();
     this.lastNode.program = program;
   }
@@ -263,9 +263,14 @@ export class ReleaseDays {
       expect(tag, "a version started on other data").toBe(data.version);
     data.checked = { start, pair };
     const main = this.desk.commitBefore(0);
-    if (/role:shop +applied/.test(text) && String(tag) === this.fleet.options.tag) this.#verified.set(main, tag);
+    if (/role:shop +applied|correct drain\.in/.test(text) && String(tag) === this.fleet.options.tag)
+      this.#verified.set(main, tag);
     // A node that fails before its first step does not show what the change has done to others. The revert's plan does.
-    if (this.#data.size > 1 && this.#history.some((one) => /^(mistyped tag|refused release)$/.test(one))) return;
+    if (
+      this.#data.size > 1 &&
+      this.#history.some((one) => /^(mistyped tag|refused release|.* drain\.out fails)$/.test(one))
+    )
+      return;
     if (!text.includes(`rollcall revert ${UNIT}`)) return;
     const earlier = [...this.#verified].flatMap(([commit, one]) => (commit === main ? [] : one));
     expect(Math.max(1, ...earlier), "a downgrade was advised").toBeGreaterThanOrEqual(data.version);

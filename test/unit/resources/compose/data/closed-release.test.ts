@@ -400,3 +400,42 @@ it.each([{ rollback_data: "true" }, { rollback_after_jobs: "true" }])(
     expect(fleet.tagOn("n1")).toBe("1");
   },
 );
+
+const composeFileOn = ({ desk }: MigratingFleet): string =>
+  contentText(desk.nodes.get("n1").files.get("/srv/shop/compose.yaml").content);
+
+it.each(["rollback", "print"])(
+  "a failed release without a new image stays, after a correction with on_failure: %s",
+  async (on_failure) => {
+    const fleet = await started({ role: { rollout: { on_failure } } });
+    fleet.desk.nodes.get("n1").program = () =>
+      composeFileOn(fleet).includes("second") ? { exitCode: 1, output: "500" } : undefined;
+    await ship(fleet, { services: { migrate: { command: ["second"] } } }, 1);
+    fleet.crashes("3");
+    await ship(fleet, { tag: "3", services: {} }, 1);
+    if (on_failure === "print") await fleet.desk.restore("n1");
+    await fleet.desk.audit();
+    await fleet.desk.reconcile(true);
+    expect([fleet.tagOn("n1"), composeFileOn(fleet)]).toEqual(["1", expect.stringContaining("second")]);
+  },
+);
+
+it("a restore brings the release that has stayed, and not a rolled-back one with its images", async () => {
+  const fleet = await started();
+  fleet.crashes("2");
+  await ship(fleet, { tag: "2", greeting: "broken" }, 1);
+  fleet.desk.nodes.get("n1").engine.crashing.clear();
+  fleet.late.add("2");
+  await ship(fleet, { greeting: "fixed" }, 1);
+  fleet.crashes("3");
+  await ship(fleet, { tag: "3", role: { rollout: { on_failure: "print" } } }, 1);
+  await fleet.desk.restore("n1");
+  expect([fleet.tagOn("n1"), composeFileOn(fleet)]).toEqual(["2", expect.stringContaining("fixed")]);
+});
+
+it("a restore uses a secret that only the failed release has dropped", async () => {
+  const fleet = await started({ role: { rollout: { on_failure: "print" } } });
+  fleet.crashes("2");
+  await ship(fleet, { tag: "2", stack: { rollback_data: "true", env: { TOKEN: "none" } } }, 1);
+  expect([(await fleet.desk.restore("n1")).exit, fleet.tagOn("n1")]).toEqual([0, "1"]);
+});
