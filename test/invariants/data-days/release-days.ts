@@ -263,7 +263,10 @@ export class ReleaseDays {
       expect(tag, "a version started on other data").toBe(data.version);
     data.checked = { start, pair };
     const main = this.desk.commitBefore(0);
-    if (/role:shop +applied|correct drain\.in/.test(text) && String(tag) === this.fleet.options.tag)
+    if (
+      /role:shop +applied|correct drain\.in|already failed before this change/.test(text) &&
+      String(tag) === this.fleet.options.tag
+    )
       this.#verified.set(main, tag);
     // A node that fails before its first step does not show what the change has done to others. The revert's plan does.
     if (
