@@ -11,6 +11,8 @@ export interface FleetOptions {
   readonly light?: boolean;
   /** Extra Debian packages, such as docker.io. They are installed in a separate image layer. */
   readonly extraPackages?: readonly string[] | undefined;
+  /** Lists of packages below `extraPackages`. Each is a layer, which images that start with the same lists share. */
+  readonly sharedLayers?: readonly (readonly string[])[];
   /** The Debian release. The default is bookworm. */
   readonly suite?: string | undefined;
   /** Gives each node a system disk and one at /data with this file system, so that `kill` loses what was not flushed. */
@@ -32,6 +34,9 @@ export interface Fleet {
  */
 export const RICH_IMAGE = ["docker.io", "iptables", "docker-registry", "cloud-init"];
 
+/** The first shared layer of every Debian 13 image with Docker. */
+export const DOCKER_LAYER = ["docker.io", "docker-cli", "docker-compose", "iptables"];
+
 interface Inventory {
   readonly keyFile: string;
   readonly knownHostsFile: string;
@@ -49,7 +54,8 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
   const env: NodeJS.ProcessEnv = { ...process.env, ROLLCALL_FLEET_OWNER: String(process.pid) };
   if (options.suite !== undefined) env.ROLLCALL_FLEET_SUITE = options.suite;
   if (options.disk !== undefined) env.ROLLCALL_FLEET_DISK = options.disk;
-  if (options.extraPackages !== undefined) env.ROLLCALL_FLEET_EXTRA_PACKAGES = options.extraPackages.join(",");
+  const layers = [...(options.sharedLayers ?? []), options.extraPackages ?? []].filter((names) => names.length > 0);
+  if (layers.length > 0) env.ROLLCALL_FLEET_EXTRA_PACKAGES = layers.map((names) => names.join(",")).join("/");
 
   const verb = async (name: string, ...args: string[]): Promise<string> => {
     const { code, stdout, stderr } = await runProcess(SCRIPT, [name, id, ...args], { env, timeoutMs: 900_000 });

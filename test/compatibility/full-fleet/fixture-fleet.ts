@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { FleetRepository } from "../../fleet/command-line.ts";
-import { type Fleet, startFleet } from "../../fleet/fleet.ts";
+import { DOCKER_LAYER, type Fleet, startFleet } from "../../fleet/fleet.ts";
 import { CONTRACT_PACKAGES, TOOL_PACKAGES } from "../../fleet/resources/catalogue-contract.ts";
 import {
   type FixedAddresses,
@@ -19,12 +19,18 @@ import { START_EDGE } from "./built-stack.ts";
 import { START_FRONT } from "./rolled-back-roles.ts";
 import { SERVED_PACKAGES, SERVED_SUITE, START_STACK, START_TIMERS } from "./served-node.ts";
 
+const SERVED_IMAGE = {
+  sharedLayers: [DOCKER_LAYER],
+  extraPackages: [...CONTRACT_PACKAGES, ...SERVED_PACKAGES],
+  suite: SERVED_SUITE,
+};
+
 const IMAGES = {
   "0.2.0": { extraPackages: TOOL_PACKAGES },
   "0.3.0": { extraPackages: CONTRACT_PACKAGES },
-  "0.4.0": { extraPackages: [...CONTRACT_PACKAGES, ...SERVED_PACKAGES], suite: SERVED_SUITE },
-  "0.5.0": { extraPackages: [...CONTRACT_PACKAGES, ...SERVED_PACKAGES], suite: SERVED_SUITE },
-  "0.6.0": { extraPackages: [...CONTRACT_PACKAGES, ...SERVED_PACKAGES], suite: SERVED_SUITE },
+  "0.4.0": SERVED_IMAGE,
+  "0.5.0": SERVED_IMAGE,
+  "0.6.0": SERVED_IMAGE,
 };
 
 /** Three real nodes at the fixture's addresses, and a repository with a new signing key. n1 is staging. */

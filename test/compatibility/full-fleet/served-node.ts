@@ -3,7 +3,7 @@ import { AUTHORITY } from "../../fleet/authority.ts";
 
 /** Compose 2 needs Debian 13. */
 export const SERVED_SUITE = "trixie";
-export const SERVED_PACKAGES = ["docker.io", "docker-cli", "docker-compose", "iptables", "certbot", "pebble"];
+export const SERVED_PACKAGES = ["certbot", "pebble"];
 
 /** The certificate must outlive the fixture. */
 export const CERTIFICATE_SECONDS = 80 * 365 * 86_400;

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # image.sh: prints what the nodes of a fleet are mounted from, as two shell assignments, and builds what is missing.
-#   lower=[MORE:]DRESSED:BASE   the overlay's lower directories: BASE is plain Debian, DRESSED the accounts and settings on it,
-#                        MORE the packages of $ROLLCALL_FLEET_EXTRA_PACKAGES
+#   lower=[MORE:…]DRESSED:BASE   the overlay's lower directories: BASE is plain Debian, DRESSED the accounts and settings on it,
+#                        MORE the packages of $ROLLCALL_FLEET_EXTRA_PACKAGES, in which a slash starts another layer
 #   apt=DIRECTORY        the local apt repository, mounted on /srv/apt
 # Every part is named by a digest of what it is made from, built under its own lock, and moved in place when complete.
 set -euo pipefail
@@ -18,7 +18,6 @@ base=$cache/base-$(printf '%s %s 2' "$suite" "$packages" | digest)
 apt=$cache/apt-$({ cat "$here"/apt-*.sh; dpkg --print-architecture; } | digest)
 dressed=$cache/dressed-$({ cat "$here/image.sh"; echo "$base $apt"; } | digest)
 lower=$dressed:$base
-[[ -z $extra ]] || lower=$cache/more-$(echo "$dressed $extra" | digest):$lower
 
 # Runs in a mount namespace of its own, on the merged view of base and the layer in the making.
 dress() {
@@ -99,7 +98,7 @@ extend() {
   chroot "$root" apt-get "${options[@]}" -qq -o DPkg::Options::=--force-unsafe-io --no-install-recommends install ${extra//,/ }
   rm "$root/usr/sbin/policy-rc.d" "$root/etc/resolv.conf"
   # A quarter of what each call of docker costs.
-  echo GOGC=off >>"$root/etc/environment"
+  grep -qs GOGC "$root/etc/environment" || echo GOGC=off >>"$root/etc/environment"
   echo 'Defaults env_keep += GOGC' >"$root/etc/sudoers.d/go"
   chroot "$root" apt-cache gencaches -q
 }
@@ -164,5 +163,9 @@ fi
 build "$apt" "$here/apt-repository.sh"
 build "$base" bootstrap
 build "$dressed" layer dress "$base"
-build "${lower%%:*}" layer extend "$dressed:$base"
+for group in ${extra//\// }; do
+  more=$cache/more-$(echo "$lower $group" | digest)
+  ROLLCALL_FLEET_EXTRA_PACKAGES=$group build "$more" layer extend "$lower"
+  lower=$more:$lower
+done
 printf 'lower=%q\napt=%q\n' "$lower" "$apt"

@@ -11,13 +11,19 @@ self=$(readlink -f "$0") directory=$2
 : "${name:?}" "${address:?}" "${mac:?}" "${veth:?}" "${light:?}" "${disk?}"         # the node's
 devices='null zero full random urandom tty fuse net/tun'
 
+has_docker() {
+  local layer IFS=:
+  for layer in $lower; do [[ ! -x $layer/usr/sbin/dockerd ]] || return 0; done
+  return 1
+}
+
 # Outside the node's namespaces. The end of a PID namespace by reboot(2) reaches its parent as SIGHUP, hence 129; the
 # supervisor is in the node's cgroup, beside the one the node sees, so that one cgroup.kill ends both.
 supervise() {
   echo 0 >"$cgroup/$name/cgroup.procs"
   local status=129
   echo $$ >"$directory/supervisor"
-  if [[ -n $disk || -x ${lower%%:*}/usr/sbin/dockerd ]]; then "${self%/*}/disk.sh" mount "$directory"; fi
+  if [[ -n $disk ]] || has_docker; then "${self%/*}/disk.sh" mount "$directory"; fi
   while ((status == 129)); do
     status=0
     rm -f "$directory/pid"

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { RICH_IMAGE } from "../../fleet/fleet.ts";
+import { RICH_IMAGE, startFleet } from "../../fleet/fleet.ts";
 import { bringContainers, mergeImage } from "../../fleet/parcels/container-fleet.ts";
 import { ParcelFleet } from "../../fleet/parcels/parcel-fleet.ts";
 
@@ -28,13 +28,8 @@ let version: string;
 let plainNode: string;
 
 beforeAll(async () => {
-  fleet = await ParcelFleet.start("releases", 1, [
-    ...RICH_IMAGE,
-    "redis-server",
-    "xz-utils",
-    "unzip",
-    "docker-compose",
-  ]);
+  const extraPackages = ["redis-server", "xz-utils", "unzip", "docker-compose"];
+  fleet = new ParcelFleet(await startFleet({ id: "releases", nodes: 1, sharedLayers: [RICH_IMAGE], extraPackages }));
   version = await ask(INSTALL_REDIS);
   plainNode = fleet.repository.read("roster/nodes/n1.yaml");
   fleet.change({

@@ -1,5 +1,5 @@
 import { cpSync, readFileSync } from "node:fs";
-import { type Fleet, startFleet } from "../../fleet/fleet.ts";
+import { DOCKER_LAYER, type Fleet, startFleet } from "../../fleet/fleet.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { buildLayers } from "../compose/support/registry.ts";
@@ -12,10 +12,7 @@ export type Part = (typeof PARTS)[number];
 const NEEDS: Partial<Record<Part, readonly Part[]>> = { container: ["docker"], project: ["accounts", "docker"] };
 
 /** Every selection of parts shares one image, in which the other parts' services are turned off. */
-const PACKAGES = [
-  ...["docker.io", "docker-cli", "docker-compose", "iptables", "postgresql", "nginx", "ufw", "cron"],
-  ...["wireguard-tools", "wireguard-go"],
-];
+const PACKAGES = ["postgresql", "nginx", "ufw", "cron", "wireguard-tools", "wireguard-go"];
 
 /**
  * Commands for the client, which succeed only if the part on `$SERVER` answers with its data. Each runs four times a
@@ -56,7 +53,8 @@ export async function startServersInUse(options: ServerOptions): Promise<Servers
     id,
     nodes: servers + 1,
     suite: "trixie",
-    extraPackages: [...PACKAGES, ...packages],
+    sharedLayers: [DOCKER_LAYER, PACKAGES],
+    extraPackages: packages,
   });
   const [nodes, client] = [fleet.nodes.slice(0, servers), fleet.nodes[servers]];
   const addresses = new Map<FleetNode, string>();
@@ -82,7 +80,7 @@ export async function startServersInUse(options: ServerOptions): Promise<Servers
   };
 }
 
-async function setUp(node: FleetNode, clientAddress: string, parts: readonly Part[]): Promise<void> {
+export async function setUp(node: FleetNode, clientAddress: string, parts: readonly Part[]): Promise<void> {
   if (parts.includes("docker")) cpSync(await buildLayers(), `${node.root}/tmp/layers`, { recursive: true });
   const { code, stderr } = await node.exec(`bash -c "$(cat)" set-up.sh ${clientAddress} ${parts.join(" ")}`, {
     stdin: readFileSync(new URL("set-up.sh", import.meta.url)),

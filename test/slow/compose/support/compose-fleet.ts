@@ -1,9 +1,8 @@
-import { type Fleet, type FleetOptions, startFleet } from "../../../fleet/fleet.ts";
+import { DOCKER_LAYER, type Fleet, type FleetOptions, startFleet } from "../../../fleet/fleet.ts";
 import type { FleetNode } from "../../../fleet/fleet-node.ts";
 import { sh } from "./docker-node.ts";
 import { buildLayers, REGISTRY, Registry, serveRegistry } from "./registry.ts";
 
-const DOCKER = ["docker.io", "docker-cli", "docker-compose", "iptables", "docker-registry"];
 const PODMAN = ["podman", "crun", "netavark", "aardvark-dns"];
 
 /** `ROLLCALL_TEST_IMAGE_STORE=containerd` runs every test of these fleets in the default store of new Docker installations. */
@@ -29,7 +28,8 @@ export async function startComposeFleet(
     nodes: count + 1,
     suite: "trixie",
     disk,
-    extraPackages: [...DOCKER, ...PODMAN, "restic", ...packages],
+    sharedLayers: [DOCKER_LAYER, ["docker-registry", ...PODMAN, "restic"]],
+    extraPackages: packages,
   });
   const [nodes, registryNode] = [fleet.nodes.slice(0, count), fleet.nodes[count]];
   try {

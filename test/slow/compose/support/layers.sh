@@ -55,7 +55,7 @@ if [[ ${1:-} == __build ]]; then
   exit
 fi
 
-packages=postgresql-17${1:+,mariadb-server,redis-server,sqlite3}
+packages=postgresql-17${1:+/mariadb-server,redis-server,sqlite3}
 image=$(ROLLCALL_FLEET_SUITE=trixie ROLLCALL_FLEET_EXTRA_PACKAGES=$packages "$here/../../../fleet/node/image.sh")
 eval "$image"
 layers=$(dirname "${lower%%:*}")/layers-$({ cat "$self" "$here"/image-*.sh; echo "$lower"; } | sha256sum | cut -c1-12)
