@@ -14,3 +14,10 @@ export function codeBlocks(page: string): CodeBlock[] {
     return { language, text, path: /^# (?:in )?((?:roster|host-roles|parcels)\/\S+\.yaml)/.exec(text)?.[1] };
   });
 }
+
+/** Returns the text of a page's first code block that contains these words. */
+export function findExample(page: string, words: string): string {
+  const block = codeBlocks(page).find(({ text }) => text.includes(words));
+  if (block === undefined) throw new Error(`${page} has no example with "${words}"`);
+  return block.text;
+}

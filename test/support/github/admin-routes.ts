@@ -5,6 +5,11 @@ import type { Call, Route } from "./routes.ts";
 
 await sodium.ready;
 const KEY = sodium.crypto_box_keypair();
+export const PUBLIC_KEY = { key_id: "1", key: Buffer.from(KEY.publicKey).toString("base64") };
+
+export function openSecret(encrypted: string): string {
+  return sodium.crypto_box_seal_open(Buffer.from(encrypted, "base64"), KEY.publicKey, KEY.privateKey, "text");
+}
 
 const ADMIN = ["administration:write"];
 export const ADMIN_PERMISSIONS = [...ADMIN, "environments:write", "secrets:read", "actions:read", "metadata:read"];
@@ -53,18 +58,13 @@ export const adminRoutes: Readonly<Record<string, Route>> = {
   },
   "actions/get-environment-public-key": {
     needs: ["environments:read"],
-    answer: () => ok({ key_id: "1", key: Buffer.from(KEY.publicKey).toString("base64") }),
+    answer: () => ok(PUBLIC_KEY),
   },
   "actions/create-or-update-environment-secret": {
     needs: ["environments:write"],
     answer: (call) => {
       const { world, body, operation } = call;
-      const value = sodium.crypto_box_seal_open(
-        Buffer.from(body.encrypted_value, "base64"),
-        KEY.publicKey,
-        KEY.privateKey,
-        "text",
-      );
+      const value = openSecret(body.encrypted_value);
       const values = { ...world.secretValues.get(environmentOf(call)), [operation.path.secret_name ?? ""]: value };
       world.secretValues.set(environmentOf(call), values);
       world.environmentSecrets.set(environmentOf(call), Object.keys(values));
