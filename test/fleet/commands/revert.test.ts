@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
 import { FleetRepository } from "../command-line.ts";
 import { startFleet } from "../fleet.ts";
@@ -46,4 +47,23 @@ it("a revert removes the service and the role that its commit added, and leaves 
   expect(await output("systemctl is-active worker")).toBe("inactive");
   expect(await output("find /etc/systemd -name worker.service; ls /etc/own /etc/extra")).toBe("/etc/own");
   await run("audit");
+});
+
+it("a rollback returns a file, and not the account and the key that the same release revoked", async () => {
+  const key = readFileSync(`${fleet.keyFile}.pub`, "utf8").trim();
+  async function release(version: number, ana: string, bob: string): Promise<void> {
+    const resources = `  - { type: file, path: /etc/price, content: "${version}" }
+  - { type: user, name: ana, ${ana} }
+  - { type: user, name: bob, ${bob} }\n`;
+    repository.write({ "host-roles/web.yaml": role("web", version, resources) });
+    await run("generation", "bump");
+    repository.commit();
+    await run("reconcile");
+  }
+  const access = () => output("id -un bob; grep -c ssh-ed25519 ~ana/.ssh/authorized_keys");
+  await release(4, `authorized_keys: ["${key}"]`, "state: present");
+  expect(await access()).toBe("bob\n1");
+  await release(5, "authorized_keys: []", "state: absent");
+  await run("rollback", "role:web", "--reason", "a wrong price");
+  expect([await output("cat /etc/price"), await access()]).toEqual(["4", "0"]);
 });
