@@ -1,18 +1,17 @@
 // A Debian 12 server with its stores from packages, restic 0.14 and an S3 server. It is lost, and comes back with other account numbers.
-import { copyFileSync, cpSync, readFileSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { codeBlocks } from "../../support/docs/code-blocks.ts";
 import { sh } from "../compose/support/docker-node.ts";
-import { installCondaPackages } from "../conda-packages.ts";
 import { offerDebianPackages } from "../debian-packages.ts";
 import { FLEET_FILE, PASSWORD } from "./support/data-fleet.ts";
+import { S3_KEY, serveS3 } from "./support/s3.ts";
 import { readOrders, Writer } from "./support/writer.ts";
 
 const PACKAGES = ["restic", "postgresql-15", "mariadb-server", "redis-server", "sqlite3", "busybox"];
-const S3_KEY = "s3-secret-key";
 const blockOf = (wanted: string, text: string): string =>
   codeBlocks("docs/guides/backups.md").find((one) => one.language === wanted && one.text.includes(text)).text;
 
@@ -59,18 +58,6 @@ async function run(code: number, ...words: string[]): Promise<string> {
   expect(actual, stdout + stderr).toBe(code);
   expect(stdout + stderr).not.toMatch(new RegExp(`${PASSWORD}|${S3_KEY}`));
   return (stdout + stderr).replace(/\s+/g, " ");
-}
-
-async function serveS3(server: FleetNode): Promise<string> {
-  const prefix = await installCondaPackages(["minio-server"]);
-  if (prefix === null) throw new Error("could not install MinIO from conda-forge");
-  copyFileSync(`${prefix}/bin/minio`, `${server.root}/usr/local/bin/minio`);
-  const settings = `-E MINIO_ROOT_USER=backup -E MINIO_ROOT_PASSWORD=${S3_KEY} -E MINIO_UPDATE=off -E MINIO_BROWSER=off -E HOME=/root`;
-  await sh(
-    server,
-    `systemd-run -q ${settings} minio server /srv/s3\nuntil curl -sf 127.0.0.1:9000/minio/health/ready; do sleep 0.2; done`,
-  );
-  return `s3:http://${(await sh(server, "hostname -I")).split(" ")[0]}:9000/backups`;
 }
 
 beforeAll(async () => {

@@ -3,19 +3,22 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { parse } from "yaml";
 import { AUTHORITY, startAuthority } from "../../fleet/authority.ts";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { findExample } from "../../support/docs/code-blocks.ts";
 import { isDeep } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
-import { buildLayers, LOGIN, REGISTRY, Registry, serveRegistry } from "../compose/support/registry.ts";
+import { buildLayers, LOGIN, logIn, REGISTRY, Registry, serveRegistry } from "../compose/support/registry.ts";
 import { installCondaPackages } from "../conda-packages.ts";
+import { S3_KEY, serveS3 } from "../data/support/s3.ts";
 import { offerDebianPackages } from "../debian-packages.ts";
 
 const PACKAGES = [
   ...["docker.io", "docker-cli", "docker-compose", "docker-registry", "postgresql"],
-  ...["wireguard-tools", "wireguard-go", "nginx", "certbot"],
+  ...["wireguard-tools", "wireguard-go", "nginx", "certbot", "restic"],
 ];
 
 const GROUPS = {
@@ -64,6 +67,7 @@ const motdRole = (text: string): string =>
 let fleet: Fleet;
 let [db, app, worker, outsider]: FleetNode[] = [];
 let repository: FleetRepository;
+let registry: Registry;
 let shared: FleetRepository;
 let tofu: (...words: string[]) => string;
 const privateAddresses = new Map<FleetNode, string>();
@@ -108,8 +112,8 @@ function provision(machines: Record<string, FleetNode>, ...flags: string[]): str
 
 const generateKeys = () =>
   succeed("secret", "generate", "wireguard_key", "--type", "wireguard", "--per-node", "role:wireguard");
-const page = () =>
-  sh(app, "curl -sS --cacert /opt/pebble/root.pem --resolve shop.test:443:127.0.0.1 https://shop.test/");
+const page = (domain = "shop.test") =>
+  sh(app, `curl -sS --cacert /opt/pebble/root.pem --resolve ${domain}:443:127.0.0.1 https://${domain}/`);
 const connects = async (from: FleetNode, address: string, port: number) =>
   (await from.exec(`timeout 1 bash -c '</dev/tcp/${address}/${port}'`)).code === 0;
 const reachesThroughMesh = (from: FleetNode, number: number) =>
@@ -127,7 +131,8 @@ beforeAll(async () => {
   await sh(app, `echo '${privateAddresses.get(outsider)} registry.test' >>/etc/hosts`);
   await sh(outsider, "apt-get -qq update; apt-get -qq install --no-install-recommends docker-registry >/dev/null");
   await serveRegistry(outsider);
-  await new Registry(outsider.address, layers).pushApp("1.0");
+  registry = new Registry(outsider.address, layers);
+  await registry.pushApp("1.0");
 
   shared = new FleetRepository(fleet);
   shared.write({ "host-roles/motd.yaml": motdRole("one") });
@@ -186,6 +191,57 @@ it("machines from OpenTofu get a firewall, a mesh, a database and an application
   expect(await sh(app, "docker info -f '{{.LoggingDriver}} {{.LiveRestoreEnabled}}'")).toBe("local true");
   expect(await sql("select pg_get_userbyid(datdba) from pg_database where datname = 'shop'")).toBe("shop");
   await succeed("audit");
+});
+
+it("a rotation gives the database its new password, and the old one stops working", async () => {
+  const password = () => sh(app, "docker exec status-app-1 sh -c 'echo $DB_PASSWORD'");
+  const connect = (word: string) => db.exec(`PGPASSWORD='${word}' psql -h 10.99.0.1 -U shop -c '' postgres`);
+  const old = await password();
+  await succeed("secret", "generate", "db_password", "--rotate");
+  expect(await merge()).toEqual([]);
+  expect((await connect(old)).stderr).toContain("password authentication failed");
+  expect(await connect(await password())).toMatchObject({ code: 0 });
+  await expect.poll(page, { timeout: 60_000 }).toContain("rows=1");
+});
+
+it("the guide's backup role saves the database to S3, from where deleted rows come back", async () => {
+  repository.write({ "host-roles/backup.yaml": findExample("docs/guides/backups.md", "role: backup") });
+  edit("host-roles/backup.yaml", "s3:https://s3.example.org/backups", await serveS3(outsider));
+  // The timer must not start a backup while the test runs.
+  edit("host-roles/backup.yaml", "02:30", new Date(Date.now() + 12 * 3_600_000).toISOString().slice(11, 16));
+  await succeed("secret", "generate", "backup_password");
+  repository.pipe(S3_KEY, "secret", "set", "s3_key");
+  await succeed("node", "set", "db-1", "roles+=backup");
+  expect(await merge()).toEqual([]);
+  await succeed("backup", "role:postgresql");
+  expect(await sh(outsider, "ls /srv/s3/backups/db-1/snapshots")).toMatch(/^\w{64}/);
+  await sql("delete from orders");
+  await succeed("restore", "role:postgresql", "db-1", "--snapshot", "latest", "--reason", "deleted orders");
+  await expect.poll(page, { timeout: 60_000 }).toContain("rows=1");
+});
+
+it("the README's role serves the stack of the release guide behind HTTPS", async () => {
+  const [role, stack] = ["host-roles/shop.yaml", "host-roles/shop/files/shop/compose.yaml"];
+  const site = repository.read("host-roles/status/files/nginx.conf.j2");
+  repository.write({
+    [role]: findExample("README.md", "role: shop"),
+    [stack]: findExample("docs/guides/releases.md", stack),
+    "host-roles/shop/files/nginx.conf.j2": site
+      .replaceAll("status_", "")
+      .replaceAll("status", "shop")
+      .replace("3001", "8000"),
+  });
+  const [guide] = parse(findExample("docs/guides/releases.md", "start_first")).resources;
+  expect(parse(repository.read(role)).resources[1]).toMatchObject(guide);
+  edit(role, "shop.example.org", "www.shop.test");
+  edit(role, "webroot:", `server: "${AUTHORITY}", webroot:`);
+  edit(stack, "ghcr.io/acme/shop", `${REGISTRY}/app`);
+  edit(stack, ":3001:", ":8000:");
+  await Promise.all([registry.pushApp("1.4"), logIn(app)]);
+  await succeed("secret", "generate", "shop_db");
+  await succeed("node", "set", "app-1", "roles+=shop");
+  expect(await merge()).toEqual([]);
+  await expect.poll(() => page("www.shop.test"), { timeout: 60_000 }).toMatch(/^version=1\.4 /);
 });
 
 if (isDeep) {
