@@ -1,10 +1,13 @@
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { ParcelFleet } from "../../fleet/parcels/parcel-fleet.ts";
+import { FAILING, RoleFleet } from "../../fleet/role-fleet.ts";
 import flavours from "./flavours.sh";
 import { SYSTEM_PACKAGES } from "./system.ts";
 
 let fleet: ParcelFleet;
+let machines: Fleet;
 
 async function sh(node: FleetNode, command: string): Promise<string> {
   const { code, stdout, stderr } = await node.exec(`set -e\n${flavours}\n${command}`);
@@ -13,7 +16,8 @@ async function sh(node: FleetNode, command: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  fleet = await ParcelFleet.start("dnf-only-tested", 2, SYSTEM_PACKAGES, "trixie");
+  machines = await startFleet({ id: "dnf-only-tested", nodes: 3, extraPackages: SYSTEM_PACKAGES, suite: "trixie" });
+  fleet = new ParcelFleet({ ...machines, nodes: machines.nodes.slice(0, 2) });
   const stages = `stages: [{ name: staging, match: [${fleet.canary.name}] }, { name: production, approval: manual }]\n`;
   fleet.repository.write({ "roster/fleet.yaml": fleet.repository.read("roster/fleet.yaml") + stages });
   const setup = `rhel_like; sed -i 's/^best=.*/best=True/' /etc/dnf/dnf.conf
@@ -70,4 +74,40 @@ modifyrepo_c /srv/updateinfo.xml /srv/rpm/repodata; dnf -qy --refresh install sp
   const { text } = await fleet.run("reconcile");
   expect(text).toContain("security updates kept back: lib (excluded); removed: spare:noarch");
   expect(await sh(production, "rpm -qa --qf '%{NAME}\\n' spare base keeper | sort | xargs")).toBe("base keeper");
+});
+
+/** Applies a role with a package, an account, a file and a service, and then a change of the file that fails. */
+async function expectRoleToWork(node: FleetNode, name: string): Promise<void> {
+  const host = new RoleFleet(new ParcelFleet({ ...machines, nodes: [node] }));
+  onTestFinished(() => host.fleet.repository.remove());
+  const unit = "[Service]\nExecStartPre=cp /srv/price /run/price\nExecStart=sleep infinity\n";
+  const resources = (price: string) => [
+    { type: "package", name },
+    { type: "user", name: "shop", system: true },
+    { type: "file", path: "/srv/price", content: price, owner: "shop", mode: "0640", restarts: ["shop.service"] },
+    { type: "file", path: "/etc/systemd/system/shop.service", content: unit },
+    { type: "systemd_unit", name: "shop.service", state: "started" },
+  ];
+  await host.applies(resources("1"));
+  await host.fails([...resources("2"), FAILING], "rolled back");
+  expect(await host.sh("systemctl is-active shop; stat -c '%U %a' /srv/price; cat /srv/price /run/price")).toBe(
+    "active\nshop 640\n11",
+  );
+}
+
+it("with dnf, a role is applied, and its failed change is rolled back", async () => {
+  const [node] = machines.nodes;
+  // The node changes to another fleet.
+  await sh(node, "rm -r /var/lib/rollcall");
+  await expectRoleToWork(node, "demo");
+  expect(await sh(node, "rpm -q demo")).toBe("demo-2.0-1.noarch");
+});
+
+it("with uutils, sudo-rs and ssh.socket, as on Ubuntu, a role is applied and rolled back", async () => {
+  const node = machines.nodes[2];
+  await sh(node, "ubuntu_like");
+  const { stdout } = await node.ssh("sudo --version 2>&1; sudo sh -c 'readlink $(command -v stat)'");
+  expect(stdout).toMatch(/sudo-rs.*coreutils/s);
+  await expectRoleToWork(node, "demo-tool");
+  expect(await sh(node, "dpkg -s demo-tool")).toContain("install ok installed");
 });
