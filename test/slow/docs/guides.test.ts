@@ -1,13 +1,14 @@
 // Runs the opening example of each guide on real nodes. Each starts from the fleet that the tutorial has applied.
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { MAIN } from "../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
-import { type CodeBlock, codeBlocks } from "../../support/docs/code-blocks.ts";
+import { type CodeBlock, codeBlocks, findExample } from "../../support/docs/code-blocks.ts";
 import { sampled } from "../../tiers.ts";
+import { sh } from "../compose/support/docker-node.ts";
 import { offerDebianPackages } from "../debian-packages.ts";
 import { asShell, tutorialBlocks } from "./tutorial-blocks.ts";
 
@@ -137,6 +138,31 @@ beforeAll(async () => {
 afterAll(async () => {
   await fleet?.stop();
   rmSync(directory, { recursive: true });
+});
+
+it("a release without containers restarts its service from the new directory", async () => {
+  const [node] = fleet.nodes;
+  await sh(
+    node,
+    `printf '[Service]\\nExecStart=/bin/busybox httpd -f -p 8090 -h /opt/shop/current\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/shop.service
+systemctl daemon-reload; mkdir /srv/releases; systemd-run -q -u releases busybox httpd -f -p 127.0.0.1:8091 -h /srv/releases`,
+  );
+  await runAsReader([
+    "cd fleet; echo '{ role: archive, description: A shop., resources: [] }' >host-roles/archive.yaml",
+    "rollcall node set web-01 roles+=archive",
+  ]);
+  for (const release of ["1.4.0", "1.5.0"]) {
+    const pack = `cd /srv/releases; echo ${release} >index.html; tar -cz index.html | tee shop-${release}.tar.gz | sha256sum`;
+    const example = findExample("docs/guides/releases.md", "type: download")
+      .replace("1.4.0", release)
+      .replace("https://releases.example.org", "http://127.0.0.1:8091")
+      .replace(/\w{64}/, (await sh(node, pack)).slice(0, 64));
+    writeFileSync(`${directory}/fleet/host-roles/archive.yaml`, `role: archive\ndescription: A shop.\n${example}`);
+    await runAsReader(["cd fleet", APPLY]);
+    expect(await sh(node, "curl -sS 127.0.0.1:8090")).toBe(release);
+  }
+  // The example of the firewall would refuse to close their ports.
+  await sh(node, "systemctl -q disable --now shop; systemctl stop releases");
 });
 
 it.each(TESTED)("the opening example of $page works on real nodes", async ({ page, before, after, prints }) => {

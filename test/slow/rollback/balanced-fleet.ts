@@ -1,12 +1,14 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "vitest";
+import { parse } from "yaml";
 import { buildRelease } from "../../compatibility/releases/build-release.ts";
 import type { ReleaseVersion } from "../../compatibility/releases/fixture.ts";
 import { FleetRepository } from "../../fleet/command-line.ts";
 import type { Fleet } from "../../fleet/fleet.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { runScript } from "../../fleet/sessions/shell-script.ts";
+import { findExample } from "../../support/docs/code-blocks.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { pageOf } from "../compose/support/shop.ts";
 import { offerDebianPackages } from "../debian-packages.ts";
@@ -67,8 +69,7 @@ export class BalancedFleet {
     const role = {
       role: "web",
       description: "Web.",
-      rollout: { max_unavailable: 1 },
-      drain: { on: ["role:lb"], out: 'lbctl disable "$NODE"', in: 'lbctl enable "$NODE"' },
+      ...parse(findExample("docs/guides/releases.md", "drain:")),
       health: [{ http_ok: "http://127.0.0.1/" }],
       resources,
     };
