@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -93,6 +93,24 @@ it("a second age key can read the secrets after secret rekey", async () => {
   expect(await rollcall("secret", "rekey")).toMatch(/^0/);
   repository.commit();
   environment.ROLLCALL_AGE_KEY_FILE = join(keys, "two");
+  expect(await rollcall("reconcile")).toMatch(/^0/);
+  expect(await output("cat /srv/token")).toBe("key=zq-token-2");
+});
+
+it("after every key is lost, the guide's steps store the node's values for a new one", async () => {
+  const [, section] = readFileSync("docs/guides/secrets.md", "utf8").split("## A lost key");
+  const [keygen, set, list] = [...section.matchAll(/`(?:rollcall )?(secret .*?)`/g)].map(([, line]) => line.split(" "));
+  for (const name of ["one", "two"]) rmSync(join(keys, name));
+  environment.HOME = keys;
+  const recipients = "roster/secrets/recipients";
+  const old = repository.read(recipients);
+  [, environment.ROLLCALL_AGE_KEY_FILE] = /private key: (\S+)/.exec(await rollcall(...keygen));
+  repository.write({ [recipients]: repository.read(recipients).replace(old, "") });
+  expect(await rollcall("secret", "rekey")).not.toMatch(/^0/);
+  for (const [, name] of (await rollcall(...list)).matchAll(/age:(\w+)/g))
+    printed += repository.pipe(await output(`sed s/key=// /srv/${name}`), ...set, name);
+  repository.commit();
+  await node.exec("rm /srv/token");
   expect(await rollcall("reconcile")).toMatch(/^0/);
   expect(await output("cat /srv/token")).toBe("key=zq-token-2");
 });
