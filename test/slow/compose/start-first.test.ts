@@ -34,6 +34,12 @@ it("a good release loses no request, as its plan says", async () => {
   expect(await losingNothing(() => site.run(0, "reconcile"))).toEqual(["1", tag]);
 });
 
+it("a rollback loses no request, as its dry run says", async () => {
+  expect(await site.run(0, "rollback", "role:shop", "--dry-run")).toContain("app:1 without interruption");
+  await losingNothing(() => site.run(0, "rollback", "role:shop", "--reason", "wrong prices"));
+  expect(await version()).toBe("1");
+});
+
 it("a release that never becomes healthy gets no request, and touches no container", async () => {
   const before = await version();
   await site.commitRelease({}, { mode: "sick" });
@@ -42,13 +48,31 @@ it("a release that never becomes healthy gets no request, and touches no contain
   expect(await version()).toBe(before);
 });
 
+it("a release that listens only on its container's loopback address gets no request", async () => {
+  await site.commitRelease({ app: { command: "httpd -f -p 127.0.0.1:8000 -h /www", init: true } });
+  const failed = async () => expect(await site.run(1, "reconcile")).toContain("let it listen there on 0.0.0.0");
+  expect(await touchedBy(site.node, () => losingNothing(failed))).toEqual([]);
+});
+
 it("a release that fails the role's health check is rolled back without a lost request", async () => {
   const before = await version();
   const tag = await site.commitRelease({
+    app: {},
     role: { health: [`curl -s 127.0.0.1:3001 | grep -q 'version=${before} '`] },
   });
   expect(await losingNothing(() => site.run(1, "reconcile"))).toEqual([before, tag]);
   expect(await version()).toBe(before);
+});
+
+// After a rotation, the second of two failed releases withholds its output, so this comes after them.
+it("a restart and the rotation of a secret lose no request", async () => {
+  site.commit({ tag: "1", role: {} });
+  await site.run(0, "reconcile");
+  const restart = () => losingNothing(() => site.run(0, "restart", "role:shop", "--reason", "a leak"));
+  expect(await touchedBy(site.node, restart)).toEqual(["app", "worker"]);
+  site.secrets.GREETING = "second-greeting";
+  await losingNothing(() => site.run(0, "reconcile"));
+  expect(await ask(site.node.address)).toContain("greeting=second-greeting");
 });
 
 if (isDeep) {
@@ -61,30 +85,8 @@ if (isDeep) {
     expect(await version()).toBe(before);
   });
 
-  it("rollback, restart and the rotation of a secret lose no request", async () => {
-    const before = await version();
-    await site.commitRelease({ role: {} });
-    await site.run(0, "reconcile");
-    expect(await site.run(0, "rollback", "role:shop", "--dry-run")).toContain(`app:${before} without interruption`);
-    await losingNothing(() => site.run(0, "rollback", "role:shop", "--reason", "wrong prices"));
-    expect(await version()).toBe(before);
-    await site.commitRelease();
-    await site.run(0, "reconcile");
-    const restart = () => losingNothing(() => site.run(0, "restart", "role:shop", "--reason", "a leak"));
-    expect(await touchedBy(site.node, restart)).toEqual(["app", "worker"]);
-    site.secrets.GREETING = "second-greeting";
-    await losingNothing(() => site.run(0, "reconcile"));
-    expect(await ask(site.node.address)).toContain("greeting=second-greeting");
-  });
-
-  it("a release that listens only on its container's loopback address gets no request", async () => {
-    await site.commitRelease({ app: { command: "httpd -f -p 127.0.0.1:8000 -h /www", init: true } });
-    const failed = async () => expect(await site.run(1, "reconcile")).toContain("let it listen there on 0.0.0.0");
-    expect(await touchedBy(site.node, () => losingNothing(failed))).toEqual([]);
-  });
-
   it("a longer stop_grace_period protects the requests of the release that brings it", async () => {
-    await site.commitRelease({ app: { stop_grace_period: "30s" } });
+    await site.commitRelease({ app: { stop_grace_period: "30s" }, role: {} });
     const release = site.run(0, "reconcile");
     await sh(site.node, "until docker ps | grep -q temporary; do sleep 0.2; done");
     expect(await ask(site.node.address, "", { method: "GET", query: "?slower" })).toContain("version=");
