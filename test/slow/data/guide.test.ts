@@ -1,10 +1,11 @@
 // One case for each promise of docs/guides/backups.md that lost-server.test.ts leaves out, on a small stack.
 // The deep files beside it have real databases and faults. The tests depend on their order.
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { parse } from "yaml";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
-import { codeBlocks } from "../../support/docs/code-blocks.ts";
+import { findExample } from "../../support/docs/code-blocks.ts";
 import { sh } from "../compose/support/docker-node.ts";
-import { backupRole, DataFleet, PASSWORD } from "./support/data-fleet.ts";
+import { backupRole, DataFleet, PASSWORD, SCRIPT, shopStack } from "./support/data-fleet.ts";
 import { isWriting, NOTES, notesFiles, sumNotes, trapRestic, writeNotes } from "./support/notes.ts";
 
 const KEYS = 'data: { ./cache: disposable, /opt/uploads: include }, data_check: { app: "rm /data/note1" }';
@@ -51,7 +52,7 @@ it("a drill runs data_check on a copy, and the board names the mount that no bac
 });
 
 it("restic alone restores the volume and the included mount on another machine, and no other mount", async () => {
-  const { text } = codeBlocks("docs/guides/backups.md").find((block) => block.text.includes("restic restore"));
+  const text = findExample("docs/guides/backups.md", "restic restore");
   const variables = `RESTIC_REPOSITORY=sftp:vault:backups/n1 RESTIC_PASSWORD=${PASSWORD}`;
   const [, other] = data.nodes;
   await sh(other, `export ${variables}\n${text.replaceAll("shop", "notes")}`);
@@ -93,6 +94,40 @@ it("a moved role waits on its new node, and then gets everything that the old on
   expect([await sumNotes(to), await isWriting(to)]).toEqual([latest, true]);
   expect(await sh(to, `cat ${NOTES}/numbers`)).toBe(await sh(from, `cat ${NOTES}/numbers`));
   expect([await sumNotes(from), await sh(from, "docker ps -aq")]).toEqual([latest, ""]);
+});
+
+it("a database is saved as a dump instead of its files", async () => {
+  const [example] = parse(findExample("docs/guides/migrations.md", "dump:"));
+  const resources = [{ ...example, data: { postgres: example.data.pgdata } }];
+  const stack = { services: { db: parse(shopStack(), { merge: true }).services.postgres }, volumes: { postgres: {} } };
+  const files = {
+    "host-roles/shop.yaml": JSON.stringify({ role: "shop", description: "A database.", resources }),
+    "host-roles/shop/files/shop/compose.yaml": JSON.stringify(stack),
+  };
+  data.commit(files, { n1: ["backup", "shop", "wiki"] });
+  await data.run(0, "reconcile");
+  await sh(node, "docker exec shop-db-1 psql -U postgres -c 'create table orders as select 7'");
+  await data.run(0, "backup", "role:shop");
+  expect(await sh(node, `${SCRIPT} restic ls latest --tag complete,data=compose:shop`)).not.toContain("PG_VERSION");
+  expect(await sh(node, `${SCRIPT} restic dump latest --tag dump /dump`)).toMatch(/^COPY public.orders .*\n7$/m);
+});
+
+it("--to returns to a backup together with its image, and holds the role", async () => {
+  const [, to] = data.nodes;
+  const running = async () => [await sh(to, "docker exec notes-app-1 sh -c 'echo $VERSION'"), await sumNotes(to)];
+  const earlier = await sumNotes(to);
+  await data.run(0, "backup", "role:notes");
+  await data.fleet.registry.pushApp("2.0");
+  const path = "host-roles/notes/files/notes/compose.yaml";
+  data.commit({ [path]: data.repository.read(path).replace("app:1.0", "app:2.0") });
+  await data.run(0, "reconcile");
+  const later = await writeNotes(to);
+  const choices = await data.run(2, "restore", "role:notes", "n2", "--snapshot", "latest", "--reason", "a bad import");
+  expect(await running()).toEqual(["2.0", later]);
+  await data.runPrinted(0, choices, /--to/);
+  expect(await data.run(1, "reconcile")).toMatch(/held/i);
+  expect(await running()).toEqual(["1.0", earlier]);
+  data.commit(notesFiles(KEYS, MOUNTS));
 });
 
 it("a backup that reaches max_stall fails, and the service continues", async () => {
