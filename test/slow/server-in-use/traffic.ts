@@ -1,7 +1,7 @@
-import { setTimeout as pause } from "node:timers/promises";
+import { randomUUID } from "node:crypto";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 
-const PAUSE_MS = 250;
+const PAUSE_SECONDS = 0.25;
 
 export interface TrafficReport {
   /** The names of the requests that failed at least once. */
@@ -13,22 +13,26 @@ export interface TrafficReport {
 /** Repeats named shell commands on a client, each in a loop of its own. */
 export class Traffic {
   readonly #loops: readonly Promise<{ name: string; results: readonly boolean[] }>[];
-  #isStopped = false;
+  readonly #client: FleetNode;
+  readonly #stopFile = `/run/stop-${randomUUID()}`;
 
   constructor(client: FleetNode, requests: Readonly<Record<string, string>>) {
+    this.#client = client;
     this.#loops = Object.entries(requests).map(async ([name, command]) => {
-      const succeeds = async (): Promise<boolean> => client.isOn && (await client.exec(command)).code === 0;
-      const results: boolean[] = [];
-      while (!this.#isStopped && client.isOn) {
-        results.push(await succeeds());
-        await pause(PAUSE_MS);
-      }
-      return { name, results: [...results, await succeeds()] };
+      // The loop runs on the client, because entering it costs more than a request.
+      const script = `request() { (${command}) >/dev/null 2>&1; echo $?; }
+while request; sleep ${PAUSE_SECONDS}; [ ! -e ${this.#stopFile} ]; do :; done; request`;
+      const { code, stdout } = await client.exec(script, { timeoutMs: 1_800_000 });
+      const results = stdout
+        .trim()
+        .split("\n")
+        .map((status) => status === "0");
+      return { name, results: code === 0 ? results : [...results, false] };
     });
   }
 
   async stop(): Promise<TrafficReport> {
-    this.#isStopped = true;
+    await this.#client.exec(`touch ${this.#stopFile}`);
     const loops = await Promise.all(this.#loops);
     return {
       interrupted: loops.filter(({ results }) => results.includes(false)).map(({ name }) => name),
