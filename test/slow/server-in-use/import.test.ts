@@ -8,7 +8,7 @@ import { MAIN } from "../../fleet/command-line.ts";
 import { runProcess } from "../../fleet/run-process.ts";
 import { codeBlocks } from "../../support/docs/code-blocks.ts";
 import { listContainers, sh } from "../compose/support/docker-node.ts";
-import { type ServersInUse, startServersInUse } from "./server-in-use.ts";
+import { type ServersInUse, setUp, startServersInUse } from "./server-in-use.ts";
 
 const SECRETS = /project-password|project-otp-secret|crm-password/;
 const CONTAINERS = "docker inspect -f '{{.Name}} {{.Id}} {{.State.StartedAt}}' $(docker ps -aq)";
@@ -47,6 +47,12 @@ afterAll(async () => {
   await fleet?.stop();
 });
 
+it("every part serves its data, and the nightly backup works", async () => {
+  expect(await fleet.startTraffic().stop()).toEqual({ interrupted: [], down: [] });
+  expect(await sh(fleet.nodes[0], BACKUP)).toBe("1");
+  expect((await fleet.nodes[0].ssh("systemctl is-active ssh.socket")).stdout).toBe("active\n");
+});
+
 it("the guide's five commands end with a green audit, and nothing on the server notices", async () => {
   const [node] = fleet.nodes;
   const before = [await sh(node, CONTAINERS), await sh(node, FILES)];
@@ -81,4 +87,32 @@ it("a bad tag is rolled back, and the backup still works", async () => {
   expect([code, output]).toEqual([1, expect.stringMatching(/was rolled back.*cannot load module payments/s)]);
   expect(await sh(node, "curl -sS 127.0.0.1:8080")).toBe("version=1.1 greeting=hello file=uploaded rows=1");
   expect(await sh(node, BACKUP)).toBe("1");
+});
+
+it("an equal project is shared, an edited one only observed and a linked one left, and all keep running", async () => {
+  const nodes = [fleet.nodes[0], fleet.client];
+  const start = (name: string) => `mkdir /srv/${name}; cd /srv/${name}; echo TZ=UTC >app.env
+echo 'services: { app: { image: "app:1.0", restart: always, network_mode: none, env_file: app.env } }' >compose.yaml
+docker compose up -d`;
+  await setUp(fleet.client, fleet.addressOf(fleet.client), ["docker"]);
+  await Promise.all(nodes.map((node) => sh(node, start("equal"))));
+  await sh(fleet.client, `${start("edited")}; echo TZ=CET >app.env`);
+  await sh(fleet.client, `${start("linked")}; mv app.env /etc/outside; ln -s /etc/outside app.env`);
+  const containers = () => Promise.all(nodes.map((node) => sh(node, CONTAINERS)));
+  const before = await containers();
+  const imports = nodes.map(
+    ({ address, port }) => `rollcall node import ${address} --port ${port} --user ops --scan --stacks`,
+  );
+  const { code, output } = await inFleet(`git revert --no-edit HEAD; ${imports.join("; ")}
+git add -A; git commit -qm import; rollcall reconcile`);
+  expect(code, output).toBe(0);
+  expect(output).toMatch(/edited: only observed.*equal: shares role:equal.*linked: left.*next: Replace the link/s);
+  expect(output).toMatch(/^role:equal +applied +2 of 2/m);
+  expect(await containers()).toEqual(before);
+});
+
+it("the traffic reports a stopped service and lost data", async () => {
+  const traffic = fleet.startTraffic();
+  await sh(fleet.nodes[0], "systemctl stop nginx; docker exec wiki rm /etc/app/message");
+  expect(await traffic.stop()).toEqual({ interrupted: ["container", "nginx"], down: ["container", "nginx"] });
 });
