@@ -6,7 +6,7 @@ import { isDeep } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { LOGIN, REGISTRY } from "../compose/support/registry.ts";
 import { DockerHost } from "./docker-host.ts";
-import { edgeProject } from "./projects.ts";
+import { edgeProject, RARELY_CHECKED } from "./projects.ts";
 
 const FROM = `FROM ${REGISTRY}/nginx:1\n`;
 
@@ -28,7 +28,7 @@ async function expectUntouched<Result>(act: () => Promise<Result>): Promise<Resu
 }
 
 beforeAll(async () => {
-  host = await DockerHost.start("builds", "nginx");
+  host = await DockerHost.start("builds", "nginx", RARELY_CHECKED);
   await expectUntouched(() => host.takeOver());
 });
 afterAll(() => host?.stop());

@@ -40,20 +40,20 @@ export class DockerHost {
   readonly #stacks: Record<StackName, Required<StackEdit> & { version: number }>;
   #generation = 0;
 
-  private constructor(fleet: ComposeFleet, proxy: ProxyName) {
+  private constructor(fleet: ComposeFleet, proxy: ProxyName, shopKeys: object) {
     this.fleet = fleet;
     [this.node] = fleet.nodes;
     this.repository = new FleetRepository(fleet, this.secrets);
     const stack = (files: ProjectFiles, env: object) => ({ files, stack: { env }, role: {}, above: [], version: 0 });
     this.#stacks = {
-      shop: stack(shopProject(), { VERSION: "1", DB_PASSWORD: { secret_ref: "env:DB_PASSWORD" } }),
+      shop: stack(shopProject(shopKeys), { VERSION: "1", DB_PASSWORD: { secret_ref: "env:DB_PASSWORD" } }),
       wiki: stack(wikiProject(), { VERSION: "1" }),
       edge: { ...stack(edgeProject(proxy), {}), stack: { build: ["proxy"] } },
     };
   }
 
-  static async start(id: string, proxy: ProxyName): Promise<DockerHost> {
-    const host = new DockerHost(await startComposeFleet(id, 1, ["caddy", "nginx"]), proxy);
+  static async start(id: string, proxy: ProxyName, shopKeys: object = {}): Promise<DockerHost> {
+    const host = new DockerHost(await startComposeFleet(id, 1, ["caddy", "nginx"]), proxy, shopKeys);
     try {
       await host.#pushImages(proxy);
       await host.#startProjects();

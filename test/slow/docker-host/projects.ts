@@ -89,12 +89,19 @@ export function edgeProject(name: ProxyName, more: object = {}): ProjectFiles {
   };
 }
 
+const HEALTH_TEST = "wget -qO- http://127.0.0.1:8000/";
+
+/** These keys suit a site that never becomes unhealthy. A check in every second takes a twelfth of a core. */
+export const RARELY_CHECKED = {
+  healthcheck: { test: HEALTH_TEST, interval: "30s", start_period: "60s", start_interval: "1s" },
+};
+
 function site(name: string, path: string, more: object): object {
   return {
     image: `${REGISTRY}/site:1`,
     restart: "unless-stopped",
     environment: { SITE: name, VERSION: "${VERSION}", START_SECONDS: "3" },
-    healthcheck: { test: "wget -qO- http://127.0.0.1:8000/", interval: "1s", retries: 6 },
+    healthcheck: { test: HEALTH_TEST, interval: "1s", retries: 6 },
     stop_grace_period: "5s",
     networks: ["web"],
     labels: {
@@ -119,7 +126,7 @@ export function shopProject(more: object = {}): ProjectFiles {
 
 /** `services` and `networks` are added to its own. */
 export function wikiProject(services: object = {}, networks: object = {}): ProjectFiles {
-  const wiki = site("wiki", "/wiki/", {});
+  const wiki = site("wiki", "/wiki/", RARELY_CHECKED);
   return {
     "compose.yaml": JSON.stringify({ services: { wiki, ...services }, networks: { ...NETWORKS, ...networks } }),
   };

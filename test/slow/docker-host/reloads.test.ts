@@ -4,7 +4,7 @@ import { isDeep, sampled } from "../../tiers.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { ask } from "../compose/support/requests.ts";
 import { DockerHost } from "./docker-host.ts";
-import { PROXIES } from "./projects.ts";
+import { PROXIES, RARELY_CHECKED } from "./projects.ts";
 
 /** Lines that pass each proxy's validation, and name an address on which it cannot listen. */
 const UNLOADABLE = { caddy: "bind 192.0.2.1", nginx: "listen 127.0.0.1:8099;" };
@@ -25,7 +25,7 @@ describe.each(sampled(["caddy", "nginx"] as const, (name) => name === "caddy"))(
   }
 
   beforeAll(async () => {
-    host = await DockerHost.start("reloads", proxy);
+    host = await DockerHost.start("reloads", proxy, RARELY_CHECKED);
     const before = await host.instances();
     await host.takeOver({ edge: { stack: { reload_with: { proxy: reload }, ensure_networks: { web: {} } } } });
     expect(await host.instances()).toBe(before);
