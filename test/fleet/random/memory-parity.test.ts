@@ -197,6 +197,8 @@ function comparable(facts: NodeFacts) {
           // Simulated services start and stop instantly and report no timeouts.
           startTimeoutMs: null,
           stopTimeoutMs: null,
+          // A simulated node does not say which server a unit runs.
+          server: one.server ?? null,
         },
       ]),
     ),
