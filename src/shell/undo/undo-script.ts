@@ -88,8 +88,8 @@ const READ_BEGUN = readBegunScript;
  */
 export const DROP_ROLLBACKS = `rc_drop_rollback() { rm -f -- "$1/do" && rm -rf -- "$1"; }
 rc_drop_rollbacks() {
-rm -f -- "$rc_stack"/[0-9]*/do
-if [ -e "$rc_stack/state" ]; then rm -rf -- "$rc_stack"/[0-9]* "$rc_stack/before"; else rm -rf -- "$rc_stack"; fi
+if [ -e "$rc_stack/state" ]; then set -- "$rc_stack"/[0-9]* "$rc_stack/before"; else set -- "$rc_stack"; fi
+rm -rf -- "$rc_stack"/[0-9]*/do "$@"
 }`;
 
 /**

@@ -95,7 +95,7 @@ test("a change takes one SSH round trip, a fixed number of processes and eight m
   expect(exec).toHaveBeenCalledTimes(8);
 });
 
-test("preparing and discarding a rollback takes at most eleven processes and leaves no files", async () => {
+test("preparing and discarding a rollback takes at most ten processes and leaves no files", async () => {
   const target = targetOf(node);
   const path = "/etc/hostname";
   const rollback: UnitRollback = {
@@ -119,7 +119,6 @@ test("preparing and discarding a rollback takes at most eleven processes and lea
   const forgotten = await processesOf(async () =>
     expect(await transport.confirm(target, visit)).toEqual({ kind: "confirmed" }),
   );
-  // Two of them reserve the space that a rollback needs on a full disk.
-  expect(prepared + forgotten).toBeLessThanOrEqual(11);
+  expect(prepared + forgotten).toBeLessThanOrEqual(10);
   expect((await node.exec("ls /var/lib/rollcall/undo")).stdout).toBe("");
 });
