@@ -116,7 +116,12 @@ const KINDS: readonly { readonly code: string; readonly says: RegExp; readonly h
   },
   {
     code: "remote-unauthorized",
-    says: /authentication failed|could not read (username|password)|returned error: 40[13]|permission .*denied|access denied|write access/i,
+    says: /could not read (username|password)/i,
+    hint: "git has no valid credentials for this remote, and rollcall does not pass it GITHUB_TOKEN or GH_TOKEN; store a login, such as with `gh auth login`, or in GitHub Actions check the token of the checkout step",
+  },
+  {
+    code: "remote-unauthorized",
+    says: /authentication failed|returned error: 40[13]|permission .*denied|access denied|write access/i,
     hint: "these git credentials cannot write; in GitHub Actions the job needs `permissions: contents: write`",
   },
   {

@@ -60,7 +60,11 @@ export function forgeFromEnvironment(environment: NodeJS.ProcessEnv): ForgeSetup
   const apiUrl = environment.GITHUB_API_URL || "https://api.github.com";
   const [, owner, repo] = /^([\w-]+)\/((?!\.\.?$)[\w.-]+)$/.exec(GITHUB_REPOSITORY) ?? [];
   if (owner === undefined || repo === undefined)
-    return problem("no-repository", "GITHUB_REPOSITORY names no repository", "Set it to OWNER/NAME.");
+    return problem(
+      "no-repository",
+      "GITHUB_REPOSITORY names no repository",
+      "Set it to OWNER/NAME. For a host other than github.com, also set GITHUB_API_URL.",
+    );
   if (!/^(https:\/\/|http:\/\/(127\.0\.0\.1|localhost)(:|$))/.test(apiUrl))
     return problem(
       "api-url",

@@ -132,7 +132,10 @@ describe("storing observed state on an HTTP git remote", () => {
     const directory = fleetCheckout(remote);
     const basic = Buffer.from("x-access-token:hunter2-secret").toString("base64");
     remote.intercept = (request) => (request.headers.authorization === `basic ${basic}` ? undefined : 401);
-    expect(await record(storeIn(directory), put({ a: "1" }))).toMatchObject({ code: "remote-unauthorized" });
+    expect(await record(storeIn(directory), put({ a: "1" }))).toMatchObject({
+      code: "remote-unauthorized",
+      hint: expect.stringContaining("store a login"),
+    });
     const { origin } = new URL(remote.url);
     gitIn(directory, "config", "--local", `http.${origin}/.extraheader`, `AUTHORIZATION: basic ${basic}`);
     expect((await record(storeIn(directory), put({ a: "1" }))).kind).toBe("recorded");
