@@ -195,7 +195,11 @@ function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], 
   }
   if (hold === null && isCurrentRollout(rollout, wanted) === false) {
     const message = `main has another version of ${unit} than ${id}`;
-    return { kind: "refused", refusal: { code: "not-current", message, hint: [{ do: "revert", unit }] } };
+    const hint: Advice = [
+      { do: "reconcile", before: "to roll out main's version: " },
+      { do: "revert", unit, before: "to return to the earlier one: " },
+    ];
+    return { kind: "refused", refusal: { code: "not-current", message, hint } };
   }
   if (hold?.signal === "pause") {
     const hint: Advice = [{ do: "resume", unit }];

@@ -182,7 +182,10 @@ describe("rollout start", () => {
     const result = await runRolloutSignal(doorsTo(recordOf([OLD, old])), word("start"));
     expect([result.exitCode, errorOf(result)]).toMatchObject([
       2,
-      { code: "not-current", hint: expect.stringMatching(/revert role:edge/) },
+      {
+        code: "not-current",
+        hint: expect.stringMatching(/main's version: rollcall reconcile.*earlier one: rollcall revert role:edge/),
+      },
     ]);
   });
 });
