@@ -1,12 +1,12 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { type Advice, RECONCILE } from "../../model/next-step.ts";
 import { rolloutId } from "../../model/unit.ts";
-import { needsExplicitApply } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { PlanOptions, UnitPlan } from "../fleet/fleet-plan.ts";
 import { isNamedByOperator } from "../fleet/plan-context.ts";
 import type { BoardCell } from "../status/cell.ts";
+import { listIgnoredResources, mayHeal, type ProofContext } from "../status/proof-status.ts";
 import { isUnfixableByApply, summarizeDriftItems } from "../status/summarize-drift-items.ts";
 import type { Holds } from "../waves/holds.ts";
 import type { Purpose, Trigger } from "../waves/purpose.ts";
@@ -19,6 +19,7 @@ export interface RepairRules {
   readonly holds: Holds;
   readonly options: PlanOptions;
   readonly trigger: Trigger;
+  readonly context: ProofContext;
   /** Whether runs may repair without being asked. See `ObservedState.allowsRepairs`. */
   readonly isAutomatic: boolean;
   /** Whether the run lacks a secret of the unit. */
@@ -42,7 +43,8 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
     const isSelected = unit.repeats || [unit.id, version.unit].some((id) => options.units?.has(id));
     if (condition === "failed") return isExplicit && (isSelected || isInstall);
     if (!isRepairable(version) || !(isSelected || rules.isHealable(drift))) return false;
-    return isExplicit || (isUnasked && options.heal && !needsExplicitApply(drift) && !version.isAdopted);
+    const ignored = listIgnoredResources(version, rules.context);
+    return isExplicit || (isUnasked && options.heal && mayHeal({ items: drift, ignored }) && !version.isAdopted);
   };
   const selected = options.atOnce === true ? [] : candidates.filter(({ node }) => options.nodes?.has(node) !== false);
   const isRestored = ({ isInstall }: DeployedVersion): boolean =>

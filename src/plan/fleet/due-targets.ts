@@ -1,13 +1,12 @@
 import type { SkipReason } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { needsExplicitApply } from "../../observed/recorded-items.ts";
 import type { WaveCandidate } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { type BoardCell, isUnrepairable, skipReasonOf } from "../status/cell.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
-import { isHealthUnconfirmed } from "../status/proof-status.ts";
+import { isHealthUnconfirmed, mayHeal } from "../status/proof-status.ts";
 import { isHealable, isUnforeseenStep } from "../upgrades/upgrade-steps.ts";
 import { purposeOf, visitKey } from "../waves/purpose.ts";
 import { hasOtherRules } from "../waves/role-versions.ts";
@@ -168,7 +167,7 @@ function dueTarget(
 const NOT_DUE: ReadonlySet<ProofStatus["kind"]> = new Set(["lost", "elsewhere", "merged-earlier", "missed-round"]);
 
 function mayRepair(proof: ProofStatus, { heal, isExplicit }: Pick<DueOptions, "heal" | "isExplicit">): boolean {
-  return heal && (isExplicit || proof.kind !== "lost" || !needsExplicitApply(proof.items));
+  return heal && (isExplicit || proof.kind !== "lost" || mayHeal(proof));
 }
 
 function hadSameSpec({ spec }: Unit, { cohort, digest }: UnitTarget, proof: ProofStatus): boolean {

@@ -1,7 +1,6 @@
 import { startsWithCommand } from "../../model/combine-advice.ts";
 import { type Advice, formatAdvice, formatStep } from "../../model/next-step.ts";
-import type { RecordedItem } from "../../observed/recorded-items.ts";
-import { describeSecretChange, needsExplicitApply } from "../../observed/recorded-items.ts";
+import { describeSecretChange } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
 import { hasLostResources } from "../isolation/lost-resources.ts";
 import { describeRollback } from "../rollout/fold-rollout.ts";
@@ -11,6 +10,7 @@ import { auditAdvice, unreachableAdvice } from "./authority.ts";
 import type { PendingReason } from "./cell.ts";
 import { missingSecretsText } from "./missing-secrets.ts";
 import type { PendingCause, PendingTargetContext } from "./pending-target-context.ts";
+import { mayHeal, type UnitDrift } from "./proof-status.ts";
 import { unreachabilityOf } from "./reachability.ts";
 import { rolloutCause } from "./rollout-cause.ts";
 import { earliestDiscovery, isUnfixableByApply, summarizeDriftItems } from "./summarize-drift-items.ts";
@@ -191,7 +191,7 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
   });
   switch (proof.kind) {
     case "lost":
-      return lost(pendingTarget, proof.items, next.advice, of);
+      return lost(pendingTarget, proof, next.advice, of);
     case "other-machine":
       return otherMachine(pendingTarget, proof.known, of);
     case "merged-earlier": {
@@ -243,10 +243,11 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
 
 function lost(
   { unit, node, heal, rollout, held, contested }: PendingTargetContext,
-  items: readonly RecordedItem[],
+  drift: UnitDrift,
   next: Advice,
   of: (reason: PendingReason, since: string | null, what: string) => PendingCause,
 ): PendingCause {
+  const { items, ignored } = drift;
   const [since, what] = [earliestDiscovery(items), summarizeDriftItems(items)];
   if (contested && !unit.repeats) {
     const cause = of("proof-lost", since, joined("a later change undid it", what));
@@ -258,11 +259,12 @@ function lost(
   const own: Advice = isFixable ? apply : [{ do: "check", nodes: [node.name] }];
   // Do not suggest an apply while the unit is paused or canceled, because it would do nothing.
   const isHeld = held !== null && isFixable;
-  const advice = (heal && unit.repeats && !needsExplicitApply(items)) || isSkipped || isHeld ? next : own;
+  const advice = (heal && unit.repeats && mayHeal(drift)) || isSkipped || isHeld ? next : own;
   // The operator's shell may lack the secrets that scheduled runs have, so name them.
   const isAsked = startsWithCommand(advice, "apply") && unit.secrets.length > 0;
   const needs = isAsked ? `the apply needs ${unit.secrets.join(", ")}` : "";
-  return { ...of("proof-lost", since, joined(what, needs)), advice };
+  const alsoResets = ignored.length > 0 && isFixable ? `a repair also resets the ignored ${ignored.join(", ")}` : "";
+  return { ...of("proof-lost", since, joined(what, alsoResets, needs)), advice };
 }
 
 function applyByName({ id }: Pick<Unit, "id">, { name }: PendingTargetContext["node"]): Advice {

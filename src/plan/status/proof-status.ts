@@ -8,6 +8,7 @@ import {
   isDrift,
   isSecretChange,
   isStaleSecret,
+  needsExplicitApply,
   type RecordedItem,
   rotatedSecrets,
   unitOfItem,
@@ -45,8 +46,20 @@ export type ProofStatus =
   | { readonly kind: "overtaken"; readonly marker: Marker; readonly by: Marker }
   /** A secret's value differs from the one that the node received. */
   | { readonly kind: "secret-changed"; readonly marker: Marker; readonly references: readonly string[] }
-  /** A later check found drift. `items` is never empty. */
-  | { readonly kind: "lost"; readonly marker: Marker; readonly items: readonly RecordedItem[] };
+  | ({ readonly kind: "lost"; readonly marker: Marker } & UnitDrift);
+
+/** The drift that a check has found in a unit on one node. */
+export interface UnitDrift {
+  /** The differences that count. There is at least one. */
+  readonly items: readonly RecordedItem[];
+  /** The ids of the unit's resources that `drift.ignore` lists for the node. */
+  readonly ignored: readonly string[];
+}
+
+/** Returns whether a run may repair drift unasked. A repair applies the whole unit, including its ignored resources. */
+export function mayHeal({ items, ignored }: UnitDrift): boolean {
+  return ignored.length === 0 && !needsExplicitApply(items);
+}
 
 /** The data that a node's markers are evaluated against. */
 export interface ProofContext {
@@ -143,7 +156,8 @@ function evaluateAgainstReport(
   if (items === null) return { kind: "unread", marker, why: "it was last compared with another version" };
   if (items.some(isSecretChange) && !items.some(isStaleSecret))
     return { kind: "secret-changed", marker, references: rotatedSecrets(items) };
-  if (items.length > 0) return { kind: "lost", marker, items };
+  if (items.length > 0)
+    return { kind: "lost", marker, items, ignored: listIgnoredResources({ unit, node: node.name, proof }, context) };
   return { kind: "valid", marker, proof, lastRead: laterOf(observedAt ?? marker.at, marker.at) };
 }
 
@@ -163,6 +177,19 @@ export function comparedItems(
     (item) =>
       (isDrift(item) || isSecretChange(item)) && unitOfItem(item) === unit && ignores(node.name, item) === undefined,
   );
+}
+
+/**
+ * Lists the ids of a unit's resources whose differences are ignored on a node. The report lacks an edit that followed
+ * it, and the proof lacks resources that own nothing, such as an absent file, so both are read.
+ */
+export function listIgnoredResources(
+  { unit, node, proof }: { readonly unit: string; readonly node: string; readonly proof: Proof },
+  { observedState, ignores }: ProofContext,
+): readonly string[] {
+  const reported = observedState.reports.get(node)?.items.filter((item) => unitOfItem(item) === unit) ?? [];
+  const candidates = [...reported, ...proof.resources.map((resource) => ({ resource }))];
+  return [...new Set(candidates.flatMap((item) => ignores(node, item)?.resource ?? []))];
 }
 
 /** Returns whether an item is an upgrade whose health was never confirmed. */

@@ -152,3 +152,33 @@ test("an unapplied role version is not drift, and apply refuses a later wave unt
   expect([revert.code, JSON.parse(revert.stdout).changed]).toEqual([0, ["roster/fleet.yaml", "host-roles/site.yaml"]]);
   expect(repository.git("diff", "--", "host-roles/site.yaml")).toMatch(/\+version: 3[\s\S]*\+ *content: "one/);
 });
+
+test("an edit that is ignored, in an observed role or in a create_only file is no drift, and is not healed", async () => {
+  const more =
+    "  - { type: file, path: /etc/seeded, content: seed, create_only: true }\n  - { type: file, path: /etc/healed, content: declared }\n";
+  const ignore = `{ host: ${first().name}, resource: "file:/etc/site", reason: a notice, until: 2999-01-31 }`;
+  repository.write({
+    "host-roles/site.yaml": ROLE.replace("version: 1", "version: 3") + more,
+    "host-roles/seen.yaml": `${ROLE.replaceAll("site", "seen")}mode: observe\n`,
+    "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}drift: { heal: true, ignore: [${ignore}] }\n`,
+  });
+  const run = async (code: number, ...words: string[]) =>
+    expect(await repository.rollcall(...words)).toMatchObject({ code });
+  await run(0, "node", "set", first().name, "roles+=seen");
+  repository.commit();
+  await run(0, "reconcile");
+  await first().exec("echo edited | tee /etc/site /etc/seeded /etc/seen");
+  await run(0, "audit");
+  await first().exec("echo edited >/etc/healed");
+  await run(1, "audit");
+  await run(0, "reconcile");
+  const contents = async () => (await first().exec("cd /etc; cat site seeded seen healed")).stdout.split("\n", 4);
+  expect(await contents()).toEqual(["edited", "edited", "edited", "edited"]);
+  expect((await repository.rollcall("board")).stdout).toMatch(/also\s+resets\s+the\s+ignored\s+file:\/etc\/site/);
+
+  repository.write({ "roster/fleet.yaml": repository.read("roster/fleet.yaml").replace("2999", "2020") });
+  await run(0, "generation", "bump");
+  repository.commit();
+  await run(0, "reconcile");
+  expect(await contents()).toEqual(["one", "edited", "edited", "declared"]);
+});
