@@ -5,7 +5,7 @@ import { startFleet } from "../fleet.ts";
 
 const fleet = await startFleet({ id: "revert-adds", nodes: 1 });
 const [node] = fleet.nodes;
-const repository = new FleetRepository(fleet);
+const repository = new FleetRepository(fleet, { ROLLCALL_AGE_KEY_FILE: `${fleet.keyFile}.age` });
 afterAll(async () => {
   repository.remove();
   await fleet.stop();
@@ -66,4 +66,21 @@ it("a rollback returns a file, and not the account and the key that the same rel
   await release(5, "authorized_keys: []", "state: absent");
   await run("rollback", "role:web", "--reason", "a wrong price");
   expect([await output("cat /etc/price"), await access()]).toEqual(["4", "0"]);
+});
+
+it("a rollback over two releases returns a file, and not the secret that has been replaced since", async () => {
+  async function release(version: number): Promise<void> {
+    const resources = `  - { type: file, path: /etc/price, content: "${version}" }
+  - { type: file, path: /etc/token, content: { secret_ref: "age:token" } }
+syntax: jinja\n`;
+    repository.write({ "host-roles/web.yaml": role("web", version, resources) });
+    repository.pipe(`zq-token-${version}`, "secret", "set", "token");
+    await run("generation", "bump");
+    repository.commit();
+    await run("reconcile");
+  }
+  await run("secret", "keygen", "--output", `${fleet.keyFile}.age`);
+  for (const version of [6, 7, 8]) await release(version);
+  await run("rollback", "role:web", "--to", "v6", "--reason", "wrong prices");
+  expect([await output("cat /etc/price"), await output("cat /etc/token")]).toEqual(["6", "zq-token-8"]);
 });

@@ -75,7 +75,27 @@ it("a restart and the rotation of a secret lose no request", async () => {
   expect(await ask(site.node.address)).toContain("greeting=second-greeting");
 });
 
+it("a release runs its job first, and stops a removed service last", async () => {
+  const migrate = { image: `${REGISTRY}/app:1`, command: ["app", "job"], restart: "no" };
+  await site.commitRelease({ services: { migrate }, stack: { jobs: ["migrate"] } });
+  await sh(
+    site.node,
+    `systemd-run -qu events -p StandardOutput=file:/run/events docker events -f event=start -f event=die --format '{{.Action}} {{.Actor.Attributes.name}}'`,
+  );
+  const { failures } = await underLoad(site.node.address, () => site.run(0, "reconcile"));
+  expect(failures).toEqual([]);
+  expect(await sh(site.node, "systemctl stop events; cat /run/events")).toMatch(
+    /^start shop-migrate-1\ndie shop-migrate-1\n.*start shop-app-1\n.*die shop-worker-1$/s,
+  );
+});
+
 if (isDeep) {
+  it("a stack can drop its job", async () => {
+    site.commit({ services: {}, stack: {} });
+    await losingNothing(() => site.run(0, "reconcile"));
+    expect(await sh(site.node, "docker ps -aq -f name=migrate")).toBe("");
+  });
+
   it("a rollback pulls the old image again if it was pruned during the release", async () => {
     const before = await version();
     await site.commitRelease({ role: { health: [`curl -s 127.0.0.1:3001 | grep -q 'version=${before} '`] } });

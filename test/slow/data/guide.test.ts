@@ -96,7 +96,7 @@ it("a moved role waits on its new node, and then gets everything that the old on
   expect([await sumNotes(from), await sh(from, "docker ps -aq")]).toEqual([latest, ""]);
 });
 
-it("a database is saved as a dump instead of its files", async () => {
+it("a database is saved as a dump instead of its files, and restored from it", async () => {
   const [example] = parse(findExample("docs/guides/migrations.md", "dump:"));
   const resources = [{ ...example, data: { postgres: example.data.pgdata } }];
   const stack = { services: { db: parse(shopStack(), { merge: true }).services.postgres }, volumes: { postgres: {} } };
@@ -110,6 +110,9 @@ it("a database is saved as a dump instead of its files", async () => {
   await data.run(0, "backup", "role:shop");
   expect(await sh(node, `${SCRIPT} restic ls latest --tag complete,data=compose:shop`)).not.toContain("PG_VERSION");
   expect(await sh(node, `${SCRIPT} restic dump latest --tag dump /dump`)).toMatch(/^COPY public.orders .*\n7$/m);
+  await sh(node, "docker exec shop-db-1 psql -U postgres -c 'delete from orders'");
+  await data.run(0, "restore", "role:shop", "n1", "--snapshot", "latest", "--reason", "deleted orders");
+  expect(await sh(node, "docker exec shop-db-1 psql -U postgres -Atc 'table orders'")).toBe("7");
 });
 
 it("--to returns to a backup together with its image, and holds the role", async () => {
@@ -137,4 +140,18 @@ it("a backup that reaches max_stall fails, and the service continues", async () 
   await trapRestic(to, "*stall.service backup *");
   expect(await data.run(1, "backup", "role:notes")).toContain("max_stall");
   expect(await isWriting(to)).toBe(true);
+  await sh(to, "rm /run/trap");
+});
+
+it("a waiting role starts with --as-is on files that were put in place, and with --empty on none", async () => {
+  const [from, to] = data.nodes;
+  data.commit({}, { n1: ["backup"], n2: ["backup", "notes", "shop", "wiki"] });
+  await data.run(1, "reconcile");
+  expect(await sh(to, "docker ps -aq -f name=shop; systemctl is-active wiki || true")).toBe("inactive");
+  await sh(to, "mkdir -p /var/lib/wiki; echo by-hand >/var/lib/wiki/page");
+  await data.run(0, "restore", "role:wiki", "n2", "--as-is", "--reason", "copied by hand");
+  expect(await sh(to, "cat /run/page-at-start; docker ps -aq -f name=shop")).toBe("by-hand");
+  await data.run(0, "restore", "role:shop", "n2", "--empty", "--reason", "a new shop");
+  const hasOrders = `docker exec shop-db-1 psql -U postgres -Atc "select to_regclass('orders') is not null"`;
+  expect([await sh(to, hasOrders), await sh(from, hasOrders)]).toEqual(["f", "t"]);
 });
