@@ -122,6 +122,13 @@ describe("reloads", () => {
     const render = "cp /etc/nginx/templates/site.template /tmp/site.conf; exec nginx -g 'daemon off;'";
     const volumes = [`./${file}:/etc/nginx/nginx.conf:ro`, "./templates:/etc/nginx/templates:ro"];
     const project = edgeProject("nginx", { volumes, command: ["sh", "-c", render] });
+    const unused = { ...project, [file]: text("first"), "templates/site.template": "#\n" };
+    commitEdge({ ...unused, [file]: text("first", "include /tmp/site.conf;") });
+    const edition = await host.edition();
+    expect(await host.run(1, "reconcile")).toMatch(/is not recreated.*site\.conf.*merge that first/);
+    expect(await host.edition()).toBe(edition);
+    commitEdge(unused);
+    await host.run(0, "reconcile");
     for (const word of ["first", "second"]) {
       const template = `location = /word { return 200 ${word}; }`;
       commitEdge({ ...project, [file]: text("first", "include /tmp/site.conf;"), "templates/site.template": template });

@@ -105,7 +105,7 @@ it("a stack goes back without its registry, keeps a rotated secret, runs no job 
 
   await web.run(2, ...ROLLBACK);
   expect(await web.run(0, ...ROLLBACK, "--to", "v4", "--dry-run")).toMatch(
-    /shop\/app from \S+:1\n.*remove compose:shop\/worker/s,
+    /shop\/app from \S+:1 with an interruption\n.*remove compose:shop\/worker/s,
   );
   const answers = await web.answersDuring(() => web.run(0, ...ROLLBACK, "--to", "v4"));
   expect(answers).toEqual([page("2", "zq-second"), page("1", "zq-second")]);

@@ -22,7 +22,9 @@ rc_st_check_recreation() {
   fi
   rc_st_forget_failure
   [ -n "$(rc_ct ps -q --filter "id=$id" --filter status=running)" ] || return 0
-  rc_fail config-refused "$service keeps running, and is not recreated: $refusal"
+  # Starting the entrypoint would settle it, but may run a migration, or a second writer on the same data.
+  rc_fail config-refused "$service keeps running, and is not recreated: $refusal
+if its entrypoint writes a missing file, merge that first"
 }
 
 # ID WORD...: runs a command in a copy of a running container. It has the present files, and nothing that the entrypoint wrote.
