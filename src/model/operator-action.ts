@@ -6,25 +6,24 @@
 interface ActionTerms {
   /** An action on a role is logged under that role, as in `restart:web`. One on nodes has one id, as in `reboot:nodes`. */
   readonly subject: "role" | "nodes";
+  /** The verb, as in "would back up". */
+  readonly verb: string;
   /** The word for a node on which it has succeeded. */
   readonly done: string;
 }
 
 export const OPERATOR_ACTIONS = {
-  restart: { subject: "role", done: "restarted" },
-  reboot: { subject: "nodes", done: "rebooted" },
-  backup: { subject: "role", done: "backed up" },
-  drill: { subject: "role", done: "drilled" },
-  restore: { subject: "nodes", done: "restored" },
+  restart: { subject: "role", verb: "restart", done: "restarted" },
+  reboot: { subject: "nodes", verb: "reboot", done: "rebooted" },
+  backup: { subject: "role", verb: "back up", done: "backed up" },
+  drill: { subject: "role", verb: "drill", done: "drilled" },
+  restore: { subject: "nodes", verb: "restore", done: "restored" },
 } as const satisfies Record<string, ActionTerms>;
 
 export type ActionName = keyof typeof OPERATOR_ACTIONS;
 export const ACTION_NAMES = Object.keys(OPERATOR_ACTIONS) as readonly ActionName[];
 
-/** The ids of the actions on nodes that a freeze holds, and can except by name. */
-export const NODE_ACTION_IDS = [actionUnitId("reboot", null)];
-
-function isOnRole(name: ActionName): boolean {
+export function isOnRole(name: ActionName): boolean {
   return OPERATOR_ACTIONS[name].subject === "role";
 }
 

@@ -8,7 +8,7 @@ import type { ObservedState } from "./observed-state.ts";
 import { type ParseCache, parseCached } from "./read-cache.ts";
 import { describeSchemaError } from "./schema-fault.ts";
 
-const SEGMENT = /^rollouts\/([a-z]+)\/([^/]+)\/([0-9a-f]{12})\/[^/]+\.jsonl$/;
+const SEGMENT = /^rollouts\/([^/]+)\/([^/]+)\/([0-9a-f]{12})\/[^/]+\.jsonl$/;
 
 /**
  * Reads the event logs, keyed by rollout id, merging the segments of all runs by `seq`. The readable lines of a damaged

@@ -4,7 +4,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "no-answer": "An operator's command came while no node answered. Try again when they do.",
   superseded: "A newer version of the unit took the rollout's place.",
   frozen: "An operator froze the fleet. To continue: rollcall unfreeze, or freeze again with --except UNIT.",
-  "not-restartable": "The node cannot take part in a restart or reboot; the message says why.",
+  "not-restartable": "The action, such as a restart or backup, cannot run on this node; the message says why.",
   "unfinished-change":
     "A node has part of a change, which a restart or reboot would put into effect. Finish or revert that change first.",
   "comment-not-allowed":

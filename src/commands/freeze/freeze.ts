@@ -1,10 +1,11 @@
 import { RECONCILE } from "../../model/next-step.ts";
 import type { FreezeEvent } from "../../model/observed/freeze-event.ts";
-import { NODE_ACTION_IDS } from "../../model/operator-action.ts";
+import { ACTION_NAMES, actionUnitId, isOnRole } from "../../model/operator-action.ts";
 import { activeFreeze, describeFreeze, type Freeze } from "../../observed/freeze.ts";
 import { appendFreezeEvent, readFreezeLog } from "../../observed/freeze-log.ts";
 import { filesWithWrites } from "../../observed/overlaid-files.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
+import { obeys } from "../../plan/waves/hold-table.ts";
 import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { adviceText, nextLines } from "../../render/text/next-steps.ts";
@@ -88,7 +89,7 @@ function originOf({ by, comment }: UnfreezeRequest, now: Date): Pick<FreezeEvent
 
 /** Checks the units of `--except`, and replaces each upgrade group with its components. */
 function resolveExceptions(named: readonly string[], view: RolloutView): string[] | Refusal {
-  const known = [...(view.wanted?.keys() ?? knownUnits(view)), ...view.groups.keys(), ...NODE_ACTION_IDS].sort();
+  const known = [...(view.wanted?.keys() ?? knownUnits(view)), ...view.groups.keys(), ...listHeldNodeActions()].sort();
   const unknown = named.find((unit) => !known.includes(unit));
   if (unknown !== undefined) return unknownUnitRefusal(unknown, known);
   return [...new Set(named.flatMap((id) => view.groups.get(id)?.components.map(({ unit }) => unit) ?? id))];
@@ -158,4 +159,12 @@ function resultOf({ isRecorded, before, after, warnings }: FreezeChange): Comman
         "",
       ].join("\n"),
   };
+}
+
+/** Lists the ids of the actions on nodes that a freeze holds. An action on a role is excepted with that role. */
+function listHeldNodeActions(): readonly string[] {
+  const held = ACTION_NAMES.filter(
+    (purpose) => !isOnRole(purpose) && obeys("freeze", { purpose, trigger: "operator" }),
+  );
+  return held.map((name) => actionUnitId(name, null));
 }

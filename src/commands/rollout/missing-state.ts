@@ -31,7 +31,7 @@ export async function refuseMissingState(
   if (managed.length === 0) return null;
   return {
     code: "state-missing",
-    message: `this fleet already manages ${abbreviateList(managed, 4)}, but the branch ${branch} has no trace of that run; nothing was changed`,
+    message: `this fleet already manages ${abbreviateList(managed, 4)}, but the branch ${branch} has no record of that; nothing was changed`,
     hint: withLead(
       `in the clone that ran it: git push --force origin ${branch} ${branch}-live ${branch}-lock. If that state is lost, start the workflow with accept_escalation, or run: `,
       [{ do: "reconcile", override: "state-lost" }],

@@ -390,7 +390,7 @@ async function sourceBefore(
   if (merge.before === null || earlier.content(name, ends.before) === earlier.content(name, ends.after))
     return {
       code: "revert-ambiguous",
-      message: `this pull request changed ${unit} from outside its files, so restoring them would not undo it`,
+      message: `this pull request changed ${unit} through other files, so reverting its own files would not undo it`,
       hint: [{ do: "revert-commit" }],
       exitCode: EXIT.failed,
     };

@@ -37,7 +37,7 @@ export async function runLogs(ports: LogsPorts, request: LogsRequest): Promise<C
   const { repository, clock, io, paint } = ports;
   if (paint === null && request.follows)
     return refused(
-      { code: "usage", message: "--follow never ends, so it has no JSON", hint: "leave one out" },
+      { code: "usage", message: "--follow cannot be used with --json", hint: "leave one out" },
       EXIT.usage,
     );
   const state = loadState(await repository.workingTree());

@@ -10,6 +10,7 @@ import {
 } from "../../plan/actions/action-logs.ts";
 import { buildActionUnit } from "../../plan/actions/action-unit.ts";
 import { type ActionRollout, actionWork, planAction } from "../../plan/actions/plan-action.ts";
+import type { HoldCode } from "../../plan/waves/hold-table.ts";
 import { Holds } from "../../plan/waves/holds.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { withDeployedSecrets } from "../deployed/deployed-secrets.ts";
@@ -69,10 +70,11 @@ export async function prepareAction(
   const unit = buildActionUnit({ name: action.name, role, interrupts: action.interrupts }, digest, nodes, fleet.state);
   const rollout = { unit, guards: selection.guards, runId, retries: rerun === undefined };
   const hold = new Holds(fleet.state, fleet.observedState, fleet.now).find(actionWork(rollout));
-  if (hold !== null)
-    return { code: hold.kind === "freeze" ? "frozen" : "paused", message: hold.detail, hint: hold.advice };
+  if (hold !== null) return { code: HOLD_CODES[hold.kind] ?? "paused", message: hold.detail, hint: hold.advice };
   return { request, logged, selection, rollout, continued };
 }
+
+const HOLD_CODES: Partial<Record<HoldCode, string>> = { freeze: "frozen", "damaged-log": "record-damaged" };
 
 function refuseRepetition({ unit, end }: ActionLog): ActionRefusal {
   const [code, how] =

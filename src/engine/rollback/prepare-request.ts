@@ -120,7 +120,7 @@ async function prepareRole(
   fleet: MergedFleet,
 ): Promise<PreparedRollback | RollbackRefusal> {
   const damage = damagedLogs(fleet.observedState, fleet.state.fleet.observedBranch).get(unit.id);
-  if (damage !== undefined) return { code: "paused", message: damage.detail, hint: damage.advice };
+  if (damage !== undefined) return { code: "record-damaged", message: damage.detail, hint: damage.advice };
   if (!unit.enforced)
     return { code: NOTHING_TO_ROLL_BACK, message: `${unit.id} is only observed`, hint: [{ do: "revert-commit" }] };
   const scope = inStage(role, asked.stage);

@@ -115,6 +115,8 @@ function describeActionEvent(rollout: string, event: RolloutEvent): string | nul
       return `${OPERATOR_ACTIONS[action].done} on all its nodes`;
     case "superseded":
       return `ended unfinished: ${event.by}`;
+    case "run-ended":
+      return `the run ended early (${event.reason}); repeat the command to continue`;
     default:
       return null;
   }

@@ -61,7 +61,7 @@ function describeNode(node: ActionNodeSummary, action: ActionName, isDryRun: boo
   const { done } = OPERATOR_ACTIONS[action];
   const what = stops.length === 0 ? "" : ` ${stops.join(", ")}`;
   if (isDryRun && !isNodeDone(node))
-    return `would ${action === "backup" ? "back up" : action}${what}${drains.length === 0 ? "" : `, drained for ${drains.map(unitOfOwner).join(", ")}`}`;
+    return `would ${OPERATOR_ACTIONS[action].verb}${what}${drains.length === 0 ? "" : `, drained for ${drains.map(unitOfOwner).join(", ")}`}`;
   const out = isDrained ? "; it stays out of service until a run finds it healthy" : "";
   switch (state) {
     case "done":

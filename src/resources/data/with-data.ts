@@ -55,7 +55,8 @@ export function withData<R extends ResourceSpec>(
     },
     agingFacts: (resource, facts) => {
       const set = resource.data && data.setOf(resource);
-      return set && resource.data ? backupFacts(set, resource.data.backup, facts) : [];
+      const own = type.agingFacts?.(resource, facts) ?? [];
+      return set && resource.data ? [...own, ...backupFacts(set, resource.data.backup, facts)] : own;
     },
   };
 }

@@ -44,7 +44,7 @@ function shownByAudit({ forge, forgeProblem }: KeepCommentPorts): NonNullable<Ke
     if (issues.value.some(({ body }) => body.split(/\r?\n/).includes(line))) return null;
     return {
       code: "keep-not-audited",
-      message: `the audit's issue does not offer to keep what ${item.host} has there now`,
+      message: `the current change on ${item.host} is not one that the audit issue offers to keep`,
       hint: "if it changed after the audit, comment /rollcall audit and read the issue again; files with secrets or trust are never offered",
     };
   };

@@ -52,7 +52,7 @@ export async function runRequestedCommand(
   const command = parseCommentCommand(`/rollcall ${instead}`);
   if (command?.kind !== "run" && command?.kind !== "rollback" && !isActionComment(command)) {
     const hint = "write apply, check or audit with a unit or nodes, or keep with a node and an item: apply web-01";
-    return refused({ code: "usage", message: `${JSON.stringify(instead)} is not to be run here`, hint }, EXIT.usage);
+    return refused({ code: "usage", message: `this workflow cannot run ${JSON.stringify(instead)}`, hint }, EXIT.usage);
   }
   const [number, comment] = answerTo?.split(" ").map(Number) ?? [];
   const origin = number === undefined || comment === undefined ? null : { number, comment };

@@ -128,7 +128,7 @@ async function refuseStartBeforeMerge(
   if (pull.value.state === "merged") return null;
   return {
     code: "not-merged",
-    message: `start releases main as it is, with ${nameChanges(rollback.span.changes)} and without this pull request`,
+    message: `start would deploy main, which includes ${nameChanges(rollback.span.changes)} but not this pull request`,
     hint: [{ do: "start", unit: rollback.unit, before: "merge it first; if the role is still held then, comment " }],
   };
 }

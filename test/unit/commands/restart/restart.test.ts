@@ -497,3 +497,22 @@ describe("an action with other rules than a restart", () => {
     expect(states(await shop.desk.restart(null, ["w1"], { action }))).toEqual(["w1 done"]);
   });
 });
+
+describe("the log", () => {
+  it("of an interrupted restart says that only the command continues it", async () => {
+    const { desk } = await Shop.applied();
+    desk.afterVisit = () => {
+      desk.isInterrupted = true;
+    };
+    await desk.restart("role:web");
+    expect((await desk.log("restart:web")).text).toMatch(/ended early.*repeat\s+the\s+command/s);
+  });
+
+  it("of the role refuses a restart if it is damaged, and is not taken for a pause", async () => {
+    const shop = await Shop.applied();
+    const path = [...shop.desk.refs.observed.files.keys()].find((one) => one.startsWith("rollouts/role/web/"));
+    await shop.desk.editObserved(path, "junk\n");
+    const { exit, document } = await shop.desk.restart("role:web");
+    expect([exit, document.error.code, shop.steps()]).toEqual([2, "record-damaged", ""]);
+  });
+});
