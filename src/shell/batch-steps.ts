@@ -1,4 +1,4 @@
-import { directoryOf } from "../kit/paths.ts";
+import { baseName, directoryOf } from "../kit/paths.ts";
 import type { NodeOperation, Step } from "../model/node/node-operation.ts";
 import { BATCH_FUNCTIONS } from "./functions/batch.ts";
 import { attributesNotCopied, FILE_FUNCTIONS } from "./functions/files.ts";
@@ -242,7 +242,7 @@ function recordsOf(operations: readonly Placed[]) {
 
 /** Returns a file's directory and its staging path, as shell words. */
 function placeOf(path: string, directory = quote(directoryOf(path))) {
-  return { directory, staged: `${directory}/"$rc_new"/${quote(path.slice(path.lastIndexOf("/") + 1))}` };
+  return { directory, staged: `${directory}/"$rc_new"/${quote(baseName(path))}` };
 }
 
 /** Groups items by the command that `begin` returns, and renders one call for each group. */

@@ -14,6 +14,7 @@ import {
 } from "node:fs";
 import { readdir, rm, rmdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import { baseName } from "../../kit/paths.ts";
 import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { DesiredEditor, FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -168,7 +169,7 @@ async function removeLeftovers(root: string): Promise<void> {
   for (const directory of DESIRED_DIRECTORIES) {
     const names = await readdir(join(root, directory), { recursive: true }).catch(() => []);
     for (const name of names) {
-      if (isStagingFile(name.slice(name.lastIndexOf("/") + 1))) await rm(join(root, directory, name), { force: true });
+      if (isStagingFile(baseName(name))) await rm(join(root, directory, name), { force: true });
     }
   }
 }

@@ -1,4 +1,5 @@
 import { findClosestName } from "../../desired/schema/nearest.ts";
+import { baseName } from "../../kit/paths.ts";
 import { formatCommand, type Hint, recommendCommand } from "../../model/next-step.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
@@ -47,12 +48,11 @@ function pagesNamed(path: string, pages: Pages): readonly string[] {
 }
 
 function nearPages(wanted: string, pages: Pages): readonly string[] {
-  const lastPart = (name: string): string => name.slice(name.lastIndexOf("/") + 1);
-  const parts = [lastPart(wanted), ...lastPart(wanted).split(/[- ]/)];
+  const parts = [baseName(wanted), ...baseName(wanted).split(/[- ]/)];
   return [...pages.keys()]
     .filter((name) => !name.startsWith("decisions/"))
     .filter((name) => {
-      const candidates = [lastPart(name), ...lastPart(name).split("-")];
+      const candidates = [baseName(name), ...baseName(name).split("-")];
       return parts.some((part) => part.length > 2 && findClosestName(part, candidates) !== undefined);
     });
 }

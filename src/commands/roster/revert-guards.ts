@@ -1,7 +1,7 @@
 import type { HoldCheck } from "../../desired/desired-state.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
-import { roleOfPath } from "../../desired/edit/revert-role.ts";
 import { changedPaths } from "../../desired/generation-fence.ts";
+import { roleOfFile } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { checkHold } from "../../engine/releases/check-hold.ts";
 import type { FleetHistory } from "../../engine/releases/fleet-history.ts";
@@ -129,7 +129,7 @@ function describeHeirs(
   edited: readonly string[],
 ): RevertRemark {
   const held = phrase`${code(unit)} stays held by the rollback of ${nameRoleChanges(changes)}`;
-  if (edited.some((path) => heirs.includes(unitOfOwner(roleOfPath(path) ?? ""))))
+  if (edited.some((path) => heirs.includes(unitOfOwner(roleOfFile(path) ?? ""))))
     return {
       text: phrase`${held}, because its resources have moved to ${list(heirs.map(code))}. The revert edits them there.`,
       advice: [{ do: "start", unit, before: "Merge it, and then use " }],

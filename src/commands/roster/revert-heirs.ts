@@ -1,8 +1,8 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import type { RangeFiles } from "../../desired/edit/revert-commit.ts";
-import { roleOfPath } from "../../desired/edit/revert-role.ts";
 import { changedPaths } from "../../desired/generation-fence.ts";
+import { roleOfFile } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { findChangedAssets, findTakenAssets } from "../../plan/releases/moved-resources.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
@@ -25,8 +25,8 @@ export function findSuccessions(
   now: DesiredFiles,
 ): readonly Succession[] {
   const paths = changedPaths(before, after);
-  const editedSince = new Set(changedPaths(whole, now).map(roleOfPath));
-  const roles = [...new Set(paths.flatMap((path) => roleOfPath(path) ?? []))].filter((role) => editedSince.has(role));
+  const editedSince = new Set(changedPaths(whole, now).map(roleOfFile));
+  const roles = [...new Set(paths.flatMap((path) => roleOfFile(path) ?? []))].filter((role) => editedSince.has(role));
   const [then, current] = roles.length === 0 ? [] : [loadDesired(whole).state, loadDesired(now).state];
   if (!then || !current) return [];
   const losses = roles.flatMap((role) => {

@@ -1,8 +1,7 @@
 import { executableBitOf, overlayWrites } from "../../desired/edit/overlay.ts";
 import type { RangeFiles } from "../../desired/edit/revert-commit.ts";
-import { roleOfPath } from "../../desired/edit/revert-role.ts";
 import { changedPaths } from "../../desired/generation-fence.ts";
-import { fileKind, roleFilesDirectory } from "../../desired/layout.ts";
+import { fileKind, roleFilesDirectory, roleOfFile } from "../../desired/layout.ts";
 import { decodeUtf8 } from "../../kit/text.ts";
 import { revertMovedLines } from "../../plan/releases/moved-lines.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
@@ -22,9 +21,9 @@ export function revertMovedFiles(
   const editedSince = changedPaths(whole, now);
   const writes = new Map<string, FileWrite>();
   for (const path of paths) {
-    const heirs = successions.find(({ role }) => role === roleOfPath(path))?.heirs ?? [];
+    const heirs = successions.find(({ role }) => role === roleOfFile(path))?.heirs ?? [];
     if (heirs.length === 0) return null;
-    const moved = editedSince.filter((one) => heirs.includes(roleOfPath(one) ?? ""));
+    const moved = editedSince.filter((one) => heirs.includes(roleOfFile(one) ?? ""));
     const own = revertMovedFile(path, { before, after }, overlayWrites(now, [...writes.values()]), { heirs, moved });
     if (own === null) return null;
     for (const write of own) writes.set(write.path, write);
@@ -49,7 +48,7 @@ function revertMovedFile(
   if (copy !== undefined && otherCopy === undefined) return [restored(copy)];
   const [heir, otherHeir] = heirs;
   if (changed === undefined && !isManifest && heir !== undefined && otherHeir === undefined) {
-    const target = roleFilesDirectory(heir) + path.slice(roleFilesDirectory(roleOfPath(path) ?? "").length);
+    const target = roleFilesDirectory(heir) + path.slice(roleFilesDirectory(roleOfFile(path) ?? "").length);
     return now.read(path) === undefined && now.read(target) === undefined ? [restored(target)] : null;
   }
   // Counters only rise, so a manifest's `version` is no part of the change.

@@ -1,9 +1,9 @@
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import { planCommitRevert, type RangeFiles, type RevertConflict } from "../../desired/edit/revert-commit.ts";
-import { restoredRole, roleOfPath } from "../../desired/edit/revert-role.ts";
+import { restoredRole } from "../../desired/edit/revert-role.ts";
 import { revertValues, valueOfKey } from "../../desired/edit/revert-values.ts";
 import { changedPaths } from "../../desired/generation-fence.ts";
-import { fileKind } from "../../desired/layout.ts";
+import { fileKind, roleOfFile } from "../../desired/layout.ts";
 import { unitId } from "../../model/unit.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -50,7 +50,7 @@ export async function revertRange(
   const plain = await revertInPlace(history, now, range, null);
   const conflicts = plain !== null && "conflicts" in plain ? plain.conflicts.map(({ path }) => path) : [];
   const gone = rolesIn(after).filter((role) => rolesIn(before).includes(role) && !rolesIn(now).includes(role));
-  const isGone = (path: string): boolean => gone.includes(roleOfPath(path) ?? "");
+  const isGone = (path: string): boolean => gone.includes(roleOfFile(path) ?? "");
   const successions = findSuccessions(range, now);
   const plainWrites = plain !== null && "writes" in plain ? plain.writes : null;
   // Lines can merge cleanly in a role that no longer has their resource.
@@ -58,16 +58,16 @@ export async function revertRange(
   const displaced = changedPaths(before, after).filter(
     (path) =>
       isGone(path) ||
-      missed.some(({ role }) => role === roleOfPath(path)) ||
-      (roleOfPath(path) !== null && conflicts.includes(path)),
+      missed.some(({ role }) => role === roleOfFile(path)) ||
+      (roleOfFile(path) !== null && conflicts.includes(path)),
   );
   if (displaced.length === 0 && conflicts.length === 0) return plain;
-  const concerned = successions.filter(({ role }) => displaced.some((path) => roleOfPath(path) === role));
+  const concerned = successions.filter(({ role }) => displaced.some((path) => roleOfFile(path) === role));
   const inHeirs = await revertInHeirs(history, now, range, returnTo, { displaced, successions: concerned });
   if (inHeirs !== null) return inHeirs;
   // Restoring a role that has lost its nodes or the changed resources would only look like a revert.
   const lost = displaced.flatMap((path) => {
-    const succession = concerned.find(({ role, moved }) => role === roleOfPath(path) && moved.length > 0);
+    const succession = concerned.find(({ role, moved }) => role === roleOfFile(path) && moved.length > 0);
     if (isGone(path)) return { path, why: "its role has been renamed or removed since" };
     if (succession === undefined) return [];
     const units = succession.heirs.map((heir) => unitId("role", heir)).join(", ");
@@ -87,7 +87,7 @@ async function revertInHeirs(
 ): Promise<RevertResult> {
   const moved = revertMovedFiles(displaced, range, now, successions) ?? [];
   const heirs = [...new Set(successions.flatMap((one) => one.heirs))]
-    .filter((heir) => moved.some(({ path }) => roleOfPath(path) === heir))
+    .filter((heir) => moved.some(({ path }) => roleOfFile(path) === heir))
     .map((heir) => unitId("role", heir));
   if (heirs.length === 0) return null;
   const isInPlace = (path: string): boolean => !displaced.includes(path);
@@ -126,10 +126,10 @@ async function revertInPlace(
   }
   const clean = [...writes, ...merged];
   if (clashes.length === 0) return { writes: clean, overwritten };
-  const roles = clashes.flatMap(({ path }) => roleOfPath(path) ?? []);
+  const roles = clashes.flatMap(({ path }) => roleOfFile(path) ?? []);
   if (returnTo === null || roles.length < clashes.length) return { conflicts: clashes };
   const names = [...new Set(roles)];
-  const rest = clean.filter(({ path }) => !names.includes(roleOfPath(path) ?? ""));
+  const rest = clean.filter(({ path }) => !names.includes(roleOfFile(path) ?? ""));
   return {
     writes: [...rest, ...names.flatMap((name) => restoredRole(name, before, now))],
     returning: { units: names.map((name) => unitId("role", name)), commit: returnTo },

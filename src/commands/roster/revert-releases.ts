@@ -1,9 +1,8 @@
 import { overlayWrites } from "../../desired/edit/overlay.ts";
 import type { RangeFiles } from "../../desired/edit/revert-commit.ts";
-import { roleOfPath } from "../../desired/edit/revert-role.ts";
 import { changedVariables, revertValues } from "../../desired/edit/revert-values.ts";
 import { changedPaths } from "../../desired/generation-fence.ts";
-import { fileKind } from "../../desired/layout.ts";
+import { fileKind, roleOfFile } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { unreadableVersion } from "../../engine/rollback/rollback-request.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -45,7 +44,7 @@ export async function withReleasesUndone(
     for (const commit of releases.toReversed()) {
       const [before, after] = [await repository.at(target), await repository.at(commit)];
       if (before === undefined || after === undefined) throw unreadableVersion(unit, before ? commit : target);
-      const isOwn = (path: string): boolean => roleOfPath(path) === ownerOf(unit);
+      const isOwn = (path: string): boolean => roleOfFile(path) === ownerOf(unit);
       const rest = withoutUndoneFiles({ before, after }, undone);
       const own = { before: onlyPaths(before, isOwn), after: onlyPaths(rest, isOwn), whole: after };
       undone = after;

@@ -2,7 +2,7 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft, readRoleEntry } from "../draft.ts";
 import { changedPaths } from "../generation-fence.ts";
-import { fileKind, roleManifestPath } from "../layout.ts";
+import { roleManifestPath, roleOfFile } from "../layout.ts";
 import { withRestoredRecords } from "../vendor/vendor-edits.ts";
 import { changedNodeText } from "./edit-node.ts";
 import { executableBitOf, overlayWrites } from "./overlay.ts";
@@ -71,12 +71,5 @@ export function findDeletedRoles(name: string, then: DesiredFiles, now: DesiredF
 }
 
 function isOf(path: string, name: string): boolean {
-  return roleOfPath(path) === name;
-}
-
-/** Returns the role whose manifest or file this is, or null for any other path. */
-export function roleOfPath(path: string): string | null {
-  const file = fileKind(path);
-  if (file.kind === "role") return file.name;
-  return file.kind === "role-file" ? file.role : null;
+  return roleOfFile(path) === name;
 }

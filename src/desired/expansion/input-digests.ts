@@ -5,7 +5,7 @@ import { addToGroup } from "../../kit/group-by.ts";
 import { contentText } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { fileDigest } from "../executable-bits.ts";
-import { FLEET_FILE, fileKind } from "../layout.ts";
+import { FLEET_FILE, roleOfFile } from "../layout.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
 
 const digests = new WeakMap<DesiredFiles, ReadonlyMap<string, string>>();
@@ -20,19 +20,12 @@ export function roleInputDigests(files: DesiredFiles): ReadonlyMap<string, strin
     const own = new Map<string, string[]>();
     for (const path of files.paths.filter((one) => !one.startsWith("parcels/"))) {
       const role = roleOfFile(path);
-      if (role === undefined) shared.push(entryOf(path, files));
+      if (role === null) shared.push(entryOf(path, files));
       else addToGroup(own, role, entryOf(path, files));
     }
     const common = sha256Hex(JSON.stringify([shared, [...own.keys()]]));
     return new Map([...own].map(([role, entries]) => [role, sha256Hex(JSON.stringify([common, entries]))]));
   });
-}
-
-/** Returns the role whose manifest or shipped file has this path. */
-export function roleOfFile(path: string): string | undefined {
-  const file = fileKind(path);
-  if (file.kind === "role") return file.name;
-  return file.kind === "role-file" ? file.role : undefined;
 }
 
 function entryOf(path: string, files: DesiredFiles): string {

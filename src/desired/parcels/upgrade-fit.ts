@@ -1,4 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { baseName } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
@@ -61,7 +62,7 @@ export function checkUpgradeAgainstFleet(entry: DraftEntry<Parcel>, draft: Fleet
 
 function program({ program: name }: Upgrade, profile: Profile): ProblemText[] {
   const target = upgradeTargetOf(profile);
-  const own = target.slice(target.lastIndexOf("/") + 1);
+  const own = baseName(target);
   if (own === name) return [];
   const message = `binary_name is ${name}, but the profile ${profile.profile} runs ${target}`;
   return [{ code: "unknown-program", message, hint: `Set \`binary_name: ${own}\`, or specify another profile.` }];

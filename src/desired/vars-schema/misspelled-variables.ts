@@ -2,8 +2,8 @@ import { cached } from "../../kit/cached.ts";
 import { contentText } from "../../model/text-content.ts";
 import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import type { FleetDraft } from "../draft.ts";
-import { roleOfFile } from "../expansion/input-digests.ts";
 import type { VariableLayer } from "../expansion/scope.ts";
+import { roleOfFile } from "../layout.ts";
 import { problemAt } from "../problem-at.ts";
 import type { ValidationRule } from "../rules/rule.ts";
 import { findClosestName } from "../schema/nearest.ts";
@@ -40,7 +40,7 @@ export const checkMisspelledVariables: ValidationRule = (draft) => {
 /** Searching the text also finds uses behind a false condition, and in roles that no node has or that a plan skips. */
 function mentionedNames({ files }: FleetDraft, layers: readonly VariableLayer[]): ReadonlySet<string> {
   const roleTexts = files.paths.flatMap((path) => {
-    const content = roleOfFile(path) === undefined ? undefined : files.read(path);
+    const content = roleOfFile(path) === null ? undefined : files.read(path);
     return content === undefined || content.size > MAX_TEMPLATE_OUTPUT ? [] : contentText(content);
   });
   const values = layers.map(({ value }) => JSON.stringify(Object.values(value.vars)).replace(/\\./g, " "));

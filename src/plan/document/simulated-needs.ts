@@ -1,5 +1,5 @@
 import { addToGroup } from "../../kit/group-by.ts";
-import { directoryOf } from "../../kit/paths.ts";
+import { baseName, directoryOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { SimulatedPackage, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
@@ -201,7 +201,7 @@ interface UnitSources {
  */
 function unitSources(before: readonly Declarations[], after: readonly Declarations[]): UnitSources {
   const filesOf = (roles: readonly Declarations[]) =>
-    new Set(roles.flatMap((role) => role.resources.map(pathOf)).map(lastPart));
+    new Set(roles.flatMap((role) => role.resources.map(pathOf)).map(baseName));
   // A unit that was applied without a declared unit file must have had one already.
   const [proved, all] = [filesOf(before), filesOf([...before, ...after])];
   const packages = new Map<string, UnitName[]>();
@@ -259,10 +259,6 @@ function isText(value: string | undefined): value is string {
 /** Returns false for a numeric id, which needs no account. */
 function isName(account: string): boolean {
   return !/^\d+$/.test(account);
-}
-
-function lastPart(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
 }
 
 function sorted(values: readonly string[]): string[] {

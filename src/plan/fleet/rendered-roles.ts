@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { roleInputDigests, roleOfFile } from "../../desired/expansion/input-digests.ts";
+import { roleInputDigests } from "../../desired/expansion/input-digests.ts";
+import { roleOfFile } from "../../desired/layout.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { RenderedRoles } from "../../model/observed/rendered-roles.ts";
@@ -32,6 +33,6 @@ export function resultsDigest(digests: ReadonlyMap<string, string>): string {
 
 /** Rendering a role may cause a warning in the file that defines a variable. */
 export function rosterWarningsDigest(warnings: readonly Diagnostic[]): string {
-  const located = warnings.filter(({ file }) => roleOfFile(file) === undefined && !file.startsWith("parcels/"));
+  const located = warnings.filter(({ file }) => roleOfFile(file) === null && !file.startsWith("parcels/"));
   return sha256Hex(JSON.stringify(located.map(({ code, file, line, message }) => [code, file, line, message])));
 }

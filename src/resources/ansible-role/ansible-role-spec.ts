@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { baseName } from "../../kit/paths.ts";
 import { duration } from "../../model/scalar.ts";
 import { commonKeys, sourcePath } from "../common-keys.ts";
 import type { ResourceSpec } from "../contract.ts";
@@ -103,7 +104,7 @@ export const ansibleRoleSchema = z
     { path: ["secret_files"], message: "must not name a file outside project_dir" },
   )
   .transform((written): AnsibleRoleSpec => {
-    const name = lastName(written.source);
+    const name = baseName(written.source);
     return { ...written, name, id: written.id ?? `ansible_role:${name}` };
   });
 
@@ -126,10 +127,6 @@ export interface AnsibleRoleSpec extends ResourceSpec {
   readonly sha256?: string;
   /** The name of its directory on a node, which packing adds. */
   readonly directory?: string;
-}
-
-export function lastName(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
 }
 
 /** Returns the directories that lead from `project_dir` to `playbook_dir`. */

@@ -1,11 +1,12 @@
 import { cached } from "../../kit/cached.ts";
 import { sha256Hex } from "../../kit/digest.ts";
+import { baseName } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
 import { containsSecret, filterMark } from "../../templates/jinja/secret-marks.ts";
 import type { PackedResource, ShippedFiles } from "../capabilities.ts";
 import { textOf } from "./analyze-role.ts";
-import { type AnsibleRoleSpec, type InventoryNode, lastName, playbookPath } from "./ansible-role-spec.ts";
+import { type AnsibleRoleSpec, type InventoryNode, playbookPath } from "./ansible-role-spec.ts";
 
 // A role travels as one text, its listing, in which every line starts with the name of its file. A diff of two listings
 // therefore says where each change is. Digests cover the listing, so its form is a stored format.
@@ -95,7 +96,7 @@ function packFiles(spec: AnsibleRoleSpec, read: (source: string) => ShippedFiles
   const files = [
     ...[spec.source, ...(spec.dependencies ?? [])].flatMap((source) =>
       under(
-        lastName(source),
+        baseName(source),
         read(source).filter(({ name }) => isRoleFile(name)),
       ),
     ),

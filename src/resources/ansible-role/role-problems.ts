@@ -1,7 +1,8 @@
+import { baseName } from "../../kit/paths.ts";
 import type { DeclaredResource, ResourceProblem } from "../contract.ts";
 import { resourceError } from "../paths/path-problems.ts";
 import { analyzeRole, type Consents, expressionsInValue, lookupsIn } from "./analyze-role.ts";
-import { type AnsibleRoleSpec, lastName } from "./ansible-role-spec.ts";
+import type { AnsibleRoleSpec } from "./ansible-role-spec.ts";
 import { lostPasswordFiles } from "./lost-passwords.ts";
 import { isOversized, readSettings } from "./pack-role.ts";
 import { mapOrEmpty } from "./role-tasks.ts";
@@ -63,7 +64,7 @@ function dependencyProblems(
   { source, dependencies = [] }: AnsibleRoleSpec,
   used: readonly string[],
 ): readonly ResourceProblem[] {
-  const shipped = [source, ...dependencies].map(lastName);
+  const shipped = [source, ...dependencies].map(baseName);
   const repeated = shipped.find((name, index) => shipped.indexOf(name) !== index);
   if (repeated !== undefined)
     return [resourceError("invalid-value", "dependencies", `two roles are named ${repeated}`, "list each role once")];

@@ -1,3 +1,4 @@
+import { baseName } from "../../kit/paths.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { ResourceProblem } from "../contract.ts";
 
@@ -15,7 +16,7 @@ interface RemovablePath {
  */
 export function pathProblems(path: string): readonly ResourceProblem[] {
   const inside = (directory: string): boolean => path === directory || path.startsWith(`${directory}/`);
-  const name = path.slice(path.lastIndexOf("/") + 1);
+  const name = baseName(path);
   if (path === "/") return [resourceError("not-ours", "path", "/ is the whole machine", "name a path below it")];
   if (KERNEL_DIRECTORIES.some(inside)) {
     const hint =

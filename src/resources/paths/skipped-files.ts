@@ -1,4 +1,4 @@
-import { directoryOf } from "../../kit/paths.ts";
+import { baseName, directoryOf } from "../../kit/paths.ts";
 import { type FileContent, MAX_INLINE_BYTES } from "../../model/file-content.ts";
 import type { ResourceProblem } from "../contract.ts";
 import type { PathWrite } from "../path-write.ts";
@@ -27,7 +27,7 @@ export function skippedFileProblems(
     const directory = directoryOf(write.path);
     const dropIn = DROP_IN_DIRECTORIES.find((one) => one.directory.test(directory));
     if (dropIn === undefined || !isMeantToBeRead(write)) return [];
-    const badName = findUnmet("path", dropIn.name ? [dropIn.name] : [], nameOf(write.path));
+    const badName = findUnmet("path", dropIn.name ? [dropIn.name] : [], baseName(write.path));
     if (badName.length > 0 && roleWrites().some((other) => refersTo(other, write.path))) return [];
     const unmet = [...badName, ...unmetPermissions(dropIn, write), ...(hasSecret ? [] : unmetContent(dropIn, write))];
     return unmet.map(({ key, rule, hint }) => ({
@@ -42,7 +42,7 @@ export function skippedFileProblems(
 
 /** An empty file and a change of attributes alone are the usual ways to turn off what a package ships. */
 function isMeantToBeRead({ path, effect }: PathWrite): boolean {
-  if (SKIPPED_ON_PURPOSE.test(nameOf(path))) return false;
+  if (SKIPPED_ON_PURPOSE.test(baseName(path))) return false;
   if (effect.kind === "content") return effect.content.size > 0;
   return effect.kind === "lines" || effect.kind === "link" || (effect.kind === "fetched" && !effect.isTree);
 }
@@ -68,7 +68,7 @@ function unmetContent({ content = [] }: DropInDirectory, { effect }: PathWrite):
 /** Returns whether another file names the path, as in `include conf.d/tls.inc`. */
 function refersTo({ path: own, effect }: PathWrite, path: string): boolean {
   if (own === path) return false;
-  const ending = `${nameOf(directoryOf(path))}/${nameOf(path)}`;
+  const ending = `${baseName(directoryOf(path))}/${baseName(path)}`;
   if (effect.kind === "lines") return effect.lines.some((line) => line.includes(ending));
   return effect.kind === "content" && textOf(effect.content)?.includes(ending) === true;
 }
@@ -79,8 +79,4 @@ function textOf(content: FileContent): string | null {
 
 function isRoot(account = "root"): boolean {
   return account === "root" || account === "0";
-}
-
-function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
 }

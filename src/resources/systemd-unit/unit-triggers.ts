@@ -1,4 +1,5 @@
 import { cached } from "../../kit/cached.ts";
+import { baseName } from "../../kit/paths.ts";
 import type { UnitFact } from "../../model/node/node-facts.ts";
 import { quadletAt } from "../../model/node/quadlet.ts";
 import type { CompareContext, DeclaredResource, RestartTrigger } from "../contract.ts";
@@ -85,10 +86,10 @@ export function isOwnUnitFile(path: string, unit: TriggeredUnit, fact: UnitFact 
     return isNamed || path === fact?.sourcePath;
   }
   const directory = path.slice(0, path.lastIndexOf("/"));
-  const file = path.slice(path.lastIndexOf("/") + 1);
+  const file = baseName(path);
   if (isUnitDirectory(directory, unit)) return fileNames(unit.name).includes(file);
   const above = directory.slice(0, directory.lastIndexOf("/"));
-  const dropIns = directory.slice(directory.lastIndexOf("/") + 1);
+  const dropIns = baseName(directory);
   return file.endsWith(".conf") && isUnitDirectory(above, unit) && dropInDirectories(unit.name).includes(dropIns);
 }
 

@@ -1,5 +1,5 @@
 import { cached } from "../../kit/cached.ts";
-import { directoryOf } from "../../kit/paths.ts";
+import { baseName, directoryOf } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 
 /** An immutable description of a file, directory, link or special file in a simulated file tree. */
@@ -73,7 +73,7 @@ export class FileTree {
     if (path === "/") return { kind: "place", path, directory: "/" };
     const directory = this.#realDirectory(directoryOf(path), 0);
     if (directory === null) return { kind: "no-folder" };
-    return { kind: "place", path: below(directory, lastPathComponent(path)), directory };
+    return { kind: "place", path: below(directory, baseName(path)), directory };
   }
 
   /** Stores an entry at a real path, as returned by `place`. */
@@ -88,7 +88,7 @@ export class FileTree {
   remove(real: string): void {
     this.#links.delete(real);
     this.#entries.delete(real);
-    this.#names?.get(directoryOf(real))?.delete(lastPathComponent(real));
+    this.#names?.get(directoryOf(real))?.delete(baseName(real));
   }
 
   /** Returns the real paths of all symbolic links. */
@@ -145,7 +145,7 @@ export class FileTree {
       return depth > MAX_LINKS ? null : this.#realDirectory(linkTarget(path, entry.target), depth + 1);
     if (entry !== undefined || !this.#passesLink(path)) return null;
     const parent = this.#realDirectory(directoryOf(path), depth + 1);
-    return parent === null ? null : this.#realDirectory(below(parent, lastPathComponent(path)), depth + 1);
+    return parent === null ? null : this.#realDirectory(below(parent, baseName(path)), depth + 1);
   }
 }
 
@@ -159,12 +159,8 @@ export function linkTarget(path: string, target: string): string {
   return `/${parts.join("/")}`;
 }
 
-export function lastPathComponent(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
-}
-
 function addName(names: Map<string, Set<string>>, path: string): void {
-  if (path !== "/") cached(names, directoryOf(path), () => new Set<string>()).add(lastPathComponent(path));
+  if (path !== "/") cached(names, directoryOf(path), () => new Set<string>()).add(baseName(path));
 }
 
 function below(directory: string, name: string): string {

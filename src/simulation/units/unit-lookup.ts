@@ -1,8 +1,8 @@
-import { directoryOf } from "../../kit/paths.ts";
+import { baseName, directoryOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { quadletAt } from "../../model/node/quadlet.ts";
 import { contentText } from "../../model/text-content.ts";
-import { type FileEntry, lastPathComponent, linkTarget } from "../files/file-tree.ts";
+import { type FileEntry, linkTarget } from "../files/file-tree.ts";
 import type { LoadedUnit, MemoryNode } from "../memory-node.ts";
 import { parseUnitFile, type UnitDefinition } from "./unit-file.ts";
 
@@ -105,8 +105,8 @@ export function linksTo(node: MemoryNode, root: string, id: string): string[] {
     if (!path.startsWith(`${root}/`)) return false;
     if (isDependencyLink(path, id)) return true;
     const entry = node.files.get(path);
-    const alias = directoryOf(path) === root && lastPathComponent(path) !== id;
-    return alias && entry?.type === "link" && lastPathComponent(entry.target) === id;
+    const alias = directoryOf(path) === root && baseName(path) !== id;
+    return alias && entry?.type === "link" && baseName(entry.target) === id;
   });
 }
 
@@ -120,7 +120,7 @@ export function isReferenced(node: MemoryNode, { name, user }: UnitName): boolea
 export function wantedUnits(node: MemoryNode, user: string | null): string[] {
   const roots = user === null ? [linkRoot(node, user), RUNTIME_ROOT] : [linkRoot(node, user)];
   const links = [...node.files.links()].filter((path) => roots.some((root) => path.startsWith(`${root}/`)));
-  return links.filter((path) => isDependencyLink(path, lastPathComponent(path))).map(lastPathComponent);
+  return links.filter((path) => isDependencyLink(path, baseName(path))).map(baseName);
 }
 
 /** Returns whether a path has the form `….wants/NAME` or `….requires/NAME`. */
@@ -144,7 +144,7 @@ function find(node: MemoryNode, directories: readonly string[], name: string, vi
   const entry = path === undefined ? undefined : node.files.get(path);
   if (path === undefined || entry === undefined) return { kind: "not-found", id: name };
   const target = entry.type === "link" ? linkTarget(path, entry.target) : path;
-  const [own, fileName] = [lastPathComponent(target), lastPathComponent(path)];
+  const [own, fileName] = [baseName(target), baseName(path)];
   const isAlias = own !== fileName && directories.some((directory) => target === `${directory}/${own}`);
   if (isAlias && !viaAlias) return find(node, directories, own, true);
   const file = node.files.follow(path);

@@ -1,4 +1,5 @@
 import { cached } from "../../../kit/cached.ts";
+import { baseName } from "../../../kit/paths.ts";
 import { textContent } from "../../../model/text-content.ts";
 import { hasVaultText } from "../../../resources/ansible-role/analyze-role.ts";
 import { isRoleFile, MAX_ROLE_BYTES } from "../../../resources/ansible-role/pack-role.ts";
@@ -7,7 +8,6 @@ import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/v
 import { tryTranslate, Untranslatable, untranslatable } from "../playbooks/findings.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
-import { baseName } from "../playbooks/values.ts";
 import { withoutEntries } from "./suspected-values.ts";
 import { type CopiedFile, copyCheckedYaml, copyFile } from "./withheld-secrets.ts";
 

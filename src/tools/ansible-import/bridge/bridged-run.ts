@@ -1,3 +1,4 @@
+import { baseName } from "../../../kit/paths.ts";
 import {
   analyzeRole,
   expressionsInValue,
@@ -12,7 +13,7 @@ import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/v
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { type RoleUse, resolveRoleDependencies } from "../playbooks/plays.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
-import { ansibleList, ansibleMap, baseName, parentDirectoryOf } from "../playbooks/values.ts";
+import { ansibleList, ansibleMap, parentDirectoryOf } from "../playbooks/values.ts";
 import { findSuspectedSecretLine } from "../suspected-secrets.ts";
 import { type CopiedRole, cannotBridge, copyRole, generatedYamlFile } from "./bridged-files.ts";
 import { computedReferences } from "./computed-references.ts";

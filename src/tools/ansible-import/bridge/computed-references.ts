@@ -1,10 +1,10 @@
+import { baseName } from "../../../kit/paths.ts";
 import { expressionsInValue } from "../../../resources/ansible-role/analyze-role.ts";
 import { isList, isMap, type TemplateValue } from "../../../templates/jinja/value.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import { splitAtOutputTags, wholeExpression } from "../playbooks/jinja-tags.ts";
 import type { PlayStep } from "../playbooks/steps.ts";
 import { loopVariableOf } from "../playbooks/task.ts";
-import { baseName } from "../playbooks/values.ts";
 import { argumentReferences, type FileReference, loopReferences, referencesInText } from "./file-references.ts";
 import type { RoleOccurrence } from "./role-occurrence.ts";
 import { possibleValuesOf } from "./section-variables.ts";

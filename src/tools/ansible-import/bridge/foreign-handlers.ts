@@ -1,10 +1,11 @@
+import { baseName } from "../../../kit/paths.ts";
 import { expressionsInValue, roleTasks } from "../../../resources/ansible-role/analyze-role.ts";
 import type { ShippedFiles } from "../../../resources/capabilities.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import type { FleetVariables } from "../playbooks/fleet-variables.ts";
 import type { PlayStep } from "../playbooks/steps.ts";
 import type { AnsibleVariableLayers } from "../playbooks/task-scope.ts";
-import { ansibleList, ansibleMap, baseName, isSameJson } from "../playbooks/values.ts";
+import { ansibleList, ansibleMap, isSameJson } from "../playbooks/values.ts";
 import { cannotBridge } from "./bridged-files.ts";
 import { argumentReferences } from "./file-references.ts";
 import type { RoleOccurrence } from "./role-occurrence.ts";

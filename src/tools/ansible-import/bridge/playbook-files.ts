@@ -1,7 +1,8 @@
+import { baseName } from "../../../kit/paths.ts";
 import { analyzeRole, roleTasks } from "../../../resources/ansible-role/analyze-role.ts";
 import type { ShippedFiles } from "../../../resources/capabilities.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
-import { baseName, containsJinja, parentDirectoryOf } from "../playbooks/values.ts";
+import { containsJinja, parentDirectoryOf } from "../playbooks/values.ts";
 import { cannotBridge } from "./bridged-files.ts";
 import { type FileReference, referencesIn } from "./file-references.ts";
 import { type CopiedFile, copyFile } from "./withheld-secrets.ts";

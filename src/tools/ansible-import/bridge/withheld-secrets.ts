@@ -1,3 +1,4 @@
+import { baseName } from "../../../kit/paths.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
 import { MAX_SECRET_BYTES } from "../../../model/secret/secret.ts";
 import { isSecretName } from "../../../model/secret/secret-names.ts";
@@ -10,7 +11,7 @@ import { untranslatable } from "../playbooks/findings.ts";
 import { findJinjaTags } from "../playbooks/jinja-tags.ts";
 import { yamlText } from "../playbooks/manifest-text.ts";
 import type { AnsibleProject } from "../playbooks/project.ts";
-import { ansibleList, ansibleMap, baseName } from "../playbooks/values.ts";
+import { ansibleList, ansibleMap } from "../playbooks/values.ts";
 import { findSuspectedSecretLine } from "../suspected-secrets.ts";
 import { hasSuspectedTask, hasSuspectedValue, withoutSecretLikeComments } from "./suspected-values.ts";
 

@@ -1,3 +1,4 @@
+import { baseName } from "../../../kit/paths.ts";
 import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
@@ -5,7 +6,7 @@ import { isEncrypted } from "../inventory/inventory.ts";
 import { findSuspectedSecretLine } from "../suspected-secrets.ts";
 import { findJinjaTags, type PlacedToken, splitAtOutputTags, wholeExpression } from "./jinja-tags.ts";
 import type { AnsibleProject } from "./project.ts";
-import { baseName, containsJinja, toJinjaExpression } from "./values.ts";
+import { containsJinja, toJinjaExpression } from "./values.ts";
 
 /** What a lookup needs from the task that contains it. */
 export interface LookupScope {

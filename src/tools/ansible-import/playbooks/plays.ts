@@ -1,3 +1,4 @@
+import { baseName } from "../../../kit/paths.ts";
 import { Template } from "../../../templates/jinja/template.ts";
 import { TemplateError } from "../../../templates/jinja/template-error.ts";
 import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
@@ -11,7 +12,6 @@ import { variableNamesIn } from "./rewrite-names.ts";
 import {
   ansibleList,
   ansibleMap,
-  baseName,
   containsJinja,
   escapePattern,
   isAnsibleTrue,

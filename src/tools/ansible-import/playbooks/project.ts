@@ -1,4 +1,5 @@
 import { cached } from "../../../kit/cached.ts";
+import { baseName } from "../../../kit/paths.ts";
 import type { AnsibleSource } from "../../../ports/ansible-source.ts";
 import type { TemplateValue, TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { ansibleYamlValue, parseAnsibleYaml } from "../inventory/ansible-yaml.ts";
@@ -9,7 +10,7 @@ import { type ImportNote, type SourcePlace, type TranslationObstacle, untranslat
 import { splitAtOutputTags } from "./jinja-tags.ts";
 import { SecretNames } from "./secrets.ts";
 import type { FleetSystems } from "./systems.ts";
-import { ansibleMap, baseName, containsJinja, escapePattern, parentDirectoryOf } from "./values.ts";
+import { ansibleMap, containsJinja, escapePattern, parentDirectoryOf } from "./values.ts";
 
 export interface FoundFile {
   /** The file's name as a task would refer to it. */

@@ -1,11 +1,12 @@
 import { cached } from "../../../kit/cached.ts";
+import { baseName } from "../../../kit/paths.ts";
 import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { VAULTED_VALUE } from "../inventory/inventory.ts";
 import { isSuspectedSecret } from "../suspected-secrets.ts";
 import type { SecretReport } from "./findings.ts";
 import type { AnsibleTask } from "./task.ts";
-import { availableName, baseName, isAnsibleTrue } from "./values.ts";
+import { availableName, isAnsibleTrue } from "./values.ts";
 
 const SECRET_LOOKUP =
   /^\s*\{\{\s*lookup\(\s*["'][\w.]*(password|passwordstore|ssm|secret|vault|onepassword|bitwarden)["']/;

@@ -1,3 +1,4 @@
+import { baseName } from "../../../kit/paths.ts";
 import { decodeUtf8 } from "../../../kit/text.ts";
 import { isSecretName } from "../../../model/secret/secret-names.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
@@ -6,7 +7,7 @@ import { untranslatable } from "./findings.ts";
 import type { AnsibleProject, FoundFile } from "./project.ts";
 import { templateLocalNames } from "./rewrite-names.ts";
 import type { TaskScope } from "./task-scope.ts";
-import { availableName, baseName, containsJinja, isSameJson, parentDirectoryOf } from "./values.ts";
+import { availableName, containsJinja, isSameJson, parentDirectoryOf } from "./values.ts";
 
 /** A translated template, or a file of the project that is copied as it is. */
 export type ShippedSource = { readonly text: string } | { readonly path: string };

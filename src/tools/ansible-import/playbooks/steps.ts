@@ -1,3 +1,4 @@
+import { baseName } from "../../../kit/paths.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { conditionsOf } from "./conditions.ts";
 import { type SourcePlace, tryTranslate, Untranslatable, untranslatable } from "./findings.ts";
@@ -16,7 +17,7 @@ import {
 import type { AnsibleProject } from "./project.ts";
 import { type AnsibleTask, loopKeyOf, loopOf, loopVariableOf, readTask, taskKeywords } from "./task.ts";
 import { type AnsibleVariableLayers, NO_VARIABLES, type TaskCondition } from "./task-scope.ts";
-import { ansibleList, ansibleMap, baseName, containsJinja, isAnsibleTrue, mapAnsibleTexts } from "./values.ts";
+import { ansibleList, ansibleMap, containsJinja, isAnsibleTrue, mapAnsibleTexts } from "./values.ts";
 
 /** What a task inherits from its play, role, includes and blocks. */
 interface Inherited {

@@ -1,3 +1,4 @@
+import { baseName } from "../../../kit/paths.ts";
 import { isList, isMap, mapValues, type TemplateValue, type TemplateValueMap } from "../../../templates/jinja/value.ts";
 import { VAULTED_VALUE } from "../inventory/inventory.ts";
 import type { EarlierTasks } from "./earlier-tasks.ts";
@@ -16,7 +17,6 @@ import { readsLoopItem, type ScopeContext, TaskScope } from "./task-scope.ts";
 import {
   ansibleList,
   ansibleMap,
-  baseName,
   containsJinja,
   isAnsibleTrue,
   isSameJson,

@@ -1,3 +1,4 @@
+import { baseName } from "../../../kit/paths.ts";
 import { secretFormReason } from "../../../model/secret/secret-in-text.ts";
 import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { findPasswords, type Reading } from "./find-passwords.ts";
@@ -29,7 +30,7 @@ const SEPARATED_SETTINGS = [
 
 /** Returns where a file seems to hold a secret, or null. */
 export function findSecretInFile(path: string, text: string): string | null {
-  const name = path.slice(path.lastIndexOf("/") + 1);
+  const name = baseName(path);
   const lines = text.replace(PUBLIC_BLOCK, (block) => block.replace(/./g, "")).split(/(?<!\\\r?)\n/);
   const kind = PROGRAM.test(name) ? "program" : DOCUMENT.test(name) ? "prose" : "settings";
   let number = 1;

@@ -1,8 +1,9 @@
+import { baseName } from "../../../../kit/paths.ts";
 import { isMap, type TemplateValue } from "../../../../templates/jinja/value.ts";
 import { STANDARD_DIRECTORY } from "../earlier-tasks.ts";
 import { untranslatable } from "../findings.ts";
 import { isParsedByAnsible, mayBeCollection, mayBeJsonText } from "../parsed-text.ts";
-import { baseName, containsJinja, isSameJson, parentDirectoryOf, toJinjaExpression } from "../values.ts";
+import { containsJinja, isSameJson, parentDirectoryOf, toJinjaExpression } from "../values.ts";
 import {
   guardedCommandResource,
   type ImportedResourceFields,

@@ -1,13 +1,7 @@
+import { baseName } from "../../../../kit/paths.ts";
 import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import {
-  ansibleList,
-  baseName,
-  containsJinja,
-  parentDirectoryOf,
-  toJinjaExpression,
-  withJinjaFilters,
-} from "../values.ts";
+import { ansibleList, containsJinja, parentDirectoryOf, toJinjaExpression, withJinjaFilters } from "../values.ts";
 import {
   guardedCommandResource,
   type ImportedResourceFields,

@@ -1,9 +1,10 @@
+import { baseName } from "../../../../kit/paths.ts";
 import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { tryTranslate, Untranslatable, untranslatable } from "../findings.ts";
 import type { ImportedResourceFields } from "../modules/module.ts";
 import type { ShippedSource } from "../shipped-files.ts";
 import { addCaveat, type RoleContext, type TaskTranslation } from "../translate-step.ts";
-import { ansibleList, availableName, baseName, containsJinja, slugify, withJinjaFilters } from "../values.ts";
+import { ansibleList, availableName, containsJinja, slugify, withJinjaFilters } from "../values.ts";
 import { definitionFile } from "./definition-file.ts";
 import { envVariables } from "./env-variables.ts";
 import { comparablePath, findProjectFiles, type ProjectFile } from "./project-files.ts";
