@@ -60,7 +60,7 @@ const schema = z
     undo: shellCommandSchema
       .optional()
       .describe(
-        "Reverses the command in a rollback, and must be safe to repeat. It runs first, or after the files are restored if only `run_on` caused the run.",
+        "Reverses the command in a rollback, and must be safe to repeat. It runs first, or after the files are restored if only `run_on` caused the run. Without `creates` and `unless`, a new file in `run_on` makes it run at both times, and one success counts.",
       ),
     user: account.optional().describe("Who runs `run`, `unless` and `undo`. Default: root."),
     cwd: absolutePath.optional().describe("Their working directory. Default: `/`."),

@@ -105,6 +105,18 @@ describe("a command with run_on", () => {
     expect(await host.rollcall("reconcile")).toMatchObject({ code: 0 });
     expect(await host.sh("cat /srv/history")).toBe("1213");
   });
+
+  const load = "cat /srv/*.new >/srv/loaded || :";
+  it.each([
+    ["needs it gone", load, "n1, and was rolled back", ""],
+    ["fails until it is gone", `[ ! -e /srv/site.new ] || exit 1; ${load}`, "n1, and was rolled back", ""],
+    ["needs it", "[ -e /srv/site.new ] && : >/srv/loaded", "n1, and was rolled back", ""],
+    ["always fails", "false", "its rollback failed", "wrong"],
+  ])("reports the truth about a new file's rollback if its undo %s", async (_what, undo, result, loaded) => {
+    const added = { type: "file", path: "/srv/site.new", content: "wrong" };
+    await host.fails([added, { type: "command", run: load, undo, run_on: ["file:/srv/site.new"] }, FAILING], result);
+    expect(await host.sh("cat /srv/loaded")).toBe(loaded);
+  });
 });
 
 it("several roles can share a user and a service, which each role's change reloads once", async () => {
