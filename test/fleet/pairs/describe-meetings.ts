@@ -8,7 +8,10 @@ import type { Meeting } from "./meetings.ts";
 import { Scenario } from "./scenario.ts";
 
 export const { PAIRS_SEED: seed = "1", PAIRS_COUNT: count = isDeep ? "all" : undefined } = process.env;
-const { PAIRS_LOG: log } = process.env;
+const { PAIRS_LOG: log, PAIRS_PART = "1/1" } = process.env;
+const [part, parts] = PAIRS_PART.split("/").map(Number);
+/** Tells apart the fleets of runs that are started together. */
+export const runName = `${seed}-${part}`;
 
 export function needsEngine({ first, second }: Meeting): boolean {
   return first.needsEngine === "true" || second.needsEngine === "true";
@@ -23,7 +26,8 @@ export function describeMeetings(chosen: readonly Meeting[], start: () => Promis
   });
   afterAll(() => host?.fleet.stop());
 
-  it.each(chosen.map((meeting, number) => [meeting.title, meeting, number] as const))(
+  const numbered = chosen.map((meeting, number) => [meeting.title, meeting, number] as const);
+  it.each(numbered.filter((_one, number) => number % parts === part - 1))(
     `the laws hold for seed ${seed}: %s`,
     async (title, meeting, number) => {
       const scenario = new Scenario(meeting, number, seed, host);

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { startAuthority } from "../authority.ts";
 import { ParcelFleet } from "../parcels/parcel-fleet.ts";
 import { CONTRACT_PACKAGES } from "../resources/catalogue-contract.ts";
-import { count, describeMeetings, needsEngine, seed } from "./describe-meetings.ts";
+import { count, describeMeetings, needsEngine, runName, seed } from "./describe-meetings.ts";
 import { allMeetings, sample, typePair } from "./meetings.ts";
 import { loadShapes } from "./shapes.ts";
 
@@ -23,7 +23,7 @@ it("every resource type that needs no engine is in the sample", () => {
 
 // Without a count, as in CI, only the first few are played.
 describeMeetings(count === undefined ? chosen.slice(0, 3) : chosen, async () => {
-  const fleet = await ParcelFleet.start(`pairs-${seed}`, 1, CONTRACT_PACKAGES);
+  const fleet = await ParcelFleet.start(`pairs-${runName}`, 1, CONTRACT_PACKAGES);
   await startAuthority(fleet.canary, { validates: false });
   return fleet;
 });

@@ -1,5 +1,5 @@
 import { startAuthority } from "../../fleet/authority.ts";
-import { count, describeMeetings, needsEngine, seed } from "../../fleet/pairs/describe-meetings.ts";
+import { count, describeMeetings, needsEngine, runName, seed } from "../../fleet/pairs/describe-meetings.ts";
 import { allMeetings, draw } from "../../fleet/pairs/meetings.ts";
 import { loadShapes } from "../../fleet/pairs/shapes.ts";
 import { ParcelFleet } from "../../fleet/parcels/parcel-fleet.ts";
@@ -15,7 +15,7 @@ const chosen = allMeetings(loadShapes())
   .slice(0, count === "all" ? undefined : Number(count ?? 2));
 
 describeMeetings(chosen, async () => {
-  const fleet = await startComposeFleet(`compose-pairs-${seed}`, 1, count === undefined ? [] : CONTRACT_PACKAGES);
+  const fleet = await startComposeFleet(`compose-pairs-${runName}`, 1, count === undefined ? [] : CONTRACT_PACKAGES);
   const { reference } = await fleet.registry.pushApp("1.0");
   await logIn(fleet.nodes[0]);
   await sh(fleet.nodes[0], `docker pull -q ${reference}`);
