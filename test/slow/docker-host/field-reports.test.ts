@@ -285,6 +285,12 @@ describe("a proxy that is recreated", () => {
 });
 
 describe("networks", () => {
+  // The last test has left the proxy's role failed.
+  beforeAll(async () => {
+    commitEdge({});
+    await host.run(0, "reconcile");
+  });
+
   const joining = (network: string) => ({ tool: { image: APP, restart: "unless-stopped", networks: [network] } });
 
   it("a network is created under its name, and not under its key", async () => {

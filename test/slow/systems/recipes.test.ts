@@ -1,8 +1,9 @@
+import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import { FleetRepository, fleetFile } from "../../fleet/command-line.ts";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
-import { codeBlocks } from "../../support/docs/code-blocks.ts";
+import { codeBlocks, findExample } from "../../support/docs/code-blocks.ts";
 
 const PACKAGES = [
   "python3-venv",
@@ -15,14 +16,13 @@ const PACKAGES = [
   "libsasl2-modules",
   "ca-certificates",
   "python3-aiosmtpd",
-  "postgresql",
   "restic",
   "acl",
   "locales",
   "e2fsprogs",
   "cron",
 ];
-const PAGES = ["files", "software", "services", "scripts", "system", "disks", "databases", "backups"];
+const PAGES = ["files", "software", "services", "scripts", "system", "disks", "databases"];
 
 /** These examples need the internet, or would change the kernel or clock that nodes share with this machine. */
 const NOT_RUN = /package_repository|npm|deploy_key|timesyncd|modprobe|^# roster\//;
@@ -73,12 +73,10 @@ const STAND_INS: readonly (readonly [RegExp, string])[] = [
   [/proxy\.example\.org/g, "127.0.0.1"],
   [/\[smtp\.example\.org\]:587/g, "[localhost]:587\n      smtp_host_lookup = native"],
   [/s3:https:\/\/s3\.example\.org/g, "/var/local"],
-  [/docker compose -p shop exec -T db/g, "runuser -u postgres --"],
-  [/docker compose -p shop stop app/g, "systemctl stop shop"],
   [/, redis-server/g, ""],
   [/age:shop_(db|token)/g, "env:APP_KEY"],
   [/age:smtp_login/g, "env:SMTP_LOGIN"],
-  [/age:(restic_password|s3_key)/g, "env:BACKUP_KEY"],
+  [/age:(backup_password|s3_key)/g, "env:BACKUP_KEY"],
 ];
 
 const withStandIns = (recipe: string): string =>
@@ -192,17 +190,6 @@ it("mail reaches a relay that demands TLS and a login", async () => {
   await expect.poll(logs, { timeout: 15_000 }).toContain("Subject: relayed");
 });
 
-it("the backup of a packaged PostgreSQL creates its repository, runs again, and is restored", async () => {
-  const [list, ...steps] = codeBlocks("docs/guides/backups.md").filter(({ language }) => language === "sh");
-  await sh("mkdir -p /srv/shop/uploads; runuser -u postgres -- createdb orders; systemctl start backup.service");
-  await sh("systemctl start backup.service");
-  expect(await sh("systemctl show -P Result backup.service; stat -c %a /var/backups/db.sql")).toBe("success\n600");
-  await sh("runuser -u postgres -- dropdb orders");
-  const restore = [list.text, "snapshot=latest", ...steps.map(({ text }) => withStandIns(text))].join("\n");
-  expect(await sh(`bash 2>&1 <<'END'\n${restore}\nEND`)).toContain("restored; the earlier data");
-  expect(await sh("runuser -u postgres -- psql -Atl; systemctl start shop backup.timer")).toMatch(/^orders\|/m);
-});
-
 it("the database of the recipe accepts only the new password after a rotation", async () => {
   const logIn = (password: string) => sh(`mariadb -u shop -p${password} -Nse 'select database()' shop 2>&1`);
   expect(await logIn("firstPassword1")).toBe("shop");
@@ -212,4 +199,22 @@ it("the database of the recipe accepts only the new password after a rotation", 
     expect.stringContaining("Access denied"),
     "shop",
   ]);
+});
+
+it("a packaged database that is marked as the guide says is backed up and restored", async () => {
+  const [mark] = /\{ type: directory, path: \/var\/lib\/mysql.*\}/.exec(
+    readFileSync("docs/guides/databases.md", "utf8"),
+  );
+  repository.write({
+    "host-roles/backup.yaml": `${withStandIns(findExample("docs/guides/backups.md", "type: backup"))}\nversion: 1\n`,
+    "host-roles/db.yaml": `role: db\nversion: 1\ndescription: Data.\nresources: [${mark}]\n`,
+  });
+  await succeeds("node", "set", "n1", "roles+=backup", "roles+=db");
+  repository.commit();
+  await succeeds("reconcile");
+  await sh("mariadb shop -e 'create table orders as select 7'");
+  await succeeds("backup", "role:db");
+  expect(await sh("mariadb shop -Nse 'delete from orders; select count(*) from orders'")).toBe("0");
+  await succeeds("restore", "role:db", "n1", "--snapshot", "latest", "--reason", "deleted orders");
+  expect(await sh("mariadb shop -Nse 'select * from orders'")).toBe("7");
 });
