@@ -3,7 +3,6 @@ import type { CheckQuery } from "../../model/node/node-query.ts";
 import { CHECK_TIMEOUT_SECONDS } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { renderStepCall, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
-import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { defineOperation, RUNS_COMMAND } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { discardUnfinishedResult, noteUnfinishedResult } from "../../shell/unfinished-result.ts";
@@ -93,9 +92,8 @@ export const executeCommandOperation = defineOperation<Execution>("execute", {
     if (failure === null && unless !== null) node.passing.add(unless.key);
     return failure;
   },
-  inverse: ({ key, undo, creates, unless, isTriggered, undoesAfterFiles }) => {
+  inverse: ({ key, undo, creates, unless, undoesAfterFiles }) => {
     if (undo === null) return RUNS_COMMAND;
-    if (!undoesAfterFiles && creates === null && unless === null && isTriggered) return undoAroundFiles(key, undo);
     const undone = undoesAfterFiles ? { creates: null, check: "" } : { creates, check: unless?.key ?? "" };
     return [{ phase: undoesAfterFiles ? "service" : "command", operation: executeUndo({ key, undo, ...undone }) }];
   },
@@ -119,26 +117,3 @@ const executeUndo = defineOperation<{
   },
   inverse: () => [],
 });
-
-/**
- * Undoes a command that a new file has triggered. Its `undo` may need that file, as `wg-quick down` does, or need it
- * gone, as `netplan apply` does. So it runs on both sides of the file's removal, and must succeed on one.
- */
-function undoAroundFiles(key: string, undo: StepText): readonly RollbackStep[] {
-  return [
-    { phase: "command", operation: tryUndo({ key, undo, isLast: false }) },
-    { phase: "service", operation: tryUndo({ key, undo, isLast: true }) },
-  ];
-}
-
-const tryUndo = defineOperation<{ readonly key: string; readonly undo: StepText; readonly isLast: boolean }>(
-  "try-undo",
-  {
-    shell: ({ key, undo, isLast }) => `[ -e "$rc_attempt/${key}" ] || return 0
-rc_run_undo() {\n${timed(undo)}\n}
-${isLast ? `rc_run_undo || [ -e "$rc_attempt/${key}.undone" ]` : `! rc_run_undo || touch "$rc_attempt/${key}.undone" || :`}`,
-    functions: [STEP_FUNCTIONS],
-    simulate: () => null,
-    inverse: () => [],
-  },
-);

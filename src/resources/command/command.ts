@@ -60,7 +60,7 @@ const schema = z
     undo: shellCommandSchema
       .optional()
       .describe(
-        "Reverses the command in a rollback, and must be safe to repeat. It runs first, or after the files are restored if only `run_on` caused the run. Without `creates` and `unless`, a new file in `run_on` makes it run at both times, and one success counts.",
+        "Reverses the command in a rollback, and must be safe to repeat. It runs first. After a change in `run_on`, it runs once the files are restored if it equals `run`, or if the command was only repeated for files that existed.",
       ),
     user: account.optional().describe("Who runs `run`, `unless` and `undo`. Default: root."),
     cwd: absolutePath.optional().describe("Their working directory. Default: `/`."),
@@ -258,7 +258,8 @@ function operations(
     unless: checkOf(resource),
     isTriggered,
     undo: undo === undefined ? null : commandStep(undo, resource),
-    undoesAfterFiles: params.repeats === true,
+    // Repeating a command can undo it only once its files are restored.
+    undoesAfterFiles: params.repeats === true || (isTriggered && undo?.trim() === run.trim()),
   });
   const done = [execution, ...secretChecks(resource).map(recordUsedSecrets)];
   return isTriggered ? [...done, { do: "clear-pending", unit }] : done;

@@ -107,14 +107,15 @@ describe("a command with run_on", () => {
   });
 
   const load = "cat /srv/*.new >/srv/loaded || :";
+  const loadOne = "cp /srv/site.new /srv/loaded";
   it.each([
-    ["needs it gone", load, "n1, and was rolled back", ""],
-    ["fails until it is gone", `[ ! -e /srv/site.new ] || exit 1; ${load}`, "n1, and was rolled back", ""],
-    ["needs it", "[ -e /srv/site.new ] && : >/srv/loaded", "n1, and was rolled back", ""],
-    ["always fails", "false", "its rollback failed", "wrong"],
-  ])("reports the truth about a new file's rollback if its undo %s", async (_what, undo, result, loaded) => {
+    ["loads the files again", { undo: load }, "n1, and was rolled back", ""],
+    ["does so, with a check", { undo: load, unless: "grep -q wrong /srv/loaded" }, "n1, and was rolled back", ""],
+    ["needs that file", { undo: "[ -e /srv/site.new ] && : >/srv/loaded" }, "n1, and was rolled back", ""],
+    ["can load only that file", { run: loadOne, undo: loadOne }, "its rollback failed", "wrong"],
+  ])("reports the truth about a new file's rollback if its undo %s", async (_what, keys, result, loaded) => {
     const added = { type: "file", path: "/srv/site.new", content: "wrong" };
-    await host.fails([added, { type: "command", run: load, undo, run_on: ["file:/srv/site.new"] }, FAILING], result);
+    await host.fails([added, { type: "command", run: load, run_on: ["file:/srv/site.new"], ...keys }, FAILING], result);
     expect(await host.sh("cat /srv/loaded")).toBe(loaded);
   });
 });
