@@ -187,7 +187,8 @@ export function listIgnoredResources(
   { unit, node, proof }: { readonly unit: string; readonly node: string; readonly proof: Proof },
   { observedState, ignores }: ProofContext,
 ): readonly string[] {
-  const reported = observedState.reports.get(node)?.items.filter((item) => unitOfItem(item) === unit) ?? [];
+  const isReset = (item: RecordedItem): boolean => unitOfItem(item) === unit && item.action_to_apply.verb !== "noop";
+  const reported = observedState.reports.get(node)?.items.filter(isReset) ?? [];
   const candidates = [...reported, ...proof.resources.map((resource) => ({ resource }))];
   return [...new Set(candidates.flatMap((item) => ignores(node, item)?.resource ?? []))];
 }

@@ -423,7 +423,9 @@ describe.each([
     staged.edit("p1", "/etc/a");
     await staged.reconcileAsPlanned();
     expect([staged.text("p1", "/etc/a"), staged.text("p2", "/etc/b")]).toEqual(["by hand", "b"]);
-    expect(listed((await staged.desk.audit()).document.corrective)).toEqual(["p1 file:/etc/b"]);
+    const { document, text } = await staged.desk.audit();
+    expect(listed(document.corrective)).toEqual(["p1 file:/etc/b"]);
+    expect(flat(text)).toContain("p1: an apply also resets file:/etc/a, so role:web is not repaired");
     expect(flat((await staged.desk.board()).text)).toContain("rollcall apply p1");
     await staged.desk.apply({ nodes: ["p1"] });
     expect([staged.text("p1", "/etc/a"), staged.text("p1", "/etc/b")]).toEqual(["one", "b"]);
