@@ -115,7 +115,10 @@ async function confirmChange(
     return { ...ended, outcome };
   }
   if (answer.kind === "late") {
-    const outcome = withMessage(ended.outcome, "the change was made and not confirmed in time");
+    const outcome = withMessage(
+      ended.outcome,
+      "no new connection confirmed the change within confirm_wait, so it may have blocked logins",
+    );
     return awaitSelfRollback({ ...ended, outcome }, after, unit, run, 0);
   }
   const message = `since the change, new connections to the node fail: ${answer.message}`;

@@ -280,7 +280,10 @@ if (isDeep) {
     const before = await dockerRules();
     await sh(app, "nft add rule inet firewall input tcp dport 25 accept; wg set wg0 peer $(wg genkey | wg pubkey)");
     const { code, stdout } = await repository.rollcall("audit");
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/rules-loaded.*peers-loaded/s)]);
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringMatching(/loaded rules are not those of.*wg0 has the unknown peer/s),
+    ]);
     await succeed("apply", "app-1");
     expect(await sh(app, "nft list table inet firewall")).not.toContain("dport 25");
     expect((await sh(app, "wg show wg0 peers")).split("\n")).toHaveLength(1);
