@@ -23,8 +23,7 @@ rc_st_check_recreation() {
   rc_st_forget_failure
   [ -n "$(rc_ct ps -q --filter "id=$id" --filter status=running)" ] || return 0
   # Starting the entrypoint would settle it, but may run a migration, or a second writer on the same data.
-  rc_fail config-refused "$service keeps running, and is not recreated: $refusal
-if its entrypoint writes a missing file, merge that first"
+  rc_fail config-refused "$service keeps running, and is not recreated: $refusal; if its entrypoint writes a missing file, merge that first"
 }
 
 # ID WORD...: runs a command in a copy of a running container. It has the present files, and nothing that the entrypoint wrote.
