@@ -77,17 +77,18 @@ it("the socket follows ListenAddress, and returns to its own port without it", a
 });
 
 it.each(["a later", "the first"])("the socket returns to its addresses when %s apply is rolled back", async (which) => {
+  const decided = { PermitRootLogin: "no", PasswordAuthentication: "no" };
   if (which === "the first")
     await server.forget(
       "/etc/ssh/sshd_config.d/00-rollcall.conf /etc/systemd/system/ssh.socket.d/rollcall.conf /usr/local/bin/sshd-settings",
     );
   const before = await server.sh(LISTENING);
   const { text } = await server.apply({
-    sshd_settings: { ListenAddress: ["0.0.0.0", "127.0.0.1:2200"], AllowUsers: "ops@192.0.2.1", PermitRootLogin: "no" },
+    sshd_settings: { ListenAddress: ["0.0.0.0", "127.0.0.1:2200"], AllowUsers: "ops@192.0.2.1", ...decided },
   });
   expect(text, text).toMatch(/rolled-back.*new connections to the node fail/);
   expect(await server.sh(LISTENING)).toBe(before);
-  await server.applies({ sshd_settings: { PermitRootLogin: "no" } });
+  await server.applies({ sshd_settings: decided });
 });
 
 it("after a boot with the socket, the node is reachable and as declared", async () => {
