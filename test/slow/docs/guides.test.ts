@@ -27,7 +27,12 @@ echo '[{ hosts: web, become: true, roles: [motd] }]' >~/infra/site.yml; mkdir -p
 echo '[{ copy: { dest: /etc/motd, content: Hello } }]' >~/infra/roles/motd/tasks/main.yml`;
 
 const EXAMPLES: readonly Example[] = [
-  { page: "guides/troubleshooting", prints: /units applied.*web-01.*state-missing/s },
+  {
+    page: "guides/troubleshooting",
+    before: `git grep -l 'listen ' host-roles | xargs sed -i 's/listen /nonsense /'; git commit -qam typo
+rollcall reconcile >/dev/null || git revert --no-edit HEAD; rollcall reconcile >/dev/null`,
+    prints: /units applied.*web-01.*unknown directive "nonsense".*state-missing/s,
+  },
   { page: "guides/monitoring", prints: /^rollcall_targets\{.*"rollcall\.rollout\.completed"/ms },
   { page: "guides/upgrading-rollcall", prints: /^valid$/m },
   { page: "guides/example-fleet", after: "ls ~/fleet/host-roles", prints: /^lb\.yaml$/m },
