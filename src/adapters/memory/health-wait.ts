@@ -39,7 +39,8 @@ export function factsAfterWait(
     return { ...answerQueries(node, request.queries), isWaitDeferred: true };
   const watch = new SimulatedWatch(node, plan.wait, hasFailed ? watchAfterRollback(plan.watch) : plan.watch);
   if (!hasFailed || run.undo !== null || !plan.skipsAfterFailure) {
-    watch.awaitChecks(() => pass(hasFailed ? checks?.onFailure : checks?.onSuccess));
+    watch.awaitChecks(() => pass(hasFailed ? checks?.onFailure : checks?.onSuccess), checks?.timeoutMs);
+    if (checks?.slower) watch.awaitChecks(() => pass(checks.slower?.keys), checks.slower.timeoutMs);
     if ((plan.marksRestarts && watch.hasStarted) || (checks?.alwaysWaits && !hasFailed)) watch.stayUp(ms);
   }
   const facts = answerQueries(node, request.queries);
@@ -75,8 +76,7 @@ class SimulatedWatch {
     return this.#node.nowMs - this.#beganMs;
   }
 
-  awaitChecks(pass: () => boolean): void {
-    const timeoutMs = this.#wait.checks?.timeoutMs ?? 0;
+  awaitChecks(pass: () => boolean, timeoutMs = 0): void {
     while (this.culprit === null && !pass() && this.#elapsedMs < timeoutMs) this.#pause();
     if (this.culprit === null) this.#noteRunning();
   }

@@ -21,11 +21,13 @@ export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }:
   const own = [...new Set([...healthCheckIds(roles), ...(work.health?.required ?? [])])];
   const passed = [...(work.health?.passed ?? [])];
   const reloads = steps.flatMap((step) => step.operations).flatMap((one) => reloadsOf(one, facts));
-  const timeoutMs = healthTimeout(work, [...own, ...passed]);
+  const timeoutMs = healthTimeout(work, own.length > 0 ? own : passed);
+  const slower = { keys: passed.filter((id) => !own.includes(id)), timeoutMs: healthTimeout(work, passed) };
   const checks = {
     onSuccess: [...own, ...passed],
     onFailure: passed,
     timeoutMs: isInForceAtOnce(work, own, reloads) ? Math.min(timeoutMs, RELOAD_TIMEOUT_MS) : timeoutMs,
+    ...(slower.timeoutMs > timeoutMs && { slower }),
     alwaysWaits: own.length > 0,
   };
   const { crashWatch: watch, deferral, inheritedWait } = work;

@@ -272,6 +272,8 @@ export interface HealthWait {
     readonly onSuccess: readonly string[];
     readonly onFailure: readonly string[];
     readonly timeoutMs: number;
+    /** Those of the checks that belong to unchanged roles, if they get more time than the change itself. */
+    readonly slower?: { readonly keys: readonly string[]; readonly timeoutMs: number };
     /** Whether to wait even if no service started, since old workers may still answer a check right after a reload. */
     readonly alwaysWaits: boolean;
   };

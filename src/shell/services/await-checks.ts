@@ -6,14 +6,14 @@ import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
 /**
  * Returns shell that retries each check until it passes, `rc_deadline` has come, or a service has failed for good.
  * The queries that follow report the result. A check that has failed until then is not tried again, because it may hang
- * while the site is down.
+ * while the site is down. The checks whose keys are in `slower` have until `rc_later_deadline`.
  */
-export function awaitChecks(checks: readonly CheckQuery[]): string {
+export function awaitChecks(checks: readonly CheckQuery[], slower: readonly string[] = []): string {
   if (checks.length === 0) return ":";
   const loops = checks.map(
     (check) => `until [ -n "$rc_culprit" ] || ${attempt(check, '"$rc_my_said"')}; do
 rc_my_status=$?
-rc_may_retry "$rc_deadline" && continue
+rc_may_retry "${slower.includes(check.key) ? "$rc_later_deadline" : "$rc_deadline"}" && continue
 [ -z "$rc_culprit" ] || ${keepFailure(check)}
 break
 done`,

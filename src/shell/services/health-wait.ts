@@ -68,7 +68,10 @@ export function renderHealthWait(request: ChangeRequest): string {
   const { ms, known, checks } = wait;
   const { units, stacks } = marksRestarts || watch.services.length > 0 ? request.queries : NO_QUERIES;
   const awaited = (keys: readonly string[] = []): string =>
-    awaitChecks(request.queries.checks.filter(({ key }) => keys.includes(key)));
+    awaitChecks(
+      request.queries.checks.filter(({ key }) => keys.includes(key)),
+      checks?.slower?.keys,
+    );
   return `${FOLLOW_UNITS}
 ${LIST_SERVICES}
 ${WATCH_SERVICES}
@@ -88,7 +91,7 @@ rc_begin_watch
 if [ -z "$rc_has_failed" ] && ${renderDeferral(request)}; then
 rc_section ${DEFERRED}
 elif ${skipsAfterFailure ? `[ -z "$rc_has_failed" ] || printf '%s\\n' "$rc_results" | grep -q '^undo '` : ":"}; then
-${checks?.timeoutMs ? `rc_deadline=$(($(date +%s) + ${Math.ceil(checks.timeoutMs / 1000)}))` : "rc_deadline=0"}
+rc_deadline=${renderDeadline(checks?.timeoutMs)}${checks?.slower ? ` rc_later_deadline=${renderDeadline(checks.slower.timeoutMs)}` : ""}
 ${stacks !== undefined && marksRestarts ? "rc_st_await_calm" : ""}
 if [ -n "$rc_has_failed" ]; then
 ${awaited(checks?.onFailure)}
@@ -109,6 +112,10 @@ ${marksRestarts ? `rc_section ${RUNNING}\nprintf '%s\\n' $rc_ran` : "unset rc_ra
 }
 
 const NO_WATCH: CrashWatch = { services: [], isPatient: true, startMs: 0 };
+
+function renderDeadline(ms = 0): string {
+  return ms === 0 ? "0" : `$(($(date +%s) + ${Math.ceil(ms / 1000)}))`;
+}
 
 function renderDeferral({ healthWait, queries }: ChangeRequest): string {
   const { deferral = [] } = healthWait ?? {};
