@@ -3,6 +3,7 @@ import type { NewRolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import type { NextUnitAction, UnitStage } from "../../plan/fleet/fleet-plan.ts";
+import { stageStatus } from "../../plan/fleet/unit-status.ts";
 import { isReadyForApproval } from "../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../plan/waves/plan-stages.ts";
 import { nextLines } from "../../render/text/next-steps.ts";
@@ -76,7 +77,11 @@ function notReadyRefusal(unit: string, stage: UnitStage): Refusal {
   return {
     code: "stage-not-ready",
     message: `${unit}: ${stage.name} ${why}`,
-    hint: [{ do: "promote", unit, needsReason: true, before: "wait, or override it: " }],
+    // A blocked stage does not open by waiting.
+    hint:
+      stage.state === "blocked"
+        ? stageStatus(unit, stage).advice
+        : [{ do: "promote", unit, needsReason: true, before: "wait, or override it: " }],
   };
 }
 

@@ -150,7 +150,7 @@ export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "ce
   }
 }
 
-function stageStatus(unit: string, { name, state, detail, blockers = [] }: UnitStage): UnitStatus {
+export function stageStatus(unit: string, { name, state, detail, blockers = [] }: UnitStage): UnitStatus {
   const promote: RolloutCommand = { do: "promote", unit };
   if (state !== "blocked")
     return { standing: "staged", detail: `${name} ${detail}`, advice: state === "approval" ? [promote] : [] };
