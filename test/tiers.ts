@@ -59,6 +59,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "unit/engine/run/drains",
     "unit/engine/run/first-install",
     "unit/engine/run/hostile-node",
+    "unit/engine/run/ignored-drift",
     "unit/tools/ansible-import/bridge",
     "unit/tools/ansible-import/bridge-fidelity",
     "unit/tools/ansible-import/differences",

@@ -42,6 +42,8 @@ export interface DeployedVersion extends VerifiedVersion {
   readonly keptPaths?: readonly string[];
   /** The recorded differences from this version. */
   readonly drift: readonly RecordedItem[];
+  /** The ids of the resources that `drift.ignore` lists for the node, if it has drifted. */
+  readonly ignored?: readonly string[];
   /** Whether the waiting version declares exactly those differences, as it does after `keep`. */
   readonly isAdopted: boolean;
   /** The ids of the differing resources that the waiting version adopts. A repair leaves them alone, unless it is an `apply`. */

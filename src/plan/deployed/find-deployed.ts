@@ -11,6 +11,7 @@ import { surroundingsOf } from "../rollback/rollback-log.ts";
 import { foldRollout } from "../rollout/fold-rollout.ts";
 import { isBackAtProof } from "../rollout/rolled-back-visits.ts";
 import type { BoardCell } from "../status/cell.ts";
+import { listIgnoredResources } from "../status/ignored-drift.ts";
 import type { NodeObservedSummary, ProofContext, ProofStatus } from "../status/proof-status.ts";
 import { mayInstallUpgrade } from "../upgrades/upgrade-history.ts";
 import { hasOtherRules } from "../waves/role-versions.ts";
@@ -141,7 +142,8 @@ function ownVersionOf(marker: Marker, facts: TargetFacts): DeployedVersion | nul
   const condition = unfinishedCondition(isRepair, facts) ?? (drift.length > 0 ? "drifted" : "intact");
   const adopted = drift.flatMap((item) => (isAdoptedBy(facts.context.state, node, item) ? item.resource.id : []));
   const isAdopted = condition === "drifted" && adoptsAllDrift(facts.context.state, node, drift);
-  return { ...version, node: node.name, isInstall: false, condition, drift, isAdopted, adopted };
+  const own = { ...version, node: node.name, isInstall: false, condition, drift, isAdopted, adopted };
+  return drift.length === 0 ? own : { ...own, ignored: listIgnoredResources(own, report, facts.context.ignores) };
 }
 
 /** Returns the stage's version if the machine is new, or if installing that version on it has not finished. */

@@ -6,7 +6,8 @@ import type { Unit } from "../../units/contract.ts";
 import type { PlanOptions, UnitPlan } from "../fleet/fleet-plan.ts";
 import { isNamedByOperator } from "../fleet/plan-context.ts";
 import type { BoardCell } from "../status/cell.ts";
-import { listIgnoredResources, mayHeal, type ProofContext } from "../status/proof-status.ts";
+import { describeIgnoredResources } from "../status/ignored-drift.ts";
+import { mayHeal } from "../status/proof-status.ts";
 import { isUnfixableByApply, summarizeDriftItems } from "../status/summarize-drift-items.ts";
 import type { Holds } from "../waves/holds.ts";
 import type { Purpose, Trigger } from "../waves/purpose.ts";
@@ -19,7 +20,6 @@ export interface RepairRules {
   readonly holds: Holds;
   readonly options: PlanOptions;
   readonly trigger: Trigger;
-  readonly context: ProofContext;
   /** Whether runs may repair without being asked. See `ObservedState.allowsRepairs`. */
   readonly isAutomatic: boolean;
   /** Whether the run lacks a secret of the unit. */
@@ -35,7 +35,7 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
   const isUnasked = isAutomatic && failures <= unit.policy.failureThreshold;
   const isExplicit = options.isExplicit === true;
   const isDue = (version: DeployedVersion): boolean => {
-    const { condition, drift, isInstall } = version;
+    const { condition, drift, isInstall, ignored = [] } = version;
     if (condition === "newer") return failures <= unit.policy.failureThreshold || isExplicit;
     if (condition === "interrupted") return isAutomatic || isExplicit;
     if (condition === "missing") return isUnasked || isExplicit;
@@ -43,7 +43,6 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
     const isSelected = unit.repeats || [unit.id, version.unit].some((id) => options.units?.has(id));
     if (condition === "failed") return isExplicit && (isSelected || isInstall);
     if (!isRepairable(version) || !(isSelected || rules.isHealable(drift))) return false;
-    const ignored = listIgnoredResources(version, rules.context);
     return isExplicit || (isUnasked && options.heal && mayHeal({ items: drift, ignored }) && !version.isAdopted);
   };
   const selected = options.atOnce === true ? [] : candidates.filter(({ node }) => options.nodes?.has(node) !== false);
@@ -77,8 +76,10 @@ function isRepairable({ condition, drift }: DeployedVersion): boolean {
 function describeCondition(version: DeployedVersion): string {
   const name = describeVersion(version);
   switch (version.condition) {
-    case "drifted":
-      return `differs from ${name}: ${summarizeDriftItems(version.drift)}`;
+    case "drifted": {
+      const resets = isRepairable(version) ? describeIgnoredResources(version.ignored ?? []) : "";
+      return [`differs from ${name}: ${summarizeDriftItems(version.drift)}`, resets].filter(Boolean).join("; ");
+    }
     case "newer":
       return `has not returned to ${name} yet`;
     case "missing":
@@ -138,7 +139,7 @@ export function repairAdvice({
     : [];
   return {
     detail: `${first.node} ${describeCondition(first)}${more}`,
-    advice: repairs.length > 0 ? [RECONCILE] : apply,
+    advice: repairs.some((one) => deployed.includes(one)) ? [RECONCILE] : apply,
     hasFailed: differing.some(({ condition }) => condition === "failed"),
   };
 }

@@ -207,7 +207,6 @@ function repairsOf(
     unit,
     holds,
     deployed,
-    context,
     isAutomatic: context.repairsByItself || holds.rollbacks.has(unit.id),
     isHealable: (drift: DeployedVersion["drift"]) => isHealable(unit, drift, context),
   };

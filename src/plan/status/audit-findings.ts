@@ -14,7 +14,7 @@ import {
   type NodeFinding,
   unitModeOf,
 } from "./excluded-findings.ts";
-import { driftIgnoreMatcher, isExpiredIgnore } from "./ignored-drift.ts";
+import { driftIgnoreMatcher, isExpiredIgnore, listIgnoredResources } from "./ignored-drift.ts";
 
 /** A part of a deployed version that an audit could not compare. */
 export interface UncheckedResource {
@@ -31,6 +31,13 @@ export interface DeployedComparison {
   readonly unchecked: readonly UncheckedResource[];
 }
 
+/** An ignored resource of a unit that has other drift on the node. It keeps `heal` from repairing that unit. */
+interface IgnoredResource {
+  readonly node: string;
+  readonly unit: string;
+  readonly resource: string;
+}
+
 export interface AuditFindings {
   readonly unchecked: readonly UncheckedResource[];
   /** True drift: the node was verified at this version and has changed since. */
@@ -38,6 +45,7 @@ export interface AuditFindings {
   /** Differences caused by a change of desired state that has not been rolled out to the node yet. */
   readonly intentional: readonly NodeFinding[];
   readonly aside: readonly ExcludedFinding[];
+  readonly ignoredBesideDrift: readonly IgnoredResource[];
   /** The entries of `drift.ignore` whose `until` has passed, and which no longer hide anything. */
   readonly expiredIgnores: readonly IgnoredDrift[];
   /** The number of enforced units compared across all nodes, excluding those declined or claimed. */
@@ -76,7 +84,21 @@ export function auditFindings(
       else intentional.push(finding);
     }
   }
-  return { corrective, intentional, aside, expiredIgnores, compared, unchecked: deployed.unchecked };
+  const driftedUnits = new Map(corrective.map((one) => [`${one.node} ${one.unit}`, one]));
+  const ignoredBesideDrift = [...driftedUnits.values()].flatMap(({ node, unit }) => {
+    const proof = observedState.states.get(node)?.markers.find((one) => one.unit === unit)?.proved ?? null;
+    const ids = listIgnoredResources({ node, unit, proof }, reports.get(node), rules.ignores);
+    return ids.map((resource) => ({ node, unit, resource }));
+  });
+  return {
+    corrective,
+    intentional,
+    aside,
+    ignoredBesideDrift,
+    expiredIgnores,
+    compared,
+    unchecked: deployed.unchecked,
+  };
 }
 
 /** Returns a key that is equal for a difference that both the deployed and the waiting version show. */

@@ -8,6 +8,7 @@ import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
 import { recoveryAdvice } from "../rollout/rolled-back.ts";
 import { auditAdvice, unreachableAdvice } from "./authority.ts";
 import type { PendingReason } from "./cell.ts";
+import { describeIgnoredResources } from "./ignored-drift.ts";
 import { missingSecretsText } from "./missing-secrets.ts";
 import type { PendingCause, PendingTargetContext } from "./pending-target-context.ts";
 import { mayHeal, type UnitDrift } from "./proof-status.ts";
@@ -263,7 +264,7 @@ function lost(
   // The operator's shell may lack the secrets that scheduled runs have, so name them.
   const isAsked = startsWithCommand(advice, "apply") && unit.secrets.length > 0;
   const needs = isAsked ? `the apply needs ${unit.secrets.join(", ")}` : "";
-  const alsoResets = ignored.length > 0 && isFixable ? `a repair also resets the ignored ${ignored.join(", ")}` : "";
+  const alsoResets = isFixable ? describeIgnoredResources(ignored) : "";
   return { ...of("proof-lost", since, joined(what, alsoResets, needs)), advice };
 }
 

@@ -15,7 +15,7 @@ import {
 } from "../../observed/recorded-items.ts";
 import { HEALTH_UNKNOWN } from "../../resources/upgrade/upgrade-spec.ts";
 import type { Unit } from "../../units/contract.ts";
-import type { DriftIgnoreMatcher } from "./ignored-drift.ts";
+import { type DriftIgnoreMatcher, listIgnoredResources } from "./ignored-drift.ts";
 
 /**
  * Whether a unit's marker on a node still shows that the unit is applied. It is computed on demand and never stored.
@@ -156,9 +156,10 @@ function evaluateAgainstReport(
   if (items === null) return { kind: "unread", marker, why: "it was last compared with another version" };
   if (items.some(isSecretChange) && !items.some(isStaleSecret))
     return { kind: "secret-changed", marker, references: rotatedSecrets(items) };
-  if (items.length > 0)
-    return { kind: "lost", marker, items, ignored: listIgnoredResources({ unit, node: node.name, proof }, context) };
-  return { kind: "valid", marker, proof, lastRead: laterOf(observedAt ?? marker.at, marker.at) };
+  if (items.length === 0)
+    return { kind: "valid", marker, proof, lastRead: laterOf(observedAt ?? marker.at, marker.at) };
+  const ignored = listIgnoredResources({ unit, node: node.name, proof }, report, context.ignores);
+  return { kind: "lost", marker, items, ignored };
 }
 
 /**
@@ -177,20 +178,6 @@ export function comparedItems(
     (item) =>
       (isDrift(item) || isSecretChange(item)) && unitOfItem(item) === unit && ignores(node.name, item) === undefined,
   );
-}
-
-/**
- * Lists the ids of a unit's resources whose differences are ignored on a node. The report lacks an edit that followed
- * it, and the proof lacks resources that own nothing, such as an absent file, so both are read.
- */
-export function listIgnoredResources(
-  { unit, node, proof }: { readonly unit: string; readonly node: string; readonly proof: Proof },
-  { observedState, ignores }: ProofContext,
-): readonly string[] {
-  const isReset = (item: RecordedItem): boolean => unitOfItem(item) === unit && item.action_to_apply.verb !== "noop";
-  const reported = observedState.reports.get(node)?.items.filter(isReset) ?? [];
-  const candidates = [...reported, ...proof.resources.map((resource) => ({ resource }))];
-  return [...new Set(candidates.flatMap((item) => ignores(node, item)?.resource ?? []))];
 }
 
 /** Returns whether an item is an upgrade whose health was never confirmed. */

@@ -153,9 +153,9 @@ function noteSections(view: AuditView): readonly AuditSection[] {
   );
   return sectionsOf("note", {
     "ignored, but reset by a repair": grouped(
-      ignoredBesideDrift(view),
-      ({ unit, item }) =>
-        phrase`an apply also resets ${code(itemName(item))}, so ${code(unit)} is not repaired automatically`,
+      view.ignoredBesideDrift,
+      ({ unit, resource }) =>
+        phrase`an apply also resets ${code(resource)}, so ${code(unit)} is not repaired automatically`,
     ),
     "not compared with the deployed version": grouped(
       view.unchecked,
@@ -181,14 +181,6 @@ function noteSections(view: AuditView): readonly AuditSection[] {
       ),
     ),
   });
-}
-
-function ignoredBesideDrift({ aside, corrective }: AuditView): AuditView["aside"] {
-  const drifted = new Set(corrective.map(({ node, unit }) => `${node} ${unit}`));
-  return aside.filter(
-    ({ why, node, unit, item }) =>
-      why === "ignored" && item.action_to_apply.verb !== "noop" && drifted.has(`${node} ${unit}`),
-  );
 }
 
 function sectionsOf(kind: AuditSection["kind"], all: Record<string, readonly AuditCause[]>): readonly AuditSection[] {

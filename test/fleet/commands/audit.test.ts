@@ -154,8 +154,12 @@ test("an unapplied role version is not drift, and apply refuses a later wave unt
 });
 
 test("an edit that is ignored, in an observed role or in a create_only file is no drift, and is not healed", async () => {
-  const more =
-    "  - { type: file, path: /etc/seeded, content: seed, create_only: true }\n  - { type: file, path: /etc/healed, content: declared }\n";
+  const more = `  - { type: file, path: /etc/seeded, content: seed, create_only: true }
+  - { type: file, path: /etc/healed, content: declared }
+  - { type: file, path: /etc/systemd/system/site.service, content: "[Service]\\nExecStart=/bin/sleep infinity\\n" }
+  - { type: systemd_unit, name: site.service, state: started, restart_on: ["file:/etc/site"] }
+rollout: { health_wait: 100ms }
+`;
   const ignore = `{ host: ${first().name}, resource: "file:/etc/site", reason: a notice, until: 2999-01-31 }`;
   repository.write({
     "host-roles/site.yaml": ROLE.replace("version: 1", "version: 3") + more,

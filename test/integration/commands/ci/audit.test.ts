@@ -170,6 +170,7 @@ describe("the GitHub issue of ci audit", () => {
       corrective,
       intentional: [],
       aside: [],
+      ignoredBesideDrift: [],
       expiredIgnores: [],
       unreachable: [],
       verdicts: [],

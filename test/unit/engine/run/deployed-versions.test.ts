@@ -407,39 +407,3 @@ it("a parcel is still verified, and repeated on a rebuilt node, while the parcel
   await staged.reconcileAsPlanned();
   expect([...rebuilt.passing]).toEqual(["procedure:old"]);
 });
-
-describe.each([
-  ["the newest version", false],
-  ["a version whose successor waits", true],
-])("with a difference under drift.ignore in %s", (_name, isWaiting) => {
-  it.each(["before", "after"])("healing spares an edit from %s the audit, and repairs other nodes", async (when) => {
-    const ignore = [{ host: "p1", resource: "file:/etc/a", reason: "maintenance", until: "2999-01-01" }];
-    const staged = new Staged({ drift: { heal: true, ignore } });
-    await staged.release(staged.role(files("one")));
-    if (isWaiting) await staged.stage(staged.role(files("two")));
-    for (const node of ["p1", "p2"]) staged.edit(node, "/etc/b");
-    if (when === "before") staged.edit("p1", "/etc/a");
-    await staged.desk.audit();
-    staged.edit("p1", "/etc/a");
-    await staged.reconcileAsPlanned();
-    expect([staged.text("p1", "/etc/a"), staged.text("p2", "/etc/b")]).toEqual(["by hand", "b"]);
-    const { document, text } = await staged.desk.audit();
-    expect(listed(document.corrective)).toEqual(["p1 file:/etc/b"]);
-    expect(flat(text)).toContain("p1: an apply also resets file:/etc/a, so role:web is not repaired");
-    expect(flat((await staged.desk.board()).text)).toContain("rollcall apply p1");
-    await staged.desk.apply({ nodes: ["p1"] });
-    expect([staged.text("p1", "/etc/a"), staged.text("p1", "/etc/b")]).toEqual(["one", "b"]);
-  });
-
-  it("healing spares a file that the role declares absent", async () => {
-    const ignore = [{ host: "p1", resource: "file:/etc/nologin", reason: "maintenance", until: "2999-01-01" }];
-    const staged = new Staged({ drift: { heal: true, ignore } });
-    const absent = [{ type: "file", path: "/etc/nologin", state: "absent" }];
-    await staged.release(staged.role(files("one", absent)));
-    if (isWaiting) await staged.stage(staged.role(files("two", absent)));
-    for (const path of ["/etc/nologin", "/etc/b"]) staged.edit("p1", path);
-    await staged.desk.audit();
-    await staged.reconcileAsPlanned();
-    expect(staged.text("p1", "/etc/nologin")).toBe("by hand");
-  });
-});

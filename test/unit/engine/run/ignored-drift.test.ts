@@ -1,0 +1,109 @@
+import { describe, expect, it } from "vitest";
+import { stopUnit } from "../../../../src/simulation/units/unit-operations.ts";
+import { flat } from "../../../support/units/upgrade-desk.ts";
+import { file, Staged } from "./staged-fleet.ts";
+
+const files = (a, more = []) => [file("/etc/a", a), file("/etc/b", "b"), ...more];
+const listed = (findings) => findings.map(({ node, item }) => `${node} ${item.resource.id}`);
+const ignoring = (host, path) =>
+  new Staged({
+    drift: { heal: true, ignore: [{ host, resource: `file:${path}`, reason: "maintenance", until: "2999-01-01" }] },
+  });
+
+const BOTH = ["file:/etc/a", "file:/etc/b"];
+const READERS = [
+  file("/etc/systemd/system/app.service", "[Service]\nExecStart=/bin/app\n"),
+  { type: "systemd_unit", name: "app.service", state: "started", restart_on: BOTH },
+  { type: "command", run: "make-index", run_on: BOTH },
+];
+
+describe.each([
+  ["the newest version", false],
+  ["a version whose successor waits", true],
+])("with a difference under drift.ignore in %s", (_name, isWaiting) => {
+  it.each(["before", "after"])("healing spares an edit from %s the audit, and repairs other nodes", async (when) => {
+    const staged = ignoring("p1", "/etc/a");
+    await staged.release(staged.role(files("one")));
+    if (isWaiting) await staged.stage(staged.role(files("two")));
+    for (const node of ["p1", "p2"]) staged.edit(node, "/etc/b");
+    if (when === "before") staged.edit("p1", "/etc/a");
+    await staged.desk.audit();
+    staged.edit("p1", "/etc/a");
+    await staged.reconcileAsPlanned();
+    expect([staged.text("p1", "/etc/a"), staged.text("p2", "/etc/b")]).toEqual(["by hand", "b"]);
+    const { document, text } = await staged.desk.audit();
+    expect(listed(document.corrective)).toEqual(["p1 file:/etc/b"]);
+    expect(flat(text)).toContain("p1: an apply also resets file:/etc/a, so role:web is not repaired");
+    expect(flat((await staged.desk.board()).text)).toContain("rollcall apply p1");
+    await staged.desk.apply({ nodes: ["p1"] });
+    expect([staged.text("p1", "/etc/a"), staged.text("p1", "/etc/b")]).toEqual(["one", "b"]);
+  });
+
+  it("healing spares a file that the role declares absent", async () => {
+    const staged = ignoring("p1", "/etc/nologin");
+    const absent = [{ type: "file", path: "/etc/nologin", state: "absent" }];
+    await staged.release(staged.role(files("one", absent)));
+    if (isWaiting) await staged.stage(staged.role(files("two", absent)));
+    for (const path of ["/etc/nologin", "/etc/b"]) staged.edit("p1", path);
+    await staged.desk.audit();
+    await staged.reconcileAsPlanned();
+    expect(staged.text("p1", "/etc/nologin")).toBe("by hand");
+  });
+
+  async function withReaders() {
+    const staged = ignoring("p1", "/etc/a");
+    await staged.release(staged.role(files("one", READERS)));
+    if (isWaiting) await staged.stage(staged.role(files("one", [...READERS, file("/etc/c", "c")])));
+    staged.edit("p1", "/etc/a");
+    return staged;
+  }
+
+  it("the restart and the command that its repair would cause are no drift", async () => {
+    const staged = await withReaders();
+    const { exit, document } = await staged.desk.audit();
+    expect([exit, listed(document.corrective)]).toEqual([0, []]);
+    expect(flat((await staged.desk.board()).text)).not.toContain("rollcall apply");
+    await staged.reconcileAsPlanned();
+    expect([staged.desk.sent, staged.text("p1", "/etc/a")]).toEqual([[], "by hand"]);
+  });
+
+  it.each([
+    ["another file also causes them", "p1", "/etc/b"],
+    ["the file differs on another node", "p2", "/etc/a"],
+  ])("the restart and the command count if %s", async (_what, node, path) => {
+    const staged = await withReaders();
+    staged.edit(node, path);
+    expect(listed((await staged.desk.audit()).document.corrective).sort()).toEqual(
+      ["command:make-index", `file:${path}`, "systemd_unit:app.service"].map((id) => `${node} ${id}`),
+    );
+  });
+
+  it("a service that reads the file and has stopped is drift", async () => {
+    const staged = await withReaders();
+    stopUnit(staged.desk.nodes.get("p1"), { name: "app.service", user: null });
+    expect(listed((await staged.desk.audit()).document.corrective)).toEqual(["p1 systemd_unit:app.service"]);
+  });
+
+  it("the audit and the board say why only that node needs an apply, even while the file is intact", async () => {
+    const staged = ignoring("p1", "/etc/a");
+    await staged.release(staged.role(files("one")));
+    if (isWaiting) await staged.stage(staged.role(files("one", [file("/etc/c", "c")])));
+    for (const node of ["p1", "p2"]) staged.edit(node, "/etc/b");
+    const text = flat((await staged.desk.audit()).text);
+    expect(text).toMatch(/on p1;.*rollcall apply p1.*on p2;.*rollcall reconcile/);
+    expect(text).toContain("p1: an apply also resets file:/etc/a");
+    expect(flat((await staged.desk.board()).text)).toContain("a repair also resets the ignored file:/etc/a");
+  });
+});
+
+it("a promotion behind drift that is not healed names the repair", async () => {
+  const staged = ignoring("s", "/etc/a");
+  await staged.release(staged.role(files("one")));
+  await staged.stage(staged.role(files("two")));
+  staged.edit("s", "/etc/b");
+  await staged.desk.audit();
+  await staged.desk.reconcile();
+  expect(flat((await staged.desk.signal("promote", "role:web")).text)).toContain("rollcall apply s");
+  await staged.desk.apply({ nodes: ["s"] });
+  expect(await staged.desk.signal("promote", "role:web")).toMatchObject({ exit: 0 });
+});
