@@ -7,7 +7,15 @@ import type { NewRolloutEvent, RolloutEvent } from "../model/observed/rollout-ev
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { appendEvents } from "./append-events.ts";
 import { hasNewerTimestamp } from "./next-heartbeat.ts";
-import { isDrift, isSecretChange, isStaleSecret, itemKey, type RecordedItem, unitOfItem } from "./recorded-items.ts";
+import {
+  ignoredCausesOf,
+  isDrift,
+  isSecretChange,
+  isStaleSecret,
+  itemKey,
+  type RecordedItem,
+  unitOfItem,
+} from "./recorded-items.ts";
 
 /** A change in the drift of one applied unit on a node. */
 export interface FoundDrift {
@@ -64,8 +72,9 @@ export function wasComparedWithMarker({ against, digests }: NodeReport, marker: 
   return isVerified && verified !== undefined && against[unit] === markerId(marker) && digests[unit] === verified;
 }
 
+/** Returns a key that changes if a difference comes or goes, or if an ignored file starts or stops explaining it. */
 export function joinedItemKeys(items: readonly RecordedItem[]): string {
-  return items.map(itemKey).join();
+  return items.flatMap((item) => [itemKey(item), ...ignoredCausesOf(item)]).join();
 }
 
 /** The run and actor that found the drift. */

@@ -68,6 +68,11 @@ export function rotatedSecrets(items: readonly (DriftItem | RecordedItem)[]): re
   ];
 }
 
+/** Returns the ids of the resources under `drift.ignore` whose repair is the only reason for this restart or command. */
+export function ignoredCausesOf({ action_to_apply: { params } }: RecordedItem): readonly string[] {
+  return Array.isArray(params?.ignored_causes) ? params.ignored_causes.map(String) : [];
+}
+
 export function isStaleSecret(item: RecordedItem): boolean {
   return hasReason(item, STALE_SECRET);
 }

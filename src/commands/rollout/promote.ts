@@ -2,7 +2,7 @@ import { RECONCILE } from "../../model/next-step.ts";
 import type { NewRolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
-import type { NextUnitAction, UnitStage } from "../../plan/fleet/fleet-plan.ts";
+import type { NextUnitAction, UnitPlan, UnitStage } from "../../plan/fleet/fleet-plan.ts";
 import { stageStatus } from "../../plan/fleet/unit-status.ts";
 import { isReadyForApproval } from "../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../plan/waves/plan-stages.ts";
@@ -44,7 +44,7 @@ export async function promoteStage(
   const { id, digest, targets } = plan.unit;
   // An approval during the soak waits for its end, unless a reason asks to cut the soak short.
   const isEarly = !isReadyForApproval(plan) || (stage.state === "soaking" && reason !== null);
-  if (isEarly && reason === null) return refused(notReadyRefusal(id, stage), EXIT.refused);
+  if (isEarly && reason === null) return refused(notReadyRefusal(plan, stage), EXIT.refused);
   const shared = { at: now.toISOString(), run_id: runId, actor: by };
   const leaving = targets.flatMap(({ node, action }) =>
     action === "release" && stage.nodes.includes(node) ? node : [],
@@ -72,11 +72,14 @@ export async function promoteStage(
   };
 }
 
-function notReadyRefusal(unit: string, stage: UnitStage): Refusal {
+function notReadyRefusal({ unit: { id: unit }, cells }: UnitPlan, stage: UnitStage): Refusal {
   const why = stage.state === "approval" ? "follows a stage that is not applied yet" : stage.detail;
+  const blocker = cells.find(({ node }) => node === stage.blockers?.[0]?.node);
+  const drift =
+    blocker?.state === "pending" && blocker.reason === "proof-lost" ? `; ${blocker.node}: ${blocker.detail}` : "";
   return {
     code: "stage-not-ready",
-    message: `${unit}: ${stage.name} ${why}`,
+    message: `${unit}: ${stage.name} ${why}${drift}`,
     // A blocked stage does not open by waiting.
     hint:
       stage.state === "blocked"

@@ -23,7 +23,7 @@ import { readReportedVersion } from "../../resources/upgrade/running-version.ts"
 import { extractVersion } from "../../resources/upgrade/version-text.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { redactItemSecrets, redactSecretsDeep } from "./masked.ts";
-import type { ObservedNode } from "./observe-node.ts";
+import { type ObservedNode, reportedEntries } from "./observe-node.ts";
 import { uncheckedRoles } from "./slow-checks.ts";
 
 /**
@@ -51,7 +51,7 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
   const { work, facts } = observed;
   const { node, everyRole, roles, only } = work;
   const unchecked = uncheckedRoles(observed);
-  const entries = observed.entries.filter(({ role }) => !unchecked.has(role.name));
+  const entries = reportedEntries(observed).filter(({ role }) => !unchecked.has(role.name));
   const differing = new Set(entries.flatMap(({ item }) => (item.severity === "warn" ? [] : [unitOfItem(item)])));
   const lacking = new Set<string>(
     roles.flatMap((role) => (lacksSecret(role) && !differing.has(role.unit) ? [role.unit] : [])),

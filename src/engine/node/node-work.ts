@@ -1,4 +1,4 @@
-import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import type { DesiredState, IgnoredDrift, Node } from "../../desired/desired-state.ts";
 import type { Baseline } from "../../model/node/baseline.ts";
 import type { CrashWatch } from "../../model/node/crash-watch.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
@@ -61,6 +61,8 @@ export interface NodeWork {
    */
   readonly knownApplied?: ReadonlySet<string> | undefined;
   readonly exposedSecrets: DesiredState["exposedSecrets"];
+  /** The node's entries in `drift.ignore`. They affect its reports, and never its steps. */
+  readonly ignoredDrift: readonly IgnoredDrift[];
   /**
    * The health checks that must pass after a change. If absent, all health checks of `roles` must pass, and no others.
    */
@@ -155,6 +157,7 @@ export function nodeWork(
     ),
     earlierSecrets: secrets.earlier,
     exposedSecrets: state.exposedSecrets,
+    ignoredDrift: state.fleet.drift.ignore.filter(({ host }) => host === node.name),
     removeOnRelease: state.fleet.removeOnRelease,
     queries: mergeQueries([
       ...queries,

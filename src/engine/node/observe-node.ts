@@ -15,8 +15,10 @@ import {
 } from "../../plan/drift/released.ts";
 import { withAdditionsRemoved } from "../../plan/rollback/additions.ts";
 import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
+import { isExpiredIgnore } from "../../plan/status/ignored-drift.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
 import { dependentRestarts } from "./dependent-restarts.ts";
+import { withIgnoredCauses } from "./ignored-effects.ts";
 import { redactItemSecrets } from "./masked.ts";
 import type { NodeWork } from "./node-work.ts";
 import { appliedRoles, secretQueries } from "./node-work.ts";
@@ -138,7 +140,7 @@ export function compareWithFacts(
   finishedAt: Date,
   watched: ReadonlySet<string> = new Set(),
 ): ObservedNode {
-  const { node, everyRole, manifests, only, knownApplied } = work;
+  const { node, everyRole, manifests, only } = work;
   const resolved = withOnRelease(
     answered.owned,
     (role) => manifests.get(role)?.onRelease ?? (work.removeOnRelease?.includes(role) ? "remove" : "keep"),
@@ -148,18 +150,34 @@ export function compareWithFacts(
   const reading = classify(work, facts.owned, facts);
   const scope = { host: node.name, roles: everyRole, manifests, only };
   const release = compareReleasedResources(reading.released, scope, facts, finishedAt);
+  const read = { work, facts, reading, release, startedAt, finishedAt };
+  return { ...read, entries: compareRoles(read, watched) };
+}
+
+function compareRoles(
+  { work, facts, release, finishedAt }: Omit<ObservedNode, "entries">,
+  watched: ReadonlySet<string>,
+  unrepaired?: ReadonlySet<string>,
+): readonly DriftEntry[] {
   const compared = {
-    host: node.name,
+    host: work.node.name,
     facts,
     at: finishedAt,
-    everyRole,
+    everyRole: work.everyRole,
     appliedRoles: appliedRoles(work),
-    knownApplied,
+    knownApplied: work.knownApplied,
+    unrepaired,
   };
   const own = compareNode(work.roles, compared, changesFromReleases(release.entries));
   const beside = dependentRestarts(work, compared, own.changes, release.entries, watched);
-  const entries = [...release.entries, ...own.entries, ...beside];
-  return { work, facts, reading, release, entries, startedAt, finishedAt };
+  return [...release.entries, ...own.entries, ...beside];
+}
+
+/** Returns a node's differences as reports show them, which includes the effects of `drift.ignore`. */
+export function reportedEntries(observed: ObservedNode): readonly DriftEntry[] {
+  const { work, entries, finishedAt } = observed;
+  const ignored = new Set(work.ignoredDrift.flatMap((one) => (isExpiredIgnore(one, finishedAt) ? [] : one.resource)));
+  return withIgnoredCauses(entries, ignored, () => compareRoles(observed, new Set(), ignored));
 }
 
 /** Builds the drift report of a node, with secrets masked. */
@@ -169,7 +187,7 @@ export function driftReport(
   options: { readonly dryRun: boolean; readonly stage?: "before" | "after" },
 ): DriftReport {
   const host = observed.work.node.name;
-  const items = observed.entries.map((entry) => redactItemSecrets(entry.item, secrets));
+  const items = reportedEntries(observed).map((entry) => redactItemSecrets(entry.item, secrets));
   return {
     drift_report_id: `${runId}/${host}`,
     run_id: runId,

@@ -16,7 +16,7 @@ import {
 } from "../../resources/self-check/node-directory.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
-import type { ObservedNode } from "./observe-node.ts";
+import { type ObservedNode, reportedEntries } from "./observe-node.ts";
 import type { RunContext } from "./run-context.ts";
 import { selfCheckEntries } from "./self-check-list.ts";
 
@@ -50,9 +50,9 @@ export async function recordSelfCheck(
   const isIgnored = ({ spec }: DeclaredResource): boolean =>
     ignores(work.node.name, { resource: { type: spec.type, id: spec.id } }) !== undefined;
   // A warning about a secret may mean that this run lacks it, and has compared nothing.
-  const differing = observed.entries
+  const differing = reportedEntries(observed)
     .filter(({ item, resource }) => item.severity !== "warn" || secretRefsOf(resource).length > 0)
-    .filter(({ resource }) => !isIgnored(resource) && !isHealthCheck(resource.spec));
+    .filter(({ item, resource }) => ignores(work.node.name, item) === undefined && !isHealthCheck(resource.spec));
   const verified = work.roles.filter(
     ({ unit, name, mode }) =>
       mode === "enforce" &&

@@ -18,6 +18,7 @@ import type { PreviewLog } from "./preview-visits.ts";
 import { PreviewVisits } from "./preview-visits.ts";
 /** What `apply` would do now, if every step succeeded. */
 export interface ApplyPreview extends CheckResult {
+  readonly visits: readonly { readonly node: string; readonly unit: string }[];
   /** The units that are due on these nodes and would not be applied. */
   readonly held: readonly DeferredUnit[];
   /** Whether `apply` would change nothing, because other nodes must go first. */
@@ -74,6 +75,7 @@ export async function previewApply(
   return {
     reports: observations.map((observed) => driftReport(observed, run, { dryRun: true })),
     outcomes,
+    visits: log.visits.map(({ unit, observed }) => ({ node: observed.work.node.name, unit })),
     held: result.held,
     isRefused,
     drains: log.commands,

@@ -46,6 +46,8 @@ export interface NodeComparison {
   readonly appliedRoles?: ReadonlySet<string> | undefined;
   /** Those that are known to be applied, if `appliedRoles` is unknown. */
   readonly knownApplied?: ReadonlySet<string> | undefined;
+  /** The ids of resources that are assumed to stay as they are, and so trigger nothing. */
+  readonly unrepaired?: ReadonlySet<string> | undefined;
 }
 
 /** What earlier resources are about to change: their assets, and whether there is any change at all. */
@@ -68,7 +70,7 @@ const resourcesOfRoles = new WeakMap<readonly ApplicableUnit[], readonly Declare
  */
 export function compareNode(
   roles: readonly ApplicableUnit[],
-  { host, facts, at, everyRole, appliedRoles, knownApplied }: NodeComparison,
+  { host, facts, at, everyRole, appliedRoles, knownApplied, unrepaired }: NodeComparison,
   before: PendingChanges = changesFromReleases([]),
 ): { readonly entries: readonly DriftEntry[]; readonly changes: PendingChanges } {
   const everyResource = cached(resourcesOfRoles, everyRole, () => everyRole.flatMap(({ resources }) => resources));
@@ -121,7 +123,7 @@ export function compareNode(
         finding,
         item: driftItem({ host, role: role.name, resource, finding, observed, at: discovered }),
       });
-      if (finding.verb === "noop" || role.mode === "observe") continue;
+      if (finding.verb === "noop" || role.mode === "observe" || unrepaired?.has(resource.spec.id)) continue;
       changingIds.add(resource.spec.id);
       for (const asset of changedAssets(resource)) changing.add(asset);
       earlierDrift ||= type.hasSideEffects === true || type.assets(resource.spec).length > 0;

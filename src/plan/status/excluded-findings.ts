@@ -1,4 +1,4 @@
-import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import type { DesiredState, IgnoredDrift, Node } from "../../desired/desired-state.ts";
 import { type DriftReport, driftStats, isConverged } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { type RecordedItem, recordedItems, unitOfItem } from "../../observed/recorded-items.ts";
@@ -63,6 +63,8 @@ export function unitModeOf(unit: string, state: DesiredState): "enforce" | "obse
 export interface ComparedNodes {
   readonly reports: readonly DriftReport[];
   readonly outcomes: readonly NodeOutcome[];
+  /** The units that an apply has visited, or would visit. */
+  readonly visits?: readonly { readonly node: string; readonly unit: string }[];
 }
 
 /**
@@ -73,11 +75,12 @@ export function withoutExcludedFindings<Result extends ComparedNodes>(
   state: DesiredState,
   now: Date,
 ): Result & { readonly aside: readonly ExcludedFinding[] } {
-  const rules = { state, ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now) };
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const aside: ExcludedFinding[] = [];
   const reports = result.reports.map((report) => {
     const node = nodes.get(report.host);
+    const kept = state.fleet.drift.ignore.filter((entry) => !isResetByVisit(entry, report, result));
+    const rules = { state, ignores: driftIgnoreMatcher(kept, now) };
     const items = report.items.filter((one) => {
       const [item] = one.severity === "warn" ? [] : recordedItems([one]);
       if (node === undefined || item === undefined) return true;
@@ -93,4 +96,15 @@ export function withoutExcludedFindings<Result extends ComparedNodes>(
     one.outcome === "drift" && clean.has(one.node) ? { ...one, outcome: "converged" as const } : one,
   );
   return { ...result, reports, outcomes, aside };
+}
+
+/** A visit applies its whole unit, so an ignored difference belongs to what was done. */
+function isResetByVisit(
+  { host, resource }: IgnoredDrift,
+  report: DriftReport,
+  { visits = [] }: ComparedNodes,
+): boolean {
+  if (report.host !== host || report.stage === "after") return false;
+  const units = report.items.flatMap((item): string[] => (item.resource.id === resource ? [unitOfItem(item)] : []));
+  return visits.some(({ node, unit }) => node === host && units.includes(unit));
 }

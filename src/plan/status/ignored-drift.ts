@@ -1,8 +1,7 @@
 import type { IgnoredDrift } from "../../desired/desired-state.ts";
 import type { Proof } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
-import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
-import { isDueOnlyFor } from "../keep/manual-change.ts";
+import { ignoredCausesOf, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 
 /**
  * Returns the `drift.ignore` entry that covers a node's resource or drift item, or undefined if none does. An entry also
@@ -17,19 +16,12 @@ export type DriftIgnoreMatcher = (
 export function driftIgnoreMatcher(entries: readonly IgnoredDrift[], now: Date): DriftIgnoreMatcher {
   const live = entries.filter((entry) => !isExpiredIgnore(entry, now));
   return (node, item) => {
-    const own = live.filter(({ host }) => host === node);
-    return (
-      own.find(({ resource }) => resource === item.resource.id) ??
-      ("action_to_apply" in item ? findIgnoredCause(item, own) : undefined)
-    );
+    const entryOf = (id: string): IgnoredDrift | undefined =>
+      live.find((one) => one.host === node && one.resource === id);
+    const causes = "action_to_apply" in item ? ignoredCausesOf(item).map(entryOf) : [];
+    // An entry may have expired or been removed since the item was stored.
+    return entryOf(item.resource.id) ?? (causes.includes(undefined) ? undefined : causes[0]);
   };
-}
-
-function findIgnoredCause(item: RecordedItem, entries: readonly IgnoredDrift[]): IgnoredDrift | undefined {
-  const { because } = item.action_to_apply.params ?? {};
-  const causes = entries.filter(({ resource }) => Array.isArray(because) && because.includes(resource));
-  const ids = causes.map(({ resource }) => resource);
-  return isDueOnlyFor(item, ids) ? causes[0] : undefined;
 }
 
 /**

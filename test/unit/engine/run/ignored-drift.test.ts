@@ -103,7 +103,82 @@ it("a promotion behind drift that is not healed names the repair", async () => {
   staged.edit("s", "/etc/b");
   await staged.desk.audit();
   await staged.desk.reconcile();
-  expect(flat((await staged.desk.signal("promote", "role:web")).text)).toContain("rollcall apply s");
+  const { text } = await staged.desk.signal("promote", "role:web");
+  expect(flat(text)).toMatch(/also resets the ignored file:\/etc\/a.*rollcall apply s/);
   await staged.desk.apply({ nodes: ["s"] });
   expect(await staged.desk.signal("promote", "role:web")).toMatchObject({ exit: 0 });
+});
+
+describe("an ignored file with its own id", () => {
+  const CONF = file("/etc/a", "A=1\n", { id: "conf" });
+  const service = (restart_on) => [
+    file("/etc/systemd/system/app.service", "[Service]\nExecStart=/bin/app\nRestart=always\n"),
+    { type: "systemd_unit", name: "app.service", state: "started", restart_on },
+  ];
+  const command = (more = {}) => [{ type: "command", id: "index", run: "make-index", run_on: ["conf"], ...more }];
+  const STACK = [{ type: "compose", name: "shop", source: "shop", path: "/opt/shop" }];
+  const PROJECT = "services:\n  app:\n    image: app:1\n    restart: always\n    volumes: ['/etc/a:/etc/a:ro']\n";
+
+  async function edited(readers) {
+    const ignore = [{ host: "p1", resource: "conf", reason: "maintenance", until: "2999-01-01" }];
+    const staged = new Staged({ drift: { ignore } });
+    const project = readers === STACK && { "host-roles/web/files/shop/compose.yaml": PROJECT };
+    await staged.release({ ...staged.role([CONF, file("/etc/b", "b"), ...readers]), ...project });
+    staged.edit("p1", "/etc/a");
+    return staged;
+  }
+
+  const exitCodes = async ({ desk }) => [
+    (await desk.audit()).exit,
+    (await desk.check()).exit,
+    (await desk.board()).exit,
+  ];
+
+  function crashService({ runtime }) {
+    const loop = { activeState: "activating", subState: "auto-restart", result: "exit-code", restarts: 40 };
+    runtime.set("app.service", { ...runtime.get("app.service"), ...loop });
+  }
+
+  function crashContainer(node) {
+    node.engine.crashing.set(node.engine.containers[0].imageId, { afterMs: 1000, says: "boom" });
+    node.nowMs += 600_000;
+  }
+
+  it.each([
+    ["a service that crashes", service(["conf"]), crashService],
+    ["a service behind a command that crashes", [...command(), ...service(["index"])], crashService],
+    ["a container that crashes", STACK, crashContainer],
+    [
+      "a restart that a run left undone",
+      service(["conf"]),
+      ({ pending }) => pending.set("app.service", { how: "restart", because: ["conf"] }),
+    ],
+    ["a command whose result is gone", command({ creates: "/etc/index" }), (node) => node.files.remove("/etc/index")],
+    ["a command whose check fails", command({ unless: "grep -q x /etc/index" }), ({ passing }) => passing.clear()],
+  ])("does not hide %s", async (_what, readers, damage) => {
+    const staged = await edited(readers);
+    expect(await exitCodes(staged)).toEqual([0, 0, 0]);
+    damage(staged.desk.nodes.get("p1"));
+    expect(await exitCodes(staged)).toEqual([1, 1, 1]);
+  });
+
+  it("is listed with its restart by the apply that resets it, and by its dry run", async () => {
+    const staged = await edited(service(["conf"]));
+    staged.edit("p1", "/etc/b");
+    for (const dryRun of [true, false]) {
+      const { document, text } = await staged.desk.apply({ nodes: ["p1"], dryRun });
+      const ids = document.reports[0].items.map(({ resource }) => resource.id);
+      expect(ids).toEqual(["conf", "file:/etc/b", "systemd_unit:app.service"]);
+      expect(text).not.toContain("set aside");
+    }
+    expect(staged.text("p1", "/etc/a")).toBe(CONF.content);
+  });
+
+  it("counts again, with its restart, once the entry is removed", async () => {
+    const staged = await edited(service(["conf"]));
+    await staged.desk.audit();
+    staged.fleet.drift = {};
+    staged.merge({});
+    expect(flat((await staged.desk.board()).text)).toContain("app.service");
+  });
 });
