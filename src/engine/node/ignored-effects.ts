@@ -5,7 +5,7 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 
 /**
  * Gives `ignored_causes` to each restart and command that only the repair of ignored resources would trigger. A due
- * restart hides a fault such as a crash loop, so `compareUnrepaired` must confirm that nothing else is wrong.
+ * restart hides a fault such as a crash loop, so a fault that `compareUnrepaired` finds takes its place.
  */
 export function withIgnoredCauses(
   entries: readonly DriftEntry[],
@@ -16,11 +16,13 @@ export function withIgnoredCauses(
   const accepted = entries.filter(({ item }) => ignored.has(item.resource.id) && !isSecretChange(item));
   if (accepted.length === 0) return entries;
   const faults = compareUnrepaired().filter(({ finding }) => finding.severity !== "warn" || finding.params.fails_audit);
-  const remaining = new Set(faults.map(({ item }) => itemKey(item)));
+  const remaining = new Map(faults.map((fault) => [itemKey(fault.item), fault]));
   const causesOf = new Map(accepted.flatMap((entry) => namesOf(entry).map((name) => [name, [entry.item.resource.id]])));
   return entries.map((entry) => {
     const { item } = entry;
-    if (remaining.has(itemKey(item)) || !isDueOnlyFor(item, [...causesOf.keys()])) return entry;
+    if (!isDueOnlyFor(item, [...causesOf.keys()])) return entry;
+    const fault = remaining.get(itemKey(item));
+    if (fault !== undefined) return fault;
     const { params } = item.action_to_apply;
     const causes = [...new Set([params?.because].flat().flatMap((name) => causesOf.get(String(name)) ?? []))];
     causesOf.set(item.resource.id, causes);

@@ -29,6 +29,8 @@ export interface DueTarget {
    * unreachable.
    */
   readonly isOpen: boolean;
+  /** The ignored resources that keep a secret's new value from the node, because only they need it. */
+  readonly ignored?: readonly string[];
 }
 
 export interface LeftOutTarget {
@@ -160,7 +162,8 @@ function dueTarget(
     observedAt,
     missedLastContact,
   };
-  return { because: becauseOf(target, proof), candidate, isOpen, isOwn: hadSameSpec(unit, target, proof) };
+  const ignored = proof.kind === "secret-changed" ? proof.ignored : [];
+  return { because: becauseOf(target, proof), candidate, isOpen, isOwn: hadSameSpec(unit, target, proof), ignored };
 }
 
 /** The statuses that are acted on only if drift is repaired. */

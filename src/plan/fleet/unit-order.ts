@@ -33,10 +33,10 @@ export function blockersOf(
   const steps = new Map(onPaths.map((target) => [target.node, awaitedSteps(target, comingSteps)]));
   const causes =
     missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size + heldRotations.size;
-  if (causes + steps.size + brokenBy.size === 0) return new Map();
+  if (causes + steps.size + brokenBy.size === 0 && !due.some(({ ignored }) => ignored?.length)) return new Map();
   const ranBeside = knownCombinations(unit, context);
   return new Map(
-    due.flatMap(({ candidate: { node, action, unavailable }, because, isOwn }) => {
+    due.flatMap(({ candidate: { node, action, unavailable }, because, isOwn, ignored = [] }) => {
       // An unavailable node waits only for its own recovery, not for other units.
       if (unavailable) return [];
       const damaging = findDamagingUpgrade(unit, node, context);
@@ -45,6 +45,7 @@ export function blockersOf(
           ? (earlier.get(node) ?? [])
           : [
               ...missing,
+              ...(context.options.isExplicit ? [] : ignored.map((id) => describeIgnoredSecret(id, node))),
               ...(damaging === null ? [] : [damaging]),
               ...(steps.get(node) ?? []),
               // `after` orders changes, and must not delay the repair of what a node already has.
@@ -55,6 +56,10 @@ export function blockersOf(
       return on.length === 0 ? [] : [[node, on] as const];
     }),
   );
+}
+
+function describeIgnoredSecret(id: string, node: string): string {
+  return `the removal of ${id} on ${node} from drift.ignore, as a secret's new value would reset it`;
 }
 
 /** Reports the blockers of a unit for which nothing else is to be done or said. */

@@ -1,7 +1,7 @@
 import type { DesiredState, IgnoredDrift, Node } from "../../desired/desired-state.ts";
 import { type DriftReport, driftStats, isConverged } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { type RecordedItem, recordedItems, unitOfItem } from "../../observed/recorded-items.ts";
+import { itemKey, type RecordedItem, recordedItems, unitOfItem } from "../../observed/recorded-items.ts";
 import { declarationOf } from "../../units/index.ts";
 import { type DriftIgnoreMatcher, driftIgnoreMatcher } from "./ignored-drift.ts";
 
@@ -76,7 +76,8 @@ export function withoutExcludedFindings<Result extends ComparedNodes>(
   now: Date,
 ): Result & { readonly aside: readonly ExcludedFinding[] } {
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
-  const aside: ExcludedFinding[] = [];
+  // An apply has two reports of each node.
+  const aside = new Map<string, ExcludedFinding>();
   const reports = result.reports.map((report) => {
     const node = nodes.get(report.host);
     const kept = state.fleet.drift.ignore.filter((entry) => !isResetByVisit(entry, report, result));
@@ -86,7 +87,7 @@ export function withoutExcludedFindings<Result extends ComparedNodes>(
       if (node === undefined || item === undefined) return true;
       const finding = { node: report.host, unit: unitOfItem(item), item };
       const why = findExclusion(finding, node, rules);
-      if (why !== null) aside.push({ ...finding, ...why });
+      if (why !== null) aside.set(`${report.host} ${itemKey(item)}`, { ...finding, ...why });
       return why === null;
     });
     return items.length === report.items.length ? report : { ...report, items, stats: driftStats(items) };
@@ -95,7 +96,7 @@ export function withoutExcludedFindings<Result extends ComparedNodes>(
   const outcomes = result.outcomes.map((one) =>
     one.outcome === "drift" && clean.has(one.node) ? { ...one, outcome: "converged" as const } : one,
   );
-  return { ...result, reports, outcomes, aside };
+  return { ...result, reports, outcomes, aside: [...aside.values()] };
 }
 
 /** A visit applies its whole unit, so an ignored difference belongs to what was done. */

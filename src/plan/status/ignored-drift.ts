@@ -1,11 +1,12 @@
 import type { IgnoredDrift } from "../../desired/desired-state.ts";
 import type { Proof } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
-import { ignoredCausesOf, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
+import { ignoredCausesOf, isSecretChange, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 
 /**
  * Returns the `drift.ignore` entry that covers a node's resource or drift item, or undefined if none does. An entry also
- * covers the restarts and commands that only the repair of ignored resources would cause.
+ * covers the restarts and commands that only the repair of ignored resources would cause. It never covers a secret's new
+ * value, which is a change that the node lacks.
  */
 export type DriftIgnoreMatcher = (
   node: string,
@@ -16,6 +17,7 @@ export type DriftIgnoreMatcher = (
 export function driftIgnoreMatcher(entries: readonly IgnoredDrift[], now: Date): DriftIgnoreMatcher {
   const live = entries.filter((entry) => !isExpiredIgnore(entry, now));
   return (node, item) => {
+    if ("action_to_apply" in item && isSecretChange(item)) return undefined;
     const entryOf = (id: string): IgnoredDrift | undefined =>
       live.find((one) => one.host === node && one.resource === id);
     const causes = "action_to_apply" in item ? ignoredCausesOf(item).map(entryOf) : [];

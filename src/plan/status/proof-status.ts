@@ -44,8 +44,13 @@ export type ProofStatus =
   | { readonly kind: "missed-round" }
   /** The upgrade was applied, but a later one for the same service replaced it. */
   | { readonly kind: "overtaken"; readonly marker: Marker; readonly by: Marker }
-  /** A secret's value differs from the one that the node received. */
-  | { readonly kind: "secret-changed"; readonly marker: Marker; readonly references: readonly string[] }
+  /** A secret's value differs from the one that the node received. `ignored` has the resources that need it, if all are ignored. */
+  | {
+      readonly kind: "secret-changed";
+      readonly marker: Marker;
+      readonly references: readonly string[];
+      readonly ignored: readonly string[];
+    }
   | ({ readonly kind: "lost"; readonly marker: Marker } & UnitDrift);
 
 /** The drift that a check has found in a unit on one node. */
@@ -154,8 +159,12 @@ function evaluateAgainstReport(
     return { kind: "valid", marker, proof, lastRead: marker.at };
   const items = isClean ? [] : comparedItems(unit, digest, node, context);
   if (items === null) return { kind: "unread", marker, why: "it was last compared with another version" };
-  if (items.some(isSecretChange) && !items.some(isStaleSecret))
-    return { kind: "secret-changed", marker, references: rotatedSecrets(items) };
+  if (items.some(isSecretChange) && !items.some(isStaleSecret)) {
+    const rotating = items.filter(isSecretChange).map(({ resource }) => resource);
+    const isIgnored = rotating.every((resource) => context.ignores(node.name, { resource }) !== undefined);
+    const ignored = isIgnored ? rotating.map(({ id }) => id) : [];
+    return { kind: "secret-changed", marker, references: rotatedSecrets(items), ignored };
+  }
   if (items.length === 0)
     return { kind: "valid", marker, proof, lastRead: laterOf(observedAt ?? marker.at, marker.at) };
   const ignored = listIgnoredResources({ unit, node: node.name, proof }, report, context.ignores);

@@ -162,6 +162,18 @@ describe("an ignored file with its own id", () => {
     expect(await exitCodes(staged)).toEqual([1, 1, 1]);
   });
 
+  it("lets the audit name a crash instead of a due restart", async () => {
+    const staged = await edited(service(["conf"]));
+    crashService(staged.desk.nodes.get("p1"));
+    expect(flat((await staged.desk.audit()).text)).toMatch(/keeps crashing.*rollcall check p1/);
+  });
+
+  it("is listed once by an apply that leaves it alone", async () => {
+    const staged = await edited(service(["conf"]));
+    expect((await staged.desk.apply({ nodes: ["p1"] })).text).toContain("set aside, not counted (2)");
+    expect(staged.text("p1", "/etc/a")).toBe("by hand");
+  });
+
   it("is listed with its restart by the apply that resets it, and by its dry run", async () => {
     const staged = await edited(service(["conf"]));
     staged.edit("p1", "/etc/b");
@@ -180,5 +192,41 @@ describe("an ignored file with its own id", () => {
     staged.fleet.drift = {};
     staged.merge({});
     expect(flat((await staged.desk.board()).text)).toContain("app.service");
+  });
+});
+
+describe.each([
+  ["a service", [READERS[0], { ...READERS[1], restart_on: ["login"] }]],
+  ["nothing", []],
+])("a rotated secret in an ignored file that %s reads", (_name, readers) => {
+  const LOGIN = { type: "env", id: "login", path: "/etc/login", vars: { PW: { secret_ref: "env:PW" } } };
+
+  it.each(["apply", "removal of the entry"])("waits for its stage, and then for the %s", async (way) => {
+    const ignore = [{ host: "p1", resource: "login", reason: "maintenance", until: "2999-01-01" }];
+    const staged = new Staged({ drift: { heal: true, ignore } });
+    const { desk } = staged;
+    const rotated = () => ["s", "p1", "p2"].filter((node) => staged.text(node, "/etc/login").includes("second-value"));
+    desk.secrets = { "env:PW": "first-value" };
+    await staged.release(staged.role([LOGIN, ...readers]));
+    desk.secrets = { "env:PW": "second-value" };
+    await desk.audit();
+    await desk.reconcile();
+    await desk.apply({ nodes: ["p1"] });
+    expect(rotated()).toEqual(["s"]);
+
+    await desk.signal("promote", "role:web");
+    const run = await desk.reconcile();
+    expect(rotated()).toEqual(["s", "p2"]);
+    const [board, audit] = [await desk.board(), await desk.audit()];
+    for (const { text } of [run, board, audit])
+      expect(flat(text)).toContain("removal of login on p1 from drift.ignore");
+    expect(board.exit).toBe(1);
+
+    if (way === "apply") await desk.apply({ nodes: ["p1"] });
+    else {
+      staged.fleet.drift = {};
+      await staged.stage({});
+    }
+    expect([rotated(), (await desk.board()).exit]).toEqual([["s", "p1", "p2"], 0]);
   });
 });
