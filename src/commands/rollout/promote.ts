@@ -3,7 +3,7 @@ import type { NewRolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import type { NextUnitAction, UnitPlan, UnitStage } from "../../plan/fleet/fleet-plan.ts";
-import { stageStatus } from "../../plan/fleet/unit-status.ts";
+import { rolloutStatus, stageStatus } from "../../plan/fleet/unit-status.ts";
 import { isReadyForApproval } from "../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../plan/waves/plan-stages.ts";
 import { nextLines } from "../../render/text/next-steps.ts";
@@ -72,20 +72,28 @@ export async function promoteStage(
   };
 }
 
-function notReadyRefusal({ unit: { id: unit }, cells }: UnitPlan, stage: UnitStage): Refusal {
+function notReadyRefusal(plan: UnitPlan, stage: UnitStage): Refusal {
+  const unit = plan.unit.id;
   const why = stage.state === "approval" ? "follows a stage that is not applied yet" : stage.detail;
-  const blocker = cells.find(({ node }) => node === stage.blockers?.[0]?.node);
-  const drift =
-    blocker?.state === "pending" && blocker.reason === "proof-lost" ? `; ${blocker.node}: ${blocker.detail}` : "";
   return {
     code: "stage-not-ready",
-    message: `${unit}: ${stage.name} ${why}${drift}`,
+    message: [`${unit}: ${stage.name} ${why}`, describeBlocker(plan, stage)].filter(Boolean).join("; "),
     // A blocked stage does not open by waiting.
     hint:
       stage.state === "blocked"
         ? stageStatus(unit, stage).advice
         : [{ do: "promote", unit, needsReason: true, before: "wait, or override it: " }],
   };
+}
+
+/** Says how the first node that blocks a stage has drifted, or what it waits for itself. */
+function describeBlocker(plan: UnitPlan, { blockers }: UnitStage): string {
+  const { cells, next } = plan;
+  const cell = cells.find(({ node }) => node === blockers?.[0]?.node);
+  if (cell?.state !== "pending") return "";
+  if (cell.reason === "proof-lost") return `${cell.node}: ${cell.detail}`;
+  const waits = next.kind === "waiting" && next.stage === undefined && next.nodes.includes(cell.node);
+  return waits ? `${cell.node}: ${rolloutStatus(plan).detail}` : "";
 }
 
 function heldAction(next: NextUnitAction): Extract<NextUnitAction, { kind: "stopped" }> | null {

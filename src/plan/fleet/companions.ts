@@ -78,7 +78,7 @@ export interface HeldRotations {
 
 /**
  * Finds the nodes on which a role would get a secret's new value while another role that needs the same value is
- * stopped or waits for its stage. The first role waits there too.
+ * stopped, or waits for its stage or for `drift.ignore`. The first role waits there too.
  */
 export function findHeldRotations(plans: readonly UnitPlan[], fleet: Fleet): HeldRotations {
   const blockers = new Map<string, Map<string, readonly string[]>>();
@@ -106,12 +106,12 @@ export function findHeldRotations(plans: readonly UnitPlan[], fleet: Fleet): Hel
 }
 
 function stoppedNodes(plan: UnitPlan): ReadonlySet<string> {
-  const { next, cells, stages } = plan;
+  const { next, cells, stages, ignoredRotations = [] } = plan;
   const closed = stages.flatMap(({ state, nodes }) => (state === "open" ? [] : nodes));
   const isStopped = next.kind === "stopped" || (next.kind === "start" && next.finishes !== undefined);
   const stopped = isStopped ? cells.flatMap(({ state, node }) => (state === "pending" ? node : [])) : [];
   const attempted = new Set(attemptedWaves(plan).flat());
-  return new Set([...closed, ...stopped].filter((node) => !attempted.has(node)));
+  return new Set([...closed, ...stopped, ...ignoredRotations].filter((node) => !attempted.has(node)));
 }
 
 function rotatedOn(node: string, { id }: Unit, { observedState }: Fleet): readonly string[] {

@@ -136,6 +136,8 @@ export interface UnitPlan {
   readonly repairs: readonly DeployedVersion[];
   /** Those of them that `apply` would restore. */
   readonly repairsOnRequest: readonly DeployedVersion[];
+  /** The nodes on which only resources under `drift.ignore` lack a secret's new value. */
+  readonly ignoredRotations?: readonly string[];
   /** The due nodes of each stage that gets the unit for the first time, if `first_install: together` applies. */
   readonly firstInstalls?: readonly (readonly string[])[];
   /** For an upgrade, the nodes from whose version no path leads to it. */

@@ -130,6 +130,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     drained,
     proved,
     asked: options.nodes === undefined ? null : planSelectedNodes(next, options.nodes, due),
+    ignoredRotations: all.filter(({ ignored }) => ignored?.length).map(({ candidate }) => candidate.node),
     after: requiringOf(unit, all, context),
     ...(blockers.size > 0 && {
       awaited: listAwaitedUnits(unit.id, blockers).map((one) =>

@@ -59,7 +59,7 @@ export function blockersOf(
 }
 
 function describeIgnoredSecret(id: string, node: string): string {
-  return `the removal of ${id} on ${node} from drift.ignore, as a secret's new value would reset it`;
+  return `an apply or the removal of ${id} on ${node} from drift.ignore, as a secret's new value would reset it`;
 }
 
 /** Reports the blockers of a unit for which nothing else is to be done or said. */

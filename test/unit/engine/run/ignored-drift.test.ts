@@ -230,3 +230,35 @@ describe.each([
     expect([rotated(), (await desk.board()).exit]).toEqual([["s", "p1", "p2"], 0]);
   });
 });
+
+describe("a secret that an ignored file shares with another role", () => {
+  const env = (id) => ({ type: "env", id, path: `/etc/${id}`, vars: { PW: { secret_ref: "env:PW" } } });
+
+  async function rotatedWithEntryFor(host) {
+    const ignore = [{ host, resource: "login", reason: "maintenance", until: "2999-01-01" }];
+    const staged = new Staged({ drift: { ignore } }, { roles: ["db", "web"] });
+    const db = JSON.stringify({ role: "db", version: "1", description: "Database.", resources: [env("users")] });
+    staged.desk.secrets = { "env:PW": "first-value" };
+    const web = staged.role([env("login")], { health: ["ask-web"] });
+    await staged.release({ ...web, "host-roles/db.yaml": db }, "role:db", "role:web");
+    staged.desk.secrets = { "env:PW": "second-value" };
+    await staged.desk.audit();
+    await staged.desk.reconcile();
+    return staged;
+  }
+
+  it("reaches both roles of the node, or neither", async () => {
+    const staged = await rotatedWithEntryFor("p1");
+    const rotated = (node) => ["users", "login"].filter((id) => staged.text(node, `/etc/${id}`).includes("second"));
+    for (const unit of ["role:db", "role:web"]) await staged.desk.signal("promote", unit);
+    await staged.desk.reconcile();
+    expect([rotated("p1"), rotated("p2")]).toEqual([[], ["users", "login"]]);
+    await staged.desk.apply({ nodes: ["p1"] });
+    expect(rotated("p1")).toEqual(["users", "login"]);
+  });
+
+  it("keeps the next stage closed, and the refused promotion names the entry", async () => {
+    const { exit, text } = await (await rotatedWithEntryFor("s")).desk.signal("promote", "role:web");
+    expect([exit, flat(text)]).toEqual([2, expect.stringContaining("removal of login on s from drift.ignore")]);
+  });
+});
