@@ -35,7 +35,7 @@ export function prepareUndo(
   }
 }
 
-/** Notes that a command without `undo` started or was skipped, as `withCommandNotes` does on a real node. */
+/** Notes that a command without `undo` started or was skipped, as `withIrreversibleCommandNotes` does on a real node. */
 export function noteCommand(
   node: MemoryNode,
   { rollbacks = [] }: ChangeRequest,

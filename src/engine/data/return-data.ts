@@ -52,7 +52,7 @@ export async function planDataRollback(
     }
   }
   if (planned.length > 0) return planned;
-  const message = `no data of ${unit} has to go back: it is back already, or no release since has saved it with rollback_data`;
+  const message = `${unit} has no data to roll back: it is back already, or no release since has saved it with rollback_data`;
   throw refusal("nothing-to-restore", message, [{ do: "roll-back-role", unit, effect: "leaves the data as it is" }]);
 }
 

@@ -26,7 +26,7 @@ export async function acceptPlan(
   if (offer === undefined)
     return refusedOutcome({
       code: "nothing-to-accept",
-      message: "no run has posted a plan here that exceeds its reviews",
+      message: "no plan here is waiting for acceptance",
       hint: "comment where the refused run posted its plan, or start a run with /rollcall reconcile",
     });
   const { main } = await pinMain(ports);
