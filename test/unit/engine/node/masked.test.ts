@@ -33,7 +33,7 @@ it("a drift report masks secrets in observed values, but not in node and role na
     action_to_apply: { verb: "write", params: { from: "postgres" } },
   };
   const at = new Date(0);
-  const work = { node: { name: "postgres" } };
+  const work = { node: { name: "postgres" }, ignoredDrift: [] };
   const observed = { work, entries: [{ item }], startedAt: at, finishedAt: at } as unknown as ObservedNode;
   const { items, host } = driftReport(observed, { runId: "run", secrets }, { dryRun: true });
   expect(host).toBe("postgres");
