@@ -57,6 +57,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "unit/engine/run/drain-balancers",
     "unit/engine/run/drain-versions",
     "unit/engine/run/drains",
+    "unit/engine/run/drifted-nodes",
     "unit/engine/run/first-install",
     "unit/engine/run/hostile-node",
     "unit/engine/run/ignored-drift",

@@ -15,11 +15,8 @@ export interface ObservedState {
   /** The commit of the observed branch, or null if the branch does not exist yet. */
   readonly commit: string | null;
   readonly reconciled: ReconciledRevision | null;
-  /**
-   * Set once a build that repairs deployed versions has reconciled a new commit. Until then such repairs need an explicit
-   * `apply`, because upgrading rollcall alone must not change a node.
-   */
-  readonly allowsRepairs?: true;
+  /** The highest of `REPAIR_LEVELS` with which a new commit was reconciled. */
+  readonly repairLevel?: number;
   /**
    * The last commit that a release up to 0.3.0 reconciled, or an empty string if there is none. Those releases used the
    * `drain` of main for every node at once. Absent until a later one has reconciled a new commit of a fleet that drains.

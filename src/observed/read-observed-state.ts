@@ -26,6 +26,7 @@ import {
   RULES_BASELINE_FILE,
   UPGRADE_BASELINE_FILE,
 } from "../model/observed/observed-layout.ts";
+import { parseRepairLevel } from "../model/observed/repair-level.ts";
 import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { commitId } from "../model/recorded-scalar.ts";
 import { name as nodeName } from "../model/scalar.ts";
@@ -74,7 +75,7 @@ export function readObservedState(
   return {
     commit: observed.commit,
     reconciled,
-    ...(observed.paths.includes(REPAIRS_FILE) && { allowsRepairs: true }),
+    ...(observed.paths.includes(REPAIRS_FILE) && { repairLevel: parseRepairLevel(observed.read(REPAIRS_FILE) ?? "") }),
     ...(observed.paths.includes(RULES_BASELINE_FILE) && {
       rulesBaseline: commitId.safeParse(observed.read(RULES_BASELINE_FILE)?.trim()).data ?? "",
     }),

@@ -17,6 +17,7 @@ import {
   RULES_BASELINE_FILE,
   UPGRADE_BASELINE_FILE,
 } from "../model/observed/observed-layout.ts";
+import { formatRepairLevel } from "../model/observed/repair-level.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 import { isActionUnit } from "../model/operator-action.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
@@ -31,7 +32,7 @@ export type RecordedChange =
   | { readonly kind: "looked"; readonly node: string; readonly newReport: NewReport }
   /** Moves a renamed node's data to its new name. */
   | (RenamedNode & { readonly kind: "renamed" })
-  | { readonly kind: "repairs-allowed" }
+  | { readonly kind: "repair-level"; readonly level: number }
   | { readonly kind: "rules-baseline"; readonly commit: string }
   | { readonly kind: "upgrade-baseline"; readonly generation: number }
   | { readonly kind: "data-ledger"; readonly entries: readonly DataLedgerEntry[] }
@@ -42,7 +43,7 @@ export interface MutableObservedParts {
   readonly states: Map<string, NodeState>;
   readonly reports: Map<string, NodeReport>;
   reconciled: ReconciledRevision | null;
-  allowsRepairs?: true;
+  repairLevel?: number;
   rulesBaseline?: string;
   upgradeBaseline?: number;
   dataLedger?: readonly DataLedgerEntry[];
@@ -97,8 +98,8 @@ export function applyChange(observedState: MutableObservedParts, change: Recorde
       for (const marker of observedState.states.get(change.node)?.markers ?? [])
         addVisit(observedState.visitedAt, change.node, marker);
       return;
-    case "repairs-allowed":
-      observedState.allowsRepairs = true;
+    case "repair-level":
+      observedState.repairLevel = change.level;
       return;
     case "rules-baseline":
       observedState.rulesBaseline = change.commit;
@@ -151,7 +152,7 @@ export function changedFiles({
   states,
   reports,
   reconciled,
-  allowsRepairs,
+  repairLevel,
   rulesBaseline,
   upgradeBaseline,
   dataLedger,
@@ -160,14 +161,12 @@ export function changedFiles({
     ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
     ...[...reports].map(([node, report]) => [nodeReportPath(node), nodeReportText(report)] as const),
     ...(reconciled === null ? [] : [[FLEET_STATE_FILE, reconciledText(reconciled)] as const]),
-    ...(allowsRepairs ? [[REPAIRS_FILE, REPAIRS_TEXT] as const] : []),
+    ...(repairLevel === undefined ? [] : [[REPAIRS_FILE, formatRepairLevel(repairLevel)] as const]),
     ...(rulesBaseline === undefined ? [] : [[RULES_BASELINE_FILE, `${rulesBaseline}\n`] as const]),
     ...(upgradeBaseline === undefined ? [] : [[UPGRADE_BASELINE_FILE, `${upgradeBaseline}\n`] as const]),
     ...(dataLedger === undefined ? [] : [[DATA_LEDGER_FILE, dataLedgerText(dataLedger)] as const]),
   ]);
 }
-
-const REPAIRS_TEXT = "Runs may repair nodes that wait for a change. See docs/state-format.md of rollcall.\n";
 
 function stateAfter(before: NodeState | undefined, change: Extract<RecordedChange, { kind: "marker" }>): NodeState {
   const { node, marker, machineId = before?.machine_id ?? null } = change;

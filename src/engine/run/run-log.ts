@@ -24,7 +24,7 @@ export function logRunStart(request: ReconcileRequest, plans: RunPlans): void {
     if (upgradeBaseline === undefined && plans.isNewGeneration && upgradesByProfile(state).size > 0)
       recorder.setUpgradeBaseline(reconciled?.generation ?? 0);
     markReconciled(request, reviews);
-    if (plans.isNewGeneration) recorder.allowRepairs();
+    if (plans.isNewGeneration) recorder.raiseRepairLevel();
   }
   logDataHolders(request);
   logRollbackHolds(request, commit);

@@ -7,6 +7,7 @@ import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { NodeReport, ReconciledRevision, UnreviewedHold } from "../../model/observed/node-record.ts";
 import { rolloutDirectory, segmentPath } from "../../model/observed/observed-layout.ts";
+import { NEWEST_REPAIR_LEVEL } from "../../model/observed/repair-level.ts";
 import type { NewRolloutEvent, RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
@@ -267,9 +268,10 @@ export class RunRecorder {
     else if (before !== undefined) this.reconciled(reconciled);
   }
 
-  /** Records that runs may repair deployed versions by themselves from now on. */
-  allowRepairs(): void {
-    if (this.#known.allowsRepairs !== true) this.#change({ kind: "repairs-allowed" });
+  /** Records that runs may do all that this build can from now on. */
+  raiseRepairLevel(): void {
+    if ((this.#known.repairLevel ?? 0) < NEWEST_REPAIR_LEVEL)
+      this.#change({ kind: "repair-level", level: NEWEST_REPAIR_LEVEL });
   }
 
   /** Records the last commit whose `drain` and `max_unavailable` took effect without a rollout. */

@@ -20,7 +20,7 @@ export interface RepairRules {
   readonly holds: Holds;
   readonly options: PlanOptions;
   readonly trigger: Trigger;
-  /** Whether runs may repair without being asked. See `ObservedState.allowsRepairs`. */
+  /** Whether runs may repair without being asked. See `REPAIR_LEVELS`. */
   readonly isAutomatic: boolean;
   /** Whether the run lacks a secret of the unit. */
   readonly lacksSecret: boolean;

@@ -1,5 +1,6 @@
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { isReturning } from "../deployed/deployed-version.ts";
+import { outsideSecretsOf } from "../stages/new-secrets.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isUnrepairable } from "../status/cell.ts";
 import { nodesNotReadAtNewAddress } from "../status/open-visits.ts";
@@ -23,6 +24,7 @@ export function unreadNodes(
   const isInstalling = unit.policy.firstInstall !== undefined && next.kind === "start";
   const unread = new Set([
     ...unreadOn(unit, cells, context),
+    ...holdersOfOutsideSecrets(unit, proofs, context),
     ...nodesNotReadAtNewAddress(open, context),
     ...witnesses,
     // An availability budget needs current health data.
@@ -58,6 +60,14 @@ function unreadOn(unit: Unit, cells: readonly BoardCell[], context: PlanContext)
   return unit.targets.flatMap(({ node, digest }) =>
     lastComparedItems(unit, node, digest, context) === null ? [node] : [],
   );
+}
+
+/** A secret's new value must reach every node that has received the role, including one that has drifted or is only claimed. */
+function holdersOfOutsideSecrets(unit: Unit, proofs: readonly ProofStatus[], context: PlanContext): readonly string[] {
+  if (!context.readsAllForSecrets || !unit.repeats || !unit.enforced || outsideSecretsOf(unit).length === 0) return [];
+  return unit.targets
+    .filter((_, index) => proofs[index]?.kind === "lost" || proofs[index]?.kind === "valid")
+    .map(({ node }) => node);
 }
 
 /** Returns whether a node must be read to learn if it qualifies for an upgrade. */

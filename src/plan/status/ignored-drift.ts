@@ -13,14 +13,18 @@ export type DriftIgnoreMatcher = (
   item: RecordedItem | Pick<RecordedItem, "resource">,
 ) => IgnoredDrift | undefined;
 
-/** Builds a matcher for the `drift.ignore` entries that have not expired. */
-export function driftIgnoreMatcher(entries: readonly IgnoredDrift[], now: Date): DriftIgnoreMatcher {
+/** Builds a matcher for the `drift.ignore` entries that have not expired. The effects are those restarts and commands. */
+export function driftIgnoreMatcher(
+  entries: readonly IgnoredDrift[],
+  now: Date,
+  { coversEffects = true }: { readonly coversEffects?: boolean } = {},
+): DriftIgnoreMatcher {
   const live = entries.filter((entry) => !isExpiredIgnore(entry, now));
   return (node, item) => {
     if ("action_to_apply" in item && isSecretChange(item)) return undefined;
     const entryOf = (id: string): IgnoredDrift | undefined =>
       live.find((one) => one.host === node && one.resource === id);
-    const causes = "action_to_apply" in item ? ignoredCausesOf(item).map(entryOf) : [];
+    const causes = coversEffects && "action_to_apply" in item ? ignoredCausesOf(item).map(entryOf) : [];
     // An entry may have expired or been removed since the item was stored.
     return entryOf(item.resource.id) ?? (causes.includes(undefined) ? undefined : causes[0]);
   };
