@@ -29,8 +29,8 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "Other images wrote the snapshot. Return to their release with --to, or keep the present ones with --keep-images.",
   "unknown-source": "--from must name another node that has held the data.",
   "other-stage": "Data moves only between the nodes of one stage.",
-  "move-held":
-    "A move installs main's version of the role on the new node, and something holds that back. Lift it, and repeat the command.",
+  "restore-held":
+    "Something keeps a role from starting on the node, such as a freeze if the role is new there. Lift it, and repeat the command.",
   "source-in-use": "Main still gives the role to the node that --from names. Take it off, and merge that.",
   "source-unreachable":
     "The node that --from names can take no last backup. Name the snapshot, and lose what was written after it.",

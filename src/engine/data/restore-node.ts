@@ -62,6 +62,8 @@ export class NodeRestore {
   readonly #run: RunContext;
   readonly #visits: RestoreRun;
   readonly #outcomes: ReconcileResult["outcomes"][number][] = [];
+  /** The causes of a failure that no visit reports. */
+  readonly #causes = new Set<string>();
 
   constructor(
     order: RestoreOrder & { readonly reason: string },
@@ -78,7 +80,10 @@ export class NodeRestore {
     const { dryRun, isEmpty } = this.#order;
     let observed = await this.#visits.observe();
     let selected = this.#select(observed);
-    if (dryRun && (isEmpty || installedBackup(observed.facts) === null)) return this.#previewWithoutList(selected);
+    if (isEmpty || installedBackup(observed.facts) === null) {
+      this.#refuseHeldRoles(selected, observed, false);
+      if (dryRun) return this.#previewWithoutList(selected);
+    }
     if (!dryRun) {
       await this.#visit(
         [],
@@ -88,22 +93,20 @@ export class NodeRestore {
     }
     const repository = new NodeRepository(observed.work.target, this.#run);
     if (!isEmpty && installedBackup(observed.facts) === null) {
-      // What holds a move also keeps the backup from a new node.
-      if (this.#order.from !== null) this.#visits.needFreeWay(new Set(selected.map(({ role }) => role.unit)), false);
-      return {
-        ...this.#result(selected.map(withoutSnapshot), null),
-        notes: ["its backup is not installed, so nothing was restored"],
-        lacksBackup: true,
-      };
+      const result = this.#result(selected.map(withoutSnapshot), null);
+      const held = this.#listHeldRoles([], observed, true).map(({ cause }) => cause);
+      const notes = [...result.notes, ...held, "its backup is not installed, so nothing was restored"];
+      return { ...result, notes, lacksBackup: true };
     }
     if (await this.#keepStayedReleases(selected, observed, repository)) {
       observed = await this.#visits.observe();
       selected = this.#select(observed);
     }
-    if (isEmpty) return this.#startEmpty(selected, repository);
+    if (isEmpty) return this.#startEmpty(selected, observed, repository);
     const source = await this.#openSource(selected);
     const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });
-    if (source !== null) this.#visits.needFreeWay(new Set(planned.map(({ data }) => data.role.unit)), !dryRun);
+    const chosen = planned.map(({ data }) => data);
+    this.#refuseHeldRoles(chosen, observed, !dryRun);
     if (dryRun) return this.#result(planned, null);
     await this.#logRequest();
     const due = await this.#handOver(planned, source, repository);
@@ -120,7 +123,34 @@ export class NodeRestore {
       .map(
         (unit) => `${unit} keeps a release that had already failed; if only its checks fail, merge a corrected release`,
       );
-    return { ...result, notes: [...warnings, ...failing, ...(await this.#backUp(result.data, repository))] };
+    return {
+      ...result,
+      notes: [...result.notes, ...warnings, ...failing, ...(await this.#backUp(result.data, repository))],
+    };
+  }
+
+  /** A request or an acceptance that no visit follows would stay on the node, and take effect at some later time. */
+  #refuseHeldRoles(selected: readonly RoleData[], observed: ObservedNode, isPrepared: boolean): void {
+    const units = [...new Set<string>(selected.map(({ role }) => role.unit))];
+    const held = this.#listHeldRoles(units, observed, isPrepared);
+    const first = held.find(({ unit }) => units.includes(unit)) ?? held[0];
+    if (first === undefined) return;
+    const free = units.filter((unit) => this.#listHeldRoles([unit], observed, true).length === 0);
+    const failures = this.#outcomes.flatMap(({ unit, outcome, message }) =>
+      OUTCOMES[outcome].good ? [] : `${unit}: ${message}`,
+    );
+    const effect = this.#order.from === null ? "no data was changed" : "nothing was moved";
+    throw refusal("restore-held", [first.cause, ...failures, effect].join("; "), [
+      ...free.map((unit) => stepOf({ ...this.#order, unit }, "is not held")),
+      ...first.advice,
+    ]);
+  }
+
+  /** The role with the backup counts too, if the restore has to install it. */
+  #listHeldRoles(units: readonly string[], { work, facts }: ObservedNode, isPrepared: boolean) {
+    const lacksBackup = !this.#order.isEmpty && installedBackup(facts) === null;
+    const backup = work.everyRole.flatMap((role) => (lacksBackup && backupOf([role]) !== null ? role.unit : []));
+    return this.#visits.listHeldRoles(new Set([...backup, ...units]), isPrepared);
   }
 
   /** A failed release may have stayed, and converted the data. Returns whether the node keeps such a one. */
@@ -191,7 +221,12 @@ export class NodeRestore {
     return { ...this.#result(selected.map(withoutSnapshot), null), notes: this.#order.isEmpty ? [] : [note] };
   }
 
-  async #startEmpty(selected: readonly RoleData[], repository: NodeRepository): Promise<RestoreResult> {
+  async #startEmpty(
+    selected: readonly RoleData[],
+    observed: ObservedNode,
+    repository: NodeRepository,
+  ): Promise<RestoreResult> {
+    this.#refuseHeldRoles(selected, observed, true);
     await this.#logRequest();
     await repository.send(selected.map(({ set }) => runBackupCommand({ command: "accept", names: [set.name] })));
     const planned = selected.map(withoutSnapshot);
@@ -255,12 +290,25 @@ export class NodeRestore {
   }
 
   async #start(planned: readonly PlannedRestore[]): Promise<ObservedNode | null> {
-    await this.#visit(planned.map(({ data }) => data.role.unit));
-    return this.#visits.observe().catch((error) => (error instanceof ExpectedError ? null : Promise.reject(error)));
+    const units = planned.map(({ data }) => data.role.unit);
+    await this.#visit(units);
+    const unvisited = new Set(units.filter((unit) => !this.#outcomes.some((one) => one.unit === unit)));
+    if (unvisited.size > 0)
+      for (const { cause } of this.#visits.listHeldRoles(unvisited, true)) this.#causes.add(cause);
+    try {
+      return await this.#visits.observe();
+    } catch (error) {
+      if (!(error instanceof ExpectedError)) throw error;
+      this.#causes.add(`the result could not be read: ${error.message}`);
+      return null;
+    }
   }
 
   async #visit(units: readonly string[], later: readonly string[] = []): Promise<void> {
-    this.#outcomes.push(...(await this.#visits.visit(new Set(units), new Set(later))).outcomes);
+    const { outcomes, stopped } = await this.#visits.visit(new Set(units), new Set(later));
+    this.#outcomes.push(...outcomes);
+    if (stopped !== null)
+      this.#causes.add(`the run ended early: ${stopped.reason === "unrecorded" ? stopped.message : stopped.reason}`);
   }
 
   /** The repository learns of the new ID only from a snapshot. Until then, those of an old machine would count as the newest. */
@@ -289,7 +337,16 @@ export class NodeRestore {
     });
     if (after !== null && data.every(({ isDone }) => isDone)) this.#log({ event: "completed" });
     const lastVisits = new Map(this.#outcomes.map((one) => [one.unit, one]));
-    return { data, visits: [...lastVisits.values()], notes: [] };
+    const visits = [...lastVisits.values()];
+    if (after === null || this.#causes.size > 0 || visits.some(({ outcome }) => !OUTCOMES[outcome].good))
+      return { data, visits, notes: [...this.#causes] };
+    const notes = data.flatMap(({ name, unit, isDone }) => {
+      if (isDone) return [];
+      return lastVisits.has(unit)
+        ? `the visit of ${unit} has left the request for ${name} on the node`
+        : `the run did not visit ${unit}; the board says what it waits for`;
+    });
+    return { data, visits, notes };
   }
 
   /** Nothing is replaced unless the log has the request and its reason. */

@@ -1,4 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import type { Advice } from "../../model/next-step.ts";
 import { withoutWaiting } from "../../plan/data/awaiting-cause.ts";
 import { isReturning, type UnverifiedRelease } from "../../plan/deployed/deployed-version.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
@@ -29,6 +30,12 @@ export interface RestoreFleet {
   readonly recorder: RunRecorder;
   readonly commits: EarlierCommits;
   readonly interrupted: () => boolean;
+}
+
+interface HeldRole {
+  readonly unit: string;
+  readonly cause: string;
+  readonly advice: Advice;
 }
 
 /** The visits of a restore. They give one node the releases that it last ran, and release nothing of main. */
@@ -85,22 +92,23 @@ export class RestoreRun {
   }
 
   /**
-   * Refuses a move unless the roles would start here once they have their data. They are new on this node, so they get
-   * main's version, and wait like any other change. `isPrepared` says that the node has got the roles that they require.
+   * Lists the roles that would not start here even with their data. One that the node has never run waits like any other
+   * change. `isPrepared` says that the node has got the roles that they require.
    */
-  needFreeWay(units: ReadonlySet<string>, isPrepared: boolean): void {
+  listHeldRoles(units: ReadonlySet<string>, isPrepared: boolean): readonly HeldRole[] {
     const { state, recorder } = this.#fleet;
     const observedState = withoutWaiting(recorder.observedState, this.#node);
     const plans = planFleet(state, observedState, this.#run.clock.now(), this.#options(units, new Set())).units;
-    for (const plan of plans.filter(({ unit }) => units.has(unit.id))) {
+    return plans.flatMap((plan) => {
       const { unit, next, repairs } = plan;
-      if ([...attemptedWaves(plan).flat(), ...repairs.map(({ node }) => node)].includes(this.#node)) continue;
+      const visited = [...attemptedWaves(plan).flat(), ...repairs.map(({ node }) => node)];
+      if (!units.has(unit.id) || visited.includes(this.#node)) return [];
       if (next.kind === "waiting" && next.stage === undefined && (!isPrepared || next.on.some((one) => units.has(one))))
-        continue;
-      const { detail, advice } = rolloutStatus(plan);
-      const message = `${unit.id} could not start on ${this.#node}, so nothing was moved: ${detail}`;
-      throw refusal("move-held", message, advice.length > 0 ? advice : [{ do: "show-board" }]);
-    }
+        return [];
+      const { standing, detail, advice } = rolloutStatus(plan);
+      const cause = `${unit.id} cannot start on ${this.#node}: ${detail || `its status is ${standing}`}`;
+      return { unit: unit.id, cause, advice: advice.length > 0 ? advice : [{ do: "show-board" }] };
+    });
   }
 
   #options(units: ReadonlySet<string>, later = units): PlanOptions {

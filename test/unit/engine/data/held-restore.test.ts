@@ -1,0 +1,87 @@
+import { expect, it } from "vitest";
+import { ShopFleet } from "../../../invariants/data-days/shop-fleet.ts";
+
+const HELD = { exit: 2, document: { error: { code: "restore-held" } } };
+
+async function started(stages = ["production"]): Promise<ShopFleet> {
+  const fleet = new ShopFleet();
+  for (const [index, stage] of stages.entries()) fleet.add(`n${index + 1}`, true, stage);
+  fleet.merge();
+  expect(await fleet.desk.reconcile()).toMatchObject({ exit: 0 });
+  for (const node of fleet.nodes) {
+    fleet.setOrders(node, `orders of ${node.name}`);
+    fleet.save(node);
+  }
+  return fleet;
+}
+
+async function mergeInFreeze(fleet: ShopFleet, except: string[] = []): Promise<void> {
+  expect(await fleet.desk.freeze("an incident", { except })).toMatchObject({ exit: 0 });
+  fleet.merge();
+  await fleet.desk.reconcile(true);
+  fleet.desk.sent.length = 0;
+}
+
+it("a freeze refuses an empty start of a replica, and no later run starts it empty", async () => {
+  const fleet = await started();
+  const replica = fleet.add("n2", true);
+  await mergeInFreeze(fleet);
+  const start = "rollcall restore role:shop n2 --empty";
+  expect(await fleet.type(start)).toMatchObject(HELD);
+  await fleet.desk.unfreeze();
+  await fleet.desk.reconcile(true);
+  expect(fleet.serves(replica)).toBe(false);
+  expect(await fleet.type(start)).toMatchObject({ exit: 0 });
+});
+
+it("a freeze refuses the restore of a renamed role before any change, and names the exception", async () => {
+  const fleet = await started();
+  const { desk, nodes } = fleet;
+  fleet.rebuild(nodes[0]);
+  fleet.role = "store";
+  await mergeInFreeze(fleet);
+  expect(await desk.restore("n1", { dryRun: true })).toMatchObject(HELD);
+  expect(await desk.restore("n1")).toMatchObject({ ...HELD, text: expect.stringContaining("--except role:store") });
+  expect(desk.sent).toEqual([]);
+  await desk.freeze("an incident", { except: ["role:store"] });
+  expect([(await desk.restore("n1")).exit, fleet.orders(nodes[0])]).toEqual([0, "orders of n1"]);
+});
+
+it("a move is refused if only the role with the backup is held", async () => {
+  const fleet = await started();
+  fleet.nodes[0].hasRole = false;
+  fleet.add("n2", true);
+  await mergeInFreeze(fleet, ["role:shop"]);
+  const answer = await fleet.type("rollcall restore role:shop n2 --from n1");
+  expect(answer).toMatchObject({ ...HELD, text: expect.stringContaining("--except role:shop role:backup") });
+});
+
+it("a new role that is held does not keep a lost server from the role that it has run", async () => {
+  const fleet = await started(["production", "production"]);
+  const { desk, nodes } = fleet;
+  const mergeWikiOn = (name: string): void => {
+    fleet.merge();
+    const path = `roster/nodes/${name}.yaml`;
+    const resources = [{ type: "directory", path: "/var/lib/wiki", data: { written_by: [] } }];
+    desk.files = {
+      ...desk.files,
+      "host-roles/wiki.yaml": JSON.stringify({ role: "wiki", version: "1", description: "A role.", resources }),
+      [path]: desk.files[path].replace('"shop"', '"shop","wiki"'),
+    };
+  };
+  mergeWikiOn("n2");
+  await desk.reconcile();
+  await desk.freeze("an incident");
+  mergeWikiOn("n1");
+  fleet.rebuild(nodes[0]);
+  const answer = await desk.restore("n1");
+  expect(answer).toMatchObject(HELD);
+  expect([(await fleet.type(answer.next[0])).exit, fleet.orders(nodes[0])]).toEqual([0, "orders of n1"]);
+});
+
+it("a restore that ends before its role's visit says why", async () => {
+  const { desk } = await started();
+  desk.isInterrupted = true;
+  const answer = await desk.restore("n1", { unit: "role:shop", snapshot: "latest" });
+  expect(answer).toMatchObject({ exit: 1, text: expect.stringContaining("ended early: interrupted") });
+});
