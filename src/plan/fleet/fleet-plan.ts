@@ -262,5 +262,12 @@ export interface UnitStage {
   /** The secrets of which the stage would get a new value, each with the time at which rollcall learned of it. */
   readonly newSecrets?: readonly { readonly reference: string; readonly at: string }[];
   /** For a blocked stage, the nodes of earlier stages that it waits for. */
-  readonly blockers?: readonly { readonly node: string; readonly problem: string | null }[];
+  readonly blockers?: readonly StageBlocker[];
+}
+
+export interface StageBlocker {
+  readonly node: string;
+  readonly problem: string | null;
+  /** Set if the node needs a command of its own, because no run can solve its problem. */
+  readonly advice?: Advice;
 }

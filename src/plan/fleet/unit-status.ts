@@ -10,7 +10,7 @@ import { type RepairAdvice, repairAdvice } from "../deployed/repairs.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
 import type { BoardCell, PendingReason } from "../status/cell.ts";
 import { missingSecretsText } from "../status/missing-secrets.ts";
-import type { FleetPlan, NextUnitAction, UnitPlan, UnitStage } from "./fleet-plan.ts";
+import type { FleetPlan, NextUnitAction, StageBlocker, UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { planFleet } from "./planner.ts";
 
 /** A unit's status and next step. Every output prints these values unchanged, so that all outputs agree. */
@@ -154,13 +154,16 @@ export function stageStatus(unit: string, { name, state, detail, blockers = [] }
   const promote: RolloutCommand = { do: "promote", unit };
   if (state !== "blocked")
     return { standing: "staged", detail: `${name} ${detail}`, advice: state === "approval" ? [promote] : [] };
+  // The old node of a move blocks the stage too, but only until the new one has the data.
+  const first = blockers.find((one) => one.advice !== undefined) ?? blockers[0];
   // Marking a node down does not open the stage, so it is no step here.
-  const advice: Advice = [...blockers.slice(0, 1).flatMap(unblock), { ...promote, needsReason: true }];
+  const advice: Advice = [...(first ? unblock(first) : []), { ...promote, needsReason: true }];
   return { standing: "waiting", detail: `${name} ${detail}`, advice };
 }
 
 /** A stage that waits for a node opens once a run finds that node in order. */
-function unblock({ node, problem }: NonNullable<UnitStage["blockers"]>[number]): Advice {
+function unblock({ node, problem, advice }: StageBlocker): Advice {
+  if (advice !== undefined) return advice;
   if (problem === "down") return [{ do: "mark-up", node }];
   if (problem === "changed on the node") return [{ do: "apply", nodes: [node] }];
   return problem === "only claimed" ? [] : afterRepairOf(node, [RECONCILE]);

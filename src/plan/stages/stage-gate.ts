@@ -7,7 +7,7 @@ import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { describeSecretChange } from "../../observed/recorded-items.ts";
 import type { Unit } from "../../units/contract.ts";
-import type { UnitPlan, UnitStage } from "../fleet/fleet-plan.ts";
+import type { StageBlocker, UnitPlan, UnitStage } from "../fleet/fleet-plan.ts";
 import { proofGeneration } from "../releases/proof-generation.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { isMarkedDown } from "../status/down-verdict.ts";
@@ -88,7 +88,7 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
     return {
       ...gate,
       state: "blocked",
-      blockers: missing.map(({ node, problem }) => ({ node, problem })),
+      blockers: missing.map(({ node, problem, advice }) => ({ node, problem, ...(advice && { advice }) })),
       detail: `waits for ${missing[0].stage.name}: ${abbreviateList(missing.map(({ node, problem }) => `${node} (${problem})`))}`,
     };
   const gone = lostTesters(input, context);
@@ -123,12 +123,10 @@ function lostTesters({ unit, index }: GateInput, { stageOf: indexes, observedSta
   return events.flatMap((one) => (one.event === "node-succeeded" && !indexes.has(one.node) ? one.node : []));
 }
 
-interface EarlierNode {
-  readonly node: string;
+interface EarlierNode extends StageBlocker {
   readonly stage: Stage;
   readonly isDone: boolean;
   readonly changedAt: number;
-  readonly problem: string | null;
 }
 
 /**
@@ -159,6 +157,8 @@ function changedEarlier({ unit, cells, index, waiting }: GateInput, context: Sta
         : cell.state !== "not-for-me" && (lacksChange || isNewer);
     if (!isTarget) return [];
     const isDone = cell === undefined || cell.state === "applied";
+    if (cell?.state === "pending" && cell.reason === "data-missing")
+      return { node, stage, changedAt, isDone, problem: "data missing", advice: cell.advice };
     return { node, stage, changedAt, isDone, problem: isDone ? nodeProblem(node, context) : problemOf(cell) };
   });
 }

@@ -22,6 +22,21 @@ async function mergeInFreeze(fleet: ShopFleet, except: string[] = []): Promise<v
   fleet.desk.sent.length = 0;
 }
 
+it("a stage that waits for a node without its data advises that node's restore", async () => {
+  const fleet = await started(["staging", "production"]);
+  for (const node of fleet.nodes) node.hasRole = false;
+  fleet.add("n3", true);
+  fleet.add("n4", true, "staging");
+  fleet.merge();
+  await fleet.desk.reconcile();
+  const move = "rollcall restore role:shop n3 --from n2";
+  const { text, next } = await fleet.type(move);
+  expect(text).toContain("n4 (data missing)");
+  expect(await fleet.type(next[0])).toMatchObject({ exit: 0 });
+  await fleet.desk.reconcile();
+  expect(await fleet.type(move)).toMatchObject({ exit: 0 });
+});
+
 it("a freeze refuses an empty start of a replica, and no later run starts it empty", async () => {
   const fleet = await started();
   const replica = fleet.add("n2", true);
