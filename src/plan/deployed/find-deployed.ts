@@ -26,6 +26,8 @@ export interface DeployedContext extends ProofContext {
   readonly withdrawn: readonly { readonly parcel: string }[];
   /** The node of a `restore`, whose own version counts even if it is the newest. */
   readonly restored?: string | undefined;
+  /** Whether a hold keeps an ordinary run from installing the unit on that node. */
+  readonly isInstallHeld?: boolean | undefined;
   /** What that node has run since, if a release has failed and stayed. */
   readonly unverified?: UnverifiedRelease | undefined;
 }
@@ -58,6 +60,8 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
     const isRestored = target.node === context.restored && unit.repeats && target.action === "converge";
     const own = pinned ?? (isRestored ? lastRunVersion(lastOn(target.node), seen, context) : null);
     if (own !== null || cell?.state !== "pending" || cell.reason === "data-missing") return own ?? [];
+    // A restore passes a freeze only with what its node has run. The stage's version would be a change there.
+    if (isRestored && context.isInstallHeld) return [];
     if ((target.action === "release" && !unit.repeats) || target.after !== undefined) return [];
     const last = lastOn(target.node);
     const facts = { unit, target, seen, line, context };

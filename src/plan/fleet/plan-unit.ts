@@ -66,6 +66,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
       withdrawn: state.fleet.withdrawn,
       rollback,
       restored: options.restores?.node,
+      isInstallHeld: options.restores && holds.find({ ...work, purpose: "repair", isInstall: true }) !== null,
       unverified: options.restores?.unverified.get(unit.id),
     },
   );

@@ -71,6 +71,17 @@ it("a move is refused if only the role with the backup is held", async () => {
   expect(answer).toMatchObject({ ...HELD, text: expect.stringContaining("--except role:shop role:backup") });
 });
 
+it("a freeze also holds a move that would install the stage's earlier release", async () => {
+  const fleet = await started(["production", "production"]);
+  fleet.nodes[0].hasRole = false;
+  fleet.add("n3", true);
+  fleet.release = 2;
+  await mergeInFreeze(fleet, ["role:backup"]);
+  const answer = await fleet.type("rollcall restore role:shop n3 --from n1");
+  expect(answer).toMatchObject({ ...HELD, text: expect.stringContaining("frozen") });
+  expect(fleet.desk.sent).toEqual([]);
+});
+
 it("a new role that is held does not keep a lost server from the role that it has run", async () => {
   const fleet = await started(["production", "production"]);
   const { desk, nodes } = fleet;
