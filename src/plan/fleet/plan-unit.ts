@@ -77,7 +77,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     (node === options.restores.node &&
       unit.repeats &&
       !options.restores.later.has(unit.id) &&
-      because === "joined" &&
+      (because === "joined" || (options.restores.units.has(unit.id) && !isConvergedOn(node, unit, context))) &&
       !deployed.some((one) => one.node === node));
   const due = all.filter((one) => isFree(one.candidate.node) && isWanted(one));
   const firstInstalls = findFirstInstalls({ unit, cells, due: all }, context);
@@ -147,6 +147,12 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
   };
   noteMissingNodes(plan, targets, all, context);
   return { ...plan, unread: unreadNodes(plan, targets, witnesses, context) };
+}
+
+/** An unmerged release cannot be installed again, so a restore takes main's, unless the machine still runs that release. */
+function isConvergedOn(node: string, { id }: Unit, context: PlanContext): boolean {
+  const marker = markerOf(id, node, context);
+  return marker?.result === "converged" && marker.machine_id === context.seen.get(node)?.machine;
 }
 
 function readStatus(

@@ -105,6 +105,19 @@ it("a new role that is held does not keep a lost server from the role that it ha
   expect([(await fleet.type(answer.next[0])).exit, fleet.orders(nodes[0])]).toEqual([0, "orders of n1"]);
 });
 
+it("a lost server whose last release was never merged gets main's", async () => {
+  const fleet = await started();
+  const { desk, nodes } = fleet;
+  const { files } = desk;
+  const hotfix = files["host-roles/shop.yaml"].replace("release 1", "hotfix");
+  Object.assign(desk, { files: { ...files, "host-roles/shop.yaml": hotfix }, isMerged: false });
+  expect(await desk.apply({ allowUnmerged: true, reason: "an outage" })).toMatchObject({ exit: 0 });
+  Object.assign(desk, { files, isMerged: true });
+  fleet.rebuild(nodes[0]);
+  const { exit, text } = await desk.restore("n1");
+  expect([exit, fleet.releaseOn(nodes[0]), fleet.orders(nodes[0])], text).toEqual([0, "release 1", "orders of n1"]);
+});
+
 it("a restore that ends before its role's visit says why", async () => {
   const { desk } = await started();
   desk.isInterrupted = true;
