@@ -32,6 +32,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "unit/commands/ci/going-back",
     "unit/commands/ci/going-back-advice",
     "unit/engine/rollback/",
+    "unit/engine/run/secret-rotations",
     "unit/engine/run/shared-nodes",
     "unit/engine/visit/isolation",
     "unit/commands/ci/audit-issue",

@@ -5,7 +5,7 @@
 export const REPAIR_LEVELS = {
   /** Since 0.3.0, runs repair a node that waits for a change. */
   waitingNodes: 1,
-  /** Since 0.7.0, runs look for new secrets on drifted and claimed nodes, and an ignored file's restart holds up no rollout. */
+  /** Since 0.7.0, runs look for new secrets on pending nodes too, and an ignored file's restart holds up no rollout. */
   driftedNodes: 2,
 } as const;
 

@@ -85,10 +85,10 @@ export function withSecretHistory(
   const history =
     finding === null || finding.verb === "noop" || resource.secrets === undefined ? null : readHistory(resource, facts);
   if (finding === null || history === null || history === "newer") return finding;
-  const changed = currentValues(resource, facts).filter(
-    ({ key, hash }) => (history.values[key]?.at(-1) ?? hash) !== hash,
-  );
-  if (changed.length === 0) return finding;
+  const known = currentValues(resource, facts).filter(({ key }) => history.values[key]?.length);
+  const changed = known.filter(({ key, hash }) => history.values[key]?.at(-1) !== hash);
+  if (changed.length === 0)
+    return known.length === heldSecretRefsOf(resource).length ? withoutRotation(finding, resource) : finding;
   const isOriginal = history.before === shortHash(resource.content?.sha256 ?? "", resource, facts);
   const stale = changed
     .filter(({ key, hash }) => isOriginal || history.values[key]?.includes(hash))
@@ -104,6 +104,13 @@ export function withSecretHistory(
     reasons: [...new Set(["secret-rotated", ...finding.reasons])],
     params: { ...finding.params, rotated },
   };
+}
+
+/** A comparison alone cannot tell a secret's new value from one that was edited on the node. */
+function withoutRotation(finding: ResourceFinding, { spec }: DeclaredResource): ResourceFinding {
+  const { reasonWithoutRotation: instead } = resourceType(spec.type);
+  if (instead === undefined) return finding;
+  return { ...finding, reasons: finding.reasons.map((reason) => (reason === "secret-rotated" ? instead : reason)) };
 }
 
 /**

@@ -4,6 +4,7 @@ import { rotatedSecrets, unitOfItem } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
+import type { StageContext } from "../stages/stage-gate.ts";
 import { attemptedWaves, type ReadyUnitPlan, readyUnitPlans } from "./attempts.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 
@@ -80,7 +81,10 @@ export interface HeldRotations {
  * Finds the nodes on which a role would get a secret's new value while another role that needs the same value is
  * stopped, or waits for its stage or for `drift.ignore`. The first role waits there too.
  */
-export function findHeldRotations(plans: readonly UnitPlan[], fleet: Fleet): HeldRotations {
+export function findHeldRotations(
+  plans: readonly UnitPlan[],
+  fleet: Fleet & { readonly staging: StageContext },
+): HeldRotations {
   const blockers = new Map<string, Map<string, readonly string[]>>();
   const unread = new Map<string, readonly string[]>();
   const roles = plans.filter(({ unit }) => unit.kind === "role" && unit.secrets.length > 0);
@@ -91,11 +95,20 @@ export function findHeldRotations(plans: readonly UnitPlan[], fleet: Fleet): Hel
       continue;
     const stopped = stoppedNodes(other);
     // A visit that a run left unfinished has to be judged, whatever else waits.
-    const nodes = changedNodes(plan, fleet).filter((node) => stopped.has(node) && !plan.open.has(node));
+    const changed = changedNodes(plan, fleet).filter((node) => !plan.open.has(node));
+    const sharedOn = (node: string): string | undefined =>
+      rotatedOn(node, unit, fleet).find((reference) => rotatedOn(node, held, fleet).includes(reference));
+    // A role that comes `after` this one waits in each stage in which this one waits on any node.
+    const isBehind = matchStagesOf(
+      held.policy.after?.includes(unit.id)
+        ? [...stoppedNodes(plan), ...changed.filter((node) => stopped.has(node) && sharedOn(node))]
+        : [],
+      fleet.staging,
+    );
+    const nodes = changed.filter((node) => stopped.has(node) || isBehind(node));
     unread.set(unit.id, [...(unread.get(unit.id) ?? []), ...nodes]);
     for (const node of nodes) {
-      const [own, others] = [rotatedOn(node, unit, fleet), rotatedOn(node, held, fleet)];
-      const secret = own.find((reference) => others.includes(reference));
+      const secret = sharedOn(node);
       if (secret === undefined) continue;
       const byNode = blockers.get(unit.id) ?? new Map<string, readonly string[]>();
       const why = `the change of ${held.id}, which needs the same new value of ${secret}`;
@@ -112,6 +125,11 @@ function stoppedNodes(plan: UnitPlan): ReadonlySet<string> {
   const stopped = isStopped ? cells.flatMap(({ state, node }) => (state === "pending" ? node : [])) : [];
   const attempted = new Set(attemptedWaves(plan).flat());
   return new Set([...closed, ...stopped, ...ignoredRotations].filter((node) => !attempted.has(node)));
+}
+
+function matchStagesOf(nodes: readonly string[], { stageOf }: StageContext): (node: string) => boolean {
+  const stages = new Set(nodes.map((node) => stageOf.get(node)));
+  return (node) => stages.has(stageOf.get(node));
 }
 
 function rotatedOn(node: string, { id }: Unit, { observedState }: Fleet): readonly string[] {

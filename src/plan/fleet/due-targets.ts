@@ -1,5 +1,6 @@
 import type { SkipReason } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { isSecretChange } from "../../observed/recorded-items.ts";
 import type { WaveCandidate } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";
@@ -92,14 +93,21 @@ export function dueTargets(
     const usual = heals ? { ...known, heal: true } : known;
     const own = options.nodes === undefined ? usual : { ...usual, heal: usual.heal && isNamed, isNamed };
     const found = dueTarget(unit, target, cell, targetFacts(unit, target, proof, context), own);
-    // Another `drain` is a change, even where the node's resources only need a repair.
-    const isChange =
-      found?.because === "heal" && "marker" in proof && hasOtherRules(context.state, proof.marker.proved);
+    const isChange = found?.because === "heal" && exceedsRepair(unit, target, proof, context);
     return isChange ? { ...found, because: "changed" as const } : (found ?? []);
   });
   // Nodes that this change may have cut off take priority over nodes that an earlier change left unfinished.
   if (!due.some(({ isOpen }) => isOpen)) return due;
   return due.map((one) => (one.isOpen ? one : { ...one, candidate: { ...one.candidate, halfway: false } }));
+}
+
+/** Another `drain` or a secret's new value is a change, even where the node's resources only need a repair. */
+function exceedsRepair(unit: Unit, { node, digest }: UnitTarget, proof: ProofStatus, context: PlanContext): boolean {
+  if (!("marker" in proof)) return false;
+  return (
+    hasOtherRules(context.state, proof.marker.proved) ||
+    (lastComparedItems(unit, node, digest, context) ?? []).some(isSecretChange)
+  );
 }
 
 function isLeftToNextRun(unit: Unit, { node, action }: UnitTarget, mayRepeat: boolean, context: PlanContext): boolean {

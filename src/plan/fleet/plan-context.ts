@@ -49,7 +49,7 @@ export interface PlanContext
   readonly missingSecrets: ReadonlySet<string>;
   /** Whether runs may restore what was released to a node without an explicit `apply`. */
   readonly repairsByItself: boolean;
-  /** Whether runs look for new values of secrets on drifted and claimed nodes too. */
+  /** Whether runs look for new values of secrets on nodes that are not applied too. */
   readonly readsAllForSecrets: boolean;
 }
 

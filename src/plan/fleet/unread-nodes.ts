@@ -7,7 +7,7 @@ import { nodesNotReadAtNewAddress } from "../status/open-visits.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 import type { PlanContext, TargetStates } from "./plan-context.ts";
-import { lastComparedItems } from "./plan-context.ts";
+import { lastComparedItems, markerOf } from "./plan-context.ts";
 
 /** Returns the nodes that a run must read before it acts on a unit's plan. */
 export function unreadNodes(
@@ -24,7 +24,7 @@ export function unreadNodes(
   const isInstalling = unit.policy.firstInstall !== undefined && next.kind === "start";
   const unread = new Set([
     ...unreadOn(unit, cells, context),
-    ...holdersOfOutsideSecrets(unit, proofs, context),
+    ...holdersOfOutsideSecrets(unit, { cells, proofs }, context),
     ...nodesNotReadAtNewAddress(open, context),
     ...witnesses,
     // An availability budget needs current health data.
@@ -62,12 +62,15 @@ function unreadOn(unit: Unit, cells: readonly BoardCell[], context: PlanContext)
   );
 }
 
-/** A secret's new value must reach every node that has received the role, including one that has drifted or is only claimed. */
-function holdersOfOutsideSecrets(unit: Unit, proofs: readonly ProofStatus[], context: PlanContext): readonly string[] {
+/** A secret can get or lose a new value at any time, so every node that has received this version of a role is read. */
+function holdersOfOutsideSecrets(unit: Unit, { cells, proofs }: TargetStates, context: PlanContext): readonly string[] {
   if (!context.readsAllForSecrets || !unit.repeats || !unit.enforced || outsideSecretsOf(unit).length === 0) return [];
-  return unit.targets
-    .filter((_, index) => proofs[index]?.kind === "lost" || proofs[index]?.kind === "valid")
-    .map(({ node }) => node);
+  return unit.targets.flatMap(({ node, digest }, index) => {
+    const state = cells[index]?.state;
+    // No run changes a node that has declined the role, or for which a person has claimed it.
+    const mayChange = state === "pending" || (state === "claimed" && proofs[index]?.kind === "valid");
+    return mayChange && markerOf(unit.id, node, context)?.proved?.digest === digest ? node : [];
+  });
 }
 
 /** Returns whether a node must be read to learn if it qualifies for an upgrade. */

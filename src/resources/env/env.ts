@@ -62,6 +62,7 @@ export const env: ResourceType<EnvSpec> = {
   ...pathOwnerHooks,
   shownPath: (spec) => spec.path,
   maskedContent: maskedEnv,
+  reasonWithoutRotation: "vars",
   secretRefs: (spec) =>
     Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)),
   bind,
