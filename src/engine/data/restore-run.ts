@@ -58,7 +58,9 @@ export class RestoreRun {
   async observe(): Promise<ObservedNode> {
     const { state, secrets, recorder, commits } = this.#fleet;
     recorder.recordCheck(await this.#check(new CheckCache(this.#checked(state, secrets))));
-    const plans = planFleet(state, recorder.observedState, this.#run.clock.now(), this.#options(new Set())).units;
+    // A new node gets its stage's release only once it no longer waits for data.
+    const observedState = withoutWaiting(recorder.observedState, this.#node);
+    const plans = planFleet(state, observedState, this.#run.clock.now(), this.#options(new Set())).units;
     const deployed = await loadDeployedFleet(state, plans, new Set([this.#node]), commits);
     const values = await withDeployedSecrets(secrets, deployed.loaded, deployed.state, this.#run.secrets);
     const checks = new CheckCache(this.#checked(deployed.state, values));

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { MigratingFleet } from "../../../invariants/data-days/migrating-fleet.ts";
 import { ShopFleet } from "../../../invariants/data-days/shop-fleet.ts";
 
 const HELD = { exit: 2, document: { error: { code: "restore-held" } } };
@@ -123,4 +124,25 @@ it("a restore that ends before its role's visit says why", async () => {
   desk.isInterrupted = true;
   const answer = await desk.restore("n1", { unit: "role:shop", snapshot: "latest" });
   expect(answer).toMatchObject({ exit: 1, text: expect.stringContaining("ended early: interrupted") });
+});
+
+it.each([
+  ["1", { exit: 0 }, "1"],
+  ["2", { document: { error: { code: "other-images" } } }, undefined],
+])("a move compares data of release %s with the stage's release that it installs", async (tag, answer, running) => {
+  const fleet = new MigratingFleet({ n1: "production", n2: "production", n3: "production" });
+  const { desk } = fleet;
+  const mergeWithout = (name: string): void => {
+    fleet.merge();
+    const path = `roster/nodes/${name}.yaml`;
+    desk.files = { ...desk.files, [path]: desk.files[path].replace(',"shop"', "") };
+  };
+  mergeWithout("n3");
+  await desk.reconcile();
+  fleet.options.tag = "2";
+  mergeWithout("n3");
+  if (tag === "2") await desk.apply({ nodes: ["n1"] });
+  mergeWithout("n1");
+  expect(await desk.restore("n3", { unit: "role:shop", from: "n1" })).toMatchObject(answer);
+  expect(fleet.tagOn("n3")).toBe(running);
 });
