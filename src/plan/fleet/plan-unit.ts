@@ -77,7 +77,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     (node === options.restores.node &&
       unit.repeats &&
       !options.restores.later.has(unit.id) &&
-      (because === "joined" || (options.restores.units.has(unit.id) && !isConvergedOn(node, unit, context))) &&
+      (because === "joined" || (options.restores.units.has(unit.id) && !hasOwnRelease(node, unit, context))) &&
       !deployed.some((one) => one.node === node));
   const due = all.filter((one) => isFree(one.candidate.node) && isWanted(one));
   const firstInstalls = findFirstInstalls({ unit, cells, due: all }, context);
@@ -150,9 +150,11 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
 }
 
 /** An unmerged release cannot be installed again, so a restore takes main's, unless the machine still runs that release. */
-function isConvergedOn(node: string, { id }: Unit, context: PlanContext): boolean {
+function hasOwnRelease(node: string, { id, targets }: Unit, context: PlanContext): boolean {
   const marker = markerOf(id, node, context);
-  return marker?.result === "converged" && marker.machine_id === context.seen.get(node)?.machine;
+  if (!marker?.proved || marker.machine_id !== context.seen.get(node)?.machine) return false;
+  // An unfinished visit with main's release may be an earlier attempt of this restore.
+  return marker.result === "converged" || marker.digest !== targets.find((one) => one.node === node)?.digest;
 }
 
 function readStatus(

@@ -146,3 +146,19 @@ it.each([
   expect(await desk.restore("n3", { unit: "role:shop", from: "n1" })).toMatchObject(answer);
   expect(fleet.tagOn("n3")).toBe(running);
 });
+
+it("a restore does not replace a running hotfix with main's release after a second hotfix has failed", async () => {
+  const fleet = await started();
+  const { desk, nodes } = fleet;
+  const { files } = desk;
+  desk.nodes.get("n1").program = (_node, run) =>
+    run === "answers" && fleet.releaseOn(nodes[0]) === "broken" ? { exitCode: 1, output: "500" } : undefined;
+  for (const release of ["hotfix", "broken"]) {
+    const role = { ...JSON.parse(files["host-roles/shop.yaml"].replace("release 1", release)), health: ["answers"] };
+    Object.assign(desk, { files: { ...files, "host-roles/shop.yaml": JSON.stringify(role) }, isMerged: false });
+    await desk.apply({ allowUnmerged: true, reason: "an outage" });
+  }
+  Object.assign(desk, { files, isMerged: true });
+  expect(await desk.restore("n1", { unit: "role:shop", snapshot: "latest" })).toMatchObject(HELD);
+  expect(fleet.releaseOn(nodes[0])).toBe("hotfix");
+});
