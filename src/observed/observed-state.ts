@@ -15,7 +15,7 @@ export interface ObservedState {
   /** The commit of the observed branch, or null if the branch does not exist yet. */
   readonly commit: string | null;
   readonly reconciled: ReconciledRevision | null;
-  /** The highest of `REPAIR_LEVELS` with which a new commit was reconciled. */
+  /** The highest of `REPAIR_LEVELS` with which a new generation was reconciled. */
   readonly repairLevel?: number;
   /**
    * The last commit that a release up to 0.3.0 reconciled, or an empty string if there is none. Those releases used the

@@ -263,8 +263,11 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   secretRefs?(spec: R): readonly string[];
   /** Returns those of them whose values stay on the node, if some are only used in passing. */
   heldSecretRefs?(spec: R): readonly string[];
-  /** The reason that replaces the type's own `secret-rotated` if the node's history shows that no secret has changed. */
-  readonly reasonWithoutRotation?: string;
+  /**
+   * Corrects the type's own `secret-rotated` where the node's history shows no new value. `unrecorded` are the references
+   * of which the history knows nothing, as in a file that rollcall has never written.
+   */
+  confirmRotation?(spec: R, finding: ResourceFinding, unrecorded: readonly string[]): ResourceFinding;
   /** Returns a query that reads the resource's file without transferring its secrets, or null if it has no secrets. */
   secretText?(resource: DeclaredResource<R>): SecretTextQuery | null;
   /**

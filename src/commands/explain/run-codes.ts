@@ -30,7 +30,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "unknown-source": "--from must name another node that has held the data.",
   "other-stage": "Data moves only between the nodes of one stage.",
   "restore-held":
-    "Something keeps a role from starting on the node, such as a freeze if the role is new there. Lift it, and repeat the command.",
+    "The role cannot start on the node, as during a freeze if it is new there. Resolve the cause in the message, and repeat the restore.",
   "source-in-use": "Main still gives the role to the node that --from names. Take it off, and merge that.",
   "source-unreachable":
     "The node that --from names can take no last backup. Name the snapshot, and lose what was written after it.",

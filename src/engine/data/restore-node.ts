@@ -343,7 +343,7 @@ export class NodeRestore {
     const notes = data.flatMap(({ name, unit, isDone }) => {
       if (isDone) return [];
       return lastVisits.has(unit)
-        ? `the visit of ${unit} has left the request for ${name} on the node`
+        ? `${unit} was applied, but ${name} was not restored`
         : `the run did not visit ${unit}; the board says what it waits for`;
     });
     return { data, visits, notes };

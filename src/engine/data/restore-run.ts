@@ -6,6 +6,7 @@ import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { PlanOptions, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import { rolloutStatus } from "../../plan/fleet/unit-status.ts";
+import { summarizeObservedNode } from "../../plan/status/proof-status.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { loadDeployedFleet } from "../deployed/deployed-fleet.ts";
@@ -107,10 +108,29 @@ export class RestoreRun {
       if (!units.has(unit.id) || visited.includes(this.#node)) return [];
       if (next.kind === "waiting" && next.stage === undefined && (!isPrepared || next.on.some((one) => units.has(one))))
         return [];
+      if (this.#runsUnmergedRelease(unit.id))
+        return {
+          unit: unit.id,
+          cause: `${this.#node} runs an unmerged release of ${unit.id}, which a restore cannot install`,
+          advice: [
+            {
+              do: "follow",
+              text: "merge that release (without it, a run installs main's), reconcile, and repeat the restore",
+            },
+          ],
+        };
       const { standing, detail, advice } = rolloutStatus(plan);
       const cause = `${unit.id} cannot start on ${this.#node}: ${detail || `its status is ${standing}`}`;
       return { unit: unit.id, cause, advice: advice.length > 0 ? advice : [{ do: "show-board" }] };
     });
+  }
+
+  #runsUnmergedRelease(unit: string): boolean {
+    const { state, recorder } = this.#fleet;
+    const node = state.nodes.find(({ name }) => name === this.#node);
+    const seen = node && summarizeObservedNode(node, recorder.observedState);
+    const marker = seen?.state?.markers.find((one) => one.unit === unit);
+    return marker?.proved?.commit === null && marker.machine_id === seen?.machine;
   }
 
   #options(units: ReadonlySet<string>, later = units): PlanOptions {

@@ -9,7 +9,7 @@ import { itemName } from "../../model/node/resource-name.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { ENGINE_RESTARTED } from "../../model/observed/failure-cause.ts";
 import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
-import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
+import { describeSecretChange, hasReason, rotatedSecrets } from "../../observed/recorded-items.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import {
   type BlockedRole,
@@ -95,7 +95,9 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
     after,
     "converged",
     [
-      ...rotatedSecrets(before.entries.map(({ item }) => item)).map(describeSecretChange),
+      ...rotatedSecrets(before.entries.flatMap(({ item }) => (hasReason(item, WITHHELD) ? [] : item))).map(
+        describeSecretChange,
+      ),
       describeClaim(after),
       ran.length === 0 ? "" : describeEmptyStarts(after.work, (earlier ?? before).facts),
       describeUnwatchedScript((earlier ?? before).facts, after),

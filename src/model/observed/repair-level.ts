@@ -1,6 +1,6 @@
 /**
  * Each level lets runs change nodes that the version before it left alone. A fleet reaches a build's newest level with
- * the first new commit that this build reconciles, because upgrading rollcall alone must not change a node.
+ * the first new generation that this build reconciles, because upgrading rollcall alone must not change a node.
  */
 export const REPAIR_LEVELS = {
   /** Since 0.3.0, runs repair a node that waits for a change. */

@@ -25,6 +25,7 @@ interface History {
   readonly before: string | null;
 }
 
+const EMPTY: History = { v: 1, values: {}, before: null };
 const KEPT = 20;
 
 export function secretHistoryPath(pathOrId: string): string {
@@ -82,13 +83,16 @@ export function withSecretHistory(
   resource: DeclaredResource,
   facts: NodeFacts,
 ): ResourceFinding | null {
-  const history =
-    finding === null || finding.verb === "noop" || resource.secrets === undefined ? null : readHistory(resource, facts);
-  if (finding === null || history === null || history === "newer") return finding;
-  const known = currentValues(resource, facts).filter(({ key }) => history.values[key]?.length);
+  if (finding === null || finding.verb === "noop" || resource.secrets === undefined) return finding;
+  const current = currentValues(resource, facts);
+  const history = readHistory(resource, facts) ?? EMPTY;
+  if (current.length === 0 || history === "newer") return finding;
+  const known = current.filter(({ key }) => history.values[key]?.length);
   const changed = known.filter(({ key, hash }) => history.values[key]?.at(-1) !== hash);
-  if (changed.length === 0)
-    return known.length === heldSecretRefsOf(resource).length ? withoutRotation(finding, resource) : finding;
+  if (changed.length === 0) {
+    const unrecorded = heldSecretRefsOf(resource).filter((one) => !known.some(({ reference }) => reference === one));
+    return resourceType(resource.spec.type).confirmRotation?.(resource.spec, finding, unrecorded) ?? finding;
+  }
   const isOriginal = history.before === shortHash(resource.content?.sha256 ?? "", resource, facts);
   const stale = changed
     .filter(({ key, hash }) => isOriginal || history.values[key]?.includes(hash))
@@ -104,13 +108,6 @@ export function withSecretHistory(
     reasons: [...new Set(["secret-rotated", ...finding.reasons])],
     params: { ...finding.params, rotated },
   };
-}
-
-/** A comparison alone cannot tell a secret's new value from one that was edited on the node. */
-function withoutRotation(finding: ResourceFinding, { spec }: DeclaredResource): ResourceFinding {
-  const { reasonWithoutRotation: instead } = resourceType(spec.type);
-  if (instead === undefined) return finding;
-  return { ...finding, reasons: finding.reasons.map((reason) => (reason === "secret-rotated" ? instead : reason)) };
 }
 
 /**

@@ -88,27 +88,23 @@ export function findHeldRotations(
   const blockers = new Map<string, Map<string, readonly string[]>>();
   const unread = new Map<string, readonly string[]>();
   const roles = plans.filter(({ unit }) => unit.kind === "role" && unit.secrets.length > 0);
-  const pairs = roles.flatMap((plan) => roles.map((other) => ({ plan, other })));
-  for (const { plan, other } of pairs) {
+  const pairs = roles.flatMap((plan) => {
+    const isInHeldStage = matchHeldStages(plan.unit, roles, fleet.staging);
+    return roles.map((other) => ({ plan, other, isInHeldStage }));
+  });
+  for (const { plan, other, isInHeldStage } of pairs) {
     const [{ unit }, { unit: held }] = [plan, other];
     if (plan === other || !shareSecret(unit, held) || ![unit, held].some((one) => hasHealthChecks(one, fleet)))
       continue;
     const stopped = stoppedNodes(other);
     // A visit that a run left unfinished has to be judged, whatever else waits.
-    const changed = changedNodes(plan, fleet).filter((node) => !plan.open.has(node));
-    const sharedOn = (node: string): string | undefined =>
-      rotatedOn(node, unit, fleet).find((reference) => rotatedOn(node, held, fleet).includes(reference));
-    // A role that comes `after` this one waits in each stage in which this one waits on any node.
-    const isBehind = matchStagesOf(
-      held.policy.after?.includes(unit.id)
-        ? [...stoppedNodes(plan), ...changed.filter((node) => stopped.has(node) && sharedOn(node))]
-        : [],
-      fleet.staging,
+    const nodes = changedNodes(plan, fleet).filter(
+      (node) => (stopped.has(node) || isInHeldStage(node)) && !plan.open.has(node),
     );
-    const nodes = changed.filter((node) => stopped.has(node) || isBehind(node));
     unread.set(unit.id, [...(unread.get(unit.id) ?? []), ...nodes]);
     for (const node of nodes) {
-      const secret = sharedOn(node);
+      const [own, others] = [rotatedOn(node, unit, fleet), rotatedOn(node, held, fleet)];
+      const secret = own.find((reference) => others.includes(reference));
       if (secret === undefined) continue;
       const byNode = blockers.get(unit.id) ?? new Map<string, readonly string[]>();
       const why = `the change of ${held.id}, which needs the same new value of ${secret}`;
@@ -127,8 +123,14 @@ function stoppedNodes(plan: UnitPlan): ReadonlySet<string> {
   return new Set([...closed, ...stopped, ...ignoredRotations].filter((node) => !attempted.has(node)));
 }
 
-function matchStagesOf(nodes: readonly string[], { stageOf }: StageContext): (node: string) => boolean {
-  const stages = new Set(nodes.map((node) => stageOf.get(node)));
+/** `after` spreads one node's wait to its stage. So if any role with the secret uses it, an ignored file holds them all there. */
+function matchHeldStages(unit: Unit, roles: readonly UnitPlan[], { stageOf }: StageContext): (node: string) => boolean {
+  const sharing = roles.filter((other) => shareSecret(unit, other.unit));
+  if (!sharing.some((other) => other.unit.policy.after?.length)) return () => false;
+  const waiting = sharing.flatMap(
+    (plan) => plan.ignoredRotations?.filter((node) => stoppedNodes(plan).has(node)) ?? [],
+  );
+  const stages = new Set(waiting.map((node) => stageOf.get(node)));
   return (node) => stages.has(stageOf.get(node));
 }
 

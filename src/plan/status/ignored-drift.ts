@@ -13,7 +13,7 @@ export type DriftIgnoreMatcher = (
   item: RecordedItem | Pick<RecordedItem, "resource">,
 ) => IgnoredDrift | undefined;
 
-/** Builds a matcher for the `drift.ignore` entries that have not expired. The effects are those restarts and commands. */
+/** Builds a matcher for the unexpired entries. With `coversEffects`, it also matches the restarts and commands that they cause. */
 export function driftIgnoreMatcher(
   entries: readonly IgnoredDrift[],
   now: Date,

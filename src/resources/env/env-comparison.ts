@@ -1,4 +1,5 @@
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
+import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import type {
   CompareContext,
@@ -79,6 +80,22 @@ export function compareEnv(
   const params = { ...finding.params, ...(lost.length > 0 && { removes: lost }) };
   const hasSecret = resource.marked !== undefined || changed.some((name) => isSecret(spec, name));
   return refuseNewSecretInPart(resource, spec, { ...finding, params }, hasSecret);
+}
+
+/** A secret variable that differs was edited on the node, unless nothing records which value the node was given. */
+export function confirmRotation(
+  { vars }: ComparedEnv,
+  finding: ResourceFinding,
+  unrecorded: readonly string[],
+): ResourceFinding {
+  const [first, ...others] = finding.reasons;
+  if (first !== "secret-rotated") return finding;
+  const differing = [finding.params.vars].flat().map((name) => vars[String(name)]);
+  const rotated = unrecorded.filter((reference) =>
+    differing.some((value) => typeof value === "object" && value.secret_ref === reference),
+  );
+  if (rotated.length === 0) return { ...finding, reasons: ["vars", ...others] };
+  return { ...finding, params: { ...finding.params, rotated: [...new Set(rotated.map(withoutRevision))] } };
 }
 
 const HIDDEN = "HIDDEN";

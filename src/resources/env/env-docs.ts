@@ -36,7 +36,11 @@ export const ENV_DOCS: ResourceDocs = {
   reasons: [
     MISSING_REASON,
     { codes: ["vars"], severity: "drift", means: "a variable is missing, not declared, or has another value" },
-    { codes: ["secret-rotated"], severity: "drift", means: "only values of secrets differ" },
+    {
+      codes: ["secret-rotated"],
+      severity: "drift",
+      means: "a secret has a new value, or differs in a file that rollcall has not written yet",
+    },
     {
       codes: ["malformed"],
       severity: "drift",

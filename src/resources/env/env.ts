@@ -14,7 +14,7 @@ import { ownerKeys, type PathSpec, pathOwnerHooks } from "../paths/path-owner.ts
 import { omitPreservedParams } from "../paths/preserved-attributes.ts";
 import { directoryQueries, rejectUnsafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
-import { compareEnv, maskedEnv, observeEnv } from "./env-comparison.ts";
+import { compareEnv, confirmRotation, maskedEnv, observeEnv } from "./env-comparison.ts";
 import { ENV_DOCS } from "./env-docs.ts";
 import { ENV_FORMAT_NAMES, type EnvFormatName, envFormatOf } from "./env-formats.ts";
 import { envProblems } from "./env-problems.ts";
@@ -62,7 +62,7 @@ export const env: ResourceType<EnvSpec> = {
   ...pathOwnerHooks,
   shownPath: (spec) => spec.path,
   maskedContent: maskedEnv,
-  reasonWithoutRotation: "vars",
+  confirmRotation,
   secretRefs: (spec) =>
     Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)),
   bind,

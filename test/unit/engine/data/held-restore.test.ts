@@ -159,6 +159,7 @@ it("a restore does not replace a running hotfix with main's release after a seco
     await desk.apply({ allowUnmerged: true, reason: "an outage" });
   }
   Object.assign(desk, { files, isMerged: true });
-  expect(await desk.restore("n1", { unit: "role:shop", snapshot: "latest" })).toMatchObject(HELD);
+  const answer = await desk.restore("n1", { unit: "role:shop", snapshot: "latest" });
+  expect(answer).toMatchObject({ ...HELD, text: expect.stringContaining("n1 runs an unmerged release") });
   expect(fleet.releaseOn(nodes[0])).toBe("hotfix");
 });

@@ -121,3 +121,50 @@ describe.each(["login", "users"])("if a role comes after another with its secret
     expect(values(), last.text).toEqual(ALL.map(() => "second second"));
   });
 });
+
+it.each([
+  ["a chain", ["role:api"]],
+  ["an unordered role", []],
+])("an ignored file of %s holds all three roles on every node", async (_what, after) => {
+  const staged = new Staged({ ...NO_STAGES, drift: ignoring("p2", "web") }, { roles: ["db", "api", "web"] });
+  const role = (name, earlier) => ({
+    [`host-roles/${name}.yaml`]: JSON.stringify({
+      role: name,
+      version: "1",
+      description: "A role.",
+      resources: [env(name)],
+      health: [`ask-${name}`],
+      rollout: { after: earlier },
+    }),
+  });
+  const values = () => ALL.flatMap((node) => ["db", "api", "web"].map((id) => valueOn(staged, node, id)));
+  staged.desk.secrets = { "env:PW": "first-value" };
+  await staged.stage({ ...role("db", []), ...role("api", ["role:db"]), ...role("web", after) });
+  const { text } = await reconcileWith(staged, "second");
+  expect(new Set(values()), text).toEqual(new Set(["first"]));
+  staged.fleet.drift = {};
+  await staged.stage({});
+  expect(new Set(values())).toEqual(new Set(["second"]));
+});
+
+it("a new value for a file that rollcall has never written does not pass an earlier approval", async () => {
+  const staged = new Staged({ drift: {} });
+  const role = (text) => staged.role([{ ...env("login"), mode: "0644" }, file("/etc/a", text)]);
+  staged.desk.secrets = { "env:PW": "first-value" };
+  for (const node of ALL) staged.edit(node, "/etc/login", "PW=first-value\n");
+  await staged.release(role("a"));
+  await staged.stage(role("b"));
+  await staged.desk.signal("promote", "role:web");
+  expect((await reconcileWith(staged, "second")).text).toContain("env:PW");
+  expect(ALL.map((node) => valueOn(staged, node))).toEqual(["second", "first", "first"]);
+});
+
+it("a repair does not report the new value that it withholds", async () => {
+  const staged = await released({ drift: { heal: true } });
+  await staged.stage(staged.role([env("login"), file("/etc/a", "b")]));
+  staged.edit("p1", "/etc/a");
+  await staged.desk.audit();
+  const text = flat((await reconcileWith(staged, "second")).text);
+  expect([staged.text("p1", "/etc/a"), valueOn(staged, "p1")]).toEqual(["a", "first"]);
+  expect(text).toMatch(/restored version 1 of role:web \(commit \w+\); not restored/);
+});
