@@ -62,10 +62,11 @@ function unreadOn(unit: Unit, cells: readonly BoardCell[], context: PlanContext)
   );
 }
 
-/** A secret can get or lose a new value at any time, so every node that has received this version of a role is read. */
+/** A secret can get or lose a new value at any time, so every selected node that has received this version is read. */
 function holdersOfOutsideSecrets(unit: Unit, { cells, proofs }: TargetStates, context: PlanContext): readonly string[] {
   if (!context.readsAllForSecrets || !unit.repeats || !unit.enforced || outsideSecretsOf(unit).length === 0) return [];
   return unit.targets.flatMap(({ node, digest }, index) => {
+    if (context.options.nodes?.has(node) === false) return [];
     const state = cells[index]?.state;
     // No run changes a node that has declined the role, or for which a person has claimed it.
     const mayChange = state === "pending" || (state === "claimed" && proofs[index]?.kind === "valid");

@@ -168,3 +168,10 @@ it("a repair does not report the new value that it withholds", async () => {
   expect([staged.text("p1", "/etc/a"), valueOn(staged, "p1")]).toEqual(["a", "first"]);
   expect(text).toMatch(/restored version 1 of role:web \(commit \w+\); not restored/);
 });
+
+it("an apply of one node does not contact another that has drifted", async () => {
+  const { desk } = await released(NO_STAGES, ["p1", "p2"]);
+  desk.faults = [{ node: "p1", fault: "unreachable" }];
+  expect(await desk.apply({ nodes: ["p2"] })).toMatchObject({ exit: 0 });
+  expect((await desk.board()).text).not.toContain("unreachable");
+});
