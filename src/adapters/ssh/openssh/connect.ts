@@ -107,7 +107,8 @@ async function prepare({
     ],
     async remove() {
       stopAgent();
-      await rm(directory, { recursive: true, force: true });
+      // An `ssh` that is just starting can still create its log here.
+      await rm(directory, { recursive: true, force: true, maxRetries: 3 });
     },
   };
 }

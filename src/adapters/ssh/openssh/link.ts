@@ -12,6 +12,7 @@ import {
 } from "../link.ts";
 import type { OpensshMaster } from "./login.ts";
 import { spawnOpenssh, sshOption } from "./program.ts";
+import { sessionLog } from "./session-log.ts";
 
 export interface OpensshLink extends SshConnection {
   /** The `ssh` arguments that reuse this connection and never fall back to opening a new one. */
@@ -20,12 +21,7 @@ export interface OpensshLink extends SshConnection {
 
 /** The exit code of `ssh` when it has no exit status from the remote command. */
 const NO_STATUS = 255;
-/** Matches the line that `ssh -v` prints once the session is open. */
-const OPENED = /debug1: mux_client_request_session: master session id: \d+\r?\n/m;
-
-const LONGEST_LINE = 200;
-/** The maximum `ssh -v` output, in bytes, to accept before the session opens. */
-const LOG_KEPT = 64 * 1024;
+const LOG_POLL_MS = 20;
 
 /** Returns a `Link` that opens sessions through the OpenSSH control socket at `socket`. */
 export function opensshLink(stderr: OpensshMaster, socket: string): OpensshLink {
@@ -60,48 +56,47 @@ function openSession(
   output: SessionOutput,
 ): Promise<SshSession | UnopenedSession> {
   return new Promise((resolve) => {
-    const child = spawnOpenssh("ssh", ["-v", "-T", ...through, command]);
-    let log: string | null = "";
+    const log = sessionLog(socket);
+    const child = spawnOpenssh("ssh", [...log.words, "-T", ...through, command]);
     let exit: ScriptReply["exit"] = null;
+    // Only the first call decides the result.
+    const settle = (result: SshSession | UnopenedSession): void => {
+      clearTimeout(timer);
+      clearInterval(poll);
+      log.remove();
+      resolve(result);
+    };
+    const checkLog = (): void => {
+      if (log.showsOpenSession()) settle(session);
+    };
+    const poll = setInterval(checkLog, LOG_POLL_MS);
     const timer = setTimeout(() => {
       child.kill();
-      resolve({ kind: "unopened", why: "no-answer", detail: "no answer" });
+      settle({ kind: "unopened", why: "no-answer", detail: "no answer" });
     }, withinMs);
     const ended = new Promise<void>((end) => {
       child.on("close", async (code) => {
         clearTimeout(timer);
+        checkLog();
         // Exit code 255 means either a lost connection or a remote process killed by a signal. The control socket tells
         // them apart.
         const lost = code === NO_STATUS && !(await sendToMaster(socket));
-        const why = lost ? "link-lost" : "refused";
-        if (log !== null) resolve({ kind: "unopened", why, detail: "no session" });
+        settle({ kind: "unopened", why: lost ? "link-lost" : "refused", detail: "no session" });
         if (code !== null) exit = { code, signal: null };
         if (!lost) end();
       });
     });
-    const opened = (): void => {
-      log = null;
-      clearTimeout(timer);
-      resolve({
-        write: (piece, taken) => void child.stdin.write(piece, taken),
-        endInput: () => void child.stdin.end(),
-        exit: () => exit,
-        ended,
-        close: () => void child.kill(),
-      });
+    const session: SshSession = {
+      write: (piece, taken) => void child.stdin.write(piece, taken),
+      endInput: () => void child.stdin.end(),
+      exit: () => exit,
+      ended,
+      close: () => void child.kill(),
     };
+    // Only the node writes to stdout, so a command that prints something need not wait for the next poll.
+    child.stdout.once("data", () => settle(session));
     onStreamData(child.stdout, output.out);
-    onStreamData(child.stderr, (piece) => {
-      if (log === null) return output.err(piece);
-      // Only the newest part of the log is searched, because the node can write any amount between ssh's lines.
-      const from = Math.max(0, log.length - LONGEST_LINE);
-      log += piece.toString("latin1");
-      const line = OPENED.exec(log.slice(from));
-      if (line === null) return void (log.length > LOG_KEPT && child.kill());
-      const rest = log.slice(from + line.index + line[0].length);
-      opened();
-      if (rest !== "") void output.err(Buffer.from(rest, "latin1"));
-    });
+    onStreamData(child.stderr, output.err);
   });
 }
 

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { sshTerminal } from "../../../../src/adapters/ssh/terminal.ts";
 import { NODE_TRANSPORTS } from "../../../../src/model/node/node.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
+import { loginCommand } from "../../../../src/shell/reply.ts";
 import { realShell, SshBench } from "./local-sshd.ts";
 
 let bench: SshBench;
@@ -52,7 +53,7 @@ it("the openssh transport tolerates a node that writes to stderr as the session 
   expect(await observe(port, {})).toMatchObject({ kind: "observed" });
 });
 
-it("the openssh transport writes no private key to disk and removes its temporary directory", async () => {
+it("the openssh transport writes no private key or command to disk, and removes its temporary directory", async () => {
   const texts: string[] = [];
   const { port } = await bench.serve({
     exec: (channel, command) => {
@@ -69,7 +70,10 @@ it("the openssh transport writes no private key to disk and removes its temporar
   mkdirSync(process.env.TMPDIR);
   try {
     expect(await observe(port, {})).toMatchObject({ kind: "observed" });
-    expect(texts.join("")).toMatch(/^127\.0\.0\.1 ssh-ed25519 \S+\n$/);
+    const secrets = [loginCommand("none"), ...readFileSync(bench.file("user"), "utf8").match(/^.{30,}$/gm)];
+    for (const secret of secrets) expect(texts.join("")).not.toContain(secret);
+    const sessionLog = /^(?:OpenSSH_|debug1: ).*\r\n/gm;
+    expect(texts.join("").replace(sessionLog, "")).toMatch(/^127\.0\.0\.1 ssh-ed25519 \S+\n$/);
     expect(readdirSync(process.env.TMPDIR)).toEqual([]);
   } finally {
     if (TMPDIR === undefined) delete process.env.TMPDIR;
