@@ -4,7 +4,7 @@ import type { ScriptReply } from "../../shell/reply.ts";
 
 /** An authenticated SSH connection, through ssh2 or OpenSSH. It emits `close` once, whichever side ends it. */
 export interface SshConnection {
-  /** Runs a command in the user's login shell. If the session does not open within `withinMs`, nothing was sent. */
+  /** Runs a command in the user's login shell. If the session does not open within `withinMs`, no input was sent. */
   run(command: string, withinMs: number, output: SessionOutput): Promise<SshSession | UnopenedSession>;
   /**
    * Runs a command attached to this process's terminal. Returns its exit status, or 255 if the connection drops, as ssh
@@ -33,7 +33,7 @@ export interface SshSession {
   close(): void;
 }
 
-/** An SSH session that failed to open, so nothing was sent. */
+/** An SSH session that failed to open, so no input was sent. */
 export interface UnopenedSession {
   readonly kind: "unopened";
   readonly why: "no-answer" | "link-lost" | "refused";

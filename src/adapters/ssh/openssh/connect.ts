@@ -107,7 +107,7 @@ async function prepare({
     ],
     async remove() {
       stopAgent();
-      // An `ssh` that is just starting can still create its log here.
+      // The retries allow for an `ssh` that is just starting, and creates its log here.
       await rm(directory, { recursive: true, force: true, maxRetries: 3 });
     },
   };

@@ -39,7 +39,8 @@ export function opensshLink(stderr: OpensshMaster, socket: string): OpensshLink 
       return code ?? NO_STATUS;
     },
     end: () => void sendToMaster(socket, TERMINATE),
-    once: (event, listener) => stderr.once(event, listener),
+    // The master can end before its session is seen to be open, which is when callers start to listen.
+    once: (event, listener) => (stderr.closed ? queueMicrotask(listener) : stderr.once(event, listener)),
     removeListener: (event, listener) => stderr.removeListener(event, listener),
   };
 }
@@ -66,24 +67,25 @@ function openSession(
       log.remove();
       resolve(result);
     };
-    const checkLog = (): void => {
+    const settleIfOpen = (): void => {
       if (log.showsOpenSession()) settle(session);
     };
-    const poll = setInterval(checkLog, LOG_POLL_MS);
+    const poll = setInterval(settleIfOpen, LOG_POLL_MS);
     const timer = setTimeout(() => {
       child.kill();
       settle({ kind: "unopened", why: "no-answer", detail: "no answer" });
     }, withinMs);
     const ended = new Promise<void>((end) => {
       child.on("close", async (code) => {
-        clearTimeout(timer);
-        checkLog();
+        settleIfOpen();
         // Exit code 255 means either a lost connection or a remote process killed by a signal. The control socket tells
         // them apart.
         const lost = code === NO_STATUS && !(await sendToMaster(socket));
-        settle({ kind: "unopened", why: lost ? "link-lost" : "refused", detail: "no session" });
+        // This counts only if the session never opened. Any other exit code is then a local failure, not a refusal.
+        settle({ kind: "unopened", why: code === NO_STATUS && !lost ? "refused" : "link-lost", detail: "no session" });
+        if (lost) return;
         if (code !== null) exit = { code, signal: null };
-        if (!lost) end();
+        end();
       });
     });
     const session: SshSession = {
@@ -93,7 +95,7 @@ function openSession(
       ended,
       close: () => void child.kill(),
     };
-    // Only the node writes to stdout, so a command that prints something need not wait for the next poll.
+    // Only the node writes to stdout, so this proves an open session before the next poll, and even on a full disk.
     child.stdout.once("data", () => settle(session));
     onStreamData(child.stdout, output.out);
     onStreamData(child.stderr, output.err);
@@ -109,11 +111,13 @@ function sendToMaster(socket: string, request: readonly number[] = []): Promise<
   return new Promise((resolve) => {
     const master = connect(socket);
     master.on("error", () => resolve(false));
+    master.on("close", () => resolve(false));
+    // A master that is shutting down still accepts connections, but no longer greets.
+    master.on("data", () => resolve(true));
     master.on("connect", () => {
       const message = Buffer.alloc(4 * (HELLO.length + request.length));
       for (const [index, number] of [...HELLO, ...request].entries()) message.writeUInt32BE(number, 4 * index);
       master.end(message);
-      resolve(true);
     });
   });
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { readFileSync, rmSync } from "node:fs";
+import { readFileSync, unlinkSync } from "node:fs";
 
 /**
  * The log of one `ssh -v` that uses a master connection. It cannot go to stderr: the master writes the node's stderr
@@ -23,9 +23,15 @@ export function sessionLog(socket: string): SessionLog {
       try {
         return OPENED.test(readFileSync(file, "latin1"));
       } catch {
-        return false; // ssh has not created the file yet.
+        return false; // Usually, ssh has not created the file yet.
       }
     },
-    remove: () => rmSync(file, { force: true }),
+    remove() {
+      try {
+        unlinkSync(file);
+      } catch {
+        // The file is gone already, or is removed later with its directory.
+      }
+    },
   };
 }

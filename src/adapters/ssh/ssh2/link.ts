@@ -71,9 +71,17 @@ function sessionOf(channel: ClientChannel, output: SessionOutput): SshSession {
     write: (piece, taken) => void channel.write(piece, () => whenDrained(channel, taken)),
     endInput: () => void channel.end(),
     exit: () => exit,
-    ended: new Promise((resolve) => channel.on("close", resolve)),
+    ended: allOutputRead(channel),
     close: () => void channel.close(),
   };
+}
+
+/** The channel closes once its stdout has been read, whether or not stderr has. */
+async function allOutputRead(channel: ClientChannel): Promise<void> {
+  await Promise.all([
+    new Promise((resolve) => channel.on("close", resolve)),
+    new Promise((resolve) => channel.stderr.on("close", resolve)),
+  ]);
 }
 
 /** Calls `then` once the socket has drained, because ssh2 ignores backpressure. */

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 // biome-ignore lint/correctness/noUnresolvedImports: the types of this CommonJS package lack its default export
 import ssh2, { type Connection, type ServerChannel, type Session } from "ssh2";
+import { sshTerminal } from "../../../../src/adapters/ssh/terminal.ts";
 import { sshTransport } from "../../../../src/adapters/ssh/transport.ts";
 import type { NodeTarget, NodeTransport } from "../../../../src/model/node/node.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
@@ -95,9 +96,33 @@ export class SshBench {
 
   /** Opens a transport that trusts the host key of these servers. */
   async transport(environment: NodeJS.ProcessEnv = { ROLLCALL_SSH_KEY_FILE: this.file("user") }): Promise<Transport> {
+    return sshTransport({ knownHostsFile: this.#writeKnownHosts(), environment, keepaliveIntervalMs: 100 });
+  }
+
+  /** Runs one command through the `Terminal` port, and collects its output unless `streams` takes it. */
+  async run(port: number, command: string, streams = {}) {
+    const environment = { ROLLCALL_SSH_KEY_FILE: this.file("user") };
+    const terminal = sshTerminal({ knownHostsFile: this.#writeKnownHosts(), environment });
+    const output = { stdout: "", stderr: "" };
+    const keep = (name) => (piece) => {
+      output[name] += piece;
+    };
+    try {
+      const exit = await terminal.run(this.target(port), command, {
+        out: keep("stdout"),
+        err: keep("stderr"),
+        ...streams,
+      });
+      return { exit, ...output };
+    } finally {
+      await terminal.close();
+    }
+  }
+
+  #writeKnownHosts(): string {
     const [type, base64] = readFileSync(this.file("host.pub"), "utf8").split(" ");
     writeFileSync(this.file("known_hosts"), `127.0.0.1 ${type} ${base64}\n`);
-    return sshTransport({ knownHostsFile: this.file("known_hosts"), environment, keepaliveIntervalMs: 100 });
+    return this.file("known_hosts");
   }
 
   close(): void {

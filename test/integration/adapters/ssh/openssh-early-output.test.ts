@@ -1,7 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { sshTerminal } from "../../../../src/adapters/ssh/terminal.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import { acceptCommands, realShell, SshBench } from "./local-sshd.ts";
 
@@ -22,7 +21,7 @@ afterAll(() => {
 });
 
 /** Suspends the `ssh` that asks for a session, as a busy controller may. The master still delivers the node's output. */
-function serveAheadOfClient(exec) {
+function serveWithSuspendedClient(exec) {
   return bench.serve({
     session: (open) => {
       const client = Number(readFileSync(bench.file("pid"), "utf8"));
@@ -34,7 +33,7 @@ function serveAheadOfClient(exec) {
 }
 
 async function observe(script) {
-  const { port } = await serveAheadOfClient((channel) => realShell(channel, script));
+  const { port } = await serveWithSuspendedClient((channel) => realShell(channel, script));
   const transport = await bench.transport();
   try {
     return await transport.observe(bench.target(port, { become: "sudo" }), NO_QUERIES);
@@ -44,20 +43,8 @@ async function observe(script) {
 }
 
 async function run(command, input = []) {
-  const { port } = await serveAheadOfClient(realShell);
-  await (await bench.transport()).close();
-  const environment = { ROLLCALL_SSH_KEY_FILE: bench.file("user") };
-  const terminal = sshTerminal({ knownHostsFile: bench.file("known_hosts"), environment });
-  const output = { stdout: "", stderr: "" };
-  const keep = (name) => (piece) => {
-    output[name] += piece;
-  };
-  try {
-    const exit = await terminal.run(bench.target(port), command, { out: keep("stdout"), err: keep("stderr"), input });
-    return { exit, ...output };
-  } finally {
-    await terminal.close();
-  }
+  const { port } = await serveWithSuspendedClient(realShell);
+  return bench.run(port, command, { input });
 }
 
 describe("the openssh transport, when the node answers before ssh has logged the session", () => {
@@ -69,7 +56,7 @@ describe("the openssh transport, when the node answers before ssh has logged the
   });
 
   it("applies the output limit to stderr", async () => {
-    expect(await observe("head -c 2200000 /dev/zero >&2")).toMatchObject({
+    expect(await observe("head -c 8000000 /dev/zero >&2")).toMatchObject({
       outcome: "unknown",
       message: expect.stringContaining("more output than the limit"),
     });
