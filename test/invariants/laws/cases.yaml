@@ -276,3 +276,8 @@
   do: [edit a, reconcile killed after its first effect of change 1 of n1, bad a, reconcile]
   says: { a: "d1 failed, n1 unfinished, n2 other-digest" }
   ends: alone
+- name: a service that a failed rollback left dead does not fail the next version, which lacks it
+  fleet: n1 n2 d1 | a | served healthy
+  do: [break or mend the way back of d1, dying a, reconcile, edit a, reconcile]
+  says: { a: applied }
+  ends: alone
