@@ -278,6 +278,6 @@
   ends: alone
 - name: a service that a failed rollback left dead does not fail the next version, which lacks it
   fleet: n1 n2 d1 | a | served healthy
-  do: [break or mend the way back of d1, dying a, reconcile, edit a, reconcile]
+  do: [break or mend the way back of n1, dying a, reconcile, edit a, reconcile]
   says: { a: applied }
   ends: alone
