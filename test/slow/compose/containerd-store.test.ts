@@ -98,6 +98,8 @@ if (isDeep) {
   it("with the docker command of a snap, a stack is refused by that name, and an import sees the containers", async () => {
     await onNode("mkdir -p /snap/bin; mv /usr/bin/docker /snap/bin");
     expect(await run(1, "check")).toContain("Docker is a snap here");
+    // An import refuses a machine that another fleet manages.
+    await onNode("rm -r /var/lib/rollcall");
     const { address, port } = fleet.nodes[0];
     const fresh = new FleetRepository(fleet);
     fresh.write({ "roster/fleet.yaml": "version: 2\ngeneration: 1\ndefaults: { user: ops }\n" });
