@@ -68,16 +68,16 @@ function watchSignal(signal: AbortSignal | undefined): { readonly aborted: Promi
 
 async function runOn(link: SshConnection, target: NodeTarget, line: string, streams: SessionStreams): Promise<Ended> {
   const { out, err, input, signal, onStart } = streams;
-  const closed = new Promise<void>((resolve) => link.once("close", resolve));
+  const closed = new Promise<null>((resolve) => link.once("close", () => resolve(null)));
   const session = await link.run(line, target.connectTimeoutMs, { out, err });
   if ("why" in session)
     return session.why === "refused" ? { kind: "failure", outcome: "unsupported-node", message: session.detail } : LOST;
   onStart?.();
   void sendInput(session, input);
   const { aborted, forget } = watchSignal(signal);
-  await Promise.race([session.ended, closed, aborted]);
+  // The exit status can arrive before the last output, so it counts only once the session has ended.
+  const exit = await Promise.race([session.ended.then(() => session.exit()), closed, aborted]);
   forget();
-  const exit = session.exit();
   session.close();
   if (exit === null) return LOST;
   return exit.code ?? 128 + (constants.signals[exit.signal as NodeJS.Signals] ?? 0);

@@ -23,7 +23,7 @@ export interface OpensshLink extends SshConnection {
 const NO_STATUS = 255;
 const LOG_POLL_MS = 20;
 
-/** Returns a `Link` that opens sessions through the OpenSSH control socket at `socket`. */
+/** Returns a connection that opens sessions through the OpenSSH control socket at `socket`. */
 export function opensshLink(stderr: OpensshMaster, socket: string): OpensshLink {
   const through = ["-F", "none", ...sshOption("ControlPath", socket), "-o", "ProxyCommand=false", "--", "node"];
   return {
@@ -78,9 +78,8 @@ function openSession(
     const ended = new Promise<void>((end) => {
       child.on("close", async (code) => {
         settleIfOpen();
-        // Exit code 255 means either a lost connection or a remote process killed by a signal. The control socket tells
-        // them apart.
-        const lost = code === NO_STATUS && !(await sendToMaster(socket));
+        // No exit code reveals a lost connection: 255 can be the command's own, and 0 can precede its last output.
+        const lost = !(await sendToMaster(socket));
         // This counts only if the session never opened. Any other exit code is then a local failure, not a refusal.
         settle({ kind: "unopened", why: code === NO_STATUS && !lost ? "refused" : "link-lost", detail: "no session" });
         if (lost) return;

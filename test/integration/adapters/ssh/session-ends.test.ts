@@ -14,7 +14,7 @@ describe.each(NODE_TRANSPORTS)("the end of a session over %s", (way) => {
   });
   afterAll(() => bench?.close());
 
-  function serveAndDisconnect() {
+  function serveAndDisconnect(before = (_channel) => {}) {
     let disconnect = () => {};
     return bench.serve({
       authentication: (connection) => {
@@ -22,7 +22,10 @@ describe.each(NODE_TRANSPORTS)("the end of a session over %s", (way) => {
         disconnect = () => connection.end();
         connection.on("authentication", (context) => context.accept());
       },
-      exec: () => disconnect(),
+      exec: (channel) => {
+        before(channel);
+        disconnect();
+      },
     });
   }
 
@@ -43,6 +46,14 @@ describe.each(NODE_TRANSPORTS)("the end of a session over %s", (way) => {
     const { port } = await serveAndDisconnect();
     for (let attempt = 0; attempt < ATTEMPTS; attempt++)
       expect((await bench.run(port, "true")).exit).toMatchObject({ outcome: "unknown" });
+  });
+
+  it("gives a command no exit code if its output was cut off after the exit status", async () => {
+    const { port } = await serveAndDisconnect((channel) => {
+      channel.write("the password is hun");
+      channel.exit(0);
+    });
+    expect((await bench.run(port, "true")).exit).toMatchObject({ outcome: "unknown" });
   });
 
   it("returns a command's own exit code 255", async () => {
