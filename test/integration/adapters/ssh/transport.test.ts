@@ -5,9 +5,6 @@ import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
 import { acceptCommands, type Behaviour, NO_STEPS, realShell, SshBench } from "./local-sshd.ts";
 
-/** A timeout that a test waits for. On a busy machine, `ssh` must still have time to reach the phase under test. */
-const CONNECT_MS = 2000;
-
 describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
   const isProgram = way === "openssh";
   let bench: SshBench;
@@ -98,7 +95,7 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
       "times out when the server never responds, and reports that nothing was changed",
       async (behaviour) => {
         const { port } = await bench.serve(behaviour);
-        const result = await transport.change(bench.target(port, { connectTimeoutMs: CONNECT_MS }), NO_STEPS, () => {});
+        const result = await transport.change(bench.target(port, { connectTimeoutMs: 1000 }), NO_STEPS, () => {});
         expect(result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("nothing was changed") });
       },
     );
@@ -129,7 +126,7 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
           if (++sessions !== 2) acceptCommands(open(), realShell);
         },
       });
-      const target = bench.target(port, { connectTimeoutMs: CONNECT_MS });
+      const target = bench.target(port, { connectTimeoutMs: 1000 });
       await transport.observe(target, NO_QUERIES);
       expect(await transport.observe(target, NO_QUERIES)).toMatchObject({ kind: "observed" });
       expect(connections()).toBe(2);
@@ -163,23 +160,21 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
     it("times out without a retry when the server sends no banner", async () => {
       let calls = 0;
       const port = await bench.serveTcp(() => void calls++);
-      const result = await transport.observe(bench.target(port, { connectTimeoutMs: CONNECT_MS }), NO_QUERIES);
+      const result = await transport.observe(bench.target(port, { connectTimeoutMs: 300 }), NO_QUERIES);
       expect(result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("SSH banner") });
       expect(calls).toBe(1);
     });
 
     it("names the phase when it times out in key exchange or authentication", async () => {
       const exchange = await bench.serveTcp((socket) => void socket.write("SSH-2.0-Quiet\r\n"));
-      expect(
-        await transport.observe(bench.target(exchange, { connectTimeoutMs: CONNECT_MS }), NO_QUERIES),
-      ).toMatchObject({
+      expect(await transport.observe(bench.target(exchange, { connectTimeoutMs: 300 }), NO_QUERIES)).toMatchObject({
         outcome: "timed-out",
         message: expect.stringContaining("key exchange"),
       });
       const { port } = await bench.serve({
         authentication: (connection) => void connection.on("authentication", () => {}),
       });
-      expect(await transport.observe(bench.target(port, { connectTimeoutMs: CONNECT_MS }), NO_QUERIES)).toMatchObject({
+      expect(await transport.observe(bench.target(port, { connectTimeoutMs: 500 }), NO_QUERIES)).toMatchObject({
         outcome: "timed-out",
         message: expect.stringContaining("authentication"),
       });
