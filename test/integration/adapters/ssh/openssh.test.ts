@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { sshTerminal } from "../../../../src/adapters/ssh/terminal.ts";
 import { NODE_TRANSPORTS } from "../../../../src/model/node/node.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
@@ -108,4 +108,27 @@ it.each(NODE_TRANSPORTS)("sshTerminal.run returns a command's full output and ex
   });
   await terminal.close();
   expect({ exitCode, text: Buffer.concat(pieces).toString() }).toEqual({ exitCode: 3, text: "grün\n" });
+});
+
+it("the openssh transport reports cut-off output as unknown if ssh exits 0 before the master's pipe closes", async () => {
+  const ssh = execFileSync("sh", ["-c", "command -v ssh"], { encoding: "utf8" }).trim();
+  // Like a ProxyCommand, this `sleep` keeps the master's stderr open after the master has ended.
+  const wrapper = `#!/bin/sh\ncase "$*" in *" -M "*) sleep 3 & ;; esac\nexec '${ssh}' "$@"\n`;
+  mkdirSync(bench.file("bin"));
+  writeFileSync(bench.file("bin/ssh"), wrapper, { mode: 0o755 });
+  vi.stubEnv("PATH", `${bench.file("bin")}:${process.env.PATH}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  let disconnect = () => {};
+  const { port } = await bench.serve({
+    authentication: (connection) => {
+      disconnect = () => connection.end();
+      connection.on("authentication", (context) => context.accept());
+    },
+    exec: (channel) => {
+      channel.exit(0);
+      channel.write("the password is hun");
+    },
+  });
+  const { exit } = await bench.run(port, "true", { out: () => void disconnect() });
+  expect(exit).toMatchObject({ outcome: "unknown" });
 });
