@@ -163,7 +163,7 @@ const results = process.env.ROLLCALL_TEST_CPU;
 
 export default defineConfig({
   test: {
-    ...(results !== undefined && { reporters: ["minimal", "json", new ProgressReporter(`${results}/skipped`)] }),
+    ...(results !== undefined && { reporters: ["minimal", "json", new ProgressReporter(results)] }),
     sequence: { sequencer: LongestFirst },
     projects: [
       suite("unit", 2, { execArgv: [...ROOMY, ...NATIVE.execArgv], hookTimeout: 60_000 }),

@@ -109,6 +109,7 @@ async function vitest(projects) {
     env: { ROLLCALL_TEST_CPU: folder },
   });
   skips.push(...entriesOf(join(folder, "skipped")));
+  for (const { name, reason } of entriesOf(join(folder, "unhandled"))) failures.push(`${name}${reasonOf([reason])}`);
   // test/support/cpu.ts counts real nodes separately, as they are not child processes.
   const costs = new Map(entriesOf(join(folder, "files")).map(({ path, ...cost }) => [path, cost]));
   const ofFleets = [...costs.values()].reduce((sum, cost) => sum + cost.ofFleets, 0);

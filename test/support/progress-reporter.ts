@@ -1,18 +1,18 @@
 import { appendFileSync } from "node:fs";
-import { relative } from "node:path";
+import { join, relative } from "node:path";
 import type { SerializedError } from "vitest";
 import type { Reporter, TestCase, TestModule } from "vitest/node";
 
 const QUICK_STEPS = 10;
 
-/** Prints the progress of a stage of test/run.mjs, and logs each skipped test with its reason for the summary. */
+/** Prints the progress of a stage of test/run.mjs, and logs skipped tests and unhandled errors for the summary. */
 export class ProgressReporter implements Reporter {
-  readonly #skipLog: string;
+  readonly #logDirectory: string;
   #total = 0;
   #done = 0;
 
-  constructor(skipLog: string) {
-    this.#skipLog = skipLog;
+  constructor(logDirectory: string) {
+    this.#logDirectory = logDirectory;
   }
 
   onTestRunStart(files: readonly unknown[]): void {
@@ -24,8 +24,7 @@ export class ProgressReporter implements Reporter {
     const path = relative(".", test.module.moduleId);
     if (result.state === "failed") printFailure(`${path}: ${test.fullName}`, result.errors);
     if (result.state !== "skipped") return;
-    const skip = { path, note: result.note ?? "no reason was given" };
-    appendFileSync(this.#skipLog, `${JSON.stringify(skip)}\n`);
+    this.#log("skipped", { path, note: result.note ?? "no reason was given" });
   }
 
   onTestModuleEnd(file: TestModule): void {
@@ -38,6 +37,19 @@ export class ProgressReporter implements Reporter {
     if (process.env.ROLLCALL_TEST_TIER !== "quick")
       process.stdout.write(`${count}: ${relative(".", file.moduleId)} (${seconds} s)\n`);
     else if (stepOf(this.#done) > stepOf(this.#done - 1)) process.stdout.write(`${count} of ${file.project.name}\n`);
+  }
+
+  /** Vitest's JSON report leaves these errors out. */
+  onTestRunEnd(_files: readonly TestModule[], unhandledErrors: readonly SerializedError[]): void {
+    for (const { stack, message, VITEST_TEST_PATH: path, VITEST_TEST_NAME: test } of unhandledErrors) {
+      const place = typeof path === "string" ? `${relative(".", path)}: ` : "";
+      const moment = typeof test === "string" ? ` during or after "${test}"` : "";
+      this.#log("unhandled", { name: `${place}unhandled error${moment}`, reason: stack || message });
+    }
+  }
+
+  #log(name: string, entry: object): void {
+    appendFileSync(join(this.#logDirectory, name), `${JSON.stringify(entry)}\n`);
   }
 }
 
