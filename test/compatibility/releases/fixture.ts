@@ -4,6 +4,7 @@ import { connect, createServer, type Socket } from "node:net";
 import { fileURLToPath } from "node:url";
 import type { Board } from "../../../src/model/document/board.ts";
 import type { Fleet } from "../../fleet/fleet.ts";
+import { relay } from "../../support/relay.ts";
 
 /** The releases that ran the scenario in `write-fixture.ts`. Later ones ran that of `../full-fleet/`. */
 export const EARLY_RELEASES = ["6bb5089", "c8a4ab4a"] as const;
@@ -121,10 +122,7 @@ export async function forwardTo(fleet: Fleet, release: Release): Promise<FixedAd
   const servers = fleet.nodes.map((node, index) =>
     createServer({ noDelay: true }, (client: Socket) => {
       contacted.push(node.name);
-      const upstream = connect({ host: node.address, port: node.port, noDelay: true });
-      client.on("error", () => upstream.destroy());
-      upstream.on("error", () => client.destroy());
-      client.pipe(upstream).pipe(client);
+      relay(client, connect({ host: node.address, port: node.port, noDelay: true }));
     }).listen(PORT, addressOf(release, index)),
   );
   await Promise.all(servers.map((server) => once(server, "listening")));

@@ -2,6 +2,7 @@ import { type AddressInfo, connect } from "node:net";
 import type { AuthContext, Connection, ServerChannel } from "ssh2";
 // biome-ignore lint/correctness/noUnresolvedImports: the types of this CommonJS package lack its default export
 import ssh2 from "ssh2";
+import { relay } from "../relay.ts";
 import type { Machine, Ran } from "./machine/machine.ts";
 import type { KeyPair } from "./ssh-keys.ts";
 
@@ -33,10 +34,10 @@ export async function startSshServer(machine: Machine, hostKey: KeyPair, login: 
     });
     connection.on("tcpip", (accept, reject, { destIP, destPort }) => {
       const socket = connect(destPort, destIP, () => {
-        const channel = accept();
-        socket.pipe(channel).pipe(socket);
+        socket.off("error", reject);
+        relay(socket, accept());
       });
-      socket.on("error", () => reject());
+      socket.on("error", reject);
     });
   });
   let port = 0;
@@ -85,6 +86,8 @@ const SHELL_ON_STDIN = /^(?:echo ([\w-]+); )?(?:exec )?(sudo -n (?:-- )?)?\/bin\
 const SUDO_REFUSAL: Ran = { exitCode: 1, stdout: "", stderr: "sudo: a password is required\n" };
 
 function serveExec(machine: Machine, login: Login, command: string, channel: ServerChannel): void {
+  // ssh2 rejects writes after the client has left, and nobody would read them.
+  for (const output of [channel, channel.stderr]) output.on("error", () => {});
   const pieces: Buffer[] = [];
   channel.on("data", (piece: Buffer) => pieces.push(piece));
   // A truncated stream never emits `end`, so nothing runs, just as a real shell would not run half a command.

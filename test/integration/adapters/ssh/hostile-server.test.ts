@@ -70,7 +70,10 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
       const piece = Buffer.alloc(65_536, "x\n");
       const { port } = await bench.serve({
         exec: (channel) => {
-          const timer = setInterval(() => (channel.writable ? channel.stderr.write(piece) : clearInterval(timer)), 0);
+          const timer = setInterval(
+            () => (channel.stderr.writable ? channel.stderr.write(piece) : clearInterval(timer)),
+            0,
+          );
           channel.on("close", () => clearInterval(timer));
         },
       });

@@ -145,8 +145,12 @@ export const realShell: Exec = (channel, command) => {
   const child = spawn("/bin/sh", ["-c", command], { stdio: "pipe" });
   channel.pipe(child.stdin);
   child.stdin.on("error", () => {});
-  child.stdout.pipe(channel, { end: false });
-  child.stderr.pipe(channel.stderr, { end: false });
+  for (const name of ["stdout", "stderr"] as const) {
+    // When the client leaves, ssh2 rejects further writes. Like sshd, this server then closes the command's pipes.
+    const closePipe = () => child[name].destroy();
+    channel.on("close", closePipe);
+    child[name].pipe(channel[name].on("error", closePipe), { end: false });
+  }
   child.on("close", (code) => {
     channel.exit(code ?? 255);
     channel.end();

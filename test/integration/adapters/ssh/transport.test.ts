@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { NODE_TRANSPORTS } from "../../../../src/model/node/node.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
+import { relay } from "../../../support/relay.ts";
 import { acceptCommands, type Behaviour, NO_STEPS, realShell, SshBench } from "./local-sshd.ts";
 
 describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
@@ -140,8 +141,7 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
       const { connect } = await import("node:net");
       const front = await bench.serveTcp((socket) => {
         if (++calls < 3) return void socket.destroy();
-        const through = connect(port, "127.0.0.1");
-        socket.pipe(through).pipe(socket);
+        relay(socket, connect(port, "127.0.0.1"));
       });
       expect(await transport.observe(bench.target(front), NO_QUERIES)).toMatchObject({ kind: "observed" });
       expect(calls).toBe(3);

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hostKeyScanner } from "../../../../src/adapters/ssh/scan-host-keys.ts";
 import { NODE_TRANSPORTS } from "../../../../src/model/node/node.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
+import { relay } from "../../../support/relay.ts";
 import { SshBench } from "./local-sshd.ts";
 
 const accepting = (method: string) => (connection) =>
@@ -43,10 +44,7 @@ describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {
     });
     const gate = await bench.serve({
       authentication: (connection) =>
-        accepting("publickey")(connection).on("tcpip", (accept) => {
-          const channel = accept();
-          channel.pipe(connect(inner.port, "127.0.0.1").on("error", () => {})).pipe(channel);
-        }),
+        accepting("publickey")(connection).on("tcpip", (accept) => relay(accept(), connect(inner.port, "127.0.0.1"))),
     });
     const closed = await bench.serveTcp((socket) => socket.destroy());
     const jump = bench.target(gate.port, { name: "gate" });
