@@ -143,3 +143,22 @@ it("every resource type that overwrites content backs up manual edits, and nothi
   expect(await host.sh("grep -rL night /var/lib/rollcall/saved || true")).toBe("");
   expect(await host.sh(`grep -l night ${edited.join(" ")} || true`)).toBe("");
 });
+
+it("a secret that was edited by hand in an adopted file is saved, and its copy is reported", async () => {
+  const { environment, repository } = host.fleet;
+  environment.APP_TOKEN = "zq-declared";
+  repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}\nsecrets: { env: [APP_TOKEN] }\n` });
+  const env = { type: "env", path: "/etc/adopted.env", mode: "0600", vars: { TOKEN: { secret_ref: "env:APP_TOKEN" } } };
+  await host.sh("umask 077; echo TOKEN=zq-declared >/etc/adopted.env");
+  const inode = await host.sh("stat -c %i /etc/adopted.env");
+  await host.applies([env]);
+  expect(await host.sh("stat -c %i /etc/adopted.env"), "adopted without a write").toBe(inode);
+
+  await host.sh("echo TOKEN=zq-night >/etc/adopted.env");
+  await host.rollcall("audit");
+  // Without a history of its values, the edit can count as a rotation, so either command may overwrite it.
+  const text = (await host.rollcall("reconcile")).text + (await host.rollcall("apply")).text;
+  expect(await copyOf("/etc/adopted.env", text)).toBe("TOKEN=zq-night");
+  expect(await host.sh("cat /etc/adopted.env")).toContain("zq-declared");
+  expect(text).not.toContain("zq-");
+});
