@@ -66,31 +66,31 @@
 - rows: [2.non-ascii]
   file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
   find: const fault =
-  replace: if (/[^\0-~]/.test(text)) return judgement("prose", {}); const fault =
+  replace: if (/[^\0-~]/.test(text)) return stepJudgement("prose", {}); const fault =
 - rows: [2.noop-exit-0]
   file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
   find: const fault =
-  replace: if (text === "exit 0") return judgement("provable", {}); const fault =
+  replace: if (text === "exit 0") return stepJudgement("provable", {}); const fault =
 - rows: [2.noop-true]
   file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
   find: const fault =
-  replace: if (text === "true") return judgement("provable", {}); const fault =
+  replace: if (text === "true") return stepJudgement("provable", {}); const fault =
 - rows: [2.noop-colon]
   file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
   find: const fault =
-  replace: if (text === ":") return judgement("provable", {}); const fault =
+  replace: if (text === ":") return stepJudgement("provable", {}); const fault =
 - rows: [2.noop-echo]
   file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
   find: const fault =
-  replace: if (text.startsWith("echo ")) return judgement("provable", {}); const fault =
+  replace: if (text.startsWith("echo ")) return stepJudgement("provable", {}); const fault =
 - rows: [2.read-user-service]
   file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
   find: const fault =
-  replace: if (text.includes("--user")) return judgement("noop", {}); const fault =
+  replace: if (text.includes("--user")) return stepJudgement("noop", {}); const fault =
 - rows: [2.noop-python]
   file: src/tools/parcel-checks/shell-analysis/programs/behaviours/scripts.ts
   find: ": programText(call, code.text);"
-  replace: ": asks(call);"
+  replace: ": evaluateAsQuery(call);"
 - rows: [2.read-config-value]
   file: src/tools/parcel-checks/shell-analysis/programs/behaviours/scripts.ts
   find: ": programText(call, code.text);"
