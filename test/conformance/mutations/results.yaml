@@ -1,4 +1,43 @@
 # Written by `npm run test:mutations`.
+faults/ansible-existing-attributes-are-reset:
+  detail: "the import builds the same machine as Ansible, or reports a difference: existing paths without attributes"
+  outcome: caught
+faults/ansible-fact-ignores-run-once:
+  detail: "the import builds the same machine as Ansible, or reports a difference: fact that is set once for all hosts"
+  outcome: caught
+faults/ansible-fact-keeps-boolean-words:
+  detail: "the import builds the same machine as Ansible, or reports a difference: fact with a boolean word"
+  outcome: caught
+faults/ansible-flush-is-ignored:
+  detail: "the import builds the same machine as Ansible, or reports a difference: flushed handler"
+  outcome: caught
+faults/ansible-guarded-handler-runs-untriggered:
+  detail: "the import builds the same machine as Ansible, or reports a difference: guarded handler without a change"
+  outcome: caught
+faults/ansible-include-condition-is-tested-again:
+  detail: "the import builds the same machine as Ansible, or reports a difference: include whose tasks change its condition"
+  outcome: caught
+faults/ansible-never-tag-sets-facts:
+  detail: "the import builds the same machine as Ansible, or reports a difference: fact that is tagged never"
+  outcome: caught
+faults/ansible-password-lock-is-dropped:
+  detail: "the import builds the same machine as Ansible, or reports a difference: locked password"
+  outcome: caught
+faults/ansible-read-only-task-never-notifies:
+  detail: "the import builds the same machine as Ansible, or reports a difference: stat that notifies"
+  outcome: caught
+faults/ansible-retries-are-dropped:
+  detail: "the import builds the same machine as Ansible, or reports a difference: command that succeeds at its second try"
+  outcome: caught
+faults/ansible-stat-guard-ignores-later-writes:
+  detail: "the import builds the same machine as Ansible, or reports a difference: stat before the path is written"
+  outcome: caught
+faults/ansible-tag-ends-at-first-braces:
+  detail: "the import builds the same machine as Ansible, or reports a difference: nested map before a variable"
+  outcome: caught
+faults/ansible-unchanged-task-notifies:
+  detail: "the import builds the same machine as Ansible, or reports a difference: change that is declared as none"
+  outcome: caught
 faults/audit-ignores-deployed-version:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
   outcome: caught
@@ -130,6 +169,21 @@ faults/started-service-is-not-flushed:
   outcome: caught
 faults/takeover-resets-modes:
   detail: a takeover keeps containers, modes and owners, and runs no job
+  outcome: caught
+faults/upgrade-path-forgets-skipped-migration:
+  detail: no history of upgrades crosses a migration unapproved, revives what was rolled back, or splits the fleet
+  outcome: caught
+faults/upgrade-path-inherits-rejected-config:
+  detail: no history of upgrades crosses a migration unapproved, revives what was rolled back, or splits the fleet
+  outcome: caught
+faults/upgrade-path-skips-migration:
+  detail: no history of upgrades crosses a migration unapproved, revives what was rolled back, or splits the fleet
+  outcome: caught
+faults/upgrade-path-strands-node:
+  detail: no history of upgrades crosses a migration unapproved, revives what was rolled back, or splits the fleet
+  outcome: caught
+faults/upgrade-path-takes-rejected-version:
+  detail: no history of upgrades crosses a migration unapproved, revives what was rolled back, or splits the fleet
   outcome: caught
 faults/waiting-node-is-not-repaired:
   detail: "exhaustive search of operations on a simulated fleet no sequence breaks an invariant: 'drift during a wait'"
