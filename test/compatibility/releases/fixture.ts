@@ -4,7 +4,7 @@ import { connect, createServer, type Socket } from "node:net";
 import { fileURLToPath } from "node:url";
 import type { Board } from "../../../src/model/document/board.ts";
 import type { Fleet } from "../../fleet/fleet.ts";
-import { relay } from "../../support/relay.ts";
+import { relay } from "../../support/embedded/relay.ts";
 
 /** The releases that ran the scenario in `write-fixture.ts`. Later ones ran that of `../full-fleet/`. */
 export const EARLY_RELEASES = ["6bb5089", "c8a4ab4a"] as const;

@@ -2,8 +2,8 @@ import { type AddressInfo, connect } from "node:net";
 import type { AuthContext, Connection, ServerChannel } from "ssh2";
 // biome-ignore lint/correctness/noUnresolvedImports: the types of this CommonJS package lack its default export
 import ssh2 from "ssh2";
-import { relay } from "../relay.ts";
 import type { Machine, Ran } from "./machine/machine.ts";
+import { relay } from "./relay.ts";
 import type { KeyPair } from "./ssh-keys.ts";
 
 /** The only account of a node. */

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { NODE_TRANSPORTS } from "../../../../src/model/node/node.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
-import { relay } from "../../../support/relay.ts";
+import { relay } from "../../../support/embedded/relay.ts";
 import { acceptCommands, type Behaviour, NO_STEPS, realShell, SshBench } from "./local-sshd.ts";
 
 describe.each(NODE_TRANSPORTS)("the %s transport", (way) => {

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hostKeyScanner } from "../../../../src/adapters/ssh/scan-host-keys.ts";
 import { NODE_TRANSPORTS } from "../../../../src/model/node/node.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
-import { relay } from "../../../support/relay.ts";
+import { relay } from "../../../support/embedded/relay.ts";
 import { SshBench } from "./local-sshd.ts";
 
 const accepting = (method: string) => (connection) =>
