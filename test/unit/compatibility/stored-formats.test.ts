@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import * as z from "zod";
 import { ownedResourceSchema } from "../../../src/model/node/owned-resource.ts";
+import { dataLedgerSchema } from "../../../src/model/observed/data-ledger.ts";
 import { freezeEventSchema } from "../../../src/model/observed/freeze-event.ts";
 import {
   heartbeatSchema,
@@ -20,6 +21,7 @@ const CURRENT = {
   owned: ownedResourceSchema.in,
   event: rolloutEventSchema,
   freeze: freezeEventSchema,
+  ledger: dataLedgerSchema,
 };
 
 /** Drift items allow unknown keys in every format, so only their enumerated values matter. An event's `v` is the marker itself. */
@@ -54,6 +56,7 @@ describe("stored formats", () => {
     ["ansible_role", 3],
     ["compose", 4],
     ["assert", 5],
+    ["backup", 7],
   ])("a managed resource of type %s is written in format %i", (type, format) => {
     expect(formatNeededBy("owned", { role: "web", type, id: "/a", removal: null, on_release: "keep" })).toBe(format);
   });
