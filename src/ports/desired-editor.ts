@@ -7,6 +7,8 @@ export interface DesiredEditor {
    * Reads fleet.yaml at this branch's merge base with main. Without this method, every edit increments the generation.
    */
   branchPoint?(): Promise<FileContent | undefined>;
+  /** Throws a refusal if git would ignore one of these files. Every edit checks that too. */
+  refuseIgnored?(paths: readonly string[]): Promise<void>;
   /**
    * Runs `edit` under a lock, or returns `busy` after a timeout. Writes are applied in order with the generation first,
    * so a crash never leaves an edit without its increment. `freshId` is a random hex ID.
@@ -40,4 +42,6 @@ export interface FileWrite {
   readonly text: string | Uint8Array | null;
   /** By default an existing file keeps its mode, and a new one is not executable. */
   readonly isExecutable?: boolean | undefined;
+  /** Set if the command itself reports that git ignores the file. */
+  readonly mayBeIgnored?: boolean;
 }

@@ -23,6 +23,7 @@ import { isStagingFile, stagingPathFor } from "./atomic-write.ts";
 import { withStoredPaths } from "./desired-entries.ts";
 import { workingTreeFiles } from "./desired-files.ts";
 import { takeEditLock } from "./edit-lock.ts";
+import { refuseIgnoredWrites } from "./ignored-writes.ts";
 
 /** The default lock timeout in milliseconds. Validating an edit of 10,000 nodes takes a few seconds. */
 const LOCK_TIMEOUT_MS = 30_000;
@@ -41,6 +42,7 @@ export function desiredEditor(directory: string, options: EditorOptions = {}): D
   const root = resolve(directory);
   return {
     branchPoint: () => branchPointFleetFile(root),
+    refuseIgnored: (paths) => refuseIgnoredWrites(root, paths),
     async exclusively(edit) {
       const lock = await takeEditLock(root, options.patience ?? LOCK_TIMEOUT_MS);
       if ("kind" in lock) return lock;
@@ -49,7 +51,16 @@ export function desiredEditor(directory: string, options: EditorOptions = {}): D
         const tree = await workingTreeFiles(root);
         const files = (await options.addCounters?.(tree)) ?? tree;
         const { writes, result } = edit(files, randomBytes(16).toString("hex"));
-        await writeAll(root, withStoredPaths(writes, files), options.beforeOperation ?? (() => {}));
+        const stored = withStoredPaths(writes, files);
+        const added = stored.filter(
+          ({ path, text, mayBeIgnored }) => text !== null && !mayBeIgnored && tree.read(path) === undefined,
+        );
+        await refuseIgnoredWrites(
+          root,
+          added.map(({ path }) => path),
+        );
+
+        await writeAll(root, stored, options.beforeOperation ?? (() => {}));
         for (const { path, text } of writes) if (text === null) await removeEmptyDirectories(root, dirname(path));
         return { kind: "done", result };
       } finally {

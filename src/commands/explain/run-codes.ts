@@ -155,6 +155,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "This fleet signs its observed state, and the run has no authorized key. Set ROLLCALL_SIGNING_KEY_FILE to a key that roster/allowed_signers on main lists for git.",
   "record-left-behind":
     "The observed state is in this clone, and the remote did not take it. Push it with the printed command.",
+  "ignored-by-git": "git would ignore a file that the command writes. Add the printed exception to .gitignore.",
   "workflow-newer": "A newer rollcall wrote the workflow files. Update this one, or delete them to downgrade.",
   "migration-needed":
     "The early 0.1.0 of rollcall wrote this fleet's state or files. Convert them with rollcall migrate, and merge its changes.",

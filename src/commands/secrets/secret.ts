@@ -37,6 +37,8 @@ export async function runSecretKeygen(
   output: string | null,
   guard: EditGuard,
 ): Promise<CommandResult> {
+  // A refusal must leave no key behind, which would stop the next attempt.
+  await editor.refuseIgnored?.([RECIPIENTS_FILE]);
   const { file, recipient } = await cipher.generateKey(output);
   const hasSecrets = secretNames(await repository.workingTree()).length > 0;
   const next = hasSecrets
