@@ -17,6 +17,7 @@ import { asText, type ComposeMap, composeList, composeMap, isTrue, REFUSED_IF_NE
 import { firstReading } from "./first-reading.ts";
 import type { VariableLookup } from "./interpolate.ts";
 import { ProjectLoader } from "./load-project.ts";
+import { normalizeProjectName } from "./project-name.ts";
 import { engineName, type Project, usedObjects, variableFilesOf, variablesNamedBy } from "./service-inputs.ts";
 import { isAwaitedAsJob, modelOfService, replicasOf } from "./service-model.ts";
 import { serviceProblems } from "./service-problems.ts";
@@ -67,11 +68,12 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
   const read = entries.map(({ path }) => path);
   const variableFiles = [...new Set(entries.flatMap(({ key, path }) => (key === "env_file" ? path : [])))];
   const paths = [...new Set([...loader.paths, ...read])].filter((path) => files.has(path));
-  if (project.value.name !== undefined && project.value.name !== name)
+  const ownName = normalizeProjectName(asText(project.value.name));
+  if (ownName !== "" && ownName !== name)
     loader.problems.push(
       loader.place(["name"], {
         code: "compose-invalid",
-        message: `the project is named ${asText(project.value.name)} here, and ${name} in the role`,
+        message: `the project is named ${ownName} here, and ${name} in the role`,
         hint: "Use the name that already runs on the nodes in both places, because its volumes are named after it.",
       }),
     );

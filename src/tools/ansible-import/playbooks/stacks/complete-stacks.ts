@@ -1,4 +1,5 @@
 import { baseName } from "../../../../kit/paths.ts";
+import { normalizeProjectName } from "../../../../resources/compose/project/project-name.ts";
 import type { TemplateValue } from "../../../../templates/jinja/value.ts";
 import { tryTranslate, Untranslatable, untranslatable } from "../findings.ts";
 import type { ImportedResourceFields } from "../modules/module.ts";
@@ -144,13 +145,14 @@ function textOf({ content }: ProjectFile, { project }: StackContext): string {
 }
 
 function projectNameIn(composeFile: string): string | undefined {
-  return /^name:[ \t]*(["']?)(.+?)\1[ \t]*(?: #.*)?$/m.exec(composeFile)?.[2];
+  const name = /^name:[ \t]*(["']?)(.+?)\1[ \t]*(?: #.*)?$/m.exec(composeFile)?.[2];
+  return name === undefined || /[{$]/.test(name) ? name : normalizeProjectName(name);
 }
 
 /** Derives the name as Compose does, because the project's volumes are named after it. */
 function nameOfDirectory({ path }: ImportedResourceFields, translation: TaskTranslation): string {
   const name = baseName(comparablePath(path, translation));
-  if (!/[{}]/.test(name)) return name.toLowerCase().replace(/^[^a-z0-9]+|[^a-z0-9_-]/g, "");
+  if (!/[{}]/.test(name)) return normalizeProjectName(name);
   return withJinjaFilters(path ?? "", "basename | lower | regex_replace('^[^a-z0-9]+|[^a-z0-9_-]', '')");
 }
 

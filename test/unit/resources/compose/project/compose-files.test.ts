@@ -214,3 +214,14 @@ it.each<[object, string | null, object?]>([
   const change = { code: "container", nodes: [], subject: "compose:shop/app (shop)", from: null, to: expected };
   expect(changes).toEqual(expected === null ? [] : [change]);
 });
+
+it.each([
+  ["Shop", []],
+  ["_S.h op!", []],
+  ["${NAME:-SHOP}", []],
+  ["", []],
+  ["My Shop", ["the project is named myshop here, and shop in the role"]],
+])("the project name %j is normalized as by Compose", (name, messages) => {
+  const { diagnostics } = loadDesired(stackFiles({ files: app({}, { name }) }));
+  expect(diagnostics.filter(({ severity }) => severity === "error").map(({ message }) => message)).toEqual(messages);
+});
