@@ -3,6 +3,7 @@ import type { EffectiveBranchProtection, OwnRuleset } from "../../model/github/f
 import { formatCommand } from "../../model/next-step.ts";
 import type { Forge } from "../../ports/forge.ts";
 import type { RequiredCheck } from "../../ports/repository-admin.ts";
+import { isForeignWorkflow } from "../../render/workflows/stamp.ts";
 import { defaultBranchFindings, RULES_SETTINGS_PATH } from "./repo-findings.ts";
 import { requiredApprovals, reviewFindings } from "./review-findings.ts";
 import { refuseSetup, requireReadable, type SetupPorts, type SetupStep } from "./setup-step.ts";
@@ -41,7 +42,7 @@ export async function defaultBranchSteps(
       ...(needsRuleset ? [{ name: "approvals" }] : outdated).map(renumber),
     ];
   }
-  if ((await mergedWorkflow("pull-request.yml")) === "")
+  if (isForeignWorkflow(await mergedWorkflow("pull-request.yml")))
     refuseSetup(
       `${branch} has no workflow for the required check`,
       `run ${formatCommand("workflows", "--write")}, then commit and push`,

@@ -8,6 +8,7 @@ import type { WorkflowSetup } from "../../render/workflows/parts.ts";
 import { REHEARSAL_WORKFLOW } from "../../render/workflows/rehearsal.ts";
 import { HOURLY, type ScheduleInterval } from "../../render/workflows/schedule.ts";
 import {
+  isForeignWorkflow,
   isUneditedWorkflow,
   newerVersionIn,
   readVersionStamp,
@@ -75,7 +76,8 @@ export async function runWorkflows(
     const own = isOurs
       ? { after: fresh, isNewer: false }
       : await withTheirChanges(file, before, { setup, version }, history);
-    changes.push({ file, before, fresh, isOurs, ...own });
+    const renameTo = suggestRename(file, before, present);
+    changes.push({ file, before, fresh, isOurs, renameTo, ...own });
   }
   const stuck = changes.some(({ after }) => after === null);
   const published: string[] = [];
@@ -95,6 +97,14 @@ export async function runWorkflows(
     },
     text: (paint) => [...published, renderWorkflows(changes, asked, paint)].join("\n"),
   };
+}
+
+function suggestRename(file: string, text: string | null, present: readonly WorkflowFile[]): string | null {
+  return text !== null && isForeignWorkflow(text) ? findUnusedName(file, present) : null;
+}
+
+function findUnusedName(file: string, present: readonly WorkflowFile[]): string {
+  return present.some((workflow) => workflow.file === file) ? findUnusedName(`own-${file}`, present) : file;
 }
 
 /** Only a soak, `rollout.hours` or a parcel with `repeat` or `window` leaves work for a certain time. Other fleets need scheduled runs only after an outage. */

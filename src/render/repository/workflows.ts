@@ -18,6 +18,8 @@ export interface WorkflowChange {
   readonly isOurs: boolean;
   /** True if the file was edited and rollcall's template has also changed since. */
   readonly isNewer: boolean;
+  /** An unused name for the file, if it is another workflow that only has the same name. */
+  readonly renameTo: string | null;
 }
 
 interface Asked {
@@ -38,6 +40,7 @@ export function renderWorkflows(changes: readonly WorkflowChange[], asked: Asked
 function linesOf(change: WorkflowChange, written: boolean, paint: Paint): readonly string[] {
   const { file, before, after, fresh, isOurs, isNewer } = change;
   const path = `${DIRECTORY}/${file}`;
+  if (change.renameTo !== null) return [`${paint.red("name taken")} ${path}`];
   if (after === null) return [`${paint.red("changed by hand")} ${path}`, ...differences(path, before, fresh, paint)];
   const what = after === before ? "up to date" : written ? "wrote" : "would write";
   const kept = isOurs ? "" : ", with your changes";
@@ -58,6 +61,20 @@ function endOf(
 ): readonly string[] {
   // For git, a path that starts with :/ is relative to the repository's root.
   const directory = inSubdirectory ? `:/${DIRECTORY}` : DIRECTORY;
+
+  const moves = stuck
+    .filter(({ renameTo }) => renameTo !== null)
+    .map(({ file, renameTo }) => `git mv ${DIRECTORY}/${file} ${DIRECTORY}/${renameTo}`)
+    .join(" && ");
+  // `git mv` takes no such paths.
+  const rename = inSubdirectory ? `(cd "$(git rev-parse --show-toplevel)" && ${moves})` : moves;
+  if (moves !== "")
+    return [
+      "",
+      "nothing was written: a workflow of your own has a file name that rollcall needs. Rename it, also in badges and in workflows that call it",
+      `next: ${paint.cyan(`${rename} && ${again}`)}`,
+    ];
+
   const paths = stuck.map(({ file }) => `${directory}/${file}`).join(" ");
   if (stuck.length > 0)
     return [

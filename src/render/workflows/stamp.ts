@@ -33,3 +33,8 @@ export function newerVersionIn(text: string, own: string): string | null {
 }
 
 export const workflowDigestOf = (text: string): string => sha256Hex(text).slice(0, 16);
+
+/** Returns whether a workflow has nothing to do with rollcall. An edited one may have lost its header, but still runs it. */
+export function isForeignWorkflow(text: string): boolean {
+  return !text.includes("rollcall");
+}

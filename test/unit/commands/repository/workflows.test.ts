@@ -264,3 +264,12 @@ it("workflows --write lets the jobs that plan set a status only while github.una
   ]);
   expect(await granted("")).toEqual([]);
 });
+
+it.each(["pull-request.yml", "audit.yml"])("another workflow named %s is to be renamed, not removed", async (file) => {
+  const directory = new Directory();
+  for (const name of [file, `own-${file}`]) directory.files.set(name, "name: Tests\non: push\n");
+  const { exitCode, text } = await directory.write("1.0.0", at("1"));
+  expect([exitCode, directory.files.size]).toEqual([1, 2]);
+  expect(text).toContain(`git mv .github/workflows/${file} .github/workflows/own-own-${file} && rollcall workflows`);
+  expect(text).not.toMatch(/git rm|by hand/);
+});
