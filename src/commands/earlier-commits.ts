@@ -36,7 +36,7 @@ interface Sources {
  * an unreviewed commit, so only ancestors of main are read. Without `signatures`, parcels are not verified.
  */
 export function createAncestorReader(
-  repository: Pick<Repository, "at" | "lineage" | "deepen">,
+  repository: Pick<Repository, "at" | "lineage" | "deepen" | "deletedFiles">,
   main: Main,
   signatures: SignatureVerifier | null,
   now: Date,
@@ -76,6 +76,13 @@ export function createAncestorReader(
   };
   return {
     isAncestor,
+    async deletedFiles(directories) {
+      const deleted = main.commit === null ? undefined : await repository.deletedFiles?.(main.commit, directories);
+      return Array.from(deleted ?? [], ([path, commit]) => ({
+        path,
+        read: async () => (await filesAt(commit))?.read(path),
+      }));
+    },
     stagesAt: (commit) =>
       cached(stages, commit, async () => {
         const files = await filesAt(commit);

@@ -21,6 +21,8 @@ export interface Repository {
   lineage(head: string, recorded: string | null): Promise<Lineage>;
   /** Fetches the history that a shallow clone lacks before `commit`. Returns false if that is not possible. */
   deepen?(commit: string): Promise<boolean>;
+  /** Maps each file that was deleted below the directories to the last commit that had it, the oldest first. */
+  deletedFiles?(head: string, directories: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /** Lists the commits in `since..head` that edit fleet.yaml, including those on merged branches. */
   fleetFileEdits?(since: string, head: string): Promise<readonly FleetFileEdit[]>;
   /**

@@ -6,6 +6,7 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Lineage, Repository, RepositoryStatus } from "../../ports/repository.ts";
 import { type WorkingTree, workingTreeFiles } from "../files/desired-files.ts";
+import { listDeletedFiles } from "./deleted-files.ts";
 import { DesiredCommits } from "./desired-commits.ts";
 import { gitDirectoryOf } from "./git-directory.ts";
 import { fetchMainBranch, fleetFileEdits, lineageOf } from "./git-lineage.ts";
@@ -44,6 +45,7 @@ export function gitRepository(directory: string): Repository {
     main: async () => (inGit(root) ? fetchMainBranch(root, () => mainBranchOf(root)) : null),
     remote: async () => (await origin())?.names[0] ?? null,
     origin,
+    deletedFiles: (head, directories) => listDeletedFiles(root, head, directories),
     deepen: deepenOnce(root),
     fleetFileEdits: (since, head) => fleetFileEdits(root, since, head, at),
     lastReconciled: (branch) => lastReconciled(root, branch),

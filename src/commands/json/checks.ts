@@ -35,6 +35,7 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     ),
     drained: result.drained.map((one) => pickJsonFields(withHint(one), "node", "unit", "since", "detail", "hint")),
     differing_images: result.differingImages.map((one) => pickJsonFields(one, "node", "resource", "detail")),
+    leftover_files: result.leftoverFiles.map((file) => pickJsonFields(file, "node", "resource", "detail")),
     failed_jobs: result.failedJobs.map((one) => pickJsonFields(one, "node", "unit", "detail")),
     revoked_access: result.revoked.map((one) => pickJsonFields(one, "node", "unit", "detail")),
     behind: result.behind.map((one) => pickJsonFields(one, "node", "unit", "detail")),

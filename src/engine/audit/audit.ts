@@ -61,6 +61,7 @@ import { withHistory } from "../releases/with-history.ts";
 import { checkOutcome } from "../run/check.ts";
 import type { AuditSaveResult, AuditScope } from "./audit-scope.ts";
 import { observedUpdates, withUpdateQueries } from "./audit-updates.ts";
+import { findLeftoverFiles, listLeftoverCandidates, withLeftoverQueries } from "./leftover-files.ts";
 import { publishAudit } from "./publish-audit.ts";
 import { type RecheckedDownNode, recheckDownNodes } from "./recheck-down-nodes.ts";
 
@@ -87,6 +88,8 @@ export interface AuditResult extends AuditFindings {
   readonly behind: readonly NodeBehind[];
   /** The nodes that run another image under a tag than others do. */
   readonly differingImages: readonly NodeWarning[];
+  /** The files that were deleted from the source of a stack, and are still on a node. */
+  readonly leftoverFiles: readonly NodeWarning[];
   readonly damaged: ObservedState["damaged"];
   /** Whether observed state existed. Without it, drift cannot be told apart from a change that was never applied. */
   readonly hadObservedState: boolean;
@@ -111,8 +114,9 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   run.progress.event({ kind: "begin", task: "check", nodes: works.map((work) => work.node.name) });
   const startedAt = run.clock.now().toISOString();
   const knownUpdates = readPendingUpdates(live, scope.state.nodes);
+  const leftovers = await listLeftoverCandidates(works, scope.commits);
   const observations = await observeFleet(
-    works.map((work) => withUpdateQueries(work, knownUpdates)),
+    works.map((work) => withUpdateQueries(withLeftoverQueries(work, leftovers), knownUpdates)),
     run,
   );
   const updates = observedUpdates(observations, knownUpdates);
@@ -206,6 +210,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
         one.kind === "observed" ? { node: one.observed.work.node.name, stacks: one.observed.facts.stacks } : [],
       ),
     ),
+    leftoverFiles: await findLeftoverFiles(checked, leftovers),
     damaged: observedState.damaged,
     hadObservedState: observedState.commit !== null,
     recorded:

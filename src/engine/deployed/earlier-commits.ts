@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { EarlierStages } from "../../desired/earlier-stages.ts";
+import type { FileContent } from "../../model/file-content.ts";
 import type { Surroundings } from "../../plan/deployed/deployed-version.ts";
 import type { AvailabilityRules } from "../../plan/waves/role-versions.ts";
 
@@ -13,7 +14,15 @@ export interface LoadOptions extends Partial<Surroundings> {
 /** Names main itself, as the commit of the peers or the one to load, also if it is a working tree. */
 export const TODAY = { peers: "main" } as const;
 
+export interface DeletedFile {
+  readonly path: string;
+  /** Reads the content that it had last. */
+  read(): Promise<FileContent | undefined>;
+}
+
 export interface EarlierCommits {
+  /** Lists the files that main's history has deleted below the directories, the oldest first. */
+  deletedFiles?(directories: readonly string[]): Promise<readonly DeletedFile[]>;
   /**
    * Loads an ancestor of main, or returns null if the commit is none, or cannot be loaded. With `peers`, only `unit` may be
    * used. If `unit` is a parcel, its signature is verified with main's signers.

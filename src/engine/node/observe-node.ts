@@ -122,13 +122,19 @@ export function roleAndReleasedResourceQueries(work: NodeWork, facts: NodeFacts)
   return released.length === 0 ? work.queries : mergeQueries([work.queries, releasedResourceQueries(released)]);
 }
 
+/** Other roles use the answer too, also that to a request which selects none, so this covers all of them. */
 function releasedOn(work: NodeWork, facts: NodeFacts): OwnedClassification["released"] {
-  return classify(work, withAdditionsRemoved(facts.owned, work.everyRole, facts), facts).released;
+  return classify(work, work.everyRole, withAdditionsRemoved(facts.owned, work.everyRole, facts), facts).released;
 }
 
-function classify(work: NodeWork, owned: NodeFacts["owned"], facts: NodeFacts): OwnedClassification {
+function classify(
+  work: NodeWork,
+  roles: NodeWork["roles"],
+  owned: NodeFacts["owned"],
+  facts: NodeFacts,
+): OwnedClassification {
   const applied = appliedRoles(work) ?? work.knownApplied;
-  const changing = work.roles.filter(({ name }) => applied?.has(name) !== true);
+  const changing = roles.filter(({ name }) => applied?.has(name) !== true);
   return withFormerParts(classifyOwnedResources(owned.resources, work.everyRole), changing, work.everyRole, facts);
 }
 
@@ -147,7 +153,7 @@ export function compareWithFacts(
   );
   const owned = withAdditionsRemoved(resolved, work.roles, answered);
   const facts = withShowableOutput(work, owned === answered.owned ? answered : { ...answered, owned });
-  const reading = classify(work, facts.owned, facts);
+  const reading = classify(work, work.roles, facts.owned, facts);
   const scope = { host: node.name, roles: everyRole, manifests, only };
   const release = compareReleasedResources(reading.released, scope, facts, finishedAt);
   const read = { work, facts, reading, release, startedAt, finishedAt };

@@ -140,9 +140,9 @@ function holdingRollback({ next, heldBy }: UnitPlan): UnitPlan["heldBy"] {
 }
 
 function noteSections(view: AuditView): readonly AuditSection[] {
-  const { reports, failedJobs, differingImages = [] } = view;
+  const { reports, failedJobs, differingImages = [], leftoverFiles = [] } = view;
   const jobs = new Set(failedJobs.map(({ node, detail }) => `${node} ${detail}`));
-  const warnings = [...nodeWarnings(reports), ...differingImages].filter(
+  const warnings = [...nodeWarnings(reports), ...differingImages, ...leftoverFiles].filter(
     ({ node, detail }) => !jobs.has(`${node} ${detail}`),
   );
   const secretless = reports.flatMap(({ host: node, items }) =>

@@ -28,6 +28,7 @@ export interface AuditView extends AuditFindings {
   readonly revoked?: readonly RevokedAccess[];
   readonly behind?: readonly NodeBehind[];
   readonly differingImages?: readonly NodeWarning[];
+  readonly leftoverFiles?: readonly NodeWarning[];
   readonly revocationSteps: Advice;
   readonly aging: readonly AgingStatus[];
   readonly updates: readonly NodePendingUpdates[];

@@ -20,16 +20,18 @@ export function isListDue(spec: ComposeSpec, facts: NodeFacts, { isApplied }: Co
 export function formerFiles({ spec, role }: DeclaredResource<ComposeSpec>, facts: NodeFacts): readonly FormerPart[] {
   const list = facts.stacks?.shipped?.get(spec.name);
   if (list === undefined || spec.state === "absent") return [];
-  const { shipped, services, variableFiles } = modelOf(spec);
-  const used = new Set([
-    ...shipped,
-    ...variableFiles,
-    ...services.flatMap(({ mounts }) => mounts.map(({ source }) => source)),
-  ]);
+  const used = usedPaths(spec);
   const wasShipped = list.digest === null ? createdParts(spec, role, facts) : null;
   return [...list.edited]
     .filter(([path]) => isWithin(path, spec.directory) && !used.has(path) && (wasShipped?.includes(path) ?? true))
     .map(([path, isEdited]) => ({ path, isEdited }));
+}
+
+/** Returns the paths that a stack ships, reads or mounts by name. */
+export function usedPaths(spec: ComposeSpec): ReadonlySet<string> {
+  const { shipped, services, variableFiles } = modelOf(spec);
+  const mounted = services.flatMap(({ mounts }) => mounts.map(({ source }) => source));
+  return new Set([...shipped, ...variableFiles, ...mounted]);
 }
 
 /**
