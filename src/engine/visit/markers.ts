@@ -12,6 +12,7 @@ import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollo
 import type { NewReport } from "../../observed/merge-report.ts";
 import { noteDataAfter, noteDataBefore, type RoleOnNode } from "../../plan/data/converted-data.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
+import { type LastingSteps, noteKeptChange } from "../../plan/drift/kept-changes.ts";
 import { ownedResource } from "../../plan/drift/released.ts";
 import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
@@ -227,8 +228,13 @@ export function noteUnfinishedVisit(
   { unit, target }: Pick<MarkerContext, "unit" | "target">,
   earlier: Marker | undefined,
   observed: ObservedNode | null,
+  planned: LastingSteps | null = null,
 ): Pick<Marker, "instances"> {
-  const notes = noteDataBefore(earlier, observed && roleOnNode(unit.id, observed));
+  const notes = {
+    ...noteDataBefore(earlier, observed && roleOnNode(unit.id, observed)),
+    ...noteKeptChange(earlier, observed?.facts ?? null),
+    ...(planned && { planned }),
+  };
   return withNotes(noteLostResources([], earlier, target.digest), notes);
 }
 
@@ -264,7 +270,10 @@ export function finishedVisitMarker({ unit, target, attempt, grade, after, outco
     at: after.finishedAt,
   };
   if (outcome.outcome !== "converged") {
-    const notes = noteDataAfter(before, roleOnNode(unit.id, after), outcome);
+    const notes = {
+      ...noteDataAfter(before, roleOnNode(unit.id, after), outcome),
+      ...noteKeptChange(before, after.facts, outcome.outcome),
+    };
     return {
       ...differingMarker(before, visited),
       ...withNotes(noteLostResources(lost, before, target.digest), notes),

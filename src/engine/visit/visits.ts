@@ -2,6 +2,9 @@ import { inParallel } from "../../kit/in-parallel.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
+import type { LastingSteps } from "../../plan/drift/kept-changes.ts";
+import { classifyLastingSteps } from "../../plan/drift/rollback.ts";
+import { planSteps } from "../../plan/drift/steps.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
@@ -9,6 +12,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
+import { affectedRoles } from "../node/node-work.ts";
 import { isTakeover, type NodeObservation, type ObservedNode } from "../node/observe-node.ts";
 import { withWayToOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -96,7 +100,17 @@ export class Visits {
   /** Returns what a `begun` marker must hold, so that a later run can judge the visit. */
   noteBeforeVisit(target: RolloutTarget, earlier: Marker | undefined, unit: Unit): Pick<Marker, "instances"> {
     const known = this.checks.observation(target.node);
-    return noteUnfinishedVisit({ unit, target }, earlier, known?.kind === "observed" ? known.observed : null);
+    const observed = known?.kind === "observed" ? known.observed : null;
+    return noteUnfinishedVisit({ unit, target }, earlier, observed, this.#classifySteps(unit, target, earlier));
+  }
+
+  #classifySteps(unit: Unit, { node, digest }: RolloutTarget, earlier: Marker | undefined): LastingSteps | null {
+    const isNewVersion = unit.repeats && earlier?.proved && earlier.proved.digest !== digest;
+    const observed = isNewVersion ? this.checks.observedFor(unit, node) : null;
+    if (observed === null) return null;
+
+    const { steps } = planSteps(observed.entries, affectedRoles(observed.work), observed.facts);
+    return classifyLastingSteps(steps, observed.facts, { unit, digest, earlier });
   }
 
   /** Does what can fail before the node is drained or changed. Returns the failed result, or null if the visit can go on. */

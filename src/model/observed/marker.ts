@@ -89,7 +89,7 @@ export const markerSchema = z.strictObject({
   /**
    * For a restart or reboot that has begun, the invocation id of each service or the boot id from before it. If the run
    * is killed, they show what has happened. After a failed visit, it notes the resources that stayed broken. Until
-   * a role with a stack is verified again, it notes which change the stack has (`plan/data/converted-data.ts`).
+   * a role is verified again, it notes which change has stayed (`plan/drift/kept-changes.ts`, `plan/data/converted-data.ts`).
    */
   instances: z.record(z.string().max(400), z.string().max(200)).optional(),
   /** The number of consecutive distinct changes that failed on this node. */

@@ -9,6 +9,8 @@ import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { ROLLBACK_PHASES, RUNS_COMMAND } from "../../shell/operations/contract.ts";
 import { rollbackOfOperation } from "../../shell/operations/index.ts";
 import type { Unit } from "../../units/contract.ts";
+import { hasConvertedData } from "../data/converted-data.ts";
+import { keptDigest, type LastingSteps } from "./kept-changes.ts";
 import { RELEASED_ROLE_PREFIX } from "./steps.ts";
 import { changeNote, hasRunCommand, storedAttempts } from "./stored-attempts.ts";
 
@@ -73,7 +75,7 @@ export interface UndoPolicy {
   /** The digest that is being applied to this node. */
   readonly digest: string;
   /** The result of the unit's previous visit to the node. */
-  readonly earlier: Pick<Marker, "result" | "digest" | "proved"> | undefined;
+  readonly earlier: Marker | undefined;
   /** Whether the visit delivers a new value of a secret, which is a change although the digest stays the same. */
   readonly rotatesSecret?: boolean;
   /** The health checks that passed before the change, those that may keep failing, and the services that were up. */
@@ -89,6 +91,17 @@ const DEAD_RUN_MS = 5000;
 /** Returns why these steps are not rolled back whichever commands run, or null if they are. */
 export function whyWithheld(steps: readonly Step[], facts: NodeFacts, policy: UndoPolicy): string | null {
   return obstacleOf(undoOf(steps, facts), steps, facts, policy);
+}
+
+/** Returns null if the node stores a rollback for these steps, whose notes then tell which commands have run. */
+export function classifyLastingSteps(
+  steps: readonly Step[],
+  facts: NodeFacts,
+  policy: UndoPolicy,
+): LastingSteps | null {
+  const plan = undoOf(steps, facts);
+  if (obstacleOf(plan, steps, facts, policy) === null) return null;
+  return plan.commands.length > 0 ? "converting" : "lasting";
 }
 
 /** A rollback must restore neither repaired drift nor a resource that is no longer declared. */
@@ -129,15 +142,19 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
   const needsNoDecision = isWhole && unit.onFailure === "rollback" && commands.length === 0;
   const dead =
     unit.reversible || (plan.isUrgent && needsNoDecision) ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;
+
+  // A rollback also runs those that other changes have stored, but it must end at a change that has stayed.
+  const hasKeptChange =
+    keptDigest(earlier) !== undefined || (earlier?.result === "differs" && hasConvertedData(earlier));
+  const wouldCrossKeptChange = stored.some(
+    (notes) => !notes.includes(change) && (hasKeptChange || hasRunCommand(notes) || notes.includes(OPENED_NOTE)),
+  );
   return {
     unit: unit.id,
     operations,
     keep,
     ...(isWhole ? { notes, commands } : {}),
-    // Another change that ran a command or has opened has stayed, so this one is rolled back only as far as that.
-    afresh:
-      !isUnfinished ||
-      stored.some((notes) => !notes.includes(change) && (hasRunCommand(notes) || notes.includes(OPENED_NOTE))),
+    afresh: !isUnfinished || wouldCrossKeptChange,
     // If a command may have run, the controller decides after it has read the notes.
     onFailure: needsNoDecision && !continues,
     guard: isGuarded && (operations.length > 0 || continues) ? { until: "confirm", waitMs: unit.confirmWaitMs } : dead,

@@ -4,6 +4,7 @@ import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { convertsData, hasConvertedData } from "../data/converted-data.ts";
+import { hasKeptConversion } from "../drift/kept-changes.ts";
 import { hasLostResources } from "../isolation/lost-resources.ts";
 import { attemptsOf } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
@@ -38,7 +39,9 @@ export function suggestRemedies(
   const isAnyAhead =
     surroundings.isSomewhere || new Set(markers.flatMap((one) => one?.proved?.unit_digest ?? [])).size > 1;
   const isForwardOnly =
-    failures.some(({ cause }) => cause.isForwardOnly) || markers.some(isAnyAhead ? convertsData : hasConvertedData);
+    failures.some(({ cause }) => cause.isForwardOnly) ||
+    markers.some(hasKeptConversion) ||
+    markers.some(isAnyAhead ? convertsData : hasConvertedData);
   const steps = usualRemedies(unit, failed, rollout, surroundings).map((step) =>
     step.do === "revert" && isForwardOnly ? CORRECT : step,
   );

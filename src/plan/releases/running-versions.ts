@@ -3,6 +3,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { stayedDigest } from "../data/converted-data.ts";
 import type { Surroundings } from "../deployed/deployed-version.ts";
+import { keptDigest } from "../drift/kept-changes.ts";
 import { rollbacksByUnit, surroundingsOf } from "../rollback/rollback-log.ts";
 import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
 import { attemptsOf } from "./attempts.ts";
@@ -34,7 +35,7 @@ export function runningVersions(
     const names = [node.name, ...node.aliases];
     const isUnfinished = digest !== proved?.digest && !names.some((one) => wasRolledBack(one, marker, observedState));
     const attempt = isUnfinished ? names.map((one) => attempts.get(`${one} ${run_id} ${digest}`)).find(Boolean) : null;
-    const stayed = stayedDigest(marker);
+    const stayed = stayedDigest(marker) ?? keptDigest(marker);
     const version =
       attempt ??
       (stayed ? [...attempts.values()].findLast((one) => one.digest === stayed && names.includes(one.node)) : null) ??

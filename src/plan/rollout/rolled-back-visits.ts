@@ -2,6 +2,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { hasConvertedData } from "../data/converted-data.ts";
+import { keptDigest } from "../drift/kept-changes.ts";
 
 /** Returns whether the failed visit of this marker was rolled back completely. */
 export function wasRolledBack(
@@ -17,7 +18,7 @@ export function wasRolledBack(
 
 /** A rollback returns only to what ran before its visit, which need not be the verified version. */
 export function isBackAtProof(node: string, marker: Marker, observedState: Pick<ObservedState, "rollouts">): boolean {
-  return wasRolledBack(node, marker, observedState) && !hasConvertedData(marker);
+  return wasRolledBack(node, marker, observedState) && !hasConvertedData(marker) && keptDigest(marker) === undefined;
 }
 
 /** Logs only grow, so their length tells whether a cached result still holds. */
