@@ -38,6 +38,9 @@ export function parsePending(lines: readonly string[]): ReadonlyMap<string, Pend
   return records;
 }
 
+/** The backup script records a `swap` only to keep versions that would empty the storage away from the node. */
+const KNOWN_ACTIONS: readonly string[] = ["restart", "reload", "swap"];
+
 /** Describes a pending action with a field or a kind that this build does not know, and would overwrite. */
 export function describeNewerPendingEntry(lines: readonly string[]): string | undefined {
   const isNewer = lines.slice(0, PENDING_LIMIT).some((line) => {
@@ -49,7 +52,7 @@ export function describeNewerPendingEntry(lines: readonly string[]): string | un
       ...unknown
     } = Object(parseJson(line)) as Record<string, unknown>;
     if (typeof unit !== "string" || typeof how !== "string") return false;
-    return Object.keys(unknown).length > 0 || (how !== "restart" && how !== "reload");
+    return Object.keys(unknown).length > 0 || !KNOWN_ACTIONS.includes(how);
   });
   return isNewer ? "pending: this rollcall does not know one of the pending actions" : undefined;
 }

@@ -39,6 +39,8 @@ export interface RestoreRequest {
   /** Whether the node has data that the operator has agreed to replace. */
   readonly overwrites: boolean;
   readonly spared: SparedPaths;
+  /** The users and groups that roles declare. Their restored files follow the name, not the number. */
+  readonly accounts?: readonly string[];
   /** Set if the role returns to an earlier release, which must not start without the data. */
   readonly isRollback?: boolean;
   /** Set if the data is from before a release, so that the stack's jobs have already run on it. */
@@ -56,6 +58,7 @@ export function requestText({
   snapshot,
   overwrites,
   spared,
+  accounts = [],
   isRollback,
   skipsJobs,
 }: RestoreRequest): string {
@@ -69,6 +72,7 @@ export function requestText({
   const kept = [
     ...spared.whole.map((path) => `keep ${path}`),
     ...spared.directories.map((path) => `directory ${path}`),
+    ...accounts.map((name) => `account ${name}`),
   ];
   return `${[...lines, ...kept].join("\n")}\n`;
 }

@@ -37,6 +37,19 @@ export function sparedPathsOf({ storage }: DataSet, roles: readonly Assignment[]
   );
 }
 
+/** Returns the users and groups that roles declare, or that they name as the owners of this data. */
+export function declaredAccountsOf({ resource }: RoleData, roles: readonly Assignment[]): readonly string[] {
+  const accounts = roles
+    .flatMap(({ resources }) => resources)
+    .filter(({ spec }) => ["user", "group"].includes(spec.type));
+  const names = [resource, ...accounts].flatMap(({ spec }): unknown[] => [
+    spec !== resource.spec && "name" in spec && spec.name,
+    "owner" in spec && spec.owner,
+    "group" in spec && spec.group,
+  ]);
+  return [...new Set(names.filter((name) => typeof name === "string"))];
+}
+
 export function backupOf(roles: readonly Assignment[]): BackupSettings | null {
   const own = (role: Assignment): BackupSettings | null =>
     role.resources.map(({ spec }) => resourceType(spec.type).backsUp?.(spec)).find(Boolean) ?? null;

@@ -25,6 +25,8 @@ export function restoreJson(view: RestoreView): JsonObject {
     data: view.data.map((one) => ({
       ...pickJsonFields(one, "name", "unit", "overwrites", "replaced"),
       snapshot: one.snapshot && snapshotJson(one.snapshot),
+      aside: one.swap.aside,
+      made_room: one.swap.madeRoom,
       done: one.isDone,
     })),
     visits: view.visits.map((one) => pickJsonFields(one, "unit", "outcome", "message")),

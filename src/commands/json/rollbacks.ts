@@ -21,6 +21,8 @@ export function rollbackJson({ roles, data, isDryRun, isUnchanged, drains, stopp
     data: data.map((one) => ({
       ...pickJsonFields(one, "node", "name", "replaced"),
       snapshot: snapshotJson(one.snapshot),
+      aside: one.swap.aside,
+      made_room: one.swap.madeRoom,
       done: one.isDone,
       undo: one.undo && formatStep(one.undo),
     })),

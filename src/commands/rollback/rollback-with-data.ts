@@ -6,6 +6,7 @@ import { orderOf, planDataRollback, type ReturningData } from "../../engine/data
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { shortSnapshotId } from "../../model/data/snapshot.ts";
+import { NO_SWAP } from "../../model/data/swap-result.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { restoreStep } from "../../plan/data/awaiting-cause.ts";
@@ -79,11 +80,16 @@ export function crossesSavedData({ unit, pins, request }: RoleRollback, state: D
 function pendingData(unit: string, one: ReturningData): ReturnedData {
   const { node, name, snapshot } = one;
   const finish = stepAfterFailure(orderOf(unit, one), false);
-  return { node: node.name, name, snapshot, isDone: false, replaced: null, undo: null, finish };
+  return { node: node.name, name, snapshot, isDone: false, replaced: null, undo: null, swap: NO_SWAP, finish };
 }
 
 function returnedData(unit: string, one: ReturningData, { data }: RestoreResult): ReturnedData {
-  const { isDone = false, hasArrived = false, replaced = null } = data.find(({ name }) => name === one.name) ?? {};
+  const {
+    isDone = false,
+    hasArrived = false,
+    replaced = null,
+    swap = NO_SWAP,
+  } = data.find(({ name }) => name === one.name) ?? {};
   const words = [unit, one.node.name, "--snapshot", shortSnapshotId(replaced ?? "")];
   const undo = replaced === null ? null : restoreStep(words, "first merge a release that can read them");
   return {
@@ -91,6 +97,7 @@ function returnedData(unit: string, one: ReturningData, { data }: RestoreResult)
     isDone,
     replaced,
     undo,
+    swap,
     finish: stepAfterFailure(orderOf(unit, one), hasArrived),
   };
 }

@@ -1,7 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { unitId } from "../../model/unit.ts";
-import { backupFacts } from "../../resources/data/backup-facts.ts";
+import { describeSkippedDrill } from "../../resources/data/backup-facts.ts";
 import { dataStatusOf, installedBackup } from "../../resources/data/node-records.ts";
 import { runBackupCommand, TRANSFER_MS } from "../../shell/backup/backup-operations.ts";
 import { dataOf } from "../../units/node-data.ts";
@@ -66,10 +66,9 @@ function describeUnsaved(names: readonly string[], { facts }: ObservedNode): str
 }
 
 function describeSkippedDrills({ work, facts }: ObservedNode): string {
-  const stated = dataOf(work.roles).flatMap(({ resource: { data }, set }) =>
-    data ? backupFacts(set, data.backup, facts) : [],
-  );
-  return stated
-    .flatMap(({ name, details }) => ("note" in details && details.note ? `${name}: ${details.note}` : []))
+  return dataOf(work.roles)
+    .map(({ set }) => ({ name: set.name, why: describeSkippedDrill(dataStatusOf(set.name, facts)) }))
+    .filter(({ why }) => why !== null)
+    .map(({ name, why }) => `${name}: ${why}`)
     .join("; ");
 }

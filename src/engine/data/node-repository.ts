@@ -1,5 +1,6 @@
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { parseSnapshotList, type SnapshotList } from "../../model/data/snapshot.ts";
+import { ROOMS, type Room } from "../../model/data/swap-result.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
@@ -43,6 +44,12 @@ export class NodeRepository {
       images: new Map(pairs.flatMap(([, service, image]) => (service && image ? [[service, image] as const] : []))),
       storage: lines.flatMap((line) => /^has (.+)/.exec(line)?.[1] ?? []),
     };
+  }
+
+  /** Returns null if the node's present storage does not tell. */
+  async readRoom(data: string, repository: string, snapshot: string): Promise<Room | null> {
+    const lines = await this.#read("room", data, repository, snapshot);
+    return ROOMS.find((room) => lines.includes(`room ${room}`)) ?? null;
   }
 
   async send(operations: readonly NodeOperation[]): Promise<void> {

@@ -1,6 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Snapshot } from "../../model/data/snapshot.ts";
+import { NO_SWAP, parseSwapResult, type SwapResult } from "../../model/data/swap-result.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
@@ -11,7 +12,7 @@ import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts
 import { markerOf } from "../../plan/fleet/plan-context.ts";
 import { dataStatusOf, installedBackup, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
-import { backupOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
+import { backupOf, declaredAccountsOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
@@ -20,6 +21,7 @@ import { type DataSource, openDataSource } from "./data-source.ts";
 import { findStayedRelease } from "./find-release.ts";
 import { NodeRepository } from "./node-repository.ts";
 import { planRestore, type RestoreSetting, selectData, withoutSnapshot } from "./plan-restore.ts";
+import { previewRoom } from "./preview-room.ts";
 import { orderWords, type PlannedRestore, type RestoreOrder, refusal, stepOf } from "./restore-order.ts";
 import { withRestoreProgress } from "./restore-progress.ts";
 import { type RestoreFleet, RestoreRun } from "./restore-run.ts";
@@ -31,6 +33,7 @@ export interface RestoredData {
   readonly overwrites: boolean;
   /** The snapshot of what the restore has replaced. */
   readonly replaced: string | null;
+  readonly swap: SwapResult;
   /** Whether it has no backup, and starts as it is. */
   readonly isMissing: boolean;
   /** Whether the node has the data. It may take writes from then on, which a second restore would replace. */
@@ -107,7 +110,7 @@ export class NodeRestore {
     const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });
     const chosen = planned.map(({ data }) => data);
     this.#refuseHeldRoles(chosen, observed, !dryRun);
-    if (dryRun) return this.#result(planned, null);
+    if (dryRun) return { ...this.#result(planned, null), notes: await previewRoom(planned, repository) };
     await this.#logRequest();
     const due = await this.#handOver(planned, source, repository);
     await this.#noteSource(due);
@@ -278,6 +281,7 @@ export class NodeRestore {
             overwrites,
             isRollback: this.#order.to !== null,
             spared: sparedPathsOf(data.set, work.everyRole),
+            accounts: declaredAccountsOf(data, work.everyRole),
           }),
     );
     const accepted = planned.flatMap(({ data, isMissing }) =>
@@ -333,7 +337,8 @@ export class NodeRestore {
       const replaced = overwrites ? (status?.replaced?.find((id) => /^[0-9a-f]{64}$/.test(id)) ?? null) : null;
       // The node also withdraws a request if it cannot save the present data.
       const hasArrived = isDone || (isClear && snapshot !== null && (!overwrites || replaced !== null));
-      return { name: set.name, unit: role.unit, snapshot, overwrites, replaced, isMissing, hasArrived, isDone };
+      const swap = status === null || snapshot === null ? NO_SWAP : parseSwapResult(status);
+      return { name: set.name, unit: role.unit, snapshot, overwrites, replaced, swap, isMissing, hasArrived, isDone };
     });
     if (after !== null && data.every(({ isDone }) => isDone)) this.#log({ event: "completed" });
     const lastVisits = new Map(this.#outcomes.map((one) => [one.unit, one]));

@@ -16,6 +16,7 @@ import { resumeInterruptedChange } from "./interrupted-change.ts";
 import { awaitRestartedNeighbors, judgeAgain } from "./judge-again.ts";
 import { isUnfinishedAttempt, type VisitResult, visitKind } from "./markers.ts";
 import { rebootIfNeeded } from "./needed-reboot.ts";
+import { withReplacedFiles } from "./replaced-files.ts";
 import { savedCopiesOfRun, unreportedCopies } from "./reported-copies.ts";
 import { withVerifiedHealth } from "./restored-health.ts";
 import {
@@ -57,8 +58,10 @@ export class NodeChange {
   /** Returns the failure of an earlier visit that the node has since rolled back by itself, or null if there was none. */
   async #findRollbackByNode(): Promise<ChangedNode | null> {
     const { unit, target, attempt, before, run } = this.#visit;
-    const outcome = unattendedRollbackOutcome(unit, target.digest, before, attempt.earlier, run);
-    if (outcome === null) return null;
+    const failure = unattendedRollbackOutcome(unit, target.digest, before, attempt.earlier, run);
+    if (failure === null) return null;
+
+    const outcome = withReplacedFiles(failure, null, before);
     const after = withVerifiedHealth(before, attempt.earlier);
     const saved = unreportedCopies(before.facts, attempt.earlier);
     return judgeRollback({ outcome, after, saved, acted: false, rollbacks: [], undo: null }, this.#visit, run);
@@ -105,7 +108,8 @@ export class NodeChange {
     // If the answer to the steps was lost, a later observation still lists the copies.
     const laterCopies = ended.after === null || !sent.acted ? [] : savedCopiesOfRun(ended.after.facts, run.runId);
     const saved = [...unreportedCopies(before.facts, attempt.earlier), ...(sent.saved ?? laterCopies)];
-    const restored = await judgeRollback({ ...ended, saved }, this.#visit, run);
+    const outcome = withReplacedFiles(ended.outcome, before.facts, ended.after);
+    const restored = await judgeRollback({ ...ended, outcome, saved }, this.#visit, run);
     return visitKind(unit, target, false).undoes ? { ...restored, ...withFailedReversal(restored) } : restored;
   }
 

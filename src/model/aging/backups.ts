@@ -12,7 +12,7 @@ export interface BackupDetails {
   readonly drilled_at: string | null;
   /** Why the last backup or drill failed. */
   readonly failure: string | null;
-  /** The tool that is claimed, or why the last drill did not run. */
+  /** The tool that is claimed, or what needs attention without being a failure, such as a drill that did not run. */
   readonly note: string | null;
   /** The writable storage that no backup covers. */
   readonly uncovered: readonly string[];
@@ -41,6 +41,7 @@ export const backups: AgingKind<BackupDetails> = {
   }),
   time: ({ backed_up_at }) => backed_up_at ?? new Date(0).toISOString(),
   variant: ({ state, failure, note, uncovered }) => JSON.stringify([state, failure, note, uncovered]),
+  remark: ({ state, note }) => (state === "claimed" ? null : note),
   describe: ({ name, nodes, overdue, details: [oldest] }) => {
     const { failure, uncovered } = oldest;
     const missed = "two scheduled backups have passed without one that succeeded";
@@ -54,7 +55,9 @@ export const backups: AgingKind<BackupDetails> = {
 
 function describeState({ state, backed_up_at, drilled_at, note }: BackupDetails): string {
   if (state === "claimed") return `is claimed to be backed up by ${note}`;
-  if (backed_up_at === null) return "is not backed up";
+
+  const remark = note === null ? "" : `; ${note}`;
+  if (backed_up_at === null) return `is not backed up${remark}`;
   const proof = drilled_at === null ? "" : `, and ${state} ${formatTimestamp(drilled_at)}`;
-  return `was backed up ${formatTimestamp(backed_up_at)}${proof}${note === null ? "" : `; ${note}`}`;
+  return `was backed up ${formatTimestamp(backed_up_at)}${proof}${remark}`;
 }

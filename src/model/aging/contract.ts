@@ -34,6 +34,8 @@ export interface AgingKind<Details> {
   time(details: Details): string;
   /** Returns a key that differs for facts which one sentence cannot describe together. */
   variant?(details: Details): string;
+  /** Returns what an audit should mention about a fact that is in time, or null. */
+  remark?(details: Details): string | null;
   /** Returns one sentence, which includes the next step if the facts are overdue. */
   describe(facts: AlikeFacts<Details>): string;
 }

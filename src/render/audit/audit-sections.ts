@@ -1,6 +1,7 @@
 import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
+import { AGING_KINDS } from "../../model/aging/aging-facts.ts";
 import { adviceForNodes, adviceKey, firstAdvice } from "../../model/combine-advice.ts";
 import { type Advice, formatAdvice, recommendCommand } from "../../model/next-step.ts";
 import { itemName } from "../../model/node/resource-name.ts";
@@ -142,7 +143,7 @@ function holdingRollback({ next, heldBy }: UnitPlan): UnitPlan["heldBy"] {
 function noteSections(view: AuditView): readonly AuditSection[] {
   const { reports, failedJobs, differingImages = [], leftoverFiles = [] } = view;
   const jobs = new Set(failedJobs.map(({ node, detail }) => `${node} ${detail}`));
-  const warnings = [...nodeWarnings(reports), ...differingImages, ...leftoverFiles].filter(
+  const warnings = [...nodeWarnings(reports), ...differingImages, ...leftoverFiles, ...agingRemarks(view)].filter(
     ({ node, detail }) => !jobs.has(`${node} ${detail}`),
   );
   const secretless = reports.flatMap(({ host: node, items }) =>
@@ -181,6 +182,14 @@ function noteSections(view: AuditView): readonly AuditSection[] {
       ),
     ),
   });
+}
+
+function agingRemarks({ aging }: AuditView): readonly Record<"node" | "resource" | "detail", string>[] {
+  return aging
+    .filter(({ overdue }) => !overdue)
+    .map(({ node, name, kind, details }) => ({ node, resource: name, text: AGING_KINDS[kind].remark?.(details) }))
+    .filter(({ text }) => text)
+    .map(({ node, resource, text }) => ({ node, resource, detail: `needs attention: ${text}` }));
 }
 
 function sectionsOf(kind: AuditSection["kind"], all: Record<string, readonly AuditCause[]>): readonly AuditSection[] {

@@ -1,4 +1,5 @@
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
+import { describeSwap, type SwapResult } from "../../model/data/swap-result.ts";
 import { type Advice, formatStep } from "../../model/next-step.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { describeSnapshot } from "../../plan/data/choose-snapshot.ts";
@@ -13,6 +14,7 @@ interface DataView {
   readonly snapshot: Snapshot | null;
   readonly overwrites: boolean;
   readonly replaced: string | null;
+  readonly swap: SwapResult;
   readonly isMissing: boolean;
   readonly hasArrived: boolean;
   readonly isDone: boolean;
@@ -37,7 +39,10 @@ export function renderRestore(view: RestoreView, paint: Paint): string {
   const failed = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
   const lines = [
     paint.bold(`restore ${node}${from === null ? "" : ` from ${from}`}`),
-    ...data.map((one) => `  ${one.name}: ${isDryRun ? describePlanned(one, view) : describeResult(one, view, paint)}`),
+    ...data.flatMap((restored) => [
+      `  ${restored.name}: ${isDryRun ? describePlanned(restored, view) : describeResult(restored, view, paint)}`,
+      ...describeSwap(restored.swap).map((sentence) => `    ${escapeUnprintable(sentence)}`),
+    ]),
     ...(verified.length === 0 ? [] : [`  verified: ${verified.join(", ")}`]),
     ...failed.map(({ unit, outcome, message }) => `  ${unit}: ${paint.red(outcome)}: ${escapeUnprintable(message)}`),
     ...notes.map((note) => paint.yellow(`  ${escapeUnprintable(note)}`)),

@@ -2,6 +2,7 @@ import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
+import { describeSwap, type SwapResult } from "../../model/data/swap-result.ts";
 import { type Advice, formatStep, type NextStep } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { nameChanges } from "../../plan/rollback/role-rollback.ts";
@@ -44,6 +45,7 @@ export interface ReturnedData {
   /** The snapshot of what was discarded, and the command that brings it back. */
   readonly replaced: string | null;
   readonly undo: NextStep | null;
+  readonly swap: SwapResult;
   readonly finish: NextStep;
 }
 
@@ -97,13 +99,18 @@ function roleLines(
   ];
 }
 
-function dataLines({ node, name, snapshot, isDone, undo }: ReturnedData, isDryRun: boolean, paint: Paint): string[] {
+function dataLines(
+  { node, name, snapshot, isDone, undo, swap }: ReturnedData,
+  isDryRun: boolean,
+  paint: Paint,
+): string[] {
   const discarded = `what was written since ${formatTimestamp(snapshot.at)}`;
   const source = `snapshot ${shortSnapshotId(snapshot.id)}`;
   if (isDryRun)
     return [paint.yellow(`  ${name} on ${node} would get ${source}: ${discarded} would be saved, and then discarded`)];
   return [
     `  ${name} on ${node} ${isDone ? `is back at ${source}, without ${discarded}` : paint.red(`is not back at ${source}`)}`,
+    ...describeSwap(swap).map((sentence) => `    ${escapeUnprintable(sentence)}`),
     ...(undo === null ? [] : [`  to bring those writes back: ${formatStep(undo)}`]),
   ];
 }

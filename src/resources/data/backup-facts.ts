@@ -1,6 +1,8 @@
+import { abbreviateList } from "../../kit/text.ts";
 import type { StatedFact } from "../../model/aging/aging-facts.ts";
 import type { BackupDetails } from "../../model/aging/backups.ts";
 import { type DataStatus, parseTimedLine } from "../../model/data/data-status.ts";
+import { formatCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { isAnonymousVolume } from "../compose/data/moved-data.ts";
 import { type BackupSettings, type DataSet, type DeclaredStorage, storageOf } from "./data-set.ts";
@@ -11,6 +13,8 @@ const NEVER = "9999-12-31T00:00:00.000Z";
 
 /** The second of two missed backups starts up to half an hour late, and takes some time. */
 const GRACE_MS = 3_600_000;
+
+const OLD_SCRIPT = `its timer runs the script of version 0.7.0, until ${formatCommand("backup", "role:NAME")} runs for one of the node's roles`;
 
 const NO_BACKUP = { backed_up_at: null, drilled_at: null, failure: null, note: null, uncovered: [] } as const;
 
@@ -36,7 +40,12 @@ export function backupFacts(
     hasUnseenVolume(set.name, status, facts)
   ) {
     const recorded = recordedDetails(status);
-    const details = { ...recorded, failure: recorded.failure ?? describeEmptyHolder(set.holders, keys), uncovered };
+    const details = {
+      ...recorded,
+      failure: recorded.failure ?? describeEmptyHolder(set.holders, keys),
+      note: describeRemarks(status, facts),
+      uncovered,
+    };
     return fact(details, overdueAt(details, backup.intervalMs, facts));
   }
   if (uncovered.length > 0) return fact({ ...NO_BACKUP, state: "not-backed-up", uncovered });
@@ -58,8 +67,8 @@ function describeEmptyHolder(holders: readonly string[], listed: readonly string
     : `its backup has no file of ${holder}; check where that service writes its data, or mark its storage disposable`;
 }
 
-function recordedDetails(status: DataStatus): Omit<BackupDetails, "uncovered"> {
-  const [saved, drilled, skipped] = [status.saved, status.drilled, status["drill-skipped"]].map(parseTimedLine);
+function recordedDetails(status: DataStatus): Omit<BackupDetails, "note" | "uncovered"> {
+  const [saved, drilled] = [status.saved, status.drilled].map(parseTimedLine);
   const [failed, failedDrill] = [status.failure, status["drill-failure"]].map(parseTimedLine);
   const drillFailure = failedDrill ? `its drill failed: ${failedDrill.text}` : null;
   const failure = failed ? `the last backup failed: ${failed.text}` : drillFailure;
@@ -71,8 +80,23 @@ function recordedDetails(status: DataStatus): Omit<BackupDetails, "uncovered"> {
     backed_up_at: saved?.at ?? null,
     drilled_at: isProven ? drilled.at : null,
     failure: failure && limited(failure),
-    note: skipped ? limited(`the last drill did not run, because ${skipped.text}`) : null,
   };
+}
+
+export function describeSkippedDrill(status: DataStatus): string | null {
+  const skipped = parseTimedLine(status["drill-skipped"]);
+  return skipped && limited(`the last drill did not run, because ${skipped.text}`);
+}
+
+/** Describes what needs attention, but fails no audit. */
+function describeRemarks(status: DataStatus, facts: NodeFacts): string | null {
+  const unretired = parseTimedLine(status["aside-failure"]);
+  const remarks = [
+    describeSkippedDrill(status),
+    unretired && status.aside && `replaced files stay in ${abbreviateList(status.aside)}: ${unretired.text}`,
+    installedBackup(facts)?.hasOldScript && OLD_SCRIPT,
+  ];
+  return remarks.filter(Boolean).join("; ").slice(0, 1000) || null;
 }
 
 /** A failure is overdue whatever the node's clock said. */

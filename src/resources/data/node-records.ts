@@ -14,6 +14,8 @@ export interface InstalledBackup {
   readonly settings: string;
   /** Whether the declared file is the one in force. */
   readonly isCurrent: boolean;
+  /** Whether its timer runs the script of version 0.7.0. */
+  readonly hasOldScript: boolean;
   /** When its last scheduled run ended, or else when it was installed, in milliseconds. */
   readonly activeMs: number;
 }
@@ -25,6 +27,7 @@ export function installedBackup(facts: NodeFacts): InstalledBackup | null {
   return {
     settings: lines.filter((line) => /^(retention|keep|stall) \d+$/.test(line)).join("\n"),
     isCurrent: lines.includes("current"),
+    hasOldScript: lines.includes("old-script"),
     activeMs: Math.max(0, ...times.map(Number)) * 1000,
   };
 }

@@ -69,6 +69,7 @@ export const runBackupCommand = defineOperation<simulated.BackupCommand>("run-ba
 export const requestRestore = defineOperation<simulated.RestoreRequest>("request-restore", {
   shell: (request) => `${INSTALL_SCRIPT} &&
 rm -f -- ${renderDataFile(request.name, "restored")} ${renderDataFile(request.name, "replaced")} &&
+{ [ -f ${renderDataFile(request.name, "begun")} ] || rm -f -- ${renderDataFile(request.name, "swapped")}; } &&
 rc_my_store_for_backup ${renderDataFile(request.name, "request")} ${quote(simulated.requestText(request))}`,
   functions: [stepsScript],
   simulate: simulated.simulateRequest,
@@ -77,7 +78,7 @@ rc_my_store_for_backup ${renderDataFile(request.name, "request")} ${quote(simula
 
 /** Keeps a directory's writers from starting, as their package would have them. */
 export const holdWriters = defineOperation<{ readonly name: string }>("hold-writers", {
-  shell: ({ name }) => `rc_my_backup hold ${quote(name)}`,
+  shell: ({ name }) => `${INSTALL_SCRIPT} &&\nrc_my_backup hold ${quote(name)}`,
   functions: [stepsScript],
   simulate: () => null,
   inverse: () => RESTORES_DATA,
@@ -89,6 +90,7 @@ export const restoreDirectoryData = defineOperation<{ readonly name: string; rea
   {
     shell: ({ name, together }) =>
       [
+        INSTALL_SCRIPT,
         ...(name === together[0] ? [`rc_my_backup prepare-restore ${quoteWords(...together)}`] : []),
         `rc_my_backup put-back ${quote(name)}`,
         ...(name === together.at(-1) ? [`rc_my_backup finish-restore ${quoteWords(...together)}`] : []),

@@ -2,6 +2,8 @@ import { DATA_FILES } from "../../model/data/data-status.ts";
 import type { Probe, ProbeQuery } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
 import * as simulated from "../../simulation/backups.ts";
+import { quote } from "../text.ts";
+import { BACKUP_SCRIPT } from "./backup-script.ts";
 import dataFilesScript from "./data-files.sh";
 
 /** Reads what the node has recorded about all of its data. It does not contact the repository. */
@@ -26,6 +28,7 @@ export const BACKUP_SETTINGS: Probe = defineProbe({
   script: `for rc_my_file; do
 [ -f "$rc_state/backup/backup" ] && [ -f "$rc_state/backup/env" ] || continue
 while IFS= read -r rc_line; do rc_answer "$rc_my_file" "$rc_line"; done <"$rc_state/backup/settings"
+grep -q '^# Version: ' "$rc_state/backup/backup" || rc_answer "$rc_my_file" old-script
 if read -r rc_line <"$rc_state/backup/last-run"; then rc_answer "$rc_my_file" "last-run $rc_line"; fi
 if [ "$(sha256sum <"$rc_my_file")" = "$(sha256sum <"$rc_state/backup/env")" ]; then rc_answer "$rc_my_file" current; fi
 done 2>/dev/null`,
@@ -46,13 +49,16 @@ done`,
   simulate: simulated.readFilling,
 });
 
-/** The key is a reading command of the script with its arguments. The last line of the answer is `done` unless it failed. */
+/**
+ * The key is a reading command of the script with its arguments. The last line of the answer is `done` unless it failed.
+ * It runs this version's script, and leaves the installed one alone.
+ */
 export const REPOSITORY_READING: Probe = defineProbe({
   name: "repository",
   script: `set -f
 for rc_my_key; do
 # shellcheck disable=SC2086 # The key is a list of words.
-{ sh "$rc_state/backup/backup" $rc_my_key 2>&1 </dev/null && echo 'done'; } | while IFS= read -r rc_line; do rc_answer "$rc_my_key" "$rc_line"; done
+{ printf %s ${quote(BACKUP_SCRIPT)} | sh -c 'eval "$(cat)"' "$rc_state/backup/backup" $rc_my_key 2>&1 && echo 'done'; } | while IFS= read -r rc_line; do rc_answer "$rc_my_key" "$rc_line"; done
 done
 set +f`,
   simulate: simulated.readRepository,

@@ -4,17 +4,28 @@ import drillScript from "./drill.sh";
 import drillCopyScript from "./drill-copy.sh";
 import dumpScript from "./dump.sh";
 import extractScript from "./extract.sh";
+import fileListsScript from "./file-lists.sh";
 import frameScript from "./frame.sh";
 import handOverScript from "./hand-over.sh";
 import mainScript from "./main.sh";
+import ownersScript from "./owners.sh";
+import planSwapScript from "./plan-swap.sh";
+import readBackScript from "./read-back.sh";
 import releaseScript from "./release.sh";
+import replacedScript from "./replaced.sh";
 import repositoryScript from "./repository.sh";
 import restoreScript from "./restore.sh";
 import retentionScript from "./retention.sh";
+import retireScript from "./retire.sh";
+import roomScript from "./room.sh";
 import saveScript from "./save.sh";
+import stageScript from "./stage.sh";
 import stallScript from "./stall.sh";
+import stopOrderScript from "./stop-order.sh";
 import storageScript from "./storage.sh";
+import swapScript from "./swap.sh";
 import watchResticScript from "./watch-restic.sh";
+import writersScript from "./writers.sh";
 
 /** The script that a node's timer runs. It is in no digest, so only a change of the backup or of data, or an operator's command, replaces it. */
 export const BACKUP_SCRIPT = [
@@ -29,6 +40,17 @@ export const BACKUP_SCRIPT = [
   dumpScript,
   retentionScript,
   extractScript,
+  fileListsScript,
+  readBackScript,
+  stopOrderScript,
+  writersScript,
+  replacedScript,
+  planSwapScript,
+  roomScript,
+  stageScript,
+  ownersScript,
+  swapScript,
+  retireScript,
   restoreScript,
   handOverScript,
   releaseScript,

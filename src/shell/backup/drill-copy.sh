@@ -74,7 +74,7 @@ list_default_capabilities() {
 # Every mount is below the root. Single files and the stack's own directories are copied there, which leaves sockets behind.
 # Other storage is empty.
 describe_mounts() {
-  local wanted="$1" root="$2" directory id type is_writable is_read_only source target path
+  local wanted="$1" copy_root="$2" root directory id type is_writable is_read_only source target path
   directory=$(values_of path "$state/stack-$stack")
   while IFS=$tab read -r id _ _ _ type is_writable _ source target; do
     [ "$id" = "$wanted" ] || continue
@@ -85,7 +85,9 @@ describe_mounts() {
     path=$(source=$source awk -F "$tab" '$3 == ENVIRON["source"] { print $4; exit }' "$work/covered")
     path=${path:-$(readlink -m -- "$source")}
     [ -d "$path" ] || [ -f "$path" ] || continue
-    if [ -z "$root" ]; then
+    root=$(root_of "$copy_root" "$path")
+    # A restore may read what the live service reads, such as the node's certificates.
+    if [ -z "$root" ] || [ "$root $is_writable" = "$staging_root false" ]; then
       [ "$is_writable" = true ] && is_read_only=false || is_read_only=true
       printf '      { type: bind, source: "%s", target: "%s", read_only: %s },\n' "$(escape_text "$path")" "$(escape_text "$target")" "$is_read_only"
       continue

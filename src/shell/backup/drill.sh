@@ -10,11 +10,13 @@ sum_checks() { values_of check "$own/declared" | sha256sum | cut -c 1-12; }
 # Restores the newest backup beside the live data, and records the result.
 drill() {
   local status skipped='' proof=drilled
-  run_drill
+  rm -f -- "$home/errors"
+  with_empty_cache run_drill
   status=$?
   remove_drill
   rm -f -- "$own/drill-skipped"
   if [ "$status" != 0 ]; then
+    if has_found_damage; then note_damage; fi
     store "$own/drill-failure" "$(date +%s) $problem"
     return 1
   fi
@@ -26,23 +28,41 @@ drill() {
   store "$own/drilled" "$(date +%s) $snapshot $proof $(sum_checks)"
 }
 
+# No closed release begins until a drill has read all of a backup again.
+note_damage() {
+  store "$own/damaged" "$(date +%s)"
+  problem="content is missing or corrupt in the repository; run restic's check and repair, as in rollcall manual reference/data"
+}
+
 # Sets snapshot and proof, or else skipped.
 run_drill() {
   local root="$home/drill" key files bytes path
   list_storage && list_snapshots || return
-  snapshot=$(awk -v id="$(cat -- "$own/id" 2>/dev/null)" '$3 == id && $5 == "complete" { print $1; exit }' "$work/snapshots")
+  # Directly after a restore, the newest backup has an earlier ID.
+  snapshot=$(awk -v id="$(cat -- "$own/id" 2>/dev/null)" '($3 == id || $3 + 0 < id + 0) && $5 == "complete" { print $1; exit }' "$work/snapshots")
   [ -n "$snapshot" ] || fail "the repository has no backup of it" || return
   read_record "$snapshot" && pair_storage || return
+
   skipped=$(describe_lacking_room)
-  [ -z "$skipped" ] || return 0
+  if [ -n "$skipped" ]; then
+    [ -f "$own/damaged" ] || return 0
+    read_back_with_dumps "$snapshot" || return
+    rm -f -- "$own/damaged" "$own/drill-failure" "$own/drilled"
+    skipped="$skipped; it has read the whole backup instead, and found no damage"
+    return 0
+  fi
+
   : >"$work/excluded"
-  extract "$snapshot" "$root" || return
+  root=$root awk -F "$tab" -v OFS="$tab" '{ print $2, $6, ENVIRON["root"] $7 }' "$work/pairs" >"$work/places" || fail_to_write || return
+  extract "$snapshot" || return
   while IFS=$tab read -r key _ files bytes _ _ path; do
     [ "$(measure "$root$path" | cut -f 1,2)" = "$files$tab$bytes" ] ||
       fail "$key was restored with other files than the $files that were saved" || return
   done <"$work/pairs"
   while IFS=$tab read -r _ _ _ _ _ _ path; do create_empty_like "$path" "$root$path"; done <"$work/loads"
   load_dumps "$root" || return
+  rm -f -- "$own/damaged"
+
   grep -qs '^check ' "$own/declared" || return 0
   need_failing_checks || return
   start_checked_services "$root" || return
@@ -51,13 +71,20 @@ run_drill() {
 
 # A fifth more, and 200 MB, leave room for the live data to grow meanwhile.
 describe_lacking_room() {
-  local needed service
+  local needed
   needed=$(awk -F "$tab" '{ sum += $5 } END { printf "%.0f", sum * 1.2 + 204800 }' "$work/pairs" "$work/loads")
   if [ "$(free_kilobytes "$home")" -lt "$needed" ]; then
     echo "it needs $((needed / 1024)) MB free in $state"
     return
   fi
-  needed=$(for service in $(values_of start "$own/declared"); do
+  # shellcheck disable=SC2046 # The names contain no spaces.
+  describe_lacking_memory $(values_of start "$own/declared")
+}
+
+# SERVICE...: a copy is taken to need a fifth more than the running service.
+describe_lacking_memory() {
+  local needed service
+  needed=$(for service; do
     sed -n 's/^0:://p' "/proc/$(docker container inspect -f '{{.State.Pid}}' "$(live_container "$service")")/cgroup" |
       xargs -r -I GROUP cat /sys/fs/cgroupGROUP/cgroup.procs | xargs -r -I PID grep -s '^Pss:' /proc/PID/smaps_rollup
   done 2>/dev/null | awk '{ sum += $2 } END { printf "%.0f", sum * 1.2 }')
@@ -113,5 +140,5 @@ run_checks() {
 
 remove_drill() {
   remove_copy
-  rm -rf --one-file-system -- "$home/drill" "$home/drill-empty"
+  rm -rf --one-file-system -- "$home/drill" "$home/drill-empty" "$staging_root"
 }

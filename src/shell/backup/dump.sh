@@ -121,7 +121,7 @@ load_dumps() {
     stop_server "$service"
     [ "$status" = 0 ] || fail "the load of $service failed; $home/dump-output on the node has its messages" || return
     [ -f "$work/has-read" ] || fail "the dump of $service was not read to its end; $home/errors on the node has restic's messages" || return
-    has_files "$root$path" || fail "the load has left $key empty; mount it where the image of $service keeps its data" || return
+    has_files "$(root_of "$root" "$path")$path" || fail "the load has left $key empty; mount it where the image of $service keeps its data" || return
   done <"$work/loads"
 }
 
@@ -137,7 +137,7 @@ create_for_dump() {
 # check, and listens on no address of the network.
 start_server() {
   local root="$1" service="$2" pid
-  [ -n "$root" ] || tie_copy_to_script || return
+  case $root in '' | "$staging_root") tie_copy_to_script || return ;; esac
   start_copy "$root" "$service" || return
   pid=$(timeout 60 docker container inspect -f '{{.State.Pid}}' "rollcall-drill-$service")
   for _ in $(seq 300); do

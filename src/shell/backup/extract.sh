@@ -1,7 +1,7 @@
 # Reads a snapshot's own record into $work/record.
 read_record() {
   local wanted="$1"
-  run_restic 300 dump --no-lock "$wanted" "$own/record" || return
+  run_restic 300 dump --no-lock "$wanted" "$own/record" || name_damage || return
   head -c 1000000 "$work/output" >"$work/record"
   grep -qE '^(storage|dump) ' "$work/record" || fail "the snapshot lists no storage"
 }
@@ -11,7 +11,7 @@ read_record() {
 pair_storage() {
   local lost
   pair_dumps || return
-  if grep -qsx 'jobs no' "$own/request"; then spare_carried_storage; fi
+  if undoes_release; then spare_carried_storage; fi
   : >"$work/unused"
   lost=$(values_of storage "$work/record" | awk -F "$tab" -v OFS="$tab" -v pairs="$work/pairs" -v unused="$work/unused" '
     FILENAME != "-" { by_key[$1] = $4; by_mount[$2] = $4; present++; next }
@@ -31,40 +31,57 @@ pair_storage() {
   [ -s "$work/pairs" ] || grep -q '^dump ' "$work/record" || fail "the snapshot has none of the present storage"
 }
 
-# Restores the pairs below a root, which is empty for the real paths. They must hold nothing but what is excluded.
+# Restores a snapshot to new places, or only the paths that a file lists. $work/places has TYPE FORMER_PATH PLACE, with tabs between them.
 extract() {
-  local wanted="$1" root="$2" type path
-  [ -s "$work/pairs" ] || return 0
-  while IFS=$tab read -r _ type _ _ _ _ path; do
-    (umask 022 && mkdir -p -- "$(dirname -- "$root$path")") || fail "$path cannot be created" || return
-    if [ "$type" = file ]; then
-      rmdir -- "$root$path" 2>/dev/null
-      : >"$root$path"
-    else
-      mkdir -p -- "$root$path"
-    fi || fail "$path cannot be created as a $type" || return
-  done <"$work/pairs"
-  mkdir -p -- "$home/stage"
+  local wanted="$1" only="${2-}" type place
+  [ -s "$work/places" ] || return 0
+  [ -z "$only" ] || [ -s "$only" ] || return 0
+  while IFS=$tab read -r type _ place; do
+    create_place "$type" "$place" || fail "$place cannot be created; is its disk full?" || return
+  done <"$work/places"
+
+  need_confinement || return
   rm -f -- "$work/problem"
-  unshare --mount /bin/sh "$home/backup" extract "$data" "$RESTIC_REPOSITORY" "$wanted" "$root" 8>&- </dev/null && return 0
-  fail "$(cat -- "$work/problem" 2>/dev/null || echo 'the restore was interrupted')"
+  unshare --mount /bin/sh "$home/backup" extract "$data" "$RESTIC_REPOSITORY" "$RESTIC_CACHE_DIR" "$wanted" "$only" 8>&- </dev/null && return 0
+  fail "$(grep -s . "$work/problem" || echo 'the transfer was interrupted, or a disk is full')"
 }
 
-# Runs in its own mount namespace, where only the pairs can be written. They appear at their former paths, so that
-# restic 0.14 can restore to other ones.
+create_place() {
+  local type="$1" place="$2"
+  (umask 022 && mkdir -p -- "${place%/*}") || return
+  if [ "$type" = file ]; then touch -- "$place"; else mkdir -p -- "$place"; fi
+}
+
+need_confinement() {
+  mkdir -p -- "$home/stage" || fail_to_write || return
+  unshare --mount mount --bind -- "$home/stage" "$home/stage" 2>/dev/null ||
+    fail "a restore needs mounts in a namespace, which this machine refuses; in an LXC container, enable nesting"
+}
+
+# Runs in its own mount namespace, where only the places and the cache can be written. The places appear at their former paths, so
+# that restic 0.14 can restore to other ones.
 extract_confined() {
-  local wanted="$1" root="$2" target="$home/stage" type former path pattern
-  set -- --no-lock --no-cache --target "$target" --exclude "$own/record"
+  local cache="$1" wanted="$2" only="$3" target="$home/stage/target" type former place option
+  mount -t tmpfs -o size=16m,mode=700 stage "$home/stage" || fail "the restore cannot be confined" || return
+  while IFS=$tab read -r type former place; do
+    create_place "$type" "$target$former" && mount --bind -- "$place" "$target$former" || fail "the restore cannot be confined" || return
+  done <"$work/places"
+
+  # Without a cache, restic makes two requests for each directory.
+  mkdir -p -- "$cache" "$home/stage/cache" && mount --bind -- "$cache" "$home/stage/cache" || fail "$cache cannot be created" || return
+  set -- --no-lock --cache-dir "$home/stage/cache" --target "$target"
   [ "$restic_minor" -lt 15 ] || set -- "$@" --sparse
-  mount -t tmpfs -o size=16m,mode=700 stage "$target" || fail "the restore cannot be confined" || return
-  while IFS=$tab read -r _ type _ _ _ former path; do
-    mkdir -p -- "$(dirname -- "$target$former")"
-    if [ "$type" = file ]; then : >"$target$former"; else mkdir -p -- "$target$former"; fi
-    mount --rbind -- "$root$path" "$target$former" || fail "the restore cannot be confined" || return
-  done <"$work/pairs"
-  list_former_exclusions >"$work/skipped"
-  while IFS= read -r pattern; do set -- "$@" --exclude "$pattern"; done <"$work/skipped"
-  TMPDIR=$target restic_frame="unshare --mount /bin/sh $home/backup read-only" run_restic 0 restore "$wanted" "$@"
+  # restic removes the attributes that a snapshot lacks, and the kernel refuses that for a label.
+  if [ "$restic_minor" -ge 18 ] && has_selinux; then set -- "$@" --exclude-xattr security.selinux; fi
+
+  if [ -n "$only" ]; then
+    escape_patterns <"$only" | sed 's/\x01./?/g; s/^/--include=/'
+  else
+    { echo "$own/record" && list_former_exclusions; } | sed 's/^/--exclude=/'
+  fi >"$work/filters" || fail_to_write || return
+  while IFS= read -r option; do set -- "$@" "$option"; done <"$work/filters"
+
+  TMPDIR=$home/stage restic_frame="unshare --mount /bin/sh $home/backup read-only" run_restic 0 restore "$wanted" "$@" || name_damage
 }
 
 # COMMAND...: runs it in a mount namespace in which everything but the stage is read-only.

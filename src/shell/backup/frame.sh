@@ -1,6 +1,7 @@
 # Backs up, drills and restores the data of this node with restic. rollcall installs this file; do not edit it.
 # `sh backup restic ARGUMENT...` runs restic on the node's repository.
-# Its global variables: home, state, work, tab, problem, cause, is_step, repositories, host, restic_minor, restic_frame, restic_input, restic_feeder, data, own, stack, id, number, snapshot, wanted, proof, skipped, shared_units.
+# Its global variables: home, state, work, tab, problem, cause, is_step, repositories, host, restic_minor, restic_frame, restic_input, restic_feeder, data, own, stack, id, number, snapshot, wanted, proof, skipped, shared_units, swap, swap_name, staging_root, lists_files.
+# Version: 2
 set -u
 umask 077
 export LC_ALL=C HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
@@ -9,17 +10,35 @@ state=${home%/*}
 work=$home/work
 tab=$(printf '\t')
 problem=''
+staging_root=$home/load
+# The directory for swaps at the top of a mount, which may be a database's storage. PostgreSQL's tools skip a name that begins like this.
+swap_name=pgsql_tmp_rollcall
 
 fail() {
   problem=$1
   return 1
 }
 
+fail_to_write() { fail "$state cannot be written; is its disk full?"; }
+
+# PATH...: without -d, the sync of uutils flushes every file system.
+flush() { sync -d -- "$@"; }
+
 # Replaces a file, so that a power cut leaves the old text or the new one.
 store() {
   local file="$1" text="$2"
-  printf '%s\n' "$text" >"$file.new" && sync -- "$file.new" && mv -f -- "$file.new" "$file" && sync -- "${file%/*}" && return 0
-  fail "$state cannot be written; is its disk full?"
+  printf '%s\n' "$text" >"$file.new" && flush "$file.new" && mv -f -- "$file.new" "$file" && flush "${file%/*}" || fail_to_write
+}
+
+add_line() {
+  local file="$1" line="$2"
+  store "$file" "$(grep -svxF -- "$line" "$file"; printf '%s\n' "$line")"
+}
+
+remove_line() {
+  local file="$1" line="$2" rest
+  grep -qsxF -- "$line" "$file" || return 0
+  if rest=$(grep -vxF -- "$line" "$file"); then store "$file" "$rest"; else rm -f -- "$file"; fi
 }
 
 # Prints what follows the first word in the lines of a file that begin with it.
@@ -47,10 +66,11 @@ free_kilobytes() {
   df -Pk -- "$path" | awk 'NR == 2 { print $4 }'
 }
 
-# Selects a stack or a directory by a name such as compose:shop or directory:/var/lib/notes. Sets data, own and stack.
+# Selects a stack or a directory by a name such as compose:shop or directory:/var/lib/notes. Sets data, own, swap and stack.
 select_data() {
   data=$1
   own=$state/data/$(printf %s "$data" | tr / %)
+  swap=$own/swap
   case $data in compose:*) stack=${data#compose:} ;; *) stack='' ;; esac
   problem=''
   mkdir -p -- "$own" "$work" || fail "$state cannot be written; is its disk full?"

@@ -55,6 +55,7 @@ run_scheduled() {
   for_each back_up_if_present $(list_data) || cause=$problem status=1
   for_each drill_if_due $(list_data) || cause="${cause:+$cause; }$problem" status=1
   store "$home/last-run" "$(date +%s)"
+  for_each retire_if_restored $(list_data_with_aside) || echo "replaced files stay: $problem" >&2
   forget_expired || echo "expired snapshots stay: $problem" >&2
   problem=$cause
   return "$status"
@@ -108,15 +109,17 @@ main() {
     hand-over) begin_step && hand_over "$@" ;;
     snapshots) print_snapshots "$@" ;;
     contents) print_contents "$@" ;;
+    room) print_room "$@" ;;
     restic) open_own_repository && exec restic "$@" ;;
     clean-up) clean_up ;;
     thaw) thaw ;;
     remove-copy) remove_copy ;;
     stall) { open_own_repository && select_data "$1" && freeze && pass_while_still; } || report_to_parent ;;
     extract)
-      { need_restic && open_own_repository && select_data "$1" && RESTIC_REPOSITORY=$2 && extract_confined "$3" "$4"; } ||
+      { need_restic && open_own_repository && select_data "$1" && RESTIC_REPOSITORY=$2 && extract_confined "$3" "$4" "$5"; } ||
         report_to_parent
       ;;
+    names-only) print_archive_names "$@" ;;
     read-only) run_read_only "$@" ;;
     *) fail "there is no command $command" ;;
   esac

@@ -6,7 +6,10 @@
 # The storage at each MOUNT is dumped, to be loaded into KEY. A disk that fills up must still let the old version start.
 begin_release() {
   local cause
-  rm -f -- "$own/stopped"
+  [ ! -f "$own/damaged" ] || fail "a drill has found its backup damaged; the release has not begun" || return
+  need_confinement || fail "$problem; the release has not begun" || return
+
+  rm -f -- "$own/stopped" "$own/swapped"
   fallocate -l 64M -- "$home/reserve" || head -c 64M /dev/zero >"$home/reserve" || fail "the disk of $state is nearly full"
   [ -z "$problem" ] && save_before_release "$@" && store "$own/before-release" "$snapshot
 $(cat -- "$work/added")" && return 0
@@ -32,7 +35,7 @@ list_added_storage() {
 }
 
 save_before_release() {
-  local sources="$1" mount key path service commands
+  local sources="$1" mount key path service commands lists_files=yes
   shift
   list_storage && list_added_storage "$sources" >"$work/adding" || return
   # A snapshot has the outer path only, which the earlier version could not restore.
@@ -59,7 +62,7 @@ END
     printf '%s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$service" "$commands" "$path"
     shift 2
   done >"$work/carried"
-  back_up stop "$work/carried"
+  back_up stop "$work/carried" && store_file_list
 }
 
 # IMAGES: requests the snapshot, once the new containers exist.
@@ -85,15 +88,20 @@ is_closed() { grep -qsx 'closed yes' "$own/request"; }
 
 is_rollback() { grep -qsxE '(closed|rollback) yes' "$own/request"; }
 
+undoes_release() { grep -qsx 'jobs no' "$own/request"; }
+
 carry_over() {
   local key path
   pair_dumps || return
+  [ -s "$work/loads" ] || return 0
   while IFS=$tab read -r key _ _ _ _ _ path; do
     grep -qxF -- "$path" "$work/fresh" || values_of storage "$work/record" | cut -f 4,7 | grep -qxF -- "0$tab$path" ||
       fail "$key is not empty, so nothing is loaded into it" || return
-    empty_path "$path" || return
   done <"$work/loads"
-  load_dumps ''
+
+  # Docker fills a new volume with the image's files.
+  cut -f 7 "$work/loads" >"$work/vacated" || fail_to_write || return
+  vacate_storage && pair_dumps && load_dumps ''
 }
 
 # What a release has dumped, it has left untouched, so going back loads it only if it is gone.
@@ -111,13 +119,14 @@ open_release() {
   store "$own/outdated" "$({ values_of dump "$own/record" | cut -f 1 && cat -- "$own/outdated"; } 2>/dev/null | grep . | head -n 20)" || return
   store "$own/releases" "$(values_of snapshot "$own/request") $generation
 $(head -n 19 "$own/releases" 2>/dev/null)" || return
-  rm -f -- "$own/request" && sync -- "$own" || fail "$state cannot be written" || return
+  rm -f -- "$own/request" && flush "$own" || fail "$state cannot be written" || return
   cancel_release
 }
 
 # The stack's own containers are left to the caller.
 cancel_release() {
   resume_other_containers
+  forget_file_lists
   rm -f -- "$own/stopped" "$own/before-release" "$home/reserve" "$work/added"
 }
 
@@ -126,37 +135,12 @@ save_failed_release() {
   local tries=0
   timeout 60 docker ps -q --filter "label=com.docker.compose.project=$stack" | xargs -r docker stop -t 0 >/dev/null
   stop_writers || return
-  until save_still_storage; do
+  until list_snapshots && number_snapshot && save_still replaced; do
     tries=$((tries + 1))
     [ "$tries" -lt 6 ] && [ "$(cut -d . -f 1 /proc/uptime)" -lt 300 ] || return 1
     sleep 5
   done
-  store "$own/replaced" "$snapshot" && store "$own/begun" "$(values_of snapshot "$own/request")"
-}
-
-# Empties the storage that only the failed release has had. The snapshot of its state must list it too.
-empty_fresh_storage() {
-  local path
-  values_of fresh "$own/request" >"$work/fresh"
-  while IFS= read -r path; do
-    values_of storage "$own/record" | cut -f 7 | grep -qxF -- "$path" || continue
-    empty_path "$path" || return
-  done <"$work/fresh"
-}
-
-# The earlier version may mount storage that the later one did not, and that is therefore not saved yet.
-save_other_storage() {
-  local path
-  [ ! -f "$own/progress" ] || return 0
-  cut -f 7 "$work/pairs" "$work/loads" | while IFS= read -r path; do
-    values_of storage "$own/record" | cut -f 7 | grep -qxF -- "$path" || ! has_files "$path" || echo "$path"
-  done | grep -q . || return 0
-  open_own_repository && save_still_storage && open_source
-}
-
-save_still_storage() {
-  touch -- "$own/mark"
-  list_snapshots && number_snapshot && pass_while_still && label_snapshot replaced
+  store "$own/replaced" "$snapshot"
 }
 
 # After a restore, only the releases before its snapshot can still be undone.

@@ -102,7 +102,7 @@ activate() {
     *'password does not open'*) add_password || return ;;
     *) return 1 ;;
   esac
-  [ "$former_repositories" = "$repositories" ] || rm -f -- "$state"/data/*/saved "$state"/data/*/drilled
+  [ "$former_repositories" = "$repositories" ] || rm -f -- "$state"/data/*/saved "$state"/data/*/drilled "$state"/data/*/damaged
   store "$home/settings" "$settings
 name $host
 since $(values_of since "$home/settings" | grep . || date +%s)" || return
@@ -141,7 +141,7 @@ list_snapshots() {
       for (i = 1; i <= count; i++) {
         at = index(all[i], "=")
         if (at > 0) tag[substr(all[i], 1, at - 1)] = substr(all[i], at + 1)
-        else if (all[i] ~ /^(complete|emptied|replaced|dump|unfinished)$/) tag["state"] = all[i]
+        else if (all[i] ~ /^(complete|emptied|replaced|aside|dump|unfinished)$/) tag["state"] = all[i]
       }
     }
     /^id:/ && tag["data"] != "" && tag["id"] != "" && tag["state"] != "" {

@@ -124,12 +124,7 @@ number_snapshot() {
 # Leaves a snapshot in $work/snapshot that was taken while nothing wrote.
 take_snapshot() {
   local how="$1" status
-  [ ! -f "$own/mark" ] || renew_changed_files
-  # After a flush, the next write through a mapping changes the file's ctime. One that has begun may be older than now.
-  touch -d '-60 seconds' "$own/mark"
-  flush_storage
-  write_record || return
-  run_pass
+  take_first_pass
   status=$?
   [ "$status" = 0 ] || [ "$status" = 3 ] || return 1
   if [ "$status $how" != '0 stall' ] || [ -n "$(find_changed "$own/mark")" ]; then
@@ -137,10 +132,20 @@ take_snapshot() {
     status=$?
     # Pages that were dirty at the thaw can still change unseen, so the next backup has to read these files too.
     flush_storage
-    renew_changed_files
+    [ "$how $status" = 'stop 0' ] || renew_changed_files
   fi
   rm -f -- "$own/mark"
   return "$status"
+}
+
+# Returns 3 if some files could not be read.
+take_first_pass() {
+  [ ! -f "$own/mark" ] || renew_changed_files
+  # After a flush, the next write through a mapping changes the file's ctime. One that has begun may be older than now.
+  touch -d '-60 seconds' "$own/mark"
+  flush_storage
+  write_record || return
+  run_pass
 }
 
 take_second_pass() {
@@ -164,6 +169,7 @@ pass_while_still() {
   renew_changed_files
   touch -- "$work/still"
   write_record || return
+  [ -z "${lists_files-}" ] || list_before_pass || return
   run_pass "$work/unconfirmed" || return
   changed=$(find_changed "$work/still")
   [ -z "$changed" ] || fail "$changed changed while its known writers stood still; a container has started meanwhile, or another program writes to it" || return
@@ -247,9 +253,9 @@ find_emptied() {
 # Prints the mount points in the storage that have files.
 list_disks() {
   local path
-  cut -f 4 "$work/storage" >"$work/roots"
+  cut -f 4 "$work/storage" >"$work/disk-roots"
   cut -d ' ' -f 2 /proc/self/mounts | sed 's/\\040/ /g' | while IFS= read -r path; do
-    if is_within_any "$path" "$work/roots" && has_files "$path"; then printf '%s\n' "$path"; fi
+    if is_within_any "$path" "$work/disk-roots" && has_files "$path"; then printf '%s\n' "$path"; fi
   done
 }
 
@@ -257,7 +263,7 @@ list_disks() {
 find_unmounted() {
   local path
   values_of disk "$own/saved-record" | while IFS= read -r path; do
-    is_within_any "$path" "$work/roots" && ! is_within_any "$path" "$work/others" || continue
+    is_within_any "$path" "$work/disk-roots" && ! is_within_any "$path" "$work/others" || continue
     values_of disk "$own/record" | grep -qxF -- "$path" || printf '%s\n' "$path"
   done
 }

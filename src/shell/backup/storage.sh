@@ -44,7 +44,8 @@ list_storage() {
     FILENAME != "-" { paths[$4]; next }
     { is_inside = 0 }
     { for (path in paths) if (index(path "/", $0 "/") == 1) next; else if (index($0, path "/") == 1) is_inside = 1 }
-    is_inside' "$work/covered" - | escape_patterns >"$work/excluded"
+    is_inside' "$work/covered" - | escape_patterns >"$work/excluded" || fail_to_write || return
+  echo "*/$swap_name" >>"$work/excluded" || fail_to_write
 }
 
 # A file belongs to one stack or directory only, so that no restore reverts it under the writers of another.

@@ -58,6 +58,8 @@ export function whyNotClosed(
   const { closing, services } = modelOf(spec);
   if (data === undefined || "external" in data.backup)
     return "the node has no backup with a repository, which would save the data first; give it one";
+  if (dataStatusOf(stackServiceName(spec.name), facts).damaged !== undefined)
+    return `a drill has found content missing or corrupt, so the data might not come back; run restic's check and repair, and drill again; see: rollcall manual reference/data`;
   if (closing?.obstacle) return `the stack cannot start closed, because ${closing.obstacle}`;
   const unchecked = services.filter(
     ({ name, isJob, hasHealthCheck }) =>

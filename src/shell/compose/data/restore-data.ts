@@ -1,6 +1,6 @@
 import type { StackChange } from "../../../model/node/stack-change.ts";
 import { stackRecordHeader } from "../../../model/node/stack-facts.ts";
-import { BACKUP_STEPS, RESTORES_DATA } from "../../backup/backup-operations.ts";
+import { BACKUP_STEPS, INSTALL_SCRIPT, RESTORES_DATA } from "../../backup/backup-operations.ts";
 import { defineOperation } from "../../operations/contract.ts";
 import { quote } from "../../text.ts";
 import { CHANGE_FUNCTIONS, replaceAll } from "../release/change-stack.ts";
@@ -16,6 +16,7 @@ export const restoreStackData = defineOperation<StackChange>("restore-stack-data
     return inTurn([
       open(stack),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} no`,
+      INSTALL_SCRIPT,
       `rc_my_backup prepare-restore ${quote(`compose:${stack.name}`)}`,
       ...replaceAll(change),
       `rc_my_backup put-back ${quote(`compose:${stack.name}`)}`,
