@@ -12,9 +12,10 @@ import {
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { unwrittenStore } from "../../engine/preview/preview-apply.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
+import { formatTimestamp } from "../../kit/format-timestamp.ts";
 import { shortSnapshotId } from "../../model/data/snapshot.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
-import { parseSnapshotChoice } from "../../plan/data/choose-snapshot.ts";
+import { isFutureTime, parseSnapshotChoice } from "../../plan/data/choose-snapshot.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import { type RestoreView, renderRestore } from "../../render/data/render-restore.ts";
 import { refuseCopiedFleet } from "../copied-fleet.ts";
@@ -40,7 +41,7 @@ const INSTALL_BACKUP = { do: "reconcile", effect: "installs main's backup, or sa
 
 /** Runs `rollcall restore` under the fleet lock. It reads main, never the working tree. */
 export async function runRestore(ports: RollbackPorts, options: RestoreOptions): Promise<CommandResult> {
-  const wrong = checkOptions(options);
+  const wrong = checkOptions(options, ports.clock.now());
   if (wrong !== null) return refused(wrong, EXIT.usage);
   const main = await loadMainRun(ports);
   if ("exitCode" in main) return main;
@@ -53,16 +54,10 @@ export async function runRestore(ports: RollbackPorts, options: RestoreOptions):
   );
 }
 
-function checkOptions({
-  unit,
-  snapshot,
-  from,
-  isEmpty,
-  keepsImages,
-  to,
-  dryRun,
-  reason,
-}: RestoreOptions): Refusal | null {
+function checkOptions(
+  { unit, snapshot, from, isEmpty, keepsImages, to, dryRun, reason }: RestoreOptions,
+  now: Date,
+): Refusal | null {
   const usage = (message: string, hint: string): Refusal => ({ code: "usage", message, hint });
   if (isEmpty && (snapshot !== null || from !== null || keepsImages || to !== null))
     return usage("--empty and --as-is restore nothing, so they take no other option", "leave one of them out");
@@ -72,6 +67,11 @@ function checkOptions({
     return usage(
       `${snapshot} is neither a snapshot's id nor a time`,
       "write at least 8 digits of the id, or a time such as 2026-12-30T02:30Z",
+    );
+  if (snapshot !== null && isFutureTime(snapshot, now))
+    return usage(
+      `${snapshot} is in the future; it is now ${formatTimestamp(now.toISOString())}`,
+      "correct the date, add your zone as in 14:30+01:00, or write --snapshot latest",
     );
   if (dryRun) return null;
   return reason === null ? usage("restore needs --reason", 'add --reason "…"') : checkReason(reason);

@@ -6,6 +6,7 @@ export function findClosestName(written: string, candidates: readonly string[]):
   let bestDistance = Number.POSITIVE_INFINITY;
   const plain = (name: string) => name.toLowerCase().replaceAll("-", "_");
   for (const candidate of candidates) {
+    if (areOpposites(plain(written), plain(candidate))) continue;
     const distance = editDistance(plain(written), plain(candidate));
     if (distance < bestDistance && distance <= Math.max(1, Math.floor(candidate.length / 3))) {
       best = candidate;
@@ -13,6 +14,20 @@ export function findClosestName(written: string, candidates: readonly string[]):
     }
   }
   return best;
+}
+
+const OPPOSITE_PREFIXES = [
+  ["in", "ex"],
+  ["en", "dis"],
+  ["", "un"],
+  ["min", "max"],
+] as const;
+
+/** Words such as `include` and `exclude` are close in spelling, but neither is a misspelling of the other. */
+function areOpposites(first: string, second: string): boolean {
+  const becomesSecond = (from: string, to: string): boolean =>
+    first.startsWith(from) && to + first.slice(from.length) === second;
+  return OPPOSITE_PREFIXES.some(([left, right]) => becomesSecond(left, right) || becomesSecond(right, left));
 }
 
 /** Returns a "Did you mean …?" hint, or `otherwise` if no candidate is close. */

@@ -7,6 +7,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import {
   chooseSnapshot,
   countingBackups,
+  dayResembling,
   describeOtherImages,
   describeSnapshot,
   LATEST,
@@ -125,14 +126,7 @@ async function planOne(
   const overwrites = hasData(data, observed);
   const own = { ...order, unit: data.role.unit };
   const takesLastBackup = source?.isAnswering === true && (choice === null || order.snapshot === LATEST);
-  if (snapshot === null && !takesLastBackup) {
-    const listing = recommendCommand("backup", data.role.unit, order.node.name, "--list");
-    throw refusal(
-      "unknown-snapshot",
-      `the repository of ${list.repository} has no snapshot ${order.snapshot} of ${name}`,
-      [listing],
-    );
-  }
+  if (snapshot === null && !takesLastBackup) throw refuseUnknownSnapshot(order, data, list);
   if (status["handed-over"] !== undefined && source === null && choice === null) throw refuseOutdated(own, data);
   const hasOthers = dataOf([data.role]).length > 1;
   if (choice === null) refuseUnnamed(own, { name, list, overwrites, hasOthers }, source);
@@ -206,6 +200,15 @@ async function refuseOtherImages(
     `other images wrote the data of ${data.set.name}: ${changes.join(", ")}`,
     back ? [back, keep] : [keep],
   );
+}
+
+function refuseUnknownSnapshot(order: RestoreOrder, { role, set }: RoleData, { repository }: SnapshotList): Error {
+  const message = `the repository of ${repository} has no snapshot ${order.snapshot} of ${set.name}`;
+  const listing = recommendCommand("backup", role.unit, order.node.name, "--list");
+
+  const day = dayResembling(order.snapshot ?? "");
+  const byDay = day === null ? [] : [stepOf({ ...order, snapshot: day }, "the last backup up to the end of that day")];
+  return refusal("unknown-snapshot", message, [listing, ...byDay]);
 }
 
 function refuseOutdated(order: RestoreOrder, { resource, set }: RoleData): Error {

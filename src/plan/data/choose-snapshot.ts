@@ -7,16 +7,41 @@ export type SnapshotChoice = { readonly id: string } | { readonly time: number }
 /** Names the newest backup, which for a move is the last one that the other node takes. */
 export const LATEST = "latest";
 
-/** A time without a zone is in UTC, as rollcall prints it. A day means its end. */
+const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?::(\d\d)(?:[.,]\d+)?)? ?(?:Z|UTC|([+-]\d\d)(?::?(\d\d))?)?)?$/;
+
+/** The clock from which a time was copied may be a little ahead. */
+const CLOCK_TOLERANCE_MS = 5 * 60_000;
+
+/** A day or a minute means its end. */
 export function parseSnapshotChoice(text: string): SnapshotChoice | null {
   if (text === LATEST) return { time: Number.POSITIVE_INFINITY };
   if (/^[0-9a-f]{8,64}$/.test(text)) return { id: text };
-  const [, day, time, zone] =
-    /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d)?) ?(Z|UTC|[+-]\d\d:\d\d)?)?$/.exec(text) ?? [];
+
+  const period = parsePeriod(text);
+  return period && { time: period.last };
+}
+
+/** A time with a wrong year or zone would select the newest backup, which may have the very damage that is to be undone. */
+export function isFutureTime(text: string, now: Date): boolean {
+  const period = parsePeriod(text);
+  return period !== null && period.first > now.getTime() + CLOCK_TOLERANCE_MS;
+}
+
+/** Returns the day that an id such as 20270101 may have meant, or null. */
+export function dayResembling(id: string): string | null {
+  const day = `${id.slice(0, 4)}-${id.slice(4, 6)}-${id.slice(6)}`;
+  return parsePeriod(day) === null ? null : day;
+}
+
+/** Returns the first and the last second that a text covers. A time without a zone is in UTC, as rollcall prints it. */
+function parsePeriod(text: string): { readonly first: number; readonly last: number } | null {
+  const [, day, minute, second, zoneHours = "+00", zoneMinutes = "00"] = TIME.exec(text) ?? [];
   if (day === undefined || !new Date(`${day}T00:00Z`).toJSON()?.startsWith(day)) return null;
-  const clock = time === undefined ? "23:59:59" : time.length === 5 ? `${time}:59` : time;
-  const parsed = Date.parse(`${day}T${clock}${zone === undefined || zone === "UTC" ? "Z" : zone}`);
-  return Number.isNaN(parsed) ? null : { time: parsed };
+
+  const zone = `${zoneHours}:${zoneMinutes}`;
+  const first = Date.parse(`${day}T${minute ?? "00:00"}:${second ?? "00"}${zone}`);
+  const last = Date.parse(`${day}T${minute ?? "23:59"}:${second ?? "59"}${zone}`);
+  return Number.isNaN(last) ? null : { first, last };
 }
 
 /**

@@ -36,6 +36,7 @@ list_storage() {
     cover "${data#directory:}" - - "${data#directory:}" || return
   fi
   exclude_shares
+  list_skipped_subdirectories >>"$work/others"
   awk -F "$tab" '
     NR == FNR { paths[NR] = $4; count = NR; next }
     { for (i = 1; i <= count; i++) if (index($4, paths[i] "/") == 1 || (paths[i] == $4 && i < FNR)) next; print }
@@ -46,6 +47,18 @@ list_storage() {
     { for (path in paths) if (index(path "/", $0 "/") == 1) next; else if (index($0, path "/") == 1) is_inside = 1 }
     is_inside' "$work/covered" - | escape_patterns >"$work/excluded" || fail_to_write || return
   echo "*/$swap_name" >>"$work/excluded" || fail_to_write
+}
+
+# Prints the paths of the keys that `data` leaves out below a covered one, such as VOLUME/cache. A link there is saved,
+# because leaving out its target would lose other data.
+list_skipped_subdirectories() {
+  local path
+  values_of skip "$own/declared" | awk -F "$tab" '
+    FILENAME != "-" { paths[$1] = $4; next }
+    { for (key in paths) if (index($0, key "/") == 1) print paths[key] substr($0, length(key) + 1) }' "$work/covered" - |
+    while IFS= read -r path; do
+      [ "$(readlink -m -- "$path")" != "$path" ] || printf '%s\n' "$path"
+    done
 }
 
 # A file belongs to one stack or directory only, so that no restore reverts it under the writers of another.

@@ -3,6 +3,7 @@ import type { ResourceProblem } from "../../contract.ts";
 import { resourceError } from "../../paths/path-problems.ts";
 import type { ComposeSpec } from "../compose-spec.ts";
 import { composeMap } from "../project/compose-value.ts";
+import { interpolate, type VariableLookup } from "../project/interpolate.ts";
 import { engineName, objectsUsedBy, type Project } from "../project/service-inputs.ts";
 import type { Mount, ServiceModel, StackStorage } from "../project/stack-model.ts";
 import { isSystemPath } from "./moved-data.ts";
@@ -10,18 +11,25 @@ import { isSystemPath } from "./moved-data.ts";
 /** Names a volume that has no name, such as an image's `VOLUME`. */
 const TARGET_KEY = /^([\w.-]+):\/\P{Cc}*$/u;
 
+/** The node takes a subdirectory literally, and reads one on each line. */
+const NO_PLAIN_PATH = /[*?\p{Cc}]|\/\.\.(\/|$)/u;
+
 const RUNTIME_TARGET = /^\/(run|var\/run)(\/|$)/;
 
 export function readStackStorage(
   spec: ComposeSpec,
   services: readonly ServiceModel[],
   project: Project,
+  lookUp: VariableLookup,
 ): { readonly storage: readonly StackStorage[]; readonly problems: readonly ResourceProblem[] } {
   const volumes = new Map(
     Object.keys(composeMap(project.value.volumes)).map((key) => [engineName(project, "volumes", key), key]),
   );
   const stated = new Map(
-    Object.entries(spec.data ?? {}).map(([key, use]) => [nodeKeyOf(key, spec, project), { key, use }]),
+    Object.entries(spec.data ?? {}).map(([key, use]) => [
+      nodeKeyOf(withVariables(key, lookUp), spec, project),
+      { key, use },
+    ]),
   );
   const found = new Map<string, StackStorage>();
   const add = (place: string, one: Unstated): void => {
@@ -50,12 +58,21 @@ export function readStackStorage(
     if (service !== undefined && services.some(({ name }) => name === service))
       add(key, { key, nodeKey, source: null, use: "covered" });
   }
+
+  const mounted = [...found.values()];
+  for (const [nodeKey, { key, use }] of stated) {
+    const parent = findParent(nodeKey, mounted);
+    if (found.has(nodeKey) || parent === undefined || !isSavedAsFiles(parent) || NO_PLAIN_PATH.test(nodeKey)) continue;
+    if (use === "disposable" || use === "external")
+      found.set(nodeKey, { key, nodeKey, source: null, use, stated: use, places: [] });
+  }
+
   const storage = [...found.values()];
-  const unknown = [...stated].filter(([nodeKey]) => !found.has(nodeKey)).map(([, { key }]) => key);
+  const unknown = [...stated].filter(([nodeKey]) => !found.has(nodeKey));
   return {
     storage,
     problems: [
-      ...unknown.map((key) => unknownKey(key, storage)),
+      ...unknown.map(([nodeKey, { key }]) => unknownKey(key, mounted, findParent(nodeKey, mounted))),
       ...storage.flatMap(shareProblems),
       ...storage.flatMap((one) => dumpProblems(one, storage, services, project)),
     ],
@@ -91,9 +108,28 @@ function ofPath(mount: Mount, service: ServiceModel, { directory }: ComposeSpec)
   return { key: `.${source.slice(directory.length)}`, nodeKey: source, source, use };
 }
 
+/** A key that names no known variable is taken literally, because a path may contain a dollar sign. */
+function withVariables(key: string, lookUp: VariableLookup): string {
+  const { text, missing } = interpolate(key, lookUp);
+  return missing.length === 0 ? text : key;
+}
+
+/** Returns the innermost storage of which a key names a subdirectory. */
+function findParent(nodeKey: string, mounted: readonly StackStorage[]): StackStorage | undefined {
+  const parents = mounted.filter((parent) => nodeKey.startsWith(`${parent.nodeKey}/`));
+  return parents.toSorted((a, b) => b.nodeKey.length - a.nodeKey.length)[0];
+}
+
+function isSavedAsFiles({ use, dump }: StackStorage): boolean {
+  return (use === "covered" || use === "possible") && dump === undefined;
+}
+
 function nodeKeyOf(key: string, { directory }: ComposeSpec, project: Project): string {
   if (TARGET_KEY.test(key)) return key;
-  if (!/^[./]/.test(key)) return engineName(project, "volumes", key);
+  if (!/^[./]/.test(key)) {
+    const [volume = "", ...below] = key.split("/").filter((part) => part !== "" && part !== ".");
+    return [engineName(project, "volumes", volume), ...below].join("/");
+  }
   const parts: string[] = [];
   for (const part of `${key.startsWith("/") ? "" : directory}/${key}`.split("/"))
     if (part === "..") parts.pop();
@@ -101,7 +137,13 @@ function nodeKeyOf(key: string, { directory }: ComposeSpec, project: Project): s
   return `/${parts.join("/")}`;
 }
 
-function unknownKey(key: string, storage: readonly StackStorage[]): ResourceProblem {
+function unknownKey(key: string, storage: readonly StackStorage[], parent: StackStorage | undefined): ResourceProblem {
+  if (parent !== undefined) {
+    const rule =
+      "A subdirectory can only be disposable or external, in storage whose files are backed up. Write its path without patterns.";
+    return resourceError("invalid-value", "data", `${key} is only a part of ${parent.key}`, rule);
+  }
+
   const known = storage.length === 0 ? "" : `It has ${storage.map((one) => one.key).join(", ")}. `;
   const hint = `${known}Write SERVICE:/TARGET for an image's volume.`;
   return resourceError("invalid-value", "data", `no service of the stack writes to ${key}`, hint);

@@ -82,7 +82,7 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
     ? project
     : { ...project, value: firstReading(roots, files, lookUpIn(spec, variables)) };
   const { services, objects, problems } = chooseReading(spec, project, first, loader);
-  const { storage, problems: unfitData } = readStackStorage(spec, services, project);
+  const { storage, problems: unfitData } = readStackStorage(spec, services, project, lookUpIn(spec, variables));
   const closing = spec.rollback_data || storage.some(({ dump }) => dump) ? readClosing(services, project) : undefined;
   const unreturnable = closing ? rollbackDataProblems(spec, services, storage, closing) : [];
   const all = [

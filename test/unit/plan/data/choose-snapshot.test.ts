@@ -1,6 +1,11 @@
 import { expect, it } from "vitest";
 import { parseSnapshotList } from "../../../../src/model/data/snapshot.ts";
-import { chooseSnapshot, parseSnapshotChoice } from "../../../../src/plan/data/choose-snapshot.ts";
+import {
+  chooseSnapshot,
+  dayResembling,
+  isFutureTime,
+  parseSnapshotChoice,
+} from "../../../../src/plan/data/choose-snapshot.ts";
 
 const line = (digit: string, place: number, state: string, day: number): string =>
   `snapshot ${digit.repeat(64)} ${place}-00000000 1 ${state} ${Date.UTC(2026, 11, day, 2, 30) / 1000} 1`;
@@ -24,6 +29,11 @@ it.each([
   ["2026-12-10 02:30 UTC", "c"],
   ["2026-12-10T02:29Z", "f"],
   ["2026-12-10T03:00+01:00", "f"],
+  ["2026-12-10T02:30:00.000Z", "c"],
+  ["2026-12-10T02:29:59.999999999Z", "f"],
+  ["2026-12-10 02:30:00 +0000", "c"],
+  ["2026-12-10T07:59:00+0530", "f"],
+  ["2026-12-09 21:30:00,5-05", "c"],
   ["2026-12-07", undefined],
   ["aaaaaaaa", undefined],
   ["bbbbbbbb", "b"],
@@ -34,6 +44,26 @@ it.each([
 
 it.each(["", "newest", "abc", "2026-02-30", "2026-12-10T25:00", "12/10/2026"])("%j names no snapshot", (text) => {
   expect(parseSnapshotChoice(text)).toBeNull();
+});
+
+it.each([
+  ["2027-12-30", true],
+  ["2027-01-01 13:00", true],
+  ["2027-01-01 13:00+01:00", false],
+  ["2027-01-01T12:02Z", false],
+  ["2027-01-01", false],
+  ["latest", false],
+])("at noon on 2027-01-01, %s is in the future: %s", (text, expected) => {
+  expect(isFutureTime(text, new Date("2027-01-01T12:00Z"))).toBe(expected);
+});
+
+it("only an id that reads as a date resembles a day", () => {
+  expect(["20270101", "20271301", "2027010a", "2027-01-01"].map(dayResembling)).toEqual([
+    "2027-01-01",
+    null,
+    null,
+    null,
+  ]);
 });
 
 it("an answer without its first line is no empty repository", () => {

@@ -50,12 +50,34 @@ it("a plan says what a backup covers, what it leaves out, and when it ends", () 
   expect(decide({ backup: BACKUP }, {})).toEqual(["not-backed-up: its backups end; the snapshots stay"]);
 });
 
+it("data names paths with the Compose file's variables, and leaves out subdirectories", () => {
+  const media = `\${MEDIA}/x`;
+  const volumes = ["data:/data", `${media}:/media`];
+  const env = { MEDIA: "/mnt/media" };
+  const data = { [media]: "include", "$MEDIA/x/thumbs": "external", "data/cache/": "disposable" };
+  expect(decide({ volumes, stack: { env } }, { volumes, backup: BACKUP, stack: { env, data } })).toEqual([
+    "backed-up: data, /mnt/media/x; each backup stalls db for a moment",
+    "not-backed-up: $MEDIA/x/thumbs, data/cache/, as data declares",
+  ]);
+});
+
+it("exclude is not taken for a misspelling of include", () => {
+  const [{ hint }] = load({ stack: { data: { data: "exclude" } } }).diagnostics;
+  expect(hint).toContain("disposable");
+  expect(load({ stack: { data: { data: "inclde" } } }).diagnostics[0].hint).toBe("Did you mean include?");
+});
+
 it("a plan names what a new machine lacks in a fleet without a backup", () => {
   expect(decide({}, {}, ["n1"])).toEqual([expect.stringContaining("starts with empty data")]);
 });
 
 it.each([
   [{ stack: { data: { typo: "disposable" } } }, "no service of the stack writes to typo"],
+  [{ stack: { data: { "$UNSET/x": "include" } } }, "no service of the stack writes to $UNSET/x"],
+  [{ stack: { data: { "data/photos": "include" } } }, "data/photos is only a part of data"],
+  [{ stack: { data: { "data/*.log": "disposable" } } }, "is only a part of data"],
+  [{ stack: { data: { "data/../next": "disposable" } } }, "is only a part of data"],
+  [{ stack: { data: { data: "external", "data/cache": "disposable" } } }, "is only a part of data"],
   [{ volumes: ["/:/host"], stack: { data: { "/": "include" } } }, "a restore would replace the system"],
   [{ stack: { data_check: { web: "true" } } }, "no running service web"],
   [{ backup: { ...BACKUP, password: undefined } }, "a backup needs a password"],
