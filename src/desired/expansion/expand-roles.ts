@@ -8,6 +8,7 @@ import type { AmbiguousVariableUse, RoleRendering } from "../desired-state.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import { fileKind, ROSTER_KINDS } from "../layout.ts";
 import { placeImpliedDirectories } from "../roles/complete-composites.ts";
+import { preserveMountedAttributes } from "../roles/mounted-attributes.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import { unknownSelectors } from "../rules/known-names.ts";
 import { nodesByRole } from "../rules/rule.ts";
@@ -177,7 +178,7 @@ function expandResources(
       return { resources: [], diagnostics: [...diagnostics, ...template.tooManyResources(OWNED_LIMIT).diagnostics] };
     aliases.set(alias, [...(aliases.get(alias) ?? []), ...expanded.map(({ declared }) => declared.spec.id)]);
   }
-  return { resources: placeImpliedDirectories(resources), diagnostics };
+  return { resources: preserveMountedAttributes(placeImpliedDirectories(resources)), diagnostics };
 }
 
 function expandHealth(

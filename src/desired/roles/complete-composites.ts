@@ -3,12 +3,14 @@ import { isWithin } from "../../kit/paths.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import type { FileAttribute } from "../../resources/paths/preserved-attributes.ts";
 import { roleFilesDirectory } from "../layout.ts";
 
 interface Part {
   /** The entry of the manifest from which the resource was expanded. */
   readonly index: number;
   readonly declared: DeclaredResource;
+  readonly unstated?: readonly FileAttribute[] | undefined;
 }
 
 export function needsCompletion({ declared }: Part): boolean {

@@ -3,10 +3,11 @@ import { stableJson } from "../../kit/stable-json.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { partAttributesOf } from "../../resources/paths/part-attributes.ts";
+import { withWrittenPreserve } from "../../resources/paths/preserved-attributes.ts";
 
 /** Returns a resource's declaration in the form that is hashed into digests. */
 export function specForDigest(whole: ResourceSpec): Readonly<Record<string, unknown>> {
-  const { derived: _derived, ...spec } = whole;
+  const { derived: _derived, ...spec } = withWrittenPreserve(whole);
   const { alwaysHashed = [], schema } = resourceType(spec.type);
   const fields = omitDefaultsForDigest(alwaysHashed, schema, spec);
   return partAttributesOf(whole)?.isBitTracked ? { ...fields, executable: true } : fields;

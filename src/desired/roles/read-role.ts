@@ -2,6 +2,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { DeclaredResource, ResourceType } from "../../resources/contract.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
+import type { FileAttribute } from "../../resources/paths/preserved-attributes.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { mapValues } from "../../templates/jinja/value.ts";
 import { fileDigest, tracksExecutableBits } from "../executable-bits.ts";
@@ -18,6 +19,7 @@ import type { YamlValue } from "../yaml/values.ts";
 import { ansibleTypeHint, withAnsibleHint } from "./ansible-hints.ts";
 import { completeComposites, placeImpliedDirectories } from "./complete-composites.ts";
 import { expandComposites } from "./expand-composites.ts";
+import { preserveMountedAttributes, unstatedAttributes } from "./mounted-attributes.ts";
 import { packResource } from "./pack-resource.ts";
 import { typedKeysOf, untypedKeyProblems } from "./typed-keys.ts";
 
@@ -43,6 +45,8 @@ export interface IndexedResource {
   /** The resource's index in the manifest's `resources` list. */
   readonly index: number;
   readonly declared: DeclaredResource;
+  /** For a file or directory, the attributes that its entry leaves to their defaults. */
+  readonly unstated?: readonly FileAttribute[] | undefined;
 }
 
 const TYPES = new Map<string, ResourceType>(
@@ -51,7 +55,8 @@ const TYPES = new Map<string, ResourceType>(
 
 /** A role manifest without the content of its files. It is plain JSON and depends only on the manifest's text. */
 export interface RoleManifest extends Omit<RoleFile, "resources"> {
-  readonly resources: readonly (Pick<IndexedResource, "index"> & Pick<DeclaredResource, "spec" | "only">)[];
+  readonly resources: readonly (Pick<IndexedResource, "index" | "unstated"> &
+    Pick<DeclaredResource, "spec" | "only">)[];
 }
 
 export function readManifest(source: YamlSource): ValidationResult<RoleManifest> {
@@ -136,7 +141,10 @@ export function readResource(
   const { value: written, diagnostics } = validateAgainstSchema(type.schema, value, source, path);
   if (written === null) return { value: null, diagnostics: diagnostics.map((one) => withAnsibleHint(one, type.type)) };
   const { only, ...spec } = written as typeof written & Pick<DeclaredResource, "only">;
-  return { value: { index, spec, ...(only === undefined ? {} : { only }) }, diagnostics: [] };
+  return {
+    value: { index, spec, ...unstatedAttributes(type.type, value as object), ...(only === undefined ? {} : { only }) },
+    diagnostics: [],
+  };
 }
 
 /** Caches the roles that refer to no files, so that several desired states can share them. */
@@ -156,7 +164,7 @@ export function withShippedFiles(
   const { resources, diagnostics } = shippedResources(manifest.resources, source, role, files);
   const value = {
     ...manifest,
-    resources: placeImpliedDirectories(completeComposites(resources)),
+    resources: preserveMountedAttributes(placeImpliedDirectories(completeComposites(resources))),
     complete: manifest.complete && diagnostics.length === 0,
   };
   if (manifest.unexpanded !== undefined) {
@@ -178,11 +186,13 @@ function shippedResources(
   const expanded = expandComposites(written, role, files, ({ index }, problem) =>
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem)),
   );
-  const resources = expanded.flatMap(({ index, spec, only }): IndexedResource[] => {
+  const resources = expanded.flatMap(({ index, spec, only, unstated }): IndexedResource[] => {
     const { problem, ...shipped } = packResource(spec, role, files) ?? readResourceContent(spec, role, files);
     const bit = tracksExecutableBits(files) && shipped.content?.isExecutable ? ({ hasTrackedBit: true } as const) : {};
     if (problem === null)
-      return [{ index, declared: { role, spec, ...shipped, ...bit, ...(only === undefined ? {} : { only }) } }];
+      return [
+        { index, unstated, declared: { role, spec, ...shipped, ...bit, ...(only === undefined ? {} : { only }) } },
+      ];
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem));
     return [];
   });

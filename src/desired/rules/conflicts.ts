@@ -3,6 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { resourceType } from "../../resources/index.ts";
+import { withWrittenPreserve } from "../../resources/paths/preserved-attributes.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import type { IndexedResource, RoleFile } from "../roles/read-role.ts";
 import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";
@@ -72,7 +73,7 @@ function sameRole(first: Asset, second: Asset): Diagnostic[] {
  */
 function declaration({ declared: { spec, content } }: IndexedResource): string {
   return stableJson({
-    ...spec,
+    ...withWrittenPreserve(spec),
     id: null,
     restarts: null,
     reloads: null,

@@ -11,7 +11,7 @@ import { type FileAttribute, type PreservingSpec, preservedAttributes } from "./
  * that it is in no digest, apart from a tracked bit.
  */
 export interface PartAttributes {
-  /** The attributes that a path keeps if rollcall has not created it. */
+  /** The attributes that a path keeps if rollcall has not created it, or if a container may write to it. */
   readonly unstated: readonly FileAttribute[];
   /** Whether git stores the file as executable. */
   readonly isExecutable: boolean;
@@ -59,17 +59,21 @@ export function withPartAttributes<R extends Part>(spec: R, facts: NodeFacts): R
   if (part === null) return spec;
   const { unstated, isExecutable, isPrivate, readWith } = part;
   const model = foundBefore(readWith, facts);
-  const own = model === null ? foundBefore(spec.path, facts) : (facts.paths.get(spec.path)?.found ?? null);
-  const found = own?.type === (spec.type === "directory" ? "directory" : "file") ? own : null;
-  const source = found ?? model;
-  const modeFrom = (mode: string): string => (isExecutable ? executable(mode) : mode);
+  const present = facts.paths.get(spec.path)?.found ?? null;
+  const isSameKind = present?.type === (spec.type === "directory" ? "directory" : "file");
+  const wasTakenOver = model !== null || foundBefore(spec.path, facts) !== null;
+  const keptValue = (key: FileAttribute): string | undefined =>
+    isSameKind && (wasTakenOver || spec.preserve?.includes(key)) ? present[key] : undefined;
+
   const defaultMode = isPrivate ? masked(model?.mode ?? "0600", 0o660) : (model?.mode ?? spec.mode ?? "0644");
+  const mode = keptValue("mode") ?? defaultMode;
   const values = {
-    owner: source?.owner ?? spec.owner,
-    group: source?.group ?? spec.group,
-    mode: modeFrom(found?.mode ?? defaultMode),
+    owner: keptValue("owner") ?? model?.owner ?? spec.owner,
+    group: keptValue("group") ?? model?.group ?? spec.group,
+    mode: isExecutable ? executable(mode) : mode,
   };
-  const kept = found === null ? [] : unstated.filter((key) => values[key] === found[key]);
+
+  const kept = unstated.filter((key) => keptValue(key) !== undefined && values[key] === keptValue(key));
   return {
     ...spec,
     ...Object.fromEntries(unstated.map((key) => [key, values[key]])),

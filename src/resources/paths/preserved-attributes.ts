@@ -1,9 +1,9 @@
 import * as z from "zod";
 import type { PathFact } from "../../model/node/node-facts.ts";
-import type { ResourceFinding, ResourceProblem } from "../contract.ts";
+import type { ResourceFinding, ResourceProblem, ResourceSpec } from "../contract.ts";
 import { resourceError } from "./path-problems.ts";
 
-const ATTRIBUTES = ["owner", "group", "mode"] as const;
+export const ATTRIBUTES = ["owner", "group", "mode"] as const;
 
 export type FileAttribute = (typeof ATTRIBUTES)[number];
 
@@ -24,6 +24,22 @@ export const preserveSchema = z
 /** Returns the attributes that a resource of any type preserves. */
 export function preservedAttributes(spec: object): readonly FileAttribute[] {
   return (spec as PreservingSpec).preserve ?? [];
+}
+
+/** Adds to what a declaration preserves. {@link withWrittenPreserve} undoes that. */
+export function withImpliedPreserve(
+  spec: ResourceSpec,
+  implied: readonly FileAttribute[],
+): ResourceSpec & PreservingSpec {
+  const written = preservedAttributes(spec);
+  const preserve = ATTRIBUTES.filter((key) => written.includes(key) || implied.includes(key));
+  return { ...spec, preserve, derived: { ...(spec.derived as object), writtenSpec: spec } };
+}
+
+/** Returns a declaration as its role has written it, which is what digests and conflicts are about. */
+export function withWrittenPreserve(spec: ResourceSpec): ResourceSpec & PreservingSpec {
+  const { writtenSpec } = (spec.derived ?? {}) as { readonly writtenSpec?: ResourceSpec & PreservingSpec };
+  return writtenSpec === undefined ? spec : { ...spec, preserve: writtenSpec.preserve, derived: writtenSpec.derived };
 }
 
 /** Returns the declaration without the attributes that only apply to a new path. */
