@@ -17,7 +17,7 @@ import {
 } from "./planned-item.ts";
 
 const LEFT = "left so by the last change, which did not succeed";
-const NOT_APPLIED = "differs on the node, where the role has not been applied yet";
+const NOT_APPLIED = "differs on the node, where it has not been applied yet";
 
 /** What is recorded of a role on a node. */
 interface RecordedRole {
