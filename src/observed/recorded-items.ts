@@ -122,6 +122,7 @@ const NEWLY_DETECTED: ReadonlySet<unknown> = new Set([
   "oneshot-stopped",
   "init-script",
   "ignore-rules",
+  "container-network",
 ]);
 
 /**

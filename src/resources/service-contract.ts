@@ -85,6 +85,8 @@ export interface ServiceState {
   readonly exit?: string | undefined;
   /** The names of the parts that are down or keep crashing, for a service whose parts fail independently. */
   readonly failingParts?: readonly string[];
+  /** The parts that have lost the network that they share. */
+  readonly cutOffParts?: readonly string[];
   /** The last lines that it and its parts logged, if they failed. Secrets in them are not masked yet. */
   readonly log: readonly string[];
   /** What to declare so that it starts at boot, or null if it does. */

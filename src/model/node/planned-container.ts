@@ -78,9 +78,15 @@ export function containerCommands(
   });
 }
 
-/** Says which external networks a change creates, or returns null. A plan cannot know whether someone else has. */
-export function networkNote({ params: { networks } }: Pick<Change, "params">): string | null {
-  return Array.isArray(networks) ? `creates the network ${networks.join(" and ")} if it is missing` : null;
+/**
+ * Says which external networks a change creates, and which services it interrupts through a shared one, or returns null.
+ * A plan cannot know whether someone else has created a network.
+ */
+export function networkNote({ params: { networks, followers } }: Pick<Change, "params">): string | null {
+  const notes: string[] = [];
+  if (Array.isArray(networks)) notes.push(`creates the network ${networks.join(" and ")} if it is missing`);
+  if (Array.isArray(followers)) notes.push(`interrupts ${followers.join(" and ")}, which must join its network again`);
+  return notes.length === 0 ? null : notes.join("; ");
 }
 
 /** Returns the warning about what a change or its rollback does to a service that holds data, or null. */

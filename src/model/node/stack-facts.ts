@@ -100,6 +100,8 @@ export interface ContainerFact {
   readonly imageId: string;
   /** Whether it has the recorded configuration. The node compares that, because Compose's hash covers secrets. */
   readonly hasRecordedConfiguration: boolean;
+  /** Whether the container whose network it has joined is gone, or runs without it. */
+  readonly isCutOff?: boolean;
   readonly writableMounts: readonly MountFact[];
   readonly ports: readonly PublishedPort[];
   /** Whether it was restarted while it was watched. */

@@ -42,7 +42,8 @@ export function faultsOf(entry: DriftEntry, facts: NodeFacts): readonly string[]
   if (severity === "warn" && !reasons.includes(WITHHELD)) return [];
   // A service that has stayed up while it was watched has recovered, however often it was restarted before.
   const isWorking = isInCrashLoop(entry) || reasons.every((reason) => HARMLESS_REASONS.has(reason));
-  return service !== null && isWorking ? [] : [faultKey(entry, DIFFERS)];
+  const differences = service !== null && isWorking ? [] : [faultKey(entry, DIFFERS)];
+  return [...differences, ...cutOffsOf(entry, facts)];
 }
 
 /** Parcels have a stricter rule: a service in a crash loop counts until it is stable, even if it runs at the moment. */
@@ -97,7 +98,13 @@ export function haltedPartsOf(
 
 function outagesOf(entry: DriftEntry, facts: NodeFacts): readonly string[] {
   const parts = declaredService(entry.resource.spec)?.state(facts)?.failingParts ?? [];
-  return (parts.length === 0 ? [""] : parts).map((part) => faultKey(entry, `down ${part}`));
+  const outages = (parts.length === 0 ? [""] : parts).map((part) => faultKey(entry, `down ${part}`));
+  return [...outages, ...cutOffsOf(entry, facts)];
+}
+
+function cutOffsOf(entry: DriftEntry, facts: NodeFacts): readonly string[] {
+  const parts = declaredService(entry.resource.spec)?.state(facts)?.cutOffParts ?? [];
+  return parts.map((part) => faultKey(entry, `down ${part}`));
 }
 
 function faultKey({ role, resource }: DriftEntry, fault: string): string {

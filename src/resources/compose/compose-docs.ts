@@ -84,6 +84,11 @@ export const COMPOSE_DOCS: ResourceDocs = {
       means: "the service whose network or other namespace it shares has started again without it",
     },
     {
+      codes: ["container-network"],
+      severity: "drift",
+      means: "the service that is cut off has `network_mode: container:NAME`; a commit or `apply` joins it again",
+    },
+    {
       codes: ["restart-due"],
       severity: "drift",
       means: "a file that it mounts has changed, or a resource that lists it under `restarts`",

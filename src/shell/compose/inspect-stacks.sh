@@ -5,10 +5,11 @@ rc_st_template='{{$l := .Config.Labels}}{{$hash := index $l "com.docker.compose.
 container {{printf "%.12s" .ID}} {{urlquery (or (index $l "com.docker.compose.project") "-")}} {{urlquery (or (index $l "com.docker.compose.service") "-")}}
 {{- " "}}{{.State.Status}} {{with .State.Health}}{{or .Status "-"}}{{else}}-{{end}} {{.RestartCount}} {{.State.ExitCode}} {{json .State.StartedAt}} {{.Image}}
 {{- " "}}{{urlquery (or (index $l "com.docker.compose.project.working_dir") "-")}} {{urlquery $hash}}/{{.HostConfig.RestartPolicy.Name}}/{{.HostConfig.Memory}}
-{{- range .Mounts}}{{if .RW}} {{urlquery (or .Name .Source "-")}}:{{urlquery .Destination}}{{end}}{{end}} @{{urlquery (json .HostConfig.PortBindings)}}{{end}}'
+{{- range .Mounts}}{{if .RW}} {{urlquery (or .Name .Source "-")}}:{{urlquery .Destination}}{{end}}{{end}} @{{urlquery (json .HostConfig.PortBindings)}}
+{{- if eq (printf "%.10s" .HostConfig.NetworkMode) "container:"}} follower{{end}}{{end}}'
 
 # [STACK]: prints one line for each container of a Compose project, or of all projects:
-# container ID STACK SERVICE STATUS HEALTH RESTARTS EXIT STARTED IMAGE DIRECTORY CONFIGURATION SOURCE:TARGET... @PORTS
+# container ID STACK SERVICE STATUS HEALTH RESTARTS EXIT STARTED IMAGE DIRECTORY CONFIGURATION SOURCE:TARGET... @PORTS [follower]
 rc_st_inspect() {
   local filter="label=com.docker.compose.project${1:+=$1}" ids lines
   ids=$(rc_ct ps -aq --filter "$filter") || return 1

@@ -11,6 +11,14 @@ rc_st_read() {
   [ ! -e /snap/bin/docker ] || echo snap
   rc_st_print_logs "$@"
   [ -z "$rc_st_found" ] || rc_st_print_servers
+  case $rc_st_found in *' follower'*) rc_st_print_cut_off ;; esac
+}
+
+rc_st_print_cut_off() {
+  local id
+  printf '%s\n' "$rc_st_found" | rc_st_list_followers | while read -r id _; do
+    if rc_st_has_outlived_owner "$id"; then echo "cut-off $id"; fi
+  done
 }
 
 rc_st_print_servers() {

@@ -23,7 +23,16 @@ import prepareStackScript from "./release/prepare-stack.sh";
 import removeStackScript from "./release/remove-stack.sh";
 import stackImagesScript from "./release/stack-images.sh";
 import { checkRestarts, MOVE_FUNCTIONS, startServices } from "./release/start-services.ts";
-import { COMPOSE, graceOf, grantLines, inTurn, open, RELOAD_FUNCTIONS, STORAGE } from "./stack-script.ts";
+import {
+  COMPOSE,
+  graceOf,
+  grantLines,
+  inTurn,
+  open,
+  REJOIN_FUNCTIONS,
+  RELOAD_FUNCTIONS,
+  STORAGE,
+} from "./stack-script.ts";
 
 /** It never fails, because the files on the node may be broken, and the change may be what repairs them. */
 export const noteHashes = defineOperation<StackHashes>("note-stack-hashes", {
@@ -150,9 +159,17 @@ export const restartStack = defineOperation<StackRestart>("restart-stack", {
               `rc_sw_uncover ${quote(one.name)}`,
             ],
       ),
+      "rc_st_rejoin_followers",
     ]);
   },
-  functions: [...COMPOSE, ...STORAGE, ...START_FIRST_FUNCTIONS, ...MOVE_FUNCTIONS, ...RELOAD_FUNCTIONS],
+  functions: [
+    ...COMPOSE,
+    ...STORAGE,
+    ...REJOIN_FUNCTIONS,
+    ...START_FIRST_FUNCTIONS,
+    ...MOVE_FUNCTIONS,
+    ...RELOAD_FUNCTIONS,
+  ],
   simulate: simulated.simulateStackRestart,
   inverse: () => "restarts a stack",
   runsProgram: true,

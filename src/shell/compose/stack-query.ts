@@ -28,12 +28,14 @@ import shippedFile from "./project/shipped-file.sh";
 import readStacks from "./read-stacks.sh";
 import networks from "./release/networks.sh";
 import watchStacks from "./release/watch-stacks.sh";
+import sharedNetworks from "./shared-networks.sh";
 
 export const STACK_INSPECTION = `${DOCKER_FUNCTIONS}
 rc_st_grace=${START_GRACE_SECONDS}
 ${EXCERPT_FUNCTION}
 ${EXIT_FUNCTIONS}
 ${inspectStacks}
+${sharedNetworks}
 ${askCompose}`;
 
 type StackQueries = Pick<NodeQueries, "stacks" | "stackFiles" | "stackStorage" | "stackLists" | "stackNetworks">;
@@ -91,8 +93,10 @@ export function parseStacks(section: string): StackFacts {
   );
   const listed = lines.filter((line) => line.startsWith("container "));
   const [exits, servers] = [parseExitVerdicts(lines), parseServers(lines)];
+  const cutOff = new Set(lines.filter((line) => line.startsWith("cut-off ")));
   const containers = listed
     .flatMap((line) => parseContainer(line, Number(now) * 1000, logs) ?? [])
+    .map((container) => (cutOff.has(`cut-off ${container.id}`) ? { ...container, isCutOff: true } : container))
     .map((one) => withLastExit(one, exits.get(one.id)))
     .map((one) => (one.status === "running" ? { ...one, server: servers.get(one.id) ?? null } : one));
   if (containers.length < listed.length) return { engine: "unreachable", containers: [], records, storage: new Map() };
@@ -162,7 +166,7 @@ function parseContainer(line: string, nowMs: number, logs: ReadonlyMap<string, s
     imageId,
     hasRecordedConfiguration: configuration === "same",
     writableMounts: words
-      .filter((word) => !word.startsWith("@"))
+      .filter((word) => !word.startsWith("@") && word !== "follower")
       .map((mount) => {
         const [source = "", target = ""] = mount.split(":");
         return { source: decoded(source), target: decoded(target) };

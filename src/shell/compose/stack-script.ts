@@ -9,6 +9,7 @@ import checkRecreationScript from "./proxy/check-recreation.sh";
 import reloadServiceScript from "./proxy/reload-service.sh";
 import restartValidationScript from "./proxy/restart-validation.sh";
 import lostNetworksScript from "./release/lost-networks.sh";
+import rejoinNetworksScript from "./release/rejoin-networks.sh";
 import runComposeScript from "./run-compose.sh";
 import { STACK_INSPECTION } from "./stack-query.ts";
 
@@ -20,6 +21,7 @@ export const COMPOSE = [
 ];
 export const RELOAD_FUNCTIONS = [SERVER_FUNCTIONS, restartValidationScript, reloadServiceScript, checkRecreationScript];
 export const STORAGE = [readStorageScript, keepStorageScript];
+export const REJOIN_FUNCTIONS = [rejoinNetworksScript];
 
 export function inTurn(commands: readonly string[]): string {
   return commands.join(" &&\n");

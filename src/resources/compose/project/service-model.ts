@@ -104,6 +104,7 @@ export function modelOfService(
     dependsOn: [...awaited.flatMap(([other, { required = "true" }]) => (isTrue(required) ? other : [])), ...sharesWith],
     sharesWith,
     joins,
+    networkOwner: /^container:(.*)/.exec(asText(service.network_mode))?.[1] ?? null,
     restartsWith: awaited.flatMap(([other, { restart }]) => (isTrue(restart) ? other : [])),
     ports: publishedPorts(service),
     targets: [

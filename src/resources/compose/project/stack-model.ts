@@ -76,6 +76,8 @@ export interface ServiceModel extends ServiceDigest {
   readonly sharesWith: readonly string[];
   /** Those of them whose namespaces it uses. It is cut off when one of them starts again. */
   readonly joins: readonly string[];
+  /** The name in `network_mode: container:NAME`, which may belong to another stack. */
+  readonly networkOwner: string | null;
   /** The services after whose change it restarts, because its `depends_on` says so. */
   readonly restartsWith: readonly string[];
   readonly ports: readonly PublishedPort[];

@@ -26,6 +26,7 @@ import { withReloadCommands } from "../proxy/reloads.ts";
 import { withReloads, withStartFirst } from "../proxy/start-first.ts";
 import { describeDifferingNetwork, missingNetworks } from "./ensured-networks.ts";
 import { isListDue } from "./former-files.ts";
+import { networkFollowers } from "./network-followers.ts";
 import { isCreating, planContainers, planRepairsInPlace } from "./service-changes.ts";
 import {
   existsOnNode,
@@ -151,14 +152,16 @@ function changeFinding(
   if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
   const reasons = containers.length === 0 ? [isPending ? "restart-due" : "unverified"] : containers.flatMap(reasonsOf);
   const because = [...new Set([...restarts.values()].flatMap((one) => one.because))];
+  const followers = networkFollowers(spec, containers, surroundingsOf(facts, context).resources);
   const absent = secretRefsOfStack(spec).filter((reference) => resource.secrets?.valueOf(reference) === null);
   return driftFinding(
     existsOnNode(stack) ? "start" : "install",
-    [...new Set([...reasons, ...formerBuildReasons(spec, stack)])],
+    [...new Set([...reasons, ...formerBuildReasons(spec, stack), ...namedOwnerReasons(spec, containers)])],
     {
       service: spec.name,
       ...containerParams(spec, containers, facts),
       ...params,
+      followers: followers.length === 0 ? undefined : followers,
       because: because.length === 0 ? undefined : because,
       awaits_engine: mayChangeEngine(context) || undefined,
       needs_repair: (reasons.includes("secret-rotated") && planRepairsInPlace(spec, stack).length > 0) || undefined,
@@ -214,6 +217,15 @@ function formerBuildReasons(spec: ComposeSpec, { record }: StackOnNode): readonl
     ({ name, build }) => build?.formerImage != null && record?.services.get(name)?.image === build.formerImage,
   );
   return isFormer ? ["ignore-rules"] : [];
+}
+
+/** Version 0.7.0 did not notice these containers, so this reason keeps an upgrade of rollcall from recreating them. */
+function namedOwnerReasons(spec: ComposeSpec, planned: readonly PlannedContainer[]): readonly string[] {
+  const cutOff = planned.filter(({ reason }) => reason === "cut-off").map(({ service }) => service);
+  const isAffected = modelOf(spec).services.some(
+    ({ name, networkOwner }) => networkOwner !== null && cutOff.includes(name),
+  );
+  return isAffected ? ["container-network"] : [];
 }
 
 /** Adds the Dockerfile to the plan of the service that builds a new image. */

@@ -230,10 +230,12 @@ function repair(
 }
 
 /** A container keeps the namespace that it joined at its start, which is dead once its owner has started again. */
-function rejoin({ name, joins, isJob }: ServiceModel, stack: StackOnNode): Change | null {
+function rejoin({ name, joins, networkOwner, isJob }: ServiceModel, stack: StackOnNode): Change | null {
   const running = stack.containers.filter(({ status }) => status === "running");
   const owners = running.filter((one) => joins.includes(one.service) && !isContainerCrashLooping(one, stack));
-  const isCutOff = running.some((one) => one.service === name && owners.some(({ ageMs }) => ageMs < one.ageMs));
+  const own = running.filter(({ service }) => service === name);
+  const hasYoungerOwner = own.some((container) => owners.some(({ ageMs }) => ageMs < container.ageMs));
+  const isCutOff = hasYoungerOwner || (networkOwner !== null && own.some((container) => container.isCutOff));
   return isCutOff && !isJob ? { action: "recreate", reason: "cut-off" } : null;
 }
 

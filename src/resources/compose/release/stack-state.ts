@@ -106,6 +106,7 @@ export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | 
   );
   return {
     failingParts: expected.filter((name) => !hasContainer(name) || failing.some(({ service }) => service === name)),
+    cutOffParts: containers.filter(({ isCutOff }) => isCutOff).map(({ service }) => service),
     isUp: containers.length > 0 && expected.every(hasContainer) && !containers.some(isStopped),
     isInactive: facts.stacks.engine !== "unreachable" && all.every(isStopped),
     isCrashLooping: looping !== undefined,

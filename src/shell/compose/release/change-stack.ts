@@ -14,7 +14,17 @@ import listHiddenScript from "../data/list-hidden.sh";
 import checkGrantsScript from "../project/check-grants.sh";
 import checkStartFirstScript from "../proxy/check-start-first.sh";
 import { checkReloads, cover, START_FIRST_FUNCTIONS } from "../proxy/start-first.ts";
-import { COMPOSE, graceOf, grantLines, inTurn, open, RELOAD_FUNCTIONS, STORAGE, yesOrNo } from "../stack-script.ts";
+import {
+  COMPOSE,
+  graceOf,
+  grantLines,
+  inTurn,
+  open,
+  REJOIN_FUNCTIONS,
+  RELOAD_FUNCTIONS,
+  STORAGE,
+  yesOrNo,
+} from "../stack-script.ts";
 import changeStackScript from "./change-stack.sh";
 import noteHashesScript from "./note-hashes.sh";
 import { rollbackOfChange } from "./restore-stack.ts";
@@ -23,6 +33,7 @@ import { checkRestarts, MOVE_FUNCTIONS, startServices } from "./start-services.t
 export const CHANGE_FUNCTIONS: readonly string[] = [
   ...COMPOSE,
   ...STORAGE,
+  ...REJOIN_FUNCTIONS,
   ...START_FIRST_FUNCTIONS,
   ...MOVE_FUNCTIONS,
   checkGrantsScript,
@@ -68,6 +79,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
       ...(data === undefined
         ? []
         : [`rm -f -- ${renderDataFile(dataName, "accepted")}`, "rc_st_remove_closed_networks"]),
+      "rc_st_rejoin_followers",
     ]);
   },
   functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],

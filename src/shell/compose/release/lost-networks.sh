@@ -1,5 +1,5 @@
 # A prune removes the networks of stopped containers. These remember a network by its id, and so cannot start in the one
-# that has replaced it.
+# that has replaced it. The same holds for another container whose network they have joined.
 
 # SERVICE...: creates those again that have such a container, from the image that it has. It fails if there is none.
 rc_st_recreate_stranded() {
@@ -9,7 +9,7 @@ rc_st_recreate_stranded() {
 $(rc_st_containers "$service" | rc_st_containers_awk 'status == "exited" || status == "created" { print id, image; exit }')
 RC_ALL
     [ -n "$id" ] || continue
-    rc_st_has_lost_network "$id" || continue
+    rc_st_has_lost_network "$id" || rc_st_has_lost_owner "$id" || continue
     image=$(rc_st_service_awk "$service" '{ print image }')
     rc_st_point_tag "$image" "$image_id" || continue
     rc_st_create --force-recreate "$service" || return

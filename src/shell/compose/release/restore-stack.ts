@@ -6,7 +6,7 @@ import { defineOperation, type OperationRollback, restoreFile } from "../../oper
 import { quote, quoteWords } from "../../text.ts";
 import closedReleaseScript from "../data/closed-release.sh";
 import { cover, reloadCallers, reloadRestoredCallers, START_FIRST_FUNCTIONS } from "../proxy/start-first.ts";
-import { COMPOSE, inTurn, open, RELOAD_FUNCTIONS, STORAGE, yesOrNo } from "../stack-script.ts";
+import { COMPOSE, inTurn, open, REJOIN_FUNCTIONS, RELOAD_FUNCTIONS, STORAGE, yesOrNo } from "../stack-script.ts";
 import removeStackScript from "./remove-stack.sh";
 import restoreStackScript from "./restore-stack.sh";
 
@@ -61,12 +61,14 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
       ...(covered.length === 0 ? [] : [`rc_sw_uncover_ready ${quoteWords(...covered)}`, "exec 5>&-"]),
       ...reloadRestoredCallers(services),
       ...(wasAdopted ? ['rm -f -- "$rc_st_record"'] : []),
+      "rc_st_rejoin_followers",
       "rc_st_report_failure",
     ]);
   },
   functions: [
     ...COMPOSE,
     ...STORAGE,
+    ...REJOIN_FUNCTIONS,
     ...START_FIRST_FUNCTIONS,
     ...RELOAD_FUNCTIONS,
     BACKUP_STEPS,
