@@ -1,7 +1,10 @@
 // Measures backups and restores of a shop with five stores, against restic by hand, and what a stall costs its clients.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { copyFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { fileURLToPath } from "node:url";
+import { expect, onTestFinished, test } from "vitest";
 import { sh } from "../slow/compose/support/docker-node.ts";
 import { installCondaPackages } from "../slow/conda-packages.ts";
 import { DataFleet, SCRIPT, shopRole, shopStack } from "../slow/data/support/data-fleet.ts";
@@ -103,8 +106,8 @@ test("backups, restores and stalls", { timeout: BENCH_TIMEOUT_MS }, async () => 
   }
 });
 
-/** Returns the longest time in seconds between two acknowledged orders while a release runs. */
-async function outageOf(orders: Orders, code: number): Promise<number> {
+/** Returns the longest time in seconds between two acknowledged orders while a command runs. */
+async function outageOf(orders: Orders, code: number, words = ["reconcile"]): Promise<number> {
   const { writer, node, data } = orders;
   let [count, last, longest] = [writer.acknowledged.length, performance.now(), 0];
   const watch = setInterval(() => {
@@ -112,34 +115,66 @@ async function outageOf(orders: Orders, code: number): Promise<number> {
     longest = Math.max(longest, performance.now() - last);
     [count, last] = [writer.acknowledged.length, performance.now()];
   }, 20);
-  await writer.during([node.address], () => data.run(code, "reconcile")).finally(() => clearInterval(watch));
+  await writer.during([node.address], () => data.run(code, ...words)).finally(() => clearInterval(watch));
   return longest / 1000;
 }
 
+/** Lets the node reach its repository only with this round-trip time. */
+async function delayRepository({ vault, nodes }: DataFleet, roundTripMs: number): Promise<void> {
+  const script = fileURLToPath(new URL("delay-proxy.mjs", import.meta.url));
+  const network = `--net=${vault.root.replace(/root$/, "ns/net")}`;
+  const proxy = spawn("nsenter", [network, process.execPath, script, String(roundTripMs), "2222", "22"]);
+  onTestFinished(() => void proxy.kill());
+
+  await once(proxy.stdout, "data");
+  await sh(nodes[0], "echo 'Port 2222' >>/root/.ssh/config");
+}
+
+/** A backup reads the files of the last minute twice. */
+const ADD_UPLOADS = `cd /srv/orders/ledger
+for n in $(seq 200); do mkdir -p uploads/$n; head -c 10M /dev/urandom | split -b 104858 - uploads/$n/; done
+sleep 60`;
+
 test("releases whose data goes back", { timeout: BENCH_TIMEOUT_MS }, async () => {
   const orders = await Orders.start("bench-releases", { hasDefaultWaits: true });
-  try {
-    await sh(
-      orders.node,
-      `docker exec orders-db-1 psql -U postgres -c "create table ballast as select (select string_agg(md5(random()::text || n + m), '')
+  onTestFinished(() => orders.data.stop());
+
+  let version = 1;
+  const release =
+    (fault: string, options = {}) =>
+    async () => {
+      await orders.merge(`${++version}${fault}`, { hasDefaultWaits: true, ...options });
+      return outageOf(orders, fault === "" ? 0 : 1);
+    };
+  const command =
+    (...words: string[]) =>
+    () =>
+      outageOf(orders, 0, [...words, "--reason", "bench"]);
+  const report = async (name: string, measureOnce: () => Promise<number>) => {
+    const runs = [];
+    for (let run = 0; run < RUNS; run++) runs.push(await measureOnce());
+    console.log(`${name}: ${median(runs).toFixed(1)} s`);
+  };
+  const restore = command("restore", "role:orders", "n1", "--snapshot", "latest");
+
+  await sh(
+    orders.node,
+    `docker exec orders-db-1 psql -U postgres -c "create table ballast as select (select string_agg(md5(random()::text || n + m), '')
 from generate_series(1, 30) m) from generate_series(1, 100000) n" -c checkpoint`,
-    );
-    await orders.data.run(0, "backup", "role:orders");
-    let version = 1;
-    for (const [name, fault, options] of [
-      ["a job that crashes", "-crash", {}],
-      ["a good release", "", {}],
-      ["a good release without the key", "", { keys: "" }],
-      ["a crash at the start", "-crash", { migrates: "start" }],
-    ] as const) {
-      const runs = [];
-      for (let run = 0; run < RUNS; run++) {
-        await orders.merge(`${++version}${fault}`, { hasDefaultWaits: true, ...options });
-        runs.push(await outageOf(orders, fault === "" ? 0 : 1));
-      }
-      console.log(`${name}: ${median(runs).toFixed(1)} s`);
-    }
-  } finally {
-    await orders.data.stop();
-  }
+  );
+  await orders.data.run(0, "backup", "role:orders");
+  await report("a restart", command("restart", "role:orders"));
+  await report("a restore", restore);
+  await report("a good release without the key", release("", { keys: "" }));
+  await report("a good release", release(""));
+  await report("a crash at the start", release("-crash", { migrates: "start" }));
+  await report("a job that crashes", release("-crash"));
+
+  await sh(orders.node, ADD_UPLOADS, 600_000);
+  await orders.data.run(0, "backup", "role:orders");
+  await report("a job that crashes, beside the uploads", release("-crash"));
+
+  await delayRepository(orders.data, 30);
+  await report("a job that crashes, beside the uploads, 30 ms away", release("-crash"));
+  await report("a restore, beside the uploads, 30 ms away", restore);
 });

@@ -2,19 +2,15 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
+import { forwardLate } from "./forward-late.mjs";
 
 /** The same fleet behind loopback proxies that add this round-trip time. Unlike netem, they need no kernel module. */
 export async function withLatency(fleet, roundTripMs, directory) {
-  const forward = (from, to) => {
-    from.on("data", (chunk) => setTimeout(() => to.write(chunk), roundTripMs / 2));
-    from.on("close", () => setTimeout(() => to.end(), roundTripMs / 2));
-    from.on("error", () => to.destroy());
-  };
   const proxies = fleet.nodes.map(({ address, port }) =>
     createServer({ noDelay: true }, (client) => {
       const node = connect({ host: address, port, noDelay: true });
-      forward(client, node);
-      forward(node, client);
+      forwardLate(client, node, roundTripMs / 2);
+      forwardLate(node, client, roundTripMs / 2);
     }).listen(0, "127.0.0.1"),
   );
   await Promise.all(proxies.map((proxy) => once(proxy, "listening")));
