@@ -20,6 +20,7 @@ import type { Planner } from "../run/reconcile-request.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
 import type { RunRecorder } from "../run/run-recorder.ts";
 import { CheckCache } from "../visit/check-cache.ts";
+import type { NodeCheckResult } from "../visit/node-check.ts";
 import { Visits } from "../visit/visits.ts";
 import { refusal } from "./restore-order.ts";
 
@@ -46,6 +47,8 @@ export class RestoreRun {
   readonly #node: string;
   readonly #fleet: RestoreFleet;
   readonly #run: RunContext;
+  /** The last reading, until a visit may have changed the node. */
+  #lastRead: ObservedNode | null = null;
 
   constructor(node: string, fleet: RestoreFleet, run: RunContext) {
     const { state } = fleet;
@@ -58,17 +61,18 @@ export class RestoreRun {
   /** Reads the node, and compares it with the releases that it gets. */
   async observe(): Promise<ObservedNode> {
     const { state, secrets, recorder, commits } = this.#fleet;
-    recorder.recordCheck(await this.#check(new CheckCache(this.#checked(state, secrets))));
+    const asMain = await this.#check(new CheckCache(this.#checked(state, secrets)));
+    recorder.recordCheck(asMain.result);
+    this.#lastRead = asMain.observed;
+
     // A new node gets its stage's release only once it no longer waits for data.
     const observedState = withoutWaiting(recorder.observedState, this.#node);
     const plans = planFleet(state, observedState, this.#run.clock.now(), this.#options(new Set())).units;
     const deployed = await loadDeployedFleet(state, plans, new Set([this.#node]), commits);
     const values = await withDeployedSecrets(secrets, deployed.loaded, deployed.state, this.#run.secrets);
     const checks = new CheckCache(this.#checked(deployed.state, values));
-    await this.#check(checks);
-    const observation = checks.observation(this.#node);
-    if (observation?.kind !== "observed") throw new Error("a successful check has no observation");
-    return observation.observed;
+    checks.reuse(asMain.observed, this.#run);
+    return (await this.#check(checks)).observed;
   }
 
   /** Installs the roles that the machine lacks, except the `later` ones, and visits `units`, whose data has been requested. */
@@ -78,11 +82,17 @@ export class RestoreRun {
       const plan = planFleet(...input);
       return { ...plan, units: plan.units.map((one) => this.#withoutOthers(one, units)) };
     };
+
+    // A reading from before the request for data would lack that request.
+    const visits = new Visits(this.#checked(state, secrets));
+    if (units.size === 0 && this.#lastRead !== null) visits.checks.reuse(this.#lastRead, this.#run);
+    this.#lastRead = null;
+
     return reconcile(
       {
         ...this.#fleet,
         planner,
-        visits: new Visits(this.#checked(state, secrets)),
+        visits,
         options: this.#options(units, later),
         checkFirst: [this.#node],
         missingSecrets: missingSecrets(state, secrets),
@@ -156,14 +166,16 @@ export class RestoreRun {
     return { state, secrets, observedState: this.#fleet.recorder.observedState, now: this.#run.clock.now() };
   }
 
-  async #check(checks: CheckCache): Promise<ReturnType<CheckCache["latest"]>> {
+  async #check(checks: CheckCache): Promise<{ result: NodeCheckResult; observed: ObservedNode }> {
     await checks.check([this.#node], this.#run);
-    const check = checks.latest(this.#node, this.#run);
-    if (check.outcome === null) return check;
-    throw refusal(
-      check.outcome.outcome,
-      `${this.#node}: ${check.outcome.message}`,
-      "correct that, and repeat the command",
-    );
+    const result = checks.latest(this.#node, this.#run);
+    if (result.outcome !== null) {
+      const { outcome, message } = result.outcome;
+      throw refusal(outcome, `${this.#node}: ${message}`, "correct that, and repeat the command");
+    }
+
+    const observation = checks.observation(this.#node);
+    if (observation?.kind !== "observed") throw new Error("a successful check has no observation");
+    return { result, observed: observation.observed };
   }
 }

@@ -1,5 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
+import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -159,6 +160,12 @@ export class CheckCache {
   /** Keeps an observation that was made for some units as the node's latest check. */
   keep(observed: ObservedNode, run: RunContext): void {
     this.store(observed.work.node.name, this.forAllUnits(observed), run);
+  }
+
+  /** Keeps another cache's observation, if a check would ask the node the same. */
+  reuse(observed: ObservedNode, run: RunContext): void {
+    const { queries } = this.#work(observed.work.node.name, null);
+    if (stableJson(queries) === stableJson(observed.work.queries)) this.keep(observed, run);
   }
 
   /** Notes what works on a node before a visit. */

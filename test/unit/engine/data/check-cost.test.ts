@@ -15,3 +15,14 @@ it("checks a node with 20 backed-up stacks in one request", async () => {
   expect(await desk.check()).toMatchObject({ exit: 0 });
   expect(observe).toHaveBeenCalledTimes(1);
 });
+
+it("reads the stacks of a node six times in a restore", async () => {
+  const fleet = new MigratingFleet();
+  fleet.merge();
+  await fleet.desk.reconcile();
+  const observe = vi.spyOn(MemoryTransport.prototype, "observe");
+  onTestFinished(() => observe.mockRestore());
+
+  expect(await fleet.desk.restore("n1", { unit: "role:shop", snapshot: "latest" })).toMatchObject({ exit: 0 });
+  expect(observe.mock.calls.filter(([, queries]) => queries.stacks?.length > 0).length).toBe(6);
+});
