@@ -61,7 +61,7 @@ export async function selectActionNodes(
     .filter(({ name }) => names.has(name))
     .map((node) => ({
       node,
-      roles: verifiedRoles(node, deployed, observedState).filter(({ name }) => role === null || name === role),
+      roles: verifiedRoles(node, deployed, observedState, action).filter(({ name }) => role === null || name === role),
       absent: declining.has(node.name) ? "it declines the role" : whyUnavailable(node, work, fleet),
     }));
   const task = action.prepare(
@@ -92,16 +92,23 @@ function refuseLeftOut(first: ActionSelection["leftOut"][number] | undefined): A
     : { code, message: `${first.node}: ${first.reason}`, hint: [{ do: "show-node", node: first.node }] };
 }
 
-/** Returns the roles of a node whose verified version is known. */
-function verifiedRoles(node: Node, { state }: DeployedFleet, observedState: ObservedState): readonly Assignment[] {
+/** Returns the roles of a node whose verified version is known. An action that tolerates unfinished changes takes any version. */
+function verifiedRoles(
+  node: Node,
+  { state }: DeployedFleet,
+  observedState: ObservedState,
+  { needsFinishedChanges }: OperatorAction,
+): readonly Assignment[] {
   const { states, reports } = observedState;
   const machine = reports.get(node.name)?.machine_id ?? states.get(node.name)?.machine_id ?? null;
   const markers = states.get(node.name)?.markers.filter((one) => one.machine_id === machine) ?? [];
+  const verified = markers.filter(({ result, proved }) => result !== "released" && proved !== null);
+
   return assignmentsOf(node, state).filter(
     ({ unit, mode, digest }) =>
       parseUnit(unit)?.kind === "role" &&
       mode === "enforce" &&
-      markers.some((one) => one.unit === unit && one.result !== "released" && one.proved?.digest === digest),
+      verified.some((marker) => marker.unit === unit && (marker.proved?.digest === digest || !needsFinishedChanges)),
   );
 }
 

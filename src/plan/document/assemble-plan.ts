@@ -21,6 +21,7 @@ import { declarationOf } from "../../units/index.ts";
 import { actionCommand } from "../actions/action-command.ts";
 import { actionLogs, isExpired } from "../actions/action-logs.ts";
 import { dataDecisions } from "../data/data-decisions.ts";
+import { failedBackupDecisions } from "../data/failed-backups.ts";
 import { attemptedWaves, readyUnitPlans, sharedVisitKey } from "../fleet/attempts.ts";
 import { companionsOf } from "../fleet/companions.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
@@ -86,11 +87,10 @@ export function assemblePlan(source: PlanSource): PlanDocument {
       ...exclusiveRoleWarnings(shown, source),
     ],
     trust: [...source.trust],
-    decisions: planDecisions(
-      units,
-      leavingNodes(source),
-      dataDecisions(units, { ...source, replaced: replacedMachines(source.trust) }),
-    ),
+    decisions: planDecisions(units, leavingNodes(source), [
+      ...dataDecisions(units, { ...source, replaced: replacedMachines(source.trust) }),
+      ...failedBackupDecisions(units, source),
+    ]),
     ...(causes.length > 0 && units.length > 0 && { causes: [...causes] }),
     ...(unseen.length > 0 && { unseen_secrets: unseen }),
     counts: countsOf(units, state),
