@@ -60,7 +60,7 @@ it("100 nodes take five items, of which a waiting and a held change are one line
     "release=1\n",
     "one",
   ]);
-}, 120_000);
+});
 
 it("the step for one role's edit leaves another role's edit on that node, and two edits with one step name it once", async () => {
   const { team } = await appliedFleet(1);

@@ -42,7 +42,7 @@ describe("formatEnvironmentFile", () => {
     );
   });
 
-  it.each(SHELLS)("yields the original values when sourced by %s %s", { timeout: 60_000 }, (...shell) =>
+  it.each(SHELLS)("yields the original values when sourced by %s %s", (...shell) =>
     inDirectory((directory) =>
       fc.assert(
         fc.asyncProperty(fc.array(environmentValue, { minLength: 1, maxLength: 40 }), async (values) => {

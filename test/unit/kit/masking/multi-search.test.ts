@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { multiSearch } from "../../../../src/kit/masking/multi-search.ts";
+import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
 it("multiSearch covers the same characters as searching for each pattern separately", () => {
   const word = (size: number) => fc.string({ unit: fc.constantFrom("a", "b", "c"), minLength: 1, maxLength: size });
@@ -23,7 +24,12 @@ it("multiSearch covers the same characters as searching for each pattern separat
   );
 });
 
-it("multiSearch stays fast on a long text where the patterns almost match everywhere", { timeout: 10_000 }, () => {
-  const patterns = Array.from({ length: 50 }, (_, index) => `${"a".repeat(2000 + index)}b`);
-  expect(multiSearch(patterns)(`${"a".repeat(1_000_000)}b`)).toEqual([{ start: 997_951, end: 1_000_001 }]);
+it("multiSearch takes linear time on a long text where the patterns almost match everywhere", () => {
+  // The patterns grow with the text, so comparing them at each position would be quadratic.
+  expectLinearGrowth(1_000_000, (size) => {
+    const shortest = size / 500;
+    const patterns = Array.from({ length: 50 }, (_, index) => `${"a".repeat(shortest + index)}b`);
+    const text = `${"a".repeat(size)}b`;
+    return () => expect(multiSearch(patterns)(text)).toEqual([{ start: size - shortest - 49, end: size + 1 }]);
+  });
 });

@@ -117,7 +117,7 @@ function queries(count: number): number {
   return asked;
 }
 
-it("planning 10,000 nodes takes exactly ten times the state lookups of 1,000 nodes", { timeout: 60_000 }, () => {
+it("planning 10,000 nodes takes exactly ten times the state lookups of 1,000 nodes", () => {
   const thousand = queries(1000);
   expect(queries(10_000)).toBe(10 * thousand);
 });
