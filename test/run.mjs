@@ -1,25 +1,41 @@
 // Runs a tier of tests (tiers.ts), and prints a summary with the CPU time of each stage.
 //   node test/run.mjs TIER [STAGE...] [--shard=1/2] [test/PATH...]
+//   node test/run.mjs ci [--core | --part=N | --all | --changed[=REF]] [STAGE...]
 // Every stage runs even if an earlier one failed. With ROLLCALL_TEST_STRICT=1, a test that was skipped or could not run is a failure.
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
+import "./support/loader/register.mjs";
+
+// TypeScript can be imported only after the loader is registered.
+const { listTestFiles, SUITES, tierOf } = await import("./tiers.ts");
+const { readCheckout } = await import("./runner/checkout.ts");
+const { suiteOf } = await import("./runner/costs.ts");
+const { selectFiles } = await import("./runner/select-files.ts");
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const isStrict = process.env.ROLLCALL_TEST_STRICT === "1";
 /** The native compiler, which is ten times as fast. The `typescript` package is installed only for its API. */
 const TSC = "node_modules/typescript-native/bin/tsc";
-const SUITES = ["unit", "integration", "invariants", "browser", "fleet", "slow"];
-const STAGES = { quick: ["types", "unit", "integration"], ci: ["lint", ...SUITES], deep: SUITES };
+const STAGES = { quick: ["types", "unit", "integration"], ci: ["types", "lint", ...SUITES], deep: SUITES };
 const [tier, ...words] = process.argv.slice(2);
-const selection = words.filter((word) => word.startsWith("--shard=") || word.startsWith("test/"));
-const named = words.filter((word) => !selection.includes(word));
+const shard = words.filter((word) => word.startsWith("--shard="));
+const options = words.filter((word) => word.startsWith("--") && !shard.includes(word));
+const paths = words.filter((word) => word.startsWith("test/"));
+const named = words.filter((word) => !word.startsWith("--") && !paths.includes(word));
 refuseUnknown("tier", [tier], Object.keys(STAGES));
 refuseUnknown("stage", named, STAGES[tier]);
-const wanted = named.length > 0 ? named : STAGES[tier];
+if (options.length > (tier === "ci" ? 1 : 0)) refuse(`${tier} cannot run with ${options.join(" and ")}`);
+
+// Results are stored for a checkout. The deep tier stores none, because its files have more cases.
+const checkout = tier === "ci" || (tier === "quick" && existsSync(".git")) ? readCheckout(".") : undefined;
+const selection = select();
+const selected = paths.length === 0 ? selection.files : paths.flatMap(filesBelow);
+const wanted = (named.length > 0 ? named : STAGES[tier]).filter(hasWork);
+
 process.env.ROLLCALL_TEST_TIER = tier;
 const listedFiles = Number(process.env.ROLLCALL_TEST_FILES ?? (tier === "quick" ? 0 : 10));
 // Node takes 0.1 s to read a bundle of certificates at each start. Only `slow` needs one, for npm's registry.
@@ -38,6 +54,7 @@ const missing = [];
 const skips = [];
 let countedCpu = 0;
 
+if (selection.description) console.log(selection.description);
 await guard("build", "node", ["build.mjs"]);
 if (tier !== "quick") await buildAction();
 // Stages that mostly wait run beside stages that mostly compute, so that no core is idle.
@@ -46,11 +63,38 @@ await Promise.all([stage("browser", browser), longSuites()]);
 rmSync(reports, { recursive: true });
 summarise();
 
+function refuse(message) {
+  console.error(message);
+  process.exit(64);
+}
+
 function refuseUnknown(kind, names, known) {
-  for (const name of names.filter((one) => !known.includes(one))) {
-    console.error(`there is no ${kind} ${name}; choose from ${known.join(", ")}`);
-    process.exit(64);
+  for (const name of names) {
+    if (!known.includes(name)) refuse(`there is no ${kind} ${name}; choose from ${known.join(", ")}`);
   }
+}
+
+/** Stages and paths that are named without an option get all of their files in the tier. */
+function select() {
+  const all = listTestFiles();
+  const isWholeTier = tier !== "ci" || (options.length === 0 && words.length > 0);
+  if (isWholeTier) return { files: all.filter((file) => tier === "deep" || tierOf(file) === tier) };
+
+  try {
+    return selectFiles(options[0], all, checkout);
+  } catch (error) {
+    return refuse(error.message);
+  }
+}
+
+function filesBelow(path) {
+  const found = selection.files.filter((file) => `test/${file}`.startsWith(path));
+  if (found.length === 0) refuse(`${path} has no file in this run; try npx vitest run ${path}`);
+  return found;
+}
+
+function hasWork(name) {
+  return !SUITES.includes(name) || selected.some((file) => suiteOf(file) === name);
 }
 
 /** Builds the action once for all test files. Otherwise test/support/workflows/built-action.ts builds it. */
@@ -102,8 +146,9 @@ async function vitest(projects) {
   const begun = performance.now();
   const folder = join(reports, projects.join("-"));
   mkdirSync(folder);
+  writeFileSync(join(folder, "stage.json"), JSON.stringify({ files: selected, tree: checkout?.tree }));
   const report = join(folder, "report.json");
-  const args = ["run", ...projects.flatMap((name) => ["--project", name]), ...selection];
+  const args = ["run", ...projects.flatMap((name) => ["--project", name]), ...shard];
   const { code, cpu } = await execute(bin("vitest"), [...args, `--outputFile.json=${report}`], {
     timeout: (tier === "deep" ? 720 : 120) * minutes,
     env: { ROLLCALL_TEST_CPU: folder },
@@ -227,9 +272,10 @@ function summarise() {
   if (failures.length > 0) console.log("\nfailed");
   for (const name of failures) console.log(`  ${name}`);
   for (const what of missing) console.log(`\n!!! NOT RUN: ${what}`);
+  if (selection.description) console.log(`\n${selection.description}`);
   const [passed, failed, skipped] = [sum("passed"), sum("failed"), sum("skipped")];
   console.log(`\n${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`);
-  process.exitCode = failed > 0 || (passed === 0 && named.length === 0) ? 1 : 0;
+  process.exitCode = failed > 0 || (passed === 0 && words.length === 0) ? 1 : 0;
 }
 
 function listFiles(heading, key) {

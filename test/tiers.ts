@@ -1,3 +1,6 @@
+import { readdirSync } from "node:fs";
+import { costOf, suiteOf } from "./runner/costs.ts";
+
 /** `npm test` runs the quick tier, `npm run test:ci` the next, and `npm run test:deep` every file with all of its cases. */
 export const TIERS = ["quick", "ci", "deep"] as const;
 export type Tier = (typeof TIERS)[number];
@@ -15,82 +18,13 @@ export function sampled<Case>(cases: readonly Case[], isKept: (one: Case, index:
   return isDeep ? cases : kept;
 }
 
-/** The tiers of files and directories below test/. The longest path that matches decides. Anything else is in `ci`. */
+/** A unit file that costs more CPU seconds than this is left to the `ci` tier. */
+const MAX_QUICK_COST = 1;
+
+/** The files and directories below test/ whose tier does not follow from their cost. The longest path that matches decides. */
 export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
-  quick: ["unit/", "integration/embedded/short-demo"],
+  quick: ["unit/architecture/", "integration/embedded/short-demo"],
   ci: [
-    // These take two seconds of CPU or more.
-    "unit/adapters/memory/fleet",
-    "unit/cli/lazy-loading",
-    "unit/cli/printed-commands",
-    "unit/commands/ci/comment-advice",
-    "unit/commands/ci/engineers",
-    "unit/commands/ci/field-reports",
-    "unit/commands/ci/helpful-replies",
-    "unit/commands/ci/notifications",
-    "unit/commands/ci/rollback-comment",
-    "unit/commands/ci/going-back",
-    "unit/commands/ci/going-back-advice",
-    "unit/engine/rollback/",
-    "unit/engine/run/secret-rotations",
-    "unit/engine/run/shared-nodes",
-    "unit/engine/visit/isolation",
-    "unit/commands/ci/audit-issue",
-    "unit/commands/ci/overlapping-work",
-    "unit/commands/ci/runner-minutes",
-    "unit/commands/ci/unattended",
-    "unit/commands/freeze/freeze",
-    "unit/tools/rehearsal/commands/rehearse",
-    "unit/commands/restart/restart",
-    "unit/commands/untrusted-text",
-    "unit/desired/drift-item-schema",
-    "unit/desired/expansion",
-    "unit/desired/json-schemas",
-    "unit/desired/limits",
-    "unit/desired/reused-expansions",
-    "unit/engine/audit/audit",
-    "unit/engine/node/interruption",
-    "unit/engine/node/released-interruption",
-    "unit/engine/predict/predict",
-    "unit/engine/predict/related-roles",
-    "unit/engine/run/companions",
-    "unit/engine/run/deployed-versions",
-    "unit/engine/run/drain-balancers",
-    "unit/engine/run/drain-versions",
-    "unit/engine/run/drains",
-    "unit/engine/run/drifted-nodes",
-    "unit/engine/run/first-install",
-    "unit/engine/run/hostile-node",
-    "unit/engine/run/ignored-drift",
-    "unit/tools/ansible-import/bridge",
-    "unit/tools/ansible-import/bridge-fidelity",
-    "unit/tools/ansible-import/differences",
-    "unit/tools/ansible-import/playbooks",
-    "unit/tools/machine-import/projects/",
-    "unit/kit/masking/redact",
-    "unit/plan/fleet/planner-properties",
-    "unit/plan/fleet/planner-runs",
-    "unit/plan/fleet/skipped-roles",
-    "unit/plan/rounds/rounds",
-    "unit/plan/status/status",
-    "unit/render/board/board",
-    "unit/render/page/page",
-    "unit/render/plan/plan-comment-large",
-    "unit/render/plan/plan-comment-property",
-    "unit/render/plan/plan-overview",
-    "unit/render/repository/resource-pages",
-    "unit/resources/compose/build/builds",
-    "unit/resources/compose/release/everyday-edits",
-    "unit/resources/compose/proxy/reloads",
-    "unit/resources/compose/release/stack-changes",
-    "unit/resources/compose/proxy/start-first",
-    "unit/tools/parcel-checks/shell-analysis/damaged-steps",
-    "unit/templates/jinja",
-    "unit/units/parcel-safety",
-    "unit/units/parcels",
-    "unit/units/upgrade-groups",
-    "unit/units/upgrade-paths",
-    "unit/units/upgrades",
     // The sample of other systems.
     "slow/systems/dnf-only-tested",
   ],
@@ -183,7 +117,15 @@ export function tierOf(file: string): Tier {
   const matches = TIERS.flatMap((tier) => PATHS[tier].map((path) => ({ tier, path })))
     .filter(({ path }) => isBelow(file, path))
     .sort((a, b) => b.path.length - a.path.length);
-  return matches[0]?.tier ?? "ci";
+  if (matches.length > 0) return matches[0].tier;
+
+  return suiteOf(file) === "unit" && costOf(file) <= MAX_QUICK_COST ? "quick" : "ci";
+}
+
+/** Returns the paths of all test files below test/. */
+export function listTestFiles(): string[] {
+  const paths = readdirSync(new URL(".", import.meta.url), { recursive: true, encoding: "utf8" });
+  return paths.filter((path) => path.endsWith(".test.ts")).sort();
 }
 
 /** A directory ends with a slash, and a file is named without `.test.ts`. */

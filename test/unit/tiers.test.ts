@@ -1,10 +1,11 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { expect, it } from "vitest";
 import { RELEASE_COMMITS } from "../compatibility/releases/fixture.ts";
-import { isBelow, isDeep, PATHS, SUITES, sampled, tierOf } from "../tiers.ts";
+import { costliestFirst } from "../runner/costs.ts";
+import { isBelow, isDeep, listTestFiles, PATHS, SUITES, sampled, tierOf } from "../tiers.ts";
 
-const files = readdirSync("test", { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".test.ts"));
+const files = listTestFiles();
 
 it("every test file is in a suite, so that its tier runs it", () => {
   expect(files.filter((file) => !SUITES.some((suite) => file.startsWith(`${suite}/`)))).toEqual([]);
@@ -14,6 +15,13 @@ it("every path in the table of tiers is listed once, and matches a test file", (
   const paths = Object.values(PATHS).flat();
   expect(paths.filter((path, index) => paths.indexOf(path) !== index)).toEqual([]);
   expect(paths.filter((path) => !files.some((file) => isBelow(file, path)))).toEqual([]);
+});
+
+it("a unit file is quick until it is measured to be costly", () => {
+  const [costliest] = costliestFirst(files.filter((file) => file.startsWith("unit/engine/")));
+  expect(tierOf(costliest)).toBe("ci");
+  expect(tierOf("unit/new.test.ts")).toBe("quick");
+  expect(tierOf("integration/new.test.ts")).toBe("ci");
 });
 
 it("CI keeps a test file of every directory that has a deep one", () => {

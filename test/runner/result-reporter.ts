@@ -1,0 +1,42 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import type { SerializedError } from "vitest";
+import type { Reporter, TestModule } from "vitest/node";
+import { writeLastResult } from "./last-results.ts";
+
+/** Stores each file's result as soon as it ends, so that a killed run can resume. */
+export class ResultReporter implements Reporter {
+  readonly #cpuLog: string;
+  readonly #tree: string;
+
+  constructor(logDirectory: string, tree: string) {
+    this.#cpuLog = join(logDirectory, "files");
+    this.#tree = tree;
+  }
+
+  onTestModuleEnd(module: TestModule): void {
+    const hasPassed = module.ok();
+    const isComplete = [...module.children.allTests()].every((test) => test.result().state === "passed");
+    // A skipped test neither clears an earlier failure nor lets a later run leave the file out.
+    if (hasPassed && !isComplete) return;
+
+    const file = relative("test", module.moduleId);
+    writeLastResult(file, { tree: this.#tree, hasPassed, cost: this.#costOf(file) });
+  }
+
+  onTestRunEnd(_modules: readonly TestModule[], unhandledErrors: readonly SerializedError[]): void {
+    for (const { VITEST_TEST_PATH: path } of unhandledErrors) {
+      if (typeof path === "string") writeLastResult(relative("test", path), { tree: this.#tree, hasPassed: false });
+    }
+  }
+
+  /** Reads what test/support/cpu.ts has logged. */
+  #costOf(file: string): number | undefined {
+    const lines = existsSync(this.#cpuLog) ? readFileSync(this.#cpuLog, "utf8").split("\n") : [];
+    const line = lines.find((logged) => logged.includes(`"test/${file}"`));
+    if (line === undefined) return undefined;
+
+    const { cpu, ofFleets } = JSON.parse(line);
+    return cpu + ofFleets;
+  }
+}
