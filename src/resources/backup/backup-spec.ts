@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { parseDuration } from "../../kit/duration.ts";
 import { plural } from "../../kit/text.ts";
 import { duration } from "../../model/scalar.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
@@ -9,6 +10,18 @@ const value = z.union([singleLineSchema, secret]);
 
 export const DAY_MS = 86_400_000;
 export const DEFAULTS = { schedule: "02:30", retentionMs: 30 * DAY_MS, stallMs: 30_000 } as const;
+
+/** A duration that may also have weeks and years. */
+const retention = z
+  .string()
+  .transform((written, context) => {
+    const inDays = written.replace(/(\d+)([wy])/g, (_, count, unit) => `${count * (unit === "w" ? 7 : 365)}d`);
+    const milliseconds = parseDuration(inDays);
+    if (milliseconds !== undefined) return milliseconds;
+    context.addIssue({ code: "custom", message: "must be a duration such as 30d, 8w or 1y" });
+    return z.NEVER;
+  })
+  .meta({ pattern: "^([0-9]+(ms|s|m|h|d|w|y))+$" });
 
 export const backupSchema = z
   .strictObject({
@@ -21,7 +34,7 @@ export const backupSchema = z
       )
       .refine(
         (text) => !/:\/\/[^/]*:[^/]*@/.test(text),
-        "must not contain a password; pass that under env, as a secret",
+        "must not contain a password; pass that under env as a secret, such as RESTIC_REST_PASSWORD",
       )
       .optional()
       .describe(
@@ -36,12 +49,15 @@ export const backupSchema = z
       .describe("Further variables for restic, such as `AWS_ACCESS_KEY_ID`: name → value, or `{ secret_ref: … }`."),
     schedule: z
       .string()
-      .regex(/^(hourly|([01]\d|2[0-3]):[0-5]\d)$/, 'must be hourly, or a time of day such as "02:30"')
+      .regex(/^(hourly|daily|([01]?\d|2[0-3]):[0-5]\d)$/, 'must be hourly, daily, or a time of day such as "02:30"')
+      .transform((written) => (written === "daily" ? DEFAULTS.schedule : written.padStart(5, "0")))
       .optional()
       .describe(
-        "`hourly`, or a time of day in the node's time zone. Each node adds its own delay of up to 30 minutes. Default: 02:30.",
+        "`hourly`, `daily`, or a time of day in the node's time zone. Each node adds its own delay of up to 30 minutes. Default: `daily`, which is 02:30.",
       ),
-    retention: duration.optional().describe("How long a backup is kept at least. Default: 30d."),
+    retention: retention
+      .optional()
+      .describe("How long a backup is kept at least, such as 90d, 8w or 1y. Default: 30d."),
     max_stall: duration
       .optional()
       .describe(

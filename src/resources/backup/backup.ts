@@ -14,8 +14,11 @@ import { resourceError } from "../paths/path-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { expandBackup } from "./backup-parts.ts";
 import { type BackupSpec, backupSchema, DAY_MS, describeDestination, intervalOf, settingsOf } from "./backup-spec.ts";
+import { addressProblems, diskQueries, systemDiskFinding } from "./repository-address.ts";
 
 type Backup = DeclaredResource<BackupSpec>;
+
+const RETENTION_HINT = "m means minutes. Write days, weeks or years, such as 180d for six months.";
 
 export const backup: ResourceType<BackupSpec> = {
   type: "backup",
@@ -36,6 +39,7 @@ export const backup: ResourceType<BackupSpec> = {
       { codes: ["missing"], severity: "drift", means: "the node takes no backups yet" },
       { codes: ["content"], severity: "drift", means: "the node uses another repository, secret or setting" },
       { codes: ["present"], severity: "drift", means: "it is declared absent, or `external`" },
+      { codes: ["same-disk"], severity: "warn", means: "the repository is on the root file system, or in memory" },
     ],
   },
   schema: backupSchema,
@@ -52,7 +56,7 @@ export const backup: ResourceType<BackupSpec> = {
   removal: ({ state }) => (state === "absent" ? null : { state: "absent" }),
   writes: () => [],
   describe: ({ repository }, { verb }) => (verb === "install" ? `to ${repository}` : "its snapshots stay"),
-  queries: () => ({ ...NO_QUERIES, probes: [INSTALLED_BACKUP, DATA_STATUSES] }),
+  queries: (spec) => ({ ...NO_QUERIES, probes: [INSTALLED_BACKUP, DATA_STATUSES, ...diskQueries(spec)] }),
   observe: (_resource, facts) => (installedBackup(facts) === null ? null : { installed: true }),
   compare,
   actions: ({ spec, data }, { verb }) => {
@@ -72,7 +76,7 @@ function compare({ spec }: Backup, facts: NodeFacts, { changing }: CompareContex
   if (installed === null) return driftFinding("install", ["missing"]);
   const isSame =
     installed.isCurrent && installed.settings === settingsOf(spec) && !changing.has(`path:${BACKUP_ENV_FILE}`);
-  return isSame ? null : driftFinding("install", ["content"]);
+  return isSame ? systemDiskFinding(spec, facts) : driftFinding("install", ["content"]);
 }
 
 /** The node keeps covering a stack or directory that no role declares any more, so its failures must show somewhere, until its files are gone. */
@@ -105,14 +109,7 @@ function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): read
     ];
   }
   if (spec.retention !== undefined && spec.retention < DAY_MS)
-    return [
-      resourceError(
-        "invalid-value",
-        "retention",
-        "retention must be at least a day",
-        "Write it with a unit, such as 30d.",
-      ),
-    ];
+    return [resourceError("invalid-value", "retention", "retention must be at least a day", RETENTION_HINT)];
   if (spec.max_stall !== undefined && spec.max_stall < 1000)
     return [
       resourceError(
@@ -122,5 +119,14 @@ function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): read
         "Write it with a unit, such as 30s.",
       ),
     ];
-  return [];
+
+  // Version 0.7.0 accepted these, so a merged role only gets a warning.
+  const doubts = [...addressProblems(spec.repository), ...minuteProblems(spec)];
+  return doubts.map((problem) => ({ ...problem, severity: "warning", isErrorIfNew: true }));
+}
+
+/** restic writes a month and 15 days as 1m15d. */
+function minuteProblems({ retention = 0 }: BackupSpec): readonly ResourceProblem[] {
+  if (retention % (DAY_MS / 24) === 0) return [];
+  return [resourceError("invalid-value", "retention", "retention must be whole hours", RETENTION_HINT)];
 }
