@@ -38,7 +38,7 @@ export const removeBackup = defineOperation<object>("remove-backup", {
 });
 
 function restoreSettings(): OperationRollback {
-  return ["env", "settings"].map((name) => restoreFile(`${BACKUP_DIRECTORY}/${name}`));
+  return ["env", "settings", "key-hint"].map((name) => restoreFile(`${BACKUP_DIRECTORY}/${name}`));
 }
 
 /** Tells the node what a stack or directory declares about its data. An empty text declares nothing. */

@@ -1,4 +1,5 @@
 import followUnitsScript from "../services/follow-units.sh";
+import addressScript from "./address.sh";
 import dataFilesScript from "./data-files.sh";
 import drillScript from "./drill.sh";
 import drillCopyScript from "./drill-copy.sh";
@@ -7,6 +8,8 @@ import extractScript from "./extract.sh";
 import fileListsScript from "./file-lists.sh";
 import frameScript from "./frame.sh";
 import handOverScript from "./hand-over.sh";
+import loadScript from "./load.sh";
+import lostStorageScript from "./lost-storage.sh";
 import mainScript from "./main.sh";
 import ownersScript from "./owners.sh";
 import planSwapScript from "./plan-swap.sh";
@@ -18,6 +21,7 @@ import restoreScript from "./restore.sh";
 import retentionScript from "./retention.sh";
 import retireScript from "./retire.sh";
 import roomScript from "./room.sh";
+import runResticScript from "./run-restic.sh";
 import saveScript from "./save.sh";
 import stageScript from "./stage.sh";
 import stallScript from "./stall.sh";
@@ -32,12 +36,16 @@ export const BACKUP_SCRIPT = [
   frameScript,
   followUnitsScript,
   watchResticScript,
+  runResticScript,
+  addressScript,
   repositoryScript,
   dataFilesScript,
   storageScript,
   stallScript,
+  lostStorageScript,
   saveScript,
   dumpScript,
+  loadScript,
   retentionScript,
   extractScript,
   fileListsScript,

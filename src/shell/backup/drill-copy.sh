@@ -58,7 +58,7 @@ services:'
     timeout 60 docker container inspect -f "$template" "$id" || fail "Docker does not answer" || return
     echo "    cap_add: [$(list_default_capabilities "$id")]"
     echo '    volumes: ['
-    describe_mounts "$id" "$root"
+    describe_mounts "$id" "$root" || return
     echo '    ]'
   done
 }
@@ -84,7 +84,8 @@ describe_mounts() {
     fi
     path=$(source=$source awk -F "$tab" '$3 == ENVIRON["source"] { print $4; exit }' "$work/covered")
     path=${path:-$(readlink -m -- "$source")}
-    [ -d "$path" ] || [ -f "$path" ] || continue
+    [ "$type" != volume ] || path=$(find_mounted_path "$id" "$target" "$path") || fail "Docker does not answer" || return
+    [ -d "$path" ] || [ -f "$path" ] || [ -e "$(root_of "$copy_root" "$path")$path" ] || continue
     root=$(root_of "$copy_root" "$path")
     # A restore may read what the live service reads, such as the node's certificates.
     if [ -z "$root" ] || [ "$root $is_writable" = "$staging_root false" ]; then

@@ -20,9 +20,9 @@ run_in_container() {
   [ "$(timeout 60 docker container inspect -f '{{.State.Pid}}' "$container" </dev/null)" = "$before" ]
 }
 
-# Writes the storage to dump to $work/dumps, as KEY MOUNT SERVICE COMMANDS PATH with tabs between them. A service that does not
+# Writes the storage that can be dumped to $work/dumpable, as KEY MOUNT SERVICE COMMANDS PATH with tabs between them. A service that does not
 # run writes nothing, so its files are saved.
-choose_dumps() {
+list_dumpable() {
   local key mount path service commands
   while IFS=$tab read -r key mount _ path; do
     read -r service commands <<END
@@ -30,8 +30,29 @@ $(declared_dump "$key")
 END
     [ "$service" = "${mount%%:*}" ] || continue
     awk -F "$tab" -v stack="$stack" -v service="$service" '$3 == stack && $4 == service && $2 != 0 { runs = 1 } END { exit !runs }' "$work/mounts" || continue
+    path=$(find_dumped_path "$key" "$service") || fail "Docker does not answer" || return
     printf '%s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$service" "$commands" "$path"
-  done <"$work/covered" | awk -F "$tab" '!seen[$1]++' >"$work/dumps"
+  done <"$work/covered" >"$work/dump-mounts"
+  awk -F "$tab" '!seen[$1]++' "$work/dump-mounts" >"$work/dumpable" || fail_to_write
+}
+
+is_dumpable() {
+  local key="$1"
+  cut -f 1 "$work/dumpable" 2>/dev/null | grep -qxF -- "$key"
+}
+
+# Prints the path for which a service's dump stands. If the service mounts only a part of a volume, the rest is saved as files.
+find_dumped_path() {
+  local key="$1" service="$2" mount path
+  IFS=$tab read -r _ mount _ path <<END
+$(key=$key awk -F "$tab" -v service="$service" '$1 == ENVIRON["key"] && index($2, service ":") == 1' "$work/covered")
+END
+  [ -z "$path" ] || find_mounted_path "$(live_container "$service" </dev/null)" "${mount#*:}" "$path"
+}
+
+choose_dumps() {
+  local list="$1"
+  cat -- "$list" >"$work/dumps" || fail_to_write || return
   leave_out_dumps
 }
 
@@ -42,7 +63,7 @@ leave_out_dumps() {
   mv -f -- "$work/kept" "$work/storage"
 }
 
-forget_dumps() { rm -f -- "$work/dumps" "$work/dumped"; }
+forget_dumps() { rm -f -- "$work/dumpable" "$work/dumps" "$work/dumped"; }
 
 # Takes the chosen dumps, and lists them in $work/dumped for the record. With `stop`, the stack is stopped, so a copy serves each.
 take_dumps() {
@@ -52,7 +73,8 @@ take_dumps() {
     if [ "$how" = stop ]; then start_server '' "$service" || return; fi
     container=rollcall-drill-$service
     [ "$how" = stop ] || container=$(live_container "$service" </dev/null)
-    save_dump "$service" "$container" "${commands% *}" </dev/null
+    save_dump "$service" "$container" "${commands% *}" </dev/null ||
+      { [ "$restic_cause" = locked ] && remove_stale_locks && save_dump "$service" "$container" "${commands% *}" </dev/null; }
     status=$?
     stop_server "$service"
     [ "$status" = 0 ] || return 1
@@ -68,7 +90,6 @@ dumped_bytes() { awk '/ bytes/ { print $1; exit }' "$work/counted"; }
 # restic saves half a dump without an error, so it gets its label only once the command has succeeded. Sets snapshot.
 save_dump() {
   local service="$1" container="$2" command="$3" status
-  timeout 120 restic unlock >/dev/null 2>&1 8>&-
   number_snapshot || return
   rm -f -- "$work/has-dumped" "$work/stream"
   mkfifo -- "$work/stream" || fail "$state cannot be written; is its disk full?" || return
@@ -92,7 +113,7 @@ save_stream() {
 # Pairs the record's dumps with the present storage, by their key or else by the dump that their service declares. Writes
 # $work/loads, with tabs between KEY SNAPSHOT SERVICE COMMAND KILOBYTES FORMER_PATH PATH. A declared load replaces the recorded one.
 pair_dumps() {
-  local key mount dump command kilobytes former present path service declared
+  local key mount dump command kilobytes former present path part service declared
   values_of dump "$work/record" | head -n 50 >"$work/recorded-dumps"
   while IFS=$tab read -r key mount dump command _ kilobytes former; do
     present=$key
@@ -103,25 +124,19 @@ pair_dumps() {
     read -r service _ declared <<END
 $(declared_dump "$present")
 END
-    printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$present" "$dump" "${service:-${mount%%:*}}" "${declared:-$command}" "$kilobytes" "$former" "$path"
+    service=${service:-${mount%%:*}}
+    part=$(find_dumped_path "$present" "$service") || fail "Docker does not answer" || return
+    printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$present" "$dump" "$service" "${declared:-$command}" "$kilobytes" "$former" "${part:-$path}"
   done <"$work/recorded-dumps" >"$work/loads"
   ! cut -f 2,3 "$work/loads" | grep -qvE "^[0-9a-f]{64}${tab}[A-Za-z0-9][A-Za-z0-9._-]*\$" || fail "the snapshot's record is damaged"
 }
 
 # Loads the paired dumps into the storage below a root, which must be empty.
 load_dumps() {
-  local root="$1" key dump service command path status
+  local root="$1" key dump service command path
   while IFS=$tab read -r key dump service command _ _ path; do
     [ -n "$root" ] || [ -e "$path" ] || create_for_dump "$dump" "$path" || fail "$path cannot be created" || return
-    start_server "$root" "$service" </dev/null || return
-    rm -f -- "$work/has-read"
-    { restic dump --no-lock "$dump" /dump 2>"$home/errors" </dev/null 8>&- && : >"$work/has-read"; } |
-      run_in_container "rollcall-drill-$service" "$command" -i >"$home/dump-output" 2>&1
-    status=$?
-    stop_server "$service"
-    [ "$status" = 0 ] || fail "the load of $service failed; $home/dump-output on the node has its messages" || return
-    [ -f "$work/has-read" ] || fail "the dump of $service was not read to its end; $home/errors on the node has restic's messages" || return
-    has_files "$(root_of "$root" "$path")$path" || fail "the load has left $key empty; mount it where the image of $service keeps its data" || return
+    load_dump "$root" "$key" "$dump" "$service" "$command" "$path" </dev/null || return
   done <"$work/loads"
 }
 

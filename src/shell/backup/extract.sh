@@ -42,7 +42,7 @@ extract() {
 
   need_confinement || return
   rm -f -- "$work/problem"
-  unshare --mount /bin/sh "$home/backup" extract "$data" "$RESTIC_REPOSITORY" "$RESTIC_CACHE_DIR" "$wanted" "$only" 8>&- </dev/null && return 0
+  unshare --mount /bin/sh "$home/backup" extract "$data" "$RESTIC_CACHE_DIR" "$wanted" "$only" 8>&- </dev/null && return 0
   fail "$(grep -s . "$work/problem" || echo 'the transfer was interrupted, or a disk is full')"
 }
 

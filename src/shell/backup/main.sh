@@ -114,9 +114,9 @@ main() {
     clean-up) clean_up ;;
     thaw) thaw ;;
     remove-copy) remove_copy ;;
-    stall) { open_own_repository && select_data "$1" && freeze && pass_while_still; } || report_to_parent ;;
+    stall) { open_own_repository && select_data "$1" && pass_while_frozen "$2"; } || report_to_parent ;;
     extract)
-      { need_restic && open_own_repository && select_data "$1" && RESTIC_REPOSITORY=$2 && extract_confined "$3" "$4" "$5"; } ||
+      { need_restic && inherit_repository && select_data "$1" && extract_confined "$2" "$3" "$4"; } ||
         report_to_parent
       ;;
     names-only) print_archive_names "$@" ;;

@@ -6,8 +6,10 @@ read_settings() {
   # shellcheck disable=SC1090 # rollcall writes it.
   . "$file"
   set +a
-  repositories=${RESTIC_REPOSITORY%/}
-  export RESTIC_CACHE_DIR=/var/cache/rollcall-backup
+  declared_address=$RESTIC_REPOSITORY
+  repositories=${declared_address%/}
+  [ -n "${RESTIC_KEY_HINT-}" ] || RESTIC_KEY_HINT=$(cat -- "$home/key-hint" 2>/dev/null)
+  export RESTIC_KEY_HINT RESTIC_CACHE_DIR=/var/cache/rollcall-backup
 }
 
 open_own_repository() {
@@ -17,7 +19,14 @@ open_own_repository() {
 
 select_repository() {
   host=$1
-  export RESTIC_REPOSITORY="$repositories/$host"
+  locate_repository "$host"
+}
+
+# Keeps the repository that the parent process has selected.
+inherit_repository() {
+  local address="$RESTIC_REPOSITORY"
+  read_settings "$home/env" || return
+  RESTIC_REPOSITORY=$address
 }
 
 # Sets restic_minor, which counts 1.0 as 100.
@@ -27,48 +36,15 @@ need_restic() {
   [ "$restic_minor" -ge 14 ] || fail "restic 0.$restic_minor is too old; install 0.14 or later"
 }
 
-# SECONDS ARGUMENT...: leaves restic's output in $work/output. Its other messages name users' files, and stay on the node.
-run_restic() {
-  local seconds="$1" status cause tries=0 watch=''
-  shift
-  [ "$seconds" != 0 ] || watch=run_watched
-  while :; do
-    # shellcheck disable=SC2086 # The frame is a command with its arguments.
-    $watch timeout -k 5 "$seconds" ${restic_frame-} restic "$@" >"$work/output" 2>"$work/errors" <"${restic_input:-/dev/null}" 8>&-
-    status=$?
-    [ "$status" != 0 ] || return 0
-    # A stream cannot be read twice.
-    [ "$tries" -lt 30 ] && [ -z "${restic_input-}" ] && grep -q 'already locked' "$work/errors" || break
-    # This removes only the locks of processes that have ended, such as a pass that was killed. Others get five minutes.
-    [ "$tries" = 0 ] || sleep 10
-    timeout 120 restic unlock >/dev/null 2>&1 </dev/null 8>&-
-    tries=$((tries + 1))
-  done
-  cat -- "$work/errors" >"$home/errors"
-  cause=$(grep -E -m 1 -o 'wrong password or no key found|no space left on device|Is there a repository|repository does not exist|already locked' "$work/errors")
-  case "$status $cause" in
-    *'wrong password'*) problem="the password does not open the repository of ${RESTIC_REPOSITORY##*/}" ;;
-    *'already locked'*) problem="another restic keeps the repository locked" ;;
-    *'no space'*) problem="a disk is full, on the node or under the repository" ;;
-    *'Is there'* | *'not exist'*) problem="the repository of ${RESTIC_REPOSITORY##*/} is missing or cannot be reached" ;;
-    '137 '*) problem="restic was killed, or has stood still for minutes; check the disks and the repository" ;;
-    '124 '*) problem="the repository did not answer within $seconds seconds" ;;
-    '3 '*) problem="restic could not read every file" ;;
-    *) problem="restic $1 failed with status $status" ;;
-  esac
-  problem="$problem; $home/errors on the node has restic's messages"
-  return "$status"
-}
-
 # NAME...: selects the one repository that exists under these names of a node. Returns 2 if there is none.
 find_repository() {
   local name found='' missing=''
   for name; do
-    export RESTIC_REPOSITORY="$repositories/$name"
-    if run_restic 60 cat config --no-lock; then
+    if select_repository "$name" && run_restic 60 cat config --no-lock; then
       found="$found $name"
     else
-      case $problem in *'is missing'*) missing=${missing:-$problem} ;; *) return 1 ;; esac
+      [ "$restic_cause" = missing ] || return 1
+      missing=${missing:-$problem}
     fi
   done
   case $found in
@@ -91,18 +67,18 @@ activate() {
   # A rename leaves the repository where it is, also when that rename is reverted.
   if [ "$former_repositories" = "$repositories" ] && [ -n "$former" ]; then set -- "$former"; fi
   find_repository "$@"
-  case "$? $problem" in
-    '0 '*) ;;
+  case "$? $restic_cause" in
+    '0 '*) need_repository_disk && note_key || return ;;
     '2 '*)
-      # A disk that is not mounted looks like a new place.
+      # A disk that was mounted by hand, or on the server, may be gone.
       [ "$former_repositories" != "$repositories" ] ||
         fail "$problem; if it is lost for good, start a new one on the node with: sh $home/backup restic init" || return
       create_repository "$1" || return
       ;;
-    *'password does not open'*) add_password || return ;;
+    '1 password' | '1 keys') need_repository_disk && add_password && note_key || return ;;
     *) return 1 ;;
   esac
-  [ "$former_repositories" = "$repositories" ] || rm -f -- "$state"/data/*/saved "$state"/data/*/drilled "$state"/data/*/damaged
+  [ "$former_repositories" = "$repositories" ] || rm -f -- "$state"/data/*/saved "$state"/data/*/numbered "$state"/data/*/drilled "$state"/data/*/damaged
   store "$home/settings" "$settings
 name $host
 since $(values_of since "$home/settings" | grep . || date +%s)" || return
@@ -112,8 +88,7 @@ since $(values_of since "$home/settings" | grep . || date +%s)" || return
 
 # restic refuses to replace a repository, so one that was only out of reach is safe.
 create_repository() {
-  select_repository "$1"
-  run_restic 120 init
+  select_repository "$1" && run_restic 120 init
 }
 
 # Adds the new password with the one that was in force. The old key stays, so that a rollback works.
@@ -122,12 +97,25 @@ add_password() {
   [ -f "$home/env" ] || return 1
   printf %s "$new" >"$work/password"
   RESTIC_PASSWORD=$(read_settings "$home/env" && printf %s "$RESTIC_PASSWORD")
-  run_restic 120 key add --new-password-file "$work/password"
+  add_key
   status=$?
   rm -f -- "$work/password"
   RESTIC_PASSWORD=$new
-  [ "$status" = 0 ] || fail "$refusal" || return
-  find_repository "${RESTIC_REPOSITORY##*/}"
+  [ "$status" = 0 ] || fail "$refusal"
+}
+
+# Sets the hint to the new key, which older versions of restic do not print.
+add_key() {
+  run_restic 120 list keys --no-lock && mv -f -- "$work/output" "$work/keys" || return
+  run_restic 120 key add --new-password-file "$work/password" || return
+  run_restic 120 list keys --no-lock || return
+  RESTIC_KEY_HINT=$(grep -m 1 -vxFf "$work/keys" "$work/output")
+}
+
+# Without a hint, restic tries the keys of earlier passwords in each call, and gives up after 20.
+note_key() {
+  run_restic 120 key list --no-lock || return
+  store "$home/key-hint" "$(sed -n 's/^\*\([0-9a-f]*\) .*/\1/p' "$work/output")"
 }
 
 # Writes one line for each snapshot of the selected data to $work/snapshots, the newest first:
@@ -146,8 +134,10 @@ list_snapshots() {
     }
     /^id:/ && tag["data"] != "" && tag["id"] != "" && tag["state"] != "" {
       print substr($0, 4), tag["data"], tag["id"], tag["number"] + 0, tag["state"], tag["time"] + 0, tag["bytes"] + 0
-    }' | sort -k3,3nr -k4,4nr -k6,6nr >"$work/snapshots"
+    }' | sort_snapshots >"$work/snapshots"
 }
+
+sort_snapshots() { sort -k3,3nr -k4,4nr -k6,6nr; }
 
 # Prints the place of the latest ID in the listed snapshots, or 0.
 latest_place() { awk 'NR == 1 { place = $3 + 0 } END { print place + 0 }' "$work/snapshots"; }
@@ -159,5 +149,6 @@ start_id() {
   former=$(cut -d - -f 1 "$own/id" 2>/dev/null)
   [ "${former:-0}" -le "$place" ] || place=$former
   rm -f -- "$own/saved" "$own/saved-record" "$own/failure" "$own/drilled" "$own/drill-failure" "$own/drill-skipped"
-  store "$own/id" "$((place + 1))-$(od -An -N4 -tx1 /dev/urandom | tr -d ' ')"
+  store "$own/id" "$((place + 1))-$(od -An -N4 -tx1 /dev/urandom | tr -d ' ')" || return
+  store "$own/numbered" "$(cat -- "$own/id") 0"
 }

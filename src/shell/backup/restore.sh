@@ -4,7 +4,7 @@
 open_source() {
   wanted=$(values_of snapshot "$own/request")
   [ -n "$wanted" ] || fail "nobody has asked for a restore" || return
-  RESTIC_REPOSITORY=$repositories/$(values_of repository "$own/request")
+  locate_repository "$(values_of repository "$own/request")" || return
 
   if [ -f "$own/lists/$wanted.record" ]; then
     cp -- "$own/lists/$wanted.record" "$work/record" || fail_to_write

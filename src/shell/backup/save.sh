@@ -14,9 +14,9 @@ back_up() {
 }
 
 save_newest() {
-  local how="$1" carried="$2" emptied
-  list_storage || return
-  if [ -n "$stack" ]; then list_empty_services; else list_leaving_links; fi >>"$work/uncovered"
+  local how="$1" carried="$2" loss
+  list_storage && list_dumpable || return
+  if [ -n "$stack" ]; then list_empty_services && list_unsaved_writes; else list_leaving_links; fi >>"$work/uncovered"
   store "$own/uncovered" "$(sort -u "$work/uncovered")" || return
   if ! has_data; then
     rm -f -- "$own/saved" "$own/saved-record" "$own/drilled" "$own/drill-failure" "$own/drill-skipped"
@@ -24,25 +24,29 @@ save_newest() {
   fi
   need_restored || return
   rm -f -- "$own/empty"
-  if ! storage_has_files; then
-    store "$own/empty" yes
-    fail "$(describe_no_files)" || return
-  fi
-  need_writers && list_snapshots || return
+  # A server may have its data only in memory.
+  [ -s "$work/dumpable" ] || need_files || return
+  need_writers && need_repository_disk && list_snapshots || return
+
   # This guard needs no controller: data of unknown origin must not become the newest.
   [ -s "$own/id" ] || ! grep -q ' complete ' "$work/snapshots" ||
     fail "the repository has backups of it from another machine; restore one, or keep the present data with restore --as-is" || return
   [ -s "$own/id" ] || start_id || return
   number_snapshot || return
+
   # A service may remove its temporary files when it stops.
-  if [ "$how" = stop ]; then write_record && emptied=$(find_lost_storage) || return; fi
-  if [ "$how" = stop ]; then cat -- "$carried" >"$work/dumps" && leave_out_dumps; else choose_dumps && take_dumps stall; fi || return
+  if [ "$how" = stop ]; then write_record && loss=$(describe_loss) || return; fi
+  if [ "$how" = stop ]; then choose_dumps "$carried"; else choose_dumps "$work/dumpable" && take_dumps stall; fi || return
   take_snapshot "$how" || return
-  [ "$how" = stop ] || emptied=$(find_lost_storage)
-  if [ -n "$emptied" ]; then
+  [ "$how" = stop ] || loss=$(describe_loss)
+  if [ -n "$loss" ]; then
     label_snapshot emptied || return
-    fail "$emptied is missing or has become empty, so this snapshot is no backup; if that is right, mark it disposable, or accept it with restore --as-is" || return
+    fail "$loss" || return
   fi
+  [ -s "$work/dumps" ] || [ ! -s "$work/dumpable" ] || need_files || return
+
+  # The node notes the number first, because the label may reach the repository although its answer is lost.
+  store "$own/numbered" "$id $number" || return
   label_snapshot complete || return
   [ "$(latest_place)" -le "${id%-*}" ] || fail "another machine has restored this data since, so these backups do not count" || return
   store "$own/saved-record" "$(cat -- "$own/record")" || return
@@ -62,9 +66,9 @@ list_leaving_links() {
 
 # Prints the mounts of each service that has no file in any of them, as when it writes somewhere else.
 list_empty_services() {
-  local mount path
-  while IFS=$tab read -r _ mount _ path; do
-    if has_files "$path"; then
+  local key mount path
+  while IFS=$tab read -r key mount _ path; do
+    if has_files "$path" || is_dumpable "$key"; then
       printf 'filled\t%s\n' "$mount"
     elif ! has_shipped_files "$path"; then
       printf 'empty\t%s\n' "$mount"
@@ -74,6 +78,15 @@ list_empty_services() {
     $1 == "filled" { filled[service]; next }
     { empty[$2] = service }
     END { for (mount in empty) if (!(empty[mount] in filled)) print mount " (empty)" }'
+}
+
+# Without an append-only file, Redis and Valkey write a change to their storage up to an hour later.
+list_unsaved_writes() {
+  local key path
+  while IFS=$tab read -r key _ _ path; do
+    [ -f "$path/dump.rdb" ] && ! is_dumpable "$key" || continue
+    [ -n "$(find "$path" -maxdepth 2 -name '*.aof' -print -quit)" ] || echo "the latest writes to $key (Redis needs appendonly, or a dump)"
+  done <"$work/covered"
 }
 
 # A directory with nothing but shipped files holds settings. An image's own volume that nobody has named may stay empty.
@@ -97,13 +110,19 @@ has_shipped_files() {
 
 storage_has_files() { [ -n "$(walk_storage ! -type d ! -type s -print -quit)" ]; }
 
+need_files() {
+  if storage_has_files; then return 0; fi
+  store "$own/empty" yes
+  fail "$(describe_no_files)"
+}
+
 describe_no_files() {
   local keys
   keys=$(cut -f 1 "$work/storage" | paste -sd ' ' -)
   if [ -f "$own/saved-record" ]; then
     echo "$keys is missing or has become empty, so nothing was saved"
   else
-    echo "there is no file in $keys; check where the service writes, or declare that it is no data"
+    echo "there is no file in $keys; check where the service writes, or declare that it is no data${stack:+; Redis needs appendonly, or a dump}"
   fi
 }
 
@@ -140,12 +159,18 @@ take_snapshot() {
 
 # Returns 3 if some files could not be read.
 take_first_pass() {
+  local restic_frame='env GODEBUG=netdns=2' status
   [ ! -f "$own/mark" ] || renew_changed_files
   # After a flush, the next write through a mapping changes the file's ctime. One that has begun may be older than now.
   touch -d '-60 seconds' "$own/mark"
   flush_storage
   write_record || return
+
   run_pass
+  status=$?
+  [ "$status" = 0 ] || [ "$status" = 3 ] || return 1
+  remember_hosts || return
+  return "$status"
 }
 
 take_second_pass() {
@@ -157,10 +182,18 @@ take_second_pass() {
   return "$status"
 }
 
-# A run may have replaced the containers during the live pass.
+# A health check may write too, as MongoDB's shell does, so a second attempt lets nothing start in the containers.
 stall_writers() {
+  rm -f -- "$home/changed"
+  stall_once processes && return 0
+  [ -f "$home/changed" ] && stall_once groups
+}
+
+# A run may have replaced the containers during the live pass.
+stall_once() {
+  local extent="$1"
   list_storage && leave_out_dumps && list_groups || return
-  if [ -s "$work/groups" ]; then pass_while_stalled; else pass_while_still; fi
+  if [ -s "$work/groups" ]; then pass_while_stalled "$extent"; else pass_while_still; fi
 }
 
 # The second guard, besides the list of writers: nothing may change while restic reads.
@@ -172,7 +205,10 @@ pass_while_still() {
   [ -z "${lists_files-}" ] || list_before_pass || return
   run_pass "$work/unconfirmed" || return
   changed=$(find_changed "$work/still")
-  [ -z "$changed" ] || fail "$changed changed while its known writers stood still; a container has started meanwhile, or another program writes to it" || return
+  if [ -n "$changed" ]; then
+    walk_storage -cnewer "$work/still" -print 2>&1 | head -n 100 >"$home/changed"
+    fail "$changed changed while its known writers stood still; a container has started meanwhile, or another program writes to it; $home/changed on the node lists the files" || return
+  fi
   mv -f -- "$work/unconfirmed" "$work/snapshot"
 }
 
@@ -192,7 +228,7 @@ find_changed() {
 }
 
 # Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, the keys that are
-# filled with data, dumps, disks, exclusions, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
+# filled with data, identities, dumps, disks, exclusions, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
 write_record() {
   local key mount path type
   {
@@ -200,8 +236,9 @@ write_record() {
       type=directory
       [ ! -f "$path" ] || type="file"
       [ ! -e "$path" ] || printf 'storage %s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$type" "$(measure "$path")" "$path"
-      if walk "$path" -type f -print 2>/dev/null | rc_has_data_file "$state/written"; then printf 'filled %s\n' "$key"; fi
+      if is_filled "$path"; then printf 'filled %s\n' "$key"; fi
     done <"$work/storage"
+    list_identities
     [ ! -f "$work/dumped" ] || cat -- "$work/dumped"
     list_disks | sed 's/^/disk /'
     sed 's/^/exclude /' "$work/excluded"
@@ -213,6 +250,11 @@ write_record() {
       walk_storage -printf 'user %U %u\ngroup %G %g\n' 2>/dev/null | awk '!seen[$0]++'
     fi
   } >"$own/record" || fail "$state cannot be written; is its disk full?"
+}
+
+is_filled() {
+  local path="$1"
+  walk "$path" -type f -print 2>/dev/null | rc_has_data_file "$state/written"
 }
 
 # Prints the lines of a record about its storage and its dumps, without their first word.
@@ -239,42 +281,20 @@ note_saved_snapshot() {
   [ -s "$result" ] || fail "restic has saved no snapshot"
 }
 
-find_lost_storage() { { find_emptied; find_unmounted; } | head -n 1; }
-
-# Prints the storage that had data in the last backup, is still in use, and has none now.
-find_emptied() {
-  local key
-  values_of filled "$own/saved-record" | while IFS= read -r key; do
-    cut -f 1 "$work/storage" | grep -qxF -- "$key" || continue
-    grep -qxF -- "filled $key" "$own/record" || printf '%s\n' "$key"
-  done
-}
-
-# Prints the mount points in the storage that have files.
-list_disks() {
-  local path
-  cut -f 4 "$work/storage" >"$work/disk-roots"
-  cut -d ' ' -f 2 /proc/self/mounts | sed 's/\\040/ /g' | while IFS= read -r path; do
-    if is_within_any "$path" "$work/disk-roots" && has_files "$path"; then printf '%s\n' "$path"; fi
-  done
-}
-
-# Prints those of the last backup that are gone or empty. A service may have written to the directory below a missing disk.
-find_unmounted() {
-  local path
-  values_of disk "$own/saved-record" | while IFS= read -r path; do
-    is_within_any "$path" "$work/disk-roots" && ! is_within_any "$path" "$work/others" || continue
-    values_of disk "$own/record" | grep -qxF -- "$path" || printf '%s\n' "$path"
-  done
-}
-
-# Only this label makes a snapshot count, and only the repository's list proves it. Sets snapshot, since its id changes.
+# Only this label makes a snapshot count. Sets snapshot, since its id changes, and adds it to the listed ones. restic prints that id
+# since 0.18. Otherwise the repository's list decides, because restic fails if it cannot delete the snapshot without the label.
 label_snapshot() {
-  local label="$1"
-  run_restic 300 tag --remove unfinished --add "$label" "$(cat -- "$work/snapshot")" || return
+  local label="$1" refusal="the repository does not list the new snapshot"
+  run_restic 300 tag --json --remove unfinished --add "$label" "$(cat -- "$work/snapshot")" || refusal=$problem
+  snapshot=$(sed -n 's/.*"new_snapshot_id":"\([0-9a-f]\{64\}\)".*/\1/p' "$work/output")
+  if [ -n "$snapshot" ]; then
+    store "$work/snapshots" "$({ echo "$snapshot $data $id $number $label $(date +%s) 0" && cat -- "$work/snapshots"; } | sort_snapshots)"
+    return
+  fi
+
   list_snapshots || return
   snapshot=$(awk -v wanted="$id $number $label" '$3 " " $4 " " $5 == wanted { print $1; exit }' "$work/snapshots")
-  [ -n "$snapshot" ] || fail "the repository does not list the new snapshot"
+  [ -n "$snapshot" ] || fail "$refusal"
 }
 
 # rollcall's own steps already hold the lock.

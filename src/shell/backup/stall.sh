@@ -19,22 +19,56 @@ list_groups() {
 
 # Takes the second pass in a unit of its own. However that ends, and before Docker or the node stops, systemd thaws the writers.
 pass_while_stalled() {
-  local seconds units
+  local extent="$1" seconds units
   seconds=$(values_of stall "$home/settings")
   units=$(paste -sd ' ' "$work/units")
   rm -f -- "$work/problem" "$work/snapshot"
   systemd-run --quiet --wait --collect --unit rollcall-backup-stall -p "RuntimeMaxSec=$seconds" -p KillSignal=SIGKILL \
     -p "After=$units" -p "PartOf=$units" -p "ExecStopPost=/bin/sh $home/backup thaw" \
-    /bin/sh "$home/backup" stall "$data" 8>&- </dev/null
+    /bin/sh "$home/backup" stall "$data" "$extent" 8>&- </dev/null
   thaw
   [ ! -s "$work/snapshot" ] || return 0
   [ ! -s "$work/problem" ] || fail "$(cat -- "$work/problem")" || return
   fail "the stall ended before the second pass did; if that takes more than $seconds seconds, raise max_stall"
 }
 
+pass_while_frozen() {
+  local extent="$1"
+  true >"$work/output"
+  freeze "$extent" || return
+  is_local_repository || end_if_cut_off &
+
+  restic_cause=''
+  pass_while_still && return 0
+  if is_cut_off "$restic_cause"; then fail_as_cut_off; else return 1; fi
+}
+
+# The way to the repository may lead through a writer, such as a VPN, and then the stall would last in vain. restic prints a
+# line once it has opened the repository. Asking for one that does not exist needs no key.
+end_if_cut_off() {
+  local seconds
+  seconds=$(($(values_of stall "$home/settings") / 6))
+  [ "$seconds" -ge 5 ] || seconds=5
+  sleep 2
+  [ ! -s "$work/output" ] || return 0
+  is_cut_off "$(probe_address "$seconds" "$RESTIC_REPOSITORY/none")" && [ ! -s "$work/output" ] || return 0
+  fail_as_cut_off || report_to_parent
+  kill -s KILL "$$"
+}
+
+is_cut_off() {
+  local reason="$1"
+  case $reason in name | unreachable | timeout | killed) ;; *) return 1 ;; esac
+}
+
+fail_as_cut_off() {
+  fail "the repository stopped answering when the writers stalled; if the node reaches it through one of them, such as a VPN, a proxy or a DNS server, give that service a dump, or mark its storage disposable"
+}
+
 # Moves the writers into a frozen child of their groups. Unlike in a frozen container, a health probe can then start, and waits.
+# With `groups`, those are frozen too, and a probe fails.
 freeze() {
-  local group child
+  local extent="$1" group child
   while IFS= read -r group; do
     group=/sys/fs/cgroup$group
     [ "$group" != /sys/fs/cgroup/ ] && [ -d "$group" ] || continue
@@ -42,6 +76,11 @@ freeze() {
     mkdir -p -- "$group/rollcall-stall" || fail "its writers cannot be stalled" || return
     for child in "$group"/*/; do echo 1 >"$child/cgroup.freeze"; done
     move_processes "$group" "$group/rollcall-stall"
+
+    # A container that someone has paused stays so.
+    [ "$extent" = groups ] && grep -qx 0 "$group/cgroup.freeze" || continue
+    printf '%s\n' "$group" >>"$work/frozen-groups" || fail_to_write || return
+    echo 1 >"$group/cgroup.freeze"
   done <"$work/groups"
   [ -f "$work/frozen" ] || return 0
   while IFS= read -r group; do
@@ -63,11 +102,12 @@ thaw() {
   local group child
   [ -f "$work/frozen" ] || return 0
   while IFS= read -r group; do
+    if [ -d "$group" ] && grep -qsxF -- "$group" "$work/frozen-groups"; then echo 0 >"$group/cgroup.freeze"; fi
     for child in "$group"/*/; do [ ! -d "$child" ] || echo 0 >"$child/cgroup.freeze"; done
   done <"$work/frozen"
   while IFS= read -r group; do
     move_processes "$group/rollcall-stall" "$group"
     rmdir -- "$group/rollcall-stall" 2>/dev/null
   done <"$work/frozen"
-  rm -f -- "$work/frozen"
+  rm -f -- "$work/frozen-groups" "$work/frozen"
 }

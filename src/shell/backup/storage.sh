@@ -29,7 +29,7 @@ list_storage() {
   list_shares >"$work/shares"
   values_of exclude "$own/declared" >"$work/others"
   list_other_data >>"$work/others"
-  case $repositories in /* | local:/*) printf '%s\n' "${repositories#local:}" >>"$work/others" ;; esac
+  if is_local_repository; then printf '%s\n' "${repositories#local:}" >>"$work/others"; fi
   if [ -n "$stack" ]; then
     classify_mounts && cover_without_containers && cover_added_storage || return
   else
@@ -181,6 +181,19 @@ is_mounted_writable() {
 volume_path() {
   local volume="$1"
   timeout 60 docker volume inspect -f '{{if eq .Driver "local"}}{{if not .Options}}{{.Mountpoint}}{{else if eq (index .Options "type") "none" "bind"}}{{index .Options "device"}}{{end}}{{end}}' "$volume" </dev/null
+}
+
+# Prints the part of a volume's path that a container has at a target. Docker lists a `subpath` only among the container's
+# settings, and a template cannot name it before version 26.
+find_mounted_path() {
+  local container="$1" target="$2" path="$3" mounts='' subpath part
+  [ -z "$container" ] ||
+    mounts=$(timeout 60 docker container inspect -f '{{range .HostConfig.Mounts}}{{.Target}}{{"\t"}}{{json .}}{{"\n"}}{{end}}' "$container" </dev/null) || return
+  subpath=$(printf '%s\n' "$mounts" | target=$target awk -F "$tab" '{ sub(/\/+$/, "", $1) } $1 == ENVIRON["target"]' |
+    sed -n 's/.*"Subpath":"\([^"]*\)".*/\1/p')
+
+  part=$(readlink -m -- "$path/$subpath")
+  is_within "$part" "$path" && printf '%s\n' "$part"
 }
 
 is_storage() {
