@@ -3,7 +3,8 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { backupRole, DataFleet, SCRIPT } from "./support/data-fleet.ts";
-import { NOTES, notesFiles, sumNotes, trapRestic, writeNotes } from "./support/notes.ts";
+import { breakSwaps } from "./support/faults.ts";
+import { NOTES, notesFiles, sumNotes, writeNotes } from "./support/notes.ts";
 
 const SITE = `role: site
 description: A site.
@@ -128,12 +129,9 @@ it("another stack that writes to the storage is not repaired on half a restore",
   data.commit(Object.fromEntries(other), { n1: ["backup", "notes", "other", "site"] });
   await data.run(0, "apply", "n1");
   const running = () => sh(node, "docker ps --format '{{.Names}}' | sort | xargs");
-  const trap = await trapRestic(node, "* restore *");
-  const failed = data.run(1, "restore", "role:notes", "n1", "--snapshot", "latest", "--reason", "r");
-  await trap.reached();
-  await sh(node, "pkill -9 -f '[/]sbin/restic'");
-  await trap.release();
-  const result = await failed;
+  const repair = await breakSwaps(node);
+  const result = await data.run(1, "restore", "role:notes", "n1", "--snapshot", "latest", "--reason", "r");
+  await repair();
   await data.repository.rollcall("apply", "n1", "--role", "other");
   expect(await running()).toBe("");
   expect((await data.repository.rollcall("check", "n1")).stdout).toContain("storage of compose:notes");

@@ -31,7 +31,7 @@ const STEPS = {
   "the second pass": ["restic backup *", 2, ""],
   "the creation of closed containers": ["docker container inspect*PortBindings}}{{println*", 1, ""],
   "the closed start after the migration": ["docker compose*.closed up -d *app", 1, ""],
-  "the opening": ["docker compose* stop", 2, ""],
+  "the opening": ["docker compose* stop", 1, ""],
   "the second start": ["docker compose*compose.yaml up -d *", 1, ""],
   "the saving of the failed state": ["restic backup *", 3, "-crash"],
   "the restore": ["restic restore *", 1, "-crash"],

@@ -142,11 +142,13 @@ chmod +x /usr/local/sbin/restic; sync`,
     await sh(node, `rm ${LARGE}; sync`);
     const words = ["restore", "role:notes", "n1", "--snapshot", snapshot, "--reason", "a test"];
     const running = data.repository.rollcall(...words);
-    await awaitOn(node, `[ -s ${LARGE} ]`);
+    await awaitOn(node, `[ -s /var/lib/docker/pgsql_tmp_rollcall/*/stage${LARGE} ]`);
     await FAULTS[name]();
     const { code, stdout } = await running;
     if (code !== 0) {
-      expect(await isWriting(node)).toBe(false);
+      // The transfer has touched neither the stack nor its data.
+      await expect.poll(() => isWriting(node), { timeout: 60_000 }).toBe(true);
+      await sh(node, `[ ! -e ${LARGE} ]`);
       await data.runPrinted(0, stdout, new RegExp(snapshot));
     }
     expect(await sh(node, `sha256sum <${LARGE}`)).toBe(sum);

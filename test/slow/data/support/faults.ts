@@ -20,3 +20,12 @@ export async function cutPower(node: FleetNode): Promise<void> {
   await node.kill({ afterCommit: true });
   await node.start();
 }
+
+/** Makes a swap fail once the present files have been moved aside. */
+export async function breakSwaps(node: FleetNode): Promise<Repair> {
+  await sh(
+    node,
+    `cd /usr/local/sbin; printf '#!/bin/sh\\ncase $* in */stage/*) exit 1 ;; esac\\nexec /usr/bin/mv "$@"\\n' >mv; chmod +x mv`,
+  );
+  return () => sh(node, "rm /usr/local/sbin/mv");
+}

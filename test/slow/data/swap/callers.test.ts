@@ -8,6 +8,7 @@ import { sh } from "../../compose/support/docker-node.ts";
 import { REGISTRY } from "../../compose/support/registry.ts";
 import { useCheapKey } from "../support/cheap-key.ts";
 import { backupRole, DataFleet, PASSWORD, SCRIPT } from "../support/data-fleet.ts";
+import { breakSwaps } from "../support/faults.ts";
 import { trapRestic } from "../support/notes.ts";
 
 const FILES = "/srv/shop/data";
@@ -131,12 +132,9 @@ docker run -d --name reader -v /srv/shop/single:/single:ro --entrypoint sleep ${
 });
 
 it("0.7.0 refuses a node in the middle of a swap, which the printed command finishes", async () => {
-  await sh(
-    node,
-    `cd /usr/local/sbin; printf '#!/bin/sh\\ncase $* in */stage/*) exit 1 ;; esac\\nexec /usr/bin/mv "$@"\\n' >mv; chmod +x mv`,
-  );
+  const repair = await breakSwaps(node);
   const failure = await data.run(1, ...RESTORE);
-  await sh(node, "rm /usr/local/sbin/mv");
+  await repair();
 
   expect(await runReleased(2, ...RESTORE)).toContain("does not know one of the pending actions");
   expect(await hasOldScript()).toBe(false);
