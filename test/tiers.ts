@@ -81,6 +81,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/data/classic-server",
     "slow/data/dump-storage",
     "slow/data/dumps",
+    "slow/data/every-storage",
     "slow/data/gaps",
     "slow/data/interrupted",
     "slow/data/interrupted-release",

@@ -8,7 +8,7 @@ import type { Ports } from "./ports.ts";
 import { revertRange } from "./roster/revert-range.ts";
 
 export type MainCommitPorts = Pick<Ports, "repository"> & {
-  readonly history: Pick<Ports["history"], "commit" | "newestChange" | "merge">;
+  readonly history: Pick<Ports["history"], "before" | "commit" | "newestChange" | "merge">;
 } & Partial<Pick<Ports, "forge">>;
 
 /** Reads the commits of main. Without an answer from GitHub, their pull requests come from git and from the logs of runs. */

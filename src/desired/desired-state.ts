@@ -37,6 +37,8 @@ export interface DesiredState {
   readonly expectedData?: ReadonlyMap<string, ReadonlyMap<string, ExpectedData>>;
   /** The node on which this run, a `restore`, may begin to replace data. */
   readonly restoring?: string;
+  /** Set if that restore reads the node's own repository, which must therefore exist. */
+  readonly readsOwnRepository?: boolean;
   /** Each node's path through the upgrades. Commands add it once they know observed state. */
   readonly upgradePaths?: UpgradePaths | undefined;
   /** The parcels, including drafts and withdrawn parcels, keyed and sorted by id. */

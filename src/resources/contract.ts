@@ -23,7 +23,7 @@ import type {
   TemplatingCapability,
   UnverifiedCapability,
 } from "./capabilities.ts";
-import type { BackupSettings, DataContext, DataSet, Filling } from "./data/data-set.ts";
+import type { BackupSettings, DataContext, DataSet, ExpectedData, Filling } from "./data/data-set.ts";
 import type { PathWrite } from "./path-write.ts";
 import type { ResourceDocs } from "./resource-docs.ts";
 import type { Service } from "./service-contract.ts";
@@ -86,6 +86,8 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly isDataUndeclared?: true;
   /** Set on a node with a `backup`. */
   readonly data?: DataContext;
+  /** Set if the ledger says that its data existed before this machine was given it. */
+  readonly expectedData?: ExpectedData;
   /** How long a health check is retried after a change, in milliseconds. */
   readonly retryMs?: number;
   /** Returns the drift code for a finding, if this kind of unit has its own codes. */
@@ -405,7 +407,9 @@ export interface DataCapability<Resource> {
   /** Adds what the data's declaration takes from the other resources of its role. */
   withSiblings?<Same extends Resource>(resource: Same, siblings: readonly DeclaredResource[]): Same;
   /** Returns null if the node cannot tell now. */
-  fillingOf(source: string, facts: NodeFacts): Filling | null;
+  fillingOf(source: string, facts: NodeFacts, resource: Resource): Filling | null;
+  /** Returns whether it runs with volumes that only its images declare, or null if the node does not show that. */
+  hasImageVolumes?(resource: Resource, facts: NodeFacts): boolean | null;
   /** Returns whether rollcall has deployed the resource on this machine. */
   isDeployed(resource: Resource, facts: NodeFacts): boolean;
 }

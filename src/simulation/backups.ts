@@ -1,4 +1,5 @@
 // The simulations of `shell/backup/`. A simulated node has no repository: its backups succeed, and list one snapshot, besides those of releases.
+// Before a first start, it knows of no backup unless its value `backed-up` has the answer.
 
 import { sha256Hex } from "../kit/digest.ts";
 import { isWithin } from "../kit/paths.ts";
@@ -22,6 +23,8 @@ export interface BackupActivation {
   readonly settings: string;
   /** The node's name, and then its aliases. */
   readonly names: readonly string[];
+  /** Set if no repository may be created. */
+  readonly mustExist?: boolean;
 }
 
 export interface BackupCommand {
@@ -186,6 +189,11 @@ export function readFilling(node: MemoryNode, directory: string): readonly strin
   return [hasData ? "filled" : "declared"];
 }
 
+export function readMountFilling(node: MemoryNode, key: string): readonly string[] {
+  const [stack = ""] = key.split(" ");
+  return node.files.get(stackRecordPath(stack)) === undefined ? readFilling(node, key.slice(stack.length + 1)) : [];
+}
+
 /** A simulated snapshot has all storage that the data has ever had. */
 function listStorage({ engine }: MemoryNode, name: string): readonly string[] {
   if (name.startsWith("directory:")) return [name.replace("directory:", "")];
@@ -194,6 +202,8 @@ function listStorage({ engine }: MemoryNode, name: string): readonly string[] {
 
 export function readRepository(node: MemoryNode, key: string): readonly string[] {
   const [command, name = "", repository, snapshot] = key.split(" ");
+  if (command === "backed-up") return (node.values.get(command) ?? "done").split("\n");
+
   const images = node.values.get(`images ${snapshot}`)?.split("\n") ?? [];
   if (command === "contents") return [...images, ...listStorage(node, name).map((one) => `has ${one}`), "done"];
   const ids = [sha256Hex(name), ...releasesOf(node, name).map((line) => line.slice(0, 64))];

@@ -189,6 +189,8 @@ export interface Unit {
   readonly targets: readonly UnitTarget[];
   /** The units that must be applied on a node before this one. */
   readonly requires: readonly string[];
+  /** For a role that may hold data, the earlier roles whose repository is asked before its first start. */
+  readonly followsBackups?: readonly string[];
   /** Set for a recurring parcel. The unit then stands for the newest round, whose digest and nodes it has. */
   readonly recurrence?: Recurrence;
   /** Set for the unit that stands for an operator's action. `role` is null for an action on nodes. */

@@ -1,8 +1,10 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { cached } from "../kit/cached.ts";
+import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
-import type { BackupSettings, DataContext, DataSet } from "../resources/data/data-set.ts";
+import { type BackupSettings, type DataContext, type DataSet, hasRepository } from "../resources/data/data-set.ts";
 import { sparedPathsIn } from "../resources/data/declared-files.ts";
+import { FirstStart } from "../resources/data/first-start.ts";
 import { resourceType } from "../resources/index.ts";
 import type { SparedPaths } from "../simulation/backups.ts";
 import type { Assignment } from "./contract.ts";
@@ -25,6 +27,19 @@ export function dataOf(roles: readonly Assignment[]): readonly RoleData[] {
         return set ? { role, resource, set } : [];
       }),
     ),
+  );
+}
+
+export function firstStartOf({ resource, set }: RoleData, facts: NodeFacts): FirstStart<DeclaredResource> {
+  const capability = resourceType(resource.spec.type).data;
+  if (capability === undefined) throw new Error(`${resource.spec.id} cannot hold data`);
+  return new FirstStart(resource, set, capability, facts);
+}
+
+/** Lists the data that must not start on a machine until its repository has been asked. */
+export function listUnstartedData(roles: readonly Assignment[], facts: NodeFacts): readonly RoleData[] {
+  return dataOf(roles.filter(({ mode }) => mode === "enforce")).filter(
+    (data) => hasRepository(data.resource.data?.backup) && firstStartOf(data, facts).isUndecided,
   );
 }
 
@@ -66,13 +81,16 @@ export function withDataContext(roles: readonly Assignment[], node: Node, state:
     declared: new Set(all.map(({ set }) => set.name)),
     generation: state.fleet.generation,
     isRestoring: state.restoring === node.name,
-    expected: state.expectedData?.get(node.name) ?? new Map(),
+    readsOwnRepository: state.restoring === node.name && state.readsOwnRepository === true,
   };
   return roles.map((role) => {
     const isEarlier = "pinned" in state && role.unitDigest !== state.roles.get(role.name)?.digest;
     const own = data !== null && isEarlier ? { ...data, generation: 0 } : data;
     const resources = role.resources.map((resource) => {
-      const known = own === null ? resource : { ...resource, data: own };
+      const name = all.find((held) => held.resource === resource)?.set.name;
+      const expectedData = name === undefined ? undefined : state.expectedData?.get(node.name)?.get(name);
+      const expecting = expectedData === undefined ? resource : { ...resource, expectedData };
+      const known = own === null ? expecting : { ...expecting, data: own };
       const completed = resourceType(resource.spec.type).data?.withSiblings?.(known, role.resources) ?? known;
       return data === null && role.mode === "observe" ? { ...completed, isDataUndeclared: true as const } : completed;
     });

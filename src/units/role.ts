@@ -19,6 +19,7 @@ import { addToGroup } from "../kit/group-by.ts";
 import { formatCommand, recommendCommand } from "../model/next-step.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
+import { hasRepository } from "../resources/data/data-set.ts";
 import { isServiceType } from "../resources/declared-services.ts";
 import { isHealthCheck } from "../resources/health-check.ts";
 import { resourceType } from "../resources/index.ts";
@@ -108,10 +109,19 @@ function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs
   };
 }
 
-/** Returns the role units in run order: `host` first, each role after those it requires, and otherwise by name. */
+/** Returns the role units in run order: `host` first, each role after those it requires, backups before data, and otherwise by name. */
 function roleUnits(state: DesiredState): Unit[] {
   const having = nodesByRole(state);
-  return inOrder(state.roles).map((role): Unit => {
+  const byName = inOrder(state.roles, [...state.roles.keys()].sort());
+  const backups = byName.filter(declaresRepository);
+  const holders = new Set(backups.length === 0 ? [] : byName.filter(mayHoldData));
+  const wanted = byName.flatMap((role) => (holders.has(role) ? [...backups, role] : role));
+  const ordered = inOrder(
+    state.roles,
+    wanted.map(({ name }) => name),
+  );
+
+  return ordered.map((role, index): Unit => {
     const nodes = having.get(role.name) ?? [];
     const targets = nodes.map((node) => targetOf(roleOnNode(role, node, state), node));
     // Values may be swapped between nodes, so the spec of a Jinja role includes which node gets which result.
@@ -119,8 +129,20 @@ function roleUnits(state: DesiredState): Unit[] {
       role.byNode === undefined
         ? nodes.map((node) => digestWithoutNodeIdentity(roleOnNode(role, node, state), node))
         : targets.map(({ node, digest }) => `${node}=${digest}`);
-    return unitOf(role, sha256Hex([...new Set(asked)].sort().join(" ")), targets, state.fleet);
+    const unit = unitOf(role, sha256Hex([...new Set(asked)].sort().join(" ")), targets, state.fleet);
+    if (!holders.has(role)) return unit;
+
+    const earlier = backups.filter((backup) => ordered.indexOf(backup) < index);
+    return { ...unit, followsBackups: earlier.map(({ name }) => unitId("role", name)) };
   });
+}
+
+function declaresRepository({ resources = [] }: Role): boolean {
+  return resources.some(({ spec }) => hasRepository(resourceType(spec.type).backsUp?.(spec)));
+}
+
+function mayHoldData({ resources = [] }: Role): boolean {
+  return resources.some((resource) => resourceType(resource.spec.type).data?.setOf(resource));
 }
 
 function targetOf(role: Role, node: Node): UnitTarget {
@@ -204,7 +226,7 @@ function nodesByRole(state: DesiredState): ReadonlyMap<string, readonly Node[]> 
   return having;
 }
 
-function inOrder(roles: ReadonlyMap<string, Role>): Role[] {
+function inOrder(roles: ReadonlyMap<string, Role>, names: readonly string[]): Role[] {
   const ordered = new Map<string, Role>();
   const begun = new Set<string>();
   const visit = (name: string): void => {
@@ -215,7 +237,7 @@ function inOrder(roles: ReadonlyMap<string, Role>): Role[] {
     ordered.set(name, role);
   };
   visit(BASE_ROLE);
-  for (const name of [...roles.keys()].sort()) visit(name);
+  for (const name of names) visit(name);
   return [...ordered.values()];
 }
 

@@ -95,6 +95,7 @@ async function runOpened(
     secrets,
     recorder,
     commits,
+    history: ports.history,
     interrupted: ports.interrupted,
   };
   try {

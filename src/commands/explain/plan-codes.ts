@@ -7,8 +7,7 @@ export const PLAN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   canary: "The canary is a weak test of this change; the plan says why.",
   claim: "An operator claims that a unit was applied by hand. It is not verified.",
   "damaged-record": "A file of the observed state cannot be read. The hint says how to repair it.",
-  "restart-unfinished":
-    "An action, such as a restart or backup, is running or has stopped. Only the same command continues it.",
+  "restart-unfinished": "A restart or reboot is running or has stopped. Only the same command continues it.",
   "login-stays": "An account that is no longer declared can still log in, or a removed one still has processes.",
   "no-host-key": "The change adds a node whose host key is not pinned, so no run can connect to it.",
   decline: "A node is left out of a unit, with a reason.",
@@ -57,7 +56,7 @@ export const PENDING_REASON_EXPLANATIONS: Readonly<Record<PendingReason, string>
   "by-hand": "Its steps are for a person. Do them, then: rollcall node claim NODE UNIT --note …",
   "not-qualified": "The node does not run this service, or runs a version that the upgrade does not start from.",
   "data-missing":
-    "The role would start without data that has existed, so it waits. Bring the data back with rollcall restore NODE, or do without it with --empty.",
+    "The role would start without data that has existed, or its repository cannot tell, so it waits. Bring the data back with rollcall restore NODE, or do without it with --empty.",
   refused: "The parcel's signature is invalid, so it does not run. Register it again.",
   "rolled-back":
     "On the board: someone ran rollback, and the unit is held. Merge its revert or a correction, or release main as it is with rollcall rollout start UNIT.",

@@ -1,8 +1,8 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { NodeRestore, type RestoreResult } from "../../engine/data/restore-node.ts";
 import { RestoreRefusal, stepAfterFailure } from "../../engine/data/restore-order.ts";
-import type { RestoreFleet } from "../../engine/data/restore-run.ts";
 import { orderOf, planDataRollback, type ReturningData } from "../../engine/data/return-data.ts";
+import type { FleetWithHistory } from "../../engine/data/rotated-secrets.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { shortSnapshotId } from "../../model/data/snapshot.ts";
@@ -37,7 +37,7 @@ export function checkDataOptions({ units, without }: Pick<RollbackOrder, "units"
 export async function rollBackData(
   { units: [unit = ""], reason }: Pick<RollbackOrder, "units" | "reason">,
   { trial, record }: { readonly trial: ObservedStore; readonly record: (() => Promise<void>) | null },
-  fleet: RestoreFleet,
+  fleet: FleetWithHistory,
   run: RunContext,
 ): Promise<DataRollback | Refusal> {
   const { observed, live } = await trial.read();

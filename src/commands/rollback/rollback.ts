@@ -83,7 +83,12 @@ async function runWithData(
       await recorder.flush(`chore(rollout): roll back the data of ${order.units.join(" ")}`);
     };
     const own = { state, commit: merged.commit, actor, secrets, recorder, commits, interrupted: ports.interrupted };
-    const returned = await rollBackData(order, { trial, record: dryRun ? null : record }, own, run);
+    const returned = await rollBackData(
+      order,
+      { trial, record: dryRun ? null : record },
+      { ...own, history: ports.history },
+      run,
+    );
     if ("code" in returned) return refused(returned, EXIT.refused);
     return runOpened(ports, order, opened, dryRun ? { visits: [], commands: [] } : null, returned);
   });

@@ -3,7 +3,6 @@ import { abbreviateList } from "../../kit/text.ts";
 import { IS_CLOSED, IS_ROLLBACK } from "../../model/data/data-status.ts";
 import { type Snapshot, type SnapshotList, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { type Advice, recommendCommand } from "../../model/next-step.ts";
-import type { NodeFacts } from "../../model/node/node-facts.ts";
 import {
   chooseSnapshot,
   countingBackups,
@@ -13,18 +12,23 @@ import {
   LATEST,
   parseSnapshotChoice,
 } from "../../plan/data/choose-snapshot.ts";
-import { DATA_MISSING } from "../../resources/data/awaited-data.ts";
-import { storageOf } from "../../resources/data/data-set.ts";
+import { storageOf, unsavedStorageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { resourceType } from "../../resources/index.ts";
-import { dataOf, type RoleData } from "../../units/node-data.ts";
+import { dataOf, firstStartOf, type RoleData } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { DataSource } from "./data-source.ts";
 import type { NodeRepository } from "./node-repository.ts";
 import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "./restore-order.ts";
+import { needsSnapshot, refuseEmptySelection } from "./select-data.ts";
 
 /** How many earlier backups a refusal offers. */
 const OFFERED = 3;
+
+const FILL_STORAGE = {
+  do: "follow",
+  text: "copy or mount the files that no backup covers, and repeat the command",
+} as const;
 
 export interface RestoreSetting {
   readonly observed: ObservedNode;
@@ -33,43 +37,6 @@ export interface RestoreSetting {
   readonly source: DataSource | null;
   /** Returns the release of a role that has these images, if the node can return to it together with its data. */
   findRelease(data: RoleData, images: ReadonlyMap<string, string>): Promise<string | null>;
-}
-
-/** Selects the data that an order concerns. What waits or is half restored goes first, and a role's other data only on request. */
-export function selectData({ unit, node, snapshot }: RestoreOrder, observed: ObservedNode): readonly RoleData[] {
-  const { work, entries, facts } = observed;
-  const own = dataOf(work.roles).filter(({ role }) => unit === null || role.unit === unit);
-  const waiting = own.filter(
-    ({ role, resource, set }) =>
-      dataStatusOf(set.name, facts).request !== undefined ||
-      isDueOnNewMachine({ resource, set }, facts) ||
-      entries.some(
-        (one) =>
-          one.role.name === role.name &&
-          one.resource.spec.id === resource.spec.id &&
-          one.finding.reasons[0] === DATA_MISSING,
-      ),
-  );
-  const holding = own.filter(
-    (one) =>
-      waiting.includes(one) || storageOf(one.set, "covered").length > 0 || dataStatusOf(one.set.name, facts).saved,
-  );
-  const selected = unit !== null && (waiting.length === 0 || snapshot !== null) ? holding : waiting;
-  if (selected.length > 0) return selected;
-  throw unit === null
-    ? refusal(
-        "nothing-to-restore",
-        `no role waits for data on ${node.name}`,
-        "to replace existing data, name its role and a --snapshot",
-      )
-    : refusal("nothing-to-restore", `${unit} has no data on ${node.name}`, [{ do: "show-node", node: node.name }]);
-}
-
-/** Files on a new machine end the wait, but they may be those that a package has created. */
-function isDueOnNewMachine({ resource, set }: Omit<RoleData, "role">, facts: NodeFacts): boolean {
-  const expected = resource.data?.expected.get(set.name);
-  if (expected === undefined || expected.machineId === facts.identity.machineId) return false;
-  return resourceType(resource.spec.type).data?.isDeployed(resource, facts) === false;
 }
 
 /** Chooses a snapshot for each selected data. It refuses the whole order if any has none, or has two readings. */
@@ -86,7 +53,13 @@ export async function planRestore(
   const named = listed.filter(
     ([, { snapshots }]) => choice !== null && "id" in choice && chooseSnapshot(snapshots, choice),
   );
-  const due = named.length > 0 ? named : listed;
+  const holding = listed.filter(
+    ([data, { snapshots }]) =>
+      setting.source?.isAnswering || needsSnapshot(data, setting.observed) || chooseSnapshot(snapshots, null),
+  );
+  const due = named.length > 0 ? named : holding;
+  if (due.length === 0) throw refuseEmptySelection(order);
+
   const missing = due.filter(
     ([{ set }, { snapshots }]) =>
       !setting.source?.isAnswering &&
@@ -95,13 +68,35 @@ export async function planRestore(
           state === "complete" || id === requestedSnapshot(dataStatusOf(set.name, setting.observed.facts)),
       ),
   );
-  if (named.length === 0 && missing.length > 0 && !order.allowsMissing) throw refuseMissing(order, missing, due.length);
+  const unsaved = due.flatMap(([data]) => listUnsavedStorage(data, setting.observed));
+  if (named.length === 0 && missing.length > 0 && !order.allowsMissing)
+    throw refuseMissing(order, missing, due.length, unsaved);
+  if (unsaved.length > 0 && !order.allowsMissing) throw refuseUnsaved(order, unsaved);
+
   const planned: PlannedRestore[] = [];
   for (const one of due) {
     const isMissing = named.length === 0 && missing.includes(one);
     planned.push(isMissing ? { ...withoutSnapshot(one[0]), isMissing } : await planOne(order, ...one, setting));
   }
   return planned;
+}
+
+/** Names the storage that would start empty, because no backup covers it. */
+function listUnsavedStorage(data: RoleData, { facts }: ObservedNode): readonly string[] {
+  const start = firstStartOf(data, facts);
+  const empty = start.isUndecided ? start.selectEmpty(unsavedStorageOf(data.set)) : [];
+  return empty.map(({ key }) => `${key} of ${data.set.name}`);
+}
+
+function refuseUnsaved(order: RestoreOrder, unsaved: readonly string[]): Error {
+  return refusal("no-backup", describeUnsaved(unsaved), [
+    FILL_STORAGE,
+    stepOf({ ...order, allowsMissing: true }, "restores the rest, and starts without those files"),
+  ]);
+}
+
+function describeUnsaved(unsaved: readonly string[]): string {
+  return `no backup covers ${unsaved.join(", ")}, which would start empty`;
 }
 
 export function withoutSnapshot(data: RoleData): PlannedRestore {
@@ -175,8 +170,11 @@ function hasData({ resource, set }: RoleData, { facts }: ObservedNode): boolean 
   if (status.request !== undefined) return status.request.includes("overwrites yes");
   const { data } = resourceType(resource.spec.type);
   const covered = storageOf(set, "covered");
-  if (covered.length === 0) return data?.isDeployed(resource, facts) === true;
-  return covered.some(({ source }) => source !== null && data?.fillingOf(source, facts) === "filled");
+  const isDeployed = data?.isDeployed(resource, facts) === true;
+  if (covered.length === 0 && isDeployed) return true;
+
+  const saved = isDeployed ? covered : storageOf(set, "covered", "possible");
+  return saved.some(({ source }) => source !== null && data?.fillingOf(source, facts, resource) === "filled");
 }
 
 async function refuseOtherImages(
@@ -212,7 +210,7 @@ function refuseUnknownSnapshot(order: RestoreOrder, { role, set }: RoleData, { r
 }
 
 function refuseOutdated(order: RestoreOrder, { resource, set }: RoleData): Error {
-  const other = resource.data?.expected.get(set.name)?.other;
+  const other = resource.expectedData?.other;
   const message = `${order.node.name} has handed ${set.name} over, so its own backups lack what was written since`;
   return refusal("later-snapshot", message, [
     ...(other?.hasLeft ? [stepOf({ ...order, from: other.node }, "moves it back")] : []),
@@ -268,6 +266,7 @@ function refuseMissing(
   order: RestoreOrder,
   missing: readonly (readonly [RoleData, SnapshotList])[],
   count: number,
+  unsaved: readonly string[],
 ): Error {
   const names = abbreviateList(missing.map(([{ set }]) => set.name));
   const way =
@@ -275,10 +274,10 @@ function refuseMissing(
       ? stepOf({ ...order, allowsMissing: true }, `restores the rest, and starts ${names} without data`)
       : stepOf({ ...order, from: null, snapshot: null, isEmpty: true }, "starts without the data");
   const text = "check the repository's address, or name the node that had it with --from";
-  return refusal("no-backup", `the repository of ${missing[0]?.[1].repository} has no backup of ${names}`, [
-    { do: "follow", text },
-    way,
-  ]);
+  const message = `the repository of ${missing[0]?.[1].repository} has no backup of ${names}`;
+  return unsaved.length === 0
+    ? refusal("no-backup", message, [{ do: "follow", text }, way])
+    : refusal("no-backup", `${message}; ${describeUnsaved(unsaved)}`, [FILL_STORAGE, way]);
 }
 
 function offerBackups(order: RestoreOrder, { snapshots }: SnapshotList, count: number): Advice {

@@ -10,21 +10,32 @@ import { chooseSnapshot, describeOtherImages, LATEST, parseSnapshotChoice } from
 import { isLeftClosed, listStayedDigests, stayedDigest } from "../../plan/data/converted-data.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import { markerOf } from "../../plan/fleet/plan-context.ts";
+import { storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, installedBackup, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { requestRestore, runBackupCommand } from "../../shell/backup/backup-operations.ts";
-import { backupOf, declaredAccountsOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
+import { backupOf, dataOf, declaredAccountsOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
 import { roleOnNode } from "../visit/markers.ts";
 import { type DataSource, openDataSource } from "./data-source.ts";
+import { SourceDrain } from "./drain-source.ts";
 import { findStayedRelease } from "./find-release.ts";
 import { NodeRepository } from "./node-repository.ts";
-import { planRestore, type RestoreSetting, selectData, withoutSnapshot } from "./plan-restore.ts";
+import { planRestore, type RestoreSetting, withoutSnapshot } from "./plan-restore.ts";
 import { previewRoom } from "./preview-room.ts";
-import { orderWords, type PlannedRestore, type RestoreOrder, refusal, stepOf } from "./restore-order.ts";
+import {
+  orderWords,
+  type PlannedRestore,
+  type RestoreOrder,
+  refusal,
+  stepAfterFailure,
+  stepOf,
+} from "./restore-order.ts";
 import { withRestoreProgress } from "./restore-progress.ts";
-import { type RestoreFleet, RestoreRun } from "./restore-run.ts";
+import { RestoreRun } from "./restore-run.ts";
+import { describeRotatedPassword, describeRotatedSecrets, type FleetWithHistory } from "./rotated-secrets.ts";
+import { listUnaskedData, refuseEmptySelection, selectData } from "./select-data.ts";
 
 export interface RestoredData {
   readonly name: string;
@@ -61,7 +72,7 @@ export interface EarlierReleases extends Pick<RestoreSetting, "findRelease"> {
 /** Carries out `rollcall restore`. Until the data is requested, a refusal is thrown, and no data has changed. */
 export class NodeRestore {
   readonly #order: RestoreOrder & { readonly reason: string };
-  readonly #fleet: RestoreFleet & EarlierReleases;
+  readonly #fleet: FleetWithHistory & EarlierReleases;
   readonly #run: RunContext;
   readonly #visits: RestoreRun;
   readonly #outcomes: ReconcileResult["outcomes"][number][] = [];
@@ -70,13 +81,14 @@ export class NodeRestore {
 
   constructor(
     order: RestoreOrder & { readonly reason: string },
-    fleet: RestoreFleet & EarlierReleases,
+    fleet: FleetWithHistory & EarlierReleases,
     run: RunContext,
   ) {
     this.#order = order;
     this.#fleet = fleet;
     this.#run = run;
-    this.#visits = new RestoreRun(order.node.name, fleet, run);
+    const state = { ...fleet.state, readsOwnRepository: order.from === null && !order.isEmpty };
+    this.#visits = new RestoreRun(order.node.name, { ...fleet, state }, run);
   }
 
   async run(): Promise<RestoreResult> {
@@ -85,7 +97,7 @@ export class NodeRestore {
     let selected = this.#select(observed);
     if (isEmpty || installedBackup(observed.facts) === null) {
       this.#refuseHeldRoles(selected, observed, false);
-      if (dryRun) return this.#previewWithoutList(selected);
+      if (dryRun) return this.#previewWithoutList(this.#withUnasked(selected, observed));
     }
     if (!dryRun) {
       await this.#visit(
@@ -95,12 +107,10 @@ export class NodeRestore {
       if (this.#outcomes.length > 0) observed = await this.#visits.observe();
     }
     const repository = new NodeRepository(observed.work.target, this.#run);
-    if (!isEmpty && installedBackup(observed.facts) === null) {
-      const result = this.#result(selected.map(withoutSnapshot), null);
-      const held = this.#listHeldRoles([], observed, true).map(({ cause }) => cause);
-      const notes = [...result.notes, ...held, "its backup is not installed, so nothing was restored"];
-      return { ...result, notes, lacksBackup: true };
-    }
+    if (!isEmpty && installedBackup(observed.facts) === null) return this.#endWithoutBackup(selected, observed);
+
+    // The repository can be asked by now. An empty start keeps to what the operator could know.
+    if (!isEmpty) selected = this.#select(observed);
     if (await this.#keepStayedReleases(selected, observed, repository)) {
       observed = await this.#visits.observe();
       selected = this.#select(observed);
@@ -110,7 +120,10 @@ export class NodeRestore {
     const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });
     const chosen = planned.map(({ data }) => data);
     this.#refuseHeldRoles(chosen, observed, !dryRun);
-    if (dryRun) return { ...this.#result(planned, null), notes: await previewRoom(planned, repository) };
+    const secrets = await this.#describeSecrets(planned);
+    if (dryRun)
+      return { ...this.#result(planned, null), notes: [...(await previewRoom(planned, repository)), ...secrets] };
+
     await this.#logRequest();
     const due = await this.#handOver(planned, source, repository);
     await this.#noteSource(due);
@@ -128,8 +141,27 @@ export class NodeRestore {
       );
     return {
       ...result,
-      notes: [...result.notes, ...warnings, ...failing, ...(await this.#backUp(result.data, repository))],
+      notes: [...result.notes, ...secrets, ...warnings, ...failing, ...(await this.#backUp(result.data, repository))],
     };
+  }
+
+  #withUnasked(selected: readonly RoleData[], observed: ObservedNode): readonly RoleData[] {
+    const names = new Set(selected.map(({ set }) => set.name));
+    return [...selected, ...listUnaskedData(this.#order, observed).filter(({ set }) => !names.has(set.name))];
+  }
+
+  async #endWithoutBackup(selected: readonly RoleData[], observed: ObservedNode): Promise<RestoreResult> {
+    const result = this.#result(this.#withUnasked(selected, observed).map(withoutSnapshot), null);
+    const held = this.#listHeldRoles([], observed, true).map(({ cause }) => cause);
+    const rotation = await describeRotatedPassword(backupUnitOf(observed), this.#order.node.name, this.#fleet);
+    const notes = [...result.notes, ...held, "its backup is not installed, so nothing was restored", ...rotation];
+    return { ...result, notes, lacksBackup: true };
+  }
+
+  async #describeSecrets(planned: readonly PlannedRestore[]): Promise<readonly string[]> {
+    const notes: string[] = [];
+    for (const restore of planned) notes.push(...(await describeRotatedSecrets(restore, this.#fleet)));
+    return notes;
   }
 
   /** A request or an acceptance that no visit follows would stay on the node, and take effect at some later time. */
@@ -207,10 +239,13 @@ export class NodeRestore {
   #select(observed: ObservedNode): readonly RoleData[] {
     const { node, isEmpty } = this.#order;
     const backup = backupOf(observed.work.everyRole);
-    if (backup === null)
+    const awaitsMove = dataOf(observed.work.roles).some(({ resource }) => resource.expectedData !== undefined);
+    if (backup === null && !(isEmpty && awaitsMove))
       throw refusal("no-backup", `no role gives ${node.name} a backup`, "see: rollcall manual guides/backups");
+
     const selected = selectData(this.#order, observed);
-    if (!("external" in backup) || isEmpty) return selected;
+    if (this.#withUnasked(selected, observed).length === 0) throw refuseEmptySelection(this.#order);
+    if (backup === null || !("external" in backup) || isEmpty) return selected;
     const fill = { do: "reconcile", before: `restore it with ${backup.external}, then ` } as const;
     const empty = stepOf({ ...this.#order, snapshot: null, from: null, isEmpty: true }, "starts without the data");
     throw refusal("no-backup", `${backup.external} backs ${node.name} up, and rollcall cannot read that`, [
@@ -233,7 +268,15 @@ export class NodeRestore {
     await this.#logRequest();
     await repository.send(selected.map(({ set }) => runBackupCommand({ command: "accept", names: [set.name] })));
     const planned = selected.map(withoutSnapshot);
-    return this.#result(planned, await this.#start(planned));
+    const result = this.#result(planned, await this.#start(planned));
+
+    // The repository may be reached only through what has just started.
+    const backup = result.visits.find(
+      ({ unit, outcome }) => unit === backupUnitOf(observed) && !OUTCOMES[outcome].good,
+    );
+    if (backup === undefined || result.data.some(({ isDone }) => !isDone)) return result;
+    const visits = result.visits.filter((visit) => visit !== backup);
+    return { ...result, visits, notes: [...result.notes, `${backup.unit} is not applied yet: ${backup.message}`] };
   }
 
   #openSource(selected: readonly RoleData[]): Promise<DataSource> | null {
@@ -251,8 +294,8 @@ export class NodeRestore {
     repository: NodeRepository,
   ): Promise<readonly PlannedRestore[]> {
     if (!source?.isAnswering) return planned;
-    const names = planned.map(({ data }) => data.set.name);
-    await source.repository.send([runBackupCommand({ command: "hand-over", names, units: source.sharedUnits })]);
+    await this.#stopSource(planned, source);
+
     const due: PlannedRestore[] = [];
     for (const one of planned) {
       // The other node may have run again since an earlier attempt.
@@ -261,6 +304,11 @@ export class NodeRestore {
       const last = list && chooseSnapshot(list.snapshots, null);
       // The two nodes may see different storage at one address, as with a directory of their own.
       const own = list && chooseSnapshot((await source.repository.listSnapshots(one.data.set.name)).snapshots, null);
+      const hasNoData = last === undefined && own === undefined && storageOf(one.data.set, "covered").length === 0;
+      if (hasNoData) {
+        due.push({ ...withoutSnapshot(one.data), isMissing: true });
+        continue;
+      }
       if (last === undefined || last?.id !== own?.id) {
         const message = `${this.#order.from} has stopped ${one.data.set.name}, but ${this.#order.node.name} does not see its last backup`;
         throw refusal("no-backup", message, "give both nodes the same repository, and repeat the command");
@@ -268,6 +316,35 @@ export class NodeRestore {
       due.push(last === null || last.id === one.snapshot?.id ? one : { ...one, snapshot: last, isRequested: false });
     }
     return due;
+  }
+
+  async #stopSource(
+    planned: readonly PlannedRestore[],
+    source: DataSource & { readonly isAnswering: true },
+  ): Promise<void> {
+    const names = planned.map(({ data }) => data.set.name);
+    const roles = planned.map(({ data }) => data.role);
+    const drain = new SourceDrain(source.names, new Set(roles.map(({ name }) => name)), this.#fleet, this.#run);
+    const drains = drain.isNeeded && !source.hasHandedOver;
+    if (drains) {
+      drain.record();
+      await this.#flush();
+    }
+
+    try {
+      const failure = drains ? await drain.takeOut() : null;
+      if (failure !== null) throw refusal("restore-held", failure, [stepAfterFailure(this.#order, false)]);
+      await source.repository.send([runBackupCommand({ command: "hand-over", names, units: source.sharedUnits })]);
+    } catch (error) {
+      // Every run puts a drained node back if it is healthy.
+      if (drains && error instanceof ExpectedError)
+        await this.#visit(
+          [],
+          roles.map(({ unit }) => unit),
+        );
+      throw error;
+    }
+    drain.forget();
   }
 
   async #request(planned: readonly PlannedRestore[], { work }: ObservedNode, node: NodeRepository): Promise<void> {
@@ -377,4 +454,8 @@ export class NodeRestore {
       written.kind === "failed" ? written : { code: "lock-lost", message: "this run has lost the fleet lock" };
     throw refusal(cause.code, cause.message, [stepOf(this.#order)]);
   }
+}
+
+function backupUnitOf({ work }: ObservedNode): string {
+  return work.everyRole.find((role) => backupOf([role]) !== null)?.unit ?? "";
 }

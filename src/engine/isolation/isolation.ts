@@ -68,7 +68,8 @@ export class Isolation {
     const { roles, queries } = await findDeployedRoles(before, whole, own, neighbors);
     const isGuarded = (one: Assignment): boolean => parseUnit(one.unit)?.kind !== "role" && !own.has(one.name);
     const rest = guardsParcels ? whole.roles.filter(isGuarded) : [];
-    const again = queries === null ? null : await observeNode({ ...before.work, queries }, run);
+    const again =
+      queries === null ? null : await observeNode({ ...before.work, queries }, run, before.facts.repository);
     return new Isolation(again?.kind === "observed" ? again.observed : before, [...roles, ...rest], visit, run);
   }
 

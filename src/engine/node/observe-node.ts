@@ -1,3 +1,4 @@
+import type { RepositoryAnswer } from "../../model/data/snapshot.ts";
 import { formatStep } from "../../model/next-step.ts";
 import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -17,6 +18,7 @@ import { withAdditionsRemoved } from "../../plan/rollback/additions.ts";
 import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import { isExpiredIgnore } from "../../plan/status/ignored-drift.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
+import { withKnownAnswer, withRepositoryAnswer } from "./ask-repository.ts";
 import { dependentRestarts } from "./dependent-restarts.ts";
 import { withIgnoredCauses } from "./ignored-effects.ts";
 import { redactItemSecrets } from "./masked.ts";
@@ -46,9 +48,9 @@ export type NodeObservation =
 
 /**
  * Reads one node in one round trip. A second is needed if resources were released, because only the node's own list
- * says what to query. Nodes with nothing to do are not contacted.
+ * says what to query, or if data has yet to start and the repository's answer is not `known`. Nodes with nothing to do are not contacted.
  */
-export async function observeNode(work: NodeWork, run: RunContext): Promise<NodeObservation> {
+export async function observeNode(work: NodeWork, run: RunContext, known?: RepositoryAnswer): Promise<NodeObservation> {
   const left = (outcome: OutcomeCode, message: string): NodeObservation => {
     run.progress.event({ kind: "finished", node: work.node.name, outcome });
     return { kind: "left", outcome: { node: work.node.name, outcome, message } };
@@ -64,7 +66,7 @@ export async function observeNode(work: NodeWork, run: RunContext): Promise<Node
   ]);
   const observation = await observeAll({ ...work, queries }, run);
   if (observation.kind === "failure") return left(observation.outcome, observation.message);
-  const { facts } = observation;
+  const facts = await withRepositoryAnswer(work, withKnownAnswer(observation.facts, known), run);
   const compare = (): ObservedNode => compareWithFacts(work, facts, startedAt, run.clock.now());
   const first = compare();
   // The first comparison may contain output that turns out to be withheld.

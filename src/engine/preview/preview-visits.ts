@@ -53,6 +53,11 @@ export class PreviewVisits extends Visits {
     return null;
   }
 
+  override requireBackup(unit: Unit, check: NodeCheckResult, run: RunContext): NodeCheckResult {
+    const isInstalled = unit.followsBackups?.some((backup) => wasVisited(this.#log, check.node, backup));
+    return isInstalled ? check : super.requireBackup(unit, check, run);
+  }
+
   override async uploadPayloads(): Promise<void> {}
 
   override async prepare(): Promise<null> {

@@ -7,6 +7,8 @@ import type { Unit } from "../../units/contract.ts";
 import type { CommandFailure } from "../visit/node-commands.ts";
 import type { DrainContext } from "./rollout-run.ts";
 
+type CommandContext = Pick<DrainContext, "visits" | "run" | "recorder">;
+
 /** One drain command, which `host` runs for `node`. */
 export interface DrainCommand {
   readonly role: Role;
@@ -44,7 +46,7 @@ export function commandsOfNodesThatStayOut(
 /** Takes a node out of service. If a command fails, the others are undone and the failure is returned. */
 export async function drainNode(
   commands: readonly DrainCommand[],
-  context: DrainContext,
+  context: CommandContext,
 ): Promise<{ readonly message: string; readonly isUndone: boolean } | null> {
   const sent: DrainCommand[] = [];
   for (const command of commands) {
@@ -66,7 +68,7 @@ export async function drainNode(
 export async function runDrainCommand(
   { role, host, node }: DrainCommand,
   direction: "out" | "in",
-  { visits, run, recorder }: DrainContext,
+  { visits, run, recorder }: CommandContext,
 ): Promise<CommandFailure | null> {
   const text = `export NODE=${quote(node.name)} NODE_ADDRESS=${quote(node.address)}\n${role.drain?.[direction]}`;
   const failure = await visits.runOn(host, `drain ${direction} ${node.name}`, text, run);

@@ -1,10 +1,14 @@
+import { addToGroup } from "../../kit/group-by.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import type { NextUnitAction, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { isRoundOver } from "../../plan/rounds/next-round.ts";
 import { hasRules } from "../../plan/waves/role-versions.ts";
+import { resourceType } from "../../resources/index.ts";
 import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
+import { assignmentsOf } from "../../units/index.ts";
+import { dataOf } from "../../units/node-data.ts";
 import { endExpiredActions } from "../actions/end-actions.ts";
 import type { ReconcileRequest } from "./reconcile-request.ts";
 import type { RolloutRun } from "./rollout-run.ts";
@@ -35,9 +39,26 @@ export function logRunStart(request: ReconcileRequest, plans: RunPlans): void {
 }
 
 /** An operator's action has the deployed versions in place of main's, which say nothing about where data is to be. */
-function logDataHolders({ state, recorder, commit }: ReconcileRequest): void {
+function logDataHolders(request: ReconcileRequest): void {
+  const { state, recorder, commit } = request;
   if (commit !== null && state.expectedData !== undefined && !("pinned" in state))
-    recorder.setDataLedger(ledgerEntriesOf(listDataHolders(state, recorder.observedState)));
+    recorder.setDataLedger(ledgerEntriesOf(listDataHolders(state, recorder.observedState, findImageVolumes(request))));
+}
+
+/** Returns whether each stack has volumes that only its images declare. It has none only if all of its nodes show that. */
+function findImageVolumes({ state, visits }: ReconcileRequest): ReadonlyMap<string, boolean> {
+  const answers = new Map<string, (boolean | null)[]>();
+  for (const node of state.nodes) {
+    const read = visits.checks.observation(node.name);
+    for (const { resource, set } of dataOf(assignmentsOf(node, state))) {
+      const { data } = resourceType(resource.spec.type);
+      const answer = read?.kind === "observed" ? data?.hasImageVolumes?.(resource, read.observed.facts) : null;
+      addToGroup(answers, set.name, answer ?? null);
+    }
+  }
+
+  const certain = [...answers].filter(([, own]) => own.includes(true) || !own.includes(null));
+  return new Map(certain.map(([name, own]) => [name, own.includes(true)]));
 }
 
 function logRollbackHolds({ state, recorder }: ReconcileRequest, commit: string): void {

@@ -78,7 +78,7 @@ export class RunningWave {
       return null;
     }
     const checks = await visits.checks.checkForUnit(this.unit, this.#announced.nodes, run);
-    const nodeChecks = new Map(checks.map((check) => [check.node, check]));
+    const nodeChecks = new Map(checks.map((check) => [check.node, visits.requireBackup(this.unit, check, run)]));
     const reachable = this.#targets()
       .filter(({ node }) => !this.#failIfUnusable(nodeChecks.get(node)))
       .filter(

@@ -1,6 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import type { RepositoryAnswer } from "../../model/data/snapshot.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -15,6 +16,7 @@ import { KEPT_VALIDATIONS } from "../../shell/services/kept-validations.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf, isWithinRecheckPeriod } from "../../units/index.ts";
 import { type IsolatedVisit, Isolation } from "../isolation/isolation.ts";
+import { needsRepositoryAnswer, withKnownAnswer } from "../node/ask-repository.ts";
 import { MachineIdIndex } from "../node/machine-ids.ts";
 import { buildNodeReport } from "../node/node-report.ts";
 import { type NodeWork, narrowToRoles, nodeWork, workForVisit } from "../node/node-work.ts";
@@ -66,6 +68,8 @@ export class CheckCache {
    * verified.
    */
   readonly #visited = new Map<string, ReadonlySet<string>>();
+  /** A repository is asked once, so that its answer cannot change during a visit. */
+  readonly #repositories = new Map<string, RepositoryAnswer>();
   readonly #assignments = new Map<string, readonly Assignment[]>();
   /** Building a node's work binds and queries every resource, so it is reused while it covers the same units. */
   readonly #works = new Map<string, { readonly asked: string; readonly work: NodeWork }>();
@@ -120,7 +124,8 @@ export class CheckCache {
     const stale = names.filter((name) => !this.#isFresh(name, run, roles));
     await inParallel(stale, run.parallel, async (name) => {
       const whole = this.#work(name, null);
-      const read = await observeNode(withSlowChecksOf(whole, this.#answered.has(name) ? roles : null), run);
+      const work = withSlowChecksOf(whole, this.#answered.has(name) ? roles : null);
+      const read = await observeNode(work, run, this.#repositories.get(name));
       this.store(name, read.kind === "left" ? read : { ...read, observed: { ...read.observed, work: whole } }, run);
     });
     const others = this.#loginTracker.others(this.#nodes, this.#observedState, run.parallel);
@@ -182,9 +187,11 @@ export class CheckCache {
     const check = this.#checks.get(name);
     if (check === undefined || run.clock.now().getTime() - check.at > FRESH_MS) return false;
     const { observation } = check;
-    return (
-      observation.kind === "left" || ![...uncheckedRoles(observation.observed)].some((one) => roles?.has(one) ?? true)
-    );
+    if (observation.kind === "left") return true;
+
+    const { observed } = observation;
+    const lacksChecks = [...uncheckedRoles(observed)].some((role) => roles?.has(role) ?? true);
+    return !lacksChecks && !needsRepositoryAnswer(observed.work, observed.facts);
   }
 
   async withRemainingChecks(observed: ObservedNode, run: RunContext): Promise<ObservedNode> {
@@ -196,6 +203,8 @@ export class CheckCache {
     this.#checks.set(name, { observation, at: run.clock.now().getTime() });
     this.#loginTracker.heard(name, observation.kind === "left" ? observation.outcome : null);
     if (observation.kind === "left") return;
+    const { repository } = observation.observed.facts;
+    if (repository !== undefined) this.#repositories.set(name, repository);
     this.#answered.add(name);
     this.#machines.seen(name, observation.observed.facts.identity.machineId);
   }
@@ -234,7 +243,8 @@ export class CheckCache {
 
   /** Compares an observation that was made for one unit with all of the node's units. */
   forAllUnits({ work, facts, startedAt, finishedAt }: ObservedNode): Extract<NodeObservation, { kind: "observed" }> {
-    const observed = compareWithFacts(this.#work(work.node.name, null), facts, startedAt, finishedAt);
+    const answered = withKnownAnswer(facts, this.#repositories.get(work.node.name));
+    const observed = compareWithFacts(this.#work(work.node.name, null), answered, startedAt, finishedAt);
     return { kind: "observed", observed };
   }
 

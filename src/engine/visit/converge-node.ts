@@ -243,7 +243,8 @@ export async function applySteps(
   if (result.kind === "stale") {
     // A stale request ran nothing, and these steps do not depend on the node's state, so it can be sent again.
     if (rounds <= 1) return { kind: "failure", message: "another run changed this node in the meantime" };
-    const again = more.queries === undefined ? { observed: after } : await observeNode(current.work, run);
+    const again =
+      more.queries === undefined ? { observed: after } : await observeNode(current.work, run, current.facts.repository);
     if ("outcome" in again) return { kind: "failure", message: again.outcome.message };
     return applySteps(again.observed, steps, run, more, rounds - 1);
   }

@@ -10,6 +10,7 @@ import type { VisitOptions } from "../../resources/capabilities.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Unit } from "../../units/contract.ts";
+import { withMissingBackup } from "../node/ask-repository.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
 import { affectedRoles } from "../node/node-work.ts";
@@ -66,6 +67,17 @@ export class Visits {
   /** Returns separate visits for the same run, in which nodes have other versions of their units. */
   forState(options: Omit<CheckedFleet, "now">): Visits {
     return new Visits({ ...options, now: this.checks.now });
+  }
+
+  /** Returns the check with which a unit's visit would begin. Its data waits there if the backup has not been installed by now. */
+  requireBackup(unit: Unit, check: NodeCheckResult, run: RunContext): NodeCheckResult {
+    const known = this.checks.observation(check.node);
+    if (known?.kind !== "observed") return check;
+
+    const facts = withMissingBackup(unit, known.observed.work, known.observed.facts);
+    if (facts === null) return check;
+    this.checks.keep({ ...known.observed, facts }, run);
+    return this.checks.latest(check.node, run);
   }
 
   /** Uploads the payloads that the unit's checks may need, before the results of those checks are used. */

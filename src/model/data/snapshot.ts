@@ -19,6 +19,12 @@ export interface SnapshotList {
   readonly snapshots: readonly Snapshot[];
 }
 
+/** The names of the data that has a backup in a node's repository, or why there is no list. */
+export type RepositoryAnswer = {
+  /** Identifies the settings with which it was asked. */
+  readonly settings: string;
+} & ({ readonly backedUp: ReadonlySet<string> } | { readonly problem: string });
+
 const LINE = /^snapshot ([0-9a-f]{64}) (\d{1,9}-[0-9a-f]{8}) \d+ (\w+) (\d{1,10}) (\d{1,18})$/;
 
 /** Returns null if the lines are no complete answer, which must not pass for an empty repository. */

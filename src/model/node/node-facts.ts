@@ -1,3 +1,4 @@
+import type { RepositoryAnswer } from "../data/snapshot.ts";
 import type { ExitVerdict } from "./crash-watch.ts";
 import type { MachineSurvey } from "./machine-survey.ts";
 import type { OwnedFact } from "./owned-resource.ts";
@@ -26,6 +27,8 @@ export interface NodeFacts {
   /** The machine survey, present only if it was queried. */
   readonly survey?: MachineSurvey;
   readonly probes?: ProbeAnswers;
+  /** Present only if some data was about to start on the machine for the first time. */
+  readonly repository?: RepositoryAnswer;
   /** The Compose projects, present only if a stack was queried. */
   readonly stacks?: StackFacts;
   /** The service whose failure ended the health wait before these facts were read. */

@@ -39,12 +39,21 @@ export function awaitingCause(unit: string, node: string, item: RecordedItem): P
 function awaitingAdvice(
   unit: string,
   node: string,
-  { restorable, has_files: hasFiles, is_unfinished: isUnfinished }: Record<string, unknown>,
+  {
+    restorable,
+    has_files: hasFiles,
+    is_unfinished: isUnfinished,
+    is_unknown: isUnknown,
+    lacks_backup: lacksBackup,
+  }: Record<string, unknown>,
   from: string | null,
 ): Advice {
   const empty = hasFiles
     ? restoreStep([unit, node, "--as-is"], "keeps the data that is there")
     : restoreStep([unit, node, "--empty"], "starts without the data");
+  if (isUnknown) return [{ do: "reconcile", before: "get the backup to work, then " }, empty];
+  if (lacksBackup && from !== null)
+    return [{ do: "follow", text: `give ${node} the same backup as ${from}, and merge` }, empty];
   if (restorable !== true) return [empty];
   const restore = from === null ? restoreStep([node]) : restoreStep([unit, node, "--from", from]);
   return isUnfinished ? [restore] : [restore, empty];

@@ -75,14 +75,18 @@ function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement
 function describeMissingData(node: string, set: DataSet, hasBackup: boolean, change: DataChange): readonly Statement[] {
   const expected = change.state.expectedData?.get(node)?.get(set.name);
   const keys = abbreviateList(storageOf(set, "covered").map(({ key }) => key));
-  if (!hasBackup)
+  if (!hasBackup && expected === undefined)
     return change.replaced.has(node) && keys !== ""
       ? [["data-missing", `a new machine starts with empty ${keys}, because the node has no backup`]]
       : [];
   if (expected === undefined || (expected.from === null && !change.replaced.has(node))) return [];
   const source = expected.from === null ? "" : ` from ${expected.from.node}`;
+  const need = hasBackup ? "" : "; the node has no backup to restore with";
   return [
-    ["data-missing", `with empty storage, it waits until a restore brings its data${source}, or starts it empty`],
+    [
+      "data-missing",
+      `with empty storage, it waits until a restore brings its data${source}, or starts it empty${need}`,
+    ],
   ];
 }
 
@@ -99,6 +103,7 @@ function describeCoverage(former: DataSet | undefined, set: DataSet): readonly S
   const statements: readonly (readonly [...Statement, keys: string])[] = [
     ["backed-up", stall, abbreviateList(covered.flatMap(({ key, dump }) => (dump ? [] : key)))],
     ["backed-up", ", as a dump without a stall; it and the other files do not show one moment", dumped],
+    ["backed-up", `, if it gets files that git does not have${stall}`, keysOf("possible")],
     ["not-backed-up", "; to decide that, name it under data", keysOf("uncovered")],
     ["not-backed-up", ", as data declares", keysOf("disposable", "external")],
   ];
@@ -106,5 +111,7 @@ function describeCoverage(former: DataSet | undefined, set: DataSet): readonly S
 }
 
 function describeEndOfBackups(former: DataSet): readonly Statement[] {
-  return storageOf(former, "covered").length === 0 ? [] : [["not-backed-up", "its backups end; the snapshots stay"]];
+  return storageOf(former, "covered", "possible").length === 0
+    ? []
+    : [["not-backed-up", "its backups end; the snapshots stay"]];
 }

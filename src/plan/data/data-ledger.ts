@@ -4,7 +4,13 @@ import { compareText } from "../../kit/compare-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { DataLedgerEntry as Entry } from "../../model/observed/data-ledger.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { type ExpectedData, storageOf } from "../../resources/data/data-set.ts";
+import {
+  BACKUP_ASSET,
+  type DataSet,
+  type ExpectedData,
+  lastingStorageOf,
+  storageOf,
+} from "../../resources/data/data-set.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { backupOf, dataOf } from "../../units/node-data.ts";
 
@@ -18,9 +24,14 @@ export interface DataHolder extends Entry {
 /**
  * Returns which nodes have held which data, and which wait for it. It is empty until the fleet has a backup. A run stores it
  * before its first visit, because markers are lost with a replaced machine or a removed node, and because the first node of
- * a first rollout must not make the others wait.
+ * a first rollout must not make the others wait. `imageVolumes` says which stacks the run has seen with and without volumes
+ * that only their images declare.
  */
-export function listDataHolders(state: DesiredState, known: Known): readonly DataHolder[] {
+export function listDataHolders(
+  state: DesiredState,
+  known: Known,
+  imageVolumes: ReadonlyMap<string, boolean> = new Map(),
+): readonly DataHolder[] {
   const roles = new Map(state.nodes.map((node) => [node, assignmentsOf(node, state)]));
   if (known.dataLedger === undefined && ![...roles.values()].some(backupOf)) return [];
   const nodes = new Map(state.nodes.flatMap((node) => [...node.aliases, node.name].map((name) => [name, node])));
@@ -31,15 +42,21 @@ export function listDataHolders(state: DesiredState, known: Known): readonly Dat
   };
   const entries = new Map<string, Entry>();
   const put = (entry: Entry): void => void entries.set(keyOf(entry), entry);
-  for (const entry of known.dataLedger ?? []) put({ ...entry, ...placeOf(entry.node, entry) });
+
+  const sets = [...roles].flatMap(([node, own]) => dataOf(own).map(({ set }) => ({ node, set })));
+  const lasting = new Set(sets.filter(({ node, set }) => isLasting(node, set, known)).map(({ set }) => set.name));
+  const isDisposable = (data: string): boolean => imageVolumes.get(data) === false && !lasting.has(data);
+  const earlier = (known.dataLedger ?? []).map((entry) => ({ ...entry, ...placeOf(entry.node, entry) }));
+  earlier.filter(({ data }) => data !== BACKUP_ASSET && !isDisposable(data)).forEach(put);
+
   const stored = new Set([...entries.values()].map(({ data }) => data));
-  const declared = [...roles].flatMap(([node, own]) =>
-    dataOf(own).flatMap(({ set }) => {
-      const holdsData =
-        storageOf(set, "covered").length > 0 || stored.has(set.name) || hasBackup(node, set.name, known);
-      return holdsData ? { data: set.name, ...placeOf(node.name) } : [];
-    }),
-  );
+  const isListed = (data: string): boolean => lasting.has(data) || stored.has(data);
+  const declared = sets
+    .filter(({ set }) => isListed(set.name) || imageVolumes.get(set.name))
+    .map(({ node, set }) => ({ data: set.name, ...placeOf(node.name) }));
+  // An image's volume shows only after the first node of its rollout.
+  for (const entry of declared.filter(({ data }) => !isListed(data))) put({ ...entry, state: "new", machine_id: null });
+
   const names = new Set([...stored, ...declared.map(({ data }) => data)]);
   const wanted = new Set(declared.map(keyOf));
   listAbandonedMoves([...entries.values()], wanted).forEach(put);
@@ -71,7 +88,34 @@ export function listDataHolders(state: DesiredState, known: Known): readonly Dat
     const state = isAwaited(before, others) ? "awaited" : "new";
     return { ...one, state, machine_id: null, ...(from !== undefined && { from }), isDeclared: true };
   });
-  return [...kept, ...coming].sort((a, b) => compareText(keyOf(a), keyOf(b)));
+
+  const withBackup = [...roles].filter(([, own]) => backupOf(own) !== null);
+  const backups = listBackups(
+    withBackup.map(([node]) => placeOf(node.name)),
+    earlier,
+    kept,
+  );
+  return [...kept, ...coming, ...backups].sort((a, b) => compareText(keyOf(a), keyOf(b)));
+}
+
+/** Lists the nodes with a `backup`, and those that had one when they left data behind. */
+function listBackups(
+  present: readonly Pick<Entry, "node" | "aliases" | "stage">[],
+  earlier: readonly Entry[],
+  holders: readonly DataHolder[],
+): readonly DataHolder[] {
+  const left = new Set(
+    holders.filter(({ state, isDeclared }) => state === "held" && !isDeclared).map(({ node }) => node),
+  );
+  const former = earlier.filter(({ data, node }) => data === BACKUP_ASSET && left.has(node));
+  const places = new Map([...former, ...present].map((place) => [place.node, place]));
+  return [...places.values()].map((place) => ({
+    ...place,
+    data: BACKUP_ASSET,
+    state: "held",
+    machine_id: null,
+    isDeclared: false,
+  }));
 }
 
 /** The target of a move may have started, and taken writes, without ever being verified. Its source's copy is then outdated. */
@@ -108,9 +152,11 @@ function keyOf({ data, node }: Pick<Entry, "data" | "node">): string {
   return `${data} ${node}`;
 }
 
-/** An image's own volume shows only on the node. */
-function hasBackup({ name }: Node, data: string, { reports }: Known): boolean {
-  return reports.get(name)?.backups?.some((one) => one.name === data && one.backed_up_at !== null) === true;
+/** A reported backup reveals an image's volume too, unless it is from before some storage became disposable. */
+function isLasting({ name }: Node, set: DataSet, { reports }: Known): boolean {
+  const backup = reports.get(name)?.backups?.find((fact) => fact.name === set.name);
+  const wasSaved = backup?.backed_up_at != null && storageOf(set, "disposable").length === 0;
+  return wasSaved || lastingStorageOf(set).length > 0;
 }
 
 function hasHandedOver(node: string, data: string, { reports }: Known): boolean {
@@ -135,7 +181,7 @@ function listVerified({ states }: Known): readonly Pick<Entry, "data" | "node" |
   );
 }
 
-/** Returns the data that each node must not start without, by node and name. */
+/** Returns the data that each node must not start without, by node and name. It or the other holder must have a `backup`. */
 export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<string, ReadonlyMap<string, ExpectedData>> {
   const byData = groupBy(holders, ({ data }) => data);
   const expectation = (one: DataHolder): readonly [string, ExpectedData] => {
@@ -150,7 +196,11 @@ export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<stri
     holders.filter(({ state, isDeclared }) => state !== "new" && isDeclared),
     ({ node }) => node,
   );
-  return new Map([...byNode].map(([node, own]) => [node, new Map(own.map(expectation))]));
+
+  const withBackup = new Set(byData.get(BACKUP_ASSET)?.map(({ node }) => node));
+  const expectationsOn = (node: string, own: readonly DataHolder[]): ReadonlyMap<string, ExpectedData> =>
+    new Map(own.map(expectation).filter(([, { from }]) => withBackup.has(node) || withBackup.has(from?.node ?? node)));
+  return new Map([...byNode].map(([node, own]) => [node, expectationsOn(node, own)]));
 }
 
 export function ledgerEntriesOf(holders: readonly DataHolder[]): readonly Entry[] {

@@ -126,9 +126,10 @@ function loginWarnings({ observedState, state }: PlanSource): readonly PlanFindi
 
 /** Reports the operators' actions that can still be continued, because the run of this plan will not finish them. */
 function actionWarnings({ observedState, now }: PlanSource): readonly PlanFinding[] {
-  // Only its node knows whether a restore can be continued, and then its role waits.
+  // Only its node knows whether a restore can be continued, and then its role waits. The board reports backups and drills.
   const unfinished = actionLogs(observedState).filter(
-    ({ action, end, activeAt }) => action !== "restore" && end === null && !isExpired(activeAt, now),
+    ({ action, end, activeAt }) =>
+      !["restore", "backup", "drill"].includes(action) && end === null && !isExpired(activeAt, now),
   );
   return unfinished.map(({ action, unit, first }) => ({
     code: "restart-unfinished",

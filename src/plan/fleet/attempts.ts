@@ -70,7 +70,7 @@ export function sharedVisitKey(
     unit.repeats &&
     next.together !== true &&
     unit.reboot === "never" &&
-    ![...unit.requires, ...(unit.policy.after ?? [])].some((id) => due.has(id)) &&
+    ![...unit.requires, ...(unit.policy.after ?? []), ...(unit.followsBackups ?? [])].some((id) => due.has(id)) &&
     wave.every((node) => markerOn(node, unit.id) === undefined);
   return joins ? stableJson([unit.kind, wave, asked?.attempt ?? null]) : null;
 }

@@ -1,4 +1,5 @@
 import type { GateOverride } from "../../units/contract.ts";
+import { awaitsData } from "../data/awaiting-cause.ts";
 import type { RolloutState } from "../rollout/rollout.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
 import { type UnitStatus, unitStatus } from "./unit-status.ts";
@@ -13,6 +14,7 @@ export interface ReconciledUnit extends UnitStatus {
   readonly state: RolloutState | null;
   /** What the next run would do with the unit. */
   readonly next: NextUnitAction["kind"];
+  readonly awaitsData: boolean;
   readonly applied: number;
   readonly targets: number;
   readonly escapes: readonly GateOverride[];
@@ -33,6 +35,7 @@ export function summarizeUnitAfterRun(plan: UnitPlan): ReconciledUnit {
     state: rollout?.state ?? null,
     next: next.kind,
     ...unitStatus(plan),
+    awaitsData: awaitsData(plan),
     applied: cells.filter(({ state }) => state === "applied").length,
     targets: cells.length,
     escapes: overridesOf(plan),

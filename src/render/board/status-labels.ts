@@ -28,3 +28,8 @@ export function statusColour(standing: UnitStatusCode, paint: Paint): Paint["bol
   if (standing === "failed") return paint.red;
   return ["observed", "no-targets", "scheduled"].includes(standing) ? paint.dim : paint.yellow;
 }
+
+/** A unit that waits for data counts as failed, so that a person is told, but nothing has gone wrong. */
+export function labelStatus(standing: UnitStatusCode, awaitsData = false): string {
+  return standing === "failed" && awaitsData ? "waiting for data" : STATUS_LABELS[standing];
+}

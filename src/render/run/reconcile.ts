@@ -8,7 +8,7 @@ import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { failuresFirst } from "../../plan/fleet/unit-status.ts";
 import type { RolloutSummary } from "../../plan/rollout/summarize-rollout.ts";
 import { describePackageList, type PackageList } from "../../plan/stages/package-list.ts";
-import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
+import { labelStatus, STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { alignColumns } from "../text/columns.ts";
 import { describeOutcome } from "../text/describe-outcome.ts";
@@ -21,6 +21,7 @@ import { waveProgressLines, wrapAndIndent } from "./progress.ts";
 export interface UnitView {
   readonly unit: string;
   readonly standing: UnitStatusCode;
+  readonly awaitsData?: boolean;
   readonly detail: string;
   readonly advice: Advice;
   readonly applied: number;
@@ -218,8 +219,8 @@ function warningHeaderLines({ tookOver, units, damaged }: ReconcileView, paint: 
   ];
 }
 
-export function unitCells({ unit, standing, applied, targets }: UnitView, paint: Paint): readonly string[] {
-  const word = statusColour(standing, paint)(STATUS_LABELS[standing]);
+export function unitCells({ unit, standing, awaitsData, applied, targets }: UnitView, paint: Paint): readonly string[] {
+  const word = statusColour(standing, paint)(labelStatus(standing, awaitsData));
   // A recurring parcel has no targets until its first round begins.
   const count = standing === "scheduled" && targets === 0 ? "no round yet" : `${applied} of ${targets} applied`;
   return [paint.bold(unit), word, count];

@@ -60,7 +60,12 @@ export const backup: ResourceType<BackupSpec> = {
   observe: (_resource, facts) => (installedBackup(facts) === null ? null : { installed: true }),
   compare,
   actions: ({ spec, data }, { verb }) => {
-    const activation = { file: BACKUP_ENV_FILE, settings: settingsOf(spec), names: data?.names ?? [] };
+    const activation = {
+      file: BACKUP_ENV_FILE,
+      settings: settingsOf(spec),
+      names: data?.names ?? [],
+      ...(data?.readsOwnRepository && { mustExist: true }),
+    };
     return singleAction(verb, [verb === "remove" ? removeBackup({}) : activateBackup(activation)]);
   },
   agingFacts: undeclaredFacts,

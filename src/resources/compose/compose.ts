@@ -6,6 +6,8 @@ import { putFile } from "../../simulation/files/file-operations.ts";
 import { disownStack } from "../../simulation/stacks/disown-stack.ts";
 import { simulateStackRemoval } from "../../simulation/stacks/stack-operations.ts";
 import type { DeclaredResource, ResourceProblem, ResourceType } from "../contract.ts";
+import { mayAwaitData } from "../data/awaited-data.ts";
+import type { DeclaredStorage } from "../data/data-set.ts";
 import { withData } from "../data/with-data.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import { pathProblems, resourceError } from "../paths/path-problems.ts";
@@ -16,7 +18,7 @@ import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } f
 import { describeHiddenFiles } from "./data/hidden-files.ts";
 import { whyReleaseIsIrreversible } from "./data/irreversible-release.ts";
 import { missingMountProblems } from "./data/mounted-files.ts";
-import { dataCommandsOf, STACK_DATA } from "./data/stack-data.ts";
+import { dataCommandsOf, mountQueries, STACK_DATA } from "./data/stack-data.ts";
 import type { ServiceModel } from "./project/stack-model.ts";
 import { neededReloads, type Surroundings, switchOf } from "./proxy/callers.ts";
 import { keptValidationsOf, reloadOf } from "./proxy/reloads.ts";
@@ -59,7 +61,8 @@ const stack: ResourceType<ComposeSpec> = {
       stackLists: { [spec.name]: shippedListDigest(spec.derived.shipped) },
       stackNetworks: Object.keys(spec.ensure_networks ?? {}),
     }),
-    ...storageQuery(spec, bound?.data !== undefined),
+    ...storageQuery(spec, bound !== undefined && mayAwaitData(bound)),
+    ...(bound && mayAwaitData(bound) && { probes: mountQueries(spec) }),
   }),
   observe: ({ spec }, facts) => observeStack(spec, facts),
   compare: compareStack,
@@ -100,9 +103,9 @@ const stack: ResourceType<ComposeSpec> = {
 /** The `compose` resource type, which runs a Compose project from the repository's files. */
 export const compose = withData(stack, STACK_DATA);
 
-function storageQuery(spec: ComposeSpec, hasBackup: boolean): Pick<NodeQueries, "stackStorage"> {
+function storageQuery(spec: ComposeSpec, mayWait: boolean): Pick<NodeQueries, "stackStorage"> {
   const holders = modelOf(spec).services.filter(({ holdsData }) => holdsData);
-  const saved = modelOf(spec).storage.filter(({ use }) => hasBackup && (use === "covered" || use === "possible"));
+  const saved = mayWait ? modelOf(spec).storage.filter(isAlwaysRead) : [];
   const sources = [...holders.flatMap(({ storage }) => storage), ...saved].flatMap(({ source }) => source ?? []);
   return holders.length + saved.length === 0 ? {} : { stackStorage: { [spec.name]: sources } };
 }
@@ -191,4 +194,9 @@ function stackRestart(
     validation: switched.length === 0 ? [] : [checkSwitches(switchCheck(spec, switched, switched, reloads))],
     operations: [restartStack({ stack: placeOf(spec), services: restarted })],
   };
+}
+
+/** A path outside the backups may be a share that hangs, so only `mountQueries` reads it. */
+function isAlwaysRead({ use, source }: DeclaredStorage): boolean {
+  return use === "covered" || use === "possible" || (use === "external" && !source?.startsWith("/"));
 }

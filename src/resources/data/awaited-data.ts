@@ -1,8 +1,8 @@
-import { abbreviateList } from "../../kit/text.ts";
 import { type DataStatus, IS_CLOSED } from "../../model/data/data-status.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { DataCapability, DeclaredResource, ResourceFinding } from "../contract.ts";
-import { type DataSet, storageOf } from "./data-set.ts";
+import { type DataSet, hasRepository } from "./data-set.ts";
+import { FirstStart } from "./first-start.ts";
 import { dataStatusOf, requestedSnapshot } from "./node-records.ts";
 
 export const DATA_MISSING = "data-missing";
@@ -12,17 +12,18 @@ export const DATA_MISSING = "data-missing";
  * can bring the data, and `from` names the node from which it moves. With `has_files`, doing without it keeps what is there.
  */
 export function awaitingFinding(
-  { data }: DeclaredResource,
+  { data, expectedData }: DeclaredResource,
   name: string,
   cause: string,
   hasFiles = false,
 ): ResourceFinding {
-  const from = data?.expected.get(name)?.from;
-  const restorable = data !== undefined && !("external" in data.backup) && from?.hasLeft !== false;
+  const from = expectedData?.from;
+  const restorable = hasRepository(data?.backup) && from?.hasLeft !== false;
   const params = {
     awaits_data: name,
     restorable,
     ...(from?.hasLeft && { from: from.node }),
+    ...(data === undefined && { lacks_backup: true }),
     ...(hasFiles && { has_files: true }),
   };
   return { verb: "noop", severity: "error", reasons: [DATA_MISSING, cause], params };
@@ -36,7 +37,7 @@ function unfinishedFinding(resource: DeclaredResource, name: string, cause: stri
 /** The node's own backups are as old as its copy, so only a move can bring the present data. */
 function outdatedFinding(resource: DeclaredResource, name: string): ResourceFinding {
   const finding = awaitingFinding(resource, name, "its data has moved to another node, so this copy is outdated", true);
-  const other = resource.data?.expected.get(name)?.other;
+  const other = resource.expectedData?.other;
   const move = other?.hasLeft ? { from: other.node } : { restorable: false };
   return { ...finding, params: { ...finding.params, ...move, is_outdated: true } };
 }
@@ -61,18 +62,6 @@ export function isAwaiting(params: ResourceFinding["params"] | undefined): boole
   return typeof params?.awaits_data === "string";
 }
 
-/** Returns the keys of the storage that has no file. Storage that may hold only settings counts if there is no other. */
-function findEmptyStorage<Resource>(
-  set: DataSet,
-  { fillingOf }: DataCapability<Resource>,
-  facts: NodeFacts,
-): readonly string[] {
-  const covered = storageOf(set, "covered");
-  const storage = covered.length > 0 ? covered : storageOf(set, "possible");
-  if (storage.length === 0) return ["its volumes"];
-  return storage.flatMap(({ key, source }) => (source !== null && fillingOf(source, facts) === "filled" ? [] : key));
-}
-
 /** Keeps a role from starting without data that has existed, until an operator restores it or does without it. */
 export function findAwaitedData<Resource extends DeclaredResource>(
   resource: Resource,
@@ -81,7 +70,6 @@ export function findAwaitedData<Resource extends DeclaredResource>(
   facts: NodeFacts,
 ): ResourceFinding | null {
   const status = dataStatusOf(set.name, facts);
-  const expected = resource.data?.expected.get(set.name);
   if (isRestoreDue(resource, set.name, facts)) return null;
   if (status.request?.includes(IS_CLOSED))
     return unfinishedFinding(resource, set.name, "a release has not opened, and the data from before it is not back");
@@ -94,22 +82,15 @@ export function findAwaitedData<Resource extends DeclaredResource>(
       status.request.includes("overwrites yes"),
     );
   if (status["handed-over"] !== undefined) return outdatedFinding(resource, set.name);
-  if (expected === undefined || status.accepted !== undefined || capability.isDeployed(resource, facts)) return null;
-  // A directory that has just been marked as data may always have been empty.
-  const isSameMachine = expected.machineId !== null && expected.machineId === facts.identity.machineId;
-  const exists = storageOf(set, "covered").some(
-    ({ source }) => source && capability.fillingOf(source, facts) !== "missing",
-  );
-  const empty = isSameMachine && exists ? [] : findEmptyStorage(set, capability, facts);
-  // Any role or package may have put a file there, so only those of a backup that rollcall cannot read end the wait.
-  const isOtherMachine = expected.from !== null || (expected.machineId !== null && !isSameMachine);
-  if (empty.length === 0 && !(isOtherMachine && resource.data && !("external" in resource.data.backup))) return null;
-  const { from } = expected;
-  const holder = from === null ? "this node had it" : `${from.node} ${from.hasLeft ? "had" : "has"} it`;
-  const move = from?.hasLeft === false ? `; for a move, take the role off ${from.node}` : "";
-  const risk =
-    empty.length === 0
-      ? "no restore has brought the files that are there"
-      : `${abbreviateList(empty)} would start empty`;
-  return awaitingFinding(resource, set.name, `${holder}, and ${risk}${move}`, empty.length === 0);
+
+  const objection = new FirstStart(resource, set, capability, facts).findObjection();
+  if (objection === null) return null;
+
+  const finding = awaitingFinding(resource, set.name, objection.cause, objection.hasFiles);
+  return objection.isUnknown ? { ...finding, params: { ...finding.params, is_unknown: true } } : finding;
+}
+
+/** Returns whether a resource can wait for data, because its node or the one that had the data has a `backup`. */
+export function mayAwaitData({ data, expectedData }: DeclaredResource): boolean {
+  return data !== undefined || expectedData !== undefined;
 }

@@ -52,8 +52,8 @@ export interface DataContext {
   readonly generation: number;
   /** Whether this run may begin a requested restore. Any run finishes one that has begun. */
   readonly isRestoring: boolean;
-  /** The data that existed before this machine was given it, by name. */
-  readonly expected: ReadonlyMap<string, ExpectedData>;
+  /** Whether that restore reads the node's own repository, which must therefore exist. */
+  readonly readsOwnRepository: boolean;
 }
 
 export interface ExpectedData {
@@ -75,6 +75,20 @@ export function storageOf(
   ...uses: readonly DeclaredStorage["use"][]
 ): readonly DeclaredStorage[] {
   return storage.filter(({ use }) => uses.includes(use));
+}
+
+/** Returns the storage that is lost with a machine, and that is not `disposable`. A share has no source, and outlives it. */
+export function lastingStorageOf(set: Pick<DataSet, "storage">): readonly DeclaredStorage[] {
+  return [...storageOf(set, "covered", "possible"), ...unsavedStorageOf(set)];
+}
+
+/** Returns the part of that which no restore brings. */
+export function unsavedStorageOf(set: Pick<DataSet, "storage">): readonly DeclaredStorage[] {
+  return storageOf(set, "uncovered", "external").filter(({ source }) => source !== null);
+}
+
+export function hasRepository(backup: BackupSettings | null | undefined): boolean {
+  return backup != null && !("external" in backup);
 }
 
 /** Returns the new storage with a dump that a service gets together with a new image. */

@@ -11,7 +11,7 @@ import type {
   ResourceType,
 } from "../contract.ts";
 import { driftFinding } from "../drift-finding.ts";
-import { findAwaitedData } from "./awaited-data.ts";
+import { findAwaitedData, mayAwaitData } from "./awaited-data.ts";
 import { backupFacts } from "./backup-facts.ts";
 import { dataStatusOf, INSTALLED_BACKUP } from "./node-records.ts";
 
@@ -35,11 +35,11 @@ export function withData<R extends ResourceSpec>(
     data,
     queries: (spec, secrets, bound = { role: "", spec, content: null }) => {
       const own = type.queries(spec, secrets, bound);
-      if (bound.data === undefined && !data.setOf(bound)?.declaration) return own;
+      if (!mayAwaitData(bound) && !data.setOf(bound)?.declaration) return own;
       return { ...own, probes: [...(own.probes ?? []), DATA_STATUSES, INSTALLED_BACKUP] };
     },
     compare: (resource, facts, context) => {
-      const set = resource.data && data.setOf(resource);
+      const set = mayAwaitData(resource) ? data.setOf(resource) : null;
       const finding = (set && findAwaitedData(resource, set, data, facts)) ?? type.compare(resource, facts, context);
       const isSettled = finding === null || (finding.verb === "noop" && finding.severity === "warn");
       return isSettled && dueDeclaration(resource, facts) !== null ? driftFinding("write", [DATA_LIST]) : finding;

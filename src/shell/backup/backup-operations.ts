@@ -22,8 +22,8 @@ export function renderDataFile(name: string, file: DataFile): string {
 
 /** Opens or creates the repository with new settings, and only then puts them into force. */
 export const activateBackup = defineOperation<simulated.BackupActivation>("activate-backup", {
-  shell: ({ file, settings, names }) =>
-    `${INSTALL_SCRIPT} &&\nrc_my_backup activate ${quoteWords(file, settings, ...names)}`,
+  shell: ({ file, settings, names, mustExist }) =>
+    `${INSTALL_SCRIPT} &&\nrc_my_backup ${mustExist ? "reopen" : "activate"} ${quoteWords(file, settings, ...names)}`,
   functions: [stepsScript],
   simulate: simulated.simulateActivation,
   inverse: restoreSettings,

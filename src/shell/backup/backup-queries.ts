@@ -5,6 +5,7 @@ import * as simulated from "../../simulation/backups.ts";
 import { quote } from "../text.ts";
 import { BACKUP_SCRIPT } from "./backup-script.ts";
 import dataFilesScript from "./data-files.sh";
+import fillingScript from "./filling.sh";
 
 /** Reads what the node has recorded about all of its data. It does not contact the repository. */
 export const DATA_STATUSES: ProbeQuery = {
@@ -35,18 +36,26 @@ done 2>/dev/null`,
   simulate: simulated.readSettings,
 });
 
+const FILLING_FUNCTIONS = `${dataFilesScript}\n${fillingScript}`;
+
 /** The key is a directory. The answer is `declared` if it has only links and files that roles have written. */
 export const DIRECTORY_FILLING: Probe = defineProbe({
   name: "filling",
-  script: `${dataFilesScript}
+  script: `${FILLING_FUNCTIONS}
 for rc_my_path; do
-if [ ! -d "$rc_my_path" ]; then rc_answer "$rc_my_path" missing
-elif rc_my_file=$(timeout -k 5 20 find "$rc_my_path/" ! -type d -print -quit) && [ -z "$rc_my_file" ]; then rc_answer "$rc_my_path" empty
-elif { timeout -k 5 20 find "$rc_my_path/" -type f || echo /; } 2>/dev/null | rc_has_data_file "$rc_state/written"; then rc_answer "$rc_my_path" filled
-else rc_answer "$rc_my_path" declared
-fi
+if [ -d "$rc_my_path" ]; then rc_answer "$rc_my_path" "$(rc_print_filling "$rc_my_path")"; else rc_answer "$rc_my_path" missing; fi
 done`,
   simulate: simulated.readFilling,
+});
+
+/** The same for a mounted file or directory, with the key `STACK PATH`. It is read only until the stack has a record. */
+export const MOUNT_FILLING: Probe = defineProbe({
+  name: "mount-filling",
+  script: `${FILLING_FUNCTIONS}
+for rc_my_key; do
+[ -f "$rc_state/stack-\${rc_my_key%% *}" ] || rc_answer "$rc_my_key" "$(rc_print_filling "\${rc_my_key#* }")"
+done`,
+  simulate: simulated.readMountFilling,
 });
 
 /**

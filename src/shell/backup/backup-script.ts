@@ -6,6 +6,7 @@ import drillCopyScript from "./drill-copy.sh";
 import dumpScript from "./dump.sh";
 import extractScript from "./extract.sh";
 import fileListsScript from "./file-lists.sh";
+import firstStartScript from "./first-start.sh";
 import frameScript from "./frame.sh";
 import handOverScript from "./hand-over.sh";
 import loadScript from "./load.sh";
@@ -60,6 +61,7 @@ export const BACKUP_SCRIPT = [
   swapScript,
   retireScript,
   restoreScript,
+  firstStartScript,
   handOverScript,
   releaseScript,
   drillScript,

@@ -21,16 +21,21 @@ hand_over() {
   for_each retire_writers "$@" && for_each finish_hand_over $all
 }
 
+# A stack may turn out to have only settings, or storage that no backup covers. Without its containers, that is unknown.
 take_last_backup() {
   back_up stop || return
-  [ -s "$own/saved" ] || fail "it has no storage here"
+  [ ! -s "$own/saved" ] || return 0
+  cut -f 3 "$work/mounts" | grep -qxF -- "$stack" || fail "it has no storage here" || return
+  stop_writers || return
+  # A service may write its first file when it stops.
+  ! has_data || back_up stop
 }
 
 retire_writers() {
   local unit
   [ -z "$stack" ] || docker ps -aq --filter "label=com.docker.compose.project=$stack" | xargs -r docker rm -f >/dev/null ||
     fail "its containers cannot be removed" || return
-  store "$own/handed-over" "$(cut -d ' ' -f 2 "$own/saved")" || return
+  store "$own/handed-over" "$(cut -d ' ' -f 2 "$own/saved" 2>/dev/null || echo none)" || return
   rm -f -- "$own/request" "$own/restored"
   for unit in $shared_units; do rm -f -- "$(hold_file "$unit")"; done
   systemctl daemon-reload

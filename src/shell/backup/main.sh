@@ -93,6 +93,7 @@ main() {
   case $command in
     scheduled) run_scheduled ;;
     activate) mkdir -p -- "$work" && activate "$@" ;;
+    reopen) is_reopening=yes && main activate "$@" ;;
     # Only the timer removes snapshots, because pruning may take hours, and a step holds the node's lock.
     save) begin_step && for_each back_up "$@" ;;
     drill) begin_step && for_each drill "$@" ;;
@@ -107,6 +108,7 @@ main() {
     cancel-release) clean_up && select_data "$1" && cancel_release ;;
     accept) select_data "$1" && accept_storage ;;
     hand-over) begin_step && hand_over "$@" ;;
+    backed-up) print_backed_up ;;
     snapshots) print_snapshots "$@" ;;
     contents) print_contents "$@" ;;
     room) print_room "$@" ;;

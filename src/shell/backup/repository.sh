@@ -88,13 +88,14 @@ since $(values_of since "$home/settings" | grep . || date +%s)" || return
 
 # restic refuses to replace a repository, so one that was only out of reach is safe.
 create_repository() {
+  may_create_repository || return
   select_repository "$1" && run_restic 120 init
 }
 
 # Adds the new password with the one that was in force. The old key stays, so that a rollback works.
 add_password() {
   local refusal="$problem" new="$RESTIC_PASSWORD" status
-  [ -f "$home/env" ] || return 1
+  [ -f "$home/env" ] || fail "$refusal; if it was rotated after the node was lost, restore with the earlier password, then rotate" || return
   printf %s "$new" >"$work/password"
   RESTIC_PASSWORD=$(read_settings "$home/env" && printf %s "$RESTIC_PASSWORD")
   add_key

@@ -244,12 +244,3 @@ start_writers() {
   rm -f -- "$own/stopped" "$own/request" "$own/restored"
   return "$status"
 }
-
-# Takes the storage as it is, and starts a new ID, so that the backups so far are kept.
-accept_storage() {
-  abandon_restore || return
-  if [ -f "$home/env" ]; then open_own_repository && list_snapshots && start_id || return; fi
-  resume_writers
-  rm -f -- "$own/request" "$own/restored" "$own/handed-over"
-  store "$own/accepted" "$(date +%s)"
-}

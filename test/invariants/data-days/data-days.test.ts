@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { isDeep } from "../../tiers.ts";
 import { randomNumbers } from "../laws/days.ts";
-import { ShopFleet, type ShopNode } from "./shop-fleet.ts";
+import { SAVED_STORAGE, ShopFleet, type ShopNode } from "./shop-fleet.ts";
 
 class Days {
   readonly story: string[] = [];
@@ -18,6 +18,8 @@ class Days {
 
   constructor(seed: number) {
     this.#random = randomNumbers(seed * 7919);
+    this.#fleet.storage = SAVED_STORAGE[seed % SAVED_STORAGE.length];
+    this.story.push(`the orders are in ${this.#fleet.storage}`);
   }
 
   #pick<Item>(items: readonly Item[]): Item {
@@ -46,6 +48,23 @@ class Days {
       await this.#run("reconcile");
       if (this.#pick([true, true, false]) || day === 3) await this.#recover();
     }
+    await this.#loseEverything();
+  }
+
+  /** A machine is lost together with observed state, and at first the repository may not answer. */
+  async #loseEverything(): Promise<void> {
+    const fleet = this.#fleet;
+    const node = this.#pick(fleet.nodes.filter(({ hasRole }) => hasRole));
+    this.story.push(`${node.name} is lost with observed state`);
+    fleet.rebuild(node);
+    fleet.loseObservedState();
+    this.#isFrozen = false;
+
+    fleet.outage = this.#pick([null, "the repository cannot be reached"]);
+    await this.#run(this.#pick(["reconcile", "apply", "audit"]));
+    fleet.outage = null;
+    await this.#run("reconcile");
+    await this.#recover();
   }
 
   async #setFreeze(isFrozen: boolean): Promise<void> {

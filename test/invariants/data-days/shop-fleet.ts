@@ -1,21 +1,39 @@
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
+import { MemoryRefs } from "../../../src/adapters/memory/observed/memory-refs.ts";
 import { dataFilePath } from "../../../src/model/data/data-status.ts";
 import { contentText } from "../../../src/model/text-content.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { type Answer, FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
 
 export const DATA = "directory:/var/lib/shop";
-const ORDERS = "/var/lib/shop/orders";
+
+/** Where the shop can keep its orders: their directory on the node, and the mounts of its stack. */
+export const STORAGE = {
+  "a data directory": { directory: "/var/lib/shop", volumes: null },
+  "a named volume": { directory: "/var/lib/docker/volumes/shop_data", volumes: ["data:/data"] },
+  "an image's volume": { directory: "/var/lib/docker/volumes/unnamed", volumes: [] },
+  "a mount": { directory: "/srv/shop/data", volumes: ["./data:/data"] },
+  "a mount with a file from git": { directory: "/srv/shop/kept", volumes: ["./kept:/data"] },
+  "the stack's directory": { directory: "/srv/shop", volumes: [".:/data"] },
+  "an uncovered path": { directory: "/opt/shop", volumes: ["/opt/shop:/data"] },
+  "no storage": { directory: "/tmp", volumes: [] },
+} as const;
+export type Storage = keyof typeof STORAGE;
+
+export const SAVED_STORAGE = Object.keys(STORAGE).filter(
+  (kind) => kind !== "an uncovered path" && kind !== "no storage",
+) as Storage[];
 
 export interface ShopNode {
   name: string;
   readonly aliases: string[];
   readonly stage: string;
   hasRole: boolean;
+  lacksBackup?: boolean;
 }
 
 /**
- * A fleet in memory whose shop keeps its orders in a directory. Nodes in memory have no repository, so this class does what
+ * A fleet in memory whose shop keeps its orders in a directory or a stack. Nodes in memory have no repository, so this class does what
  * restic would do for the requests that rollcall leaves on them.
  */
 export class ShopFleet {
@@ -23,6 +41,11 @@ export class ShopFleet {
   nodes: ShopNode[] = [];
   role = "shop";
   release = 1;
+  storage: Storage = "a data directory";
+  /** Further keys of the stack. */
+  stack: object = {};
+  /** Why no repository gives a list, if that is so. */
+  outage: string | null = null;
   /** Further keys of both roles. Only the shop gets `drain` and `health`. */
   keys: object = {};
   backup: object | null = { repository: "sftp:vault:backups", password: { secret_ref: "env:KEY" } };
@@ -49,8 +72,41 @@ export class ShopFleet {
     return node;
   }
 
-  rebuild({ name }: ShopNode): void {
-    this.desk.nodes.set(name, debianNode({ name: `machine-${++this.#machines}` }));
+  rebuild(node: ShopNode): void {
+    const machine = debianNode({ name: `machine-${++this.#machines}` });
+    const { engine, values } = machine;
+    engine.state = "running";
+    this.desk.nodes.set(node.name, machine);
+
+    const getValue = values.get.bind(values);
+    values.get = (key) => (key === "backed-up" ? this.#listBackups(node) : getValue(key));
+
+    const configure = engine.configurations.set.bind(engine.configurations);
+    const mounts = [{ source: "a".repeat(64), target: "/data" }];
+    engine.configurations.set = (key, value) =>
+      configure(key, this.storage === "an image's volume" ? { ...value, mounts } : value);
+    // A simulated snapshot has the storage of the configurations that its node knows.
+    configure("saved", {
+      replicas: 0,
+      ports: [],
+      mounts: ["shop_data", "/srv/shop"].map((source) => ({ source, target: "" })),
+    });
+  }
+
+  loseObservedState(): void {
+    Object.assign(this.desk.refs, new MemoryRefs());
+  }
+
+  #listBackups({ name, aliases }: ShopNode): string {
+    return this.outage ?? (this.saved.has(aliases[0] ?? name) ? `data ${this.#data}\ndone` : "done");
+  }
+
+  get #data(): string {
+    return this.storage === "a data directory" ? DATA : "compose:shop";
+  }
+
+  get #orders(): string {
+    return `${STORAGE[this.storage].directory}/orders`;
   }
 
   rename(node: ShopNode, name: string): void {
@@ -75,14 +131,16 @@ export class ShopFleet {
         ...(name === "backup" && { drain: undefined, health: undefined }),
       }),
     });
-    const nodeFile = ({ name, aliases, stage, hasRole }: ShopNode) => {
-      const roles = ["backup", ...(hasRole ? [this.role] : [])];
+    const nodeFile = ({ name, aliases, stage, hasRole, lacksBackup }: ShopNode) => {
+      const roles = [...(lacksBackup ? [] : ["backup"]), ...(hasRole ? [this.role] : [])];
       const address = `${aliases[0] ?? name}.example.org`;
       return [
         `roster/nodes/${name}.yaml`,
         JSON.stringify({ name, aliases, class: "server", address, labels: { env: stage }, roles }),
       ];
     };
+    const { volumes } = STORAGE[this.storage];
+    const compose = { services: { app: { image: "app:1", restart: "always", volumes } }, volumes: { data: {} } };
     this.desk.merge({});
     this.desk.files = {
       "roster/fleet.yaml": JSON.stringify({
@@ -96,9 +154,15 @@ export class ShopFleet {
       ...Object.fromEntries(this.nodes.map(nodeFile)),
       ...role("backup", this.backup === null ? [] : [{ type: "backup", ...this.backup }, ...this.beside]),
       ...role(this.role, [
-        { type: "directory", path: "/var/lib/shop", data: { written_by: [] } },
+        volumes === null
+          ? { type: "directory", path: "/var/lib/shop", data: { written_by: [] } }
+          : { type: "compose", name: "shop", source: "shop", ...this.stack },
         { type: "file", path: "/etc/shop", content: `release ${this.release}` },
       ]),
+      ...(volumes && {
+        [`host-roles/${this.role}/files/shop/compose.yaml`]: JSON.stringify(compose),
+        [`host-roles/${this.role}/files/shop/kept/.gitkeep`]: "",
+      }),
     };
   }
 
@@ -109,7 +173,7 @@ export class ShopFleet {
 
   /** Asks the machine whether the shop would answer there. */
   serves(node: ShopNode): boolean {
-    return this.#read(node, "/etc/shop") !== null && this.#read(node, dataFilePath(DATA, "handed-over")) === null;
+    return this.#read(node, "/etc/shop") !== null && this.#read(node, dataFilePath(this.#data, "handed-over")) === null;
   }
 
   releaseOn(node: ShopNode): string | null {
@@ -117,11 +181,11 @@ export class ShopFleet {
   }
 
   orders(node: ShopNode): string {
-    return this.#read(node, ORDERS) ?? "";
+    return this.#read(node, this.#orders) ?? "";
   }
 
   setOrders({ name }: ShopNode, orders: string): void {
-    putFile(this.desk.nodes.get(name), ORDERS, orders);
+    putFile(this.desk.nodes.get(name), this.#orders, orders);
   }
 
   save(node: ShopNode): void {
@@ -140,13 +204,14 @@ export class ShopFleet {
       unit,
       from: option("--from"),
       snapshot: option("--snapshot"),
+      allowsMissing: words.includes("--allow-missing"),
       isEmpty: words.includes("--empty") || words.includes("--as-is"),
     });
   }
 
   #answerRequest(node: ShopNode): void {
-    if (this.#read(node, dataFilePath(DATA, "handed-over")) !== null) this.save(node);
-    const name = /^repository (.*)/m.exec(this.#read(node, dataFilePath(DATA, "request")) ?? "")?.[1];
+    if (this.#read(node, dataFilePath(this.#data, "handed-over")) !== null) this.save(node);
+    const name = /^repository (.*)/m.exec(this.#read(node, dataFilePath(this.#data, "request")) ?? "")?.[1];
     const first = this.nodes.find((one) => [one.name, ...one.aliases].includes(name))?.aliases[0] ?? name;
     if (name !== undefined) this.setOrders(node, this.saved.get(first) ?? this.saved.get(name) ?? "");
   }

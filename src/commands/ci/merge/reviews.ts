@@ -12,7 +12,10 @@ import { canTamperWithPlan } from "../plan/workflow-changes.ts";
 
 export type ReviewPorts = RecomputePorts &
   Pick<Ports, "forge" | "forgeProblem"> & {
-    readonly history: Pick<History, "commit" | "changes" | "changedFiles" | "merge" | "merged" | "newestChange">;
+    readonly history: Pick<
+      History,
+      "commit" | "changes" | "before" | "changedFiles" | "merge" | "merged" | "newestChange"
+    >;
   };
 
 /** The reviews of the commits that were merged since the last run. */

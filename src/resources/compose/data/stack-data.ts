@@ -1,14 +1,18 @@
 import { SKIPS_JOBS } from "../../../model/data/data-status.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { PlannedContainer } from "../../../model/node/planned-container.ts";
+import { type ProbeQuery, probeAnswerLines } from "../../../model/node/probe.ts";
 import type { ContainerFact } from "../../../model/node/stack-facts.ts";
+import { MOUNT_FILLING } from "../../../shell/backup/backup-queries.ts";
 import { encodeBase64Lines, quoteWords } from "../../../shell/text.ts";
 import type { DataCapability, DeclaredResource, ReviewableScript } from "../../contract.ts";
+import { FILLINGS, lastingStorageOf } from "../../data/data-set.ts";
 import { declaredFilesIn } from "../../data/declared-files.ts";
 import { dataStatuses, dataStatusOf } from "../../data/node-records.ts";
 import { RESTORE } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type ContainerCommand, dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
+import { isAnonymousVolume, isSystemPath } from "./moved-data.ts";
 
 type Stack = DeclaredResource<ComposeSpec>;
 
@@ -47,9 +51,24 @@ export const STACK_DATA: DataCapability<Stack> = {
     const files = declaredFilesIn(paths, siblings).filter((path) => !shipped.includes(path) && !sources.includes(path));
     return { ...resource, beside: { files, undeclaredWriters: [] } };
   },
-  fillingOf: (source, { stacks }: NodeFacts) => {
-    const state = stacks?.storage?.get(source)?.state ?? null;
+  fillingOf: (source, facts, { spec }) => {
+    const [answer] = probeAnswerLines(mountQuery(spec, source), facts);
+    const state = FILLINGS.find((filling) => filling === answer) ?? facts.stacks?.storage?.get(source)?.state ?? null;
     return state === "other" ? "filled" : state;
+  },
+  hasImageVolumes: ({ spec }, { stacks }) => {
+    const { storage, services } = modelOf(spec);
+    const containers = stacks?.containers.filter(({ stack }) => stack === spec.name) ?? [];
+    const declared = new Set(storage.flatMap(({ places }) => places));
+    const hasVolume = ({ service, writableMounts }: ContainerFact): boolean =>
+      writableMounts.some(
+        ({ source, target }) =>
+          isAnonymousVolume(source) && !isSystemPath(target) && !declared.has(`${service}:${target}`),
+      );
+    if (containers.some(hasVolume)) return true;
+
+    const isComplete = services.every(({ name }) => containers.some(({ service }) => service === name));
+    return isComplete ? false : null;
   },
   // An engine that does not answer is an error of its own.
   isDeployed: ({ spec }, { stacks }) =>
@@ -58,6 +77,16 @@ export const STACK_DATA: DataCapability<Stack> = {
     stacks.engine === "unreachable" ||
     stacks.containers.some(({ stack }) => stack === spec.name),
 };
+
+/** Reads whether the mounted paths have data, which needs no engine. */
+export function mountQueries(spec: ComposeSpec): readonly ProbeQuery[] {
+  const sources = lastingStorageOf(modelOf(spec)).map(({ source }) => source ?? "");
+  return sources.filter((source) => /^\/\P{Cc}*$/u.test(source)).map((path) => mountQuery(spec, path));
+}
+
+function mountQuery({ name }: ComposeSpec, path: string): ProbeQuery {
+  return { probe: MOUNT_FILLING, key: `${name} ${path}` };
+}
 
 function declarationOf(spec: ComposeSpec, excluded: readonly string[]): string {
   const { storage, services } = modelOf(spec);

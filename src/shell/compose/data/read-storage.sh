@@ -18,7 +18,7 @@ rc_st_storage() {
     echo 'missing -'
   elif [ ! -d "$path" ]; then
     echo 'other -'
-  elif [ -n "$(timeout -k 5 20 find "$path/" -mindepth 1 ! -type d -print -quit 2>/dev/null)" ]; then
+  elif [ -n "$(timeout -k 5 20 find "$path/" -mindepth 1 -name pgsql_tmp_rollcall -prune -o ! -type d -print -quit 2>/dev/null)" ]; then
     echo "filled $identity"
   else
     echo "empty $identity"

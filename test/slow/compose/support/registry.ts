@@ -31,6 +31,8 @@ export interface AppOptions {
   readonly mode?: "ok" | "crash" | "sick" | "late";
   /** The default is 20. */
   readonly crashAfterSeconds?: number;
+  /** The path of a `VOLUME`. */
+  readonly volume?: string;
 }
 
 export interface PushedImage {
@@ -74,9 +76,12 @@ export class Registry {
   }
 
   /** Pushes the application of image-app.sh as `app:TAG`. */
-  pushApp(tag: string, { version = tag, mode = "ok", crashAfterSeconds = 20 }: AppOptions = {}): Promise<PushedImage> {
+  pushApp(
+    tag: string,
+    { version = tag, mode = "ok", crashAfterSeconds = 20, volume }: AppOptions = {},
+  ): Promise<PushedImage> {
     const Env = ["PATH=/bin", `VERSION=${version}`, `MODE=${mode}`, `CRASH_AFTER=${crashAfterSeconds}`];
-    return this.#push("app", tag, { Cmd: ["app"], Env });
+    return this.#push("app", tag, { Cmd: ["app"], Env, ...(volume && { Volumes: { [volume]: {} } }) });
   }
 
   /** Pushes PostgreSQL 17 as `postgres:TAG`. Each tag is another image, with the same programs. */

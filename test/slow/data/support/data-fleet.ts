@@ -74,17 +74,21 @@ export class DataFleet {
   /** Everything that rollcall has printed. */
   printed = "";
 
-  private constructor(fleet: ComposeFleet, layers: string) {
+  private constructor(fleet: ComposeFleet, layers: string, environment: Readonly<Record<string, string>>) {
     this.fleet = fleet;
     this.nodes = fleet.nodes;
     this.vault = fleet.registryNode;
     this.registry = new Registry(this.vault.address, layers, IMAGE_STORE === "containerd");
-    this.repository = new FleetRepository(fleet, { BACKUP_KEY: PASSWORD, NEXT_KEY: `${PASSWORD}-staple` });
+    this.repository = new FleetRepository(fleet, {
+      BACKUP_KEY: PASSWORD,
+      NEXT_KEY: `${PASSWORD}-staple`,
+      ...environment,
+    });
   }
 
-  static async start(id: string, count: number, disk?: FleetOptions["disk"]): Promise<DataFleet> {
+  static async start(id: string, count: number, disk?: FleetOptions["disk"], environment = {}): Promise<DataFleet> {
     const layers = await buildLayers("stores");
-    const started = new DataFleet(await startComposeFleet(id, count, [], disk), layers);
+    const started = new DataFleet(await startComposeFleet(id, count, [], disk), layers, environment);
     // The registry can lose a layer that two pushes upload at once.
     for (const tag of ["1", "2"]) await started.registry.pushStores(tag);
     await Promise.all(started.nodes.map((node) => started.#connect(node)));
@@ -133,6 +137,17 @@ export class DataFleet {
     await sh(node, trustRegistry(await this.#vaultAddress()));
     await this.#connect(node);
     this.commit({ "roster/known_hosts": readFileSync(this.fleet.knownHostsFile, "utf8") });
+  }
+
+  listObservedRefs(): readonly string[] {
+    const refs = this.repository.git("for-each-ref", "--format=%(refname)").split("\n");
+    return refs.filter((ref) => ref.includes("observed"));
+  }
+
+  loseObservedState(): void {
+    const refs = this.listObservedRefs();
+    expect(refs).not.toEqual([]);
+    for (const ref of refs) this.repository.git("update-ref", "-d", ref);
   }
 
   /** Runs what the node's timer runs, and returns systemd's result. */

@@ -337,9 +337,42 @@ it("the old node of a move stays in its load balancer until the new one has the 
   await fleet.desk.reconcile();
   expect(outs(), printed).toBe(0);
   expect(await fleet.desk.restore("n2", { unit: "role:shop", from: "n1" })).toMatchObject({ exit: 0 });
+  const onOldNode = JSON.stringify(fleet.desk.sent.filter(({ node }) => node === "n1"));
+  expect(onOldNode.match(/echo out|echo in|hand-over/g)).toEqual([drain.out, "hand-over"]);
   fleet.desk.sent.length = 0;
   expect(await fleet.desk.reconcile()).toMatchObject({ exit: 0 });
   expect([outs(), fleet.orders(fleet.nodes[1])]).toEqual([1, "orders of n1"]);
+});
+
+it.each([
+  ["its drain", 0],
+  ["its last backup", 1],
+])("the old node of a move returns to service if %s fails", async (_what, nth) => {
+  const fleet = await started(["n1"], { keys: { drain: { out: "echo out", in: "echo in" } } });
+  const { desk, nodes } = fleet;
+  nodes[0].hasRole = false;
+  fleet.add("n2", true);
+  await ship(fleet, 1);
+
+  const failure = {
+    fault: "effect-fails",
+    step: 0,
+    operation: 0,
+    code: "command-failed",
+    detail: "",
+    done: false,
+  } as const;
+  desk.faults = [{ ...failure, node: "n1", on: { kind: "change", nth } }];
+  expect(await desk.restore("n2", { unit: "role:shop", from: "n1" })).toMatchObject({ exit: 2 });
+  expect([
+    fleet.serves(nodes[0]),
+    JSON.stringify(desk.sent)
+      .match(/echo (out|in)/g)
+      .at(-1),
+  ]).toEqual([true, "echo in"]);
+
+  desk.faults = [];
+  expect(await desk.restore("n2", { unit: "role:shop", from: "n1" })).toMatchObject({ exit: 0 });
 });
 
 it.each([

@@ -1,0 +1,60 @@
+import { DATA_MISSING } from "../../resources/data/awaited-data.ts";
+import { lastingStorageOf, storageOf } from "../../resources/data/data-set.ts";
+import { dataStatusOf } from "../../resources/data/node-records.ts";
+import { dataOf, firstStartOf, listUnstartedData, type RoleData } from "../../units/node-data.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+import { type RestoreOrder, refusal } from "./restore-order.ts";
+
+/** Selects the data that an order concerns. What waits or is half restored goes first, and a role's other data only on request. */
+export function selectData(order: RestoreOrder, observed: ObservedNode): readonly RoleData[] {
+  const { unit, snapshot, from, isEmpty } = order;
+  const own = dataOf(observed.work.roles).filter(({ role }) => unit === null || role.unit === unit);
+  // Without a repository, an empty start cannot depend on its answer.
+  const unasked = isEmpty ? listUnaskedData(order, observed) : [];
+  const waiting = own.filter((data) => unasked.includes(data) || isWaiting(data, observed));
+  if (unit === null || (waiting.length > 0 && snapshot === null)) return waiting;
+
+  // Only the repository can tell whether the rest has any data.
+  if (from === null && !isEmpty) return own;
+  return own.filter((data) => needsSnapshot(data, observed) || data.resource.expectedData !== undefined);
+}
+
+/** Lists the order's data that has not started on a machine whose repository cannot be asked yet. */
+export function listUnaskedData({ unit }: RestoreOrder, { work, facts }: ObservedNode): readonly RoleData[] {
+  if (facts.repository !== undefined) return [];
+  return listUnstartedData(work.roles, facts).filter(({ role }) => unit === null || role.unit === unit);
+}
+
+/** Returns whether a restore must stop if this data has no backup. */
+export function needsSnapshot(data: RoleData, observed: ObservedNode): boolean {
+  const wasSaved = dataStatusOf(data.set.name, observed.facts).saved !== undefined;
+  return wasSaved || storageOf(data.set, "covered").length > 0 || isWaiting(data, observed);
+}
+
+export function refuseEmptySelection({ unit, node }: RestoreOrder): Error {
+  if (unit !== null)
+    return refusal("nothing-to-restore", `${unit} has no data on ${node.name}`, [{ do: "show-node", node: node.name }]);
+
+  const hint = "to replace existing data, name its role and a --snapshot";
+  return refusal("nothing-to-restore", `no role waits for data on ${node.name}`, hint);
+}
+
+function isWaiting(data: RoleData, observed: ObservedNode): boolean {
+  const { role, resource, set } = data;
+  const hasFinding = observed.entries.some(
+    (entry) =>
+      entry.role.name === role.name &&
+      entry.resource.spec.id === resource.spec.id &&
+      entry.finding.reasons[0] === DATA_MISSING,
+  );
+  return hasFinding || dataStatusOf(set.name, observed.facts).request !== undefined || isPresumedLost(data, observed);
+}
+
+/** If the ledger knows of no data on a node, as without observed state, the operator's restore says that it had some. */
+function isPresumedLost(data: RoleData, { work, facts }: ObservedNode): boolean {
+  const isUnknownNode = dataOf(work.roles).every(({ resource }) => resource.expectedData === undefined);
+  const start = firstStartOf(data, facts);
+  if (!isUnknownNode || data.role.mode !== "enforce" || !start.isUndecided) return false;
+
+  return start.selectEmpty(lastingStorageOf(data.set)).some(({ use }) => use !== "possible");
+}

@@ -1,0 +1,112 @@
+import { abbreviateList } from "../../kit/text.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { DataCapability, DeclaredResource } from "../contract.ts";
+import { type DataSet, type DeclaredStorage, hasRepository, lastingStorageOf, storageOf } from "./data-set.ts";
+import { dataStatusOf } from "./node-records.ts";
+
+/** Why data must not start on a machine for the first time. */
+export interface Objection {
+  readonly cause: string;
+  /** Whether all of its storage has files. */
+  readonly hasFiles: boolean;
+  /** Set if the only reason is that the repository gives no list. */
+  readonly isUnknown?: true;
+}
+
+/** The data of one resource, and what its node has. */
+export class FirstStart<Resource extends DeclaredResource> {
+  readonly #resource: Resource;
+  readonly #set: DataSet;
+  readonly #capability: DataCapability<Resource>;
+  readonly #facts: NodeFacts;
+
+  constructor(resource: Resource, set: DataSet, capability: DataCapability<Resource>, facts: NodeFacts) {
+    this.#resource = resource;
+    this.#set = set;
+    this.#capability = capability;
+    this.#facts = facts;
+  }
+
+  /** Whether it has not started on this machine, and no operator has decided with what it starts. */
+  get isUndecided(): boolean {
+    const { accepted, request } = dataStatusOf(this.#set.name, this.#facts);
+    return accepted === undefined && request === undefined && !this.#capability.isDeployed(this.#resource, this.#facts);
+  }
+
+  /** The ledger can only add reasons. It comes first, because it knows from where the data moves. */
+  findObjection(): Objection | null {
+    return this.isUndecided && !this.#isKnownHere ? (this.#askLedger() ?? this.#askRepository()) : null;
+  }
+
+  /** Returns the storage without any file, except those that roles declare. */
+  selectEmpty(storage: readonly DeclaredStorage[]): readonly DeclaredStorage[] {
+    return storage.filter(({ source }) => source === null || this.#fillingOf(source) !== "filled");
+  }
+
+  #askLedger(): Objection | null {
+    const expected = this.#resource.expectedData;
+    if (expected === undefined) return null;
+    if (this.#isSameMachine && storageOf(this.#set, "covered").length === 0) return null;
+
+    // Any package may have put a file there, so files end the wait only where no restore could bring others.
+    const isOtherMachine = expected.from !== null || (expected.machineId !== null && !this.#isSameMachine);
+    const isRestorable = hasRepository(this.#resource.data?.backup) && this.#saved.length > 0;
+    const lasting = lastingStorageOf(this.#set);
+    // Nothing fills storage that holds only settings, so that counts only if there is no other.
+    const certain = lasting.filter(({ use }) => use !== "possible");
+    const { risk, hasFiles } = this.#describeRisk(certain.length > 0 ? certain : lasting);
+    if (hasFiles && !(isOtherMachine && isRestorable)) return null;
+
+    const { from } = expected;
+    const holder = from === null ? "this node had it" : `${from.node} ${from.hasLeft ? "had" : "has"} it`;
+    const move = from?.hasLeft === false ? `; for a move, take the role off ${from.node}` : "";
+    return { cause: `${holder}, and ${risk}${move}`, hasFiles };
+  }
+
+  #askRepository(): Objection | null {
+    const answer = this.#facts.repository;
+    if (answer === undefined || !hasRepository(this.#resource.data?.backup)) return null;
+
+    const { risk, hasFiles } = this.#describeRisk(this.#saved);
+    if ("backedUp" in answer)
+      return answer.backedUp.has(this.#set.name) ? { cause: `it has a backup, and ${risk}`, hasFiles } : null;
+    if (hasFiles) return null;
+    return {
+      cause: `it may have a backup, but the repository gives no list: ${answer.problem}`,
+      hasFiles,
+      isUnknown: true,
+    };
+  }
+
+  #describeRisk(storage: readonly DeclaredStorage[]): { readonly risk: string; readonly hasFiles: boolean } {
+    if (storage.length === 0) return { risk: "its volumes would start empty", hasFiles: false };
+
+    const keys = this.selectEmpty(storage).map(({ key }) => key);
+    return keys.length === 0
+      ? { risk: "no restore has brought the files that are there", hasFiles: true }
+      : { risk: `${abbreviateList(keys)} would start empty`, hasFiles: false };
+  }
+
+  /** A stack may return to the storage that it has left here, and a directory may only now be marked as data. */
+  get #isKnownHere(): boolean {
+    if (!this.#isSameMachine) return false;
+
+    return this.#saved.some(({ source, use }) => {
+      const filling = source === null ? "missing" : this.#fillingOf(source);
+      return use === "covered" ? filling !== "missing" : filling === "filled";
+    });
+  }
+
+  get #isSameMachine(): boolean {
+    const machineId = this.#resource.expectedData?.machineId ?? null;
+    return machineId !== null && machineId === this.#facts.identity.machineId;
+  }
+
+  get #saved(): readonly DeclaredStorage[] {
+    return storageOf(this.#set, "covered", "possible");
+  }
+
+  #fillingOf(source: string): ReturnType<DataCapability<Resource>["fillingOf"]> {
+    return this.#capability.fillingOf(source, this.#facts, this.#resource);
+  }
+}

@@ -1,0 +1,29 @@
+# Prints the names of the data that has a backup in the node's repository. Only a list proves that there is none.
+print_backed_up() {
+  work=$(mktemp -d "$home/read.XXXXXX") || fail_to_write || return
+  trap 'rm -rf -- "$work"' EXIT
+  need_restic && open_own_repository && need_repository_disk || return
+  run_restic 120 snapshots --json --no-lock --tag rollcall,complete || return
+  # restic skips a snapshot that it cannot read, and still succeeds.
+  ! grep -qE '^(Ignoring "|could not load snapshots)' "$work/errors" || fail "a snapshot cannot be read; run restic check on the repository" || return
+  grep -oE '"data=[^"]+"' "$work/output" | tr -d '"' | sort -u | sed 's/=/ /'
+}
+
+# Takes the storage as it is, and starts a new ID, so that the backups so far are kept.
+accept_storage() {
+  abandon_restore || return
+  if [ -f "$home/env" ] && open_own_repository && list_snapshots; then
+    start_id || return
+  elif [ -f "$home/env" ] && list_data | grep -qxF -- "$data"; then
+    # Only a first start may do without the repository. It gets no ID, so it supersedes no backup that nobody has seen.
+    return 1
+  fi
+  resume_writers
+  rm -f -- "$own/request" "$own/restored" "$own/handed-over"
+  store "$own/accepted" "$(date +%s)"
+}
+
+# A new repository would hide a wrong address or a missing disk from a restore.
+may_create_repository() {
+  [ -z "${is_reopening-}" ] || fail "found no repository, and a restore creates none: $problem"
+}

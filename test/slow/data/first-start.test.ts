@@ -1,0 +1,65 @@
+// Starts a data directory on a new machine, with nothing but main and a repository that does not always answer.
+import { afterAll, beforeAll, expect, it } from "vitest";
+import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { sh } from "../compose/support/docker-node.ts";
+import { backupRole, DataFleet } from "./support/data-fleet.ts";
+
+let data: DataFleet;
+let node: FleetNode;
+
+function roleFile(name: string): Record<string, string> {
+  const directory = `{ type: directory, path: /srv/${name}, data: { written_by: [] } }`;
+  return { [`host-roles/${name}.yaml`]: `role: ${name}\ndescription: Data.\nresources: [${directory}]\n` };
+}
+
+beforeAll(async () => {
+  data = await DataFleet.start("data-first-start", 1);
+  [node] = data.nodes;
+  data.commit({ ...roleFile("app"), ...roleFile("vpn") }, { n1: ["app", "vpn", "backup"] });
+  await data.run(0, "reconcile");
+  await sh(node, "echo saved | tee /srv/app/record >/srv/vpn/record");
+  expect(await data.night(node)).toBe("success");
+
+  await data.rebuild(node);
+  data.loseObservedState();
+});
+afterAll(() => data?.stop());
+
+it.each([
+  ["a wrong address", 'repository: "sftp:vault:typo"', "found no repository"],
+  ["a new password", 'password: { secret_ref: "env:NEXT_KEY" }', "restore with the earlier password, then rotate"],
+])("a restore with %s creates nothing, and names the cause", async (_what, keys, cause) => {
+  data.commit({ "host-roles/backup.yaml": backupRole(keys) });
+  expect(await data.run(1, "restore", "n1", "--reason", "lost")).toContain(cause);
+  expect(await sh(node, "find /srv -name app")).toBe("");
+  expect(await sh(data.vault, "ls ~deploy")).toBe("backups");
+});
+
+it("one restore installs the backup, and brings the data", async () => {
+  data.commit({ "host-roles/backup.yaml": backupRole() }, { n1: ["app", "backup"] });
+  await data.run(0, "restore", "n1", "--reason", "lost");
+  expect(await sh(node, "cat /srv/app/record")).toBe("saved");
+});
+
+it("a snapshot that cannot be read does not pass for none", async () => {
+  const file = `~deploy/backups/n1/snapshots/${"a".repeat(64)}`;
+  await sh(data.vault, `head -c 300 /dev/zero >${file}`);
+  data.commit({}, { n1: ["app", "vpn", "backup"] });
+  const output = await data.run(1, "reconcile");
+  await sh(data.vault, `rm ${file}`);
+
+  expect(output).toContain("the repository gives no list");
+});
+
+it("during an outage, a role waits, and its empty start supersedes no backup", async () => {
+  await sh(data.vault, "mv ~deploy/backups ~deploy/away");
+  const waiting = await data.run(1, "reconcile");
+  expect(await sh(node, "find /srv -name vpn")).toBe("");
+  await data.runPrinted(0, waiting, /--empty/);
+  await sh(node, "echo fresh >/srv/vpn/record");
+
+  await sh(data.vault, "mv ~deploy/away ~deploy/backups");
+  expect(await data.run(1, "backup", "role:vpn")).toContain("from another machine");
+  await data.run(0, "restore", "role:vpn", "n1", "--snapshot", "latest", "--reason", "it answers again");
+  expect(await sh(node, "cat /srv/vpn/record")).toBe("saved");
+});

@@ -1,0 +1,188 @@
+import { describe, expect, it } from "vitest";
+import { SAVED_STORAGE, ShopFleet, type Storage } from "../../../invariants/data-days/shop-fleet.ts";
+import type { Answer } from "../../../support/commands/rollout/fleet-desk.ts";
+import { sampled } from "../../../tiers.ts";
+
+const OUTAGE = "the repository cannot be reached";
+const BACKUP_FAILS = [{ type: "file", path: "/etc/broken", content: "", owner: "nosuch" }];
+
+/** Expects an exit code, and returns the output with single spaces. */
+async function exits(code: number, answer: Promise<Answer>): Promise<string> {
+  const { exit, text } = await answer;
+  expect(exit, text).toBe(code);
+  return text.replace(/\s+/g, " ");
+}
+
+function ship(fleet: ShopFleet, code: number): Promise<string> {
+  fleet.merge();
+  return exits(code, fleet.desk.reconcile());
+}
+
+/** By its name, the role would come before the backup. */
+function declare(storage: Storage, settings: Partial<ShopFleet> = {}) {
+  const fleet = Object.assign(new ShopFleet(), { role: "app", storage }, settings);
+  return { fleet, desk: fleet.desk, node: fleet.add("n1", true) };
+}
+
+async function start(storage: Storage, settings: Partial<ShopFleet> = {}) {
+  const declared = declare(storage, settings);
+  await ship(declared.fleet, 0);
+  declared.fleet.setOrders(declared.node, "orders");
+  return declared;
+}
+
+describe.each(sampled(SAVED_STORAGE, (storage) => /image|git/.test(storage)))(
+  "with %s, before any audit",
+  (storage) => {
+    it("a new machine waits, even if no backup was taken", async () => {
+      const { fleet, node } = await start(storage);
+      fleet.rebuild(node);
+
+      expect(await ship(fleet, 1)).toContain("role:app waiting for data");
+      expect(fleet.serves(node)).toBe(false);
+    });
+
+    it.each([true, false])(
+      "one restore is enough without observed state (a run comes first: %s)",
+      async (isRunFirst) => {
+        const { fleet, desk, node } = await start(storage);
+        fleet.save(node);
+        fleet.rebuild(node);
+        fleet.loseObservedState();
+        if (isRunFirst) {
+          expect(await ship(fleet, 1)).toContain("rollcall restore n1");
+          expect(await exits(1, desk.audit())).toContain("waiting for data");
+        }
+        await exits(0, desk.restore("n1", { dryRun: true }));
+        expect(fleet.serves(node)).toBe(false);
+
+        await exits(0, desk.restore("n1"));
+        expect([fleet.serves(node), fleet.orders(node)]).toEqual([true, "orders"]);
+        await exits(0, desk.reconcile());
+      },
+    );
+
+    it("a move waits, also while the new node lacks a backup", async () => {
+      const { fleet, desk, node } = await start(storage);
+      const target = Object.assign(fleet.add("n2", true), { lacksBackup: true });
+      node.hasRole = false;
+      fleet.merge();
+      expect(await exits(0, desk.plan())).toContain("brings its data from n1");
+      expect(await exits(1, desk.reconcile())).toContain("give n2 the same backup as n1");
+
+      target.lacksBackup = false;
+      expect(await ship(fleet, 1)).toContain("restore role:app n2 --from n1");
+      expect(fleet.serves(target)).toBe(false);
+      await exits(0, desk.restore("n2", { unit: "role:app", from: "n1" }));
+      expect(fleet.orders(target)).toBe("orders");
+    });
+
+    it("a first rollout waits for nothing", async () => {
+      const { fleet, desk } = declare(storage);
+      fleet.add("n2", true);
+      fleet.add("s1", false, "staging");
+      fleet.merge();
+      for (const ask of [() => desk.plan(), () => desk.check(), () => desk.apply({ dryRun: true })])
+        expect((await ask()).text).not.toMatch(/data.missing|waits for|waiting for data/i);
+
+      await exits(0, desk.reconcile());
+      expect(fleet.nodes.filter((node) => fleet.serves(node))).toHaveLength(2);
+    });
+  },
+);
+
+it("a node without a backup keeps waiting after the old one has left the roster, until it is started empty", async () => {
+  const { fleet, desk } = await start("a named volume");
+  const target = Object.assign(fleet.add("n2", true), { lacksBackup: true });
+  fleet.nodes = [target];
+  await ship(fleet, 1);
+  await ship(fleet, 1);
+  expect(fleet.serves(target)).toBe(false);
+
+  await exits(0, desk.restore("n2", { unit: "role:app", isEmpty: true }));
+  expect(fleet.serves(target)).toBe(true);
+});
+
+it("a move between two nodes without a backup does not wait, although a third has one", async () => {
+  const { fleet, node } = declare("a named volume");
+  node.lacksBackup = true;
+  fleet.add("n3", false);
+  await ship(fleet, 0);
+
+  node.hasRole = false;
+  fleet.add("n2", true).lacksBackup = true;
+  await ship(fleet, 0);
+});
+
+it.each([null, "n1"])("a path that no backup covers waits until it is filled (moved from %s)", async (from) => {
+  const { fleet, desk, node } = await start("an uncovered path");
+  const target = from === null ? node : fleet.add("n2", true);
+  node.hasRole = from === null;
+  fleet.rebuild(target);
+  expect(await ship(fleet, 1)).toContain("/opt/shop would start empty");
+  expect(await exits(2, desk.restore(target.name, { from }))).toContain("no backup covers /opt/shop");
+  expect(fleet.serves(target)).toBe(false);
+
+  fleet.setOrders(target, "copied");
+  await ship(fleet, 0);
+});
+
+it.each([
+  ["no storage", {}],
+  ["a named volume", { data: "disposable" }],
+  ["an image's volume", { "app:/data": "disposable" }],
+] as const)("a stack with %s and data: %j waits neither on a new machine nor in a move", async (storage, data) => {
+  const { fleet, node } = await start(storage);
+  fleet.stack = { data };
+  await ship(fleet, 0);
+
+  fleet.rebuild(node);
+  await ship(fleet, 0);
+  node.hasRole = false;
+  fleet.add("n2", true);
+  await ship(fleet, 0);
+});
+
+it("an added volume waits for nothing, even while the repository gives no list", async () => {
+  const { fleet, node } = await start("no storage");
+  fleet.save(node);
+  Object.assign(fleet, { storage: "a named volume", outage: OUTAGE });
+  await ship(fleet, 0);
+});
+
+describe.each([
+  ["the repository gives no list", { outage: OUTAGE }, OUTAGE],
+  ["the backup's role has failed", { beside: BACKUP_FAILS }, "role:backup is not applied"],
+])("a first start while %s", (_name, fault, cause) => {
+  it("waits, and continues by itself once that is corrected", async () => {
+    const { fleet, desk, node } = declare("a named volume", fault);
+    expect(await ship(fleet, 1)).toContain(cause);
+    await exits(1, desk.reconcile());
+    expect(fleet.serves(node)).toBe(false);
+
+    Object.assign(fleet, { outage: null, beside: [] });
+    await ship(fleet, 0);
+  });
+
+  it("can be made with the printed --empty", async () => {
+    const { fleet, node } = declare("an image's volume", fault);
+    const [command] = /rollcall restore \S+ n1 --empty/.exec(await ship(fleet, 1));
+    await exits(0, fleet.type(command));
+    expect(fleet.serves(node)).toBe(true);
+  });
+});
+
+it("another role's file in a mount does not end the wait for an external backup", async () => {
+  const beside = [
+    { type: "directory", path: "/srv/shop/data/etc", parents: true },
+    { type: "file", path: "/srv/shop/data/etc/borg", content: "all" },
+  ];
+  const { fleet, node } = await start("a mount", { role: "shop", backup: { external: "Borg" }, beside });
+  fleet.rebuild(node);
+  await fleet.desk.apply();
+  await ship(fleet, 1);
+  expect(fleet.serves(node)).toBe(false);
+
+  fleet.setOrders(node, "from Borg");
+  await ship(fleet, 0);
+});
