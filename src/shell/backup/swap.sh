@@ -62,10 +62,14 @@ list_leaving() {
     type != "k" && !(path in stay) && ((path in roots) || (parent(path) in stay)) { print path }' "$work/roots" "$swap/stay" "$list"
 }
 
-# Prints the listed owner, mode and path of each directory that has others now. Without the zeros, chmod would keep a setgid bit.
+# Prints the saved owner, mode and path of each directory that stays, and has others now. Without the zeros, chmod would keep a setgid bit.
 list_changed_modes() {
-  list_awk 'type != "d" { next } file == "now" { now[path] = owner FS mode; next }
-    (path in now) && now[path] != owner FS mode { print owner; print "0000" mode; print path }' "$work/now" "$work/before"
+  local saved="$work/before"
+  [ -s "$saved" ] || saved=$swap/fetched
+  list_awk 'file == "stay" { stay[path]; next }
+    type != "d" || !(path in stay) { next }
+    file == "now" { now[path] = owner FS mode; next }
+    (path in now) && now[path] != owner FS mode { print owner; print "0000" mode; print path }' "$swap/stay" "$work/now" "$saved"
 }
 
 # Succeeds if an interrupted swap of the wanted snapshot can go on: the storage is the same, and each fetched file is still staged or
@@ -163,7 +167,7 @@ copy_aside() {
   return 1
 }
 
-# The directories that have stayed get their attributes from the list, or else from the stage.
+# The directories that have stayed get their owners and modes back, and from a whole stage also their ACLs.
 restore_directory_attributes() {
   local path stage
   # shellcheck disable=SC2016 # The inner shell expands these.
