@@ -94,6 +94,6 @@ forget_file_lists() {
   local path name
   for path in "$own"/lists/*; do
     name=${path##*/}
-    head -n 3 "$own/releases" 2>/dev/null | grep -qF -- "${name%.record} " || rm -f -- "$path"
+    head -n 3 "$own/releases" 2>/dev/null | grep -qF -- "${name%%.*} " || rm -f -- "$path"
   done
 }

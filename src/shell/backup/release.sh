@@ -63,7 +63,7 @@ END
     printf '%s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$service" "$commands" "$path"
     shift 2
   done >"$work/carried"
-  back_up stop "$work/carried" && store_file_list
+  back_up stop "$work/carried" && store_file_list && store "$own/lists/$snapshot.newest" "$(head -n 1 "$work/snapshots")"
 }
 
 # IMAGES: requests the snapshot, once the new containers exist.
@@ -136,12 +136,17 @@ save_failed_release() {
   local tries=0
   timeout 60 docker ps -q --filter "label=com.docker.compose.project=$stack" | xargs -r docker stop -t 0 >/dev/null
   stop_writers || return
-  until list_snapshots && number_snapshot && save_still replaced; do
+  until recall_snapshots && number_snapshot && save_still replaced; do
     tries=$((tries + 1))
     [ "$tries" -lt 6 ] && [ "$(cut -d . -f 1 /proc/uptime)" -lt 300 ] || return 1
     sleep 5
   done
   store "$own/replaced" "$snapshot"
+}
+
+# No backup runs while a stack is closed, so the repository need not be asked during the outage.
+recall_snapshots() {
+  cp -- "$own/lists/$(values_of snapshot "$own/request").newest" "$work/snapshots" 2>/dev/null || list_snapshots
 }
 
 # After a restore, only the releases before its snapshot can still be undone.

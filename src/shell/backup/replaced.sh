@@ -16,11 +16,14 @@ save_still() {
   store "$work/tags" "$(sed "s/,unfinished\$/,$label/" "$work/tags")" || return
 
   # A file that has vanished, or that a failing disk cannot read, must not prevent the restore.
-  run_pass || { [ $? = 3 ] && note_saved_snapshot "$work/snapshot"; } || return 1
+  run_pass "$work/snapshot" --json --quiet || { [ $? = 3 ] && note_saved_snapshot "$work/snapshot"; } || return 1
   rm -f -- "$own/mark"
 
-  list_snapshots || return
-  snapshot=$(grep -m 1 -o "^$(cat -- "$work/snapshot")[0-9a-f]*" "$work/snapshots")
-  [ -n "$snapshot" ] || fail "the repository does not list the new snapshot" || return
+  # restic 0.14 prints only the beginning of the id.
+  if ! snapshot=$(grep -xE '[0-9a-f]{64}' "$work/snapshot"); then
+    list_snapshots || return
+    snapshot=$(grep -m 1 -o "^$(cat -- "$work/snapshot")[0-9a-f]*" "$work/snapshots") ||
+      fail "the repository does not list the new snapshot" || return
+  fi
   store_file_list
 }

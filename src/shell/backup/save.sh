@@ -264,9 +264,10 @@ list_saved() {
   values_of dump "$record"
 }
 
+# [RESULT [OPTION...]]: writes the id of the snapshot to the file RESULT.
 run_pass() {
   local result="${1-$work/snapshot}" pattern bytes
-  set --
+  [ $# = 0 ] || shift
   while IFS= read -r pattern; do set -- "$@" --exclude "$pattern"; done <"$work/excluded"
   { values_of storage "$own/record" | cut -f 7; echo "$own/record"; } >"$work/paths"
   bytes=$(list_saved "$own/record" | awk -F "$tab" '{ sum += $5 } END { printf "%.0f", sum }')
@@ -277,7 +278,7 @@ run_pass() {
 
 note_saved_snapshot() {
   local result="$1"
-  sed -n 's/^snapshot \([0-9a-f]*\) saved$/\1/p' "$work/output" >"$result"
+  sed -n 's/^snapshot \([0-9a-f]*\) saved$/\1/p; s/.*"snapshot_id":"\([0-9a-f]*\)".*/\1/p' "$work/output" >"$result"
   [ -s "$result" ] || fail "restic has saved no snapshot"
 }
 

@@ -12,6 +12,8 @@ const SYSTEMS = sampled(
   (_, index) => index === 0,
 );
 const CALLERS = ["restore", "rollback"] as const;
+/** Each call costs a key derivation. A restore makes only the last one while the services are stopped. */
+const RESTIC_CALLS = { restore: ["dump", "restore", "snapshots", "backup", "backup"], rollback: ["backup", "restore"] };
 
 const DAMAGES = Object.entries({
   missing: 'rm "$pack"',
@@ -57,6 +59,8 @@ describe.each(SYSTEMS)("with restic %s", (version, suite) => {
       const inodes = await site.sh(staying);
 
       await site.expectRestored();
+      const calls = (await site.calls()).map((call) => /^restic (?!version)(\w+)/.exec(call)?.[1]).filter(Boolean);
+      if (version === "0.18") expect(calls).toEqual(RESTIC_CALLS[caller]);
       expect(await site.sh(staying)).toBe(inodes);
       expect(await listAside()).toContain("/old/data/site/added/x");
       expect((await listAside()).includes("untouched")).toBe(caller === "restore");
