@@ -89,6 +89,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/data/move",
     "slow/data/proof",
     "slow/data/real-application",
+    "slow/data/recipes",
     "slow/data/release-edges",
     "slow/data/release-features",
     "slow/data/repositories",

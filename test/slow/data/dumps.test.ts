@@ -2,19 +2,16 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
-import { codeBlocks } from "../../support/docs/code-blocks.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { DataFleet, SCRIPT, shopRole, shopStack } from "./support/data-fleet.ts";
 import { trapRestic } from "./support/notes.ts";
+import { RECIPES } from "./support/recipes.ts";
 import { readOrders } from "./support/writer.ts";
-
-const example = codeBlocks("docs/guides/migrations.md").find(({ text }) => text.includes("dump:"));
-const [{ data: GUIDE }] = parse(example.text);
 
 function roleWith(postgres: object = {}): Record<string, string> {
   const dumps = {
-    postgres: { ...GUIDE.pgdata, service: "postgres", ...postgres },
-    mariadb: { ...GUIDE.mariadb, service: "mariadb" },
+    postgres: { ...RECIPES.pgdata, service: "postgres", ...postgres },
+    mariadb: { ...RECIPES.mariadb, service: "mariadb" },
   };
   const checks = { postgres: "psql -U postgres -Atc 'select 1 from orders limit 1' | grep -q 1" };
   return { "host-roles/shop.yaml": shopRole(`data: ${JSON.stringify(dumps)}, data_check: ${JSON.stringify(checks)}`) };
