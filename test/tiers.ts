@@ -59,6 +59,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "fleet/rollout/full-fleet-releases/0.3.0",
     "fleet/rollout/full-fleet-releases/0.4.0",
     "fleet/rollout/full-fleet-releases/0.5.0",
+    "fleet/rollout/full-fleet-releases/0.6.0",
     "fleet/rollout/github-loop",
     "fleet/rollout/late-validations",
     "fleet/rollout/shards",

@@ -10,7 +10,7 @@ export const CORE = [
   "slow/data/failed-migration",
   "slow/data/lost-server",
   "slow/data/swap/callers",
-  "fleet/rollout/full-fleet-releases/0.6.0",
+  "fleet/rollout/full-fleet-releases/0.7.0",
   "slow/github/act",
   "fleet/power/write-order",
   // What earlier releases stored and offered.

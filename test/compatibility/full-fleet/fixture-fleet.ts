@@ -16,6 +16,7 @@ import {
   STORED_FORMATS,
 } from "../releases/fixture.ts";
 import { START_EDGE } from "./built-stack.ts";
+import { START_DATA_STACKS } from "./data-node.ts";
 import { START_FRONT } from "./rolled-back-roles.ts";
 import { SERVED_PACKAGES, SERVED_SUITE, START_STACK, START_TIMERS } from "./served-node.ts";
 
@@ -31,6 +32,7 @@ const IMAGES = {
   "0.4.0": SERVED_IMAGE,
   "0.5.0": SERVED_IMAGE,
   "0.6.0": SERVED_IMAGE,
+  "0.7.0": SERVED_IMAGE,
 };
 
 /** Three real nodes at the fixture's addresses, and a repository with a new signing key. n1 is staging. */
@@ -91,6 +93,11 @@ export class FixtureFleet {
     return (await this.everywhere(script, this.nodes.slice(2))).join("");
   }
 
+  /** Runs a script on n2, and throws if it fails. */
+  async onDataNode(script: string): Promise<string> {
+    return (await this.everywhere(script, this.nodes.slice(1, 2))).join("");
+  }
+
   async json(...words: string[]) {
     return JSON.parse((await this.repository.rollcall(...words, "--json")).stdout);
   }
@@ -124,6 +131,7 @@ apt-get update -q; sysctl -p /etc/sysctl.d/zz-*; systemctl daemon-reload; system
     if (this.hasFormat(5)) await this.onServedNode(START_FRONT);
     if (this.hasFormat(4)) await this.onServedNode(`${START_STACK}\n${START_TIMERS}`);
     if (this.hasFormat(6)) await this.onServedNode(START_EDGE);
+    if (this.hasFormat(7)) await this.onDataNode(START_DATA_STACKS);
     repository.git("fetch", "-q", "--update-head-ok", fixturePath(this.release, "repository.bundle"), "refs/*:refs/*");
     repository.git("reset", "-q", "--hard");
     await this.merge({

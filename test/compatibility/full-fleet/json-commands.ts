@@ -74,10 +74,18 @@ const SINCE_0_6: CommandGroups = [
   ["parcel proof true", "parcel new later --kind patch", "parcel register later"],
 ];
 
+const SINCE_0_7: CommandGroups = [
+  ["backup role:books --list", "backup role:notes --dry-run", "backup role:notes", "backup role:notes --drill"],
+  ["restore role:notes n2 --snapshot latest --dry-run", "restore role:archive n2 --empty --dry-run"],
+  ["restore role:notes n2 --snapshot latest --reason lost"],
+  ["history role:converted", "rollback role:converted --dry-run"],
+];
+
 export const JSON_COMMANDS: Readonly<Record<ReleaseVersion, CommandGroups>> = {
   "0.2.0": SINCE_0_2,
   "0.3.0": [...SINCE_0_3, ...SINCE_0_2],
   "0.4.0": [...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
   "0.5.0": [...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
   "0.6.0": [...SINCE_0_6, ...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
+  "0.7.0": [...SINCE_0_7, ...SINCE_0_6, ...SINCE_0_5, ...SINCE_0_4, ...SINCE_0_3, ...SINCE_0_2],
 };

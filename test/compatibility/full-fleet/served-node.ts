@@ -3,7 +3,7 @@ import { AUTHORITY } from "../../fleet/authority.ts";
 
 /** Compose 2 needs Debian 13. */
 export const SERVED_SUITE = "trixie";
-export const SERVED_PACKAGES = ["certbot", "pebble"];
+export const SERVED_PACKAGES = ["certbot", "pebble", "restic"];
 
 /** The certificate must outlive the fixture. */
 export const CERTIFICATE_SECONDS = 80 * 365 * 86_400;
@@ -24,12 +24,16 @@ export const START_STACK = `${loadImage("idle:1")}
 cd /srv/store; docker compose up -d`;
 
 /** The timers must be active, but a run of theirs would show up in snapshots. */
-export const START_TIMERS = `set -e
-for timer in certbot rollcall-self-check; do
+export function postponeTimers(...names: string[]): string {
+  return `set -e
+for timer in ${names.join(" ")}; do
   mkdir /run/systemd/system/$timer.timer.d
   printf '[Timer]\\nOnCalendar=\\nOnCalendar=2150-01-01\\n' >/run/systemd/system/$timer.timer.d/never.conf
 done
-systemctl daemon-reload; systemctl restart certbot.timer rollcall-self-check.timer`;
+systemctl daemon-reload; systemctl restart ${names.map((name) => `${name}.timer`).join(" ")}`;
+}
+
+export const START_TIMERS = postponeTimers("certbot", "rollcall-self-check");
 
 export function storeFiles(greeting: string): Record<string, string> {
   return {

@@ -6,6 +6,7 @@ import { trustingAuthority } from "../../fleet/authority.ts";
 import { bringService, program } from "../../fleet/parcels/upgrade-fleet.ts";
 import { addressOf, fixturePath, PORT, type ReleaseVersion } from "../releases/fixture.ts";
 import { edgeFiles, SAVE_BUILT_IMAGE } from "./built-stack.ts";
+import { convertedFiles, DATA_ROLES, PREPARE_DATA_STACKS, writeData } from "./data-node.ts";
 import {
   BRIDGED_ROLE,
   baseRole,
@@ -25,7 +26,8 @@ import { CERTIFICATE_SECONDS, loadImage, storeFiles } from "./served-node.ts";
 const SAVED = `etc/machine-id etc/api.conf etc/cron.d/rollcall-* etc/sysctl.d/zz-* etc/apt/sources.list.d/vendor.sources
 etc/rollcall* etc/systemd/system/*.service etc/systemd/system/multi-user.target.wants usr/local/bin/api srv var/lib/api var/lib/rollcall
 etc/letsencrypt etc/ssl/rollcall etc/ssh/sshd_config.d/00-rollcall.conf etc/systemd/system/*.timer
-etc/systemd/system/timers.target.wants/rollcall-* usr/local/lib/rollcall etc/systemd/system/ssh.socket.d usr/local/bin/sshd-settings`;
+etc/systemd/system/timers.target.wants/rollcall-* usr/local/lib/rollcall etc/systemd/system/ssh.socket.d usr/local/bin/sshd-settings
+var/lib/docker/volumes/books_*`;
 
 const fleet = await FixtureFleet.start(process.argv[2] as ReleaseVersion);
 const { repository, release } = fleet;
@@ -152,12 +154,35 @@ async function useFormat6(): Promise<void> {
   await fleet.onServedNode(SAVE_BUILT_IMAGE);
 }
 
+/**
+ * Leaves drilled backups on n2, and data that has changed since. `archive` waits there for the data that n3 has, and the
+ * second release of `converted` has failed and stayed.
+ */
+async function useFormat7(): Promise<void> {
+  const roles = ["backup", "books", "notes", "converted"];
+  await fleet.onDataNode(PREPARE_DATA_STACKS);
+  repository.write({ ...DATA_ROLES, ...convertedFiles(1) });
+  await fleet.succeeds("node", "set", "n2", ...roles.map((role) => `roles+=${role}`));
+  await fleet.succeeds("node", "set", "n3", "roles+=archive");
+  repository.commit();
+  await rollOut("role:archive", ...roles.map((role) => `role:${role}`));
+
+  await fleet.onServedNode("echo old >/srv/archive/letter");
+  await fleet.onDataNode(`${writeData("saved")}\nsystemctl start rollcall-backup.service`);
+  await fleet.succeeds("backup", "role:notes");
+  await fleet.onDataNode(writeData("later"));
+
+  await fleet.succeeds("node", "set", "n2", "roles+=archive");
+  await fleet.merge(convertedFiles(2));
+  await rollOut("role:archive", "role:converted");
+}
+
 async function save(): Promise<void> {
   repository.git("bundle", "create", "-q", fixturePath(release, "repository.bundle"), "--all");
   for (const node of fleet.nodes) {
     const paths = `$(ls -d ${SAVED.replaceAll("\n", " ")} 2>/dev/null)`;
     const { stdout } = await node.exec(
-      `cd / && tar -cz --xattrs --exclude=srv/apt --exclude=srv/vendor ${paths} | base64`,
+      `cd / && tar -cz --xattrs --exclude=srv/apt --exclude=srv/vendor --exclude=srv/books/usr ${paths} | base64`,
     );
     writeFileSync(fixturePath(release, `${node.name}.tar.gz`), Buffer.from(stdout, "base64"));
   }
@@ -188,6 +213,7 @@ try {
   if (fleet.hasFormat(4)) await useFormat4();
   if (fleet.hasFormat(5)) await useFormat5();
   if (fleet.hasFormat(6)) await useFormat6();
+  if (fleet.hasFormat(7)) await useFormat7();
 
   await fleet.merge({
     "host-roles/waiting.yaml": fileRole("waiting", 2),

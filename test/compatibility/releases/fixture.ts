@@ -15,6 +15,7 @@ export const RELEASE_COMMITS = {
   "0.4.0": "15b91e3c",
   "0.5.0": "e47b3af6",
   "0.6.0": "74424224",
+  "0.7.0": "3a0a9b06",
 } as const;
 export type ReleaseVersion = keyof typeof RELEASE_COMMITS;
 export const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = {
@@ -23,6 +24,7 @@ export const STORED_FORMATS: Readonly<Record<ReleaseVersion, number>> = {
   "0.4.0": 4,
   "0.5.0": 5,
   "0.6.0": 6,
+  "0.7.0": 7,
 };
 export const RELEASES = [...EARLY_RELEASES, ...Object.values(RELEASE_COMMITS)] as const;
 export type Release = (typeof RELEASES)[number];
@@ -51,9 +53,15 @@ export function printedBy(release: Release): Printed {
   return JSON.parse(readFileSync(fixturePath(release, "printed.json"), "utf8"));
 }
 
+/** Units are listed in the order in which they are applied, and since 0.8.0 the backup precedes the roles with data. */
+export function withBackupFirst<Entry extends { readonly unit?: unknown }>(entries: readonly Entry[]): Entry[] {
+  const isBackup = ({ unit }: Entry): boolean => unit === "role:backup";
+  return [...entries.filter(isBackup), ...entries.filter((entry) => !isBackup(entry))];
+}
+
 /** The parts of a board that both releases have. */
 export function cellsOf({ units }: Board): readonly object[] {
-  return units
+  return withBackupFirst(units)
     .filter(({ kind }) => kind === "role")
     .map(({ unit, version, applied, claimed, not_for_me, pending, grades }) => ({
       unit,

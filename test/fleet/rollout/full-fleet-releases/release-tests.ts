@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { edgeFiles, READ_EDGE } from "../../../compatibility/full-fleet/built-stack.ts";
+import { convertedFiles, READ_DATA } from "../../../compatibility/full-fleet/data-node.ts";
 import { FixtureFleet } from "../../../compatibility/full-fleet/fixture-fleet.ts";
 import { printedJsonFields } from "../../../compatibility/full-fleet/json-fields.ts";
 import { readJsonFields } from "../../../compatibility/full-fleet/recorded-json-fields.ts";
@@ -15,6 +16,7 @@ import {
   RELEASE_COMMITS,
   type ReleaseVersion,
   STORED_FORMATS,
+  withBackupFirst,
 } from "../../../compatibility/releases/fixture.ts";
 import { isDeep, sampled } from "../../../tiers.ts";
 import { compareSnapshots, snapshot } from "../../snapshot.ts";
@@ -130,6 +132,37 @@ function testStoredReleases(): void {
   });
 }
 
+/** The release backed up n2, whose data has changed since. One role waits there, and a release of another has stayed. */
+function testStoredData(): void {
+  const schema = (): Promise<string> => fleet.onDataNode("cat /srv/converted/data/schema");
+
+  test("is restored from its snapshots and its dump", async () => {
+    expect(await fleet.onDataNode(READ_DATA)).toBe("later\nlater\nlater");
+    for (const role of ["role:books", "role:notes"])
+      await fleet.succeeds("restore", role, "n2", "--snapshot", "latest", "--reason", "deleted by mistake");
+    expect(await fleet.onDataNode(READ_DATA)).toBe("saved\nsaved\nsaved");
+  });
+
+  test("is still awaited, until a person starts the role without it", async () => {
+    await fleet.repository.rollcall("apply", "n2", "--role", "archive");
+    expect(await fleet.onDataNode("ls /srv")).not.toContain("archive");
+
+    await fleet.succeeds("restore", "role:archive", "n2", "--empty", "--reason", "a replica");
+    expect(await fleet.onDataNode("ls /srv")).toContain("archive");
+  });
+
+  test("never meets the release from before its conversion, and takes a corrected one", async () => {
+    await fleet.repository.rollcall("apply", "n2", "--role", "converted");
+    const rollback = await fleet.repository.rollcall("rollback", "role:converted", "--reason", "it is unhealthy");
+    expect(rollback.code).toBe(2);
+    expect(await schema()).toBe("2");
+
+    await fleet.merge(convertedFiles(3));
+    await rollOut("role:converted");
+    expect(await schema()).toBe("3");
+  });
+}
+
 function testStoredFleet(version: ReleaseVersion): void {
   const printed = printedBy(RELEASE_COMMITS[version]);
   useRestoredFleet(version);
@@ -137,7 +170,7 @@ function testStoredFleet(version: ReleaseVersion): void {
   test("shows the same board and history, without contacting a node", async () => {
     const board = await fleet.json("board");
     const summary = ({ units }) =>
-      units.map(({ unit, digest, standing, applied }) => ({ unit, digest, standing, applied }));
+      withBackupFirst(units).map(({ unit, digest, standing, applied }) => ({ unit, digest, standing, applied }));
     expect(summary(board)).toEqual(summary(printed.board));
     expect(cellsOf(board)).toEqual(cellsOf(printed.board));
     expect(board.damaged).toEqual([]);
@@ -255,6 +288,7 @@ ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollc
     describe("its built stack", testBuiltStack);
     describe("its role that went back two releases", testStoredReleases);
   }
+  if (STORED_FORMATS[version] >= 7) describe("its data", testStoredData);
 }
 
 function testJsonOutput(version: ReleaseVersion): void {
