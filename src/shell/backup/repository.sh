@@ -82,7 +82,7 @@ activate() {
   store "$home/settings" "$settings
 name $host
 since $(values_of since "$home/settings" | grep . || date +%s)" || return
-  cp -- "$file" "$home/env.new" && sync -- "$home/env.new" && mv -f -- "$home/env.new" "$home/env" && return 0
+  cp -- "$file" "$home/env.new" && flush "$home/env.new" && mv -f -- "$home/env.new" "$home/env" && return 0
   fail "$state cannot be written; is its disk full?"
 }
 
