@@ -18,9 +18,11 @@ export interface SwapResult {
   /** Whether saved files were deleted, because the disk could not hold both copies. */
   readonly madeRoom: boolean;
   readonly renumbered: readonly RenumberedAccount[];
+  /** The services whose dump has failed after their load, so that it could not show what has lasted. */
+  readonly unconfirmed: readonly string[];
 }
 
-export const NO_SWAP: SwapResult = { aside: [], madeRoom: false, renumbered: [] };
+export const NO_SWAP: SwapResult = { aside: [], madeRoom: false, renumbered: [], unconfirmed: [] };
 
 export function parseSwapResult({ swapped = [] }: DataStatus): SwapResult {
   const matching = (pattern: RegExp): readonly RegExpExecArray[] =>
@@ -28,6 +30,7 @@ export function parseSwapResult({ swapped = [] }: DataStatus): SwapResult {
 
   return {
     aside: matching(/^aside (\/\P{Cc}{1,300})$/u).map(([, path = ""]) => path),
+    unconfirmed: matching(/^unconfirmed ([\w.-]{1,100})$/).map(([, service = ""]) => service),
     madeRoom: swapped.includes("made-room"),
     renumbered: matching(/^renumbered (user|group) ([\w.-]{1,64}) (\d{1,10})$/).map(
       ([, kind = "", name = "", number]) => ({ kind, name, formerNumber: Number(number) }),
@@ -36,7 +39,7 @@ export function parseSwapResult({ swapped = [] }: DataStatus): SwapResult {
 }
 
 /** Returns a sentence for each thing that an operator should know. */
-export function describeSwap({ aside, madeRoom, renumbered }: SwapResult): readonly string[] {
+export function describeSwap({ aside, madeRoom, renumbered, unconfirmed }: SwapResult): readonly string[] {
   const sentences: string[] = [];
   if (aside.length > 0)
     sentences.push(`the replaced files are in ${aside.join(" and ")} until a scheduled backup has saved them`);
@@ -48,5 +51,7 @@ export function describeSwap({ aside, madeRoom, renumbered }: SwapResult): reado
     sentences.push(
       `the files of ${kind} ${name} keep the number ${formerNumber}, which is not ${name} on this machine`,
     );
+  for (const service of unconfirmed)
+    sentences.push(`the dump of ${service} fails on the loaded data, as with an earlier password; check that data`);
   return sentences;
 }

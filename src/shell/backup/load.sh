@@ -18,8 +18,11 @@ load_dump() {
 
     start_server "$root" "$service" || return
     found=$(measure_dump "$service" "$dumper" "$needed")
-    # The loaded accounts may have earlier passwords, which shows that they have lasted.
-    if [ -z "$found" ] && [ -n "$empty" ] && ! is_drill_root "$root"; then found=$needed; fi
+    # The loaded accounts may have earlier passwords, with which no dump succeeds.
+    if [ -z "$found" ] && [ -n "$empty" ] && ! is_drill_root "$root"; then
+      found=$needed
+      note_result "unconfirmed $service"
+    fi
     [ "${found:-0}" -lt "$needed" ] || break
     # Only storage that is as empty as before can be loaded again.
     [ "${found:-0}" -lt "$(count_needed_bytes '' "${empty:-0}" "$saved")" ] || break

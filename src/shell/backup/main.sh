@@ -128,5 +128,5 @@ main() {
 }
 
 main "$@" && exit 0
-printf '%s\n' "$problem" >&2
+printf '%s\n' "${problem:-$1 has failed; check the free space in $state}" >&2
 exit 1

@@ -19,9 +19,11 @@ plan_swap() {
   fi
 }
 
+list_mount_points() { cut -d ' ' -f 2 /proc/self/mounts | sed 's/\\040/ /g; s/\\134/\\/g' >"$work/mount-points" || fail_to_write; }
+
 list_parts() {
   local path
-  cut -d ' ' -f 2 /proc/self/mounts | sed 's/\\040/ /g; s/\\134/\\/g' >"$work/mount-points" || return
+  list_mount_points || return
   select_within "$work/roots" <"$work/mount-points" | select_outside "$work/keep" | sort -u - "$work/roots" |
     while IFS= read -r path; do printf '%s\t%s\n' "$(find_base "$path")" "$path" || exit; done
 }

@@ -19,7 +19,7 @@ open_source() {
 # replaced, everything runs as before, and the requests are withdrawn.
 prepare_restore() {
   local cause
-  if for_all stage_while_running "$@" && for_all stop_and_save "$@" && for_all stage_while_stopped "$@"; then
+  if for_all stage_while_running "$@" && for_all stop_and_save "$@" && stage_while_stopped "$@"; then
     # Once one of several may have been replaced, none can be canceled, and the next run finishes all.
     if [ $# != 1 ]; then for_each note_begun "$@"; elif is_rollback; then note_begun intact; fi
     return
@@ -73,7 +73,7 @@ stage_while_running() {
     close_swap
     has_room_for_both || need_room_for_one || return
     if can_stage_live; then
-      stage_snapshot
+      stage_snapshot && need_no_conflict
       return
     fi
   fi
@@ -112,11 +112,28 @@ stop_and_save() {
   fi
 }
 
+# DATA...: on a tight disk, the stage of one could take the room that another needs. Several are therefore only read here, and
+# staged in turn.
 stage_while_stopped() {
-  [ -f "$own/stages-later" ] || return 0
+  if for_all needs_no_later_stage "$@"; then return 0; fi
+  if [ $# != 1 ]; then
+    for_all close_unbegun_swap "$@" && for_all prove_restore "$@"
+    return
+  fi
+
   close_swap
   list_target && plan_restore || return
-  if has_room_for_both; then stage_snapshot; else prove_both_snapshots && choose_deletable; fi
+  if has_room_for_both; then stage_snapshot && need_no_conflict; else prove_both_snapshots && choose_deletable; fi
+}
+
+needs_no_later_stage() { [ ! -f "$own/stages-later" ]; }
+
+close_unbegun_swap() { has_begun || close_swap; }
+
+prove_restore() {
+  if has_begun; then return 0; fi
+  list_target && plan_restore || return
+  if has_room_for_both; then read_back_with_dumps "$wanted"; else prove_both_snapshots && choose_deletable; fi
 }
 
 is_untouched() { [ "$(values_of overwrites "$own/request")" = yes ] && ! has_begun; }
@@ -131,6 +148,7 @@ withdraw_request() {
 
 # Reads the requested snapshot's record, and lists the storage that it may go to.
 list_target() {
+  head -c 256K /dev/zero >"$work/found" 2>/dev/null && rm -f -- "$work/found" || fail_to_write || return
   open_source || return
   # The earlier version may not declare all the data that the release has saved.
   if is_rollback; then list_saved "$work/record" | cut -f 1 | sed 's/^/saved /'; fi >"$work/added"
@@ -159,7 +177,7 @@ exclude_spared_paths() {
 # Replaces the content of the storage. The stack's containers must exist, and must not have started since they were created.
 put_back() {
   if [ ! -f "$own/restored" ]; then
-    list_target && stop_writers && note_begun intact || return
+    list_target && need_same_disks && stop_writers && note_begun intact || return
     can_resume_swap && exclude_spared_paths || begin_swap || return
     note_begun && run_swap || return
     if [ -z "$stack" ] && has_selinux; then restorecon -R -- "$(readlink -m -- "${data#directory:}")" 2>/dev/null; fi
@@ -167,10 +185,24 @@ put_back() {
   fi
   rm -f -- "$work/added" "$own/mark" "$own/handed-over"
   end_swap
+  retire_if_disk_is_full
+}
+
+# After a power cut, a disk with half of the restore may be missing, and would later hide the finished one.
+need_same_disks() {
+  local missing
+  list_mount_points || return
+  missing=$(grep -s -m 1 -vxFf "$work/mount-points" "$own/disks")
+  [ -z "$missing" ] || fail "$missing was mounted when the restore began; mount it again, or if it is gone for good, delete $own/disks"
+}
+
+note_disks() {
+  store "$own/disks" "$(list_awk 'file == "mount-points" { points[path]; next }
+    { point = nearest(path, points); print (point == "" ? "/" : point) } END { print "/" }' "$work/mount-points" "$work/parts")"
 }
 
 begin_swap() {
-  plan_restore || return
+  plan_restore && note_disks || return
   if ! is_staged; then
     close_swap
     has_room_for_both || make_room || return
@@ -194,7 +226,7 @@ note_restored() {
 end_swap() {
   close_swap
   forget_file_lists
-  rm -f -- "$own/begun" "$own/yielded" "$own/listed" "$own/stages-later" "$(pending_file)" "$(pending_file).new"
+  rm -f -- "$own/begun" "$own/disks" "$own/yielded" "$own/listed" "$own/stages-later" "$(pending_file)" "$(pending_file).new"
 }
 
 # Gives up a restore that has not changed the storage, as when its snapshot cannot be read.

@@ -8,10 +8,18 @@ note_aside() {
 # Removes such a directory, and the lines that name it, if it has no file.
 remove_if_empty() {
   local old="$1"
+  is_on_its_disk "$old" || return 1
   [ -z "$(find "$old" ! -type d -print -quit 2>/dev/null)" ] || return 1
   find "$old" -xdev -depth -type d -delete 2>/dev/null
   rmdir -- "${old%/*}" "${old%/*/*}" 2>/dev/null
   [ ! -e "$old" ] && remove_line "$own/aside" "$old" && remove_line "$own/swapped" "aside $old"
+}
+
+# Without its disk, a directory looks as if someone had deleted it.
+is_on_its_disk() {
+  local old="$1" top="${1%/"$swap_name"/*}"
+  if [ -e "$old" ] || [ "$top" = "$old" ]; then return 0; fi
+  list_mount_points && [ "$(find_top "$top/")" = "${top:-/}" ]
 }
 
 # The data may belong to a stack that has been removed since.
@@ -45,6 +53,7 @@ retire_aside() {
 retire() {
   local old="$1" busy="a program still writes to them; restart it"
   is_real_path "$old" || fail "their path has become a link" || return
+  is_on_its_disk "$old" || fail "their disk is not mounted; if they are gone for good, remove their line from $own/aside" || return
   if remove_if_empty "$old"; then return 0; fi
   printf '%s\n' "$old" >"$work/roots" || fail_to_write || return
   list_files "$work/roots" "$work/saved" || return

@@ -1,64 +1,83 @@
 # Decides whether the disks can hold the stage beside the present data, and makes room if they cannot.
 
-# Writes KILOBYTES BYTES_IN_KILOBYTES PATH for what each part will stage to $work/needs. The record has one size for a storage and
-# the mounts in it, so each of those is taken to need what it has now.
+# Writes FILES BYTES KILOBYTES PATH for what each part will stage to $work/needs.
 estimate_needs() {
-  local path
   if [ -s "$work/before" ]; then
     select_within "$work/wanted" <"$work/before" | sum_by_part >"$work/needs" || fail_to_write
     return
   fi
 
   {
-    awk -F "$tab" -v OFS="$tab" '{ print $5, sprintf("%.0f", FILENAME ~ /pairs$/ ? $4 / 1024 : $5), $7 }' "$work/pairs" "$work/loads"
-    cut -f 2 "$work/parts" | grep -vxFf "$work/roots" | while IFS= read -r path; do
-      printf '%s\t%s\n' "$(du -skx --exclude "$swap_name" -- "$path" | cut -f 1)" "$path"
-    done | list_awk 'file == "roots" { roots[path]; next } { print $1, $1, path; print "-" $1, "-" $1, nearest(path, roots) }' "$work/roots" -
+    cut -f 3-5,7 "$work/pairs"
+    cut -f 5,7 "$work/loads" | sed "s/^/0${tab}0$tab/"
+    measure_inner_mounts |
+      list_awk 'file == "parts" { parts[path]; next } { print; print "-" $1, "-" $2, "-" $3, nearest(parent(path), parts) }' "$work/parts" -
   } >"$work/needs" || fail_to_write
 }
 
-sum_by_part() {
-  list_awk 'file == "parts" { parts[path]; next }
-    { part = nearest(path, parts); used[part] += kilobytes; bytes[part] += size }
-    END { for (part in used) printf "%.0f\t%.0f\t%s\n", used[part], bytes[part] / 1024, part }' "$work/parts" -
+# A mount that the snapshot does not know is taken to need what it has now.
+measure_inner_mounts() {
+  local path
+  cut -f 2 "$work/parts" | grep -vxFf "$work/roots" | while IFS= read -r path; do
+    values_of size "$work/record" | path=$path awk -F "$tab" '$4 == ENVIRON["path"] { print; found = 1; exit } END { exit !found }' ||
+      printf '%s\t%s\n' "$(measure "$path")" "$path"
+  done
 }
 
-# Prints the megabytes that the fullest disk lacks, or nothing. With `live`, the services keep the margin of a drill, and the files
-# may take more room than where they were compressed. `freed` lists files that are deleted first.
-count_lacking() {
-  local margin="$1" freed="${2-/dev/null}" kilobytes bytes path
-  { cat -- "$work/needs" && sum_by_part <"$freed" | sed 's/^/-/'; } | while IFS=$tab read -r kilobytes bytes path; do
-    while [ ! -d "$path" ]; do path=$(dirname -- "$path"); done
-    echo "$(stat -c %d -- "$path") $(free_kilobytes "$path") $kilobytes $bytes"
-  done | awk -v margin="$margin" '
-    { free[$1] = $2; used[$1] += $3; bytes[$1] += $4 }
+# Sums a file list. With `freed`, it sums what deleting those files gives back, which is nothing while a file has another name.
+sum_by_part() {
+  local purpose="${1-}"
+  list_awk 'file == "parts" { files[path] = 0; next }
+    purpose == "freed" && type != "f" { next }
+    { part = nearest(path, files) }
+    type == "f" && links > 1 && ++names[part, inode] != (purpose == "freed" ? links : 1) { next }
+    { files[part]++; bytes[part] += size; used[part] += kilobytes }
+    END { for (part in files) printf "%.0f\t%.0f\t%.0f\t%s\n", files[part], bytes[part], used[part], part }' purpose="$purpose" "$work/parts" -
+}
+
+# Prints what a disk lacks, or nothing. With the margin `live`, the services keep as much room as in a drill. `freed` lists files
+# that are deleted first. Compressed and sparse files may grow when they are restored, which must harm neither of the two.
+describe_lacking() {
+  local margin="$1" freed="${2-/dev/null}" kind files bytes kilobytes path
+  { sed "s/^/needed$tab/" "$work/needs" && sum_by_part freed <"$freed" | sed "s/^/freed$tab/"; } |
+    while IFS=$tab read -r kind files bytes kilobytes path; do
+      while [ ! -d "$path" ]; do path=$(dirname -- "$path"); done
+      echo "$kind $files $bytes $kilobytes $(stat -c %d -- "$path") $(stat -f -c '%a %S %c %d' -- "$path")"
+    done | awk -v margin="$margin" '
+    { disk = $5; free[disk] = $6 * $7 / 1024; if ($8 > 0) free_inodes[disk] = $9 }
+    $1 == "needed" { inodes[disk] += $2; apparent[disk] += $3 / 1024; used[disk] += $4 }
+    $1 == "freed" { inodes[disk] -= $2; freed[disk] += $4 }
     END {
       for (disk in free) {
         needed = used[disk]
-        if (margin == "live") needed = (bytes[disk] > needed ? bytes[disk] : needed) * 1.2 + 204800
-        if (margin == "stopped" && needed > 0) needed = needed * 1.02 + 2048
-        if (needed - free[disk] > most) most = needed - free[disk]
+        if ((margin == "live" || freed[disk] > 0) && apparent[disk] > needed) needed = apparent[disk]
+        if (margin == "live") needed = needed * 1.2 + 204800
+        if (margin == "stopped") needed = needed * 1.02 + 2048
+        if (margin != "none") inodes[disk] = inodes[disk] * 1.2 + 100
+
+        lacking = needed - freed[disk] - free[disk]
+        if (lacking > 0) { printf "%.0f MB\n", int(lacking / 1024) + 1; exit }
+        if ((disk in free_inodes) && inodes[disk] > free_inodes[disk]) { printf "%.0f inodes\n", inodes[disk] - free_inodes[disk]; exit }
       }
-      if (most > 0) printf "%.0f\n", int(most / 1024) + 1
     }'
 }
 
 # shellcheck disable=SC2046 # The names contain no spaces.
-can_stage_live() { [ -z "$(count_lacking live)$(describe_lacking_memory $(cut -f 3 "$work/loads"))" ]; }
+can_stage_live() { [ -z "$(describe_lacking live)$(describe_lacking_memory $(cut -f 3 "$work/loads"))" ]; }
 
 # Succeeds if the stage fits beside the present data, if need be once the files of earlier swaps are retired.
 has_room_for_both() {
-  [ -n "$(count_lacking stopped)" ] || return 0
+  [ -n "$(describe_lacking stopped)" ] || return 0
   # shellcheck disable=SC2046 # The names contain no spaces.
   (open_own_repository && for_each retire_aside $(list_data_with_aside)) </dev/null
-  [ -z "$(count_lacking stopped)" ]
+  [ -z "$(describe_lacking stopped)" ]
 }
 
 # Fails unless the stage fits in place of the files of a list.
 need_room_without() {
   local freed="$1" lacking
-  lacking=$(count_lacking none "$freed")
-  [ -z "$lacking" ] || fail "the disk lacks $lacking MB for the snapshot"
+  lacking=$(describe_lacking none "$freed")
+  [ -z "$lacking" ] || fail "the disk lacks $lacking for the snapshot"
 }
 
 need_room_for_one() { list_files "$work/roots" "$work/now" && need_room_without "$work/now"; }
@@ -104,6 +123,15 @@ make_room() {
   return 0
 }
 
+# The replaced files may be what has filled the disk, and the services could not wait for the timer then.
+retire_if_disk_is_full() {
+  [ -f "$own/aside" ] || return 0
+  xargs -d '\n' stat -f -c '%a %S %b' -- <"$own/aside" 2>/dev/null |
+    awk '$1 * $2 < 200 * 1024 * 1024 && $1 * 5 < $3 { is_full = 1 } END { exit !is_full }' || return 0
+  (open_own_repository && retire_aside) </dev/null
+  return 0
+}
+
 # DATA REPOSITORY SNAPSHOT: prints how a restore would find room, for a dry run.
 print_room() {
   open_for_reading "$1" "$2" && read_record "$3" && list_storage || return
@@ -112,7 +140,7 @@ print_room() {
 
   if can_stage_live; then
     echo 'room ample'
-  elif [ -z "$(count_lacking stopped)" ]; then
+  elif [ -z "$(describe_lacking stopped)" ]; then
     echo 'room for-both'
   elif need_room_for_one; then
     echo 'room for-one'

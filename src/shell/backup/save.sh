@@ -228,7 +228,7 @@ find_changed() {
 }
 
 # Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, the keys that are
-# filled with data, identities, dumps, disks, exclusions, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
+# filled with data, identities, dumps, disks and their sizes, exclusions, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
 write_record() {
   local key mount path type
   {
@@ -240,7 +240,10 @@ write_record() {
     done <"$work/storage"
     list_identities
     [ ! -f "$work/dumped" ] || cat -- "$work/dumped"
-    list_disks | sed 's/^/disk /'
+    list_disks | while IFS= read -r path; do
+      printf 'disk %s\n' "$path"
+      grep -qxF -- "$path" "$work/disk-roots" || printf 'size %s\t%s\n' "$(measure "$path")" "$path"
+    done
     sed 's/^/exclude /' "$work/excluded"
     if is_closed; then
       grep '^image ' "$own/request"

@@ -223,8 +223,8 @@ walk_storage() {
 # Prints the files, the bytes and the kilobytes on disk below a path. restic saves no socket.
 measure() {
   local path="$1"
-  { [ ! -e "$path" ] || walk "$path" ! -type s -printf '%y %s %k\n' 2>/dev/null; } |
-    awk '{ used += $3 } $1 != "d" { files++ } $1 == "f" { bytes += $2 } END { printf "%.0f\t%.0f\t%.0f\n", files, bytes, used }'
+  { [ ! -e "$path" ] || walk "$path" ! -type s -printf '%y %s %k %n %D:%i\n' 2>/dev/null; } |
+    awk '$1 == "d" || $4 == 1 || !seen[$5]++ { used += $3 } $1 != "d" { files++ } $1 == "f" { bytes += $2 } END { printf "%.0f\t%.0f\t%.0f\n", files, bytes, used }'
 }
 
 has_files() {

@@ -3,12 +3,7 @@
 
 # Decides which entries stay, and which are `incoming`. It still changes no data.
 prepare_swap() {
-  local conflict
-  list_files "$work/roots" "$work/now" || return
-  list_pins >"$work/pins" || fail_to_write || return
-  choose_staying >"$work/choices" || return
-  conflict=$(values_of conflict "$work/choices" | head -n 1)
-  [ -z "$conflict" ] || fail "$conflict has to stay, but the snapshot has another type of file at or above it; move it away" || return
+  need_no_conflict || return
 
   values_of stay "$work/choices" >"$swap/stay" &&
     values_of overwrite "$work/choices" >"$swap/overwritten" &&
@@ -22,13 +17,33 @@ prepare_swap() {
   store "$swap/moving" "$wanted"
 }
 
+need_no_conflict() {
+  local conflict
+  list_files "$work/roots" "$work/now" || return
+  list_pins >"$work/pins" || fail_to_write || return
+  choose_staying >"$work/choices" || return
+  conflict=$(values_of conflict "$work/choices" | head -n 1)
+  [ -z "$conflict" ] || fail "$conflict has to stay, but the snapshot has another type of file at or above it; move it away"
+}
+
 # Prints KIND PATH for what must keep its inode, because a mount would follow it. A stopped container finds a new file by its name.
 list_pins() {
   {
     sed "s/^/mount$tab/" "$work/mount-points"
     { cat -- "$work/roots" && list_declared directory && cut -f 8 "$work/mounts" | resolve_paths; } | sed "s/^/directory$tab/"
     awk -F "$tab" '$2 != 0 { print $8 }' "$work/mounts" | resolve_paths | sed "s/^/file$tab/"
+    list_bind_sources | sed "h; s/^/directory$tab/p; g; s/^/file$tab/"
   } | select_within "$work/roots"
+}
+
+# Prints the paths that the host has mounted elsewhere too, as for an SFTP account. The kernel names each by its disk and its place there.
+list_bind_sources() {
+  awk '{ disk[NR] = $3; root[NR] = $4 == "/" ? "" : $4; target[NR] = $5 == "/" ? "" : $5 }
+    END {
+      for (bind in disk) if (root[bind] != "") for (other in disk) {
+        if (disk[other] == disk[bind] && index(root[bind], root[other] "/") == 1) print target[other] substr(root[bind], length(root[other]) + 1)
+      }
+    }' /proc/self/mountinfo | sed 's/\\040/ /g; s/\\134/\\/g'
 }
 
 resolve_paths() { tr '\n' '\0' | xargs -0 -r readlink -m --; }
@@ -103,6 +118,7 @@ run_swap() {
 
   overwrite_mounted_files || return
   restore_directory_attributes || fail "the restored directories cannot be given their owners and modes" || return
+  for_each_base open_to_storage_owner || return
   flush_swap
 }
 
@@ -178,6 +194,24 @@ restore_directory_attributes() {
     stage=$(stage_of "$path")
     [ ! -d "$stage$path" ] || cp -aT --attributes-only --no-preserve=context -- "$stage$path" "$path" || return
   done <"$work/parts"
+}
+
+# An entrypoint that walks its storage would fail at a directory that only root can enter.
+open_to_storage_owner() {
+  local base="$1" directory="$2" top="${1%/*}" path
+  is_within_any "$top" "$work/roots" && is_real_path "$directory/old$top" || return 0
+
+  # shellcheck disable=SC2016 # The inner shell expands these.
+  find "$directory/old$top" -depth -type d -user root -exec sh -c 'for copy; do
+    [ -d "${copy#"$0"}" ] && chmod --reference "${copy#"$0"}" -- "$copy" && chown -h --reference "${copy#"$0"}" -- "$copy"
+  done' "$directory/old" {} + 2>/dev/null
+
+  path=$directory/old$top
+  while [ "$path" != "$base" ]; do
+    path=${path%/*}
+    chown -h --reference "$top" -- "$path" 2>/dev/null
+  done
+  return 0
 }
 
 # Moves the content of the paths in $work/vacated aside, and puts nothing in its place.

@@ -11,7 +11,7 @@ sums() { find "$@" -type f -exec sha256sum -z {} + 2>/dev/null | cut -z -c 1-64 
 reset() {
   cd /
   findmnt -rno TARGET | grep '^/data/' | sort -r | xargs -r umount
-  rm -rf /filler /data/filler /data/site /data/pgsql* /repos /var/lib/rollcall/data /var/lib/rollcall/pending /var/cache/rollcall-backup /run/fault /run/calls
+  rm -rf /filler /data/filler /data/disk /data/jail /data/site /data/pgsql* /repos /var/lib/rollcall/data /var/lib/rollcall/pending /var/cache/rollcall-backup /run/fault /run/calls
   cp -a /empty-repos /repos
   mkdir -p "$site" "$own"
   printf 'path %s\nexclude %s/conf/declared\n' "$site" "$site" >"$own/declared"
@@ -66,4 +66,22 @@ pack_of() {
   blob=$(sha256sum <"$1" | cut -c 1-64)
   pack=$(backup restic find --no-lock --blob --show-pack-id "$blob" | grep -om 1 'pack [0-9a-f]*' | cut -c 6-)
   find /repos -name "${pack:?}*"
+}
+
+own_of() { echo "/var/lib/rollcall/data/directory:$(echo "$1" | tr / %)"; }
+mark_as_data() { mkdir -p "$1" "$(own_of "$1")" && echo "path $1" >"$(own_of "$1")/declared"; }
+mount_disk() { mkdir -p "$2" && mount -t tmpfs -o "size=$1" disk "$2"; }
+write_random() { head -c "$1" /dev/urandom >"$2"; }
+
+save_and_request() {
+  backup save "directory:$1" || return
+  printf 'snapshot %s\nrepository n1\noverwrites yes\n' "$(cut -d ' ' -f 2 "$(own_of "$1")/saved")" >"$(own_of "$1")/request"
+}
+
+start_closed() { backup begin-release "$name" '' && backup close-release "$name" ''; }
+
+restore() {
+  backup prepare-restore "$@" || return
+  for data; do backup put-back "$data" || return; done
+  backup finish-restore "$@"
 }

@@ -20,8 +20,7 @@ chmod +x wrapper
 for program in mv cp restic; do ln -s wrapper $program; done
 ln -s /bin/true docker`;
 
-const RESTORE = `cd /; RESTORING=yes setsid -w sh -c '. /root/site.sh; export RESTORING=$$
-backup prepare-restore $name && backup put-back $name && backup finish-restore $name' 7>>/run/calls`;
+const RESTORE = `cd /; RESTORING=yes setsid -w sh -c '. /root/site.sh; export RESTORING=$$; restore $name' 7>>/run/calls`;
 
 /** A person's restore fetches everything, and the rollback of a closed release only what has changed. */
 export type Caller = "restore" | "rollback";
@@ -63,11 +62,7 @@ backup activate /root/env "$(printf 'retention 86400\\nkeep 3\\nstall 30')" n1`)
 
   /** Fills the storage, saves it, changes it, and leaves the request that this caller would. */
   async arrange(caller: Caller, { empty = ":", filled = ":", changed = ":" } = {}): Promise<void> {
-    const save = {
-      restore: `backup save $name
-printf 'snapshot %s\\nrepository n1\\noverwrites yes\\n' $(cut -d ' ' -f 2 $own/saved) >$own/request`,
-      rollback: "backup begin-release $name ''; backup close-release $name ''",
-    };
+    const save = { restore: "save_and_request $site", rollback: "start_closed" };
     this.#wanted = await this.sh(`set -e; reset; ${empty}; fill; ${filled}; describe
 ${save[caller]}
 migrate; ${changed}; sums $site >/root/owed; sync -f / /data`);
