@@ -8,7 +8,7 @@ import { gitFleet } from "../../../support/desired/git-fleet.ts";
 /** The server responds with the status in the path, and never responds to `/silent`. */
 let server: Server;
 let port: number;
-const { run } = networkRecheck({ timeLimit: 300 });
+const { run } = networkRecheck({ timeLimit: 60_000 });
 
 beforeAll(async () => {
   server = createServer(({ url = "" }, response) => {
@@ -37,9 +37,13 @@ describe("the recheck probe of a node marked down", () => {
     ["302", true, "HTTP 302"],
     ["404", false, "HTTP 404"],
     ["503", false, "HTTP 503"],
-    ["silent", false, "no answer within 0.3 s"],
   ])("passes for a URL only on a 2xx or 3xx response: %s", async (path, passed, message) => {
     expect(await run(`http://127.0.0.1:${port}/${path}`, "")).toEqual({ passed, message });
+  });
+
+  it("fails for a URL that does not respond in time", async () => {
+    const result = await networkRecheck({ timeLimit: 300 }).run(`http://127.0.0.1:${port}/silent`, "");
+    expect(result).toEqual({ passed: false, message: "no answer within 0.3 s" });
   });
 
   it("fails with a message for a URL that has no server", async () => {
