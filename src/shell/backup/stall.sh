@@ -62,7 +62,7 @@ is_cut_off() {
 }
 
 fail_as_cut_off() {
-  fail "the repository stopped answering when the writers stalled; if the node reaches it through one of them, such as a VPN, a proxy or a DNS server, give that service a dump, or mark its storage disposable"
+  fail "the repository stopped answering when the writers stalled; if the node reaches it through one of them, such as a VPN, a proxy or a DNS server, give that service a dump, or mark its storage disposable; if it is only slow, raise max_stall"
 }
 
 # Moves the writers into a frozen child of their groups. Unlike in a frozen container, a health probe can then start, and waits.

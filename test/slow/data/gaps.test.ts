@@ -48,11 +48,11 @@ afterAll(() => data?.stop());
 it("a stack that exceeds its stall does not keep other data from being saved", async () => {
   await sh(
     node,
-    `printf '#!/bin/sh\\ngrep -q stall /proc/self/cgroup || exec /usr/bin/restic "$@"\\nsleep 100 | exec /usr/bin/restic backup --stdin\\n' >/usr/local/sbin/restic; chmod +x /usr/local/sbin/restic`,
+    `printf '#!/bin/sh\\n[ "$1" = backup ] && grep -q stall /proc/self/cgroup || exec /usr/bin/restic "$@"\\nsleep 100 | exec /usr/bin/restic backup --stdin\\n' >/usr/local/sbin/restic; chmod +x /usr/local/sbin/restic`,
   );
   expect(await data.night(node)).toBe("exit-code");
   await sh(node, "rm /usr/local/sbin/restic");
-  expect(await sh(node, "cat /var/lib/rollcall/data/compose:notes/failure")).toContain("max_stall");
+  expect(await sh(node, "cat /var/lib/rollcall/data/compose:notes/failure")).toContain("the stall ended before the second pass did");
   expect(await filesOf("directory:/var/lib/site")).toContain("/var/lib/site/users");
 });
 
