@@ -8,7 +8,12 @@ import { driftFinding } from "../drift-finding.ts";
 import { pathInside } from "../paths/canonical-path.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { ownsFile } from "../paths/filled-directory.ts";
-import { type PreservingSpec, preservedAttributes, withoutPreserved } from "../paths/preserved-attributes.ts";
+import {
+  type PreservingSpec,
+  preservedAttributes,
+  withoutPreserved,
+  withWrittenPreserve,
+} from "../paths/preserved-attributes.ts";
 import { neededPathsWithin, resourcesAt, resourcesBelow } from "../paths/resources-by-path.ts";
 import type { TreeAttributes } from "../paths/tree-operations.ts";
 import { attributesKey, removeTree, setAttributes } from "../paths/tree-operations.ts";
@@ -97,7 +102,7 @@ export function withDirectoryContentDrift(
 function entriesToBeCreated(directory: string, facts: NodeFacts, context: CompareContext): readonly string[] {
   if (context.changing.size === 0) return [];
   return resourcesBelow(directory, context)
-    .filter(({ spec }) => preservedAttributes(spec).length > 0)
+    .filter(({ spec }) => preservedAttributes(withWrittenPreserve(spec)).length > 0)
     .flatMap((resource) => declaredPath(resource) ?? [])
     .filter((path) => context.changing.has(`path:${path}`) && facts.paths.get(path)?.found === null)
     .flatMap((path) => pathInside(directory, path) ?? []);
@@ -105,12 +110,15 @@ function entriesToBeCreated(directory: string, facts: NodeFacts, context: Compar
 
 /** A file that preserves attributes leaves them to `recurse`, unless it has a secret that this could expose. */
 function ownsAttributes(resource: DeclaredResource): boolean {
-  return ownsFile(resource) && (preservedAttributes(resource.spec).length === 0 || resource.marked !== undefined);
+  const preserved = preservedAttributes(withWrittenPreserve(resource.spec));
+  return ownsFile(resource) && (preserved.length === 0 || resource.marked !== undefined);
 }
 
 /** Returns whether a resource inside the directory declares an attribute that `recurse` would set differently. */
 function contradicts({ spec }: DeclaredResource, outer: DirectoryContent): boolean {
-  const inner = attributesOf(withoutPreserved(spec as DeclaredResource["spec"] & DirectoryContent));
+  const inner = attributesOf(
+    withoutPreserved(withWrittenPreserve(spec) as DeclaredResource["spec"] & DirectoryContent),
+  );
   const wanted = attributesOf(outer);
   // chown would clear a declared set-id bit.
   if (inner.owner === undefined && /^[2-7]/.test(inner.fileMode ?? "")) return true;

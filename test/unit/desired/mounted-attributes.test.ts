@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { specForDigest } from "../../../src/desired/roles/digest-form.ts";
+import { withPartAttributes } from "../../../src/resources/paths/part-attributes.ts";
 import { assignmentsOf } from "../../../src/units/index.ts";
+import { FleetDesk, fleetFiles } from "../../support/commands/rollout/fleet-desk.ts";
 import { textFiles } from "../../support/desired/text-files.ts";
 
 const ALL = ["owner", "group", "mode"];
@@ -45,4 +47,33 @@ describe.each([undefined, "jinja"])("in a role with the syntax %s", (syntax) => 
     const hashed = (volume: string) => [...load(syntax, [volume]).values()].map(specForDigest);
     expect(hashed(".:/app")).toEqual(hashed(".:/app:ro"));
   });
+});
+
+it("a script below a writable mount gets the executable bit from git, and keeps the rest", () => {
+  const seed = load(undefined, ["./data:/data"]).get("data/seed");
+  const script = { ...seed, derived: { ...seed.derived, isExecutable: true } };
+  const facts = {
+    owned: { resources: [{ removal: { path: seed.path } }] },
+    paths: new Map([[seed.path, { found: { type: "file", mode: "0640" } }]]),
+  };
+  expect(withPartAttributes(script, facts)).toMatchObject({ mode: "0750", preserve: undefined });
+});
+
+it("recurse leaves a declared file below a writable mount alone, as it does elsewhere", async () => {
+  const resources = [
+    { type: "directory", path: "/opt/data", parents: true, recurse: true, file_mode: "0660" },
+    { type: "file", path: "/opt/data/settings", content: "a" },
+    { type: "compose", name: "shop", source: "shop" },
+  ];
+  const compose = { services: { app: { image: "app:1", restart: "always", volumes: ["/opt/data:/data"] } } };
+  const desk = new FleetDesk(["n1"], {
+    ...fleetFiles(["n1"], 1, "", { resources }),
+    "host-roles/web/files/shop/compose.yaml": JSON.stringify(compose),
+  });
+
+  const { exit, text } = await desk.reconcile();
+  expect(exit, text).toBe(0);
+
+  // A node in memory does not apply attributes to a tree.
+  expect(JSON.stringify(desk.sent).match(/"except":\[.*?\]/g)).toEqual(['"except":["/opt/data/settings"]']);
 });
