@@ -19,7 +19,7 @@ export function rollbackJson({ roles, data, isDryRun, isUnchanged, drains, stopp
       })),
     })),
     data: data.map((one) => ({
-      ...pickJsonFields(one, "node", "name", "replaced"),
+      ...pickJsonFields(one, "node", "name", "replaced", "notes"),
       snapshot: snapshotJson(one.snapshot),
       aside: one.swap.aside,
       made_room: one.swap.madeRoom,

@@ -80,10 +80,20 @@ export function crossesSavedData({ unit, pins, request }: RoleRollback, state: D
 function pendingData(unit: string, one: ReturningData): ReturnedData {
   const { node, name, snapshot } = one;
   const finish = stepAfterFailure(orderOf(unit, one), false);
-  return { node: node.name, name, snapshot, isDone: false, replaced: null, undo: null, swap: NO_SWAP, finish };
+  return {
+    node: node.name,
+    name,
+    snapshot,
+    isDone: false,
+    replaced: null,
+    undo: null,
+    swap: NO_SWAP,
+    notes: [],
+    finish,
+  };
 }
 
-function returnedData(unit: string, one: ReturningData, { data }: RestoreResult): ReturnedData {
+function returnedData(unit: string, one: ReturningData, { data, notes }: RestoreResult): ReturnedData {
   const {
     isDone = false,
     hasArrived = false,
@@ -98,6 +108,7 @@ function returnedData(unit: string, one: ReturningData, { data }: RestoreResult)
     replaced,
     undo,
     swap,
+    notes,
     finish: stepAfterFailure(orderOf(unit, one), hasArrived),
   };
 }

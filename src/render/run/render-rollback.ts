@@ -46,6 +46,8 @@ export interface ReturnedData {
   readonly replaced: string | null;
   readonly undo: NextStep | null;
   readonly swap: SwapResult;
+  /** What the restore has noted, such as the secrets that have changed since the snapshot. */
+  readonly notes: readonly string[];
   readonly finish: NextStep;
 }
 
@@ -100,7 +102,7 @@ function roleLines(
 }
 
 function dataLines(
-  { node, name, snapshot, isDone, undo, swap }: ReturnedData,
+  { node, name, snapshot, isDone, undo, swap, notes }: ReturnedData,
   isDryRun: boolean,
   paint: Paint,
 ): string[] {
@@ -110,7 +112,7 @@ function dataLines(
     return [paint.yellow(`  ${name} on ${node} would get ${source}: ${discarded} would be saved, and then discarded`)];
   return [
     `  ${name} on ${node} ${isDone ? `is back at ${source}, without ${discarded}` : paint.red(`is not back at ${source}`)}`,
-    ...describeSwap(swap).map((sentence) => `    ${escapeUnprintable(sentence)}`),
+    ...[...describeSwap(swap), ...notes].map((sentence) => `    ${escapeUnprintable(sentence)}`),
     ...(undo === null ? [] : [`  to bring those writes back: ${formatStep(undo)}`]),
   ];
 }

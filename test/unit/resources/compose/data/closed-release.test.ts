@@ -143,6 +143,7 @@ it("rollback --with-data restores every node in a freeze, runs no job, and holds
   const { exit, text, document } = await goBack(fleet);
   expect([exit, fleet.tagOn("n1"), fleet.tagOn("n2")], text).toEqual([0, "1", "1"]);
   expect(document).toMatchObject({ units: [{ held: true }], data: [{ done: true }, { done: true }] });
+  expect(text).toContain("whether env:TOKEN changed since the snapshot");
   expect(sentNames(fleet).filter((name) => name === "restore-stack-data")).toHaveLength(2);
   expect(fleet.desk.nodes.get("n1").engine.jobRuns).toHaveLength(2);
   expect((await goBack(fleet)).document).toMatchObject({ error: { code: "nothing-to-restore" } });
