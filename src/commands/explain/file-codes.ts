@@ -96,7 +96,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "source-outside": "source: leads out of the role's files directory.",
   "stray-file": "rollcall does not read this file. Rename it, or move it out of the directory.",
   "backup-needs-data":
-    "The role with the backup, or one that it requires, holds data. A restore needs those roles first, so move the data to another.",
+    "The role with the backup, or one that it requires or follows, holds data. A restore needs those roles first, so move the data to another.",
   "untracked-bit": "Only an executable bit changed. Add executable_bits: tracked to roster/fleet.yaml to release it.",
   "too-deep": "Lists and maps are nested too deeply.",
   "undefined-variable":

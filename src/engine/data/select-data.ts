@@ -19,9 +19,9 @@ export function selectData(order: RestoreOrder, observed: ObservedNode): readonl
   return own.filter((data) => needsSnapshot(data, observed) || data.resource.expectedData !== undefined);
 }
 
-/** Lists the order's data that has not started on a machine whose repository cannot be asked yet. */
-export function listUnaskedData({ unit }: RestoreOrder, { work, facts }: ObservedNode): readonly RoleData[] {
-  if (facts.repository !== undefined) return [];
+/** Lists the order's data that has not started on a machine whose repository cannot be asked yet. A move reads another. */
+export function listUnaskedData({ unit, from }: RestoreOrder, { work, facts }: ObservedNode): readonly RoleData[] {
+  if (facts.repository !== undefined || from !== null) return [];
   return listUnstartedData(work.roles, facts).filter(({ role }) => unit === null || role.unit === unit);
 }
 

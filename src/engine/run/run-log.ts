@@ -53,7 +53,10 @@ function findImageVolumes({ state, visits }: ReconcileRequest): ReadonlyMap<stri
     for (const { resource, set } of dataOf(assignmentsOf(node, state))) {
       const { data } = resourceType(resource.spec.type);
       const answer = read?.kind === "observed" ? data?.hasImageVolumes?.(resource, read.observed.facts) : null;
-      addToGroup(answers, set.name, answer ?? null);
+
+      // A waiting replica has no containers, so the node that it joins answers for it.
+      const isReplica = state.expectedData?.get(node.name)?.get(set.name)?.from?.hasLeft === false;
+      if (answer || !isReplica) addToGroup(answers, set.name, answer ?? null);
     }
   }
 

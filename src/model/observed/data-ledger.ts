@@ -4,7 +4,10 @@ import { name } from "../scalar.ts";
 import { formatVersion } from "./stored-format.ts";
 
 const entrySchema = z.strictObject({
-  /** Such as `compose:shop` or `directory:/var/lib/notes`. `backup:node` says that the node had a `backup`. */
+  /**
+   * Such as `compose:shop` or `directory:/var/lib/notes`. `backup:node` says that the node had a `backup`, and
+   * `volumes:compose:shop` that the images of that stack declare volumes.
+   */
   data: storedMessage,
   node: name,
   /** A node that has left may have its repository under one of these. */

@@ -16,6 +16,9 @@ import { backupOf, dataOf } from "../../units/node-data.ts";
 
 type Known = Pick<ObservedState, "states" | "reports" | "dataLedger">;
 
+/** Precedes the name of a stack in an entry that says that its images declare volumes. */
+const VOLUMES = "volumes:";
+
 /** An entry, and whether main still gives the data to that node. */
 export interface DataHolder extends Entry {
   readonly isDeclared: boolean;
@@ -47,7 +50,7 @@ export function listDataHolders(
   const lasting = new Set(sets.filter(({ node, set }) => isLasting(node, set, known)).map(({ set }) => set.name));
   const isDisposable = (data: string): boolean => imageVolumes.get(data) === false && !lasting.has(data);
   const earlier = (known.dataLedger ?? []).map((entry) => ({ ...entry, ...placeOf(entry.node, entry) }));
-  earlier.filter(({ data }) => data !== BACKUP_ASSET && !isDisposable(data)).forEach(put);
+  earlier.filter(({ data }) => data !== BACKUP_ASSET && !data.startsWith(VOLUMES) && !isDisposable(data)).forEach(put);
 
   const stored = new Set([...entries.values()].map(({ data }) => data));
   const isListed = (data: string): boolean => lasting.has(data) || stored.has(data);
@@ -95,7 +98,20 @@ export function listDataHolders(
     earlier,
     kept,
   );
-  return [...kept, ...coming, ...backups].sort((a, b) => compareText(keyOf(a), keyOf(b)));
+
+  const undeclared = new Set(
+    sets
+      .filter(({ set }) => storageOf(set, "covered", "possible", "disposable").length === 0)
+      .map(({ set }) => set.name),
+  );
+  const noted = new Set(earlier.map(({ data }) => data));
+  const hasImageVolumes = ({ data, node }: Entry): boolean =>
+    imageVolumes.get(data) ?? (noted.has(VOLUMES + data) || (undeclared.has(data) && wasSaved(node, data, known)));
+  const volumes = kept
+    .filter((holder) => holder.state === "held" && hasImageVolumes(holder))
+    .map((holder) => ({ ...holder, data: VOLUMES + holder.data, isDeclared: false }));
+
+  return [...kept, ...coming, ...backups, ...volumes].sort((a, b) => compareText(keyOf(a), keyOf(b)));
 }
 
 /** Lists the nodes with a `backup`, and those that had one when they left data behind. */
@@ -153,10 +169,13 @@ function keyOf({ data, node }: Pick<Entry, "data" | "node">): string {
 }
 
 /** A reported backup reveals an image's volume too, unless it is from before some storage became disposable. */
-function isLasting({ name }: Node, set: DataSet, { reports }: Known): boolean {
-  const backup = reports.get(name)?.backups?.find((fact) => fact.name === set.name);
-  const wasSaved = backup?.backed_up_at != null && storageOf(set, "disposable").length === 0;
-  return wasSaved || lastingStorageOf(set).length > 0;
+function isLasting({ name }: Node, set: DataSet, known: Known): boolean {
+  const isRevealed = wasSaved(name, set.name, known) && storageOf(set, "disposable").length === 0;
+  return isRevealed || lastingStorageOf(set).length > 0;
+}
+
+function wasSaved(node: string, data: string, { reports }: Known): boolean {
+  return reports.get(node)?.backups?.find(({ name }) => name === data)?.backed_up_at != null;
 }
 
 function hasHandedOver(node: string, data: string, { reports }: Known): boolean {
@@ -190,7 +209,8 @@ export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<stri
     );
     const source = others.find(({ isDeclared }) => !isDeclared) ?? others[0];
     const other = source === undefined ? null : { node: source.node, hasLeft: !source.isDeclared };
-    return [one.data, { machineId: one.machine_id, from: one.state === "held" ? null : other, other }];
+    const hasImageVolumes = byData.has(VOLUMES + one.data);
+    return [one.data, { machineId: one.machine_id, from: one.state === "held" ? null : other, other, hasImageVolumes }];
   };
   const byNode = groupBy(
     holders.filter(({ state, isDeclared }) => state !== "new" && isDeclared),

@@ -63,6 +63,8 @@ export interface ExpectedData {
   readonly from: OtherHolder | null;
   /** The same also if this one has held it, and may have handed it over. */
   readonly other: OtherHolder | null;
+  /** Whether it is known to have volumes that only its images declare. */
+  readonly hasImageVolumes: boolean;
 }
 
 interface OtherHolder {

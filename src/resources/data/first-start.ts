@@ -46,17 +46,24 @@ export class FirstStart<Resource extends DeclaredResource> {
   #askLedger(): Objection | null {
     const expected = this.#resource.expectedData;
     if (expected === undefined) return null;
-    if (this.#isSameMachine && storageOf(this.#set, "covered").length === 0) return null;
+
+    // A directory that has only now been marked as data may always have been empty.
+    const covered = storageOf(this.#set, "covered");
+    const exists = covered.some(({ source }) => source !== null && this.#fillingOf(source) !== "missing");
+    if (this.#isSameMachine && (covered.length === 0 || exists)) return null;
 
     // Any package may have put a file there, so files end the wait only where no restore could bring others.
     const isOtherMachine = expected.from !== null || (expected.machineId !== null && !this.#isSameMachine);
-    const isRestorable = hasRepository(this.#resource.data?.backup) && this.#saved.length > 0;
+    const backup = this.#resource.data?.backup;
+    const isExternal = backup !== undefined && !hasRepository(backup);
+    const isRestorable = !isExternal && (this.#saved.length > 0 || expected.hasImageVolumes);
     const lasting = lastingStorageOf(this.#set);
     // Nothing fills storage that holds only settings, so that counts only if there is no other.
     const certain = lasting.filter(({ use }) => use !== "possible");
-    const { risk, hasFiles } = this.#describeRisk(certain.length > 0 ? certain : lasting);
-    if (hasFiles && !(isOtherMachine && isRestorable)) return null;
+    const declared = this.#describeRisk(certain.length > 0 ? certain : lasting);
+    if (declared.hasFiles && !(isOtherMachine && isRestorable)) return null;
 
+    const { risk, hasFiles } = declared.hasFiles && covered.length === 0 ? this.#describeRisk(this.#saved) : declared;
     const { from } = expected;
     const holder = from === null ? "this node had it" : `${from.node} ${from.hasLeft ? "had" : "has"} it`;
     const move = from?.hasLeft === false ? `; for a move, take the role off ${from.node}` : "";
@@ -87,14 +94,9 @@ export class FirstStart<Resource extends DeclaredResource> {
       : { risk: `${abbreviateList(keys)} would start empty`, hasFiles: false };
   }
 
-  /** A stack may return to the storage that it has left here, and a directory may only now be marked as data. */
+  /** A stack may return to the files that it has left here. The ID alone proves nothing, because a reinstalled VM can keep it. */
   get #isKnownHere(): boolean {
-    if (!this.#isSameMachine) return false;
-
-    return this.#saved.some(({ source, use }) => {
-      const filling = source === null ? "missing" : this.#fillingOf(source);
-      return use === "covered" ? filling !== "missing" : filling === "filled";
-    });
+    return this.#isSameMachine && this.selectEmpty(this.#saved).length < this.#saved.length;
   }
 
   get #isSameMachine(): boolean {

@@ -44,6 +44,8 @@ export class ShopFleet {
   storage: Storage = "a data directory";
   /** Further keys of the stack. */
   stack: object = {};
+  /** Further mounts of its service. */
+  mounts: string[] = [];
   /** Why no repository gives a list, if that is so. */
   outage: string | null = null;
   /** Further keys of both roles. Only the shop gets `drain` and `health`. */
@@ -140,7 +142,8 @@ export class ShopFleet {
       ];
     };
     const { volumes } = STORAGE[this.storage];
-    const compose = { services: { app: { image: "app:1", restart: "always", volumes } }, volumes: { data: {} } };
+    const app = { image: "app:1", restart: "always", volumes: [...(volumes ?? []), ...this.mounts] };
+    const compose = { services: { app }, volumes: { data: {} } };
     this.desk.merge({});
     this.desk.files = {
       "roster/fleet.yaml": JSON.stringify({

@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { contentText } from "../../../../src/model/text-content.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { SAVED_STORAGE, ShopFleet, type Storage } from "../../../invariants/data-days/shop-fleet.ts";
 import type { Answer } from "../../../support/commands/rollout/fleet-desk.ts";
+import { textFiles } from "../../../support/desired/text-files.ts";
 import { sampled } from "../../../tiers.ts";
 
 const OUTAGE = "the repository cannot be reached";
@@ -185,4 +189,96 @@ it("another role's file in a mount does not end the wait for an external backup"
 
   fleet.setOrders(node, "from Borg");
   await ship(fleet, 0);
+});
+
+it("a stack in a role with Jinja waits for its backup without observed state", async () => {
+  const { fleet, desk, node } = await start("a named volume", { keys: { syntax: "jinja" } });
+  fleet.save(node);
+  fleet.rebuild(node);
+  fleet.loseObservedState();
+  expect(await ship(fleet, 1)).toContain("it has a backup");
+
+  await exits(0, desk.restore("n1"));
+  expect(fleet.orders(node)).toBe("orders");
+});
+
+it.each([0, 1, 2])("a first rollout that is killed after change %i waits for nothing", async (nth) => {
+  const { fleet, desk } = declare("an image's volume");
+  fleet.add("n2", true);
+  fleet.merge();
+  desk.faults = [
+    { node: "n1", fault: "controller-killed", at: "end", orphan: "finishes", on: { kind: "change", nth } },
+  ];
+  await expect(desk.reconcile()).rejects.toThrow();
+
+  desk.faults = [];
+  desk.nowMs += 3_600_000;
+  await exits(0, desk.reconcile());
+  expect(fleet.nodes.filter((node) => fleet.serves(node))).toHaveLength(2);
+});
+
+it.each(["an image's volume", "a mount with a file from git"] as const)(
+  "a move of %s waits, although the new node has the stack's media",
+  async (storage) => {
+    const { fleet, desk, node } = await start(storage, { mounts: ["/mnt/media:/media"] });
+    const target = fleet.add("n2", true);
+    putFile(desk.nodes.get("n2"), "/mnt/media/film", "shared");
+    node.hasRole = false;
+
+    for (const lacksBackup of [true, false]) {
+      target.lacksBackup = lacksBackup;
+      expect(await ship(fleet, 1)).toContain("would start empty");
+      expect(fleet.serves(target)).toBe(false);
+    }
+
+    await exits(0, desk.restore("n2", { unit: "role:app", from: "n1" }));
+    expect(fleet.orders(target)).toBe("orders");
+  },
+);
+
+it("a reinstalled machine that has kept its ID does not start on an empty mount point", async () => {
+  const { fleet, desk, node } = await start("a data directory");
+  const machineId = contentText(desk.nodes.get("n1").files.get("/etc/machine-id").content);
+  fleet.save(node);
+  fleet.rebuild(node);
+  putFile(desk.nodes.get("n1"), "/etc/machine-id", machineId);
+  fleet.beside = [{ type: "directory", path: "/var/lib/shop/lost+found", parents: true }];
+
+  await ship(fleet, 1);
+  expect(fleet.serves(node)).toBe(false);
+  await exits(0, desk.restore("n1"));
+  expect(fleet.orders(node)).toBe("orders");
+});
+
+it("a move from a node that observed state does not know starts nothing", async () => {
+  const { fleet, desk, node } = declare("an image's volume");
+  fleet.merge();
+
+  await exits(2, desk.restore("n1", { unit: "role:app", from: "lost", snapshot: "latest" }));
+  expect(fleet.serves(node)).toBe(false);
+});
+
+it("a second replica stops waiting once the first runs with disposable storage", async () => {
+  const { fleet, desk } = await start("a mount with a file from git");
+  const replica = fleet.add("n2", true);
+  await ship(fleet, 1);
+
+  fleet.stack = { data: { "./kept": "disposable" } };
+  fleet.merge();
+  await desk.reconcile();
+  await exits(0, desk.reconcile());
+  expect(fleet.serves(replica)).toBe(true);
+});
+
+it.each([false, true])("a backup that follows data gets a warning (on another node: %s)", (isApart) => {
+  const { fleet, desk, node } = declare("a named volume");
+  node.lacksBackup = isApart;
+  fleet.add("n2", false);
+  fleet.merge();
+
+  const path = "host-roles/backup.yaml";
+  const role = JSON.stringify({ ...JSON.parse(desk.files[path]), rollout: { after: ["role:app"] } });
+  const { diagnostics } = loadDesired(textFiles({ ...desk.files, [path]: role }));
+  const found = diagnostics.filter(({ code }) => code === "backup-needs-data");
+  expect(found.map(({ severity }) => severity)).toEqual(isApart ? [] : ["warning"]);
 });
