@@ -1,9 +1,10 @@
 # Prints the names of the data that has a backup in the node's repository. Only a list proves that there is none.
 print_backed_up() {
-  work=$(mktemp -d "$home/read.XXXXXX") || fail_to_write || return
+  # A check asks this, and writes nothing to the disk.
+  work=$(mktemp -d /run/rollcall-read.XXXXXX) || fail "/run cannot be written" || return
   trap 'rm -rf -- "$work"' EXIT
   need_restic && open_own_repository && need_repository_disk || return
-  run_restic 120 snapshots --json --no-lock --tag rollcall,complete || return
+  run_restic 120 snapshots --json --no-lock --no-cache --tag rollcall,complete || return
   # restic skips a snapshot that it cannot read, and still succeeds.
   ! grep -qE '^(Ignoring "|could not load snapshots)' "$work/errors" || fail "a snapshot cannot be read; run restic check on the repository" || return
   grep -oE '"data=[^"]+"' "$work/output" | tr -d '"' | sort -u | sed 's/=/ /'
