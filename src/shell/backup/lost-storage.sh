@@ -67,8 +67,8 @@ find_recreated() {
     if [ -n "$former" ]; then
       [ "$former" = "$(stat -c %i.%W -- "$path")" ] || printf '%s\n' "$key"
     elif list_filled_keys | grep -qxF -- "$key"; then
-      # Version 0.7.0 recorded no identity.
-      [ "$(stat -c %W -- "$path")" -le "$(stat -c %Y -- "$own/saved-record")" ] || printf '%s\n' "$key"
+      # Version 0.7.0 recorded no identity. A copy of the whole machine renews the record's ctime too, unlike its mtime.
+      [ "$(stat -c %W -- "$path")" -le "$(stat -c %Z -- "$own/saved-record")" ] || printf '%s\n' "$key"
     fi
   done <"$work/covered"
 }
