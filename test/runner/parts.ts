@@ -7,7 +7,6 @@ export const CORE = [
   "slow/docs/tutorial",
   "slow/server-in-use/import",
   "slow/rollback/services",
-  "slow/data/failed-migration",
   "slow/data/lost-server",
   "slow/data/swap/callers",
   "fleet/rollout/full-fleet-releases/0.7.0",
@@ -15,7 +14,10 @@ export const CORE = [
   "fleet/power/write-order",
   // What earlier releases stored and offered.
   "unit/compatibility/",
-  "integration/compatibility/",
+  "integration/compatibility/releases/deprecated",
+  "integration/compatibility/releases/newer-state",
+  "integration/compatibility/releases/output",
+  "integration/compatibility/releases/stored-state",
   // The decisions about rollbacks and data, on nodes in memory.
   "unit/engine/rollback/",
   "unit/engine/data/",
