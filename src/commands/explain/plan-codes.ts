@@ -55,7 +55,6 @@ export const PENDING_REASON_EXPLANATIONS: Readonly<Record<PendingReason, string>
     "Only command parcels run on macOS, and nothing runs on Windows. Do it by hand, then: rollcall node claim NODE UNIT --note …",
   "by-hand": "Its steps are for a person. Do them, then: rollcall node claim NODE UNIT --note …",
   "not-qualified": "The node does not run this service, or runs a version that the upgrade does not start from.",
-  "not-backed-up": "No backup covers this storage, or its last backup or drill has failed. The board says which.",
   "data-missing":
     "The role would start without data that has existed, or its repository cannot tell, so it waits. Bring the data back with rollcall restore NODE, or do without it with --empty.",
   refused: "The parcel's signature is invalid, so it does not run. Register it again.",
