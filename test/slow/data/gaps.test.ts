@@ -52,7 +52,9 @@ it("a stack that exceeds its stall does not keep other data from being saved", a
   );
   expect(await data.night(node)).toBe("exit-code");
   await sh(node, "rm /usr/local/sbin/restic");
-  expect(await sh(node, "cat /var/lib/rollcall/data/compose:notes/failure")).toContain("the stall ended before the second pass did");
+  expect(await sh(node, "cat /var/lib/rollcall/data/compose:notes/failure")).toContain(
+    "the stall ended before the second pass did",
+  );
   expect(await filesOf("directory:/var/lib/site")).toContain("/var/lib/site/users");
 });
 
