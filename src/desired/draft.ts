@@ -1,5 +1,12 @@
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
+import {
+  LazyYamlSource,
+  readYaml,
+  readYamlUncached,
+  type YamlParseResult,
+  type YamlSource,
+} from "../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Fleet } from "./desired-state.ts";
 import { FLEET_FILE, fileKind, roleManifestPath } from "./layout.ts";
@@ -17,7 +24,6 @@ import { type NodeFile, nodeSchema } from "./schema/node.ts";
 import { type Profile, profileSchema } from "./schema/profile.ts";
 import { withTypedVariables } from "./schema/variables.ts";
 import { withKeyFingerprints } from "./sync/key-fingerprints.ts";
-import { LazyYamlSource, readYaml, readYamlUncached, type YamlParseResult, type YamlSource } from "./yaml/read-yaml.ts";
 
 /** A parsed fleet file that passed schema validation. */
 export interface DraftEntry<Value> {

@@ -1,5 +1,5 @@
 import { cached } from "../kit/cached.ts";
-import { isShippedByRole } from "../model/desired-directories.ts";
+import { isShippedByRole } from "../model/desired-paths.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { readTracksBits } from "./counters/written-counters.ts";
 import { FLEET_FILE } from "./layout.ts";

@@ -3,13 +3,13 @@ import { formatCommand } from "../model/next-step.ts";
 import { MAX_TEXT_BYTES } from "../model/node/node-query.ts";
 import { withoutPrivateKeys } from "../model/secret/private-keys.ts";
 import { secretReason } from "../model/secret/secret.ts";
+import type { YamlPath } from "../model/yaml/place.ts";
 import { hasJinja } from "../templates/jinja/template.ts";
 import type { TemplateValue } from "../templates/jinja/value.ts";
 import { isList, isMap } from "../templates/jinja/value.ts";
 import type { DraftEntry, FleetDraft } from "./draft.ts";
 import { fileDiagnostic } from "./problem-at.ts";
 import { diagnosticAtEntry, type ValidationRule } from "./rules/rule.ts";
-import type { YamlPath } from "./yaml/place.ts";
 
 interface ExposedValue {
   readonly entry: DraftEntry<unknown>;

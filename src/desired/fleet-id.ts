@@ -1,6 +1,6 @@
 import type { FileContent } from "../model/file-content.ts";
+import { readYaml } from "../model/yaml/read-yaml.ts";
 import { FLEET_FILE } from "./layout.ts";
-import { readYaml } from "./yaml/read-yaml.ts";
 
 /** Reads `fleet.id` from the content of fleet.yaml without validating the file. Returns null if there is no id. */
 export function readFleetIdFromFile(content: FileContent | undefined): string | null {

@@ -2,11 +2,11 @@ import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
 import { formatCommand } from "../model/next-step.ts";
 import { positiveInteger } from "../model/scalar.ts";
+import { readYaml, type YamlSource } from "../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { tracksExecutableBits } from "./executable-bits.ts";
 import { FLEET_FILE } from "./layout.ts";
 import { problemAt } from "./problem-at.ts";
-import { readYaml, type YamlSource } from "./yaml/read-yaml.ts";
 
 export const STALE_GENERATION = "stale-generation";
 

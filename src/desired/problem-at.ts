@@ -1,6 +1,6 @@
 import type { Diagnostic, RefusalIfNew } from "../kit/diagnostic.ts";
-import type { YamlPath } from "./yaml/place.ts";
-import type { YamlSource } from "./yaml/read-yaml.ts";
+import type { YamlPath } from "../model/yaml/place.ts";
+import type { YamlSource } from "../model/yaml/read-yaml.ts";
 
 export interface ProblemText extends RefusalIfNew {
   readonly code: string;

@@ -15,7 +15,7 @@ import {
 import { readdir, rm, rmdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { baseName } from "../../kit/paths.ts";
-import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import type { DesiredEditor, FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { branchPointFleetFile } from "../git/git-repository.ts";

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { isShippedByRole } from "../../model/desired-directories.ts";
+import { isShippedByRole } from "../../model/desired-paths.ts";
 import { runGitSync } from "../git/start-git.ts";
 
 const OWNER_EXECUTES = 0o100;

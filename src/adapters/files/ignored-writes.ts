@@ -2,7 +2,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { RefusedError } from "../../kit/expected-error.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import { gitDirectoryOf, workTreeOf } from "../git/git-directory.ts";
 import { runGit } from "../git/git-process.ts";
 

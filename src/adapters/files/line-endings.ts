@@ -1,4 +1,4 @@
-import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import { runGitSync } from "../git/start-git.ts";
 
 /** Returns a predicate for whether git would store a file with LF instead of CRLF. git runs once, on the first call. */

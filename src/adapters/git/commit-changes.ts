@@ -1,5 +1,5 @@
 import { cached } from "../../kit/cached.ts";
-import { DESIRED_DIRECTORIES, isShippedByRole } from "../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES, isShippedByRole } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { CommitChanges, LoggedCommit } from "../../ports/commit-log.ts";
 import { type DesiredEntry, followLinks, manifestNamesOf } from "../files/desired-entries.ts";

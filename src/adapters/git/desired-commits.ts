@@ -1,5 +1,5 @@
 import { cached } from "../../kit/cached.ts";
-import { DESIRED_DIRECTORIES, isShippedByRole } from "../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES, isShippedByRole } from "../../model/desired-paths.ts";
 import { type FileContent, withExecutableBit } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type DesiredEntry, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import type { ChangedFile, History, MergeTexts } from "../../ports/history.ts";
 import { workTreeOf } from "./git-directory.ts";
 import { commitText, parentsOf, resolveCommit } from "./git-objects.ts";

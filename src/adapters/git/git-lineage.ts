@@ -1,5 +1,5 @@
 import { ExpectedError } from "../../kit/expected-error.ts";
-import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { FleetFileEdit, Lineage } from "../../ports/repository.ts";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { parseJson } from "../../kit/parse-json.ts";
-import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Lineage, Repository, RepositoryStatus } from "../../ports/repository.ts";

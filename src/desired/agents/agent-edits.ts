@@ -1,6 +1,8 @@
 import { stableJson } from "../../kit/stable-json.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { textContent } from "../../model/text-content.ts";
+import { readYaml } from "../../model/yaml/read-yaml.ts";
+import type { YamlValue } from "../../model/yaml/values.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { EditRequest } from "../edit/guarded-edit.ts";
 import { NODE_KEY_ORDER } from "../edit/node-change.ts";
@@ -10,8 +12,6 @@ import type { EditedYamlText } from "../edit/yaml-text.ts";
 import { nodeFile } from "../layout.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
-import { readYaml } from "../yaml/read-yaml.ts";
-import type { YamlValue } from "../yaml/values.ts";
 import { applyNestedChange, type NestedChange, setNestedYamlValue, toFlowYaml } from "./yaml-nested.ts";
 
 type AgentValue = { readonly [key: string]: YamlValue };

@@ -1,11 +1,11 @@
 import { stableJson } from "../../kit/stable-json.ts";
+import { readYaml } from "../../model/yaml/read-yaml.ts";
+import type { YamlValue } from "../../model/yaml/values.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { NODE_KEY_ORDER } from "../edit/node-change.ts";
 import { addRecord, removeRecord } from "../edit/yaml-records.ts";
 import { fileKind } from "../layout.ts";
-import { readYaml } from "../yaml/read-yaml.ts";
-import type { YamlValue } from "../yaml/values.ts";
 import { toFlowYaml } from "./yaml-nested.ts";
 
 /** Returns the paths of the node files that declare an agent with this name. */

@@ -1,4 +1,5 @@
 import { isMap, isSeq, type YAMLMap } from "yaml";
+import type { YamlValue } from "../../model/yaml/values.ts";
 import { type RecordList, recordId } from "../edit/yaml-records.ts";
 import {
   appendLine,
@@ -12,7 +13,6 @@ import {
   replaceValue,
   replaceYamlNode,
 } from "../edit/yaml-text.ts";
-import type { YamlValue } from "../yaml/values.ts";
 
 /** A change to a nested YAML value, such as an agent's `["launch", "command"]`. A null `value` removes the key. */
 export interface NestedChange {

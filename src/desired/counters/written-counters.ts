@@ -1,8 +1,8 @@
 import type { FileContent } from "../../model/file-content.ts";
 import { positiveInteger } from "../../model/scalar.ts";
+import { readYaml } from "../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { FLEET_FILE } from "../layout.ts";
-import { readYaml } from "../yaml/read-yaml.ts";
 
 // Derived counters depend on these functions for every commit in history, so their results must never change. They use
 // no schema, because later releases accept other keys.

@@ -1,6 +1,6 @@
 import { isMap, isScalar, isSeq, parseDocument } from "yaml";
-import { COMPOSE_OPTIONS } from "../yaml/compose.ts";
-import type { YamlValue } from "../yaml/values.ts";
+import { COMPOSE_OPTIONS } from "../../model/yaml/compose.ts";
+import type { YamlValue } from "../../model/yaml/values.ts";
 import { NODE_KEY_ORDER, type NodeChange } from "./node-change.ts";
 import { putRecord, removeRecord } from "./yaml-records.ts";
 import {

@@ -1,4 +1,4 @@
-import type { YamlValue } from "../yaml/values.ts";
+import type { YamlValue } from "../../model/yaml/values.ts";
 import { type EditedYamlText, hasKey, removeYamlEntry, setYamlMapEntry } from "./yaml-text.ts";
 
 const KEY = "fleet";

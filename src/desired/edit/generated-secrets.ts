@@ -1,13 +1,13 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
 import { textContent } from "../../model/text-content.ts";
+import { readYaml } from "../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { TemplateValue } from "../../templates/jinja/value.ts";
 import { type DraftEntry, readDraft, readFleet } from "../draft.ts";
 import { FLEET_FILE } from "../layout.ts";
 import type { NodeFile } from "../schema/node.ts";
-import { readYaml } from "../yaml/read-yaml.ts";
 import { type EditRequest, isUndefinedVariable } from "./guarded-edit.ts";
 import type { NodeChange } from "./node-change.ts";
 import { refuseUneditableFile, setNode } from "./node-edits.ts";

@@ -1,12 +1,12 @@
 import { type Diagnostic, hasErrors } from "../../kit/diagnostic.ts";
 import { sameBytes } from "../../kit/same-bytes.ts";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DerivedCounters, DesiredFiles } from "../../ports/desired-files.ts";
 import { generationOf, STALE_GENERATION } from "../generation-fence.ts";
 import { FLEET_FILE } from "../layout.ts";
 import { loadDesired } from "../load-desired.ts";
 import { problemAt } from "../problem-at.ts";
-import type { YamlSource } from "../yaml/read-yaml.ts";
 import { ensureFleetIdentity } from "./fleet-identity.ts";
 import { overlayWrites } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";

@@ -1,12 +1,12 @@
 import { sameBytes } from "../../kit/same-bytes.ts";
 import type { FileContent } from "../../model/file-content.ts";
+import { readYaml } from "../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { MergeTexts } from "../../ports/history.ts";
 import { changedBits, tracksExecutableBits } from "../executable-bits.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { FLEET_FILE, fileKind } from "../layout.ts";
-import { readYaml } from "../yaml/read-yaml.ts";
 import { executableBitOf } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
 

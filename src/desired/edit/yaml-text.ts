@@ -12,7 +12,7 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from "yaml";
-import { COMPOSE_OPTIONS } from "../yaml/compose.ts";
+import { COMPOSE_OPTIONS } from "../../model/yaml/compose.ts";
 
 /**
  * The result of a YAML edit that preserves comments, quotes, key order and blank lines: the new text, or null if the

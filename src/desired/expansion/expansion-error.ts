@@ -1,11 +1,11 @@
 import { cached } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { TemplatePlace } from "../../templates/jinja/template-error.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { problemAt } from "../problem-at.ts";
-import type { YamlPath } from "../yaml/place.ts";
-import type { YamlSource } from "../yaml/read-yaml.ts";
 
 /** The YAML file and key path at which a value is defined. */
 export interface SourceOrigin {

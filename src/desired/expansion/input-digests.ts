@@ -3,10 +3,10 @@ import { cached } from "../../kit/cached.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { addToGroup } from "../../kit/group-by.ts";
 import { contentText } from "../../model/text-content.ts";
+import { readYaml } from "../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { fileDigest } from "../executable-bits.ts";
 import { FLEET_FILE, roleOfFile } from "../layout.ts";
-import { readYaml } from "../yaml/read-yaml.ts";
 
 const digests = new WeakMap<DesiredFiles, ReadonlyMap<string, string>>();
 

@@ -3,6 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { FACT_NAMES } from "../../model/node/declared-facts.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
 import type { TemplateGlobals } from "../../templates/jinja/engine.ts";
 import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import { containsSecret, secretMark } from "../../templates/jinja/secret-marks.ts";
@@ -16,7 +17,6 @@ import type { DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
-import type { YamlPath } from "../yaml/place.ts";
 import { AMBIGUOUS_VALUE, TextTracer, type WrittenValue } from "./ambiguous-values.ts";
 import {
   catchExpansionError,

@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
 import type { GroupKeys } from "../schema/parcel.ts";
-import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { UpgradeGroupChange } from "./parcel.ts";
 import { type LocatedProblem, strategyProblems } from "./upgrade-rules.ts";
 

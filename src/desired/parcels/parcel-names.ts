@@ -1,11 +1,11 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { parseUnit, type UnitId, unitId } from "../../model/unit.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
 import { TARGET_GATES } from "../../ports/parcel-checks.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
 import { findClosestName } from "../schema/nearest.ts";
-import type { YamlPath } from "../yaml/place.ts";
 import { checkGroupComponents } from "./group-fit.ts";
 import type { Parcel } from "./parcel.ts";
 import { resolveParcelTargets } from "./targets.ts";

@@ -1,5 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { formatCommand } from "../../model/next-step.ts";
+import { readYaml, type YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { gitPlaceholderProblem } from "../git-pointer.ts";
 import { parcelDirectory, registrationFile } from "../layout.ts";
@@ -15,7 +16,6 @@ import {
   registrationSchema,
   upgradeSchema,
 } from "../schema/parcel.ts";
-import { readYaml, type YamlSource } from "../yaml/read-yaml.ts";
 import { groupFromManifest, groupProblems } from "./group.ts";
 import type { Parcel, PayloadFile, Registration } from "./parcel.ts";
 import { upgradeFromManifest } from "./upgrade.ts";

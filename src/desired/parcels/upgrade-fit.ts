@@ -1,6 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { baseName } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
 import type { PathSpec } from "../../resources/paths/path-owner.ts";
@@ -12,7 +13,6 @@ import { fileDiagnostic, type ProblemText } from "../problem-at.ts";
 import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "../rules/rule.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { type Profile, upgradeTargetOf } from "../schema/profile.ts";
-import type { YamlPath } from "../yaml/place.ts";
 import { upgradeTemplateScope } from "./config-scope.ts";
 import { checkGroupComponents } from "./group-fit.ts";
 import type { Parcel, Upgrade } from "./parcel.ts";

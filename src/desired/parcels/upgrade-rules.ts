@@ -1,8 +1,8 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
 import type { StrategyKeys, UpgradeKeys } from "../schema/parcel.ts";
-import type { YamlPath } from "../yaml/place.ts";
-import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { PayloadFile } from "./parcel.ts";
 import { parseImageDigest } from "./upgrade.ts";
 

@@ -1,4 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
+import type { YamlValue } from "../../model/yaml/values.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { DeclaredResource, ResourceType } from "../../resources/contract.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
@@ -14,8 +16,6 @@ import { expansionKeysSchema, type RoleKeys, roleSchema } from "../schema/role.t
 import { inferScalarTypes, withTypedVariables } from "../schema/variables.ts";
 import { readResourceContent } from "../shipped-content.ts";
 import { readVarsSchema } from "../vars-schema/read-vars-schema.ts";
-import type { YamlSource } from "../yaml/read-yaml.ts";
-import type { YamlValue } from "../yaml/values.ts";
 import { ansibleTypeHint, withAnsibleHint } from "./ansible-hints.ts";
 import { completeComposites, placeImpliedDirectories } from "./complete-composites.ts";
 import { expandComposites } from "./expand-composites.ts";

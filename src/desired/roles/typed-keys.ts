@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import { problemAt } from "../problem-at.ts";
-import type { YamlSource } from "../yaml/read-yaml.ts";
 
 const TYPED_KEYS = new Map<unknown, readonly string[]>(
   RESOURCE_CATALOGUE.map(({ type, templating }) => [type, templating?.typedKeys ?? []]),

@@ -1,6 +1,7 @@
 import { formatCommand } from "../../model/next-step.ts";
 import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
 import { secretRef } from "../../model/secret/secret-ref.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
 import type { DeclaredResource, ResourceProblem } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { PathWrite } from "../../resources/path-write.ts";
@@ -8,7 +9,6 @@ import { skippedFileProblems } from "../../resources/paths/skipped-files.ts";
 import type { DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import type { RoleFile } from "../roles/read-role.ts";
-import type { YamlPath } from "../yaml/place.ts";
 import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /**

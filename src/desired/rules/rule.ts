@@ -1,12 +1,12 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { addToGroup } from "../../kit/group-by.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { resourceAppliesToNode } from "../selectors.ts";
-import type { YamlPath } from "../yaml/place.ts";
 
 /** A pure cross-file validation rule, which returns its diagnostics. */
 export type ValidationRule = (draft: FleetDraft) => readonly Diagnostic[];

@@ -1,9 +1,9 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { TimeWindow } from "../../kit/hours.ts";
 import { roundSlips, type ScheduleSlip, zoneSlips } from "../../kit/schedule-slips.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
 import type { DraftEntry } from "../draft.ts";
 import { endedParcels } from "../parcels/ended-parcels.ts";
-import type { YamlPath } from "../yaml/place.ts";
 import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /** Reports schedules and time zones that do not mean what they seem to. A mistake is refused unless it is already merged. */

@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
 import type { DraftEntry } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
-import type { YamlPath } from "../yaml/place.ts";
 import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /**

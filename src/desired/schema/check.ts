@@ -1,9 +1,9 @@
 import * as z from "zod";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
+import type { YamlValue } from "../../model/yaml/values.ts";
 import { problemAt } from "../problem-at.ts";
-import type { YamlPath } from "../yaml/place.ts";
-import type { YamlSource } from "../yaml/read-yaml.ts";
-import type { YamlValue } from "../yaml/values.ts";
 import { didYouMean } from "./nearest.ts";
 
 export interface ValidationResult<Value> {

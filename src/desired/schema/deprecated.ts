@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { formatCommand } from "../../model/next-step.ts";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import { problemAt } from "../problem-at.ts";
-import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { ValidationResult } from "./check.ts";
 
 type Path = readonly (string | number)[];

@@ -1,11 +1,11 @@
 import * as z from "zod";
 import type { FactName, Facts } from "../../model/node/declared-facts.ts";
 import { positiveInteger, text } from "../../model/scalar.ts";
+import type { YamlPath } from "../../model/yaml/place.ts";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { TemplateValue, TemplateValueMap } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues } from "../../templates/jinja/value.ts";
 import type { VarsSchema } from "../vars-schema/value-schema.ts";
-import type { YamlPath } from "../yaml/place.ts";
-import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { ValidationResult } from "./check.ts";
 
 const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, "must hold only letters, digits and _");

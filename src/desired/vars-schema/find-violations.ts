@@ -1,7 +1,7 @@
 import { type Schema, validate } from "@cfworker/json-schema";
+import type { YamlPath } from "../../model/yaml/place.ts";
 import { containsSecret } from "../../templates/jinja/secret-marks.ts";
 import { isList, isMap, type TemplateValue, type TemplateValueMap } from "../../templates/jinja/value.ts";
-import type { YamlPath } from "../yaml/place.ts";
 import type { Subschema, ValueSchema } from "./value-schema.ts";
 
 /** A part of a value, and the schema that applies to it. */

@@ -1,9 +1,9 @@
 import { format } from "@cfworker/json-schema";
+import type { YamlSource } from "../../model/yaml/read-yaml.ts";
 import { isList, isMap, mapValues, type TemplateValue } from "../../templates/jinja/value.ts";
 import { problemAt } from "../problem-at.ts";
 import type { ValidationResult } from "../schema/check.ts";
 import { inferScalarTypes } from "../schema/variables.ts";
-import type { YamlSource } from "../yaml/read-yaml.ts";
 import { describeViolation } from "./describe-violation.ts";
 import { findViolations } from "./find-violations.ts";
 import type { Subschema, ValueSchema, VarsSchema } from "./value-schema.ts";

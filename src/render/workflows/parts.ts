@@ -1,4 +1,4 @@
-import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import type { ScheduleInterval } from "./schedule.ts";
 
 /** The settings from which a fleet's GitHub workflows are generated. */

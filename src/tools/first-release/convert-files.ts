@@ -9,11 +9,11 @@ import { FLEET_FILE, fileKind } from "../../desired/layout.ts";
 import { roleDigest } from "../../desired/roles/role-digest.ts";
 import { findSecretReferences } from "../../desired/rules/resource-problems.ts";
 import { IGNORED_FLEET_KEYS, itemPaths, yamlValueAtPath } from "../../desired/schema/deprecated.ts";
-import { readYaml, type YamlSource } from "../../desired/yaml/read-yaml.ts";
-import type { YamlValue } from "../../desired/yaml/values.ts";
 import { RESERVED_TMUX_SESSION } from "../../model/node/terminals.ts";
 import { probe } from "../../model/scalar.ts";
 import { parseUnit, unitId } from "../../model/unit.ts";
+import { readYaml, type YamlSource } from "../../model/yaml/read-yaml.ts";
+import type { YamlValue } from "../../model/yaml/values.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 

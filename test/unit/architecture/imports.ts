@@ -49,7 +49,7 @@ const SEES_ADAPTERS = ["cli", "first-release"];
  */
 const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   zod: ["model", "resources", "desired", "ansible-import", "machine-import", "commands"],
-  yaml: ["templates", "resources", "desired", "ansible-import", "machine-import", "commands"],
+  yaml: ["model", "templates", "resources", "desired", "ansible-import", "machine-import", "commands"],
   "@noble/hashes": ["kit", "templates"],
   "ipaddr.js": ["templates"],
   "minijinja-js": ["templates"],

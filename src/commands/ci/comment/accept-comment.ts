@@ -1,5 +1,5 @@
 import { ExpectedError } from "../../../kit/expected-error.ts";
-import { DESIRED_DIRECTORIES } from "../../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES } from "../../../model/desired-paths.ts";
 import { ESCALATION_COMMENT_MARKER, REFUSAL_ISSUE_MARKER } from "../../../render/github/merge-issues.ts";
 import { type PlanOffer, readPlanOffer } from "../../../render/github/offered-plan.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";

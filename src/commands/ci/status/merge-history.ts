@@ -4,7 +4,7 @@ import { generationOf } from "../../../desired/generation-fence.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { cached } from "../../../kit/cached.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
-import { DESIRED_DIRECTORIES } from "../../../model/desired-directories.ts";
+import { DESIRED_DIRECTORIES } from "../../../model/desired-paths.ts";
 import type { PullRequest } from "../../../model/github/forge.ts";
 import { ownerOf, parseUnit } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";

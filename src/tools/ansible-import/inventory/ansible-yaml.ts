@@ -1,7 +1,7 @@
 import { type Document, isMap, isScalar, isSeq, parseDocument, Scalar } from "yaml";
-import { expandAliases } from "../../../desired/yaml/aliases.ts";
-import { COMPOSE_OPTIONS } from "../../../desired/yaml/compose.ts";
-import { createPositionFinder } from "../../../desired/yaml/place.ts";
+import { expandAliases } from "../../../model/yaml/aliases.ts";
+import { COMPOSE_OPTIONS } from "../../../model/yaml/compose.ts";
+import { createPositionFinder } from "../../../model/yaml/place.ts";
 import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
 import type { TemplateValue } from "../../../templates/jinja/value.ts";
 import { isEncrypted, type SyntaxProblem, VAULTED_VALUE } from "./inventory.ts";

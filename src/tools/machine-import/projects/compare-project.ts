@@ -2,11 +2,11 @@ import { stableJson } from "../../../kit/stable-json.ts";
 import { withoutRevision } from "../../../model/secret/managed-secret.ts";
 import { type ComposeSpec, modelOf, type StackVariables } from "../../../resources/compose/compose-spec.ts";
 import { type ComposeMap, composeMap } from "../../../resources/compose/project/compose-value.ts";
+import { evaluateDotenv, parseDotenv } from "../../../resources/compose/project/dotenv.ts";
 import { loadProject } from "../../../resources/compose/project/read-stack.ts";
 import { stackInputs } from "../../../resources/compose/stack-parts.ts";
 import type { DeclaredResource, SecretValues } from "../../../resources/contract.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
-import { evaluateDotenv, parseDotenv } from "./dotenv.ts";
 import type { NodeFiles } from "./node-files.ts";
 import { contextFilesOf, nameWithin, type ReadProject } from "./read-project.ts";
 

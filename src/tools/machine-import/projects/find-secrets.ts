@@ -1,8 +1,8 @@
 import { secretReason } from "../../../model/secret/secret.ts";
 import { isSecretName } from "../../../model/secret/secret-names.ts";
 import { composeMap } from "../../../resources/compose/project/compose-value.ts";
+import type { Span } from "../../../resources/compose/project/dotenv.ts";
 import { findSecretInLine } from "../secrets/secret-in-file.ts";
-import type { Span } from "./dotenv.ts";
 import { hasRandomWord, isHarmlessValue, isSensitiveName } from "./harmless-value.ts";
 import type { Passage } from "./passages.ts";
 import type { ProjectObstacle } from "./project-obstacle.ts";

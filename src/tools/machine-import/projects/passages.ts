@@ -1,9 +1,9 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, parseAllDocuments, Scalar, visit } from "yaml";
 import { PARSER_OPTIONS } from "../../../resources/compose/project/compose-file.ts";
 import { aliasTargets } from "../../../resources/compose/project/decode-document.ts";
+import type { Dotenv, Span } from "../../../resources/compose/project/dotenv.ts";
 import { findPasswords, type Reading } from "../secrets/find-passwords.ts";
 import { splitWords, type Word } from "../secrets/words.ts";
-import type { Dotenv, Span } from "./dotenv.ts";
 import { isSensitiveName } from "./harmless-value.ts";
 
 /** A value or comment of a file, without its quotes. */

@@ -1,5 +1,5 @@
+import type { Span } from "../../../resources/compose/project/dotenv.ts";
 import { readReference } from "../../../resources/compose/project/interpolate.ts";
-import type { Span } from "./dotenv.ts";
 
 /** A use of a variable, such as `${TAG:-1}`. */
 export interface VariableReference extends Span {

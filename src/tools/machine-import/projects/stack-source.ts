@@ -1,5 +1,5 @@
+import type { Span } from "../../../resources/compose/project/dotenv.ts";
 import { escapeJinjaTags } from "../../../templates/jinja/escape-tags.ts";
-import type { Span } from "./dotenv.ts";
 import type { SecretSpan } from "./find-secrets.ts";
 import { ambientVariable, type ReadProject, type SourceFile } from "./read-project.ts";
 import { findAllReferences, spansAround } from "./references.ts";

@@ -6,13 +6,13 @@ import type { NodeQueries } from "../../../../../src/model/node/node-query.ts";
 import { type ProbeQuery, probeKey } from "../../../../../src/model/node/probe.ts";
 import { managedSecret, secretFile } from "../../../../../src/model/secret/managed-secret.ts";
 import { PLAIN } from "../../../../../src/render/text/colour.ts";
+import { type Dotenv, evaluateDotenv, parseDotenv } from "../../../../../src/resources/compose/project/dotenv.ts";
 import { putLink } from "../../../../../src/simulation/files/file-operations.ts";
 import {
   type ImportedMachine,
   type ImportPorts,
   runImportNode,
 } from "../../../../../src/tools/machine-import/commands/import-node.ts";
-import { type Dotenv, evaluateDotenv, parseDotenv } from "../../../../../src/tools/machine-import/projects/dotenv.ts";
 import { ambientVariable } from "../../../../../src/tools/machine-import/projects/read-project.ts";
 import type { ReportedWorkload } from "../../../../../src/tools/machine-import/reported-workloads.ts";
 import { FLEET, role, textFiles } from "../../../../support/desired/text-files.ts";

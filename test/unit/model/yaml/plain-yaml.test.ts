@@ -2,10 +2,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { Composer } from "yaml";
-import { COMPOSE_OPTIONS } from "../../../../src/desired/yaml/compose.ts";
-import { parseSimpleYaml } from "../../../../src/desired/yaml/plain-yaml.ts";
-import { tokenizeYaml } from "../../../../src/desired/yaml/tokens.ts";
-import { yamlTreeToValue } from "../../../../src/desired/yaml/values.ts";
+import { COMPOSE_OPTIONS } from "../../../../src/model/yaml/compose.ts";
+import { parseSimpleYaml } from "../../../../src/model/yaml/plain-yaml.ts";
+import { tokenizeYaml } from "../../../../src/model/yaml/tokens.ts";
+import { yamlTreeToValue } from "../../../../src/model/yaml/values.ts";
 
 const FLEET = ["test/fixtures/sample-fleet"].flatMap((directory) =>
   readdirSync(directory, { recursive: true, encoding: "utf8" })

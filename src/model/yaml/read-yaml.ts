@@ -1,7 +1,7 @@
 import { Composer, type Document } from "yaml";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { MAX_DEPTH, MAX_YAML_SIZE } from "../../kit/yaml-text.ts";
-import type { FileContent } from "../../model/file-content.ts";
+import type { FileContent } from "../file-content.ts";
 import { LEXICAL_ADVICE, syntaxHint, VALUE_ADVICE } from "./advice.ts";
 import { expandAliases } from "./aliases.ts";
 import { COMPOSE_OPTIONS } from "./compose.ts";

@@ -1,4 +1,4 @@
-import { interpolate, type VariableLookup } from "../../../resources/compose/project/interpolate.ts";
+import { interpolate, type VariableLookup } from "./interpolate.ts";
 
 /** A part of a text, by its offsets. */
 export interface Span {

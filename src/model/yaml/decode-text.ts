@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { decodeUtf8 } from "../../kit/text.ts";
-import type { FileContent } from "../../model/file-content.ts";
+import type { FileContent } from "../file-content.ts";
 import { createPositionFinder } from "./place.ts";
 
 /**
