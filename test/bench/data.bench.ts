@@ -13,6 +13,8 @@ import { Orders } from "../slow/data/support/orders.ts";
 import { askShop } from "../slow/data/support/writer.ts";
 import { BENCH_TIMEOUT_MS, median, RUNS } from "./measured-fleet.ts";
 
+DataFleet.usesCheapKeys = false;
+
 const SIZES = (process.env.BENCH_MEGABYTES ?? "100,1000").split(",").map(Number);
 const PATHS = "/srv/shop/uploads /var/lib/docker/volumes/shop_*/_data";
 const COMPOSE = "docker compose -p shop";

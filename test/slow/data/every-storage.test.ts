@@ -7,7 +7,6 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
-import { useCheapKey } from "./support/cheap-key.ts";
 import { backupRole, DataFleet } from "./support/data-fleet.ts";
 
 /** The mounts of each stack. The image has a `VOLUME` at /data. */
@@ -63,6 +62,7 @@ function listAwaited({ name }: FleetNode): readonly string[] {
 beforeAll(async () => {
   data = await DataFleet.start("data-every-storage", 2, undefined, { ROLLCALL_AGE_KEY_FILE: join(keys, "key") });
   [node] = data.nodes;
+  data.password = "first-backup-password";
   await data.fleet.registry.pushApp("volume", { volume: "/data" });
   await data.run(0, "secret", "keygen", "--output", join(keys, "key"));
   for (const name of ["backup", "db", "mail"]) setSecret(name, `first-${name}-password`);
@@ -93,8 +93,6 @@ it("a restore creates no repository, and says that it has found none", async () 
 
 it("the first rollout waits for nothing", async () => {
   await data.run(0, "apply", "n1");
-  await useCheapKey(data.vault, "/home/deploy/backups/n1", "first-backup-password");
-  await sh(data.vault, "chown -R deploy ~deploy/backups");
   await inStorage(node, "echo saved >record");
   await sh(node, "echo saved >/opt/wiki/record");
   expect(await data.night(node)).toBe("success");

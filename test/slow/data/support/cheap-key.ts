@@ -8,7 +8,10 @@ import { sh } from "../../compose/support/docker-node.ts";
  * which would be most of the cost of a test that calls it thousands of times.
  */
 export async function useCheapKey(node: FleetNode, repository: string, password: string): Promise<void> {
-  const master = await sh(node, `RESTIC_PASSWORD=${password} restic -q --no-cache -r ${repository} cat masterkey`);
+  const master = await sh(
+    node,
+    `RESTIC_PASSWORD=${password} restic -q --no-cache --no-lock -r ${repository} cat masterkey`,
+  );
   const cost = { N: 16, r: 1, p: 1 };
   const salt = randomBytes(64);
   const derived = scryptSync(password, salt, 64, cost);
@@ -23,5 +26,5 @@ export async function useCheapKey(node: FleetNode, repository: string, password:
   const data = Buffer.concat([nonce, sealed, tag]).toString("base64");
   const file = JSON.stringify({ kdf: "scrypt", ...cost, salt: salt.toString("base64"), data });
   const name = createHash("sha256").update(file).digest("hex");
-  await sh(node, `cd ${repository}/keys && rm -f ./* && printf %s '${file}' >${name}`);
+  await sh(node, `cd ${repository}/keys && set -- * && printf %s '${file}' >${name} && rm "$@" && sync ${name} .`);
 }

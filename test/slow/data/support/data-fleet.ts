@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { expect } from "vitest";
 import { FleetRepository } from "../../../fleet/command-line.ts";
 import type { FleetOptions } from "../../../fleet/fleet.ts";
@@ -11,6 +11,7 @@ import {
 } from "../../compose/support/compose-fleet.ts";
 import { sh } from "../../compose/support/docker-node.ts";
 import { buildLayers, logIn, REGISTRY, Registry } from "../../compose/support/registry.ts";
+import { useCheapKey } from "./cheap-key.ts";
 import { Writer } from "./writer.ts";
 
 export const PASSWORD = "correct-horse-battery";
@@ -64,6 +65,9 @@ volumes: { postgres: {}, mariadb: {}, redis: {}, ledger: {} }
 
 /** Docker hosts with restic. The registry's node is also `vault`, which keeps the repositories and serves them by SFTP. */
 export class DataFleet {
+  /** A benchmark turns this off, to measure restic as users have it. */
+  static usesCheapKeys = true;
+
   readonly writer = new Writer();
   readonly fleet: ComposeFleet;
   readonly repository: FleetRepository;
@@ -73,6 +77,9 @@ export class DataFleet {
   readonly registry: Registry;
   /** Everything that rollcall has printed. */
   printed = "";
+  /** The password with which the vault's repositories are created. */
+  password = PASSWORD;
+  readonly #cheapened = new Set<string>();
 
   private constructor(fleet: ComposeFleet, layers: string, environment: Readonly<Record<string, string>>) {
     this.fleet = fleet;
@@ -119,6 +126,7 @@ export class DataFleet {
     const { code: actual, stdout, stderr } = await this.repository.rollcall(...words);
     this.printed += stdout + stderr;
     expect(actual, `rollcall ${words.join(" ")}\n${stdout}${stderr}`).toBe(code);
+    if (DataFleet.usesCheapKeys) await this.#cheapenNewKeys();
     return (stdout + stderr).replace(/\s+/g, " ");
   }
 
@@ -160,6 +168,16 @@ export class DataFleet {
   /** Asks the vault, not rollcall, which snapshots a node's repository has. */
   async snapshotFiles(name: string): Promise<string[]> {
     return (await sh(this.vault, `ls ~deploy/backups/${name}/snapshots`)).split("\n").filter(Boolean);
+  }
+
+  async #cheapenNewKeys(): Promise<void> {
+    for (const { name } of this.nodes) {
+      const repository = `/home/deploy/backups/${name}`;
+      if (this.#cheapened.has(name) || !existsSync(`${this.vault.root}${repository}/config`)) continue;
+
+      this.#cheapened.add(name);
+      await useCheapKey(this.vault, repository, this.password);
+    }
   }
 
   async #vaultAddress(): Promise<string> {
