@@ -90,6 +90,10 @@ it("a moved role waits on its new node, and then gets everything that the old on
   const latest = await writeNotes(from);
   // Numbers continue until the container stops, so a backup from before that would lack the last ones.
   await sh(from, "docker exec -d notes-app-1 sh -c 'while sleep 0.2; do echo $((n += 1)) >>/data/numbers; done'");
+  expect(await data.runPrinted(2, waiting, /--from n1/)).toContain("no backup covers /opt/media");
+  expect([await isWriting(from), await sh(to, "docker ps -aq")]).toEqual([true, ""]);
+
+  await sh(to, "mkdir /opt/media; echo film >/opt/media/film");
   await data.runPrinted(0, waiting, /--from n1/);
   expect([await sumNotes(to), await isWriting(to)]).toEqual([latest, true]);
   expect(await sh(to, `cat ${NOTES}/numbers`)).toBe(await sh(from, `cat ${NOTES}/numbers`));
