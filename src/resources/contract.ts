@@ -54,6 +54,8 @@ export interface DeclaredResource<R extends ResourceSpec = ResourceSpec> {
   readonly content: FileContent | null;
   /** The files that {@link PackingCapability.pack} collected. */
   readonly files?: ShippedFiles;
+  /** For a stack, the SHA-256 of each file that nodes get unchanged, by its path. */
+  readonly checksums?: Readonly<Record<string, string>>;
   /** Selectors for the nodes that get the resource. If omitted, all nodes with the role get it. */
   readonly only?: readonly string[];
   /** True if git stores its source as executable, and the fleet tracks that. */

@@ -83,7 +83,7 @@ export interface SwitchCheck {
 /** The input of the operation that records which files a stack ships. */
 export interface StackFileList {
   readonly stack: string;
-  readonly paths: readonly string[];
+  readonly files: readonly { readonly path: string; readonly sha256: string }[];
 }
 
 /** A volume or network of a stack. An engine cannot change their settings once they exist. */

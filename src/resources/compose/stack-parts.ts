@@ -93,12 +93,22 @@ export function completeStack(
       ),
     ),
   }));
+  const derived = { ...model, problems };
   return parts.map((part) => {
-    if (part === stack) return { ...stack, spec: { ...spec, derived: { ...model, problems } }, files: texts };
+    if (part === stack) return { ...stack, spec: { ...spec, derived }, files: texts, checksums: listChecksums(parts) };
     const own = withAttributes(part, spec, model);
     if (part.spec.type === "directory") return { ...own, isImplied: true };
     return part.spec.type === "env" ? { ...own, writtenKeys: { vars: "env" } } : own;
   });
+}
+
+function listChecksums(parts: readonly DeclaredResource[]): Readonly<Record<string, string>> {
+  const checksums: Record<string, string> = {};
+  for (const part of parts) {
+    const isFilledLater = part.marked !== undefined || ("template" in part.spec && part.spec.template === true);
+    if (part.content !== null && !isFilledLater) checksums[declaredPath(part) ?? ""] = part.content.sha256;
+  }
+  return checksums;
 }
 
 /** Returns the files among a stack's parts by their paths on the node, and the content of its `.env`. */

@@ -118,7 +118,8 @@ export const checkSwitches = defineOperation<SwitchCheck>("check-start-first", {
 });
 
 export const listFiles = defineOperation<StackFileList>("list-stack-files", {
-  shell: ({ stack, paths }) => `rc_st_list_files ${quoteWords(stack, paths.join("\n"))}`,
+  shell: ({ stack, files }) =>
+    `rc_st_list_files ${quoteWords(stack, files.map(({ sha256, path }) => `${sha256} ${path}`).join("\n"))}`,
   functions: [listFilesScript],
   simulate: simulated.simulateFileList,
   inverse: ({ stack }) => [restoreFile(shippedListPath(stack))],

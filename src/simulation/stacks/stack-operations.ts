@@ -159,8 +159,8 @@ export function simulateStackRemoval(node: MemoryNode, { name }: { readonly name
   return removeFile(node, shippedListPath(name)) ?? removeFile(node, stackRecordPath(name));
 }
 
-export function simulateFileList(node: MemoryNode, { stack, paths }: StackFileList): OperationResult {
-  putFile(node, shippedListPath(stack), `${paths.join("\n")}\n`);
+export function simulateFileList(node: MemoryNode, { stack, files }: StackFileList): OperationResult {
+  putFile(node, shippedListPath(stack), `${files.map(({ path }) => path).join("\n")}\n`);
   return null;
 }
 

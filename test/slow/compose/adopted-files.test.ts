@@ -72,3 +72,30 @@ it("a file that was left behind is reported, and no run removes it", async () =>
   await onNode(`rm ${DIRECTORY}/conf/d.conf`);
   expect(await run(0, "audit")).not.toContain("still has");
 });
+
+it("an adopted file that its service edits at its start stays when it leaves the source", async () => {
+  const app = {
+    image: `${REGISTRY}/app:1`,
+    restart: "always",
+    stop_signal: "SIGKILL",
+    command: ["sh", "-c", "sed -i s/shipped/edited/ /data/settings; touch /tmp/up; sleep 9999"],
+    healthcheck: { test: "test -f /tmp/up", interval: "1s", retries: 60 },
+    volumes: ["./data:/data"],
+  };
+  const resources = [{ type: "compose", name: "notes", source: "notes" }];
+  const role = { role: "host", description: "Notes.", rollout: { on_failure: "print" }, resources };
+  const settings = "host-roles/host/files/notes/data/settings";
+  await onNode("mkdir -p /srv/notes/data; echo shipped >/srv/notes/data/settings");
+  repository.write({
+    "host-roles/host.yaml": JSON.stringify(role),
+    "host-roles/host/files/notes/compose.yaml": JSON.stringify({ services: { app } }),
+    [settings]: "shipped\n",
+  });
+  repository.commit();
+  expect(await run(1, "reconcile")).toContain("/srv/notes/data/settings");
+
+  rmSync(`${repository.directory}/${settings}`);
+  repository.commit();
+  await run(0, "reconcile");
+  expect(await onNode("cat /srv/notes/data/settings")).toBe("edited");
+});

@@ -1,8 +1,21 @@
 import { isWithin } from "../../../kit/paths.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import type { StackFileList } from "../../../model/node/stack-change.ts";
 import { shippedListDigest } from "../../../model/node/stack-facts.ts";
 import type { CompareContext, DeclaredResource, FormerPart } from "../../contract.ts";
 import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+
+const NO_CHECKSUM = "0".repeat(64);
+
+/**
+ * The node must not compute these checksums, because a service may have edited a file by the time the list is stored. A template
+ * gets the one that the check found; if the visit writes it, the node's record of written files has the new one.
+ */
+export function buildFileList({ spec, checksums }: DeclaredResource<ComposeSpec>, { paths }: NodeFacts): StackFileList {
+  const { shipped } = modelOf(spec);
+  const checksumOf = (path: string): string => checksums?.[path] ?? paths.get(path)?.found?.sha256 ?? NO_CHECKSUM;
+  return { stack: spec.name, files: shipped.map((path) => ({ path, sha256: checksumOf(path) })) };
+}
 
 /** Returns whether the node's list of the stack's files differs from its source. */
 export function isListOutdated(spec: ComposeSpec, { stacks }: NodeFacts): boolean {

@@ -30,7 +30,7 @@ import { splitAtSwitches, startsFirst, switchCheck } from "../proxy/start-first.
 import { displacedService, lingeringServices } from "../proxy/switch-neighbors.ts";
 import type { StackParams } from "./compare-stack.ts";
 import { missingNetworks } from "./ensured-networks.ts";
-import { isListOutdated } from "./former-files.ts";
+import { buildFileList, isListOutdated } from "./former-files.ts";
 import { DOCKER_HUB, registryOf } from "./image-registry.ts";
 import { isCreating, secretsHash } from "./service-changes.ts";
 import { isStopped, type StackOnNode, stackOnNode, stackState } from "./stack-state.ts";
@@ -94,7 +94,7 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
   const mayBePending =
     finding.reasons.includes("unverified") || finding.params.because !== undefined || facts.pending.has(unit.name);
   const creatingNetworks = containers.length === 0 || networks.length === 0 ? [] : [createNetworks({ networks })];
-  const listing = isListOutdated(spec, facts) ? [listFiles({ stack: spec.name, paths: modelOf(spec).shipped })] : [];
+  const listing = isListOutdated(spec, facts) ? [listFiles(buildFileList(resource, facts))] : [];
   // The node spares the listed files.
   const restoring = isRestoring(finding)
     ? [...creatingNetworks, ...listing, restoreStackData(changeOf(resource, finding, planned, facts))]
