@@ -29,6 +29,7 @@ it.each<[string, History]>([
   ["a failed correction", ["one node", "plain", LATE, CRASHING]],
   ["a failed pull", ["one node", "plain", LATE, "mistyped tag", CRASHING]],
   ["a failed pull and a closed stack", ["one node", "print", LATE, "mistyped tag", CRASHING]],
+  ["a damaged backup", ["two nodes", "plain", "release while the backup is damaged", "retry"]],
   ["a canceled visit", ["one node", "print", LATE, "script dies at step 6", CRASHING, "cancel"]],
   ["a failure that counts twice", ["one node", "plain", LATE, GOOD, KILL, CRASHING, "night", "restore --as-is"]],
   ["an opening that no run saw", ["one node", "plain", KILL, GOOD, CRASHING]],

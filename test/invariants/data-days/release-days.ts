@@ -4,6 +4,7 @@ import { runAutomaticRollback } from "../../../src/adapters/memory/undo.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
 import { dataFilePath } from "../../../src/model/data/data-status.ts";
 import { contentText } from "../../../src/model/text-content.ts";
+import { putFile, removeFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
 import { stopStack } from "../../../src/simulation/stacks/stack-operations.ts";
@@ -94,6 +95,7 @@ export const EVENTS = {
   "release that fails once open": (days) => days.release((tag) => days.fleet.late.add(tag)),
   "mistyped tag": (days) => days.release((tag) => days.lastNode.engine.registry.set(`app:${tag}`, null)),
   "refused release": (days) => days.release(undefined, { services: { cron: { image: "cron:1", restart: "always" } } }),
+  "release while the backup is damaged": (days) => days.releaseWhileDamaged(),
   "revert that cannot read the data": (days) => days.revert(),
   "release whose drain.in fails": (days) => days.releaseWithout("put back"),
   "release whose drain.out fails": (days) => days.releaseWithout("take out"),
@@ -192,6 +194,18 @@ export class ReleaseDays {
     this.lastNode.program = (...call) => (call[1].endsWith(command) ? { exitCode: 1, output: "no" } : program(...call));
     await this.release();
     this.lastNode.program = program;
+  }
+
+  /** A node in memory has no snapshots to damage, only the record that a drill leaves. */
+  async releaseWhileDamaged(): Promise<void> {
+    const { journal } = this.lastNode;
+    const earlier = journal.length;
+    putFile(this.lastNode, dataFilePath(STACK, "damaged"), "1\n");
+    await this.release();
+    removeFile(this.lastNode, dataFilePath(STACK, "damaged"));
+
+    const operations = journal.slice(earlier).map(({ operation }) => operation.do === "own" && operation.name);
+    expect(operations, "a release relied on a damaged backup").not.toContain("close-stack");
   }
 
   revert(): Promise<unknown> {
