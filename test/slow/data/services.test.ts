@@ -3,7 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { sh } from "../compose/support/docker-node.ts";
 import { REGISTRY } from "../compose/support/registry.ts";
-import { backupRole, DataFleet, SCRIPT } from "./support/data-fleet.ts";
+import { useCheapKey } from "./support/cheap-key.ts";
+import { backupRole, DataFleet, PASSWORD, SCRIPT } from "./support/data-fleet.ts";
 
 const SITE = `role: site
 description: A site.
@@ -37,6 +38,7 @@ beforeAll(async () => {
   const backup = backupRole("repository: /mnt/usb/restic");
   data.commit({ "host-roles/site.yaml": SITE, "host-roles/backup.yaml": backup }, { n1: ["backup", "site"] });
   await data.run(0, "reconcile");
+  await useCheapKey(node, "/mnt/usb/restic/n1", PASSWORD);
   await data.run(0, "backup", "role:site");
 });
 afterAll(() => data?.stop());
@@ -66,15 +68,15 @@ it("if the second directory is refused, the first is not restored either", async
   await data.run(0, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
 });
 
-it("if the link fails between the two directories, that cannot be canceled, and the next run finishes it", async () => {
+it("if a restore fails between the two directories, that cannot be canceled, and the next run finishes it", async () => {
   await sh(
     node,
     `echo two | tee /srv/site/state >/srv/index/state; : >/var/log/starts
-printf '#!/bin/sh\\ncase "$*" in dump*index*) [ ! -e /var/lib/rollcall/data/*site/restored ] || exit 1 ;; esac\\nexec /usr/bin/restic "$@"' >/usr/local/sbin/restic
-chmod +x /usr/local/sbin/restic`,
+printf '#!/bin/sh\\ncase "$*" in */old/srv/index*) exit 1 ;; esac\\nexec /usr/bin/mv "$@"' >/usr/local/sbin/mv
+chmod +x /usr/local/sbin/mv`,
   );
   await data.run(1, "restore", "role:site", "n1", "--snapshot", "latest", "--reason", "r");
-  expect(await sh(node, "rm /usr/local/sbin/restic; cat /srv/site/state /srv/index/state")).toBe("one\ntwo");
+  expect(await sh(node, "rm /usr/local/sbin/mv; cat /srv/site/state /srv/index/state")).toBe("one\ntwo");
   expect((await node.exec(`${SCRIPT} accept directory:/srv/index`)).stderr).toContain("half a restore");
   await data.run(0, "apply", "n1");
   expect(await sh(node, "cat /var/log/starts; systemctl is-active site")).toBe("one one\nactive");
