@@ -1,4 +1,5 @@
 import type { DesiredState } from "../desired/desired-state.ts";
+import { findMovingVolumes } from "../engine/data/moving-volumes.ts";
 import type { EarlierCommits } from "../engine/deployed/earlier-commits.ts";
 import type { RunContext } from "../engine/node/run-context.ts";
 import { withHistory } from "../engine/releases/with-history.ts";
@@ -74,6 +75,11 @@ export async function openLockedRun(
     observedState,
     named,
   });
-  state = withUpgradePaths(await withHistory(trusted, observedState, commits), observedState);
+
+  const dataLedger = await findMovingVolumes(trusted, observedState, run);
+  if (dataLedger !== null && source.commit !== null) recorder.setDataLedger(dataLedger);
+  const known = dataLedger === null ? observedState : { ...observedState, dataLedger };
+
+  state = withUpgradePaths(await withHistory(trusted, known, commits), observedState);
   return { recorder, notifier, commits, state };
 }

@@ -189,7 +189,7 @@ export interface Unit {
   readonly targets: readonly UnitTarget[];
   /** The units that must be applied on a node before this one. */
   readonly requires: readonly string[];
-  /** For a role that may hold data, the earlier roles whose repository is asked before its first start. */
+  /** For a role that may hold or need data, the roles whose repository is asked before its first start. */
   readonly followsBackups?: readonly string[];
   /** Set for a recurring parcel. The unit then stands for the newest round, whose digest and nodes it has. */
   readonly recurrence?: Recurrence;

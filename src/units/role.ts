@@ -109,19 +109,13 @@ function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs
   };
 }
 
-/** Returns the role units in run order: `host` first, each role after those it requires, backups before data, and otherwise by name. */
+/** Returns the role units in run order: `host` first, each role after those it requires, and otherwise by name. */
 function roleUnits(state: DesiredState): Unit[] {
   const having = nodesByRole(state);
-  const byName = inOrder(state.roles, [...state.roles.keys()].sort());
-  const backups = byName.filter(declaresRepository);
-  const holders = new Set(backups.length === 0 ? [] : byName.filter(mayHoldData));
-  const wanted = byName.flatMap((role) => (holders.has(role) ? [...backups, role] : role));
-  const ordered = inOrder(
-    state.roles,
-    wanted.map(({ name }) => name),
-  );
+  const ordered = inOrder(state.roles, [...state.roles.keys()].sort());
+  const backups = ordered.filter(declaresRepository);
 
-  return ordered.map((role, index): Unit => {
+  return ordered.map((role): Unit => {
     const nodes = having.get(role.name) ?? [];
     const targets = nodes.map((node) => targetOf(roleOnNode(role, node, state), node));
     // Values may be swapped between nodes, so the spec of a Jinja role includes which node gets which result.
@@ -130,11 +124,16 @@ function roleUnits(state: DesiredState): Unit[] {
         ? nodes.map((node) => digestWithoutNodeIdentity(roleOnNode(role, node, state), node))
         : targets.map(({ node, digest }) => `${node}=${digest}`);
     const unit = unitOf(role, sha256Hex([...new Set(asked)].sort().join(" ")), targets, state.fleet);
-    if (!holders.has(role)) return unit;
 
-    const earlier = backups.filter((backup) => ordered.indexOf(backup) < index);
-    return { ...unit, followsBackups: earlier.map(({ name }) => unitId("role", name)) };
+    const followed = backups.filter((backup) => followsBackup(role, backup, state.roles));
+    return followed.length === 0 ? unit : { ...unit, followsBackups: followed.map(({ name }) => unitId("role", name)) };
   });
+}
+
+/** Returns whether a role has or needs data that the backup's role does not need. */
+function followsBackup(role: Role, backup: Role, roles: DesiredState["roles"]): boolean {
+  const needed = inOrder(roles, [backup.name]);
+  return inOrder(roles, [role.name]).some((earlier) => !needed.includes(earlier) && mayHoldData(earlier));
 }
 
 function declaresRepository({ resources = [] }: Role): boolean {

@@ -1,3 +1,4 @@
+import { withBackupsFirst } from "../../plan/data/backups-first.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
@@ -36,7 +37,7 @@ export class RepairQueue {
     }
     const busy = new Set<string>();
     const coming = new Set<string>();
-    for (const plan of plans) {
+    for (const plan of withBackupsFirst(plans)) {
       const follows = plan.unit.policy.after?.some((unit) => coming.has(unit)) === true;
       const repairs = plan.repairs.filter(
         (one) =>

@@ -12,7 +12,7 @@ import {
   storageOf,
 } from "../../resources/data/data-set.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { backupOf, dataOf } from "../../units/node-data.ts";
+import { backupOf, dataOf, type RoleData } from "../../units/node-data.ts";
 
 type Known = Pick<ObservedState, "states" | "reports" | "dataLedger">;
 
@@ -112,6 +112,33 @@ export function listDataHolders(
     .map((holder) => ({ ...holder, data: VOLUMES + holder.data, isDeclared: false }));
 
   return [...kept, ...coming, ...backups, ...volumes].sort((a, b) => compareText(keyOf(a), keyOf(b)));
+}
+
+interface UnlistedMove {
+  readonly source: Node;
+  readonly moving: readonly RoleData[];
+}
+
+/** Lists the active nodes that a stack without any known storage leaves, while it has yet to start on another. */
+export function listUnlistedMoves(state: DesiredState, known: Known): readonly UnlistedMove[] {
+  const listed = new Set(listDataHolders(state, known).map(({ data }) => data));
+  if (listed.size === 0) return [];
+
+  const verified = new Set(listVerified(known).map(keyOf));
+  const hasRun = ({ name }: Node, { set }: RoleData): boolean => verified.has(keyOf({ data: set.name, node: name }));
+  const declaredOn = (node: Node): readonly RoleData[] => dataOf(assignmentsOf(node, state));
+  const leaves = (node: Node, data: RoleData): boolean =>
+    hasRun(node, data) && !declaredOn(node).some(({ set }) => set.name === data.set.name);
+
+  const coming = new Map<string, RoleData>();
+  for (const node of state.nodes)
+    for (const data of declaredOn(node))
+      if (!listed.has(data.set.name) && !hasRun(node, data)) coming.set(data.set.name, data);
+
+  return state.nodes
+    .filter(({ inactive }) => inactive === undefined)
+    .map((source) => ({ source, moving: [...coming.values()].filter((data) => leaves(source, data)) }))
+    .filter(({ moving }) => moving.length > 0);
 }
 
 /** Lists the nodes with a `backup`, and those that had one when they left data behind. */

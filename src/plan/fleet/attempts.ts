@@ -1,5 +1,6 @@
 import { stableJson } from "../../kit/stable-json.ts";
 import type { Marker } from "../../model/observed/marker.ts";
+import { withBackupsFirst } from "../data/backups-first.ts";
 import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
 
 /** The plan of a unit whose next wave is ready to run. */
@@ -26,7 +27,7 @@ export function reviewedNodes(plan: UnitPlan): readonly string[] {
  * outlast their dependents.
  */
 export function readyUnitPlans(plans: readonly UnitPlan[]): readonly ReadyUnitPlan[] {
-  const due = plans.filter((plan): plan is ReadyUnitPlan => plan.next.kind === "start");
+  const due = withBackupsFirst(plans).filter((plan): plan is ReadyUnitPlan => plan.next.kind === "start");
   // Every unit finishes a stage before any goes on to the next.
   const stageOfWave = ({ stages, next }: ReadyUnitPlan): number =>
     stages.findIndex(({ nodes }) => nodes.includes(next.waves[0]?.[0] ?? ""));

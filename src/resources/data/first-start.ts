@@ -1,8 +1,15 @@
 import { abbreviateList } from "../../kit/text.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { DataCapability, DeclaredResource } from "../contract.ts";
-import { type DataSet, type DeclaredStorage, hasRepository, lastingStorageOf, storageOf } from "./data-set.ts";
-import { dataStatusOf } from "./node-records.ts";
+import {
+  type DataSet,
+  type DeclaredStorage,
+  hasRepository,
+  lastingStorageOf,
+  storageOf,
+  unsavedStorageOf,
+} from "./data-set.ts";
+import { dataStatusOf, hasRecordOf } from "./node-records.ts";
 
 /** Why data must not start on a machine for the first time. */
 export interface Objection {
@@ -49,8 +56,9 @@ export class FirstStart<Resource extends DeclaredResource> {
 
     // A directory that has only now been marked as data may always have been empty.
     const covered = storageOf(this.#set, "covered");
-    const exists = covered.some(({ source }) => source !== null && this.#fillingOf(source) !== "missing");
-    if (this.#isSameMachine && (covered.length === 0 || exists)) return null;
+    const required = covered.length > 0 ? covered : unsavedStorageOf(this.#set);
+    const exists = required.some(({ source }) => source !== null && this.#fillingOf(source) !== "missing");
+    if (this.#isSameMachine && (required.length === 0 || exists)) return null;
 
     // Any package may have put a file there, so files end the wait only where no restore could bring others.
     const isOtherMachine = expected.from !== null || (expected.machineId !== null && !this.#isSameMachine);
@@ -96,7 +104,8 @@ export class FirstStart<Resource extends DeclaredResource> {
 
   /** A stack may return to the files that it has left here. The ID alone proves nothing, because a reinstalled VM can keep it. */
   get #isKnownHere(): boolean {
-    return this.#isSameMachine && this.selectEmpty(this.#saved).length < this.#saved.length;
+    const hasFiles = this.selectEmpty(this.#saved).length < this.#saved.length;
+    return this.#isSameMachine && hasRecordOf(this.#set.name, this.#facts) && hasFiles;
   }
 
   get #isSameMachine(): boolean {

@@ -46,3 +46,9 @@ export function dataStatusOf(name: string, facts: NodeFacts): DataStatus {
 export function requestedSnapshot({ request }: DataStatus): string | undefined {
   return request?.flatMap((line) => /^snapshot ([0-9a-f]{64})$/.exec(line)?.[1] ?? [])[0];
 }
+
+/** Returns whether this machine has backed the data up, or tried to. That record outlasts the data's role. */
+export function hasRecordOf(name: string, facts: NodeFacts): boolean {
+  const { saved, failure, uncovered } = dataStatusOf(name, facts);
+  return (saved ?? failure ?? uncovered) !== undefined;
+}

@@ -53,6 +53,10 @@ export class ShopFleet {
   backup: object | null = { repository: "sftp:vault:backups", password: { secret_ref: "env:KEY" } };
   /** Further resources of the role with the backup. */
   beside: object[] = [];
+  /** Further resources above the shop's data. */
+  above: object[] = [];
+  /** The resources of further roles of all nodes, by their names. */
+  others: Record<string, object[]> = {};
   /** The orders in the newest snapshot of each repository. */
   readonly saved = new Map<string, string>();
   #generation = 0;
@@ -134,7 +138,7 @@ export class ShopFleet {
       }),
     });
     const nodeFile = ({ name, aliases, stage, hasRole, lacksBackup }: ShopNode) => {
-      const roles = [...(lacksBackup ? [] : ["backup"]), ...(hasRole ? [this.role] : [])];
+      const roles = [...(lacksBackup ? [] : ["backup"]), ...(hasRole ? [this.role] : []), ...Object.keys(this.others)];
       const address = `${aliases[0] ?? name}.example.org`;
       return [
         `roster/nodes/${name}.yaml`,
@@ -156,7 +160,9 @@ export class ShopFleet {
       }),
       ...Object.fromEntries(this.nodes.map(nodeFile)),
       ...role("backup", this.backup === null ? [] : [{ type: "backup", ...this.backup }, ...this.beside]),
+      ...Object.assign({}, ...Object.entries(this.others).map(([name, resources]) => role(name, resources))),
       ...role(this.role, [
+        ...this.above,
         volumes === null
           ? { type: "directory", path: "/var/lib/shop", data: { written_by: [] } }
           : { type: "compose", name: "shop", source: "shop", ...this.stack },

@@ -8,7 +8,7 @@ import { encodeBase64Lines, quoteWords } from "../../../shell/text.ts";
 import type { DataCapability, DeclaredResource, ReviewableScript } from "../../contract.ts";
 import { FILLINGS, lastingStorageOf } from "../../data/data-set.ts";
 import { declaredFilesIn } from "../../data/declared-files.ts";
-import { dataStatuses, dataStatusOf } from "../../data/node-records.ts";
+import { dataStatuses, dataStatusOf, hasRecordOf } from "../../data/node-records.ts";
 import { RESTORE } from "../../data/with-data.ts";
 import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import { type ContainerCommand, dependenciesOf, type Mount, type ServiceModel } from "../project/stack-model.ts";
@@ -70,12 +70,14 @@ export const STACK_DATA: DataCapability<Stack> = {
     const isComplete = services.every(({ name }) => containers.some(({ service }) => service === name));
     return isComplete ? false : null;
   },
-  // An engine that does not answer is an error of its own.
-  isDeployed: ({ spec }, { stacks }) =>
-    stacks === undefined ||
-    stacks.records.has(spec.name) ||
-    stacks.engine === "unreachable" ||
-    stacks.containers.some(({ stack }) => stack === spec.name),
+  isDeployed: ({ spec }, facts) => {
+    const { stacks } = facts;
+    if (stacks === undefined || stacks.records.has(spec.name)) return true;
+
+    // Such an answer may lack the records too.
+    if (stacks.engine === "unreachable") return hasRecordOf(stackServiceName(spec.name), facts);
+    return stacks.containers.some(({ stack }) => stack === spec.name);
+  },
 };
 
 /** Reads whether the mounted paths have data, which needs no engine. */

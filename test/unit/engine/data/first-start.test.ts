@@ -250,6 +250,84 @@ it("a reinstalled machine that has kept its ID does not start on an empty mount 
   expect(fleet.orders(node)).toBe("orders");
 });
 
+it.each(["a data directory", "a mount", "an uncovered path"] as const)(
+  "a reinstalled machine that has kept its ID and has a package's files waits for %s",
+  async (storage) => {
+    const { fleet, desk, node } = await start(storage);
+    const machineId = contentText(desk.nodes.get("n1").files.get("/etc/machine-id").content);
+    if (storage !== "an uncovered path") fleet.save(node);
+    fleet.rebuild(node);
+    putFile(desk.nodes.get("n1"), "/etc/machine-id", machineId);
+    for (const path of ["/var/lib/shop", "/srv/shop/data"]) putFile(desk.nodes.get("n1"), `${path}/example`, "new");
+
+    fleet.merge();
+    await desk.apply();
+    expect(await exits(1, desk.reconcile())).toContain("waiting for data");
+    expect(fleet.serves(node)).toBe(false);
+  },
+);
+
+it("a stack returns to the files that it has left on its machine", async () => {
+  const { fleet, desk, node } = await start("a mount");
+  fleet.save(node);
+  await exits(0, desk.backUp("role:app"));
+  node.hasRole = false;
+  await ship(fleet, 0);
+
+  node.hasRole = true;
+  await ship(fleet, 0);
+  expect([fleet.serves(node), fleet.orders(node)]).toEqual([true, "orders"]);
+});
+
+it("a new machine waits, although its engine answers only once the role has configured it", async () => {
+  const above = [
+    { type: "directory", path: "/etc/docker" },
+    { type: "file", path: "/etc/docker/daemon.json", content: "{}" },
+  ];
+  const { fleet, desk, node } = await start("a named volume", { above });
+  fleet.save(node);
+  fleet.rebuild(node);
+  const { engine, files } = desk.nodes.get("n1");
+  Object.defineProperty(engine, "state", {
+    get: () => (files.get("/etc/docker/daemon.json") === undefined ? "unreachable" : "running"),
+    set: () => {},
+  });
+
+  expect(await ship(fleet, 1)).toContain("waiting for data");
+  expect(engine.containers).toEqual([]);
+  await exits(0, desk.restore("n1"));
+  expect([fleet.serves(node), fleet.orders(node)]).toEqual([true, "orders"]);
+});
+
+it.each(["reconcile", "audit"])(
+  "a move brings an image's volume that no run has recorded, if %s comes first",
+  async (first) => {
+    const { fleet, desk, node } = await start("an image's volume", { backup: null });
+    const target = fleet.add("n2", true);
+    node.hasRole = false;
+    fleet.backup = new ShopFleet().backup;
+    fleet.merge();
+
+    await desk[first]();
+    expect(await exits(1, desk.reconcile())).toContain("restore role:app n2 --from n1");
+    expect([fleet.serves(node), fleet.serves(target)]).toEqual([true, false]);
+
+    await exits(0, desk.restore("n2", { unit: "role:app", from: "n1" }));
+    expect(fleet.orders(target)).toBe("orders");
+  },
+);
+
+it("a backup follows an earlier role that it needs without requires, also on a new machine", async () => {
+  const others = { apt: [{ type: "directory", path: "/etc/vault" }] };
+  const beside = [{ type: "file", path: "/etc/vault/key", content: "" }];
+  const { fleet, desk, node } = await start("a named volume", { others, beside });
+  fleet.save(node);
+  fleet.rebuild(node);
+
+  await exits(0, desk.restore("n1"));
+  expect(fleet.orders(node)).toBe("orders");
+});
+
 it("a move from a node that observed state does not know starts nothing", async () => {
   const { fleet, desk, node } = declare("an image's volume");
   fleet.merge();
