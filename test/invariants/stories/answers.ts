@@ -42,7 +42,7 @@ export async function expectAnswers(world: World, answers: Answers): Promise<voi
     const node = /^rollcall audit (\S+)$/.exec(one)?.[1];
     return node === undefined ? comment : [comment, `/rollcall down ${node} --reason "…"`];
   });
-  const expected = typed.map((one) => `\`${one}\``).join(", or ");
+  const expected = typed.map((step) => (/^\/?rollcall /.test(step) ? `\`${step}\`` : step)).join(", or ");
   expect(/^\*\*next:\*\* (.*)$/m.exec(issue)?.[1]).toBe(next === "" ? undefined : expected);
 }
 
