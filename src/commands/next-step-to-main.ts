@@ -1,3 +1,5 @@
+import { quote } from "../kit/quote.ts";
+import { isInDesiredDirectory } from "../model/desired-paths.ts";
 import { formatCommand } from "../model/next-step.ts";
 import type { RepositoryStatus } from "../ports/repository.ts";
 
@@ -14,6 +16,17 @@ export function howToReachMainHint({ dirty, merged, mainBranch, unpushed, behind
 
 /** Returns the git command that commits the changed files, or null if there are none. */
 export function commitCommand({ dirty }: Pick<RepositoryStatus, "dirty">): string | null {
-  const directories = new Set(dirty.map((path) => path.split("/", 1)[0]));
-  return directories.size === 0 ? null : `git add -A ${[...directories].join(" ")} && git commit`;
+  return dirty.length === 0 ? null : [...stageCommands(dirty), "git commit"].join(" && ");
+}
+
+/** Returns the commands that stage real paths. Outside the fleet's directories, an untracked file may be a decrypted secret. */
+export function stageCommands(paths: readonly string[]): readonly string[] {
+  const directories = new Set(paths.filter(isInDesiredDirectory).map((path) => path.split("/", 1)[0]));
+  const referenced = paths.filter((path) => !isInDesiredDirectory(path));
+  // git refuses the name of a file whose deletion is staged already.
+  const roots = new Set(referenced.map((path) => /^(\.\.\/)*[^/]*/.exec(path)?.[0] ?? path));
+  return [
+    ...(directories.size === 0 ? [] : [`git add -A ${[...directories].join(" ")}`]),
+    ...(roots.size === 0 ? [] : [`git add -u -- ${[...roots].map(quote).join(" ")}`]),
+  ];
 }

@@ -7,7 +7,7 @@ import {
   type YamlParseResult,
   type YamlSource,
 } from "../model/yaml/read-yaml.ts";
-import type { DesiredFiles } from "../ports/desired-files.ts";
+import type { DesiredFiles, RefusedFile } from "../ports/desired-files.ts";
 import type { Fleet } from "./desired-state.ts";
 import { FLEET_FILE, fileKind, roleManifestPath } from "./layout.ts";
 import { withGroups } from "./node-groups.ts";
@@ -98,7 +98,7 @@ export function readDraft(files: DesiredFiles): FleetDraft {
   );
   for (const { path, file } of found) if (file.kind === "stray") diagnostics.push(strayFile(path, file.hint));
   diagnostics.push(...nearMisses(files));
-  diagnostics.push(...(files.refused ?? []).map(({ path, reason }) => refusedFile(path, reason)));
+  diagnostics.push(...(files.refused ?? []).map(refusedFile));
   return {
     files,
     fleet,
@@ -256,7 +256,8 @@ function missingFleet(): Diagnostic {
   return fileDiagnostic(FLEET_FILE, { code: "missing-file", message: `there is no ${FLEET_FILE}`, hint });
 }
 
-function refusedFile(path: string, message: string): Diagnostic {
-  const hint = "Put a regular file there, or a link to one under roster/, host-roles/ or parcels/.";
+const REGULAR_FILE_HINT = "Put a regular file there, or a link to one under roster/, host-roles/ or parcels/.";
+
+function refusedFile({ path, reason: message, hint = REGULAR_FILE_HINT }: RefusedFile): Diagnostic {
   return fileDiagnostic(path, { code: "refused-file", message, hint });
 }

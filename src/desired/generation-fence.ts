@@ -3,7 +3,7 @@ import type { FileContent } from "../model/file-content.ts";
 import { formatCommand } from "../model/next-step.ts";
 import { positiveInteger } from "../model/scalar.ts";
 import { readYaml, type YamlSource } from "../model/yaml/read-yaml.ts";
-import type { DesiredFiles } from "../ports/desired-files.ts";
+import { type DesiredFiles, realPathOf, referencedPathOf } from "../ports/desired-files.ts";
 import { tracksExecutableBits } from "./executable-bits.ts";
 import { FLEET_FILE } from "./layout.ts";
 import { problemAt } from "./problem-at.ts";
@@ -23,7 +23,7 @@ export function checkGenerationIncremented(base: DesiredFiles, head: DesiredFile
   if (changed.length === 0 && now.generation === before) return [];
   const problem =
     head.counters === undefined
-      ? `${describe(changed)} changed, but the generation was not incremented`
+      ? `${describe(changed.map((path) => referencedPathOf(head, path) ?? realPathOf(base, path)))} changed, but the generation was not incremented`
       : "the first-parent history changed, and its generation is too low";
   return [
     problemAt(now.source, ["generation"], "value", {

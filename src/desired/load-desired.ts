@@ -1,6 +1,6 @@
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
 import { SECRETS_DIRECTORY } from "../model/secret/managed-secret.ts";
-import type { DesiredFiles } from "../ports/desired-files.ts";
+import { type DesiredFiles, findListedPaths } from "../ports/desired-files.ts";
 import type { DesiredState, Fleet, Node } from "./desired-state.ts";
 import { type FleetDraft, readDraft } from "./draft.ts";
 import type { RoleExpansion } from "./expansion/expand-roles.ts";
@@ -70,7 +70,7 @@ export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansio
     warning: withStoredPath(warning, files),
   }));
   return {
-    fleet: fleet.value,
+    fleet: withListedCertificates(fleet.value, files),
     ...(ambiguousUses.length > 0 && { ambiguousUses }),
     secretFiles: new Map(
       files.paths.filter((path) => path.startsWith(SECRETS_DIRECTORY)).map((path) => [path, files.read(path)]),
@@ -95,6 +95,14 @@ export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansio
     ),
     parcels: new Map(parcels.map(({ stem, value }) => [stem, withRecurrence(value, draft)])),
   };
+}
+
+/** People name a referenced certificate by its real path. */
+function withListedCertificates(fleet: Fleet, files: DesiredFiles): Fleet {
+  const { rehearsal } = fleet;
+  if (!rehearsal?.certificates.length) return fleet;
+  const certificates = rehearsal.certificates.flatMap((path) => findListedPaths(files, path));
+  return { ...fleet, rehearsal: { ...rehearsal, certificates } };
 }
 
 /** Caches the `Node` built from each file, so that desired states with an unchanged file share one object. */

@@ -1,6 +1,6 @@
 import type { FileContent } from "../model/file-content.ts";
 import { textContent } from "../model/text-content.ts";
-import type { DesiredFiles } from "../ports/desired-files.ts";
+import { type DesiredFiles, realPathOf } from "../ports/desired-files.ts";
 import type { ResourceSpec } from "../resources/contract.ts";
 import { gitPlaceholderProblem } from "./git-pointer.ts";
 import { roleFilesDirectory } from "./layout.ts";
@@ -32,13 +32,19 @@ interface ShippingKeys extends ResourceSpec {
 
 function fromSource(source: string, role: string, files: DesiredFiles): ResourceContentResult {
   const directory = roleFilesDirectory(role);
-  if (source.split("/").some((part) => part === "" || part === "." || part === "..")) {
+  if (
+    source
+      .replace(/^\//, "")
+      .split("/")
+      .some((part) => part === "" || part === "." || part === "..")
+  ) {
     const message = `source ${JSON.stringify(source)} is outside ${directory}`;
     const hint = `Name a file under ${directory} by its path from there.`;
     return { content: null, problem: { code: "source-outside", message, hint } };
   }
   const content = files.read(directory + source);
-  if (content !== undefined) return { content, problem: gitPlaceholderProblem(directory + source, content) };
+  if (content !== undefined)
+    return { content, problem: gitPlaceholderProblem(realPathOf(files, directory + source), content) };
   if (files.paths.some((path) => path.startsWith(`${directory}${source}/`))) {
     const message = `${directory}${source} is a directory, and this resource ships one file`;
     return { content: null, problem: { code: "source-missing", message, hint: "Name a file inside it." } };

@@ -19,3 +19,12 @@ export class ObjectIdRegistry {
     return things.map((thing) => cached(this.#ids, thing, () => this.#ids.size)).join();
   }
 }
+
+/** Returns a function that computes the value on its first call and caches it. */
+export function once<Value>(ask: () => Value): () => Value {
+  let known: { readonly value: Value } | undefined;
+  return () => {
+    known ??= { value: ask() };
+    return known.value;
+  };
+}

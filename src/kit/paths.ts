@@ -11,3 +11,9 @@ export function baseName(path: string): string {
 export function isWithin(path: string, directory: string): boolean {
   return path === directory || path.startsWith(`${directory}/`);
 }
+
+/** Returns the way from a directory to a path. Both start at the same root, and `directory` is empty or ends with a slash. */
+export function relativePath(directory: string, path: string): string {
+  if (path.startsWith(directory)) return path.slice(directory.length);
+  return `../${relativePath(directory.replace(/[^/]*\/$/, ""), path)}`;
+}

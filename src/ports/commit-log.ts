@@ -13,8 +13,8 @@ export interface CommitLog {
    */
   firstParents(head: string, max: number): Promise<readonly LoggedCommit[]>;
   /**
-   * Reads what consecutive commits changed. Both lists are oldest first. Content is read only for the paths that
-   * `needsContent` selects.
+   * Reads what consecutive commits changed. Both lists are oldest first. Content is read only for the files in the
+   * fleet's directories that `needsContent` selects.
    */
   changes(commits: readonly LoggedCommit[], needsContent: (path: string) => boolean): Promise<readonly CommitChanges[]>;
   /** Fetches the history that a shallow clone lacks before `commit`. Returns false if that is not possible. */

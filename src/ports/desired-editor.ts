@@ -44,4 +44,8 @@ export interface FileWrite {
   readonly isExecutable?: boolean | undefined;
   /** Set if the command itself reports that git ignores the file. */
   readonly mayBeIgnored?: boolean;
+  /** By default, a new file of a referenced stack goes to its source. This keeps it in the role's own directory. */
+  readonly staysInRole?: boolean;
+  /** Set once `path` is the real path of a referenced file. */
+  readonly isReferenced?: boolean;
 }

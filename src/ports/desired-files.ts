@@ -1,3 +1,4 @@
+import { isShippedByRole } from "../model/desired-paths.ts";
 import type { FileContent } from "../model/file-content.ts";
 
 /** The desired-state files of a working tree or commit. Paths are sorted and use `/` as the separator. */
@@ -11,12 +12,21 @@ export interface DesiredFiles {
    * `paths`.
    */
   readonly refused?: readonly RefusedFile[];
-  /** Maps the `.yaml` path under which a manifest is listed to the `.yml` path where it is stored. */
+  /** Maps the listed path of a `.yml` manifest or a referenced file to its real path, from the fleet's directory. */
   readonly storedAs?: ReadonlyMap<string, string> | undefined;
+  /** A view of only some files has none, and its references are not checked. */
+  readonly repository?: SurroundingRepository | undefined;
   /** A cache hint: file sets with the same `of` have identical contents, except for the paths in `but`. */
   readonly alike?: { readonly of: object; readonly but: ReadonlyMap<string, unknown> };
   /** The counters that git history gives these files. Only fleets with `counters: derived` have them. */
   readonly counters?: DerivedCounters | undefined;
+}
+
+interface SurroundingRepository {
+  /** The fleet's directory in the repository, with a trailing slash. It is empty at the root. */
+  readonly prefix: string;
+  /** Lists the repository paths of all tracked files. Only the first call asks git. */
+  listTracked(): readonly string[];
 }
 
 export interface DerivedCounters {
@@ -33,4 +43,21 @@ export interface RefusedFile {
   readonly path: string;
   /** A one-line reason for the diagnostic. */
   readonly reason: string;
+  readonly hint?: string;
+}
+
+/** Returns where a referenced file is stored, or undefined for any other path. */
+export function referencedPathOf({ storedAs }: Pick<DesiredFiles, "storedAs">, path: string): string | undefined {
+  return isShippedByRole(path) ? storedAs?.get(path) : undefined;
+}
+
+/** Returns the path by which people know a listed file. */
+export function realPathOf(files: Pick<DesiredFiles, "storedAs">, path: string): string {
+  return referencedPathOf(files, path) ?? path;
+}
+
+/** Returns the paths under which a real file is listed. */
+export function findListedPaths({ storedAs = new Map() }: DesiredFiles, real: string): readonly string[] {
+  const listed = [...storedAs.keys()].filter((path) => isShippedByRole(path) && storedAs.get(path) === real);
+  return listed.length === 0 ? [real] : listed;
 }

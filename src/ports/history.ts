@@ -6,6 +6,7 @@ export interface History {
   before(head: string, moment: Date): Promise<string | null>;
   /**
    * Returns the newest first-parent commit of `head` (default HEAD) that changed any of the paths, or null if none did.
+   * The paths include the referenced files that are listed below them.
    */
   newestChange(paths: readonly string[], head?: string): Promise<string | null>;
   /** Lists up to `max` first-parent commits in `since..head` that changed the desired state, newest first. */
@@ -15,7 +16,7 @@ export interface History {
    * `since`. Returns null if git fails.
    */
   changedFiles(since: string, head: string, directory: string): Promise<readonly ChangedFile[] | null>;
-  /** Lists the paths in the fleet's directory that `head` changed since diverging from `since`, or null if git fails. */
+  /** Lists the paths in the fleet's directory, and the listed paths of referenced files, that `head` changed since diverging from `since`, or null if git fails. */
   changedPaths(since: string, head: string): Promise<readonly string[] | null>;
   /**
    * Creates a merge commit of `head` into `base` on no branch. Returns null on a conflict or with git older than 2.38.

@@ -79,6 +79,14 @@ export const sourcePath = z
     "must be a path below the role's files directory, without ./, ../ or a final /",
   );
 
+/** A `source` that may also be a reference to files elsewhere in the repository. */
+export const sourceOrReference = z
+  .string()
+  .regex(
+    /^(?:\/|\/?(?!(?:.*\/)?\.{0,2}(?:\/|$))[^\\\p{Cc}]+)$/u,
+    "must be a path below the role's files directory, or /PATH from the repository's root, without ./, ../ or a final /",
+  );
+
 export const relativePaths = z
   .array(
     z.string().regex(/^(?!(?:.*\/)?\.{0,2}(?:\/|$))\P{Cc}+$/u, "must be a relative path without ./, ../ or a final /"),

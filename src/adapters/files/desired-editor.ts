@@ -17,13 +17,14 @@ import { dirname, join, resolve } from "node:path";
 import { baseName } from "../../kit/paths.ts";
 import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import type { DesiredEditor, FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
 import { branchPointFleetFile } from "../git/git-repository.ts";
 import { isStagingFile, stagingPathFor } from "./atomic-write.ts";
 import { withStoredPaths } from "./desired-entries.ts";
 import { workingTreeFiles } from "./desired-files.ts";
 import { takeEditLock } from "./edit-lock.ts";
 import { refuseIgnoredWrites } from "./ignored-writes.ts";
+import { refuseOccupiedPath, trackFiles } from "./referenced-files.ts";
 
 /** The default lock timeout in milliseconds. Validating an edit of 10,000 nodes takes a few seconds. */
 const LOCK_TIMEOUT_MS = 30_000;
@@ -52,15 +53,23 @@ export function desiredEditor(directory: string, options: EditorOptions = {}): D
         const files = (await options.addCounters?.(tree)) ?? tree;
         const { writes, result } = edit(files, randomBytes(16).toString("hex"));
         const stored = withStoredPaths(writes, files);
+        const present = new Set(tree.paths.map((path) => realPathOf(tree, path)));
         const added = stored.filter(
-          ({ path, text, mayBeIgnored }) => text !== null && !mayBeIgnored && tree.read(path) === undefined,
+          ({ path, text, mayBeIgnored }) => text !== null && !mayBeIgnored && !present.has(path),
         );
         await refuseIgnoredWrites(
           root,
           added.map(({ path }) => path),
         );
+        const newlyReferenced = stored.filter(({ path, isReferenced }) => isReferenced && !present.has(path));
+        for (const write of newlyReferenced) await refuseOccupiedPath(root, write);
 
+        await removeLeftoversBeside(root, stored);
         await writeAll(root, stored, options.beforeOperation ?? (() => {}));
+        await trackFiles(
+          root,
+          newlyReferenced.map(({ path }) => path),
+        );
         for (const { path, text } of writes) if (text === null) await removeEmptyDirectories(root, dirname(path));
         return { kind: "done", result };
       } finally {
@@ -106,6 +115,7 @@ async function writeAll(
       else renameSync(old, target);
     // A file that failed during staging is not in `staged` yet, so its temporary copies are found by name.
     await removeLeftovers(root);
+    await removeLeftoversBeside(root, writes);
     throw error;
   } finally {
     for (const path of staged.flatMap(({ fresh, old }) => [fresh, old]))
@@ -182,5 +192,14 @@ async function removeLeftovers(root: string): Promise<void> {
     for (const name of names) {
       if (isStagingFile(baseName(name))) await rm(join(root, directory, name), { force: true });
     }
+  }
+}
+
+/** Does the same beside referenced files. Their subdirectories may hold data, and are not searched. */
+async function removeLeftoversBeside(root: string, writes: readonly FileWrite[]): Promise<void> {
+  const directories = writes.filter(({ isReferenced }) => isReferenced).map(({ path }) => join(root, dirname(path)));
+  for (const directory of new Set(directories)) {
+    const names = await readdir(directory).catch(() => []);
+    for (const name of names.filter(isStagingFile)) await rm(join(directory, name), { force: true });
   }
 }

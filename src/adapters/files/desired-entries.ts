@@ -1,4 +1,11 @@
 import path from "node:path/posix";
+import { relativePath } from "../../kit/paths.ts";
+import {
+  findReservedDirectory,
+  isShippedByRole,
+  listedPathsOf,
+  type SourceReference,
+} from "../../model/desired-paths.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles, RefusedFile } from "../../ports/desired-files.ts";
 
@@ -28,9 +35,12 @@ export function manifestNamesOf(name: string): readonly string[] {
   return isYmlManifest(short) ? [short.replace(/yml$/, "yaml"), short] : [name];
 }
 
-/** Maps the path of each write to the name that the file really has, such as `.yml` instead of `.yaml`. */
+/** Maps the path of each written manifest to the name that it really has, such as `.yml` instead of `.yaml`. */
 export function withStoredPaths(writes: readonly FileWrite[], { storedAs }: DesiredFiles): readonly FileWrite[] {
-  return writes.map((write) => ({ ...write, path: storedAs?.get(write.path) ?? write.path }));
+  return writes.map((write) => ({
+    ...write,
+    path: (isShippedByRole(write.path) ? undefined : storedAs?.get(write.path)) ?? write.path,
+  }));
 }
 
 /**
@@ -53,6 +63,43 @@ export function resolveEntries(entries: ReadonlyMap<string, DesiredEntry>): Reso
     else refused.push({ path: name, reason: found.reason });
   }
   return { files, refused, storedAs };
+}
+
+/**
+ * Adds the referenced files to those of the fleet's directories. `entries` are by repository path, and `prefix` is the
+ * fleet's directory. No link is followed, because its target would be shipped without being desired state.
+ */
+export function withReferencedEntries(
+  own: ResolvedEntries,
+  references: readonly SourceReference[],
+  entries: ReadonlyMap<string, DesiredEntry>,
+  prefix: string,
+): ResolvedEntries {
+  if (entries.size === 0) return own;
+  const files = new Map(own.files);
+  const storedAs = new Map(own.storedAs);
+  const refused = [...own.refused];
+
+  for (const [path, entry] of entries) {
+    const listedPaths = listedPathsOf(references, path);
+    if (listedPaths.length === 0 || findReservedDirectory(path, prefix) !== undefined) continue;
+
+    const real = relativePath(prefix, path);
+    const found = entry.kind === "link" ? { reason: "is a link" } : followLinks(path, entries);
+    if ("reason" in found) {
+      const hint = "Put a regular file there, or narrow source or ship so that no role references it.";
+      refused.push({ path: real, reason: found.reason, hint });
+      continue;
+    }
+
+    for (const listed of listedPaths) {
+      if (own.files.has(listed))
+        refused.push({ path: real, reason: `is also in the role, as ${listed}`, hint: "Delete one of the two." });
+      files.set(listed, real);
+      storedAs.set(listed, real);
+    }
+  }
+  return { files: new Map([...files].sort(([a], [b]) => (a < b ? -1 : 1))), refused, storedAs };
 }
 
 export function followLinks(

@@ -1,16 +1,19 @@
 import { type Dirent, existsSync, readFileSync } from "node:fs";
 import { readdir, readlink } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
+import { cached, once } from "../../kit/cached.ts";
+import { DESIRED_DIRECTORIES, readAllReferences, referencedPaths } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { gitDirectoryOf } from "../git/git-directory.ts";
+import { gitDirectoryOf, repositoryPrefixOf, workTreeOf } from "../git/git-directory.ts";
 import { runGitOrThrow, tryGit } from "../git/git-process.ts";
+import { listTrackedFiles, toPathspec } from "../git/referenced-paths.ts";
 import { isStagingFile } from "./atomic-write.ts";
-import { type DesiredEntry, resolveEntries } from "./desired-entries.ts";
+import { type DesiredEntry, resolveEntries, withReferencedEntries } from "./desired-entries.ts";
 import { executableInGit } from "./executable-files.ts";
 import { LazyFile } from "./lazy-file.ts";
 import { lineEndConversion } from "./line-endings.ts";
+import { listTrackedEntries } from "./referenced-files.ts";
 
 export interface WorkingTree extends DesiredFiles {
   /** Returns the file's content if it is already cached in memory. Later changes on disk do not affect it. */
@@ -18,36 +21,48 @@ export interface WorkingTree extends DesiredFiles {
 }
 
 /**
- * Lists the desired-state files of a working tree as `git add -A` would store them. Files are read and hashed lazily.
+ * Lists the desired-state files of a working tree as `git add -A` would store them, except that a referenced file must
+ * be tracked already. Files are read and hashed lazily.
  */
 export async function workingTreeFiles(root: string): Promise<WorkingTree> {
   const entries = new Map<string, DesiredEntry>();
   for (const directory of DESIRED_DIRECTORIES) await list(root, directory, entries);
   for (const path of await ignoredPaths(root)) entries.delete(path);
-  for (const [path, filter] of await filteredPaths(root, [...entries.keys()])) {
-    entries.set(path, { kind: "other", what: `not in git as it is here: its filter is ${filter} (.gitattributes)` });
-  }
-  const { files, refused, storedAs } = resolveEntries(entries);
-  const isConverted = lineEndConversion(root);
+  if (hasFilters(root, [...entries.keys()])) await markFilteredEntries(root, entries);
+  const own = resolveEntries(entries);
+
   const isExecutable = executableInGit(root);
   const contents = new Map<string, LazyFile>();
+  const open = (file: string, isConverted: (path: string) => boolean): LazyFile =>
+    cached(
+      contents,
+      file,
+      () =>
+        new LazyFile(
+          join(root, file),
+          () => isConverted(file),
+          () => isExecutable(file),
+        ),
+    );
+  const isOwnConverted = lineEndConversion(root, ["--others", "--", ...DESIRED_DIRECTORIES]);
+
+  const prefix = repositoryPrefixOf(root);
+  const references = readAllReferences(own.files.keys(), (path) => open(own.files.get(path) ?? path, isOwnConverted));
+  const roots = referencedPaths(references);
+  const referenced = await listTrackedEntries(root, roots);
+  if (referenced.size > 0) await markFilteredEntries(workTreeOf(root), referenced);
+  const { files, refused, storedAs } = withReferencedEntries(own, references, referenced, prefix);
+  const isReferencedConverted = lineEndConversion(root, ["--", ...roots.map(toPathspec)]);
+
   return {
     origin: root,
     paths: [...files.keys()],
     refused,
     storedAs,
+    repository: { prefix, listTracked: once(() => (gitDirectoryOf(root) === null ? [] : listTrackedFiles(root))) },
     read(path) {
       const file = files.get(path);
-      if (file === undefined) return undefined;
-      const known = contents.get(file);
-      if (known !== undefined) return known;
-      const content = new LazyFile(
-        `${root}/${file}`,
-        () => isConverted(file),
-        () => isExecutable(file),
-      );
-      contents.set(file, content);
-      return content;
+      return file === undefined ? undefined : open(file, entries.has(file) ? isOwnConverted : isReferencedConverted);
     },
     known(path) {
       const content = contents.get(files.get(path) ?? "");
@@ -106,19 +121,20 @@ async function entryOf(path: string, child: Dirent): Promise<DesiredEntry> {
 }
 
 /**
- * Returns the paths that git stores through a filter such as Git LFS or git-crypt, each with the filter's name. Nodes
+ * Refuses the entries that git stores through a filter such as Git LFS or git-crypt. Nodes
  * would receive different content from what the author sees.
  */
-async function filteredPaths(root: string, paths: readonly string[]): Promise<readonly (readonly [string, string])[]> {
-  if (!hasFilters(root, paths)) return [];
+async function markFilteredEntries(root: string, entries: Map<string, DesiredEntry>): Promise<void> {
+  const paths = [...entries.keys()];
   const input = paths.map((path) => `${path}\0`).join("");
   const answer = await runGitOrThrow(root, ["check-attr", "-z", "--stdin", "filter"], { input });
   // The output has three NUL-terminated fields for each file: the path, `filter` and the attribute's value.
   const words = answer.toString().split("\0");
-  return paths.flatMap((path, index) => {
-    const value = words[3 * index + 2] ?? "unspecified";
-    return value === "unspecified" || value === "unset" ? [] : [[path, value] as const];
-  });
+  for (const [index, path] of paths.entries()) {
+    const filter = words[3 * index + 2] ?? "unspecified";
+    if (filter === "unspecified" || filter === "unset") continue;
+    entries.set(path, { kind: "other", what: `not in git as it is here: its filter is ${filter} (.gitattributes)` });
+  }
 }
 
 /** Returns true if any git attributes file that applies to `paths` mentions a filter. */

@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
-import { isShippedByRole } from "../../model/desired-paths.ts";
+import { join } from "node:path";
+import { keepsExecutableBit } from "../../model/desired-paths.ts";
 import { runGitSync } from "../git/start-git.ts";
 
 const OWNER_EXECUTES = 0o100;
@@ -8,8 +9,8 @@ const OWNER_EXECUTES = 0o100;
 export function executableInGit(root: string): (path: string) => boolean {
   let staged: ReadonlySet<string> | null | undefined;
   return (path) => {
-    if (!isShippedByRole(path)) return false;
-    const mode = statSync(`${root}/${path}`, { throwIfNoEntry: false })?.mode ?? 0;
+    if (!keepsExecutableBit(path)) return false;
+    const mode = statSync(join(root, path), { throwIfNoEntry: false })?.mode ?? 0;
     if ((mode & OWNER_EXECUTES) === 0) return false;
     if (staged === undefined) staged = stagedExecutables(root);
     return staged?.has(path) ?? true;
@@ -21,6 +22,6 @@ function stagedExecutables(root: string): ReadonlySet<string> | null {
   const git = (...words: string[]): string =>
     runGitSync(root, ["-c", "core.fsmonitor=false", ...words]).out.toString("utf8");
   if (git("config", "--type=bool", "core.fileMode").trim() !== "false") return null;
-  const rows = git("ls-files", "-z", "--stage", "--", "host-roles").split("\0");
+  const rows = git("ls-files", "-z", "--stage", "--", ":/").split("\0");
   return new Set(rows.flatMap((row) => /^100755 [^\t]*\t(.*)$/s.exec(row)?.[1] ?? []));
 }

@@ -1,8 +1,7 @@
 import { dirname, join, relative, resolve } from "node:path";
 import { RefusedError } from "../../kit/expected-error.ts";
-import { isWithin } from "../../kit/paths.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
+import { isInDesiredDirectory } from "../../model/desired-paths.ts";
 import { gitDirectoryOf, workTreeOf } from "../git/git-directory.ts";
 import { runGit } from "../git/git-process.ts";
 
@@ -17,7 +16,7 @@ interface IgnoredPath {
 
 /** Refuses files of desired state that git ignores, because they would be in no commit, and no command would see them. */
 export async function refuseIgnoredWrites(root: string, paths: readonly string[]): Promise<void> {
-  const files = paths.filter((path) => DESIRED_DIRECTORIES.some((directory) => isWithin(path, directory)));
+  const files = paths.filter(isInDesiredDirectory);
   if (files.length === 0 || gitDirectoryOf(root) === null) return;
 
   const ignored = await findIgnored(root, files);

@@ -1,20 +1,22 @@
-import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import { runGitSync } from "../git/start-git.ts";
 
-/** Returns a predicate for whether git would store a file with LF instead of CRLF. git runs once, on the first call. */
-export function lineEndConversion(root: string): (path: string) => boolean {
+/**
+ * Returns a predicate for whether git would store a file with LF instead of CRLF. git runs once, on the first call.
+ * `selection` has the arguments with which `git ls-files` finds the files.
+ */
+export function lineEndConversion(root: string, selection: readonly string[]): (path: string) => boolean {
   let converted: ReadonlySet<string> | undefined;
   return (path) => {
-    converted ??= convertedPaths(root);
+    converted ??= convertedPaths(root, selection);
     return converted.has(path);
   };
 }
 
-function convertedPaths(root: string): ReadonlySet<string> {
+function convertedPaths(root: string, selection: readonly string[]): ReadonlySet<string> {
   const git = (...words: string[]): string =>
     runGitSync(root, ["-c", "core.fsmonitor=false", ...words]).out.toString("utf8");
   const isAutomatic = /^(true|yes|on|1|input|)\n$/i.test(git("config", "core.autocrlf"));
-  const rows = git("ls-files", "-z", "--eol", "--cached", "--others", "--", ...DESIRED_DIRECTORIES).split("\0");
+  const rows = git("ls-files", "-z", "--eol", "--cached", ...selection).split("\0");
   return new Set(
     rows.flatMap((row) => {
       const [, index = "", tree, attribute = "", path = ""] =

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { posix } from "node:path";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { BranchEditor, FileWrite } from "../../ports/desired-editor.ts";
@@ -31,7 +32,7 @@ export function branchEditor(
   async function committed(parent: string, writes: readonly FileWrite[], message: string): Promise<string> {
     const files = await filesAt(parent);
     const fromRoot = withStoredPaths(writes, files).map(({ path, text, isExecutable }) => ({
-      path: repositoryPrefixOf(directory) + path,
+      path: posix.join(repositoryPrefixOf(directory), path),
       text,
       isExecutable: isExecutable ?? files.read(path)?.isExecutable,
     }));

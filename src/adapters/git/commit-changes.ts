@@ -1,5 +1,15 @@
 import { cached } from "../../kit/cached.ts";
-import { DESIRED_DIRECTORIES, isShippedByRole } from "../../model/desired-paths.ts";
+import { relativePath } from "../../kit/paths.ts";
+import {
+  DESIRED_DIRECTORIES,
+  isInDesiredDirectory,
+  isRoleManifest,
+  isShippedByRole,
+  listedPathsOf,
+  readReferences,
+  referencedPaths,
+  type SourceReference,
+} from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { CommitChanges, LoggedCommit } from "../../ports/commit-log.ts";
 import { type DesiredEntry, followLinks, manifestNamesOf } from "../files/desired-entries.ts";
@@ -7,8 +17,14 @@ import { repositoryPrefixOf } from "./git-directory.ts";
 import { lazyFileContent, listTree, type TreeEntry } from "./git-objects.ts";
 import { gitError, runGitOrThrow } from "./git-process.ts";
 import { parseCatFileResponse } from "./object-reader.ts";
+import { readReferencesAt, toPathspec } from "./referenced-paths.ts";
 
 type Entry = Pick<TreeEntry, "mode" | "id" | "path">;
+
+/** A changed entry, by its repository path. */
+interface DiffEntry extends Entry {
+  readonly oldId: string;
+}
 
 interface ChangedFile {
   readonly path: string;
@@ -42,17 +58,37 @@ async function readSlice(
   needsContent: (path: string) => boolean,
 ): Promise<readonly CommitChanges[]> {
   const start = commits[0]?.parent ?? null;
+  const first = start === null ? [] : await readReferencesAt(root, start);
+  const last = await readReferencesAt(root, commits.at(-1)?.id ?? "");
+  const expected = referencedPaths([...first, ...last]);
   const [before, diffs] = await Promise.all([
     start === null ? [] : listTree(root, start, DESIRED_DIRECTORIES),
-    diffCommits(root, commits),
+    diffCommits(root, commits, expected),
   ]);
-  const links = [...before, ...[...diffs.values()].flat()].filter(({ mode }) => mode === LINK);
+
+  const prefix = repositoryPrefixOf(root);
+  const ownDiffs = commits.map(({ id }) =>
+    (diffs.get(id) ?? [])
+      .map((entry) => ({ ...entry, path: relativePath(prefix, entry.path) }))
+      .filter(({ path }) => isInDesiredDirectory(path)),
+  );
+  const links = [...before, ...ownDiffs.flat()].filter(({ mode }) => mode === LINK);
   const tree = new ReplayedTree(before, await readContents(root, links));
-  const changed = commits.map(({ id }) => tree.apply(diffs.get(id) ?? []));
+  const ownChanges = ownDiffs.map((entries) => tree.apply(entries));
   const contents = await readContents(
     root,
-    changed.flat().filter(({ path }) => needsContent(path)),
+    ownChanges.flat().filter(({ path }) => needsContent(path) || isRoleManifest(path)),
   );
+
+  // Only a reference that came and went within these commits needs a second comparison.
+  const references = replayReferences(first, ownChanges, contents);
+  const needed = referencedPaths([...new Set(references)].flat());
+  const allDiffs = needed.every((path) => expected.includes(path)) ? diffs : await diffCommits(root, commits, needed);
+  const changed = commits.map(({ id }, index) => [
+    ...(ownChanges[index] ?? []),
+    ...listReferencedChanges(references[index] ?? [], allDiffs.get(id) ?? []),
+  ]);
+
   return commits.map((commit, index) => ({
     id: commit.id,
     parent: commit.parent,
@@ -65,22 +101,62 @@ async function readSlice(
   }));
 }
 
+/** Returns the references that the roles have after each commit. */
+function replayReferences(
+  first: readonly SourceReference[],
+  changes: readonly (readonly ChangedFile[])[],
+  contents: ReadonlyMap<string, FileContent>,
+): readonly (readonly SourceReference[])[] {
+  let references = first;
+  return changes.map((files) => {
+    for (const { path, id = "" } of files.filter((file) => isRoleManifest(file.path))) {
+      const others = references.filter(({ manifest }) => manifest !== path);
+      references = [...others, ...readReferences(path, contents.get(id))];
+    }
+    return references;
+  });
+}
+
+/** A file that only gains or loses a reference is left out, because the change of its manifest counts for it. */
+function listReferencedChanges(
+  references: readonly SourceReference[],
+  entries: readonly DiffEntry[],
+): readonly ChangedFile[] {
+  return entries.flatMap(({ path, mode, id, oldId }) =>
+    listedPathsOf(references, path).map((listed) => ({
+      path: listed,
+      id: mode === DELETED ? undefined : id,
+      hasSameContent: id === oldId,
+    })),
+  );
+}
+
 /** Returns the new tree entries of each commit, compared with its first parent. */
-async function diffCommits(root: string, commits: readonly LoggedCommit[]): Promise<ReadonlyMap<string, Entry[]>> {
+async function diffCommits(
+  root: string,
+  commits: readonly LoggedCommit[],
+  referenced: readonly string[],
+): Promise<ReadonlyMap<string, DiffEntry[]>> {
   const input = commits.map(({ id, parent }) => (parent === null ? `${id}\n` : `${id} ${parent}\n`)).join("");
   const options = ["--stdin", "-r", "-z", "--root", "--no-renames"];
-  const words = ["--no-replace-objects", "diff-tree", ...options, "--", ...DESIRED_DIRECTORIES];
+  const words = [
+    "--no-replace-objects",
+    "diff-tree",
+    ...options,
+    "--",
+    ...DESIRED_DIRECTORIES,
+    ...referenced.map(toPathspec),
+  ];
   const fields = (await runGitOrThrow(root, words, { input })).toString().split("\0");
-  const prefix = repositoryPrefixOf(root);
-  const diffs = new Map<string, Entry[]>();
-  let entries: Entry[] = [];
+  const diffs = new Map<string, DiffEntry[]>();
+  let entries: DiffEntry[] = [];
   // A commit ID is followed by two fields for each file: `:OLD-MODE NEW-MODE OLD-ID NEW-ID STATUS` and the path.
   for (let index = 0; index < fields.length; index += 1) {
     const field = fields[index] ?? "";
     if (field.startsWith(":")) {
-      const [, mode = "", , id = ""] = field.split(" ");
+      const [, mode = "", oldId = "", id = ""] = field.split(" ");
       index += 1;
-      entries.push({ mode, id, path: (fields[index] ?? "").slice(prefix.length) });
+      entries.push({ mode, id, oldId, path: fields[index] ?? "" });
     } else {
       entries = [];
       diffs.set(field, entries);

@@ -32,7 +32,7 @@ export function gitCommitLog(directory: string): CommitLog {
     firstParents: (head, max) => listFirstParents(root, head, max),
     changes: (commits, needsContent) => readCommitChanges(root, commits, needsContent),
     deepen,
-    cache: commitCache(root, "counters-2"),
+    cache: commitCache(root, "counters-3"),
   };
 }
 

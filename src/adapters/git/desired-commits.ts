@@ -1,17 +1,26 @@
-import { cached } from "../../kit/cached.ts";
-import { DESIRED_DIRECTORIES, isShippedByRole } from "../../model/desired-paths.ts";
+import { cached, once } from "../../kit/cached.ts";
+import { relativePath } from "../../kit/paths.ts";
+import {
+  DESIRED_DIRECTORIES,
+  isShippedByRole,
+  keepsExecutableBit,
+  referencedPaths,
+} from "../../model/desired-paths.ts";
 import { type FileContent, withExecutableBit } from "../../model/file-content.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { type DesiredEntry, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";
+import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
+import { type ResolvedEntries, resolveEntries, withReferencedEntries } from "../files/desired-entries.ts";
 import type { WorkingTree } from "../files/desired-files.ts";
+import { repositoryPrefixOf } from "./git-directory.ts";
 import { contentBlobId, listTree, readBlobs } from "./git-objects.ts";
+import { describeEntries, listTrackedFiles, readReferencesIn } from "./referenced-paths.ts";
 
 /** The desired-state files of a commit. `ids` maps each path to its blob ID, with symlinks resolved. */
-type Listed = Pick<ResolvedEntries, "refused" | "storedAs"> & {
-  readonly ids: ReadonlyMap<string, string>;
-  /** The executable files that roles ship. */
-  readonly executables: ReadonlySet<string>;
-};
+type Listed = Pick<ResolvedEntries, "refused" | "storedAs"> &
+  Pick<DesiredFiles, "repository"> & {
+    readonly ids: ReadonlyMap<string, string>;
+    /** The executable files that roles ship. */
+    readonly executables: ReadonlySet<string>;
+  };
 
 /**
  * Reads desired-state files from commits. Identical files share one {@link FileContent} across commits and the working
@@ -29,7 +38,7 @@ export class DesiredCommits {
   }
 
   async at(commit: string, origin: string, tree: WorkingTree | undefined): Promise<DesiredFiles> {
-    const { ids, executables, refused, storedAs } = await this.list(commit);
+    const { ids, executables, refused, storedAs, repository } = await this.list(commit);
     const missing = new Set<string>();
     for (const [path, id] of ids) {
       if (this.#contents.has(id)) continue;
@@ -44,6 +53,7 @@ export class DesiredCommits {
       paths: [...ids.keys()],
       refused,
       storedAs,
+      repository,
       read: (path) => this.#read(ids.get(path) ?? "", isShippedByRole(path) ? executables.has(path) : null),
     };
   }
@@ -56,17 +66,21 @@ export class DesiredCommits {
   }
 
   /**
-   * Returns a lazy, sorted list of the desired-state files that differ from the commit. `git status` is not used,
+   * Returns a lazy list of the real paths of the desired-state files that differ from the commit. `git status` is not used,
    * because it hides files marked assume-unchanged and every unreviewed change must be reported.
    */
   async differing(commit: string, tree: DesiredFiles): Promise<() => readonly string[]> {
-    const { ids, executables } = await this.list(commit);
+    const listed = await this.list(commit);
+    const { ids, executables } = listed;
     const isSame = (path: string) => {
       const [id, content] = [ids.get(path), tree.read(path)];
       if (id === undefined || content === undefined) return false;
       return contentBlobId(content, id) === id && executables.has(path) === (content.isExecutable ?? false);
     };
-    return once(() => [...new Set([...ids.keys(), ...tree.paths])].filter((path) => !isSame(path)).sort());
+    return once(() => {
+      const paths = [...new Set([...ids.keys(), ...tree.paths])].filter((path) => !isSame(path)).sort();
+      return [...new Set(paths.map((path) => realPathOf(tree.read(path) === undefined ? listed : tree, path)))];
+    });
   }
 
   list(commit: string): Promise<Listed> {
@@ -77,34 +91,25 @@ export class DesiredCommits {
 }
 
 async function list(root: string, commit: string): Promise<Listed> {
-  const entries = await listTree(root, commit, DESIRED_DIRECTORIES);
-  const links = await readBlobs(
-    root,
-    entries.flatMap(({ mode, id }) => (mode === "120000" ? id : [])),
-  );
-  const kinds = entries.map(({ path, mode, type, id }): [string, DesiredEntry] => {
-    if (type !== "blob") return [path, { kind: "other", what: "a submodule" }];
-    if (mode !== "120000") return [path, { kind: "file" }];
-    return [path, { kind: "link", target: new TextDecoder().decode(links.get(id)?.bytes()) }];
-  });
-  const { files, refused, storedAs } = resolveEntries(new Map(kinds));
+  const ownEntries = await listTree(root, commit, DESIRED_DIRECTORIES);
+  const own = resolveEntries(await describeEntries(root, ownEntries));
+
+  const prefix = repositoryPrefixOf(root);
+  const references = await readReferencesIn(root, ownEntries, own);
+  const referenced = references.length === 0 ? [] : await listTree(root, commit, referencedPaths(references), "top");
+  const kinds = await describeEntries(root, referenced);
+  const { files, refused, storedAs } = withReferencedEntries(own, references, kinds, prefix);
+
+  const entries = [...ownEntries, ...referenced.map((entry) => ({ ...entry, path: relativePath(prefix, entry.path) }))];
   const ids = new Map(entries.map(({ path, id }) => [path, id]));
   const executable = new Set(
-    entries.flatMap(({ path, mode }) => (mode === "100755" && isShippedByRole(path) ? path : [])),
+    entries.filter(({ path, mode }) => mode === "100755" && keepsExecutableBit(path)).map(({ path }) => path),
   );
   return {
     refused,
     storedAs,
+    repository: { prefix, listTracked: once(() => listTrackedFiles(root, commit)) },
     executables: new Set([...files].flatMap(([path, target]) => (executable.has(target) ? path : []))),
     ids: new Map([...files].map(([path, target]) => [path, ids.get(target) ?? ""])),
-  };
-}
-
-/** Returns a function that computes the value on its first call and caches it. */
-function once<Value>(ask: () => Value): () => Value {
-  let known: { readonly value: Value } | undefined;
-  return () => {
-    known ??= { value: ask() };
-    return known.value;
   };
 }

@@ -1,11 +1,12 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
+import { listedPathsOf, referencedPathsBelow } from "../../model/desired-paths.ts";
 import type { ChangedFile, History, MergeTexts } from "../../ports/history.ts";
-import { workTreeOf } from "./git-directory.ts";
+import { gitDirectoryOf, repositoryPrefixOf, workTreeOf } from "./git-directory.ts";
 import { commitText, parentsOf, resolveCommit } from "./git-objects.ts";
 import { gitLine, runGit, runGitOrThrow, tryGit } from "./git-process.ts";
+import { desiredPathspecsAt, readReferencesAt, toPathspec } from "./referenced-paths.ts";
 import { WORKFLOW_EMAIL } from "./workflow-email.ts";
 
 /** Gives access to the git history of a fleet, which may be a subdirectory of a larger repository. */
@@ -19,22 +20,51 @@ export function gitHistory(directory: string): History {
       return { id, firstParent: (await parentsOf(root, id))[0] ?? null, subject, body };
     },
     before: (head, moment) => newestCommitBefore(root, head, moment),
-    async newestChange(paths, head = "HEAD") {
-      const stored = paths.flatMap((path) => [path, path.replace(/\.yaml$/, ".yml")]);
-      return (await tryGit(root, "rev-list", "--first-parent", "--max-count=1", head, "--", ...stored)) || null;
-    },
-    async changes(since, head, max) {
-      const range = ["--first-parent", `--max-count=${max}`, `${since}..${head}`, "--", ...DESIRED_DIRECTORIES];
-      return (await runGitOrThrow(root, ["rev-list", ...range])).toString().split("\n").filter(Boolean);
-    },
+    newestChange: (paths, head = "HEAD") => findNewestChange(root, paths, head),
+    changes: (since, head, max) => listChanges(root, since, head, max),
     changedFiles: (since, head, path) => changedFiles(root, since, head, path),
-    async changedPaths(since, head) {
-      const options = ["-r", "-z", "--name-only", "--relative", "--merge-base"];
-      return (await tryGit(root, "diff-tree", ...options, since, head))?.split("\0").filter(Boolean) ?? null;
-    },
+    changedPaths: (since, head) => listChangedPaths(root, since, head),
     merged: (base, head) => merged(root, base, head),
     merge: (texts) => merge(root, texts),
   };
+}
+
+async function findNewestChange(root: string, paths: readonly string[], head: string): Promise<string | null> {
+  if (gitDirectoryOf(root) === null) return null;
+  const references = await readReferencesAt(root, head);
+  const referenced = paths.flatMap((path) => referencedPathsBelow(references, path)).map(toPathspec);
+  const stored = paths.flatMap((path) => [path, path.replace(/\.yaml$/, ".yml")]);
+  return (
+    (await tryGit(root, "rev-list", "--first-parent", "--max-count=1", head, "--", ...stored, ...referenced)) || null
+  );
+}
+
+/** Each commit is judged by its own references, so the search starts again wherever they change. */
+async function listChanges(root: string, since: string, head: string, max: number): Promise<readonly string[]> {
+  const paths = await desiredPathspecsAt(root, head);
+  const range = ["--first-parent", `--max-count=${max}`, `${since}..${head}`, "--", ...paths];
+  const commits = (await runGitOrThrow(root, ["rev-list", ...range])).toString().split("\n").filter(Boolean);
+
+  for (const [index, commit] of commits.entries()) {
+    const parent = await resolveCommit(root, `${commit}^`);
+    if (parent === undefined || (await desiredPathspecsAt(root, parent)).join("\0") === paths.join("\0")) continue;
+    const newer = commits.slice(0, index + 1);
+    return [...newer, ...(await listChanges(root, since, parent, max - newer.length))];
+  }
+  return commits;
+}
+
+async function listChangedPaths(root: string, since: string, head: string): Promise<readonly string[] | null> {
+  const names = await tryGit(workTreeOf(root), "diff-tree", "-r", "-z", "--name-only", "--merge-base", since, head);
+  if (names === undefined) return null;
+
+  const paths = names.split("\0").filter(Boolean);
+  const prefix = repositoryPrefixOf(root);
+  const references = await readReferencesAt(root, since);
+  return [
+    ...paths.filter((path) => path.startsWith(prefix)).map((path) => path.slice(prefix.length)),
+    ...paths.flatMap((path) => listedPathsOf(references, path)),
+  ];
 }
 
 async function changedFiles(

@@ -1,11 +1,11 @@
 import { ExpectedError } from "../../kit/expected-error.ts";
-import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { FleetFileEdit, Lineage } from "../../ports/repository.ts";
 import { hasCommit, listTree, parentsOf, readBlobs, resolveCommit } from "./git-objects.ts";
 import { runGitOrThrow, tryGit } from "./git-process.ts";
 import { classifyGitFailure, fetchRefs, hasRemote, REMOTE, runRemoteGit } from "./git-remote.ts";
+import { desiredPathspecsAt } from "./referenced-paths.ts";
 
 const FLEET_FILE = "roster/fleet.yaml";
 const STORED_NAMES = [FLEET_FILE, "roster/fleet.yml"];
@@ -75,11 +75,12 @@ export async function lineageOf(
     return { shallow: false, descends: true, same: true, newest: null, recordedFleetFile: undefined };
   const known = recorded === null || (await hasCommit(directory, recorded));
   const descends = recorded === null || (known && (await isAncestor(directory, recorded, head)));
+  const paths = await desiredPathspecsAt(directory, head);
   const same =
     recorded !== null &&
     known &&
-    (await tryGit(directory, "diff-tree", "-r", "--quiet", recorded, head, "--", ...DESIRED_DIRECTORIES)) !== undefined;
-  const newest = await newestChange(directory, head, filesAt);
+    (await tryGit(directory, "diff-tree", "-r", "--quiet", recorded, head, "--", ...paths)) !== undefined;
+  const newest = await newestChange(directory, head, paths, filesAt);
   const shallow = (!descends && (await lacksHistory(directory, head))) || (!same && newest === "cut");
   const recordedFleetFile =
     recorded !== null && known && !same ? await fleetFileAt(directory, recorded, filesAt) : undefined;
@@ -91,8 +92,13 @@ async function isAncestor(directory: string, older: string, newer: string): Prom
 }
 
 /** Returns the newest commit that changed the desired state, or "cut" if a shallow clone ends before that commit. */
-async function newestChange(directory: string, head: string, filesAt: FilesAt): Promise<Lineage["newest"] | "cut"> {
-  const words = ["rev-list", "--first-parent", "--max-count=1", head, "--", ...DESIRED_DIRECTORIES];
+async function newestChange(
+  directory: string,
+  head: string,
+  paths: readonly string[],
+  filesAt: FilesAt,
+): Promise<Lineage["newest"] | "cut"> {
+  const words = ["rev-list", "--first-parent", "--max-count=1", head, "--", ...paths];
   const commit = (await runGitOrThrow(directory, words)).toString().trim();
   if (commit === "") return (await lacksHistory(directory, head)) ? "cut" : null;
   const [parent] = await parentsOf(directory, commit);

@@ -64,6 +64,15 @@ export async function listTree(
   return below(from === "top" ? `${commit}^{tree}` : `${commit}:./`, "", names);
 }
 
+/** Lists the files and links directly in `path`, which is relative to `directory`. */
+export async function listDirectory(directory: string, commit: string, path: string): Promise<TreeEntry[]> {
+  // With the final slash, git finds nothing but a directory.
+  const tree = await objectReaderFor(directory).ask("contents", `${commit}:./${path}/`);
+  return (tree === undefined ? [] : entriesOf(tree.bytes, commit.length))
+    .filter(({ mode }) => mode !== "40000" && mode !== "160000")
+    .map(({ mode, id, name }) => ({ mode, type: "blob", id, path: `${path}/${name}` }));
+}
+
 /** Parses a git tree object, a sequence of `<mode> <name>\0<id>`. `digits` is the length of an object ID in hex. */
 function entriesOf(tree: Buffer, digits: number): { mode: string; id: string; name: string }[] {
   const entries = [];

@@ -1,7 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { parseJson } from "../../kit/parse-json.ts";
-import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Lineage, Repository, RepositoryStatus } from "../../ports/repository.ts";
@@ -14,6 +13,7 @@ import { listTree, readBlobs, resolveCommit } from "./git-objects.ts";
 import { gitLine, runGit, tryGit } from "./git-process.ts";
 import { deepenOnce, hasRemote, REMOTE } from "./git-remote.ts";
 import { readGitSetting } from "./git-settings.ts";
+import { desiredPathspecsAt } from "./referenced-paths.ts";
 import { readOrigin } from "./remote-origin.ts";
 
 /**
@@ -95,7 +95,8 @@ async function readStatus(
   const apart = head !== null && main !== null && head !== main.commit;
   const merged = head !== null && main !== null && (!apart || (await none(head, "--not", main.ref)));
   // HEAD is behind if the main branch has desired-state changes that it lacks.
-  const isBehind = apart && !(await none(main.ref, "--not", head, "--", ...DESIRED_DIRECTORIES));
+  const isBehind =
+    apart && !(await none(main.ref, "--not", head, "--", ...(await desiredPathspecsAt(root, main.commit))));
   // Unrelated histories have no merge base, so the tip of main is used instead.
   const behind = isBehind ? ((await tryGit(root, "merge-base", head, main.ref)) ?? main.commit) : null;
   // `unpushed` requires a fast-forward, because git rejects a push from a branch that lacks remote commits.

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
-import { basename, join } from "node:path";
+import { basename, join, posix } from "node:path";
 import * as core from "@actions/core";
 import { context } from "@actions/github";
 import { readWorkflowEvent, type WorkflowEvent } from "../../model/github/workflow-event.ts";
@@ -64,7 +64,10 @@ export function workflowRun({
     },
     annotate: ({ level, title = "rollcall", text, file, line }) =>
       command(() =>
-        ANNOTATE[level](text, { title, ...(file && { file: prefix + file, ...(line && { startLine: line }) }) }),
+        ANNOTATE[level](text, {
+          title,
+          ...(file && { file: posix.join(prefix, file), ...(line && { startLine: line }) }),
+        }),
       ),
     group: (title, text) =>
       command(() => {

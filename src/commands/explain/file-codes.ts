@@ -93,7 +93,7 @@ export const FILE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "role-name": "role: differs from the file's name. They must be the same.",
   "role-version": "The role changed, and its version did not. rollcall generation bump increments both.",
   "source-missing": "source: names a file that is not in the role's files directory.",
-  "source-outside": "source: leads out of the role's files directory.",
+  "source-outside": "source: names a place from which this role cannot ship files.",
   "stray-file": "rollcall does not read this file. Rename it, or move it out of the directory.",
   "backup-needs-data":
     "The role with the backup, or one that it requires or follows, holds data. A restore needs those roles first, so move the data to another.",

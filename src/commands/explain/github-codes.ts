@@ -72,6 +72,8 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "up-to-date": "Two pull requests can be merged without a plan of both together. Require branches to be up to date.",
   "workflow-name": "comment.yml finds the other workflow by its name. Name it as rollcall workflows writes it.",
   "workflow-pins": "An action is used by tag, and a tag can be moved. Pin it by commit.",
+  "workflow-paths":
+    "A role references files elsewhere in the repository, and a change of those does not start this workflow.",
   "workflow-unread": "A file in .github/workflows is not YAML, or no workflow.",
   "workflows-unread": "The directory .github/workflows cannot be read.",
   validation: "GitHub rejected a request as invalid. The message has its answer.",

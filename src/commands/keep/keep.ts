@@ -15,7 +15,7 @@ import type { KeepRefusal } from "../../plan/keep/keep-refusals.ts";
 import { keptWrites } from "../../plan/keep/kept-writes.ts";
 import { type ManualChange, manualChangeOf } from "../../plan/keep/manual-change.ts";
 import type { DesiredEditor, FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
 import { escapeUnprintable } from "../../render/text/printable.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { loadSelectedFleet, type NodePorts, type SelectedFleet } from "../nodes/selected-fleet.ts";
@@ -101,11 +101,15 @@ export async function findKeptEdit(ports: KeepPorts, target: KeepTarget): Promis
 }
 
 /** Returns a written file that a commit would alter, so that the next run would overwrite the node's file after all. */
-async function findConvertedFile({ writes }: KeptEdit, repository: KeepPorts["repository"]): Promise<string | null> {
+async function findConvertedFile(
+  { writes, files }: KeptEdit,
+  repository: KeepPorts["repository"],
+): Promise<string | null> {
   for (const { path, text } of writes) {
     // YAML reads both line endings alike.
     if (typeof text !== "string" || !text.includes("\r\n") || !path.includes("/files/")) continue;
-    if (await repository.convertsLineEndings?.(path)) return path;
+    const real = realPathOf(files, path);
+    if (await repository.convertsLineEndings?.(real)) return real;
   }
   return null;
 }
@@ -164,7 +168,9 @@ export function writeKeptEdit(
     { generation },
     (tree) => {
       const moved = writes.filter(({ path }) => tree.read(path)?.sha256 !== files.read(path)?.sha256);
-      return moved.length === 0 ? { writes } : { diagnostics: moved.map(({ path }) => fileDiagnostic(path, problem)) };
+      return moved.length === 0
+        ? { writes }
+        : { diagnostics: moved.map(({ path }) => fileDiagnostic(realPathOf(files, path), problem)) };
     },
     (outcome) => {
       const result = editCommandResult(outcome, [

@@ -1,3 +1,4 @@
+import { referencesOf } from "../../desired/edit/referenced-writes.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { stateSigners } from "../../desired/state-signers.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
@@ -22,7 +23,7 @@ import {
 } from "./repo-findings.ts";
 import { reviewFindings } from "./review-findings.ts";
 import { secretFindings } from "./secret-findings.ts";
-import { type WorkflowFile, workflowFindings, workflowTriggers } from "./workflow-findings.ts";
+import { pathFilterFindings, type WorkflowFile, workflowFindings, workflowTriggers } from "./workflow-findings.ts";
 
 export interface DoctorPorts {
   readonly repository: Pick<Repository, "workingTree">;
@@ -81,6 +82,7 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
     ]),
     signedStateFinding(stateSigners(files) !== null),
     ...workflowFindings(present, queue),
+    ...(referencesOf(files).length > 0 ? pathFilterFindings(present) : []),
   ];
   const bad = findings.some(({ level }) => level === "problem" || level === "unknown");
   return {

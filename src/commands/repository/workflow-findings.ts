@@ -2,6 +2,7 @@ import { parse } from "yaml";
 import * as z from "zod";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import { formatCommand } from "../../model/next-step.ts";
+import { readVersionStamp } from "../../render/workflows/stamp.ts";
 import type { WorkflowTriggers } from "./actions-findings.ts";
 import { KEY_SECRET, ruleFinding } from "./repo-findings.ts";
 
@@ -77,6 +78,20 @@ export function workflowFindings(files: readonly WorkflowFile[], mergeQueue: boo
       ),
     ),
   ];
+}
+
+/** Finds the workflows that were generated before a role referenced files, and that a change of those does not start. */
+export function pathFilterFindings(files: readonly WorkflowFile[]): readonly RepoFinding[] {
+  const filtered = files.filter(
+    ({ text }) => readVersionStamp(text) !== null && /^ +paths: .*parcels\/\*\*"\]$/m.test(text),
+  );
+  return filtered.map(({ file }) =>
+    ruleFinding(
+      { code: "workflow-paths", about: `${file} runs when a referenced file changes`, change: WRITE },
+      false,
+      "it runs only for the fleet's own directories",
+    ),
+  );
 }
 
 /** Lists the events of the workflows that run rollcall. Only a merge queue sends `merge_group`. */

@@ -1,10 +1,11 @@
 import { parse } from "yaml";
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { referencesOf } from "../../desired/edit/referenced-writes.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import type { History } from "../../ports/history.ts";
 import { renderWorkflows, type WorkflowChange } from "../../render/repository/workflows.ts";
 import { EVERY_BOT } from "../../render/workflows/comment.ts";
-import type { WorkflowSetup } from "../../render/workflows/parts.ts";
+import { ALL_PATHS, type WorkflowSetup } from "../../render/workflows/parts.ts";
 import { REHEARSAL_WORKFLOW } from "../../render/workflows/rehearsal.ts";
 import { HOURLY, type ScheduleInterval } from "../../render/workflows/schedule.ts";
 import {
@@ -48,7 +49,8 @@ export async function runWorkflows(
   if (!/^[\w.-]+(\/[\w.-]+)+@[0-9a-f]{40}$/.test(action)) return noAction(action);
   const newer = write && newerWorkflow(present, version);
   if (newer !== null) return newer;
-  const state = loadState(await repository.workingTree());
+  const files = await repository.workingTree();
+  const state = loadState(files);
   if ("exitCode" in state) return state;
   // A secret that is not set arrives empty, so the first encrypted value needs no change to the workflows.
   const secrets = [...state.fleet.secrets.env, "ROLLCALL_AGE_KEY"];
@@ -62,6 +64,7 @@ export async function runWorkflows(
     shardSize,
     branch,
     directory,
+    hasReferences: referencesOf(files).length > 0,
     reports,
     judgesUnattended: (state.fleet.github?.unattended ?? []).length > 0,
     schedule: neededSchedule(state),
@@ -176,6 +179,7 @@ function setupIn(text: string): WorkflowSetup | null {
     shardSize,
     branch,
     directory,
+    hasReferences: text.includes(ALL_PATHS),
     reports,
     judgesUnattended: reports.includes("statuses"),
     rehearsesOnArm,

@@ -145,6 +145,7 @@ export function onlyPaths(files: DesiredFiles, isKept: (path: string) => boolean
   return {
     origin: files.origin,
     paths: files.paths.filter(isKept),
+    storedAs: files.storedAs,
     read: (path) => (isKept(path) ? files.read(path) : undefined),
   };
 }

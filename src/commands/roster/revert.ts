@@ -16,13 +16,14 @@ import { readObservedState } from "../../observed/read-observed-state.ts";
 import { nameChanges } from "../../plan/rollback/role-rollback.ts";
 import { type LoggedRollback, rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { type DesiredFiles, realPathOf, referencedPathOf } from "../../ports/desired-files.ts";
 import { describeAdditions } from "../../render/github/leftovers.ts";
 import { phraseText } from "../../render/plan/overview/phrase.ts";
 import { renderRevert } from "../../render/repository/revert.ts";
 import { unitKindOf } from "../../units/kinds.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";
 import { pickJsonFields } from "../json/fields.ts";
+import { stageCommands } from "../next-step-to-main.ts";
 import type { Ports } from "../ports.ts";
 import { validationResult } from "../repository/validate.ts";
 import { type CommandResult, didYouMeanHint, EXIT, type Refusal, refused } from "../result.ts";
@@ -216,7 +217,7 @@ function editIfUnchanged(tree: DesiredFiles, seen: DesiredFiles, writes: readonl
   const message = "it changed while the revert was prepared";
   return {
     diagnostics: moved.map(({ path }) =>
-      fileDiagnostic(path, { code: "changed-meanwhile", message, hint: "Run it again." }),
+      fileDiagnostic(realPathOf(seen, path), { code: "changed-meanwhile", message, hint: "Run it again." }),
     ),
   };
 }
@@ -251,7 +252,13 @@ async function ofRange(
 ): Promise<Prepared | Refused> {
   const reverted = await revertRange(history, now, range, returnTo);
   if (reverted === null) return { ...nothingChanged(commit), exitCode: EXIT.failed };
-  if ("conflicts" in reverted) return conflicted(reverted.conflicts);
+  if ("conflicts" in reverted)
+    return conflicted(
+      reverted.conflicts.map(({ path, why }) => ({
+        path: referencedPathOf(now, path) ?? realPathOf(range.after, path),
+        why,
+      })),
+    );
   const isExact = reverted.returning === undefined && !reverted.overwritten?.length;
   return { ...reverted, from: undoing(commit), isExact };
 }
@@ -411,7 +418,7 @@ function answerOf(outcome: EditOutcome, revert: PlannedRevert, hasRemote: boolea
     ...describeLostChanges(revert),
     ...remarks.map(({ text, advice }) => `${phraseText(text)} ${formatAdvice(advice)}`.trim()),
   ];
-  const next = changed.length === 0 ? [] : [...alsoDue, ...nextCommands(revert, hasRemote)];
+  const next = changed.length === 0 ? [] : [...alsoDue, ...nextCommands(revert, changed, hasRemote)];
   return {
     exitCode: EXIT.ok,
     document: {
@@ -435,15 +442,21 @@ function answerOf(outcome: EditOutcome, revert: PlannedRevert, hasRemote: boolea
 }
 
 /** A revert of a role says anyway to which commit that returns, unless it undoes a rollback's releases. */
-function describeLostChanges({ overwritten = [], returning, rollbacks }: PlannedRevert): readonly string[] {
+function describeLostChanges({ overwritten = [], returning, rollbacks, now }: PlannedRevert): readonly string[] {
   const roles = rollbacks === undefined ? [] : (returning?.units ?? []).map((unit) => `all files of ${unit}`);
-  const parts = overwritten.map(({ path, key }) => (key === null ? path : `${key} in ${path}`));
+  const parts = overwritten.map(({ path, key }) =>
+    key === null ? realPathOf(now, path) : `${key} in ${realPathOf(now, path)}`,
+  );
   return [...roles, ...parts].map((place) => `It also undoes other changes of ${place}. Read the diff.`);
 }
 
-function nextCommands({ from, heirs = [] }: Prepared, hasRemote: boolean): readonly string[] {
+function nextCommands(
+  { from, heirs = [] }: Prepared,
+  changed: readonly string[],
+  hasRemote: boolean,
+): readonly string[] {
   const subject = heirs.length === 0 ? from.subject : `${from.subject} in ${heirs.join(", ")}`;
-  const commit = ["git add -A roster host-roles", `git commit -m "revert: ${subject}"`];
+  const commit = [...stageCommands(["roster", "host-roles", ...changed]), `git commit -m "revert: ${subject}"`];
   if (!hasRemote) return [formatCommand("validate"), ...commit, formatCommand("reconcile")];
   return [
     formatCommand("validate"),
@@ -482,7 +495,7 @@ const NOTHING_TO_REVERT = "nothing-to-revert";
 function nothingChanged(commit: string): Refusal {
   return {
     code: NOTHING_TO_REVERT,
-    message: `commit ${commit.slice(0, 12)} changed nothing under roster/, host-roles/ or parcels/`,
+    message: `commit ${commit.slice(0, 12)} changed nothing under roster/, host-roles/ or parcels/, and no file that a role references`,
     hint: withLead("a merge is compared with its first parent; a role needs no commit: ", [
       { do: "revert", unit: "role:NAME" },
     ]),

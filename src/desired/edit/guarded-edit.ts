@@ -9,6 +9,7 @@ import { loadDesired } from "../load-desired.ts";
 import { problemAt } from "../problem-at.ts";
 import { ensureFleetIdentity } from "./fleet-identity.ts";
 import { overlayWrites } from "./overlay.ts";
+import { toRealWrites } from "./referenced-writes.ts";
 import { setScalar } from "./yaml-text.ts";
 
 /**
@@ -24,7 +25,7 @@ export interface EditOutcome {
   /** The generation after the edit, or null if it could not be read. */
   readonly generation: number | null;
   /**
-   * The files to write, starting with fleet.yaml for the generation. Empty if nothing changed or the edit was refused.
+   * The real files to write, starting with fleet.yaml for the generation. Empty if nothing changed or the edit was refused.
    */
   readonly writes: readonly FileWrite[];
   /** Why the edit was refused, or the errors that it was allowed to leave. */
@@ -85,13 +86,14 @@ export function guardedEdit(
   const writes = [{ path: FLEET_FILE, text: bumped }, ...changes.filter(({ path }) => path !== FLEET_FILE)].filter(
     (write) => !isAlready(files, write),
   );
-  const after = loadDesired(overlayWrites(files, writes)).diagnostics;
+  const edited = overlayWrites(files, writes);
+  const after = loadDesired(edited).diagnostics;
   const fresh = hasErrors(after) ? newErrors(loadDesired(files).diagnostics, after) : [];
   if (fresh.some((error) => !guard.tolerates?.(error, files))) return refusal(current.generation, fresh);
-  return { ok: true, generation: next, writes, diagnostics: fresh };
+  return { ok: true, generation: next, writes: toRealWrites(files, edited, writes), diagnostics: fresh };
 }
 
-/** Returns the files as an edit would leave them, or null if it would be refused. Nothing is written. */
+/** Returns the files as an edit of the roster would leave them, or null if it would be refused. Nothing is written. */
 export function previewEdit(files: DesiredFiles, guard: EditGuard, request: EditRequest): DesiredFiles | null {
   const { ok, writes } = guardedEdit(files, guard, () => request, "0".repeat(32));
   return ok ? overlayWrites(files, writes) : null;

@@ -18,7 +18,9 @@ const KEY_ORDER = ["role", "version"];
 export function incrementVersions(files: DesiredFiles, writes: readonly FileWrite[]): readonly FileWrite[] {
   if (files.counters !== undefined) return writes;
   const after = overlayWrites(files, writes);
-  return rolesIn(writes.map(({ path }) => path)).reduce<readonly FileWrite[]>((sofar, name) => {
+  // A referenced file also changes in the other roles that share it.
+  const paths = [...writes.map(({ path }) => path), ...changedPaths(files, after)];
+  return rolesIn(paths).reduce<readonly FileWrite[]>((sofar, name) => {
     const [old, now] = [readRoleEntry(files, name).value, readRoleEntry(after, name).value];
     if (old === null || now === null) return sofar;
     const isSame = roleContentDigest(old.value) === roleContentDigest(now.value);

@@ -4,6 +4,7 @@ import { type FileContent, withExecutableBit } from "../../model/file-content.ts
 import { textContent } from "../../model/text-content.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { followReferences } from "./referenced-writes.ts";
 
 /** Parsed files are cached by their content object, so views with the same write share one. */
 const contents = new WeakMap<FileWrite, FileContent | undefined>();
@@ -13,14 +14,16 @@ export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[])
   const written = new Map(writes.map((write) => [write.path, cached(contents, write, () => contentOf(write, files))]));
   const paths = new Set([...files.paths, ...written.keys()]);
   for (const { path, text } of writes) if (text === null) paths.delete(path);
-  return {
+  const edited: DesiredFiles = {
     origin: files.origin,
     paths: [...paths].sort(),
     refused: files.refused ?? [],
     storedAs: files.storedAs,
+    repository: files.repository,
     counters: files.counters,
     read: (path) => (written.has(path) ? written.get(path) : files.read(path)),
   };
+  return followReferences(files, edited, writes);
 }
 
 /** Returns the part of a write that restores a file's executable bit. */

@@ -8,6 +8,7 @@ import { changedBits, tracksExecutableBits } from "../executable-bits.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { FLEET_FILE, fileKind } from "../layout.ts";
 import { executableBitOf } from "./overlay.ts";
+import { placeOfFile } from "./referenced-writes.ts";
 import { setScalar } from "./yaml-text.ts";
 
 /** The files before and after the commits that are reverted. */
@@ -53,7 +54,7 @@ export function planCommitRevert(before: DesiredFiles, after: DesiredFiles, now:
     if (why !== null) conflicts.push({ path, why });
     else if (keepsBit && ours !== null && same(old, base)) writes.push({ path, text: ours, ...bit });
     else if (same(ours, old)) continue;
-    else if (same(ours, base)) writes.push({ path, text: old, ...bit });
+    else if (same(ours, base)) writes.push({ path, text: old, ...bit, ...placeOfFile(before, path) });
     else if (old === null || base === null || ours === null) conflicts.push({ path, why: goneWhy(ours) });
     else merges.push({ path, base, ours, theirs: old });
   }

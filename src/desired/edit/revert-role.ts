@@ -6,6 +6,7 @@ import { roleManifestPath, roleOfFile } from "../layout.ts";
 import { withRestoredRecords } from "../vendor/vendor-edits.ts";
 import { changedNodeText } from "./edit-node.ts";
 import { executableBitOf, overlayWrites } from "./overlay.ts";
+import { placeOfFile } from "./referenced-writes.ts";
 
 /** Returns the writes that restore a role's manifest and files to their content in `then`. */
 export function restoredRole(name: string, then: DesiredFiles, now: DesiredFiles): readonly FileWrite[] {
@@ -14,6 +15,7 @@ export function restoredRole(name: string, then: DesiredFiles, now: DesiredFiles
     path,
     text: then.read(path)?.bytes() ?? null,
     ...executableBitOf(then.read(path), now.read(path)),
+    ...placeOfFile(then, path),
   }));
 }
 

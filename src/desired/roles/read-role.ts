@@ -21,6 +21,7 @@ import { completeComposites, placeImpliedDirectories } from "./complete-composit
 import { expandComposites } from "./expand-composites.ts";
 import { preserveMountedAttributes, unstatedAttributes } from "./mounted-attributes.ts";
 import { packResource } from "./pack-resource.ts";
+import { findReferenceProblem } from "./reference-problem.ts";
 import { typedKeysOf, untypedKeyProblems } from "./typed-keys.ts";
 
 /** A parsed role manifest, with the content of the files that its resources use. */
@@ -172,7 +173,8 @@ export function withShippedFiles(
     const own = files.paths.filter((path) => path.startsWith(directory)).map((path) => [path, fileDigest(files, path)]);
     return { value: { ...value, unexpanded: { ...manifest.unexpanded, files: Object.fromEntries(own) } }, diagnostics };
   }
-  if (manifest.resources.every(({ spec }) => !("source" in spec))) rolesWithoutFiles.set(manifest, value);
+  if (diagnostics.length === 0 && manifest.resources.every(({ spec }) => !("source" in spec)))
+    rolesWithoutFiles.set(manifest, value);
   return { value, diagnostics };
 }
 
@@ -183,7 +185,12 @@ function shippedResources(
   files: DesiredFiles,
 ): { readonly resources: readonly IndexedResource[]; readonly diagnostics: readonly Diagnostic[] } {
   const diagnostics: Diagnostic[] = [];
-  const expanded = expandComposites(written, role, files, ({ index }, problem) =>
+  const usable = written.filter((entry) => {
+    const problem = findReferenceProblem(entry, role, files);
+    if (problem !== null) diagnostics.push(problemAt(source, ["resources", entry.index, "source"], "value", problem));
+    return problem === null;
+  });
+  const expanded = expandComposites(usable, role, files, ({ index }, problem) =>
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem)),
   );
   const resources = expanded.flatMap(({ index, spec, only, unstated }): IndexedResource[] => {

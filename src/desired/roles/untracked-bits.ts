@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { type DesiredFiles, realPathOf } from "../../ports/desired-files.ts";
 import { readRoleEntry } from "../draft.ts";
 import { changedBits, tracksExecutableBits } from "../executable-bits.ts";
 import { FLEET_FILE, roleOfFile } from "../layout.ts";
@@ -14,7 +14,7 @@ export function checkUntrackedBits(base: DesiredFiles, head: DesiredFiles): read
   return [...new Map(changed.map((path) => [roleOfFile(path) ?? "", path]))].flatMap(([role, path]) => {
     const [before, now] = [base, head].map((files) => readRoleEntry(files, role).value?.value);
     if (!before || !now || !buildsImages(now) || roleContentDigest(before) !== roleContentDigest(now)) return [];
-    return fileDiagnostic(path, {
+    return fileDiagnostic(realPathOf(head, path), {
       code: "untracked-bit",
       message: `only an executable bit of the role ${role} changed, which would not be released`,
       hint: `Add executable_bits: tracked to ${FLEET_FILE}.`,

@@ -39,6 +39,7 @@ import type { ValidationRule } from "./rule.ts";
 import { checkSchedules } from "./schedules.ts";
 import { checkSharedCertificates } from "./shared-certificates.ts";
 import { checkNodeStacks } from "./stacks/node-stacks.ts";
+import { checkUnshippedMounts } from "./stacks/unshipped-mounts.ts";
 import { checkDrainSelectors, checkStageMembers } from "./stages.ts";
 import { checkTemplateVariables } from "./templates.ts";
 import { checkNetworkReload } from "./unloaded-network.ts";
@@ -86,6 +87,7 @@ const RESOURCE_RULES: readonly ValidationRule[] = [
   checkSecretsAreListed,
   checkResourceConflicts,
   checkNodeStacks,
+  checkUnshippedMounts,
   checkRestartTargets,
   checkEditsOfManagedFiles,
   checkConflictingEdits,

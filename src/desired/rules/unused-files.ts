@@ -1,4 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { listedSourceOf } from "../../model/desired-paths.ts";
+import { referencedPathOf } from "../../ports/desired-files.ts";
+import { presentStack } from "../../resources/compose/find-stack.ts";
 import { hasJinja } from "../../templates/jinja/template.ts";
 import type { FleetDraft } from "../draft.ts";
 import type { RoleExpansion } from "../expansion/expand-roles.ts";
@@ -12,13 +15,18 @@ export const checkUnusedFiles = (
 ): readonly Diagnostic[] => {
   const templates = new Set(usedFiles);
   const shipped = files.paths.filter(
-    (path) => path.startsWith("host-roles/") && path.includes("/files/") && !templates.has(path),
+    (path) =>
+      path.startsWith("host-roles/") &&
+      path.includes("/files/") &&
+      !templates.has(path) &&
+      referencedPathOf(files, path) === undefined,
   );
   if (shipped.length === 0) return [];
   const known = new Map(
     roles.flatMap(({ stem, value }) => {
       const specs = value.unexpanded?.resources ?? value.resources.map(({ declared }) => declared.spec);
-      const used = sources(stem, specs);
+      const defaults = value.resources.flatMap(({ declared }) => presentStack(declared)?.derived?.defaultsFile ?? []);
+      const used = new Set([...sources(stem, specs), ...defaults]);
       // A source with a variable in it may name any file.
       return (value.complete || value.unexpanded) && ![...used].some(hasJinja) ? [[stem, used] as const] : [];
     }),
@@ -46,6 +54,8 @@ export const checkUnusedFiles = (
 const SOURCE_KEYS = ["source", "dependencies", "playbook_dir"];
 
 function sources(role: string, records: readonly object[]): Set<string> {
-  const named = records.flatMap((spec) => SOURCE_KEYS.flatMap((key) => Reflect.get(spec, key) ?? []));
+  const named = records.flatMap((spec) =>
+    SOURCE_KEYS.flatMap((key) => Reflect.get(spec, key) ?? []).map((source) => listedSourceOf(spec, source)),
+  );
   return new Set(named.map((source) => `${roleFilesDirectory(role)}${source}`));
 }

@@ -2,6 +2,7 @@ import type { DecisionCode, PlanDocument } from "../../model/document/plan-docum
 import type { UnattendedObstacle, UnattendedVerdict } from "../../model/document/unattended-verdict.ts";
 import { unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { realPathOf } from "../../ports/desired-files.ts";
 import { nameChanges } from "../rollback/role-rollback.ts";
 import { rollbacksByUnit } from "../rollback/rollback-log.ts";
 import { mountGrantsAccess } from "../trust/container-facts.ts";
@@ -33,7 +34,7 @@ export function judgeUnattended(
     images: distinct(
       updates.map(({ role, service, from, to }) => ({ unit: unitId("role", role), service, from, to: to.image })),
     ),
-    files: paths.map((path) => head.files.storedAs?.get(path) ?? path),
+    files: [...new Set(paths.map((path) => head.files.storedAs?.get(path) ?? path))],
     obstacles: distinct(obstacles),
   };
 }
@@ -95,7 +96,7 @@ function otherChanges(
     findOtherDifference(base.state, head.state);
   return changed === null
     ? []
-    : [{ kind: "other-change", message: `${changed} changes in more than an image's version` }];
+    : [{ kind: "other-change", message: `${realPathOf(head.files, changed)} changes in more than an image's version` }];
 }
 
 function planObstacles(

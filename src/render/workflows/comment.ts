@@ -119,7 +119,7 @@ ${uploadArtifactStep("plan", "rollcall-plan")}
 
 const pushTrigger = (setup: WorkflowSetup): string => `  push:
     branches: [${yamlName(setup.branch ?? "main")}]
-    paths: [${fleetPaths(setup)}]
+    paths: ${fleetPaths(setup)}
 `;
 
 const overlappingJob = (

@@ -16,6 +16,8 @@ export interface WorkflowSetup {
   readonly branch?: string;
   /** The fleet's directory within the repository. It is absent or empty for the root. */
   readonly directory?: string;
+  /** Whether a role references files outside the fleet's directories. */
+  readonly hasReferences?: boolean;
   /** Additional write permissions that the merge run needs for reporting, such as `deployments` and `statuses`. */
   readonly reports?: readonly string[];
   /** Whether plans set a commit status, because `github.unattended` lists an author. */
@@ -107,10 +109,15 @@ export function yamlName(name: string): string {
   return /^(?!(true|false|null)$)[a-z][\w./-]*$/i.test(name) ? name : JSON.stringify(name);
 }
 
+/** A list of the referenced paths would be out of date with the next stack. */
+export const ALL_PATHS = '["**"] # Roles reference files elsewhere in the repository.';
+
 /** Renders the `paths` filter that matches the fleet's files. */
-export function fleetPaths({ directory }: WorkflowSetup): string {
+export function fleetPaths({ directory, hasReferences }: WorkflowSetup): string {
+  if (hasReferences) return ALL_PATHS;
   const prefix = directory ? `${directory.replace(/[*?+[\]!\\]/g, "\\$&")}/` : "";
-  return DESIRED_DIRECTORIES.map((one) => JSON.stringify(`${prefix}${one}/**`)).join(", ");
+  const patterns = DESIRED_DIRECTORIES.map((name) => JSON.stringify(`${prefix}${name}/**`));
+  return `[${patterns.join(", ")}]`;
 }
 
 const BUILT = [

@@ -21,7 +21,7 @@ export const rehearsalWorkflow = (setup: WorkflowSetup): string => `name: rollca
 # workflow must have no secret, no permission to write, and no self-hosted runner.
 on:
   pull_request:
-    paths: [${fleetPaths(setup)}]
+    paths: ${fleetPaths(setup)}
 
 permissions: {}
 

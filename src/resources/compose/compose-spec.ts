@@ -2,7 +2,7 @@ import * as z from "zod";
 import type { EnsuredNetwork, StackPlace } from "../../model/node/stack-change.ts";
 import { absolutePath, boolean, duration, mode, text } from "../../model/scalar.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
-import { commonKeys, presenceSchema, relativePaths, sourcePath } from "../common-keys.ts";
+import { commonKeys, presenceSchema, relativePaths, sourceOrReference } from "../common-keys.ts";
 import type { ResourceSpec } from "../contract.ts";
 import { type ContainerCommand, EMPTY_STACK, type StackModel, type StorageDump } from "./project/stack-model.ts";
 
@@ -18,8 +18,9 @@ export interface ComposeSpec extends ResourceSpec {
   /** The key `path`. Under that name the engine would take the stack for the owner of the directory. */
   readonly directory: string;
   readonly state: "present" | "absent";
-  /** These two become resources of their own, so an expanded stack that is present has neither. */
+  /** These three become resources of their own, so an expanded stack that is present has none of them. */
   readonly source?: string | undefined;
+  readonly ship?: readonly string[] | undefined;
   readonly env?: StackVariables | undefined;
   readonly files?: readonly string[] | undefined;
   readonly profiles?: readonly string[] | undefined;
@@ -72,15 +73,22 @@ export const composeSchema = z
       .string()
       .regex(/^[a-z0-9][a-z0-9_-]{0,62}$/, "must be a Compose project name: lowercase letters, digits, - and _")
       .describe("The Compose project. Its volumes and networks are named after it."),
-    source: sourcePath
+    source: sourceOrReference
       .optional()
-      .describe("A directory below `host-roles/<role>/files/`, with the Compose file and the files that it mounts."),
+      .describe(
+        "The directory with the Compose file and the files that it mounts: below `host-roles/<role>/files/`, or [`/PATH` from the repository's root](../desired-state.md#referenced-files).",
+      ),
+    ship: relativePaths
+      .unwrap()
+      .min(1, "must name a file or directory")
+      .optional()
+      .describe("With `source: /PATH`, the only files and directories of it that nodes get. `source: /` needs it."),
     path: absolutePath.optional().describe("Where those files go. Default: `/srv/NAME`."),
     env: z
       .record(z.string(), z.union([z.string(), secret]))
       .optional()
       .describe(
-        "Name → value, or `{ secret_ref: … }`. It becomes `.env`, the only source of the Compose file's variables.",
+        "Name → value, or `{ secret_ref: … }`. It becomes `.env`, the only source of the Compose file's variables. A `.env` in source gives defaults.",
       ),
     files: relativePaths.describe(
       "The Compose files within source, in order. Default: `compose.yaml` or its older names, and an override file.",

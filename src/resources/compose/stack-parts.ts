@@ -1,5 +1,6 @@
+import { listedSourceOf } from "../../model/desired-paths.ts";
 import { textContent } from "../../model/text-content.ts";
-import { replaceMarks, secretMark } from "../../templates/jinja/secret-marks.ts";
+import { replaceMarks, secretMark, secretReferences } from "../../templates/jinja/secret-marks.ts";
 import type { ShippedFiles } from "../capabilities.ts";
 import { composeEnvText } from "../compose-env-text.ts";
 import type { DeclaredResource, WrittenResource } from "../contract.ts";
@@ -7,6 +8,7 @@ import { declaredPath } from "../paths/declared-path.ts";
 import { directoriesAbove } from "../paths/unsafe-path.ts";
 import { type ComposeSpec, projectVariables, type StackVariables } from "./compose-spec.ts";
 import { withAttributes } from "./file-attributes.ts";
+import { type DefaultVariables, readDefaultVariables } from "./project/default-variables.ts";
 import { readStack } from "./project/read-stack.ts";
 import { fileProblems } from "./project/source-problems.ts";
 import type { StackFile, StackFiles } from "./project/stack-files.ts";
@@ -19,9 +21,12 @@ export function expandStack(
   spec: ComposeSpec,
   list: (source: string) => readonly string[],
 ): readonly WrittenResource[] | null {
-  const { directory, source, env, timeout, rollback_after_jobs, project_vars, ensure_networks, ...rest } = spec;
+  const { directory, env, timeout, rollback_after_jobs, project_vars, ensure_networks, ...rest } = spec;
+  const source = spec.source === undefined ? undefined : listedSourceOf(spec, spec.source);
   const stack = {
     ...rest,
+    source: undefined,
+    ship: undefined,
     path: directory,
     rollback_after_jobs: String(rollback_after_jobs),
     rollback_data: spec.rollback_data?.toString(),
@@ -39,17 +44,16 @@ export function expandStack(
   const parents = names.flatMap((name) => directoriesAbove(`/${name}`).filter((one) => one !== "/"));
   const files = names.map((name): WrittenResource => {
     const template = spec.templates?.includes(name) ? "true" : undefined;
-    return { type: "file", path: `${directory}/${name}`, source: `${source}/${name}`, template };
+    // `completeStack` merges a `.env` into the variables, so a reference to all parts must find it under their id.
+    const id = name === ".env" ? `env:${directory}/.env` : undefined;
+    return { type: "file", id, path: `${directory}/${name}`, source: `${source}/${name}`, template };
   });
   const vars = { ...(project_vars !== false && projectVariables(spec)), ...env };
   return [
     { type: "directory", path: directory, parents: "true" },
     ...[...new Set(parents)].map((one): WrittenResource => ({ type: "directory", path: directory + one })),
     ...files,
-    // A `.env` in the source is refused, which must not also be reported as a conflict.
-    ...(names.includes(".env")
-      ? []
-      : [{ type: "env", path: `${directory}/.env`, format: "compose", mode: "0600", vars } as const]),
+    { type: "env", path: `${directory}/.env`, format: "compose", mode: "0600", vars },
     stack,
   ];
 }
@@ -67,17 +71,25 @@ function absentFile(path: string): WrittenResource {
 /** Reads the rendered files of a stack. `filesDirectory` is where the role's files are in the repository. */
 export function completeStack(
   stack: DeclaredResource<ComposeSpec>,
-  parts: readonly DeclaredResource[],
+  expanded: readonly DeclaredResource[],
   filesDirectory: string,
 ): readonly DeclaredResource[] {
   const { spec } = stack;
-  if (spec.state === "absent" || parts.length === 1) return parts;
+  if (spec.state === "absent" || expanded.length === 1) return expanded;
+
+  const written = stackInputs(expanded, filesDirectory);
+  const dotenv = written.files.get(`${spec.directory}/.env`);
+  const defaults = dotenv && readDefaultVariables(spec, dotenv, written.variables);
+  const parts = defaults === undefined ? expanded : withDefaultVariables(expanded, spec, defaults);
+
   const nameOf = (path: string): string => path.slice(spec.directory.length + 1);
   const { files, variables } = stackInputs(parts, filesDirectory);
   const { model, paths } = readStack(spec, files, variables);
   const own = fileProblems(spec, [...files.keys()].map(nameOf), variables);
-  // Without its `.env`, every variable of the stack would be reported as well.
-  const problems = files.has(`${spec.directory}/.env`) ? own : [...own, ...model.problems];
+  // Without its defaults, every variable of the stack would be reported as well.
+  const problems = defaults?.problems.length ? defaults.problems : [...own, ...model.problems];
+  const derived = { ...model, problems, ...(dotenv && { defaultsFile: dotenv.file }) };
+
   const texts: ShippedFiles = [
     ...paths.map(
       (path) => [nameOf(path), new TextDecoder().decode(files.get(path)?.content.bytes() ?? new Uint8Array())] as const,
@@ -93,7 +105,6 @@ export function completeStack(
       ),
     ),
   }));
-  const derived = { ...model, problems };
   return parts.map((part) => {
     if (part === stack) return { ...stack, spec: { ...spec, derived }, files: texts, checksums: listChecksums(parts) };
     const own = withAttributes(part, spec, model);
@@ -109,6 +120,23 @@ function listChecksums(parts: readonly DeclaredResource[]): Readonly<Record<stri
     if (part.content !== null && !isFilledLater) checksums[declaredPath(part) ?? ""] = part.content.sha256;
   }
   return checksums;
+}
+
+/** Replaces the `.env` of a source with its values, which join the stack's variables. */
+function withDefaultVariables(
+  parts: readonly DeclaredResource[],
+  { directory }: ComposeSpec,
+  { values }: DefaultVariables,
+): readonly DeclaredResource[] {
+  const withDefaults = (part: DeclaredResource): DeclaredResource => {
+    const vars = { ...values, ...(part.spec as { readonly vars?: StackVariables }).vars };
+    const spec = { ...part.spec, vars };
+    const marked = secretReferences(JSON.stringify(spec));
+    return { ...part, spec, ...(marked.length > 0 && { marked }) };
+  };
+  return parts
+    .filter((part) => part.spec.type !== "file" || declaredPath(part) !== `${directory}/.env`)
+    .map((part) => (part.spec.type === "env" ? withDefaults(part) : part));
 }
 
 /** Returns the files among a stack's parts by their paths on the node, and the content of its `.env`. */

@@ -5,7 +5,7 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { absolutePath, boolean, mode } from "../../model/scalar.ts";
 import { replayPath } from "../../simulation/from-report.ts";
-import { commonKeys, relativePaths, sourcePath, withDefaultId } from "../common-keys.ts";
+import { commonKeys, relativePaths, sourceOrReference, withDefaultId } from "../common-keys.ts";
 import type {
   CompareContext,
   DeclaredResource,
@@ -73,10 +73,10 @@ const schema = z
       .describe(
         "true: also create missing parent directories, with the same mode, owner and group. Existing ones are left alone. Only a rollback removes them.",
       ),
-    source: sourcePath
+    source: sourceOrReference
       .optional()
       .describe(
-        "A directory below `host-roles/<role>/files/`. Each of its files and directories becomes a resource with this owner and group.",
+        "A directory below `host-roles/<role>/files/`, or [`/PATH` from the repository's root](../desired-state.md#referenced-files). Each of its files and directories becomes a resource with this owner and group.",
       ),
     exclude: relativePaths.describe(
       "Files or directories of `source` to leave out. Declare one separately to give it another mode, such as a script, or to render it. It does not protect from `purge`.",

@@ -7,7 +7,7 @@ import { textContent } from "../../model/text-content.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
-import { commonKeys, sourcePath, withDefaultId } from "../common-keys.ts";
+import { commonKeys, sourceOrReference, withDefaultId } from "../common-keys.ts";
 import type {
   CompareContext,
   DeclaredResource,
@@ -75,10 +75,10 @@ const schema = z
       .describe(
         "The text, written as UTF-8, or with `syntax: jinja` a `{ secret_ref: … }`. Use either content or source. With neither, the file must exist, and only the stated mode, owner and group are managed.",
       ),
-    source: sourcePath
+    source: sourceOrReference
       .optional()
       .describe(
-        "A file of the repository, below `host-roles/<role>/files/`. May be binary. Use either source or content.",
+        "A file below `host-roles/<role>/files/`, or [`/PATH` from the repository's root](../desired-state.md#referenced-files). May be binary. Use either source or content.",
       ),
     mode: mode
       .optional()

@@ -44,14 +44,14 @@ export class People {
     this.#unrelated = hasUnrelated ? randomNumbers(seed * 104_729) : null;
   }
 
-  async play(): Promise<void> {
+  async play({ isReferenced = false } = {}): Promise<void> {
     const site = {
       stages: this.#pick(Object.keys(STAGES)),
       allowed: this.#chance(0.25) ? ["rollback"] : ["rollback", "rollback-to"],
       third: this.#pick(["staging", "production"]),
     };
     this.story.push(JSON.stringify(site));
-    this.#team = await runningSite(site);
+    this.#team = await runningSite(site, isReferenced);
     this.#oracle = new Oracle(this.#team, site.stages === "approval");
     this.#author = new Author(this.#team, this.#oracle, (items) => this.#pick(items));
     this.outcomes = new Outcomes(this.#team);

@@ -7,6 +7,7 @@ import { Team } from "../../support/github/team/team.ts";
 export const MANIFEST = "host-roles/web.yaml";
 export const CONF = "host-roles/web/files/web.conf";
 const COMPOSE = "host-roles/web/files/shop/compose.yaml";
+const REFERENCED_COMPOSE = "stacks/shop/compose.yaml";
 export const ACCOUNTS = ["ana", "bob", "eve"];
 
 /** The file that holds each setting. Its value follows its name, and is a word that no other setting ever has. */
@@ -128,7 +129,7 @@ export interface Site {
 }
 
 /** Returns a team whose site runs on three nodes. A further one has only the role `mail`. */
-export async function runningSite({ stages, allowed, third }: Site): Promise<Team> {
+export async function runningSite({ stages, allowed, third }: Site, isReferenced = false): Promise<Team> {
   const nodes = all(
     webNode(STAGING, "staging"),
     webNode(PRODUCTION[0]),
@@ -143,9 +144,9 @@ export async function runningSite({ stages, allowed, third }: Site): Promise<Tea
     ...encrypted(team, "first-password"),
     [SETTINGS.disk]: `${nodes[SETTINGS.disk]}vars:\n  disk: w0\n`,
     [SETTINGS.tier]: 'match: ["label:env=production"]\nvars:\n  tier: w0\n',
-    [MANIFEST]: WEB,
+    [MANIFEST]: isReferenced ? WEB.replace("source: shop", "source: /stacks/shop") : WEB,
     [CONF]: TEMPLATE,
-    [COMPOSE]: STACK,
+    [isReferenced ? REFERENCED_COMPOSE : COMPOSE]: STACK,
   });
   const installed = await team.reconcile({ accept: "the first run" });
   if (installed.exitCode !== 0) throw new Error(installed.text);
@@ -162,5 +163,11 @@ export function replaced(team: Team, path: string, from: string | RegExp, to: st
 }
 
 export function withSetting(team: Team, name: string, value: string): Edits {
-  return replaced(team, SETTINGS[name], new RegExp(`\\b(${name}(?:=|: ?))w\\d+`), `$1${value}`);
+  const isReferenced = SETTINGS[name] === COMPOSE && REFERENCED_COMPOSE in team.git.files();
+  return replaced(
+    team,
+    isReferenced ? REFERENCED_COMPOSE : SETTINGS[name],
+    new RegExp(`\\b(${name}(?:=|: ?))w\\d+`),
+    `$1${value}`,
+  );
 }

@@ -1,3 +1,4 @@
+import { realPathOf } from "../../../ports/desired-files.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { markdownAdvice } from "../../../render/github/comment-advice.ts";
 import { describeAdditions } from "../../../render/github/leftovers.ts";
@@ -43,7 +44,8 @@ async function describeOverwritten(
   for await (const { id, firstParent } of merges.commits({ until: commit })) {
     if ((await valueAt(id)) !== (await valueAt(firstParent))) undone.push(await merges.changeOf(id));
   }
-  const part = key === null ? phrase`${code(path)} to its content` : phrase`${code(key)} in ${code(path)} to its value`;
+  const file = code(realPathOf((await repository.at("HEAD")) ?? {}, path));
+  const part = key === null ? phrase`${file} to its content` : phrase`${code(key)} in ${file} to its value`;
   return phrase`Returns ${part} at commit ${code(commit.slice(0, 12))}. That undoes what ${nameChanges(undone)} changed there.`;
 }
 

@@ -1,4 +1,5 @@
 import { readDraft } from "../../../desired/draft.ts";
+import { relativePath } from "../../../kit/paths.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import type { PullRequest } from "../../../model/github/forge.ts";
 import type { Forge } from "../../../ports/forge.ts";
@@ -57,7 +58,7 @@ async function findObstacle(
   if (stack?.isBottom === false) return "it also merges the pull requests below it";
   const changed = base === null ? null : await history.changedFiles(base, head, ".");
   if (changed === null) return "its files could not be listed";
-  const other = changed.find(({ path }) => !unattended.files.some((file) => path === `${run.prefix ?? ""}${file}`));
+  const other = changed.find(({ path }) => !unattended.files.includes(relativePath(run.prefix ?? "", path)));
   if (other !== undefined) return `it also changes ${other.path}`;
   const commits = await forge.pullRequestCommits(number);
   // GitHub cuts a long list short, and lists newer commits if there has been another push.

@@ -1,4 +1,4 @@
-import { interpolate, type VariableLookup } from "./interpolate.ts";
+import { type Interpolation, interpolate, type VariableLookup } from "./interpolate.ts";
 
 /** A part of a text, by its offsets. */
 export interface Span {
@@ -68,15 +68,33 @@ export function parseRawVariables(text: string): Dotenv {
   return { entries, comments: Array.from(text.matchAll(/(?<=^[ \t]{0,99})#.*/gm), spanOf) };
 }
 
-/** Returns the variables that a file sets. `outer` wins over its own variables in references. */
-export function evaluateDotenv(text: string, { entries }: Dotenv, outer: VariableLookup): ReadonlyMap<string, string> {
+/** An assignment with its value. */
+export interface DotenvValue extends Interpolation {
+  readonly name: string;
+  readonly start: number;
+}
+
+/** Evaluates the assignments in order. `outer` wins over the file's own variables in references. */
+export function evaluateAssignments(text: string, { entries }: Dotenv, outer: VariableLookup): readonly DotenvValue[] {
   const values = new Map<string, string>();
   const lookUp: VariableLookup = (name) => outer(name) ?? values.get(name);
-  for (const { name, start, end, quote } of entries) {
-    const value = quote === null ? outer(name) : decodeValue(text.slice(start, end), quote, lookUp);
-    if (value !== undefined) values.set(name, value);
-  }
-  return values;
+  return entries
+    .filter(({ name, quote }) => quote !== null || outer(name) !== undefined)
+    .map(({ name, start, end, quote }) => {
+      const value =
+        quote === null ? literalValue(outer(name) ?? "") : decodeValue(text.slice(start, end), quote, lookUp);
+      values.set(name, value.text);
+      return { ...value, name, start };
+    });
+}
+
+/** Returns the variables that a file sets. */
+export function evaluateDotenv(text: string, dotenv: Dotenv, outer: VariableLookup): ReadonlyMap<string, string> {
+  return new Map(evaluateAssignments(text, dotenv, outer).map((value) => [value.name, value.text]));
+}
+
+function literalValue(text: string): Interpolation {
+  return { text, missing: [], isMalformed: false };
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -92,10 +110,11 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\\": "\\",
 };
 
-function decodeValue(written: string, quote: string, lookUp: VariableLookup): string {
-  if (quote === "'") return written.replace(/\\([\s\S])/g, (all, next: string) => (next === "'" ? next : all));
-  if (quote === "") return interpolate(written, lookUp).text;
-  return interpolate(written.replace(/\\(0\d{0,3}|[\s\S])/g, decodeEscape), lookUp).text;
+function decodeValue(written: string, quote: string, lookUp: VariableLookup): Interpolation {
+  if (quote === "'")
+    return literalValue(written.replace(/\\([\s\S])/g, (all, next: string) => (next === "'" ? next : all)));
+  if (quote === "") return interpolate(written, lookUp);
+  return interpolate(written.replace(/\\(0\d{0,3}|[\s\S])/g, decodeEscape), lookUp);
 }
 
 /** Compose drops the zero of an octal escape that is not valid. */

@@ -7,14 +7,19 @@ import { type ComposeSpec, projectVariables } from "../compose-spec.ts";
 const RESERVED_VARIABLE =
   /^(COMPOSE_(PROJECT_NAME|FILE|PROFILES|PATH_SEPARATOR|ENV_FILES|DISABLE_ENV_FILE|CONVERT_WINDOWS_PATHS|IGNORE_ORPHANS|REMOVE_ORPHANS|PARALLEL_LIMIT|COMPATIBILITY|ANSI|STATUS_STDOUT|PROGRESS|MENU|BAKE|EXPERIMENTAL\w*)|DOCKER_(HOST|CONTEXT|CONFIG|TLS|TLS_VERIFY|CERT_PATH|API_VERSION|DEFAULT_PLATFORM))$/;
 
+/** Returns whether a variable would make Compose run otherwise than the stack's keys say. */
+export function changesCompose(spec: ComposeSpec, name: string, value: string): boolean {
+  const own: Readonly<Record<string, string>> = { ...projectVariables(spec), COMPOSE_PROJECT_NAME: spec.name };
+  return RESERVED_VARIABLE.test(name) && own[name] !== value;
+}
+
 /** Checks the keys of a stack that refer to its files, and its variables. `names` are the files within its source. */
 export function fileProblems(
   spec: ComposeSpec,
   names: readonly string[],
   variables: ReadonlyMap<string, string>,
 ): readonly ResourceProblem[] {
-  const own: Readonly<Record<string, string>> = { ...projectVariables(spec), COMPOSE_PROJECT_NAME: spec.name };
-  const reserved = [...variables].filter(([name, value]) => RESERVED_VARIABLE.test(name) && own[name] !== value);
+  const reserved = [...variables].filter(([name, value]) => changesCompose(spec, name, value));
   const unknown = (key: string, listed: readonly string[], known = names): ResourceProblem[] =>
     listed
       .filter((name) => !known.includes(name))
@@ -27,16 +32,6 @@ export function fileProblems(
     (name, index) => !/^\w[\w./-]*$/.test(name) || (index === 0 && name.includes("/")),
   );
   return [
-    ...(names.includes(".env")
-      ? [
-          resourceError(
-            "compose-unsupported",
-            "source",
-            "source has a .env",
-            "Move its variables to env, with secrets as secret_ref, and delete it.",
-          ),
-        ]
-      : []),
     ...reserved.map(([name]) =>
       resourceError(
         "compose-unsupported",

@@ -16,6 +16,8 @@ export interface StackModel {
   readonly variables: readonly string[];
   /** The names that the Compose files take from `.env` if it has them. */
   readonly readVariables: readonly string[];
+  /** The listed path of the `.env` in its source, which gives defaults and is not shipped itself. */
+  readonly defaultsFile?: string;
   /** The paths under `env_file` of any service. */
   readonly variableFiles: readonly string[];
   /** The services of the active profiles, in the order in which they are written. */

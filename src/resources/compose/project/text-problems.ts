@@ -35,7 +35,7 @@ export function variableFileProblems(file: StackFile): readonly ResourceProblem[
   );
 }
 
-const SOPS_VALUE = /ENC\[AES256_GCM,data:/;
+export const SOPS_VALUE = /ENC\[AES256_GCM,data:/;
 const SOPS_FILE: FileProblem = {
   code: "compose-unsupported",
   message: "the file is encrypted with sops, so the container would get the ciphertext",

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
-import { textFiles } from "../../../support/desired/text-files.ts";
+import { repositoryFiles } from "../../../support/desired/repository-files.ts";
 import { filled, type Kind, kindNamed, merged } from "./kind.ts";
 import { NIGHTLY, recurringFiles } from "./recurring-parcel.ts";
 
@@ -153,7 +153,7 @@ export function filesOf(declared: Declared): DesiredFiles {
   if (before !== undefined) return before;
   const texts = textsOf(declared);
   const key = JSON.stringify(texts);
-  const files = known.get(key) ?? textFiles(texts);
+  const files = known.get(key) ?? repositoryFiles(texts);
   known.set(key, files);
   made.set(declared, files);
   return files;

@@ -37,6 +37,13 @@ export const VARIABLES = kindIn("test/invariants/laws/variables.yaml");
 
 export const COMPOSE = kindIn("test/invariants/laws/compose.yaml");
 
+/** The same stack, with its files outside the role. */
+export const REFERENCED_COMPOSE: Kind = JSON.parse(
+  JSON.stringify(COMPOSE)
+    .replaceAll("host-roles/NAME/files/stack/", "stacks/NAME/")
+    .replace('"source":"stack"', '"source":"/stacks/NAME"'),
+);
+
 export function kindNamed(name: string): Kind {
   const kind = KINDS.get(name);
   if (kind === undefined) throw new Error(`there is no test/fixtures/kinds/${name}.yaml`);

@@ -1,9 +1,12 @@
 import { createHash } from "node:crypto";
 import { CounterHistory } from "../../../../src/commands/counter-history.ts";
+import { cached } from "../../../../src/kit/cached.ts";
 import type { CommitLog } from "../../../../src/ports/commit-log.ts";
 import type { BranchEditor } from "../../../../src/ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
 import type { History } from "../../../../src/ports/history.ts";
 import type { Repository } from "../../../../src/ports/repository.ts";
+import { repositoryFiles } from "../../desired/repository-files.ts";
 import { textFiles } from "../../desired/text-files.ts";
 
 /** New file contents by path. Null deletes a file. */
@@ -16,7 +19,6 @@ interface Commit {
 }
 
 const MAIN = "origin/main";
-const isFleetPath = (path: string): boolean => /^(roster|host-roles|parcels)\//.test(path);
 
 /** A git remote as values, for tests that need hundreds of jobs. Lines are merged by position, so edits keep their number. */
 export class MemoryGit {
@@ -24,7 +26,7 @@ export class MemoryGit {
   readonly branches = new Map<string, string>();
   readonly subjects = new Map<string, string>();
   readonly #commits = new Map<string, Commit>();
-  readonly #loaded = new Map<string, ReturnType<typeof textFiles>>();
+  readonly #loaded = new Map<string, DesiredFiles>();
 
   commit(parents: readonly string[], edits: Edits): string {
     const all = { ...this.#commits.get(parents[0] ?? "")?.files, ...edits };
@@ -60,13 +62,10 @@ export class MemoryGit {
       (ref.endsWith("^") ? this.#commits.get(resolve(ref.slice(0, -1))?.parents[0] ?? "") : undefined);
     const at = async (ref: string) => {
       const commit = resolve(ref);
-      if (commit === undefined) return undefined;
-      const fleetFiles = Object.entries(commit.files).filter(([path]) => isFleetPath(path));
-      if (!this.#loaded.has(commit.id)) this.#loaded.set(commit.id, textFiles(Object.fromEntries(fleetFiles)));
-      return this.#loaded.get(commit.id);
+      return commit && this.#load(commit.id);
     };
     const changes = (head: string): Commit[] =>
-      this.#firstParents(head).filter(({ id, parents }) => this.#changed(parents[0] ?? "", id).some(isFleetPath));
+      this.#firstParents(head).filter(({ id, parents }) => this.#changedListed(parents[0] ?? "", id).length > 0);
     const plain: Repository = {
       at,
       workingTree: async () => (await at("HEAD")) ?? textFiles({}),
@@ -79,7 +78,7 @@ export class MemoryGit {
       lineage: async (head, recorded) => ({
         shallow: false,
         descends: recorded === null || this.#ancestors(head).has(recorded),
-        same: recorded !== null && !this.#changed(recorded, head).some(isFleetPath),
+        same: recorded !== null && this.#changedListed(recorded, head).length === 0,
         newest: null,
         recordedFleetFile: undefined,
       }),
@@ -95,7 +94,7 @@ export class MemoryGit {
         Promise.all(
           commits.map(async (commit) => {
             const files = await at(commit.id);
-            const paths = this.#changed(commit.parent ?? "", commit.id).filter(isFleetPath);
+            const paths = this.#changedListed(commit.parent ?? "", commit.id);
             const read = (path: string) => ({
               path,
               exists: files?.read(path) !== undefined,
@@ -120,7 +119,7 @@ export class MemoryGit {
         const isNamed = (path: string) =>
           paths.some((one) => path === one || path.startsWith(one.replace(/\/?$/, "/")));
         let commit = resolve(head);
-        while (commit && !this.#changed(commit.parents[0] ?? "", commit.id).some(isNamed))
+        while (commit && !this.#changedListed(commit.parents[0] ?? "", commit.id).some(isNamed))
           commit = this.#commits.get(commit.parents[0] ?? "");
         return commit?.id ?? null;
       },
@@ -136,7 +135,7 @@ export class MemoryGit {
           .filter((path) => directory === "." || path.startsWith(`${directory}/`))
           .map((path) => ({ path, before: this.files(base)[path] ?? null, after: this.files(head)[path] ?? null }));
       },
-      changedPaths: async (since, head) => this.#changed(this.#mergeBase(since, head), head),
+      changedPaths: async (since, head) => this.#changedListed(this.#mergeBase(since, head), head),
       merged: async (base, head) => this.merged(base, head),
       merge: async ({ base, ours, theirs }) => {
         const [old, own, other] = [base, ours, theirs].map((bytes) => new TextDecoder().decode(bytes));
@@ -156,6 +155,18 @@ export class MemoryGit {
       },
     });
     return { repository, history, branch };
+  }
+
+  #load(commit: string): DesiredFiles {
+    return cached(this.#loaded, commit, () => repositoryFiles(this.files(commit)));
+  }
+
+  /** Returns the listed paths of the desired-state files that differ. */
+  #changedListed(from: string, to: string): string[] {
+    const before = this.#load(from);
+    const after = this.#load(to);
+    const paths = [...new Set([...before.paths, ...after.paths])];
+    return paths.filter((path) => before.read(path)?.sha256 !== after.read(path)?.sha256);
   }
 
   #changed(from: string, to: string): string[] {

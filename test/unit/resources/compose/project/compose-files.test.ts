@@ -101,7 +101,7 @@ it.each<[string, Partial<StackText>, string]>([
   ["a service that extends itself", { files: app({ extends: "app" }) }, "compose.yaml:5 it extends itself"],
   ["another project name", { files: app({}, { name: "old" }) }, "compose.yaml:5 the project is named old"],
   ["broken YAML", { files: { "compose.yaml": "services:\n  a: [" } }, "compose.yaml:2 "],
-  ["a .env in source", { files: { ...app({}), ".env": "A=1" } }, "source has a .env"],
+  ["an unreadable .env in source", { files: { ...app({}), ".env": "A='1" } }, "cannot be read as a variable"],
   ["a source without a Compose file", { files: { other: "" } }, "source has no compose.yaml"],
   ["COMPOSE_FILE", { stack: { env: { COMPOSE_FILE: "x" } } }, "COMPOSE_FILE would change how Compose runs"],
   ["an unknown job", { stack: { jobs: ["migrate"] } }, "the stack has no service migrate"],

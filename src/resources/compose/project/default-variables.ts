@@ -1,0 +1,95 @@
+import { secretReason } from "../../../model/secret/secret.ts";
+import { containsSecret, hasSecretTraces } from "../../../templates/jinja/secret-marks.ts";
+import type { ResourceProblem } from "../../contract.ts";
+import { resourceError } from "../../paths/path-problems.ts";
+import type { ComposeSpec } from "../compose-spec.ts";
+import type { FileProblem } from "./compose-value.ts";
+import { type DotenvValue, evaluateAssignments, parseDotenv } from "./dotenv.ts";
+import { changesCompose } from "./source-problems.ts";
+import type { StackFile } from "./stack-files.ts";
+import { SOPS_VALUE, variableFileProblems } from "./text-problems.ts";
+
+export interface DefaultVariables {
+  /** The values that `env` does not set, with a mark for each secret that they use. It is empty if there are problems. */
+  readonly values: Readonly<Record<string, string>>;
+  readonly problems: readonly ResourceProblem[];
+}
+
+/** Reads the `.env` of a stack's source as Compose would, if `stated` were the environment of its shell. */
+export function readDefaultVariables(
+  spec: ComposeSpec,
+  file: StackFile,
+  stated: ReadonlyMap<string, string>,
+): DefaultVariables {
+  if (spec.templates?.includes(".env"))
+    return refuse([
+      resourceError("invalid-value", "templates", ".env cannot be a template", "Compute values under env."),
+    ]);
+  const unreadable = variableFileProblems(file);
+  if (unreadable.length > 0)
+    return refuse(unreadable.map(({ isErrorIfNew: _isErrorIfNew, ...problem }) => ({ ...problem, severity: "error" })));
+
+  const text = new TextDecoder().decode(file.content.bytes());
+  const atLine = (line: number, problem: FileProblem): ResourceProblem => ({
+    ...problem,
+    severity: "error",
+    key: "",
+    place: { file: file.file, line, column: 1 },
+  });
+  if (SOPS_VALUE.test(text)) return refuse([atLine(1, ENCRYPTED)]);
+  const dotenv = hasSecretTraces(text) ? text.split("\n").findIndex(hasSecretTraces) + 1 : parseDotenv(text);
+  if (typeof dotenv === "number") return refuse([atLine(dotenv, UNREADABLE_LINE)]);
+
+  const assignments = evaluateAssignments(text, dotenv, (name) => stated.get(name));
+  const problems = assignments.flatMap((assignment) => {
+    const problem = findAssignmentProblem(spec, assignment, stated.has(assignment.name));
+    return problem === null ? [] : atLine(text.slice(0, assignment.start).split("\n").length, problem);
+  });
+  if (problems.length > 0) return refuse(problems);
+
+  const defaults = assignments.filter(({ name }) => !stated.has(name));
+  return { values: Object.fromEntries(defaults.map((value) => [value.name, value.text])), problems };
+}
+
+const ENCRYPTED: FileProblem = {
+  code: "compose-unsupported",
+  message: "the file is encrypted with sops, so the stack would get the ciphertext",
+  hint: "Store its values as secrets, as in rollcall manual secrets. Then delete it, or leave it out with ship.",
+};
+
+const UNREADABLE_LINE: FileProblem = {
+  code: "compose-invalid",
+  message: "this line cannot be read as a variable",
+  hint: "Write NAME=value, and close every quote.",
+};
+
+function findAssignmentProblem(spec: ComposeSpec, assignment: DotenvValue, isStated: boolean): FileProblem | null {
+  const { name, text, missing, isMalformed } = assignment;
+  // Nothing overrides these, because another project name would start the stack on other volumes.
+  if (changesCompose(spec, name, text))
+    return {
+      code: "compose-unsupported",
+      message: `${name} would make Compose run otherwise than the role says`,
+      hint: `Give the stack the same name, files and profiles, delete ${name}, or leave .env out with ship.`,
+    };
+  if (isStated) return null;
+
+  if (isMalformed || missing.length > 0)
+    return {
+      code: "compose-variable",
+      message: `${name} ${isMalformed ? "has a malformed reference" : "uses a variable that is not set"}`,
+      hint: `Set what ${name} uses under the stack's env. For a dollar sign, put the value in single quotes.`,
+    };
+
+  const reason = containsSecret(text) ? null : secretReason(name, text);
+  if (reason === null) return null;
+  return {
+    code: "inline-secret",
+    message: `${name} looks like a secret: ${reason}`,
+    hint: `Give ${name} a secret_ref under the stack's env, which wins. If this value is in use, rotate it.`,
+  };
+}
+
+function refuse(problems: readonly ResourceProblem[]): DefaultVariables {
+  return { values: {}, problems };
+}

@@ -1,0 +1,92 @@
+import { expect, it } from "vitest";
+import { runKeep } from "../../../../src/commands/keep/keep.ts";
+import { all, role, shop } from "../../../support/github/team/shop.ts";
+import type { Team } from "../../../support/github/team/team.ts";
+
+const BOT = "renovate[bot]";
+const FLEET = { stages: [], secrets: { env: ["KEY"] }, github: { unattended: [BOT], allow_comments: ["rollback"] } };
+const COPY = { source: "shop", file: "host-roles/cart/files/shop/compose.yaml" };
+const REFERENCE = { source: "/stacks/shop", file: "stacks/shop/compose.yaml" };
+
+const compose = (tag: string, line = "user: app") =>
+  `services:\n  app:\n    image: shop/app:${tag}\n    restart: always\n    healthcheck: { test: /ready }\n    ${line}\n`;
+const cart = (source: string, more = "") =>
+  role("cart", { more: `  - { type: compose, name: shop, source: ${source} }\n${more}` });
+const teamWith = ({ source, file }: typeof COPY, more = "") =>
+  shop({ fleet: FLEET, files: all(cart(source, more), { [file]: compose("1.1") }) });
+const onNode = (team: Team) => team.read("web-01", "/srv/shop/compose.yaml");
+
+it("an edit of only a referenced file is planned with its trust changes, and applied after its merge", async () => {
+  const team = await teamWith(REFERENCE);
+  const text = compose("1.1", "privileged: true");
+  const number = await team.open({ [REFERENCE.file]: text });
+  expect(JSON.stringify((await team.check(number)).document.plan.trust)).toContain("privileged");
+  expect(team.plan(number)).not.toContain("host-roles/cart/files");
+
+  team.merge(number);
+  expect((await team.reconcile()).exitCode).toBe(0);
+  expect(onNode(team)).toBe(text);
+});
+
+it("a direct push of a referenced file is held as unreviewed", async () => {
+  const team = await teamWith(REFERENCE);
+  team.push({ [REFERENCE.file]: compose("1.2") });
+  expect((await team.reconcile()).text).toContain("compose:shop would be restarted");
+  expect(onNode(team)).toBe(compose("1.1"));
+});
+
+it.each([
+  [COPY, REFERENCE, ""],
+  [REFERENCE, COPY, ""],
+  [COPY, REFERENCE, "syntax: jinja\n"],
+  [{ source: "old", file: "host-roles/cart/files/old/compose.yaml" }, REFERENCE, ""],
+])("a move from %j to %j changes no node, and a rollback and its revert cross it (%j)", async (from, to, more) => {
+  const team = await teamWith(from, more);
+  const bad = await team.land({ [from.file]: compose("1.2") });
+
+  let changes = 0;
+  const move = all(cart(to.source, more), { [from.file]: null, [to.file]: compose("1.2") });
+  team.merge(await team.open(move));
+  const moved = await team.reconcile({ afterChange: async () => void changes++ });
+  expect([moved.exitCode, changes], moved.text).toEqual([0, 0]);
+
+  const { reply, branch } = await team.command(bad, "/rollcall rollback --reason broken");
+  expect(onNode(team), reply).toBe(compose("1.1"));
+  expect(branch, reply).not.toBeNull();
+  team.merge(await team.openBranch(team.git.branches.get(branch), "octocat", branch));
+  expect((await team.reconcile()).exitCode).toBe(0);
+  expect(onNode(team)).toBe(compose("1.1"));
+  if (from.source === "old") return;
+  expect(team.git.files()).toMatchObject({ ...cart(to.source, more), [to.file]: compose("1.1") });
+  expect(team.git.files()[from.file]).toBeUndefined();
+});
+
+it("a bot releases a tag in a tracked .env, where another default uses a secret", async () => {
+  const dotenv = (tag: string) => ({ "stacks/shop/.env": `TAG=${tag}\nURL=db://app:$KEY@db\n` });
+  const manifest = cart("/stacks/shop, env: { KEY: { secret_ref: 'env:KEY' } }");
+  const files = all(manifest, dotenv("1.1"), { [REFERENCE.file]: compose("$TAG", "environment: [URL]") });
+  const team = await shop({ fleet: FLEET, files, secrets: { "env:KEY": "s3cret-value" } });
+
+  const number = await team.open(dotenv("1.2"), BOT);
+  expect(team.world.statuses.at(-1)).toMatchObject({ context: "rollcall unattended", state: "success" });
+  team.merge(number);
+  const { text } = await team.reconcile();
+  expect(team.read("web-01", "/srv/shop/.env").trim().split("\n").sort()).toEqual([
+    "KEY=s3cret-value",
+    "TAG=1.2",
+    "URL=db://app:s3cret-value@db",
+  ]);
+  expect(text + team.plan(number)).not.toContain("s3cret-value");
+});
+
+it("keep writes a node's edit to the referenced file", async () => {
+  const team = await teamWith(REFERENCE);
+  team.write("web-01", "/srv/shop/compose.yaml", compose("1.3"));
+  const job = team.job("schedule", {});
+  const editor = job.branch({ name: "kept", head: team.git.main }, null, () => [], "");
+  const target = { node: "web-01", item: "file:/srv/shop/compose.yaml", generation: null };
+
+  const { document } = await runKeep({ ...job, editor }, target);
+  expect(document).toMatchObject({ changed: expect.arrayContaining([REFERENCE.file]) });
+  expect(team.git.files(team.git.branches.get("kept"))[REFERENCE.file]).toBe(compose("1.3"));
+});
