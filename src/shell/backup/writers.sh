@@ -103,18 +103,44 @@ release_services() {
 }
 
 resume_other_containers() {
-  local id pid policy
-  values_of other "$own/stopped" | while read -r id pid policy; do
+  local id policy
+  values_of other "$own/stopped" | while read -r id _ policy; do
     timeout 60 docker update --restart "$policy" "$id" >/dev/null 2>&1
-    [ "$pid" = 0 ] || docker start "$id" >/dev/null
   done
+  # shellcheck disable=SC2046 # One word for each container.
+  start_containers $(values_of other "$own/stopped" | awk '$2 != 0 { print $1 }')
+}
+
+# CONTAINER...: one that uses the network of a later one starts only at its second attempt.
+start_containers() {
+  local id refused=''
+  [ $# != 0 ] || return 0
+  for id; do docker start "$id" >/dev/null 2>&1 || refused="$refused $id"; done
+  for id in $refused; do docker start "$id" >/dev/null; done
+  restart_followers "$@"
+}
+
+# CONTAINER...: each start creates a new network, and the containers that have joined the earlier one stay there.
+restart_followers() {
+  local id pid mode owner owner_pid
+  timeout 60 docker ps -q --filter status=running |
+    xargs -r timeout 60 docker container inspect -f '{{.ID}} {{.State.Pid}} {{.HostConfig.NetworkMode}}' 2>/dev/null |
+    grep ' container:' | while read -r id pid mode; do
+    read -r owner owner_pid <<END
+$(timeout 60 docker container inspect -f '{{.ID}} {{.State.Pid}}' "${mode#*:}" 2>/dev/null </dev/null)
+END
+    case " $* " in *" $owner "*) ;; *) continue ;; esac
+    [ "$owner_pid" != 0 ] && [ "$(readlink "/proc/$pid/ns/net")" != "$(readlink "/proc/$owner_pid/ns/net")" ] || continue
+    docker restart "$id" >/dev/null </dev/null && restart_followers "$id" </dev/null
+  done
+  return 0
 }
 
 # Starts what was stopped, after a failure that has left the data as it was.
 resume_writers() {
-  local name
   release_services
-  for name in $(values_of own "$own/stopped" | tac); do docker start "$name" >/dev/null; done
+  # shellcheck disable=SC2046 # One word for each container.
+  start_containers $(values_of own "$own/stopped" | tac)
   start_stopped_units ''
   resume_other_containers
   rm -f -- "$own/stopped"

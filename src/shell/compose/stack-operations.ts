@@ -28,6 +28,7 @@ import {
   graceOf,
   grantLines,
   inTurn,
+  inTurnOrRejoin,
   open,
   REJOIN_FUNCTIONS,
   RELOAD_FUNCTIONS,
@@ -144,7 +145,7 @@ export const removeStack = defineOperation<{ readonly name: string }>("remove-st
 export const restartStack = defineOperation<StackRestart>("restart-stack", {
   shell: ({ stack, services }) => {
     const plain = services.filter(({ switched }) => switched === undefined);
-    return inTurn([
+    return inTurnOrRejoin([
       open(stack),
       ...(plain.length === services.length ? [] : ["rc_sw_lock"]),
       `rc_st_need_recorded_storage ${quoteWords(...services.flatMap(({ name, holdsData }) => (holdsData ? name : [])))}`,

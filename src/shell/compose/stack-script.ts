@@ -27,6 +27,11 @@ export function inTurn(commands: readonly string[]): string {
   return commands.join(" &&\n");
 }
 
+/** Runs commands whose failure no rollback follows. A container may have started again before that, and left its followers behind. */
+export function inTurnOrRejoin(commands: readonly string[]): string {
+  return `{ ${inTurn(commands)} || { rc_st_rejoin_followers; false; }; }`;
+}
+
 export function open({ name, directory, files, profiles = [] }: StackPlace): string {
   return `rc_st_open ${quoteWords(name, directory, ...files, ...profiles.map((one) => `--profile=${one}`))}`;
 }

@@ -19,6 +19,7 @@ import {
   graceOf,
   grantLines,
   inTurn,
+  inTurnOrRejoin,
   open,
   REJOIN_FUNCTIONS,
   RELOAD_FUNCTIONS,
@@ -47,7 +48,7 @@ export const CHANGE_FUNCTIONS: readonly string[] = [
 
 /** Removed containers stop early, because a new one may need their port, and go last, when nothing has failed. */
 export const changeStack = defineOperation<StackChange>("change-stack", {
-  shell: ({ stack, sources, role, adopts, groups, removals, groupsBeforeRemovals, leftovers, data }) => {
+  shell: ({ stack, sources, role, adopts, groups, removals, groupsBeforeRemovals, leftovers, data, irreversible }) => {
     const dataName = `compose:${stack.name}`;
     const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
     const changed = new Set(groups.flat().map(({ name }) => name));
@@ -56,7 +57,8 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     const created = groups.flat().filter(isCreated);
     const change = (group: readonly ServiceChange[]): string => inTurn(changeGroup(group, sources, leftovers, adopts));
     const steps = groups.map((group) => sparing(groups.flat(), changeValidated(group, change)));
-    return inTurn([
+    const staysAfterFailure = irreversible !== null || data === "restored";
+    const commands = [
       open(stack),
       ...(switches.size > 0 ? ["rc_sw_lock"] : []),
       ...checkNeeds(groups.flat()),
@@ -80,7 +82,8 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
         ? []
         : [`rm -f -- ${renderDataFile(dataName, "accepted")}`, "rc_st_remove_closed_networks"]),
       "rc_st_rejoin_followers",
-    ]);
+    ];
+    return staysAfterFailure ? inTurnOrRejoin(commands) : inTurn(commands);
   },
   functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],
   simulate: simulateStackChange,

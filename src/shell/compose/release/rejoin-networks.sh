@@ -16,11 +16,11 @@ rc_st_rejoin_followers() {
   return 0
 }
 
-# The engine gives up on a container that crashes while its network's owner is gone.
+# A container has an error if the engine or a restore has tried to start it while its network's owner was gone.
 rc_st_is_meant_to_run() {
   local id="$1"
-  case $(rc_ct_ask "$id" '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}} {{.State.Error}}' 2>/dev/null) in
-    running* | restarting* | 'exited always '?* | 'exited unless-stopped '?*) return 0 ;;
+  case $(rc_ct_ask "$id" '{{.State.Status}} {{.State.Error}}' 2>/dev/null) in
+    running* | restarting* | 'exited '?*) return 0 ;;
     *) return 1 ;;
   esac
 }
@@ -39,7 +39,8 @@ rc_st_rejoin() {
     rc_st_compose stop "$service" || return
   fi
   rc_st_start "$service" || return
-  rc_st_settle 0 '' "$service" || return
+  # After a failure of the owner, the service may never become healthy.
+  [ -n "$rc_code" ] || rc_st_settle 0 '' "$service" || return
 
   # Others may have joined this service in turn. Each gets one attempt, because an owner may keep restarting.
   rc_st_rejoined="${rc_st_rejoined-} $rc_st_name/$service"
