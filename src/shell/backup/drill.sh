@@ -10,13 +10,13 @@ sum_checks() { values_of check "$own/declared" | sha256sum | cut -c 1-12; }
 # Restores the newest backup beside the live data, and records the result.
 drill() {
   local status skipped='' proof=drilled
-  rm -f -- "$home/errors"
+  restic_cause=''
   with_empty_cache run_drill
   status=$?
   remove_drill
   rm -f -- "$own/drill-skipped"
   if [ "$status" != 0 ]; then
-    if has_found_damage; then note_damage; fi
+    if [ "$restic_cause" = damaged ]; then note_damage; fi
     store "$own/drill-failure" "$(date +%s) $problem"
     return 1
   fi

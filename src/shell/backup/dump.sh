@@ -30,7 +30,9 @@ $(declared_dump "$key")
 END
     [ "$service" = "${mount%%:*}" ] || continue
     awk -F "$tab" -v stack="$stack" -v service="$service" '$3 == stack && $4 == service && $2 != 0 { runs = 1 } END { exit !runs }' "$work/mounts" || continue
-    path=$(find_dumped_path "$key" "$service") || fail "Docker does not answer" || return
+    find_dumped_path "$key" "$service"
+    case $? in 1) return 1 ;; 2) continue ;; esac
+    path=$(cat -- "$work/dumped-path")
     printf '%s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$service" "$commands" "$path"
   done <"$work/covered" >"$work/dump-mounts"
   awk -F "$tab" '!seen[$1]++' "$work/dump-mounts" >"$work/dumpable" || fail_to_write
@@ -41,13 +43,23 @@ is_dumpable() {
   cut -f 1 "$work/dumpable" 2>/dev/null | grep -qxF -- "$key"
 }
 
-# Prints the path for which a service's dump stands. If the service mounts only a part of a volume, the rest is saved as files.
-find_dumped_path() {
+# Prints the paths at which a service has a key's storage. If it mounts only a part of a volume, the rest is saved as files.
+list_mounted_parts() {
   local key="$1" service="$2" mount path
-  IFS=$tab read -r _ mount _ path <<END
-$(key=$key awk -F "$tab" -v service="$service" '$1 == ENVIRON["key"] && index($2, service ":") == 1' "$work/covered")
-END
-  [ -z "$path" ] || find_mounted_path "$(live_container "$service" </dev/null)" "${mount#*:}" "$path"
+  key=$key awk -F "$tab" -v service="$service" '$1 == ENVIRON["key"] && index($2, service ":") == 1' "$work/covered" |
+    while IFS=$tab read -r _ mount _ path; do
+      find_mounted_path "$(live_container "$service" </dev/null)" "${mount#*:}" "$path" || exit
+    done >"$work/mounted-parts" || fail "Docker does not answer" || return
+  select_uppermost <"$work/mounted-parts"
+}
+
+# Writes the path for which a service's dump stands to $work/dumped-path. Returns 2 if there are several, because the dump
+# may hold only one of them.
+find_dumped_path() {
+  local key="$1" service="$2"
+  list_mounted_parts "$key" "$service" >"$work/dumped-path" || return 1
+  [ "$(wc -l <"$work/dumped-path")" -le 1 ] ||
+    fail "$service mounts several subpaths of $key, and a dump can replace only one; give its data a volume of its own" || return 2
 }
 
 choose_dumps() {
@@ -125,7 +137,8 @@ pair_dumps() {
 $(declared_dump "$present")
 END
     service=${service:-${mount%%:*}}
-    part=$(find_dumped_path "$present" "$service") || fail "Docker does not answer" || return
+    find_dumped_path "$present" "$service" || grep -qxF -- "$former" "$work/dumped-path" || return 1
+    part=$(grep -xF -- "$former" "$work/dumped-path" || cat -- "$work/dumped-path")
     printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$present" "$dump" "$service" "${declared:-$command}" "$kilobytes" "$former" "${part:-$path}"
   done <"$work/recorded-dumps" >"$work/loads"
   ! cut -f 2,3 "$work/loads" | grep -qvE "^[0-9a-f]{64}${tab}[A-Za-z0-9][A-Za-z0-9._-]*\$" || fail "the snapshot's record is damaged"

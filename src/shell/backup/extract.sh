@@ -1,7 +1,7 @@
 # Reads a snapshot's own record into $work/record.
 read_record() {
   local wanted="$1"
-  run_restic 300 dump --no-lock "$wanted" "$own/record" || name_damage || return
+  run_restic 300 dump --no-lock "$wanted" "$own/record" || return
   head -c 1000000 "$work/output" >"$work/record"
   grep -qE '^(storage|dump) ' "$work/record" || fail "the snapshot lists no storage"
 }
@@ -43,7 +43,7 @@ extract() {
   need_confinement || return
   rm -f -- "$work/problem"
   unshare --mount /bin/sh "$home/backup" extract "$data" "$RESTIC_CACHE_DIR" "$wanted" "$only" 8>&- </dev/null && return 0
-  fail "$(grep -s . "$work/problem" || echo 'the transfer was interrupted, or a disk is full')"
+  fail_like_child "the transfer was interrupted, or a disk is full"
 }
 
 create_place() {
@@ -81,7 +81,7 @@ extract_confined() {
   fi >"$work/filters" || fail_to_write || return
   while IFS= read -r option; do set -- "$@" "$option"; done <"$work/filters"
 
-  TMPDIR=$home/stage restic_frame="unshare --mount /bin/sh $home/backup read-only" run_restic 0 restore "$wanted" "$@" || name_damage
+  TMPDIR=$home/stage restic_frame="unshare --mount /bin/sh $home/backup read-only" run_restic 0 restore "$wanted" "$@"
 }
 
 # COMMAND...: runs it in a mount namespace in which everything but the stage is read-only.

@@ -23,6 +23,7 @@ load_dump() {
       found=$needed
       note_result "unconfirmed $service"
     fi
+    if [ -n "$found" ] && has_dropped_expired_keys "$service"; then found=$needed; fi
     [ "${found:-0}" -lt "$needed" ] || break
     # Only storage that is as empty as before can be loaded again.
     [ "${found:-0}" -lt "$(count_needed_bytes '' "${empty:-0}" "$saved")" ] || break
@@ -31,7 +32,14 @@ load_dump() {
 
   [ -n "$found" ] || fail "the dump of $service fails after its load and a restart; $home/dump-output on the node has its messages" || return
   [ "$found" -ge "$needed" ] ||
-    fail "the load of $service does not last: after a restart, its dump has $found bytes instead of $saved; let load pass all data through the server, into $key"
+    fail "the load of $service does not last: after a restart, its dump has $found bytes instead of $saved; let load pass all data through the server, into $key, as in rollcall manual reference/dumps"
+}
+
+# No size tells expired records from lost ones. Redis and Valkey log those that they have found in their file, which they read
+# either whole or not at all.
+has_dropped_expired_keys() {
+  local service="$1"
+  timeout 60 docker logs "rollcall-drill-$service" 2>&1 | grep -q 'Done loading RDB.*keys expired: [1-9]'
 }
 
 is_drill_root() {
@@ -71,6 +79,11 @@ feed_dump() {
   [ "$ending" = stop ] || docker kill "rollcall-drill-$service" >/dev/null 2>&1
   stop_server "$service"
 
+  # Either end of the pipe makes the other fail, so restic comes first if it names a cause.
+  if [ ! -f "$work/has-read" ]; then
+    restic_cause=$(classify_failure 1 <"$home/errors")
+    [ "$restic_cause" = other ] || fail "$(describe_cause dump 1 0); $home/errors on the node has restic's messages" || return
+  fi
   [ "$status" = 0 ] || fail "the load of $service failed; $home/dump-output on the node has its messages" || return
   [ -f "$work/has-read" ] || fail "the dump of $service was not read to its end; $home/errors on the node has restic's messages"
 }

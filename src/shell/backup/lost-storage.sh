@@ -10,6 +10,14 @@ describe_loss() {
   fi
 }
 
+# Storage can also be lost between a restore and the next backup, so that one is compared with what was restored.
+note_restored_storage() {
+  local filled
+  filled=$(list_filled)
+  [ -n "$filled" ] || return 0
+  store "$own/saved-record" "$(printf '%s\n' "$filled"; list_identities; list_disks | sed 's/^/disk /')"
+}
+
 # Prints the storage that had data in the last backup, is still in use, and has none now.
 find_emptied() {
   local key

@@ -1,5 +1,5 @@
 clean_up() {
-  rm -f -- "$home/reserve" "$work/added"
+  rm -f -- "$home/reserve" "$work/added" "$work/earlier-demands" "$work/is-full"
   systemctl stop rollcall-backup-stall.service 2>/dev/null
   thaw
   systemctl stop rollcall-backup-copy.service 2>/dev/null
@@ -34,7 +34,12 @@ for_each() {
   [ -z "$failures" ] || fail "$failures"
 }
 
-back_up_if_present() { [ -f "$own/handed-over" ] || back_up; }
+back_up_if_present() {
+  restic_cause=''
+  if [ -f "$own/handed-over" ] || back_up; then return 0; fi
+  [ "$restic_cause" != full ] || (note_full_disk)
+  return 1
+}
 
 drill_if_due() { [ -f "$own/handed-over" ] || ! is_drill_due || drill; }
 
@@ -85,7 +90,14 @@ open_for_reading() {
 }
 
 # Passes a failure to the process that has started this one.
-report_to_parent() { printf '%s\n' "$problem" >"$work/problem" && return 1; }
+report_to_parent() { printf '%s\n' "${restic_cause-}" "$problem" >"$work/problem" && return 1; }
+
+# Fails with the cause and the problem that a process has reported, or else with this one.
+fail_like_child() {
+  local fallback="$1"
+  restic_cause=$(head -n 1 "$work/problem" 2>/dev/null)
+  fail "$(tail -n +2 "$work/problem" 2>/dev/null | grep . || printf '%s\n' "$fallback")"
+}
 
 main() {
   local command="$1"
@@ -116,7 +128,7 @@ main() {
     clean-up) clean_up ;;
     thaw) thaw ;;
     remove-copy) remove_copy ;;
-    stall) { open_own_repository && select_data "$1" && pass_while_frozen "$2"; } || report_to_parent ;;
+    stall) { open_own_repository && select_data "$1" && freeze "$2" && pass_while_still; } || report_to_parent ;;
     extract)
       { need_restic && inherit_repository && select_data "$1" && extract_confined "$2" "$3" "$4"; } ||
         report_to_parent

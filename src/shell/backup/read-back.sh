@@ -3,7 +3,7 @@
 # Reads a path of a snapshot to its end, and leaves the names of its files in $work/output.
 read_back() {
   local snapshot="$1" path="$2"
-  with_empty_cache run_dump "$snapshot" "$path" || name_damage
+  with_empty_cache run_dump "$snapshot" "$path"
 }
 
 run_dump() { restic_frame="/bin/sh $home/backup names-only" run_restic 0 dump --no-lock "$@"; }
@@ -34,15 +34,4 @@ print_archive_names() {
     status=$({ { "$@" 3>&- 4>&-; echo "$?" >&3; } | { tar -t --quoting-style=literal -f - >&4 2>/dev/null; cat >/dev/null; }; } 3>&1)
   } 4>&1
   exit "${status:-1}"
-}
-
-# restic has no exit status for this. A repository that merely does not answer matches none of these messages.
-has_found_damage() {
-  grep -qsiE 'ciphertext verification failed|(wrong|invalid) data returned|not found in (repository|index)|unknown blob|(<data/|StreamPack|ReadFull).*(no such file|not exist|NoSuchKey|NotFound|not_found|\(404\)|too short)' "$home/errors"
-}
-
-# Follows a failed reading of a snapshot, and fails.
-name_damage() {
-  has_found_damage || return 1
-  fail "content of the snapshot is missing or corrupt in the repository; $home/errors on the node has restic's messages"
 }

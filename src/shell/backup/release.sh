@@ -59,7 +59,8 @@ END
 $(mount=$mount awk -F "$tab" '$2 == ENVIRON["mount"]' "$work/covered")
 END
     [ -n "$service" ] && [ -n "$path" ] || fail "no backup covers $mount, so it cannot be carried over" || return
-    path=$(find_dumped_path "$key" "${mount%%:*}") || fail "Docker does not answer" || return
+    find_dumped_path "$key" "${mount%%:*}" || return
+    path=$(cat -- "$work/dumped-path")
     printf '%s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$service" "$commands" "$path"
     shift 2
   done >"$work/carried"

@@ -133,7 +133,8 @@ close_unbegun_swap() { has_begun || close_swap; }
 prove_restore() {
   if has_begun; then return 0; fi
   list_target && plan_restore || return
-  if has_room_for_both; then read_back_with_dumps "$wanted"; else prove_both_snapshots && choose_deletable; fi
+  if has_room_for_both; then read_back_with_dumps "$wanted"; else prove_both_snapshots && choose_deletable; fi || return
+  note_demands
 }
 
 is_untouched() { [ "$(values_of overwrites "$own/request")" = yes ] && ! has_begun; }
@@ -217,7 +218,7 @@ note_restored() {
   if ! is_closed; then
     open_own_repository
     cp -- "$own/listed" "$work/snapshots" 2>/dev/null || list_snapshots || return
-    start_id && forget_later_releases || return
+    start_id && note_restored_storage && forget_later_releases || return
   fi
   store "$own/filled" "$(cut -f 7 "$work/pairs" "$work/loads")" || return
   store "$own/restored" "$wanted"

@@ -21,13 +21,30 @@ select_expired() {
     }'
 }
 
+note_expired() {
+  select_expired "$(cat -- "$own/id")" "$(cut -d ' ' -f 2 "$own/drilled" 2>/dev/null)" <"$work/snapshots" >>"$work/expired"
+}
+
+# Snapshots usually expire after a backup, but a full repository takes none until some have gone.
+note_full_disk() {
+  true >"$work/is-full"
+  [ -s "$own/id" ] && list_snapshots && note_expired
+}
+
 # A repository that only accepts additions keeps them, which costs space and loses nothing. Pruning reads a lot, so it is weekly.
 forget_expired() {
   local expired
   expired=$(cat -- "$work/expired")
-  [ -n "$expired" ] || return 0
   # shellcheck disable=SC2086 # One word for each snapshot.
-  run_restic 3600 forget $expired || return
+  [ -z "$expired" ] || run_restic 3600 forget $expired || return
+
+  # Repacking needs room, so whole packs go first.
+  if [ -f "$work/is-full" ]; then
+    run_restic 0 prune --max-repack-size 0 && run_restic 0 prune
+    return
+  fi
+
+  [ -n "$expired" ] || return 0
   [ -f "$home/pruned" ] || touch -- "$home/pruned"
   [ -n "$(find "$home/pruned" -mmin +9600)" ] || return 0
   run_restic 0 prune && touch -- "$home/pruned"

@@ -35,11 +35,23 @@ sum_by_part() {
     END { for (part in files) printf "%.0f\t%.0f\t%.0f\t%s\n", files[part], bytes[part], used[part], part }' purpose="$purpose" "$work/parts" -
 }
 
+# Prints what each part needs, and what the files of a list give back.
+list_demands() {
+  local freed="$1"
+  sed "s/^/needed$tab/" "$work/needs" && sum_by_part freed <"$freed" | sed "s/^/freed$tab/"
+}
+
+# Data that is restored later in the same run has only the room that this leaves.
+note_demands() {
+  list_files "$work/roots" "$work/now" || return
+  list_demands "$work/now" >>"$work/earlier-demands" || fail_to_write
+}
+
 # Prints what a disk lacks, or nothing. With the margin `live`, the services keep as much room as in a drill. `freed` lists files
 # that are deleted first. Compressed and sparse files may grow when they are restored, which must harm neither of the two.
 describe_lacking() {
   local margin="$1" freed="${2-/dev/null}" kind files bytes kilobytes path
-  { sed "s/^/needed$tab/" "$work/needs" && sum_by_part freed <"$freed" | sed "s/^/freed$tab/"; } |
+  { cat -- "$work/earlier-demands" 2>/dev/null; list_demands "$freed"; } |
     while IFS=$tab read -r kind files bytes kilobytes path; do
       while [ ! -d "$path" ]; do path=$(dirname -- "$path"); done
       echo "$kind $files $bytes $kilobytes $(stat -c %d -- "$path") $(stat -f -c '%a %S %c %d' -- "$path")"
@@ -106,11 +118,18 @@ prove_both_snapshots() {
 # Lists the yielded files that are still the same, and would be replaced, in $work/deletable. It fails unless they make enough room.
 choose_deletable() {
   list_files "$work/roots" "$work/now" || return
-  { cat -- "$work/same" && list_pins | sed '/^directory/d' && list_open_files "$work/roots"; } >"$work/spared" || fail_to_write || return
+  { cat -- "$work/same" && list_pins | sed '/^directory/d' && list_open_files "$work/roots" && list_held_files; } >"$work/spared" ||
+    fail_to_write || return
   list_unchanged "$own/yielded" |
     list_awk 'file == "spared" { spared[path]; next } file == "-" { saved[path]; next } (path in saved) && !(path in spared)' \
       "$work/spared" - "$work/now" >"$work/deletable" || fail_to_write || return
-  need_room_without "$work/deletable"
+  need_room_without "$work/deletable" || fail "$problem, because files that are open, mounted or changing free no room"
+}
+
+# Prints the files in $work/now that a process has open or mapped. In a container, they have other paths.
+list_held_files() {
+  timeout -k 5 60 find -L /proc/[0-9]*/fd /proc/[0-9]*/map_files -maxdepth 1 -type f -printf 'f\t%i\t-\t%s\n' 2>/dev/null |
+    list_awk 'file == "-" { held[inode, size]; next } (inode, size) in held { print path }' - "$work/now"
 }
 
 make_room() {

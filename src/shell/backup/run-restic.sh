@@ -40,6 +40,8 @@ classify_failure() {
   awk -v status="$status" '
     /wrong password or no key found/ { seen["password"] }
     /maximum number of keys/ { seen["keys"] }
+    /ciphertext verification failed|(wrong|invalid) data returned|not found in (repository|index)|[Uu]nknown blob/ { seen["damaged"] }
+    /(Load\(<data\/|StreamPack|ReadFull).*(no such file|not exist|NoSuchKey|NotFound|not_found|\(404\)|too short)/ { seen["damaged"] }
     /already locked/ { seen["locked"] }
     /no space left on device|quota exceeded|Insufficient Storage/ { seen["full"] }
     /parsing repository location failed/ { seen["address"] }
@@ -52,6 +54,8 @@ classify_failure() {
     /(response \(|Error |RESPONSE |: )40[13][): ]|Access ?Denied|Access Key Id|signature we calculated|no credentials found|\) is empty/ { seen["credentials"] }
     /(response \(|Error |RESPONSE |: )50[0-4][): ]/ { seen["server"] }
     /(config file|create repository|create lock|Save\().*(permission denied|read-only file system)/ { seen["permission"] }
+    /config file has zero size|repository already contains (keys|snapshots)/ { seen["config"] }
+    /\/config: not a directory/ { seen["file"] }
     /unable to start the sftp session/ { seen["sftp"] }
     /error talking HTTP to rclone/ { seen["rclone"] }
     /unsupported repository version/ { seen["version"] }
@@ -59,7 +63,7 @@ classify_failure() {
     /Is there a repository|repository does not exist/ { seen["missing"] }
     END {
       if (status == 3) { print "unreadable"; exit }
-      count = split("password keys locked full address program host-key ssh-login name tls unreachable credentials server permission", causes)
+      count = split("password keys damaged locked full address program host-key ssh-login name tls unreachable credentials server permission config file", causes)
       for (i = 1; i <= count; i++) if (causes[i] in seen) { print causes[i]; exit }
       if (lacks_bucket) { print "missing"; exit }
       if (status == 124 || status == 137) { print (status == 124 ? "timeout" : "killed"); exit }
@@ -74,6 +78,7 @@ describe_cause() {
   case $restic_cause in
     password) echo "the password does not open the repository of $name" ;;
     keys) echo "the repository of $name has more keys than restic tries; set RESTIC_KEY_HINT under env, and remove old keys" ;;
+    damaged) echo "content is missing or corrupt in the repository" ;;
     locked) echo "another restic keeps the repository locked" ;;
     full) echo "a disk is full, on the node or under the repository" ;;
     address) echo "restic does not accept the repository's address" ;;
@@ -86,6 +91,8 @@ describe_cause() {
     credentials) echo "the credentials under env are missing, or the repository's server refuses them" ;;
     server) echo "the repository's server reports an error of its own" ;;
     permission) echo "the repository's directory is read-only, or its permissions refuse the account" ;;
+    config) echo "the file config in the repository of $name is missing or empty; bring back a copy, or name a new repository" ;;
+    file) echo "a part of the repository's path is a file" ;;
     sftp) echo "the repository's server starts no SFTP session" ;;
     rclone) echo "rclone cannot open its remote; check root's rclone.conf" ;;
     version) echo "the repository of $name needs a newer restic" ;;
@@ -97,7 +104,7 @@ describe_cause() {
   esac
 }
 
-# Prints the cause for which an address does not open, or nothing. It writes no file, so it can run beside another restic.
+# Prints the cause for which an address does not open, or nothing. It writes no file.
 probe_address() {
   local seconds="$1" address="$2" messages status
   # shellcheck disable=SC2046 # A frame is a command with its arguments.

@@ -51,7 +51,7 @@ save_newest() {
   [ "$(latest_place)" -le "${id%-*}" ] || fail "another machine has restored this data since, so these backups do not count" || return
   store "$own/saved-record" "$(cat -- "$own/record")" || return
   store "$own/saved" "$(date +%s) $snapshot" || return
-  select_expired "$id" "$(cut -d ' ' -f 2 "$own/drilled" 2>/dev/null)" <"$work/snapshots" >>"$work/expired"
+  note_expired
 }
 
 # restic saves a link, and not what is behind it. Programs and settings come from packages and git.
@@ -236,8 +236,8 @@ write_record() {
       type=directory
       [ ! -f "$path" ] || type="file"
       [ ! -e "$path" ] || printf 'storage %s\t%s\t%s\t%s\t%s\n' "$key" "$mount" "$type" "$(measure "$path")" "$path"
-      if is_filled "$path"; then printf 'filled %s\n' "$key"; fi
     done <"$work/storage"
+    list_filled
     list_identities
     [ ! -f "$work/dumped" ] || cat -- "$work/dumped"
     list_disks | while IFS= read -r path; do
@@ -253,6 +253,13 @@ write_record() {
       walk_storage -printf 'user %U %u\ngroup %G %g\n' 2>/dev/null | awk '!seen[$0]++'
     fi
   } >"$own/record" || fail "$state cannot be written; is its disk full?"
+}
+
+list_filled() {
+  local key path
+  while IFS=$tab read -r key _ _ path; do
+    if is_filled "$path"; then printf 'filled %s\n' "$key"; fi
+  done <"$work/storage"
 }
 
 is_filled() {

@@ -22,43 +22,17 @@ pass_while_stalled() {
   local extent="$1" seconds units
   seconds=$(values_of stall "$home/settings")
   units=$(paste -sd ' ' "$work/units")
-  rm -f -- "$work/problem" "$work/snapshot"
+  rm -f -- "$work/problem" "$work/snapshot" "$work/output"
   systemd-run --quiet --wait --collect --unit rollcall-backup-stall -p "RuntimeMaxSec=$seconds" -p KillSignal=SIGKILL \
     -p "After=$units" -p "PartOf=$units" -p "ExecStopPost=/bin/sh $home/backup thaw" \
     /bin/sh "$home/backup" stall "$data" "$extent" 8>&- </dev/null
   thaw
   [ ! -s "$work/snapshot" ] || return 0
-  [ ! -s "$work/problem" ] || fail "$(cat -- "$work/problem")" || return
-  fail "the stall ended before the second pass did; if that takes more than $seconds seconds, raise max_stall"
-}
 
-pass_while_frozen() {
-  local extent="$1"
-  true >"$work/output"
-  freeze "$extent" || return
-  is_local_repository || end_if_cut_off &
-
-  restic_cause=''
-  pass_while_still && return 0
-  if is_cut_off "$restic_cause"; then fail_as_cut_off; else return 1; fi
-}
-
-# The way to the repository may lead through a writer, such as a VPN, and then the stall would last in vain. restic prints a
-# line once it has opened the repository. Asking for one that does not exist needs no key.
-end_if_cut_off() {
-  local seconds
-  seconds=$(($(values_of stall "$home/settings") / 6))
-  [ "$seconds" -ge 5 ] || seconds=5
-  sleep 2
-  [ ! -s "$work/output" ] || return 0
-  is_cut_off "$(probe_address "$seconds" "$RESTIC_REPOSITORY/none")" && [ ! -s "$work/output" ] || return 0
-  fail_as_cut_off || report_to_parent
-  kill -s KILL "$$"
-}
-
-is_cut_off() {
-  local reason="$1"
-  case $reason in name | unreachable | timeout | killed) ;; *) return 1 ;; esac
+  # restic prints a line once it has opened the repository.
+  if [ ! -s "$work/problem" ] && [ -f "$work/output" ] && [ ! -s "$work/output" ]; then fail_as_cut_off || return; fi
+  fail_like_child "the stall ended before the second pass did; if that takes more than $seconds seconds, raise max_stall"
+  case $restic_cause in name | unreachable) fail_as_cut_off ;; *) return 1 ;; esac
 }
 
 fail_as_cut_off() {
