@@ -42,6 +42,19 @@ export function addSecretCommands(program: Command, run: ActionWrapper): void {
       }),
     );
   secret
+    .command("import")
+    .description("store each value of a .env file, read from standard input as Compose reads it")
+    .requiredOption("--prefix <name>", "DB_PASSWORD becomes the secret NAME_db_password")
+    .option(...GENERATION_OPTION)
+    .action(
+      run(async (fleet, { prefix, generation = null }: Flags & { readonly prefix: string }) => {
+        const { readSecretFileInput } = await import("../adapters/secrets/secret-input.ts");
+        const { runSecretImport } = await import("../commands/secrets/import-secrets.ts");
+        const ports = { ...fleet, cipher: await fleet.openCipher() };
+        return runSecretImport(ports, readSecretFileInput, { prefix, generation });
+      }),
+    );
+  secret
     .command("generate")
     .description("store a random password or key pair, unless it exists")
     .argument("<name>", "the secret's name; a pair's public half becomes the variable NAME_public")

@@ -18,6 +18,17 @@ export async function readSecretInput(): Promise<string> {
   );
 }
 
+/** Reads a file of secrets from standard input. A terminal counts as empty, because it would show what is typed. */
+export async function readSecretFileInput(): Promise<string> {
+  const found = decodeSecretText(process.stdin.isTTY ? new Uint8Array() : await buffer(process.stdin), "the input");
+  if (found.kind === "value") return found.value;
+  throw new RefusedError(
+    found.kind === "problem"
+      ? found
+      : { code: "not-text", message: found.why, hint: "pipe in the text of a .env file" },
+  );
+}
+
 async function prompt(): Promise<string> {
   process.stderr.write("value (not shown): ");
   const reader = createInterface({

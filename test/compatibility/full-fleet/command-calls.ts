@@ -18,6 +18,7 @@ const SCRATCH_FILES = {
 /** What commands read from standard input. */
 const INPUTS: Readonly<Record<string, string>> = {
   "secret set other": "another-value",
+  "secret import --prefix shop": "TOKEN=the-first-password\n",
   "node sync --source cloud": JSON.stringify({ c1: { address: "127.0.0.12", class: "server" } }),
 };
 

@@ -10,8 +10,8 @@ const home = mkdtempSync(join(tmpdir(), "rollcall-sops-"));
 const directory = join(home, "fleet");
 afterAll(() => rmSync(home, { recursive: true }));
 
-const FILE = "host-roles/shop/files/shop/secrets.env";
-const PLAIN = "DB_PASSWORD=it's $a #b=c\nEMPTY=\n# A comment\nTLS_KEY=one\\ntwo\\n\n";
+const FILE = "stacks/shop/secrets.env";
+const PLAIN = `DB_PASSWORD="it's $$a #b=c" # Quoted\nEMPTY=\n# A comment\nTLS_KEY="one\\ntwo\\n"\n`;
 
 function write(path: string, text: string): void {
   mkdirSync(dirname(join(directory, path)), { recursive: true });
@@ -19,11 +19,11 @@ function write(path: string, text: string): void {
 }
 
 function writeRole(env: object): void {
-  const resources = [{ type: "compose", name: "shop", source: "shop", env }];
+  const resources = [{ type: "compose", name: "shop", source: "/stacks/shop", env }];
   write("host-roles/shop.yaml", stringify({ role: "shop", version: 1, description: "The shop.", resources }));
 }
 
-it("a sops file is refused, and the guide's script converts it without changing a value", async () => {
+it("a sops file is refused, and the guide's command stores the values that Compose reads from it", async () => {
   const prefix = await installCondaPackages(["go-sops=3.13.1", "age=1.3.1"]);
   if (prefix === null) throw new Error("could not install sops from conda-forge with micromamba or conda");
   const env = { PATH: `${prefix}/bin:${process.env.PATH}`, HOME: home, SOPS_AGE_KEY_FILE: `${home}/key` };
@@ -36,12 +36,9 @@ it("a sops file is refused, and the guide's script converts it without changing 
   sh("git init -q -b main && git add -A && git -c user.name=a -c user.email=a@example.org commit -qm Start");
   sh(`age-keygen -o ~/key && rollcall secret keygen --output ~/fleet.key`);
   writeRole({});
-  write(
-    "host-roles/shop/files/shop/compose.yaml",
-    "services: { app: { image: app:1, restart: always, env_file: secrets.env } }\n",
-  );
+  write("stacks/shop/compose.yaml", "services: { app: { image: app:1, restart: always, env_file: secrets.env } }\n");
   write(FILE, PLAIN);
-  sh(`sops --encrypt --in-place --age "$(age-keygen -y ~/key)" ${FILE}`);
+  sh(`sops --encrypt --in-place --age "$(age-keygen -y ~/key)" ${FILE} && git add stacks`);
   const encrypted = readFileSync(join(directory, FILE), "utf8");
   expect(validate()).toMatchObject({ status: 1, stdout: expect.stringContaining("is encrypted with sops") });
   expect(validate().stdout).not.toContain("rotate");
@@ -50,7 +47,7 @@ it("a sops file is refused, and the guide's script converts it without changing 
   expect(() => sh(`SOPS_AGE_KEY_FILE=~/fleet.key\n${script}`)).toThrow();
   expect(readFileSync(join(directory, FILE), "utf8")).toBe(encrypted);
 
-  const variables = parse(sh(script));
+  const variables = parse(sh(script).split("\n\n")[1]).env;
   expect(variables).toEqual({
     DB_PASSWORD: { secret_ref: "age:shop_db_password" },
     EMPTY: "",
@@ -59,7 +56,8 @@ it("a sops file is refused, and the guide's script converts it without changing 
   const stored = (name: string) => sh(`age -d -i ~/fleet.key roster/secrets/shop_${name}.age`);
   // A stored secret ends with a newline that is no part of it.
   expect([stored("db_password"), stored("tls_key")]).toEqual(["it's $a #b=c\n", "one\ntwo\n\n"]);
-  expect(readFileSync(join(directory, FILE), "utf8")).toBe(
+  write(
+    FILE,
     Object.keys(variables)
       .map((name) => `${name}=\${${name}}\n`)
       .join(""),

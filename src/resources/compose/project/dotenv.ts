@@ -74,18 +74,23 @@ export interface DotenvValue extends Interpolation {
   readonly start: number;
 }
 
+/** Each line can double a value. Beyond this many characters, further lines count as malformed. */
+const MAX_TOTAL_LENGTH = 2 * 1024 * 1024;
+
 /** Evaluates the assignments in order. `outer` wins over the file's own variables in references. */
 export function evaluateAssignments(text: string, { entries }: Dotenv, outer: VariableLookup): readonly DotenvValue[] {
   const values = new Map<string, string>();
   const lookUp: VariableLookup = (name) => outer(name) ?? values.get(name);
-  return entries
-    .filter(({ name, quote }) => quote !== null || outer(name) !== undefined)
-    .map(({ name, start, end, quote }) => {
-      const value =
-        quote === null ? literalValue(outer(name) ?? "") : decodeValue(text.slice(start, end), quote, lookUp);
-      values.set(name, value.text);
-      return { ...value, name, start };
-    });
+  const assigned = entries.filter(({ name, quote }) => quote !== null || outer(name) !== undefined);
+
+  let length = 0;
+  return assigned.map(({ name, start, end, quote }) => {
+    if (length > MAX_TOTAL_LENGTH) return { name, start, text: "", missing: [], isMalformed: true };
+    const value = quote === null ? literalValue(outer(name) ?? "") : decodeValue(text.slice(start, end), quote, lookUp);
+    length += value.text.length;
+    values.set(name, value.text);
+    return { ...value, name, start };
+  });
 }
 
 /** Returns the variables that a file sets. */

@@ -17,6 +17,7 @@ const BROAD_CALLS: CommandGroups = [
 const NEWER_CALLS: CommandGroups = [
   ["vars n3", "ask updates", "unfreeze", "restart role:store", "apply"],
   ["revert role:front"],
+  ["secret import --prefix shop"],
   ["backup role:store --list", "backup role:store", "restore n3 --dry-run"],
   ["agent status", "agent doctor", "agent verify", "rollback parcel:api-2 --reason back"],
   ["manual", "manual secrets#rotation", "manual rotate key"],
