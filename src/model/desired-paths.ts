@@ -144,3 +144,8 @@ export function findReservedDirectory(path: string, prefix: string): string | un
   const reserved = [...DESIRED_DIRECTORIES.map((directory) => prefix + directory), ".git", ".github"];
   return reserved.find((directory) => isWithin(path, directory) || isWithin(directory, path));
 }
+
+/** Returns whether a file is only there to keep its directory in git, and need not be shipped. */
+export function keepsEmptyDirectory(path: string): boolean {
+  return /(^|\/)\.(gitkeep|keep|gitignore)$/.test(path);
+}

@@ -46,6 +46,8 @@ export interface FileWrite {
   readonly mayBeIgnored?: boolean;
   /** By default, a new file of a referenced stack goes to its source. This keeps it in the role's own directory. */
   readonly staysInRole?: boolean;
+  /** Set for a file that a new reference finds in the repository. The edit sees it, and nothing is written. */
+  readonly isInPlace?: boolean;
   /** Set once `path` is the real path of a referenced file. */
   readonly isReferenced?: boolean;
 }

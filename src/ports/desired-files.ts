@@ -22,7 +22,7 @@ export interface DesiredFiles {
   readonly counters?: DerivedCounters | undefined;
 }
 
-interface SurroundingRepository {
+export interface SurroundingRepository {
   /** The fleet's directory in the repository, with a trailing slash. It is empty at the root. */
   readonly prefix: string;
   /** Lists the repository paths of all tracked files. Only the first call asks git. */

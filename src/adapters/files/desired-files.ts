@@ -71,6 +71,27 @@ export async function workingTreeFiles(root: string): Promise<WorkingTree> {
   };
 }
 
+/** Reads the regular files that git tracks in a directory of the repository, by their repository paths. */
+export async function readTrackedFiles(root: string, directory: string): Promise<ReadonlyMap<string, FileContent>> {
+  const top = workTreeOf(root);
+  const entries = await listTrackedEntries(root, [directory || "."]);
+  if (entries.size > 0) await markFilteredEntries(top, entries);
+
+  const isConverted = lineEndConversion(top, ["--", toPathspec(directory)]);
+  const isExecutable = executableInGit(top);
+  const paths = [...entries].filter(([, { kind }]) => kind === "file").map(([path]) => path);
+  return new Map(
+    paths.map((path) => [
+      path,
+      new LazyFile(
+        join(top, path),
+        () => isConverted(path),
+        () => isExecutable(path),
+      ),
+    ]),
+  );
+}
+
 async function ignoredPaths(root: string): Promise<readonly string[]> {
   if (gitDirectoryOf(root) === null || !existsSync(root)) return [];
   const listed = await tryGit(

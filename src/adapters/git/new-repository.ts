@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { lstatSync, writeFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { runGitOrThrow, tryGit } from "./git-process.ts";
@@ -15,7 +15,7 @@ const ATTRIBUTES = `# Manifests have LF line ends on every system. Files for nod
 /** Creates the directory and initializes a git repository there, unless it is already inside one. */
 export async function initRepository(directory: string): Promise<void> {
   await mkdir(directory, { recursive: true });
-  if (![".gitattributes", "roster"].some((name) => existsSync(join(directory, name))))
+  if (![".gitattributes", "roster"].some((name) => lstatSync(join(directory, name), { throwIfNoEntry: false })))
     writeFileSync(join(directory, ".gitattributes"), ATTRIBUTES);
   if ((await tryGit(directory, "rev-parse", "--show-toplevel")) === undefined)
     await runGitOrThrow(directory, ["init", "--quiet", "--initial-branch=main"]);

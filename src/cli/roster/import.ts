@@ -1,6 +1,9 @@
-import type { Command } from "commander";
+import { posix } from "node:path";
+import { type Command, Option } from "commander";
 import { originalEnvironment } from "../../adapters/system/environment.ts";
 import { EXIT, refused } from "../../commands/result.ts";
+import { RefusedError } from "../../kit/expected-error.ts";
+import type { FileContent } from "../../model/file-content.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import { collectOption, GENERATION_OPTION } from "../options.ts";
 import type { ActionWrapper } from "../output.ts";
@@ -18,6 +21,7 @@ interface ImportFlags {
   readonly jump?: string;
   readonly scan: boolean;
   readonly stacks: boolean;
+  readonly sources?: string;
   readonly generation?: number | null;
 }
 
@@ -38,6 +42,12 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
     .option("--jump <node>", "jump host, another node of the roster")
     .option(...SCAN_OPTION)
     .option("--stacks", "also import each running Compose project as an enforced role", false)
+    .addOption(
+      new Option(
+        "--sources <dir>",
+        "like --stacks, but reference the stacks that git tracks below DIR, a path from the repository's root",
+      ).implies({ stacks: true }),
+    )
     .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, address: string | undefined, flags: ImportFlags) => {
@@ -51,7 +61,10 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
         }
         if (ansible !== undefined && (flags.scan || flags.stacks)) {
           const hint = [recommendCommand("node import", "ADDRESS", "--scan", "--stacks")];
-          return refused({ code: "usage", message: "--scan and --stacks need an address", hint }, EXIT.usage);
+          return refused(
+            { code: "usage", message: "--scan, --stacks and --sources need an address", hint },
+            EXIT.usage,
+          );
         }
         if (ansible !== undefined) {
           const { readInventoryFiles } = await import("../../adapters/files/inventory-files.ts");
@@ -65,7 +78,8 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
         const { runImportNode } = await import("../../tools/machine-import/commands/import-node.ts");
         const { name = null, role = null, port = null, user = null, become = null, jump = null } = flags;
         const way = { address: address ?? "", port, user, become, jump };
-        const wanted = { ...way, name, role, class: classes.at(-1) ?? null, stacks: flags.stacks, generation };
+        const sources = flags.sources === undefined ? undefined : await readSources(fleet.directory, flags.sources);
+        const wanted = { ...way, name, role, class: classes.at(-1) ?? null, stacks: flags.stacks, sources, generation };
         return runImportNode(
           {
             ...fleet,
@@ -78,6 +92,18 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
         );
       }),
     );
+}
+
+async function readSources(root: string, typed: string): Promise<ReadonlyMap<string, FileContent>> {
+  const { readTrackedFiles } = await import("../../adapters/files/desired-files.ts");
+  const directory = posix.resolve("/", typed).slice(1);
+  const files = await readTrackedFiles(root, directory);
+  if (files.size > 0) return files;
+  throw new RefusedError({
+    code: "source-missing",
+    message: `git tracks no file at /${directory}`,
+    hint: "give --sources a directory of the fleet's repository, by its path from that repository's root",
+  });
 }
 
 async function publicKeys(): Promise<readonly string[]> {

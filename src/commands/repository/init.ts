@@ -1,10 +1,12 @@
 import { ASSISTANT_NOTES, ASSISTANT_NOTES_FILE } from "../../desired/edit/assistant-notes.ts";
 import { newFleetFiles } from "../../desired/edit/new-fleet.ts";
 import { FLEET_FILE } from "../../desired/layout.ts";
+import { baseName } from "../../kit/paths.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { renderInit } from "../../render/repository/init.ts";
+import { MAIN_FILES } from "../../resources/compose/project/read-stack.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
 interface NewRepository {
@@ -28,22 +30,32 @@ export async function runInit(options: NewRepository): Promise<CommandResult> {
   if (around !== null) return alreadyAFleet(`${directory} is in the fleet repository ${around}`);
   const home = await repository.remote();
   const answer = await editor.exclusively((files, freshId) => {
-    if (files.read(FLEET_FILE) !== undefined) return { writes: [], result: null };
+    // The files lack links and ignored paths, and the disk may have a manifest under another extension.
+    const isTaken = (path: string): boolean => exists(path) || files.read(path) !== undefined;
+    if (isTaken(FLEET_FILE)) return { writes: [], result: null };
     const writes = [
-      ...newFleetFiles(freshId, home, authority, example).filter(({ path }) => files.read(path) === undefined),
+      ...newFleetFiles(freshId, home, authority, example).filter(({ path }) => !isTaken(path)),
       ...(exists(ASSISTANT_NOTES_FILE) ? [] : [{ path: ASSISTANT_NOTES_FILE, text: ASSISTANT_NOTES }]),
     ];
-    return { writes, result: writes.map(({ path }) => path) };
+    return {
+      writes,
+      result: { created: writes.map(({ path }) => path), tracked: files.repository?.listTracked() ?? [] },
+    };
   });
   if (answer.kind === "busy")
     return refused({ code: "busy", message: answer.message, hint: answer.hint }, EXIT.refused);
-  const created = answer.result;
-  if (created === null)
+  if (answer.result === null)
     return alreadyAFleet(`${directory === "." ? "this directory" : directory} is a fleet repository already`);
+
+  const { created, tracked } = answer.result;
+  const existing = {
+    ownPaths: [...new Set([...created.map((path) => path.replace(/\/.*/, "")), ...[".gitattributes"].filter(exists)])],
+    hasStacks: tracked.some((path) => MAIN_FILES.includes(baseName(path))),
+  };
   return {
     exitCode: EXIT.ok,
     document: { ok: true, folder: directory, created },
-    text: (paint) => renderInit(directory, created, example, paint),
+    text: (paint) => renderInit(directory, created, example, paint, tracked.length === 0 ? null : existing),
   };
 }
 

@@ -105,6 +105,8 @@ export function toRealWrites(
 
   const real = [...new Set([...written.keys(), ...moved])].flatMap((path): readonly FileWrite[] => {
     const write = written.get(path);
+    if (write?.isInPlace) return [];
+
     const from = referencedPathOf(files, path);
     const to = referencedPathOf(after, path);
     if (from === undefined && to === undefined) return write === undefined || needsReference(path) ? [] : [write];

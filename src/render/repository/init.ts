@@ -8,6 +8,18 @@ const FIRST_NODE = [
 
 const IMPORT = "rollcall node import ADDRESS --user USER --scan --stacks";
 
+const RUNNING_STACKS = [
+  "rollcall secret keygen                                 # then set ROLLCALL_AGE_KEY_FILE as it says",
+  `${IMPORT} --sources /   # the stacks' files stay where they are`,
+];
+
+/** A repository that had files before `init`. */
+interface ExistingRepository {
+  /** What to commit. Other untracked files may be decrypted secrets. */
+  readonly ownPaths: readonly string[];
+  readonly hasStacks: boolean;
+}
+
 const EXAMPLE_NODES = [
   "rollcall node set NAME address=ADDRESS                 # for each node in roster/nodes/",
   "ssh-keyscan -t ed25519 ADDRESS >> roster/known_hosts   # then compare it with the machine's console",
@@ -20,12 +32,20 @@ const EXAMPLE_NODES = [
 ];
 
 /** Renders the result of `init`: the created files and the commands for adding a first machine. */
-export function renderInit(directory: string, created: readonly string[], example: boolean, paint: Paint): string {
+export function renderInit(
+  directory: string,
+  created: readonly string[],
+  example: boolean,
+  paint: Paint,
+  existing: ExistingRepository | null = null,
+): string {
+  const importsStacks = existing?.hasStacks === true && !example;
+  const firstSteps = example ? EXAMPLE_NODES : FIRST_NODE;
   const steps = [
     ...(directory === "." ? [] : [`cd ${quote(directory.replace(/^-/, "./-"))}`]),
-    ...(example ? EXAMPLE_NODES : FIRST_NODE),
+    ...(importsStacks ? RUNNING_STACKS : firstSteps),
     "rollcall check --diff                                  # what would change; nothing is changed",
-    'git add -A && git commit -m "first machine"',
+    `git add ${existing?.ownPaths.join(" ") ?? "-A"} && git commit -m "first machine"`,
     "rollcall reconcile && rollcall board",
   ];
   const fresh = "rollcall bootstrap NAME > ../user-data.yaml";
@@ -34,7 +54,7 @@ export function renderInit(directory: string, created: readonly string[], exampl
     "",
     "next:",
     ...steps.map((step) => `  ${paint.cyan(step)}`),
-    `for a server that is in use, instead of node add: ${paint.cyan(IMPORT)}`,
+    ...(importsStacks ? [] : [`for a server that is in use, instead of node add: ${paint.cyan(IMPORT)}`]),
     `for a machine that does not exist yet, after node add: ${paint.cyan(fresh)}   # cloud-init's part; no ssh-keyscan`,
     "",
   ].join("\n");

@@ -1,9 +1,10 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
+import { gitFleet } from "../../support/desired/git-fleet.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "rollcall-new-fleet-"));
 const trace = join(directory, "git-trace");
@@ -192,4 +193,17 @@ it("node set gives two nodes a missing variable, one after the other", () => {
   expect(rollcall("lacking", "validate").text).toContain("undefined-variable");
   for (const name of ["a", "b"]) expect(rollcall("lacking", "node", "set", name, "vars.color=red").status).toBe(0);
   expect(rollcall("lacking", "validate").status).toBe(0);
+});
+
+it("init in a repository of stacks changes no file, and its commands commit only the fleet", () => {
+  const { root, commit, write, git } = gitFleet();
+  write({ "stacks/wiki/compose.yaml": "", ".gitattributes": "* text=auto\n", keys: "own\n", "roster/notes": "" });
+  symlinkSync("../keys", join(root, "roster/known_hosts"));
+  const before = commit();
+  write({ "stacks/wiki/.env": "KEY=decrypted\n" });
+
+  const { text } = rollcall(".", "init", root);
+  expect(text).toContain("--stacks --sources /");
+  execFileSync("sh", ["-c", /git add .*/.exec(text)[0]], { cwd: root });
+  expect(git("diff", "--name-status", before)).toBe("A\tAGENTS.md\nA\thost-roles/host.yaml\nA\troster/fleet.yaml\n");
 });

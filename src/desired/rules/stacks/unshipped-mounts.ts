@@ -1,6 +1,11 @@
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList } from "../../../kit/text.ts";
-import { listedPathsOf, readReferences, type SourceReference } from "../../../model/desired-paths.ts";
+import {
+  keepsEmptyDirectory,
+  listedPathsOf,
+  readReferences,
+  type SourceReference,
+} from "../../../model/desired-paths.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { type ComposeSpec, modelOf } from "../../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
@@ -9,9 +14,6 @@ import { declaredPath } from "../../../resources/paths/declared-path.ts";
 import { roleManifestPath } from "../../layout.ts";
 import type { IndexedResource } from "../../roles/read-role.ts";
 import { diagnosticAtEntry, type ValidationRule } from "../rule.ts";
-
-/** These only keep an empty directory in git. */
-const PLACEHOLDER = /(^|\/)\.(gitkeep|keep|gitignore)$/;
 
 /**
  * Refuses a `ship` that leaves out a tracked file which a container would read in a checkout. That file is no desired
@@ -61,6 +63,6 @@ function listUnshippedFiles(
     .listTracked()
     .filter((path) => path.startsWith(directory))
     .map((path) => path.slice(directory.length))
-    .filter((name) => isMissed(`${stack.directory}/${name}`) && !PLACEHOLDER.test(name))
+    .filter((name) => isMissed(`${stack.directory}/${name}`) && !keepsEmptyDirectory(name))
     .filter((name) => listedPathsOf([reference], directory + name).length === 0);
 }

@@ -1,3 +1,6 @@
+import { roleManifestPath } from "../../../desired/layout.ts";
+import { isWithin } from "../../../kit/paths.ts";
+import type { SourceReference } from "../../../model/desired-paths.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
@@ -12,11 +15,14 @@ export interface Leftovers {
   /** What the import found and no role of the node declares, apart from workloads. */
   readonly undeclared: readonly OmittedMachineItem[];
   readonly gaps: readonly RebuildGap[];
+  /** The git checkouts in which referenced stacks run. A git resource would give their files a second writer. */
+  readonly checkouts: readonly string[];
 }
 
 /** Compares a machine with the roles that its node has after the import. The result is the same for each import. */
 export function findLeftovers(
   { work: { roles } }: LoadedDraft,
+  references: readonly SourceReference[],
   { needs, workloads: { containers } }: MachineSurveyResult,
   proposal: ProposedRole,
   workloads: readonly ReportedWorkload[],
@@ -42,5 +48,17 @@ export function findLeftovers(
     stacks,
     missingNetworks: findMissingNetworks(stacks),
   });
-  return { undeclared, gaps };
+
+  const referenced = roles
+    .filter(({ name }) => references.some(({ manifest }) => manifest === roleManifestPath(name)))
+    .flatMap((role) => role.resources.map(presentStack))
+    .filter((stack) => stack !== undefined);
+  const checkouts = needs.checkouts.filter((checkout) =>
+    referenced.some(({ directory }) => isWithin(directory, checkout)),
+  );
+  return {
+    undeclared,
+    checkouts,
+    gaps: gaps.filter(({ kind, name }) => kind !== "checkout" || !checkouts.includes(name)),
+  };
 }

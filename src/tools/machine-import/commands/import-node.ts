@@ -8,6 +8,7 @@ import { scanJson, scanMissingKeys, withScannedKeys } from "../../../commands/ro
 import { type EditRequest, NO_CHANGE } from "../../../desired/edit/guarded-edit.ts";
 import { importedNodeYaml, toValidName } from "../../../desired/edit/imported-node.ts";
 import { withFacts } from "../../../desired/edit/node-facts.ts";
+import { referencesOf } from "../../../desired/edit/referenced-writes.ts";
 import { nodeFile, roleManifestPath } from "../../../desired/layout.ts";
 import { fileDiagnostic } from "../../../desired/problem-at.ts";
 import { knownHostsText } from "../../../desired/sync/key-fingerprints.ts";
@@ -30,6 +31,7 @@ import { engineResourcesOf } from "../engine-resources.ts";
 import { findSecrets } from "../projects/find-secrets.ts";
 import { isObstacle } from "../projects/project-obstacle.ts";
 import { findRunningProjects } from "../projects/running-project.ts";
+import type { TrackedFiles } from "../projects/tracked-source.ts";
 import { type ProposedRole, proposedRole, roleWrites } from "../proposed-role.ts";
 import { type ImportedNodeAnswer, renderImportedNode } from "../render/imported-node.ts";
 import { type MachineContext, reportWorkloads } from "../reported-workloads.ts";
@@ -60,6 +62,8 @@ export interface ImportedMachine {
   readonly jump: string | null;
   /** Whether to import the running Compose projects. */
   readonly stacks: boolean;
+  /** The files among which to look for those projects, instead of copying them. */
+  readonly sources?: TrackedFiles | undefined;
   readonly generation: number | null;
 }
 
@@ -145,7 +149,12 @@ async function importMachine(
   const before = own === null ? first : await loadValidDraft(own.draft, run);
   if ("exitCode" in before) return before;
   const { networks, updaters } = machine.needs;
-  const projects = await importProjects(own?.draft ?? start, before, readings, { run, cipher, networks });
+  const projects = await importProjects(own?.draft ?? start, before, readings, {
+    run,
+    cipher,
+    networks,
+    sources: wanted.sources,
+  });
   if ("exitCode" in projects) return projects;
   const after = await loadValidDraft(projects.draft, run);
   if ("exitCode" in after) return after;
@@ -153,8 +162,9 @@ async function importMachine(
   const context = { address: wanted.address, user: target.user, updaters, declared };
   const workloads = reportWorkloads(machine.workloads, projects.reports, context);
   const answer = {
-    ...findLeftovers(after, machine, proposal, workloads),
+    ...findLeftovers(after, referencesOf(draftFiles(projects.draft)), machine, proposal, workloads),
     name: projects.draft.node,
+    hasSources: wanted.sources !== undefined,
     role: own?.role ?? null,
     isForeign: authorityStatus(first.work.node, fleet, machine.facts.authority) === "foreign",
     workloads,

@@ -11,6 +11,7 @@ import type { SecretCipher } from "../../../ports/secret-cipher.ts";
 import { type ComposeSpec, modelOf } from "../../../resources/compose/compose-spec.ts";
 import { findStack } from "../../../resources/compose/find-stack.ts";
 import { secretRefsOf } from "../../../resources/marked-secrets.ts";
+import { declaredPath } from "../../../resources/paths/declared-path.ts";
 import { declarationsOf } from "../../../units/index.ts";
 import type { ProjectReading, ProjectReadings } from "../engine/read-projects.ts";
 import { compareProject } from "../projects/compare-project.ts";
@@ -25,10 +26,16 @@ import {
   summarizeStack,
 } from "../projects/project-notes.ts";
 import { isObstacle, type ProjectObstacle } from "../projects/project-obstacle.ts";
-import { type ProposedStack, proposeStack } from "../projects/proposed-stack.ts";
+import { type ProposedStack, proposeStack, type TrackedSource } from "../projects/proposed-stack.ts";
 import type { ReadProject } from "../projects/read-project.ts";
 import { findStackNeeds, NO_NEEDS, networksNamedBy } from "../projects/stack-needs.ts";
 import { type StackFindings, stackRoleWrites, toStackFindings } from "../projects/stack-role.ts";
+import {
+  findTrackedSource,
+  type TrackedFiles,
+  withoutTrackedSecrets,
+  withTrackedSource,
+} from "../projects/tracked-source.ts";
 import type { ReportedWorkload } from "../reported-workloads.ts";
 import {
   checkDraft,
@@ -45,6 +52,7 @@ interface ImportContext {
   readonly cipher: SecretCipher;
   readonly node: NodeFiles;
   readonly networks: readonly FoundNetwork[];
+  readonly sources: TrackedFiles | undefined;
   /** All projects that could be read. */
   readonly all: readonly ReadProject[];
   /** The fleet before any project is added. */
@@ -64,13 +72,13 @@ export async function importProjects(
   start: ImportDraft,
   before: LoadedDraft,
   { node, projects }: ProjectReadings,
-  { run, cipher, networks }: Pick<ImportContext, "run" | "cipher" | "networks">,
+  { run, cipher, networks, sources }: Pick<ImportContext, "run" | "cipher" | "networks" | "sources">,
 ): Promise<{ readonly draft: ImportDraft; readonly reports: readonly ReportedWorkload[] } | CommandResult> {
   const outcomes: ProjectOutcome[] = [];
   let [draft, loaded] = [start, before];
   const all = projects.flatMap(({ project }) => (isObstacle(project) ? [] : project));
   for (const reading of withNetworkCreatorsFirst(projects, networks)) {
-    const outcome = await importProject(reading, draft, { run, cipher, node, networks, all, before });
+    const outcome = await importProject(reading, draft, { run, cipher, node, networks, sources, all, before });
     ({ draft, loaded } = outcome.added ?? { draft, loaded });
     outcomes.push(outcome);
   }
@@ -126,7 +134,7 @@ async function importProject(
     else if (findDifferingContainers(project.running, modelOf(match.stack).services, preview) === null)
       return { report: report(name, "shared", role, "it equals this role's stack"), added: match };
   }
-  const outcome = await writeRole(project, preview, draft, context);
+  const outcome = await writeReferenceOrCopy(project, preview, draft, context);
   return { ...outcome, report: { ...outcome.report, notes: [...notes, ...outcome.report.notes] } };
 }
 
@@ -159,6 +167,7 @@ function matchLoadedRole(
   draft: ImportDraft,
   loaded: LoadedDraft,
   node: NodeFiles,
+  equalFiles: readonly string[] = [],
 ): RoleMatch | ProjectObstacle {
   const resources = loaded.work.roles.find(({ name }) => name === role)?.resources ?? [];
   const stack = findStack(resources, project.running.name);
@@ -169,21 +178,46 @@ function matchLoadedRole(
       detail: `it cannot be compared with role:${role} without that role's secrets`,
       next: "Set ROLLCALL_AGE_KEY_FILE. Then import again.",
     };
-  const differences = compareProject(project, node, stack, resources, loaded.secrets);
+  const differences = compareProject(project, node, stack, resources, loaded.secrets).filter(
+    (name) => !equalFiles.includes(name),
+  );
   return differences.length > 0 ? { differences } : { draft, loaded, stack };
+}
+
+/** Writes a role that references the project's files, or else one with a copy of them, and says why. */
+async function writeReferenceOrCopy(
+  project: ReadProject,
+  preview: readonly string[] | null,
+  draft: ImportDraft,
+  context: ImportContext,
+): Promise<ProjectOutcome> {
+  const { sources, node } = context;
+  const { repository } = draft.files;
+  if (sources === undefined || repository === undefined) return writeRole(project, preview, draft, context);
+
+  const tracked = findTrackedSource(project, node, sources, repository);
+  const referenced = typeof tracked === "string" ? null : await writeRole(project, preview, draft, context, tracked);
+  if (referenced?.added !== undefined) return referenced;
+
+  const copied = await writeRole(project, preview, draft, context);
+  if (copied.added === undefined) return copied;
+  const note = `Copied, because ${referenced?.report.detail ?? tracked}.`;
+  return { ...copied, report: { ...copied.report, notes: [note, ...copied.report.notes] } };
 }
 
 async function writeRole(
   project: ReadProject,
   preview: readonly string[] | null,
   start: ImportDraft,
-  { run, cipher, node, networks, all, before }: ImportContext,
+  context: ImportContext,
+  tracked?: TrackedSource,
 ): Promise<ProjectOutcome> {
   const { name } = project.running;
   const found = findSecrets(project);
   if (isObstacle(found)) return left(name, found);
   const unbuildable = findBuildObstacle(project, found.values);
   if (unbuildable !== null) return left(name, unbuildable);
+
   const files = draftFiles(start);
   const isFree = (role: string): boolean =>
     !files.paths.some((path) => path === roleManifestPath(role) || path.startsWith(roleFilesDirectory(role)));
@@ -192,28 +226,68 @@ async function writeRole(
     const detail = `the roles ${name} and ${name}-${start.node} exist already`;
     return left(name, { reason: "invalid", detail, next: "Rename or delete one. Then import again." });
   }
-  const stack = proposeStack(project, found, role, node, (secret) => files.read(secretFile(secret)) !== undefined);
+
+  const secrets = tracked === undefined ? found : withoutTrackedSecrets(found, project, tracked);
+  const proposed = proposeStack(
+    project,
+    secrets,
+    role,
+    context.node,
+    (secret) => files.read(secretFile(secret)) !== undefined,
+  );
+  const stack = tracked === undefined ? proposed : withTrackedSource(proposed, tracked);
+  return addStack({ project, preview, stack, guessable: found.guessable }, start, context);
+}
+
+interface Proposal {
+  readonly project: ReadProject;
+  readonly preview: readonly string[] | null;
+  readonly stack: ProposedStack;
+  readonly guessable: readonly string[];
+}
+
+/** Adds a proposed role to the draft, if it is valid and reproduces the project. */
+async function addStack(
+  { project, preview, stack, guessable }: Proposal,
+  start: ImportDraft,
+  { run, cipher, node, networks, all, before }: ImportContext,
+): Promise<ProjectOutcome> {
+  const { name, role } = stack;
   const unchecked = { ...NO_NEEDS, mode: "enforce", databases: [], otherStorage: [] } as const;
   const draft = withRole(withWrites(await withSecrets(start, stack, cipher), stackRoleWrites(stack, unchecked)), role);
   const loaded = await loadDraft(draft, run);
   const own = loaded.diagnostics.filter((one) => !before.diagnostics.some((old) => isSameDiagnostic(old, one)));
   const error = own.find(({ severity }) => severity === "error") ?? own.find(({ isErrorIfNew }) => isErrorIfNew);
   if (error !== undefined || !("work" in loaded)) return left(name, invalidStackObstacle(stack, error));
-  const match = matchLoadedRole(project, role, draft, loaded, node);
-  if (!("stack" in match)) return left(name, isObstacle(match) ? match : unfaithfulObstacle(match.differences));
+  const equalFiles = await findEqualFiles(stack, loaded, run);
+  const match = matchLoadedRole(project, role, draft, loaded, node, equalFiles);
+  if (!("stack" in match)) return left(name, isObstacle(match) ? match : unfaithfulObstacle(stack, match.differences));
 
   const { services } = modelOf(match.stack);
   const differing = findDifferingContainers(project.running, services, preview);
   const needs = findStackNeeds(match.stack, loaded.work.roles, networks, all);
   const findings = toStackFindings(services, needs, differing === null ? "enforce" : "observe");
   const warnings = own.flatMap(({ code, message }) => (code === "compose-unsupported" ? `Warning: ${message}.` : []));
-  const notes = [...stackNotes(stack, findings, found.guessable), ...buildNotes(project), ...warnings];
+  const notes = [...stackNotes(stack, findings, guessable), ...buildNotes(project), ...warnings];
   const imported = { ...report(name, "imported", role, summarizeStack(stack)), notes };
   return {
     report: differing === null ? imported : observed(imported, differing),
     added: { draft: withWrites(draft, stackRoleWrites(stack, findings)), loaded },
     written: { stack, findings },
   };
+}
+
+/** A reference also ships files that the import does not read, such as those in writable mounts. A check compares them. */
+async function findEqualFiles(
+  { role, directory, tracked }: ProposedStack,
+  loaded: LoadedDraft,
+  run: RunContext,
+): Promise<readonly string[]> {
+  if (tracked === undefined) return [];
+  const entries = await checkDraft(loaded, [role], run);
+  if ("exitCode" in entries) return [];
+  const differing = new Set(entries.map(({ resource }) => declaredPath(resource)));
+  return [...tracked.files.keys()].filter((name) => !differing.has(`${directory}/${name}`));
 }
 
 async function withSecrets(draft: ImportDraft, { secrets }: ProposedStack, cipher: SecretCipher): Promise<ImportDraft> {
@@ -244,8 +318,11 @@ function invalidStackObstacle({ role, name, directory }: ProposedStack, error?: 
   return { reason: "invalid", detail: `${place}${key}${error.message}`, next: `${error.hint} Then import again.` };
 }
 
-function unfaithfulObstacle(differences: readonly string[]): ProjectObstacle {
-  const detail = `a role would not reproduce ${listNames(differences)}`;
+function unfaithfulObstacle({ tracked }: ProposedStack, differences: readonly string[]): ProjectObstacle {
+  const names = listNames(differences);
+  const detail = tracked
+    ? `${tracked.source} differs from the node in ${names}`
+    : `a role would not reproduce ${names}`;
   return { reason: "invalid", detail, next: "Write its role by hand; see rollcall manual compose" };
 }
 

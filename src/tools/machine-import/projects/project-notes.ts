@@ -1,4 +1,5 @@
 import { groupBy } from "../../../kit/group-by.ts";
+import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList, plural } from "../../../kit/text.ts";
 import type { ServiceModel } from "../../../resources/compose/project/stack-model.ts";
 import type { BuildContext } from "./build-contexts.ts";
@@ -81,8 +82,10 @@ export function buildNotes({ builds }: ReadProject): string[] {
   });
 }
 
-export function summarizeStack({ directory, source, secrets }: ProposedStack): string {
-  return `${directory}: ${plural(source.size, "file")}, ${plural(secrets.size, "encrypted value")}`;
+export function summarizeStack({ directory, source, secrets, tracked }: ProposedStack): string {
+  const copied = plural(source.size, "file");
+  const files = tracked ? `${plural(tracked.files.size, "file")} in ${tracked.source}, ${copied} in the role` : copied;
+  return `${directory}: ${files}, ${plural(secrets.size, "encrypted value")}`;
 }
 
 /** Describes what the owner of an imported project should know. `guessable` are the names of weak passwords. */
@@ -91,8 +94,19 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
     nameWithin(path, stack.directory) === path ? path : `.${path.slice(stack.directory.length)}`;
   const note = (names: readonly string[], text: string): string[] =>
     names.length === 0 ? [] : [text.replace("%", () => listNames(names))];
+  const writable = [...stack.left]
+    .filter(([, { reason }]) => reason === "writable")
+    .map(([path]) => nameWithin(path, stack.directory));
+  const tracked = [...(stack.tracked?.files.keys() ?? [])];
+  const staying = [...stack.left].filter(
+    ([path]) => !tracked.some((name) => isWithin(`${stack.directory}/${name}`, path)),
+  );
   return [
-    ...[...groupBy([...stack.left], ([, { reason }]) => reason)].flatMap(([reason, mounts]) =>
+    ...note(
+      tracked.filter((name) => writable.some((mount) => isWithin(name, mount))),
+      "A container can write to %. Its edits count as drift, and the next change of the role replaces them.",
+    ),
+    ...[...groupBy(staying, ([, { reason }]) => reason)].flatMap(([reason, mounts]) =>
       note(
         mounts.map(([path, uncopied]) => shown(path) + nameCause(uncopied, path)),
         `Stays on the node: %, because ${WHY_LEFT[reason]}.`,

@@ -1,5 +1,6 @@
 import { cached } from "../../../kit/cached.ts";
 import { isWithin } from "../../../kit/paths.ts";
+import type { FileContent } from "../../../model/file-content.ts";
 import { asText, composeMap } from "../../../resources/compose/project/compose-value.ts";
 import { MAIN_FILES, OVERRIDE_FILES } from "../../../resources/compose/project/read-stack.ts";
 import { ancestorsOf } from "../proposed-role.ts";
@@ -8,6 +9,14 @@ import { findKnownSecret, type MountsRead, type Uncopied } from "./mounted-paths
 import type { FoundPath, NodeFiles } from "./node-files.ts";
 import { contextFilesOf, nameWithin, type ReadProject } from "./read-project.ts";
 import { toStackSource } from "./stack-source.ts";
+
+/** A directory of the repository that has a project's files. */
+export interface TrackedSource {
+  /** The values of the stack's keys. `ship` is empty if it takes the whole directory. */
+  readonly source: string;
+  readonly ship: readonly string[];
+  readonly files: ReadonlyMap<string, FileContent>;
+}
 
 /** A role with one `compose` resource. Paths are relative to `directory`. */
 export interface ProposedStack {
@@ -22,7 +31,9 @@ export interface ProposedStack {
   readonly jobs: readonly string[];
   readonly build: readonly string[];
   readonly env: ReadonlyMap<string, string | { readonly secret: string }>;
+  /** The files that are written into the role. */
   readonly source: ReadonlyMap<string, string>;
+  readonly tracked?: TrackedSource;
   readonly templates: readonly string[];
   /** The secret of each variable that the templates use. */
   readonly templateSecrets: ReadonlyMap<string, string>;

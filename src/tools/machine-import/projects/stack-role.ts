@@ -38,6 +38,13 @@ export function stackRoleWrites(stack: ProposedStack, findings: StackFindings): 
     path: `${roleFilesDirectory(role)}${name}/${path}`,
     text,
     isExecutable: (Number.parseInt(stack.modes.get(path) ?? "0", 8) & 0o100) !== 0,
+    staysInRole: true,
+  }));
+  const referenced = [...(stack.tracked?.files ?? [])].map(([path, content]) => ({
+    path: `${roleFilesDirectory(role)}${name}/${path}`,
+    text: content.bytes(),
+    isExecutable: content.isExecutable,
+    isInPlace: true,
   }));
   const lines = [
     `role: ${formatYamlString(role)}`,
@@ -54,7 +61,7 @@ export function stackRoleWrites(stack: ProposedStack, findings: StackFindings): 
     "  - type: compose",
     ...stackLines(stack, findings),
   ];
-  return [{ path: roleManifestPath(role), text: `${lines.join("\n")}\n` }, ...files];
+  return [{ path: roleManifestPath(role), text: `${lines.join("\n")}\n` }, ...files, ...referenced];
 }
 
 const INDENT = "    ";
@@ -65,7 +72,8 @@ function stackLines(stack: ProposedStack, findings: StackFindings): readonly str
   return [
     `${INDENT}name: ${literal(stack.name)}`,
     `${INDENT}path: ${literal(stack.directory)}`,
-    `${INDENT}source: ${literal(stack.name)}`,
+    `${INDENT}source: ${literal(stack.tracked?.source ?? stack.name)}`,
+    ...listLines("ship", stack.tracked?.ship ?? []),
     ...listLines("files", stack.files ?? []),
     ...listLines("profiles", stack.profiles),
     ...(stack.addsVariables ? [`${INDENT}project_vars: false`] : []),

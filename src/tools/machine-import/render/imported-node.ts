@@ -11,7 +11,7 @@ import { fittedColumns } from "../../../render/text/wrap.ts";
 import type { OmittedMachineItem, ProposedRole } from "../proposed-role.ts";
 import type { RebuildGap } from "../rebuild-gaps.ts";
 import type { ReportedWorkload } from "../reported-workloads.ts";
-import { workloadSections } from "./imported-workloads.ts";
+import { paragraph, workloadSections } from "./imported-workloads.ts";
 import { rebuildGapLines } from "./rebuild-gaps.ts";
 
 interface MachineRole extends ProposedRole {
@@ -33,6 +33,9 @@ export interface ImportedNodeAnswer {
   readonly workloads: readonly ReportedWorkload[];
   readonly undeclared: readonly OmittedMachineItem[];
   readonly gaps: readonly RebuildGap[];
+  readonly checkouts: readonly string[];
+  /** True in a repository of stacks, whose untracked files may be decrypted secrets. */
+  readonly hasSources: boolean;
   readonly scans: readonly NodeScan[];
 }
 
@@ -50,6 +53,7 @@ export function renderImportedNode(answer: ImportedNodeAnswer, paint: Paint): st
   const { generation, role, changed, workloads, gaps, scans } = answer;
   const sections = [
     ...workloadSections(workloads, paint),
+    answer.checkouts.flatMap(checkoutLines),
     role === null ? [] : role.isShared ? sharedRoleLines(role) : ownRoleLines(role),
     rebuildGapLines(gaps, paint),
     changed.length === 0
@@ -59,6 +63,12 @@ export function renderImportedNode(answer: ImportedNodeAnswer, paint: Paint): st
     nextSteps(stepsFor(answer), paint),
   ];
   return sections.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join("\n")}\n`)).join("\n");
+}
+
+function checkoutLines(path: string): readonly string[] {
+  const advice =
+    "Stop whatever pulls or deploys it before you reconcile, and keep it: deleting it deletes the data in it.";
+  return paragraph(`${path} is a git checkout, whose stacks rollcall will write. ${advice}`, "");
 }
 
 function writtenLines(changed: readonly string[], paint: Paint): readonly string[] {
@@ -92,11 +102,11 @@ function ownRoleLines({ name, resources, missed }: MachineRole): readonly string
   ];
 }
 
-function stepsFor({ name, role, isForeign, workloads, changed }: ImportedNodeAnswer): readonly string[] {
+function stepsFor({ name, role, isForeign, workloads, changed, hasSources }: ImportedNodeAnswer): readonly string[] {
   const adopt = `${formatStep({ do: "adopt", node: name })}   # another fleet manages it: the next run takes it over`;
   const hasStacks = workloads.some(({ status }) => status === "imported" || status === "shared");
   const forStacks = [
-    `git add -A && git commit -m "Import ${name}"   # read the files first`,
+    `git add ${hasSources ? "roster host-roles" : "-A"} && git commit -m "Import ${name}"   # read the files first`,
     "rollcall reconcile   # takes over the imported projects, and restarts nothing",
   ];
   const forRole = (own: string): readonly string[] => [

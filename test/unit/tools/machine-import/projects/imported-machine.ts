@@ -15,7 +15,8 @@ import {
 } from "../../../../../src/tools/machine-import/commands/import-node.ts";
 import { ambientVariable } from "../../../../../src/tools/machine-import/projects/read-project.ts";
 import type { ReportedWorkload } from "../../../../../src/tools/machine-import/reported-workloads.ts";
-import { FLEET, role, textFiles } from "../../../../support/desired/text-files.ts";
+import { repositoryFiles } from "../../../../support/desired/repository-files.ts";
+import { FLEET, role } from "../../../../support/desired/text-files.ts";
 import { givenSecrets } from "../../../../support/engine/given-secrets.ts";
 
 export interface Container {
@@ -124,7 +125,7 @@ export async function importMachine(
   before = NEW_FLEET,
   { hasKey = true, ...wanted }: Partial<ImportedMachine> & { hasKey?: boolean } = {},
 ) {
-  const [after, files, read] = [{ ...before }, textFiles(before), []];
+  const [after, files, read] = [{ ...before }, repositoryFiles(before), []];
   const secrets = {
     ...givenSecrets(),
     resolve: async (reference: string) =>

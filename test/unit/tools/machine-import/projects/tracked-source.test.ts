@@ -1,0 +1,74 @@
+import { expect, it } from "vitest";
+import { loadDesired } from "../../../../../src/desired/load-desired.ts";
+import { textContent } from "../../../../../src/model/text-content.ts";
+import { repositoryFiles } from "../../../../support/desired/repository-files.ts";
+import { composeFile, importMachine, NEW_FLEET, type Repository } from "./imported-machine.ts";
+
+const FILES = {
+  "compose.yaml": composeFile('volumes: ["./conf:/conf:ro", "./site.ini:/site.ini", "./data:/data"]'),
+  "conf/a.conf": "a\n",
+  "site.ini": "b\n",
+};
+
+const below = (prefix: string, files: Repository) =>
+  Object.fromEntries(Object.entries(files).map(([name, text]) => [prefix + name, text]));
+
+/** Imports a machine, and checks that the result is valid and that only the fleet was written. */
+async function importWith(files: Repository, tracked: Repository, needs: readonly string[] = []) {
+  const sources = new Map(Object.entries(tracked).map(([path, text]) => [path, textContent(text)]));
+  const result = await importMachine({ files, needs }, { ...NEW_FLEET, ...tracked }, { sources });
+  expect(result.projects[0].status, result.text).toBe("imported");
+  expect(result.document.changed.filter((path) => !/^(roster|host-roles)\//.test(path))).toEqual([]);
+  const { diagnostics } = loadDesired(repositoryFiles(result.after));
+  expect(diagnostics.filter(({ severity, isErrorIfNew }) => severity === "error" || isErrorIfNew)).toEqual([]);
+  return result;
+}
+
+it("a project whose files the repository has is referenced, and its checkout is not advised as a git resource", async () => {
+  const { stack, source, text, document } = await importWith(FILES, below("stacks/shop/", FILES), [
+    "checkout /opt",
+    "checkout /srv/other",
+  ]);
+  expect([stack().source, stack().ship, source("compose.yaml")]).toEqual(["/stacks/shop", undefined, undefined]);
+  expect(text).toContain("/opt is a git checkout");
+  expect(text).toContain("A container can write to site.ini.");
+  expect(document.rebuild_lacks.filter(({ kind }) => kind === "checkout")).toMatchObject([{ name: "/srv/other" }]);
+});
+
+it.each(["", "shop/"])("ship leaves out what the project in %j does not read", async (prefix) => {
+  const others = { "README.md": "", "compose.override.yaml": "{", "data/.gitkeep": "", ".env": "TAG=dev\nDEBUG=1\n" };
+  const { stack } = await importWith({ ...FILES, ".env": "TAG=1\n" }, below(prefix, { ...FILES, ...others }));
+  expect([stack().ship, stack().env]).toEqual([["compose.yaml", "conf", "site.ini"], { TAG: expect.anything() }]);
+});
+
+it("a tracked .env keeps its values, and an untracked env_file becomes a template of the role", async () => {
+  const tracked = {
+    "compose.yaml": composeFile("env_file: [app.env, db.env]"),
+    ".env": "TAG=1\nADMIN_PASSWORD=committed-1\n",
+    "app.env": "GREETING=x7Kq93mZp1Lw\n",
+  };
+  const { stack, source, plain } = await importWith(
+    { ...tracked, "db.env": "DB_PASSWORD=hunter2-hunter2\n" },
+    below("shop/", tracked),
+  );
+  expect(stack()).toMatchObject({ source: "/shop", templates: ["db.env"] });
+  expect(stack().env).toEqual({ ADMIN_PASSWORD: { secret_ref: "age:shop_admin_password" } });
+  expect([source("db.env"), source("app.env")]).toEqual(["DB_PASSWORD={{ shop_db_password }}\n", undefined]);
+  expect(plain).not.toContain("hunter2");
+});
+
+const WITH_PWD = { "compose.yaml": composeFile("environment: [DIR=$PWD]") };
+
+it.each([
+  ["/shop differs from the node in compose.yaml", below("shop/", { ...FILES, "compose.yaml": composeFile() })],
+  ["/x differs from the node in conf/a.conf", below("x/", { ...FILES, "conf/a.conf": "newer\n" })],
+  ["/x differs from the node in conf/b.conf", below("x/", { ...FILES, "conf/b.conf": "newer\n" })],
+  ["/x differs from the node in site.ini", below("x/", { ...FILES, "site.ini": "newer\n" })],
+  ["have the same files", { ...below("a/", FILES), ...below("b/", FILES) }],
+  ["no directory of --sources has", { "wiki/compose.yaml": composeFile() }],
+  ["PWD", below("shop/", WITH_PWD), WITH_PWD],
+])("a project is copied: %s", async (reason, tracked, files = FILES) => {
+  const { stack, projects } = await importWith(files, tracked);
+  expect(stack().source).toBe("shop");
+  expect(projects[0].notes[0]).toMatch(new RegExp(`^Copied, because .*${reason}`));
+});
