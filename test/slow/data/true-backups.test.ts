@@ -48,13 +48,13 @@ it("a repository on the root file system gets a warning", async () => {
 it("a volume that was created again never becomes the newest backup", async () => {
   await onNode("docker exec wiki-app-1 sh -c 'echo page >/data/records'");
   await data.run(0, "backup", "role:wiki");
-  await onNode("cd /srv/wiki; docker compose down -v; sleep 1; docker compose up -d; sleep 2");
+  const recreate = "cd /srv/wiki; docker compose down -v; sleep 1; docker compose up -d; sleep 2";
+  await onNode(recreate);
   expect(await data.run(1, "backup", "role:wiki")).toContain("wiki_data has been created again");
 
-  // The record of 0.7.0 has no identity.
-  await onNode(
-    `cd /var/lib/rollcall/data/compose:wiki; sed -i '/^identity/d' saved-record; touch -r saved saved-record`,
-  );
+  // The record of 0.7.0 has no identity, so its ctime counts, which this edit renews.
+  await onNode("sed -i '/^identity/d' /var/lib/rollcall/data/compose:wiki/saved-record");
+  await onNode(recreate);
   expect(await data.run(1, "backup", "role:wiki")).toContain("wiki_data has been created again");
 
   await restore(0, "wiki");
