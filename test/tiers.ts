@@ -79,6 +79,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/compose/plain-containers",
     "slow/compose/power-cuts",
     "slow/compose/takeover",
+    "slow/data/checkout",
     "slow/data/classic-server",
     "slow/data/dump-storage",
     "slow/data/dumps",

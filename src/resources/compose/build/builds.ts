@@ -20,6 +20,7 @@ import type { Project } from "../project/service-inputs.ts";
 import type { StackBuild } from "../project/stack-model.ts";
 import { parseDockerIgnore, parseFormerDockerIgnore, selectEntries } from "./docker-ignore.ts";
 import { imagesOfDockerfile } from "./dockerfile-images.ts";
+import { adviseOnRemoteContext } from "./remote-context.ts";
 
 /** The others reach the node's files, network or other images. */
 const ALLOWED_KEYS = ["context", "dockerfile", "dockerfile_inline", "args", "target", "labels"];
@@ -116,7 +117,7 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
   const context = resolvePath(written, directory);
   if (!isWithin(context, directory) || /^[/~]|:/.test(written)) {
     const hint = written.includes(":")
-      ? "Let that repository's CI push an image, and name it with image: instead of build."
+      ? adviseOnRemoteContext(written, service, project)
       : "Move it there, and write a relative path. To share a Dockerfile with other stacks, put a link to it in source.";
     return { why: `its context ${written} is not in source`, hint };
   }
