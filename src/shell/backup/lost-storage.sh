@@ -55,8 +55,15 @@ list_identities() {
   local key path
   while IFS=$tab read -r key _ _ path; do
     has_identity "$path" || continue
-    if is_filled "$path" || is_dumpable "$key"; then printf 'identity %s %s\n' "$(stat -c %i.%W -- "$path")" "$key"; fi
+    if is_filled "$path" || is_dumpable "$key"; then printf 'identity %s %s\n' "$(print_identity "$path")" "$key"; fi
   done <"$work/covered" | sort -u
+}
+
+# An overlay may number a directory again at any time, so only its birth time counts there.
+print_identity() {
+  local path="$1" inode=%i
+  [ "$(stat -f -c %T -- "$path")" != overlayfs ] || inode=0
+  stat -c "$inode.%W" -- "$path"
 }
 
 # An editor replaces a single file, and some file systems number their directories again at each mount.
@@ -73,7 +80,7 @@ find_recreated() {
     has_identity "$path" || continue
     former=$(values_of identity "$own/saved-record" | key=$key awk 'substr($0, length($1) + 2) == ENVIRON["key"] { print $1; exit }')
     if [ -n "$former" ]; then
-      [ "$former" = "$(stat -c %i.%W -- "$path")" ] || printf '%s\n' "$key"
+      [ "$former" = "$(print_identity "$path")" ] || printf '%s\n' "$key"
     elif list_filled_keys | grep -qxF -- "$key"; then
       # Version 0.7.0 recorded no identity. A copy of the whole machine renews the record's ctime too, unlike its mtime.
       [ "$(stat -c %W -- "$path")" -le "$(stat -c %Z -- "$own/saved-record")" ] || printf '%s\n' "$key"

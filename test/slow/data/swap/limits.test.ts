@@ -1,5 +1,6 @@
 // The script with too little room or time, with a broken repository, and with storage that is lost after its restore.
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from "vitest";
+import { cutPower } from "../support/faults.ts";
 import { SwapNode } from "./swap-node.ts";
 
 const HOME = "/var/lib/rollcall/backup";
@@ -94,4 +95,14 @@ it.each([
 ])("a repository with %s is refused with that cause", async (_, damage, cause) => {
   await run(`cp -a /empty-repos /data/disk; cd /data/disk; ${damage}; sed s,/repos,/data/disk, /root/env >/root/other`);
   expect(await failureOf("backup activate /root/other '' n1")).toContain(cause);
+});
+
+it("storage on an overlay is the same after a boot, until it is created again", async () => {
+  const save = "backup save directory:/srv/pages";
+  await site.sh(`set -e; reset; mark_as_data /srv/pages; unique /srv/pages/a; ${save}; sync -f /`);
+  await cutPower(site.node);
+  await site.sh(save);
+
+  const { stderr } = await site.exec(`rm -r /srv/pages; mkdir /srv/pages; unique /srv/pages/b; ${save}`);
+  expect(stderr).toContain("created again");
 });
