@@ -157,6 +157,7 @@ interface SignalFlags {
   readonly reason?: string;
   readonly by?: string;
   readonly acceptAlreadyTrue?: boolean;
+  readonly allowIrreversible?: true;
 }
 
 function addSignalCommand(
@@ -170,6 +171,8 @@ function addSignalCommand(
     .description(description)
     .argument("<unit>", UNIT);
   if (say === "skip" || say === "retry") command.argument(say === "skip" ? "<nodes...>" : "[nodes...]", "node names");
+  if (say === "start")
+    command.option("--allow-irreversible", "start a release that may be older than its data; needs --reason");
   if (say === "resume")
     command.option("--accept-already-true", "accept nodes that needed no change; needs --reason", false);
   command
@@ -178,10 +181,10 @@ function addSignalCommand(
     .action(
       run(async (fleet, unit: string) => {
         const { runRolloutSignal } = await import("../commands/rollout/rollout-signal.ts");
-        const { reason = null, by, acceptAlreadyTrue = false } = command.opts<SignalFlags>();
+        const { reason = null, by, acceptAlreadyTrue = false, allowIrreversible } = command.opts<SignalFlags>();
         const who = by ?? (await fleet.caller()).actor;
         const nodes = command.args.slice(1);
-        const signal = { unit, say, nodes, reason, acceptAlreadyTrue, by: who, runId: fleet.runId };
+        const signal = { unit, say, nodes, reason, acceptAlreadyTrue, allowIrreversible, by: who, runId: fleet.runId };
         if (say !== "promote") return runRolloutSignal(fleet, signal);
         const { runPromote } = await import("../commands/rollout/run-promote.ts");
         return runPromote(fleet, signal);

@@ -36,7 +36,7 @@ interface Sources {
  * an unreviewed commit, so only ancestors of main are read. Without `signatures`, parcels are not verified.
  */
 export function createAncestorReader(
-  repository: Pick<Repository, "at" | "lineage" | "deepen" | "deletedFiles">,
+  repository: Pick<Repository, "at" | "lineage" | "deepen" | "deletedFiles" | "firstParents">,
   main: Main,
   signatures: SignatureVerifier | null,
   now: Date,
@@ -76,6 +76,10 @@ export function createAncestorReader(
   };
   return {
     isAncestor,
+    async listFrom(commit, count) {
+      const head = commit === TODAY.peers ? main.commit : commit;
+      return head === null ? [] : ((await repository.firstParents?.(head, count)) ?? []);
+    },
     async deletedFiles(directories) {
       const deleted = main.commit === null ? undefined : await repository.deletedFiles?.(main.commit, directories);
       return Array.from(deleted ?? [], ([path, commit]) => ({

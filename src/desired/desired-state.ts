@@ -1,5 +1,6 @@
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { TimeWindow } from "../kit/hours.ts";
+import type { CodeHistory } from "../model/code-history.ts";
 import type { NotificationType } from "../model/document/cloud-event.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { Facts } from "../model/node/declared-facts.ts";
@@ -33,6 +34,8 @@ export interface DesiredState {
   readonly holdChecks?: ReadonlyMap<string, HoldCheck>;
   /** For the roles that `after` or a freeze may hold, the nodes to which this state gives their previous release. */
   readonly reverts?: ReadonlyMap<string, ReadonlySet<string>>;
+  /** For the roles whose data may have other writers than this state declares. Commands add it with `earlierRoles`. */
+  readonly codeHistories?: ReadonlyMap<string, CodeHistory>;
   /** The data that must not start empty, by node and name. Commands add it once they know observed state. */
   readonly expectedData?: ReadonlyMap<string, ReadonlyMap<string, ExpectedData>>;
   /** The node on which this run, a `restore`, may begin to replace data. */

@@ -22,6 +22,7 @@ export interface RolloutCommand {
   readonly unit: string;
   readonly nodes?: readonly string[];
   readonly acceptsAlreadyTrue?: true;
+  readonly allowsIrreversible?: true;
   readonly needsReason?: true;
 }
 
@@ -204,6 +205,7 @@ export function rolloutWords(action: RolloutCommand): readonly string[] {
     action.unit,
     ...(action.nodes ?? []),
     ...(action.acceptsAlreadyTrue ? ["--accept-already-true"] : []),
+    ...(action.allowsIrreversible ? ["--allow-irreversible"] : []),
     ...(action.needsReason ? [REASON_FLAG] : []),
   ];
 }

@@ -19,6 +19,8 @@ import {
   FLEET_STATE_FILE,
   HEARTBEATS_FILE,
   liveReportPath,
+  nodeOfFile,
+  nodeReleasesPath,
   nodeReportPath,
   nodeStatePath,
   PROXIES_FILE,
@@ -35,6 +37,7 @@ import { readFreezeLog } from "./freeze-log.ts";
 import type { ObservedState } from "./observed-state.ts";
 import { type ParseCache, parseCached } from "./read-cache.ts";
 import { readSegments } from "./read-segments.ts";
+import { parseRecordCopies, withRecordCopies } from "./record-copies.ts";
 import { readProxies } from "./reported-proxies.ts";
 import { describeSchemaError, type Schema } from "./schema-fault.ts";
 import { readStateWithSharedResources, type SharedResources } from "./shared-resources.ts";
@@ -55,7 +58,7 @@ export function readObservedState(
     ...foreignCommits(HEARTBEATS_FILE, live),
   ];
   const reading = { damaged, before, shared: new Map() };
-  const states = readEach(observed, STATE, reading);
+  const states = readStates(observed, reading);
   const newest = readEach(live, LIVE_REPORT, reading);
   const isOfNow = ([node, report]: [string, NodeReport]) => matches(report, states.get(node)) === null;
   const current = new Map([...newest].filter(isOfNow));
@@ -158,6 +161,20 @@ const LIVE_REPORT: NodeFileKind<NodeReport> = {
   path: /^reports\/[^/]+\/([^/]+)\.json$/,
   pathOf: liveReportPath,
 };
+
+function readStates(observed: ObservedFiles, reading: Reading): Map<string, NodeState> {
+  const states = readEach(observed, STATE, reading);
+
+  for (const path of observed.paths.filter((other) => other.endsWith("/releases.json"))) {
+    const state = states.get(nodeOfFile(path) ?? "");
+    if (state === undefined || path !== nodeReleasesPath(state.node)) continue;
+    states.set(
+      state.node,
+      withRecordCopies(state, parseCached(reading.before, path, observed.read(path), parseRecordCopies)),
+    );
+  }
+  return states;
+}
 
 /** Reads all files of one kind, skipping the nodes in `known`. */
 function readEach<Value extends { readonly node: string }>(

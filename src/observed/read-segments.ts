@@ -4,6 +4,7 @@ import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { loggedUnitIdSchema } from "../model/scalar.ts";
 import { rolloutId } from "../model/unit.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
+import { causesPath, parseCauses, withStoredCause } from "./failure-causes.ts";
 import type { ObservedState } from "./observed-state.ts";
 import { type ParseCache, parseCached } from "./read-cache.ts";
 import { describeSchemaError } from "./schema-fault.ts";
@@ -20,6 +21,7 @@ export function readSegments(
   before: ParseCache | null = null,
 ): Map<string, readonly RolloutEvent[]> {
   const logs = new Map<string, RolloutEvent[]>();
+  const paths = new Set(observed.paths);
   // Sort the paths, so that events with the same sequence number always end up in the same order.
   for (const path of [...observed.paths].sort()) {
     const id = rolloutOfSegment(path);
@@ -27,7 +29,9 @@ export function readSegments(
     const log = logs.get(id) ?? [];
     logs.set(id, log);
     const segment = parseCached(before, path, observed.read(path), (text) => segmentOf(text, id));
-    for (const event of segment.events) log.push(event);
+    const beside = causesPath(path);
+    const causes = paths.has(beside) ? parseCached(before, beside, observed.read(beside), parseCauses) : {};
+    for (const event of segment.events) log.push(withStoredCause(event, causes));
     for (const fault of segment.faults) damaged.push({ path, ...fault });
   }
   for (const log of logs.values()) log.sort((a, b) => a.seq - b.seq);

@@ -11,6 +11,7 @@ import {
 import {
   DATA_LEDGER_FILE,
   FLEET_STATE_FILE,
+  nodeReleasesPath,
   nodeReportPath,
   nodeStatePath,
   REPAIRS_FILE,
@@ -23,6 +24,7 @@ import { isActionUnit } from "../model/operator-action.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { moveRenamedNodeData, type ObservedState, type RenamedNode } from "./observed-state.ts";
+import { parseRecordCopies, recordCopiesText, withRecordCopies } from "./record-copies.ts";
 import { dataLedgerText, nodeReportText, nodeStateText, reconciledText } from "./stored-files.ts";
 
 /** A pending change to observed state, other than a rollout event. It is replayed on top of concurrent writes. */
@@ -144,7 +146,8 @@ export function readStoredReport(files: ObservedFiles, node: string): NodeReport
 }
 
 export function readStoredNodeState(files: ObservedFiles, node: string): NodeState | undefined {
-  return nodeStateSchema.safeParse(jsonIn(files, nodeStatePath(node))).data;
+  const state = nodeStateSchema.safeParse(jsonIn(files, nodeStatePath(node))).data;
+  return state && withRecordCopies(state, parseRecordCopies(files.read(nodeReleasesPath(node))));
 }
 
 /** Serializes the changed state to file contents, keyed by path. */
@@ -158,7 +161,7 @@ export function changedFiles({
   dataLedger,
 }: MutableObservedParts): Map<string, string> {
   return new Map([
-    ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
+    ...[...states].flatMap(([node, state]) => filesOfState(node, state)),
     ...[...reports].map(([node, report]) => [nodeReportPath(node), nodeReportText(report)] as const),
     ...(reconciled === null ? [] : [[FLEET_STATE_FILE, reconciledText(reconciled)] as const]),
     ...(repairLevel === undefined ? [] : [[REPAIRS_FILE, formatRepairLevel(repairLevel)] as const]),
@@ -166,6 +169,12 @@ export function changedFiles({
     ...(upgradeBaseline === undefined ? [] : [[UPGRADE_BASELINE_FILE, `${upgradeBaseline}\n`] as const]),
     ...(dataLedger === undefined ? [] : [[DATA_LEDGER_FILE, dataLedgerText(dataLedger)] as const]),
   ]);
+}
+
+function filesOfState(node: string, state: NodeState): readonly (readonly [string, string])[] {
+  const markers = [nodeStatePath(node), nodeStateText(state)] as const;
+  const copies = recordCopiesText(state);
+  return copies === null ? [markers] : [markers, [nodeReleasesPath(node), copies]];
 }
 
 function stateAfter(before: NodeState | undefined, change: Extract<RecordedChange, { kind: "marker" }>): NodeState {

@@ -5,13 +5,16 @@ import { nodeOfFile } from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 import { formatNeededBy } from "../model/observed/stored-format.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
+import { withoutCause } from "./failure-causes.ts";
+import { withoutRecordCopies } from "./record-copies.ts";
 import { recordedItems } from "./recorded-items.ts";
 
 /**
  * Serializes a node's state. Like all stored files, it is deterministic, so that unchanged data causes no commit, and
  * ends with a newline.
  */
-export function nodeStateText(state: NodeState): string {
+export function nodeStateText(known: NodeState): string {
+  const state = withoutRecordCopies(known);
   const markers = [...state.markers].sort((a, b) => (a.unit < b.unit ? -1 : a.unit > b.unit ? 1 : 0));
   return `${stableJson({ ...state, markers, v: formatNeededBy("state", state) }, 1)}\n`;
 }
@@ -39,7 +42,7 @@ export function dataLedgerText(entries: readonly DataLedgerEntry[]): string {
 
 /** Serializes events as JSON lines, which can be appended to an existing log segment. */
 export function eventLines(events: readonly RolloutEvent[]): string {
-  return events.map(eventLine).join("");
+  return events.map(withoutCause).map(eventLine).join("");
 }
 
 function eventLine(event: RolloutEvent): string {

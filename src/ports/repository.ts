@@ -23,6 +23,8 @@ export interface Repository {
   deepen?(commit: string): Promise<boolean>;
   /** Maps each file that was deleted below the directories to the last commit that had it, the oldest first. */
   deletedFiles?(head: string, directories: readonly string[]): Promise<ReadonlyMap<string, string>>;
+  /** Lists up to `count` commits: `head`, its first parent, and so on. */
+  firstParents?(head: string, count: number): Promise<readonly string[]>;
   /** Lists the commits in `since..head` that edit fleet.yaml, including those on merged branches. */
   fleetFileEdits?(since: string, head: string): Promise<readonly FleetFileEdit[]>;
   /**

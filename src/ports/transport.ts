@@ -1,3 +1,4 @@
+import type { FailureCause } from "../model/node/failure-cause.ts";
 import type { NodeTarget } from "../model/node/node.ts";
 import type { NodeFacts, NodeFence, StepResult } from "../model/node/node-facts.ts";
 import type { ChangeRequest } from "../model/node/node-operation.ts";
@@ -10,6 +11,7 @@ export interface NodeFailure {
   readonly kind: "failure";
   readonly outcome: OutcomeCode;
   readonly message: string;
+  readonly cause?: FailureCause;
   /** True if the node was still responding when its time limit expired. */
   readonly isLate?: boolean;
 }

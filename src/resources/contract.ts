@@ -6,6 +6,7 @@ import type { DriftAction, ResourceTypeName, Severity } from "../model/node/drif
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { NodeOperation } from "../model/node/node-operation.ts";
 import type { NodeQueries, SecretTextQuery } from "../model/node/node-query.ts";
+import type { Code } from "../model/node/release-record.ts";
 import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
 import type { ReportedFields } from "../simulation/from-report.ts";
 import type { MemoryNode } from "../simulation/memory-node.ts";
@@ -366,6 +367,8 @@ export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   actions(resource: DeclaredResource<R>, finding: ResourceFinding, facts: NodeFacts): readonly Action[];
   /** Returns why a role must not go back unasked from this declaration to an earlier one, as a phrase such as "runs a job". */
   whyIrreversible?(spec: R, earlier: R | undefined, isChanged: boolean): string | null;
+  /** Returns the part of a declaration that can change data for good. */
+  codeOf?(spec: R): Code | null;
   /** Returns the service that the resource manages. */
   service?(spec: R): Service;
   /** Returns the containers that the resource runs, for trust changes, rehearsals and the order of changes. */

@@ -20,7 +20,7 @@ import { latin1ToText } from "./text.ts";
  *     saved edit|unknown RESULT PATH      RESULT numbers the copy, or says why there is none
  *     start INDEX
  *     end INDEX done [not-needed]
- *     end INDEX failed STATUS CODE        CODE is - when the step named none
+ *     end INDEX failed STATUS CODE [full] CODE is - when the step named none, and `full` describes the disk
  *     log WORDS                           one line of the failed step's output
  *     end INDEX skipped blocked|fenced
  *     fenced EPOCH RUN_ID                 a newer run took over the node
@@ -52,7 +52,7 @@ export function parseOutcome(latin1: string): RunOutcome {
   let last: number | null = null;
 
   for (const line of latin1.split("\n").slice(0, -1)) {
-    const [kind, first = "", state = "", status = "", code = ""] = line.split(" ");
+    const [kind, first = "", ...result] = line.split(" ");
     const index = /^\d{1,9}$/.test(first) ? Number(first) : null;
     if (kind === "run") run = parseFence(line.slice(4));
     else if (kind === "fenced") {
@@ -61,7 +61,7 @@ export function parseOutcome(latin1: string): RunOutcome {
     } else if (kind === "ended") ended = true;
     else if (kind === "start" && index !== null) steps.set(index, { index, state: "cut-off", code: null, detail: "" });
     else if (kind === "end" && index !== null) {
-      steps.set(index, stepResult(index, state, status, code));
+      steps.set(index, stepResult(index, result));
       last = index;
     } else if (kind === "log" && last !== null) addToGroup(words, last, line.slice(4));
   }
@@ -128,11 +128,17 @@ export function runProgress(record: RunRecord | null): string {
   return `${record.epoch} ${record.runId} ${total}`;
 }
 
-function stepResult(index: number, state: string, status: string, code: string): StepResult {
+function stepResult(index: number, [state, status = "", code = "", disk]: readonly string[]): StepResult {
   if (state === "done" && status === NOT_NEEDED) return { index, state, code: null, detail: "", wasNotNeeded: true };
   if (state === "done") return { index, state, code: null, detail: "" };
   if (state === "skipped") return { index, state, code: null, detail: SKIPPED[status] ?? "" };
-  return { index, state: "failed", code: failureCode(code), detail: ending(Number(status)) };
+  return {
+    index,
+    state: "failed",
+    code: failureCode(code),
+    detail: ending(Number(status)),
+    ...(disk === "full" && { wasDiskFull: true }),
+  };
 }
 
 const SKIPPED: Readonly<Record<string, string>> = {

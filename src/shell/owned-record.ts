@@ -8,7 +8,7 @@ import {
 } from "../model/node/owned-resource.ts";
 import { newerFormatReason } from "../model/observed/stored-format.ts";
 import { raiseNodeFormatScript } from "./node-format.ts";
-import { quote } from "./text.ts";
+import { asciiJson, quote } from "./text.ts";
 
 /**
  * The prefix of each line in `$rc_state/owned`, which lists the resources that rollcall created as ASCII JSON. It
@@ -21,12 +21,7 @@ const OWNER = "owner ";
 const LINE_LIMIT = 131_072;
 
 export function ownedLine({ role, type, id, removal, on_release, ...rest }: OwnedResource): string {
-  const json = JSON.stringify({ role, type, id, removal, on_release, ...rest });
-  const ascii = json.replace(
-    /[\u007f-\uffff]/g,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
-  return `${WORD}${ascii}`;
+  return WORD + asciiJson({ role, type, id, removal, on_release, ...rest });
 }
 
 /**

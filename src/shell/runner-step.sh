@@ -1,5 +1,5 @@
 rc_step() {
-  local index="$1" role="$2" shows_progress="$3" skipped='' need said status
+  local index="$1" role="$2" shows_progress="$3" skipped='' disk='' need said status
   shift 3
   for need; do
     case " $rc_failed " in *" $need "*) skipped=blocked ;; esac
@@ -33,7 +33,9 @@ rc_step() {
     return
   fi
   [ "$rc_code" = "$rc_no_health_data" ] || rc_failed="$rc_failed $role"
-  rc_record "end $index failed $status $rc_code"
+  # A program usually deletes what it could not finish, which frees a little.
+  if rc_disk_full "$rc_state" 16384; then disk=' full'; fi
+  rc_record "end $index failed $status $rc_code$disk"
   if [ -n "$rc_detail" ]; then
     printf '%s\n' "$rc_detail"
   else

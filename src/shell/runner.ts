@@ -8,6 +8,7 @@ import { overwriteFunctions } from "./functions/saved-copies.ts";
 import { KILL_AFTER_SECONDS, MAX_LOG_BYTES } from "./library.ts";
 import { overwritesOf, renderOperation } from "./operations/index.ts";
 import { ownedFunctions } from "./owned-record.ts";
+import { releaseRecordFunctions, renderWriterRecords } from "./release-record.ts";
 import runDirectoryScript from "./run-directory.sh";
 import stepScript from "./runner-step.sh";
 import { quote } from "./text.ts";
@@ -36,8 +37,8 @@ export function renderRunner(request: ChangeRequest): string {
   const { functions, listStaging, calls } = renderSteps(request.steps, every, single);
   const mayStopServices = request.baseline && (request.steps.length > 0 || request.rollBack !== undefined);
   const parts = {
-    backUp: "rc_save_overwritten && rc_prepare_undo && { rc_own_before || :; }",
-    change: `${calls}\nrc_save_logs`,
+    backUp: "rc_save_overwritten && rc_prepare_undo && { rc_own_before || :; } && rc_record_releases_begun",
+    change: `${calls}\nrc_record_releases_done\nrc_save_logs`,
     record: `if [ -n "$rc_lost" ]; then rc_record "fenced $rc_fence"
 elif ! rc_settle_undo; then rc_own_after
 fi`,
@@ -50,6 +51,7 @@ ${runDirectoryScript}
 ${SWEEP_STAGING_FUNCTION}
 ${ownedFunctions(request.owned, request.fence.authority?.fleet)}
 ${undoFunctions(request)}
+${releaseRecordFunctions(request, roles)}
 ${saveLogsFunctions(request)}
 ${overwriteFunctions(request.overwrites ?? overwritesOf(request.steps))}
 ${request.steps.map((step, index) => stepFunctions(step, index, request)).join("\n")}
@@ -126,7 +128,7 @@ function stepFunctions(step: Step, index: number, request: ChangeRequest): strin
     return `rc_effect_${index}_${part}() {\n${isLater ? `rc_my_has_file ${quote(enabled)} || ` : ""}${body}\n}\n`;
   });
   const effects = step.operations.map((operation, part) => withFlush(`rc_effect_${index}_${part}`, operation));
-  const calls = withIrreversibleCommandNotes(effects, step, request);
+  const calls = [...renderWriterRecords(request, index), ...withIrreversibleCommandNotes(effects, step, request)];
   // Each step runs in its own subshell, so this timeout does not affect the next step.
   const timeout = step.timeoutMs === undefined ? "" : `rc_timeout=${Math.ceil(step.timeoutMs / 1000)}; `;
   return `${bodies.join("")}rc_step_${index}() { ${timeout}${calls.length === 0 ? "true" : calls.join(" && ")}; }`;

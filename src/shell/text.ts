@@ -49,3 +49,11 @@ export function textToLatin1(text: string): string {
 export function formatSleepSeconds(ms: number): string {
   return (ms / 1000).toFixed(2);
 }
+
+/** Serializes a value for a file on a node, whose lines are read back as single bytes. */
+export function asciiJson(value: object): string {
+  return JSON.stringify(value).replace(
+    /[\u007f-\uffff]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+}

@@ -13,7 +13,7 @@ rc_flush_backups() {
   done
   for attempt in "$rc_state"/undo/*/[0-9]*-"$rc_run"; do set -- "$@" "$attempt" "$attempt/do" "$attempt/notes"; done
   rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/staged "$rc_state"/baseline-* "$rc_home" \
-    "$rc_state"/undo "$rc_state"/undo/* "$@"
+    "$rc_state"/release-* "$rc_state"/undo "$rc_state"/undo/* "$@"
 }
 
 # FUNCTION [NOTE]: runs an operation, and flushes whatever it wrote before the next one can rely on it. Its own error comes first.
@@ -44,9 +44,11 @@ rc_flush_changes() {
   fi
 }
 
-# Flushes the result, the list of owned resources and the removal of pending restarts.
+# Flushes the result, the list of owned resources, the releases and the removal of pending restarts.
 rc_flush_records() {
-  set -- "$rc_outcome" "$rc_state"
+  set -- "$rc_state"/release-*
+  [ -e "$1" ] || shift
+  set -- "$rc_outcome" "$rc_state" "$@"
   [ ! -d "$rc_state/pending" ] || set -- "$@" "$rc_state/pending"
   sync "$@" || rc_fail flush-failed "$rc_state could not be written to disk"
 }

@@ -11,6 +11,7 @@ import type {
 } from "../model/node/node-facts.ts";
 import type { NodeOperation, UnitRollback } from "../model/node/node-operation.ts";
 import type { OwnedResource } from "../model/node/owned-resource.ts";
+import type { RecordLine, ReleaseRecord } from "../model/node/release-record.ts";
 import type { UndoRecord } from "../model/node/rollback-state.ts";
 import type { TerminalSession } from "../model/node/terminals.ts";
 import { type FileEntry, FileTree } from "./files/file-tree.ts";
@@ -118,6 +119,7 @@ export class MemoryNode {
     for (const record of [this.pending, this.undone, this.undo, this.payloads, this.written, this.savedCopies])
       record.clear();
     this.baselines.clear();
+    this.releases.clear();
   }
 
   /** The services that crash after they start, keyed by `unitKey`. */
@@ -136,6 +138,8 @@ export class MemoryNode {
   /** The stored rollbacks of each unit, oldest visit first. */
   readonly undo = new Map<string, readonly UndoEntry[]>();
   readonly undone = new Map<string, UndoRecord>();
+  /** The lines of each role's record. */
+  readonly releases = new Map<string, readonly RecordLine[]>();
   /** The stored baselines by name, each with the units that ran then. */
   readonly baselines = new Map<string, Pick<Baseline, "id" | "notes"> & { readonly running: readonly string[] }>();
   /** If true, every rollback on this node fails. */
@@ -160,6 +164,8 @@ export class MemoryNode {
 
 /** The rollback that one visit stored on a simulated node, mirroring `src/shell/undo`. */
 export interface UndoEntry {
+  /** The role's record from before the visit. */
+  readonly record?: ReleaseRecord | undefined;
   readonly runId: string;
   readonly rollback: UnitRollback;
   readonly notes: readonly string[];

@@ -48,6 +48,10 @@ export function gitRepository(directory: string): Repository {
     deletedFiles: (head, directories) => listDeletedFiles(root, head, directories),
     deepen: deepenOnce(root),
     fleetFileEdits: (since, head) => fleetFileEdits(root, since, head, at),
+    firstParents: async (head, count) =>
+      (await tryGit(root, "rev-list", "--first-parent", `--max-count=${count}`, head, "--"))
+        ?.split("\n")
+        .filter(Boolean) ?? [],
     lastReconciled: (branch) => lastReconciled(root, branch),
     convertsLineEndings: async (path) => inGit(root) && convertsLineEndings(root, path),
     lineage: async (head, recorded) => {

@@ -7,6 +7,7 @@ import { isOperationNotNeeded, simulateOperation } from "../../shell/operations/
 import { storeBaseline } from "../../simulation/baselines.ts";
 import type { MemoryNode, OperationResult, OrphanedRun } from "../../simulation/memory-node.ts";
 import type { FaultBoundary, OrphanedRunFate } from "./faults.ts";
+import { extendReleaseRecord } from "./release-record.ts";
 import { saveOverwritten } from "./saved-copies.ts";
 import { noteCommand, prepareUndo, rollBack } from "./undo.ts";
 
@@ -76,32 +77,49 @@ export class NodeRun {
 
   *#perform(): Generator<FaultBoundary, void> {
     const { epoch } = this.#request.fence;
-    const { runId, baseline } = this.#request;
-    if (baseline !== undefined) storeBaseline(this.#node, baseline);
-    this.#saved = saveOverwritten(this.#node, this.#request);
-    this.#record(epoch, runId, false);
-    prepareUndo(this.#node, this.#request, this.steps);
-    this.#own(this.#request.owned?.before);
+    const { runId, records = [] } = this.#request;
+    this.#begin();
+
     const failed = new Set<string>();
     for (const [index, step] of this.#request.steps.entries()) {
       yield { step: index, operation: 0 };
       this.fenced ||= !isSameFence(this.#node.fence, { epoch, runId });
       const blocked = step.needs.some((role) => failed.has(role));
-      if (this.fenced || blocked) {
-        this.steps.push(skipped(index, this.fenced));
-        continue;
-      }
-      const wasNotNeeded = step.operations.some((operation) => isOperationNotNeeded(this.#node, operation));
-      noteCommand(this.#node, this.#request, "ran", step.resource);
-      const result = yield* this.#step(step, index);
-      const isSkipped = wasNotNeeded && result === null;
-      if (isSkipped) noteCommand(this.#node, this.#request, "skipped", step.resource);
-      if (result !== null && result.code !== NO_HEALTH_DATA) failed.add(step.role);
-      this.steps[index] = { index, ...outcomeOf(result), ...(isSkipped ? { wasNotNeeded: true } : {}) };
+      if (this.fenced || blocked) this.steps.push(skipped(index, this.fenced));
+      else if (!(yield* this.#performStep(step, index))) failed.add(step.role);
     }
-    if (!this.fenced) yield* this.#settle(failed.size > 0);
+
+    if (!this.fenced) {
+      const finished = records.filter(({ role }) => !failed.has(role));
+      for (const { role, last } of finished) extendReleaseRecord(this.#node, role, last);
+      yield* this.#settle(failed.size > 0);
+    }
     this.#record(epoch, runId, true);
     this.#node.lastEndMs = this.#node.nowMs;
+  }
+
+  #begin(): void {
+    const { runId, fence, baseline, records = [] } = this.#request;
+    if (baseline !== undefined) storeBaseline(this.#node, baseline);
+    this.#saved = saveOverwritten(this.#node, this.#request);
+    this.#record(fence.epoch, runId, false);
+    prepareUndo(this.#node, this.#request, this.steps);
+    this.#own(this.#request.owned?.before);
+    for (const { role, first } of records) if (first !== null) this.#node.releases.set(role, [first]);
+  }
+
+  /** Returns whether the step's role can go on. */
+  *#performStep(step: Step, index: number): Generator<FaultBoundary, boolean> {
+    const wasNotNeeded = step.operations.some((operation) => isOperationNotNeeded(this.#node, operation));
+    for (const { role, beforeSteps } of this.#request.records ?? [])
+      extendReleaseRecord(this.#node, role, beforeSteps.get(index));
+    noteCommand(this.#node, this.#request, "ran", step.resource);
+
+    const result = yield* this.#step(step, index);
+    const isSkipped = wasNotNeeded && result === null;
+    if (isSkipped) noteCommand(this.#node, this.#request, "skipped", step.resource);
+    this.steps[index] = { index, ...outcomeOf(result), ...(isSkipped ? { wasNotNeeded: true } : {}) };
+    return result === null || result.code === NO_HEALTH_DATA;
   }
 
   *#settle(hasFailed: boolean): Generator<FaultBoundary, void> {

@@ -3,19 +3,21 @@ import type { ChangeRequest, UndoOperation, UnitRollback } from "../../model/nod
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
+import { PARTLY_UNDONE } from "../../model/node/release-record.ts";
 import { OPENED_NOTE, rollbackNote } from "../../model/node/rollback-notes.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
-import { HAS_OPENED } from "../../model/observed/failure-cause.ts";
+import { HAS_OPENED } from "../../model/observed/failure-messages.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { simulateOperation } from "../../shell/operations/index.ts";
 import type { FileEntry } from "../../simulation/files/file-tree.ts";
 import type { MemoryNode, OperationResult, UndoEntry } from "../../simulation/memory-node.ts";
 import { stopUnit } from "../../simulation/units/unit-operations.ts";
+import { extendReleaseRecord, restoreReleaseRecord } from "./release-record.ts";
 
 /** Saves the state needed for rollback. It must be called before the first step. */
 export function prepareUndo(
   node: MemoryNode,
-  { rollbacks = [], runId }: ChangeRequest,
+  { rollbacks = [], records, runId }: ChangeRequest,
   steps: readonly StepResult[],
 ): void {
   for (const rollback of rollbacks) {
@@ -28,7 +30,8 @@ export function prepareUndo(
     const { owned, boots } = replaced ?? node;
     const below = afresh ? [] : stack.filter((entry) => entry !== replaced);
     const notes = [...(replaced?.notes ?? []), ...(rollback.notes ?? [])];
-    node.undo.set(unit, [...below, { runId, rollback, notes, kept, owned, steps, boots }]);
+    const record = records?.find(({ role }) => role === ownerOf(unit))?.before;
+    node.undo.set(unit, [...below, { record, runId, rollback, notes, kept, owned, steps, boots }]);
     if (guard !== null || (!afresh && node.undone.get(unit)?.state === "armed"))
       node.undone.set(unit, { state: "armed", runId, why: "" });
     else node.undone.delete(unit);
@@ -62,6 +65,7 @@ export function* rollBack(node: MemoryNode, unit: string, runId: string): Genera
   const left: UndoEntry[] = [];
   let why = "";
   for (const entry of (node.undo.get(unit) ?? []).toReversed()) {
+    extendReleaseRecord(node, ownerOf(unit), entry.record && PARTLY_UNDONE);
     let failed: OperationResult = null;
     for (const { operation } of dueOperations(node, entry)) {
       yield "undo";
@@ -71,6 +75,7 @@ export function* rollBack(node: MemoryNode, unit: string, runId: string): Genera
       left.unshift(entry);
       why = why === "" ? `${failed.code}: ${failed.detail}` : why;
     } else restoreOwned(node, unit, entry.owned);
+    if (left.length === 0) restoreReleaseRecord(node, entry);
   }
   node.undo.set(unit, left);
   const result = left.length === 0 ? "undone" : "undo-failed";

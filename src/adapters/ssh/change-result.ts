@@ -1,4 +1,5 @@
 import { formatCommand } from "../../model/next-step.ts";
+import { withCause } from "../../model/node/failure-cause.ts";
 import type { NodeFacts, NodeFence, StepResult } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
@@ -60,7 +61,10 @@ export function changeResult(
 /** Returns the failure for a node that responded but could not write to its state directory. */
 export function stateDirectoryFailure(isFull: boolean, stderrSuffix: string): NodeFailure {
   return isFull
-    ? failure("failed", `disk-full: the file system of ${STATE_DIRECTORY} has no room; nothing was changed`)
+    ? withCause(
+        failure("failed", `disk-full: the file system of ${STATE_DIRECTORY} has no room; nothing was changed`),
+        { nodeFault: "disk-full" },
+      )
     : failure(
         "unsupported-node",
         `${STATE_DIRECTORY} cannot be written${stderrSuffix}; rollcall needs root (become: sudo) and free disk space`,

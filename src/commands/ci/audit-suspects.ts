@@ -7,6 +7,7 @@ import {
   type StageReleases,
 } from "../../engine/releases/list-releases.ts";
 import { changesOf, type MergedFleet } from "../../engine/releases/release-changes.ts";
+import { prepareRequest } from "../../engine/rollback/prepare-request.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
@@ -36,7 +37,30 @@ export async function findSuspects(fleet: MergedFleet, findings: readonly NodeFi
         });
       }
   }
-  return [...suspects.values()].sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
+
+  const judged: Suspect[] = [];
+  for (const suspect of suspects.values())
+    judged.push({ ...suspect, isIrreversible: await isIrreversible(suspect, fleet) });
+  return judged.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
+}
+
+async function isIrreversible({ unit, stage }: Suspect, fleet: MergedFleet): Promise<boolean> {
+  const trial = await prepareRequest(
+    {
+      units: [unit],
+      stage: stage ?? null,
+      to: null,
+      reason: "",
+      without: [],
+      allowsIrreversible: false,
+      allowsSeveral: false,
+      dryRun: true,
+      comment: null,
+      pullRequest: null,
+    },
+    fleet,
+  );
+  return "code" in trial && trial.code === "irreversible-release";
 }
 
 async function runsEverywhere(

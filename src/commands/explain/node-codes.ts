@@ -68,6 +68,7 @@ export const FAILURE_EXPLANATIONS: Readonly<Record<OperationFailure, string>> = 
   "content-mismatch":
     "The file arrived damaged and was not put in place. Run again; if it repeats, check the node's disk and memory.",
   "directory-in-the-way": "A file is declared, but the path is a directory. Move it away by hand.",
+  "engine-restarted": "Docker was stopped or restarted while a stack was being changed. Retry the rollout.",
   "disk-full": "The file system has no room or no inodes left. Free some, then run again.",
   "dpkg-busy": "Another apt, dpkg, dnf or rpm holds its lock and did not end in time. Run again later.",
   "fetch-failed":

@@ -19,6 +19,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import { damageHint } from "../../observed/damage.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { assemblePlan, blockedPlan } from "../../plan/document/assemble-plan.ts";
+import { withReturnsBelowData } from "../../plan/document/below-data.ts";
 import { planCauses } from "../../plan/document/plan-causes.ts";
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
@@ -233,7 +234,7 @@ async function planned(
   const now = clock.now();
   const replaced = replacedMachines(source.trust);
   const started = withDueRounds(declared, before, now);
-  const withRules = await withHistory(declared, before, commits);
+  const withRules = await withHistory(declared, before, commits, "thorough");
   const observedState = withoutMachineData(withAllSecrets(started), replaced);
   const state = withUpgradePaths(withRecordedRounds(withRules, started), observedState);
   const plan = planAsRun(state, observedState, now);
@@ -269,7 +270,7 @@ async function planned(
     repairs: await predictRepairs(plan, input, commits),
     asked: live === null ? null : asked,
   });
-  return { document, input, state: withRules };
+  return { document: withReturnsBelowData(document, { state, observedState: known }), input, state: withRules };
 }
 
 /** The next run may have the secrets that the last one lacked, so the plan shows what it would do then. */

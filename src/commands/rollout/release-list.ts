@@ -32,6 +32,7 @@ export async function readReleaseRows(
         state: release.state,
         reason: release.rolledBackBy?.request.reason ?? null,
         nodes: release.nodes.map(({ node }) => node.name),
+        uncertain_nodes: release.nodes.filter(({ isCertain }) => !isCertain).map(({ node }) => node.name),
       });
     }
   return rows;
@@ -39,7 +40,19 @@ export async function readReleaseRows(
 
 export function releaseJson(row: ReleaseRow): object {
   return {
-    ...pickJsonFields(row, "stage", "version", "commit", "pull_requests", "title", "at", "state", "reason", "nodes"),
+    ...pickJsonFields(
+      row,
+      "stage",
+      "version",
+      "commit",
+      "pull_requests",
+      "title",
+      "at",
+      "state",
+      "reason",
+      "nodes",
+      "uncertain_nodes",
+    ),
     images: row.images.map((one) => pickJsonFields(one, "service", "from", "to")),
   };
 }

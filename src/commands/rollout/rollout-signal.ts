@@ -2,6 +2,7 @@ import { type Advice, formatAdvice, type Hint } from "../../model/next-step.ts";
 import type { NewRolloutEvent, Signal } from "../../model/observed/rollout-event.ts";
 import { parseUnit, rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
+import { IRREVERSIBLE_GATE } from "../../plan/record/accepted-return.ts";
 import { checkSignal } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout } from "../../plan/rollout/holder.ts";
@@ -37,6 +38,8 @@ export interface OperatorSignal {
   readonly nodes: readonly string[];
   readonly reason: string | null;
   readonly acceptAlreadyTrue: boolean;
+  /** For `start`, lets main's release run on data that other code has written. */
+  readonly allowIrreversible?: true | undefined;
   /** The name of the operator. */
   readonly by: string;
   readonly runId: string;
@@ -67,6 +70,8 @@ export async function runRolloutSignal(
   const named = parseUnitArgument(operatorSignal.unit, view);
   if (isRefusal(named)) return refused(named, EXIT.refused);
   const plan = view.plans?.find(({ unit }) => unit.id === named.unit);
+  if (request.allowIrreversible && !isStoppedBelowData(plan?.rollout))
+    return refused(notBelowData(named.unit), EXIT.refused);
   if (say === "start" && plan?.heldBy !== undefined)
     return endRollback(view.store, plan.heldBy, request, ports.clock.now());
   if (say === "start" && plan !== undefined && asksForNewRound(plan))
@@ -87,6 +92,16 @@ export async function runRolloutSignal(
     { message: `chore(rollout): ${operatorSignal.say} ${named.unit}`, lock: null },
   );
   return answerOf(loggedSignal, verdict, record, view);
+}
+
+/** The flag accepts what a run has reported, and nothing in advance. */
+function isStoppedBelowData(rollout: Rollout | null | undefined): boolean {
+  return [...(rollout?.failures.values() ?? [])].some(({ cause }) => cause.kind === "below-data");
+}
+
+function notBelowData(unit: string): Refusal {
+  const message = `no run has stopped ${unit} because of its data, so there is nothing to allow`;
+  return { code: "no-gate", message, hint: [{ do: "show-status", unit }] };
 }
 
 /** Translates node names to those in the rollout's log, which has the former name of a renamed node. */
@@ -219,7 +234,17 @@ function signalWrites(
   signal: OperatorSignal,
   now: Date,
 ): ObservedWrites {
-  return appendEvents(files, unit, digest, signal.runId, [eventOf(signal, now)]);
+  const event = eventOf(signal, now);
+  const { at, run_id, actor } = event;
+  const override = {
+    event: "escape",
+    gate: IRREVERSIBLE_GATE,
+    reason: signal.reason ?? "",
+    at,
+    run_id,
+    actor,
+  } as const;
+  return appendEvents(files, unit, digest, run_id, signal.allowIrreversible ? [override, event] : [event]);
 }
 
 function eventOf({ say, nodes, reason, acceptAlreadyTrue, by, runId }: OperatorSignal, now: Date): NewRolloutEvent {
@@ -310,7 +335,7 @@ const EFFECTS: Readonly<Record<OperatorSignal["say"], string>> = {
   "approve-canary": ON_ITS_WAY,
 };
 
-function usageOf({ say, nodes, reason, acceptAlreadyTrue }: OperatorCommand): Refusal | null {
+function usageOf({ say, nodes, reason, acceptAlreadyTrue, allowIrreversible }: OperatorCommand): Refusal | null {
   if (nodes.length > 0 && say !== "skip" && say !== "retry")
     return {
       code: "usage",
@@ -318,8 +343,12 @@ function usageOf({ say, nodes, reason, acceptAlreadyTrue }: OperatorCommand): Re
       hint: [{ do: say, unit: "UNIT" }],
     };
   if (reason !== null) return checkReason(reason);
+  if (allowIrreversible) return reasonMissing("--allow-irreversible");
   if (say === "start" || say === "promote" || !needsReason({ signal: say, acceptAlreadyTrue })) return null;
-  const what = acceptAlreadyTrue ? "--accept-already-true" : say;
+  return reasonMissing(acceptAlreadyTrue ? "--accept-already-true" : say);
+}
+
+function reasonMissing(what: string): Refusal {
   const hint = 'it bypasses a gate and stays visible; give a reason: --reason "…"';
   return { code: "reason-missing", message: `${what} needs --reason`, hint };
 }

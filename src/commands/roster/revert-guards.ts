@@ -4,6 +4,7 @@ import { changedPaths } from "../../desired/generation-fence.ts";
 import { roleOfFile } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { checkHold } from "../../engine/releases/check-hold.ts";
+import { withCodeHistories } from "../../engine/releases/code-history.ts";
 import type { FleetHistory } from "../../engine/releases/fleet-history.ts";
 import { findRestoredReleases } from "../../engine/releases/restored-releases.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
@@ -13,6 +14,7 @@ import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { findRestoredAccess } from "../../plan/deployed/restored-access.ts";
+import { listReturnsBelowData } from "../../plan/record/fleet-moves.ts";
 import { renderAlike } from "../../plan/releases/rendering.ts";
 import { rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
@@ -86,6 +88,24 @@ export async function guardRevert<Revert extends RevertWrites>(
         : phrase`It leaves ${code(access)} as in main, so that revoked access stays revoked.`,
     );
   return { ...revert, ...extended, writes, remarks: texts.map((text) => ({ text, advice: [] })) };
+}
+
+/** Warns of each role that a revert takes below its data. */
+export async function describeReturnsBelowData(
+  ports: HistoryPorts,
+  { now, writes }: { readonly now: DesiredFiles; readonly writes: readonly FileWrite[] },
+  known: ObservedState,
+): Promise<readonly RevertRemark[]> {
+  const fleet = await historyOf(ports, overlayWrites(now, writes), known);
+  if (fleet === null) return [];
+
+  const state = await withCodeHistories(fleet, "thorough");
+  return listReturnsBelowData({ ...fleet, state })
+    .filter(({ unit }) => !renderAlike([loadDesired(now).state, state], unit, state.nodes))
+    .map(({ unit, nodes, reason }) => ({
+      text: phrase`It ${strong("may start older code on newer data")} in ${code(unit)} on ${abbreviateList(nodes)}: ${reason}. Merge it only if the earlier release can work with that.`,
+      advice: [],
+    }));
 }
 
 /** Names the roles that a revert edits in place of the one that the change edited. */

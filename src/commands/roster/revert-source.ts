@@ -1,7 +1,5 @@
-import { TODAY } from "../../engine/deployed/earlier-commits.ts";
-import { listReleases, type Release } from "../../engine/releases/list-releases.ts";
+import { findRevertedRelease, type Release } from "../../engine/releases/list-releases.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { renderAlike } from "../../plan/releases/rendering.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Ports } from "../ports.ts";
 import { historyOf } from "./revert-guards.ts";
@@ -17,11 +15,5 @@ export async function findLastGoodRelease(
   // Files that are not valid differ from every release, and have no nodes of their own.
   const reconciled = own === null && known.reconciled ? await ports.repository.at(known.reconciled.commit) : undefined;
   const fleet = reconciled ? await historyOf(ports, reconciled, known) : own;
-  const stage = fleet && (await listReleases(unit, fleet, 2)).at(-1);
-  if (!fleet || !stage) return undefined;
-  for (const release of stage.releases.filter(({ state }) => state === "verified")) {
-    const declared = await fleet.commits.load(release.commit, unit, TODAY);
-    if (!renderAlike([declared, own?.state ?? null], unit, fleet.state.nodes)) return release;
-  }
-  return undefined;
+  return fleet === null ? undefined : findRevertedRelease(unit, own?.state ?? null, fleet);
 }

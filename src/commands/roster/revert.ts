@@ -37,7 +37,13 @@ import {
   findDoubtfulVersion,
   findFailureOutsideRoleFiles,
 } from "./revert-ambiguity.ts";
-import { describeEditedHeirs, describeHoldsAfter, guardRevert, type RevertRemark } from "./revert-guards.ts";
+import {
+  describeEditedHeirs,
+  describeHoldsAfter,
+  describeReturnsBelowData,
+  guardRevert,
+  type RevertRemark,
+} from "./revert-guards.ts";
 import { joinWrites, onlyPaths, type RevertWrites, revertRange } from "./revert-range.ts";
 import { withReleasesUndone } from "./revert-releases.ts";
 import { findLastGoodRelease } from "./revert-source.ts";
@@ -178,7 +184,8 @@ async function complete(
     const whole = { ...guarded, ...withRemovedAdditions(now, guarded.writes, known), now };
     const held = prepared.rollbacks?.map(({ unit }) => unit) ?? [];
     const holds = await describeHoldsAfter(ports, whole, held, known);
-    return { ...whole, remarks: [...describeEditedHeirs(guarded), ...guarded.remarks, ...holds] };
+    const data = await describeReturnsBelowData(ports, whole, known);
+    return { ...whole, remarks: [...data, ...describeEditedHeirs(guarded), ...guarded.remarks, ...holds] };
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
     return refused(error, EXIT.failed);

@@ -1,10 +1,11 @@
 import { describeStopped } from "../../model/node/baseline.ts";
+import { OTHER_CAUSE } from "../../model/node/failure-cause.ts";
 import { OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
-import { decodeFailureCause } from "../../model/observed/failure-cause.ts";
 import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ActionNodeSummary, ActionSummary } from "../../plan/actions/action-summary.ts";
 import { planAction, stopsAction } from "../../plan/actions/plan-action.ts";
+import { blockerNames, blockerTexts } from "../../plan/fleet/blocker.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { Availability } from "../../plan/waves/availability.ts";
 import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
@@ -49,8 +50,7 @@ export function summarizeAction(
     nodes,
     leftOut: selection.leftOut,
     ...obstacleOf(next),
-    // Each entry starts with the node that is waited for.
-    awaitedNode: next.kind === "waiting" ? (next.on[0]?.split(/,? /)[0] ?? null) : null,
+    awaitedNode: next.kind === "waiting" ? (blockerNames(next.on, "node")[0] ?? null) : null,
     driftedNode: failed !== undefined && hasRepairableDrift(failed.node, observedState) ? failed.node : null,
   };
 }
@@ -61,25 +61,32 @@ function resultOn(
   outcomes: Outcomes,
 ): Pick<ActionNodeSummary, "state" | "outcome" | "message" | "cause"> {
   const last = outcomes.findLast((one) => one.unit === unit.id && one.node === node);
-  const result = (state: ActionNodeSummary["state"], outcome: OutcomeCode | null = null, message = "") => ({
+  const result = (
+    state: ActionNodeSummary["state"],
+    outcome: OutcomeCode | null = null,
+    message = "",
+    cause = OTHER_CAUSE,
+  ) => ({
     state,
     outcome,
     message,
-    cause: outcome && decodeFailureCause(outcome, message),
+    cause: outcome && cause,
   });
   if (last !== undefined && !OUTCOMES[last.outcome].good)
-    return result(stopsAction(last.outcome) ? "failed" : "unreachable", last.outcome, last.message);
+    return result(stopsAction(last.outcome) ? "failed" : "unreachable", last.outcome, last.message, last.cause);
   if (proved.some((one) => one.node === node)) {
     const notes = [(unit.action?.name !== "reboot" && last?.message) || "", describeStopped(last?.stopped)];
     return result(last === undefined ? "done-earlier" : "done", "converged", notes.filter(Boolean).join("; "));
   }
   const earlier = rollout?.failures.get(node);
-  return earlier === undefined ? result("not-started") : result("failed", earlier.outcome, earlier.message);
+  return earlier === undefined
+    ? result("not-started")
+    : result("failed", earlier.outcome, earlier.message, earlier.cause);
 }
 
 function obstacleOf(next: UnitPlan["next"]): Pick<ActionSummary, "detail" | "advice"> {
   if (next.kind === "stopped") return { detail: next.detail, advice: next.advice };
-  return { detail: next.kind === "waiting" ? `waits for ${next.on.join(", ")}` : "", advice: [] };
+  return { detail: next.kind === "waiting" ? `waits for ${blockerTexts(next.on).join(", ")}` : "", advice: [] };
 }
 
 /** A service that has failed counts as drift too, but starting it again would not cure it. */

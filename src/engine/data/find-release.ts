@@ -2,11 +2,17 @@ import type { Node } from "../../desired/desired-state.ts";
 import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { describeOtherImages } from "../../plan/data/choose-snapshot.ts";
 import type { UnverifiedRelease } from "../../plan/deployed/deployed-version.ts";
-import { attemptsOf } from "../../plan/releases/attempts.ts";
+import { markerOf } from "../../plan/fleet/plan-context.ts";
+import { judgeMove } from "../../plan/record/judge-move.ts";
+import type { LoggedVisit } from "../../plan/record/logged-visits.ts";
+import { listUnverifiedVisits } from "../../plan/record/record-from-logs.ts";
+import { namesOf, releaseOn } from "../../plan/record/release-on.ts";
+import { codeOfRole } from "../../plan/record/role-code.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import { unitsOf } from "../../units/index.ts";
 import { dataOf, type RoleData } from "../../units/node-data.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
 import type { FleetHistory } from "../releases/fleet-history.ts";
 import { listReleases, runningRelease } from "../releases/list-releases.ts";
 import { unreadableVersion } from "../rollback/rollback-request.ts";
@@ -33,23 +39,68 @@ export async function findReleaseWithImages(
   return null;
 }
 
-/** Returns the newest of these changes of a node that has these images, or null. */
-export async function findStayedRelease(
-  { name, aliases }: Node,
-  { role: { unit }, set }: RoleData,
-  digests: readonly (string | undefined)[],
+/**
+ * Returns the unverified release that a restore must start in place of the verified one in `data`, or null. Among those with the
+ * snapshot's `images`, it prefers one that is not below what has run since.
+ */
+export async function chooseRestoredRelease(
+  { work, facts }: ObservedNode,
+  { role, set }: RoleData,
   images: ReadonlyMap<string, string>,
-  { observedState, commits }: Omit<FleetHistory, "state">,
+  fleet: FleetHistory,
 ): Promise<UnverifiedRelease | null> {
-  const own = attemptsOf(observedState.rollouts, unit).filter(({ node }) => node === name || aliases.includes(node));
-  for (const { node, commit, digest, unitDigest } of own.filter((one) => digests.includes(one.digest)).toReversed()) {
+  const { name: node } = work.node;
+  const { unit } = role;
+  const fits = (candidate: RoleData["role"], generation: number): boolean =>
+    judgeMove({ node, unit, code: codeOfRole(candidate), generation, purpose: "return" }, fleet, facts).verdict ===
+    "allowed";
+
+  const verifiedHasImages = hasImages(role, set.name, images);
+  const declaredRole = work.everyRole.find((other) => other.unit === unit) ?? role;
+  if (verifiedHasImages && fits(declaredRole, 0)) return null;
+
+  const others = (await loadUnverifiedReleases(node, unit, fleet)).filter((other) =>
+    hasImages(other.role, set.name, images),
+  );
+  const fitting = others.find((other) => fits(other.role, other.generation));
+  return (fitting ?? (verifiedHasImages ? undefined : others[0]))?.release ?? null;
+}
+
+interface LoadedRelease {
+  readonly release: UnverifiedRelease;
+  readonly role: RoleData["role"];
+  readonly generation: number;
+}
+
+/** Returns the merged releases that a node may have got since its verified one: its present one, and then the newest first. */
+async function loadUnverifiedReleases(
+  name: string,
+  unit: string,
+  fleet: FleetHistory,
+): Promise<readonly LoadedRelease[]> {
+  const { observedState, commits } = fleet;
+  const marker = markerOf(unit, name, fleet);
+  const visits = marker === undefined ? [] : listUnverifiedVisits(namesOf(name, observedState), marker, observedState);
+  const { present } = releaseOn(name, unit, observedState);
+  const isPresent = ({ release }: LoggedVisit): number => Number(release.digest === present?.digest);
+
+  const loaded: LoadedRelease[] = [];
+  for (const { node, release, generation } of visits.toReversed().sort((a, b) => isPresent(b) - isPresent(a))) {
+    const { commit } = release;
+    if (commit === null) continue;
     const state = await commits.load(commit, unit);
     const declared = state && unitsOf(state, EMPTY_OBSERVED_STATE).find(({ id }) => id === unit);
     if (!declared) throw unreadableVersion(unit, commit);
-    if (hasImages(assignmentIn(state, unit, node), set.name, images))
-      return { commit, digest, unit_digest: unitDigest, spec: declared.spec, version: declared.version };
+
+    const role = assignmentIn(state, unit, node);
+    if (role !== undefined)
+      loaded.push({
+        release: { ...release, commit, spec: declared.spec, version: declared.version },
+        role,
+        generation,
+      });
   }
-  return null;
+  return loaded;
 }
 
 function hasImages(

@@ -6,8 +6,7 @@ import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { actionUnitId } from "../../model/operator-action.ts";
-import { chooseSnapshot, describeOtherImages, LATEST, parseSnapshotChoice } from "../../plan/data/choose-snapshot.ts";
-import { isLeftClosed, listStayedDigests, stayedDigest } from "../../plan/data/converted-data.ts";
+import { chooseSnapshot, LATEST, parseSnapshotChoice } from "../../plan/data/choose-snapshot.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import { markerOf } from "../../plan/fleet/plan-context.ts";
 import { storageOf } from "../../resources/data/data-set.ts";
@@ -17,10 +16,9 @@ import { backupOf, dataOf, declaredAccountsOf, type RoleData, sparedPathsOf } fr
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
-import { roleOnNode } from "../visit/markers.ts";
 import { type DataSource, openDataSource } from "./data-source.ts";
 import { SourceDrain } from "./drain-source.ts";
-import { findStayedRelease } from "./find-release.ts";
+import { chooseRestoredRelease } from "./find-release.ts";
 import { NodeRepository } from "./node-repository.ts";
 import { planRestore, type RestoreSetting, withoutSnapshot } from "./plan-restore.ts";
 import { previewRoom } from "./preview-room.ts";
@@ -111,7 +109,7 @@ export class NodeRestore {
 
     // The repository can be asked by now. An empty start keeps to what the operator could know.
     if (!isEmpty) selected = this.#select(observed);
-    if (await this.#keepStayedReleases(selected, observed, repository)) {
+    if (await this.#chooseReleases(selected, observed, repository)) {
       observed = await this.#visits.observe();
       selected = this.#select(observed);
     }
@@ -189,23 +187,20 @@ export class NodeRestore {
   }
 
   /** A failed release may have stayed, and converted the data. Returns whether the node keeps such a one. */
-  async #keepStayedReleases(
+  async #chooseReleases(
     selected: readonly RoleData[],
     observed: ObservedNode,
     repository: NodeRepository,
   ): Promise<boolean> {
-    const { node, from, to, snapshot, isEmpty, keepsImages } = this.#order;
+    const { node, from, to, isEmpty, keepsImages } = this.#order;
     if (from !== null || to !== null) return false;
-    const history = { observedState: this.#fleet.recorder.observedState, commits: this.#fleet.commits };
+    const history = { ...this.#fleet, observedState: this.#fleet.recorder.observedState };
     for (const data of selected) {
       const marker = markerOf(data.role.unit, node.name, history);
       if (!marker?.proved || marker.result === "converged") continue;
-      const now = roleOnNode(data.role.unit, observed);
-      const keepsPresent = isEmpty || keepsImages || (snapshot === null && isLeftClosed(data.set, observed.facts));
-      const images = keepsPresent ? new Map() : await this.#readSnapshotImages(data, observed, repository);
-      if (!keepsPresent && describeOtherImages(images, data.set.images).length === 0) continue;
-      const digests = keepsPresent ? [stayedDigest(marker, now)] : listStayedDigests(marker, now);
-      const release = await findStayedRelease(node, data, digests, images, history);
+
+      const images = isEmpty || keepsImages ? new Map() : await this.#readSnapshotImages(data, observed, repository);
+      const release = await chooseRestoredRelease(observed, data, images, history);
       if (release !== null) this.#visits.unverified.set(data.role.unit, release);
     }
     return this.#visits.unverified.size > 0;

@@ -3,6 +3,7 @@ import type { Advice } from "../../model/next-step.ts";
 import { withoutWaiting } from "../../plan/data/awaiting-cause.ts";
 import { isReturning, type UnverifiedRelease } from "../../plan/deployed/deployed-version.ts";
 import { attemptedWaves } from "../../plan/fleet/attempts.ts";
+import { blockerNames } from "../../plan/fleet/blocker.ts";
 import type { PlanOptions, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import { rolloutStatus } from "../../plan/fleet/unit-status.ts";
@@ -116,7 +117,11 @@ export class RestoreRun {
       const { unit, next, repairs } = plan;
       const visited = [...attemptedWaves(plan).flat(), ...repairs.map(({ node }) => node)];
       if (!units.has(unit.id) || visited.includes(this.#node)) return [];
-      if (next.kind === "waiting" && next.stage === undefined && (!isPrepared || next.on.some((one) => units.has(one))))
+      if (
+        next.kind === "waiting" &&
+        next.stage === undefined &&
+        (!isPrepared || blockerNames(next.on, "unit").some((id) => units.has(id)))
+      )
         return [];
       if (this.#runsUnmergedRelease(unit.id))
         return {

@@ -2,9 +2,9 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { recommendCommand } from "../../model/next-step.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { restoreStep } from "../../plan/data/awaiting-cause.ts";
 import { describeOtherImages } from "../../plan/data/choose-snapshot.ts";
-import { deployedImages } from "../../plan/data/converted-data.ts";
 import type { RoleRollback } from "../../plan/rollback/role-rollback.ts";
 import { type DataSet, isSavedBefore, storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
@@ -54,6 +54,12 @@ export async function planDataRollback(
   if (planned.length > 0) return planned;
   const message = `${unit} has no data to roll back: it is back already, or no release since has saved it with rollback_data`;
   throw refusal("nothing-to-restore", message, [{ do: "roll-back-role", unit, effect: "leaves the data as it is" }]);
+}
+
+/** Returns the image that rollcall has last given each service on the node. */
+function deployedImages({ name }: DataSet, { stacks }: NodeFacts): ReadonlyMap<string, string> {
+  const services = stacks?.records.get(name.replace("compose:", ""))?.services ?? [];
+  return new Map(Array.from(services, ([service, { image }]) => [service, image]));
 }
 
 function dataIn(state: DesiredState | null, unit: string, node: string): readonly RoleData[] {

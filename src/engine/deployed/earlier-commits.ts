@@ -35,5 +35,7 @@ export interface EarlierCommits {
   rulesOf(commit: string, role: string): Promise<AvailabilityRules | null>;
   /** Reads who was in which stage at an ancestor of main, or returns null if that cannot be read. */
   stagesAt(commit: string): Promise<EarlierStages | null>;
+  /** Lists a commit, or main for `TODAY.peers`, and its first parents. */
+  listFrom?(commit: string, count: number): Promise<readonly string[]>;
   isAncestor(commit: string, of: string): Promise<boolean>;
 }

@@ -1,7 +1,7 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { formatStep } from "../../model/next-step.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { describeUnitConflict, ENGINE_RESTARTED } from "../../model/observed/failure-cause.ts";
+import { describeUnitConflict, ENGINE_RESTARTED } from "../../model/observed/failure-messages.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { WITHHELD } from "../../plan/drift/withheld.ts";
@@ -13,7 +13,7 @@ import type { RunContext } from "../node/run-context.ts";
 import { explainError, outputFilter, serviceLogSummary } from "../visit/determine-node-outcome.ts";
 import type { Damage } from "./confirm-damage.ts";
 
-type Failure = Pick<NodeOutcome, "outcome" | "message">;
+type Failure = Pick<NodeOutcome, "outcome" | "message" | "cause">;
 
 /**
  * Fails a visit that has damaged the node, and otherwise returns the same outcome. `first` is the first observation after
@@ -42,16 +42,24 @@ function failureOf(unit: Unit, broken: readonly DriftEntry[], after: ObservedNod
   );
   const summary = crashed === undefined ? "" : serviceLogSummary(crashed, { after, redact });
   const log = summary === "" ? "" : `: ${summary}`;
-  const cause = after.facts.wasEngineRestarted ? `${ENGINE_RESTARTED}; ` : "";
-  if (unit.repeats || unit.action)
-    return { outcome: "not-converged", message: `${cause}it broke ${describeBroken(broken)}${log}` };
+  if (unit.repeats || unit.action) {
+    const { wasEngineRestarted } = after.facts;
+    const message = `${wasEngineRestarted ? `${ENGINE_RESTARTED}; ` : ""}it broke ${describeBroken(broken)}${log}`;
+    return {
+      outcome: "not-converged",
+      message,
+      cause: { kind: "damage", ...(wasEngineRestarted && { nodeFault: "engine-restarted" }) },
+    };
+  }
+
   // A crashed service means that a parcel failed, rather than that two units conflict.
   if (crashed !== undefined) return { outcome: "not-converged", message: `${nameOf(crashed)} crashed${log}` };
   const conflicts = broken.map(
     (entry) =>
       `${describeUnitConflict(unitOfOwner(entry.role.name), entry.item.resource.id)} (${reasonOf(entry)})${explainError(entry)}`,
   );
-  return { outcome: "conflict", message: [...new Set(conflicts)].join("; ") };
+  const units = [...new Set(broken.map(({ role }) => unitOfOwner(role.name)))];
+  return { outcome: "conflict", message: [...new Set(conflicts)].join("; "), cause: { kind: "conflict", units } };
 }
 
 /** If a service has already failed the reboot, the other resources are named as a likely cause. */

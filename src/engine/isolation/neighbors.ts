@@ -11,6 +11,8 @@ import type { ObservedNode } from "../node/observe-node.ts";
 export interface Neighbors {
   /** Returns the node's markers as they are now. */
   markers(): readonly Marker[];
+  /** Returns whether the node is known to have another release of a unit than the one with this digest. */
+  hasOtherRelease(unit: string, digest: string): boolean;
   /** Reads the deployed versions of the units whose change waits, or returns null if the run cannot read commits. */
   loadDeployed(node: NodeWork["node"]): Promise<NodeWork | null>;
   /** Returns whether this run is still going to apply the unit to the node, or to release it there. */
@@ -44,6 +46,9 @@ export async function findDeployedRoles(
   const waits = verified.some(({ proved, main }) => main?.digest !== proved.digest);
   const deployed = waits ? await neighbors?.loadDeployed(work.node) : null;
   const roles = verified.flatMap(({ unit, proved, main }) => {
+    // Restoring a side effect must not bring back a part of the verified release.
+    if (neighbors?.hasOtherRelease(unit, proved.digest))
+      return main === undefined ? [] : standInFor(proved, main, before);
     if (main?.digest === proved.digest) return main;
     const earlier = deployed?.roles.find((role) => role.unit === unit && role.digest === proved.digest);
     if (earlier !== undefined || main === undefined) return earlier ?? [];

@@ -1,4 +1,5 @@
 import { watchAfterRollback } from "../../model/node/crash-watch.ts";
+import { withCause } from "../../model/node/failure-cause.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
@@ -50,14 +51,14 @@ async function restoreAfterFailure<Result extends Ended>(
     // A parcel has its own message and advice for a conflict.
     if (!isolation.unit.repeats) return ended;
     const message = `${outcome.message}; still broken: ${describeBroken(broken)}`;
-    return { ...ended, outcome: { ...outcome, message } };
+    return { ...ended, outcome: withCause({ ...outcome, message }, { kind: "damage" }) };
   }
   const repaired = await repair(after, (now) => isolation.findBroken(now), isolation, run);
   const left = await confirmDamage(isolation, repaired.after, run, isOfRole, watchAfterRollback);
   const restored = { ...ended, after: left.after, saved: [...(ended.saved ?? []), ...repaired.saved] };
   if (left.broken.length === 0) return restored;
   const message = `restored, still broken: ${describeBroken(left.broken)}; the change had failed with: ${outcome.message}`;
-  return { ...restored, outcome: { ...outcome, outcome: "failed-rollback", message } };
+  return { ...restored, outcome: withCause({ ...outcome, outcome: "failed-rollback", message }, { kind: "damage" }) };
 }
 
 /** Health checks have their own rules after a rollback, and a parcel is never repeated unasked. */

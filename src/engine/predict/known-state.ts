@@ -5,8 +5,7 @@ import type { NodeReport } from "../../model/observed/node-record.ts";
 import { isActionUnit } from "../../model/operator-action.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
-import { hasConvertedData } from "../../plan/data/converted-data.ts";
-import { isBackAtProof } from "../../plan/rollout/rolled-back-visits.ts";
+import { hasLaterWriter, isBackAtVerified } from "../../plan/record/release-on.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -94,7 +93,7 @@ function leftHalfway(node: string, observedState: ObservedState): ReadonlyMap<st
   return new Map(
     markers
       .filter(({ result }) => result === "begun" || result === "differs")
-      .map((one) => [one.unit, hasConvertedData(one) ? undefined : one.proved?.digest]),
+      .map((one) => [one.unit, hasLaterWriter(node, one, observedState) ? undefined : one.proved?.digest]),
   );
 }
 
@@ -147,7 +146,9 @@ export function validMarkers(node: string, observedState: ObservedState): Readon
     if (marker.machine_id !== machine || isActionUnit(marker.unit)) return [];
     if (marker.result === "converged") return [marker];
     const { proved } = marker;
-    return proved !== null && isBackAtProof(node, marker, observedState) ? [{ ...marker, digest: proved.digest }] : [];
+    return proved !== null && isBackAtVerified(node, marker, observedState)
+      ? [{ ...marker, digest: proved.digest }]
+      : [];
   });
   return new Map(valid.map((marker) => [marker.unit, marker]));
 }

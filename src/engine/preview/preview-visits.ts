@@ -45,7 +45,17 @@ export class PreviewVisits extends Visits {
     this.#log.visits.push({ unit: unit.id, observed });
     const outcome = { node, outcome: "converged", message: "" } as const;
     const grade = verificationGradeOfVisit(observed, target, attempt);
-    const marker = finishedVisitMarker({ unit, target, attempt, grade, after: observed, outcome, lost: [], run });
+    const marker = finishedVisitMarker({
+      unit,
+      target,
+      attempt,
+      grade,
+      after: observed,
+      outcome,
+      lost: [],
+      acted: false,
+      run,
+    });
     return { outcome, marker, newReport: this.checks.latest(node, run).newReport, drift: [] };
   }
 

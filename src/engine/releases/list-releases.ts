@@ -1,4 +1,4 @@
-import type { Node } from "../../desired/desired-state.ts";
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stageOf } from "../../desired/stage-of.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -75,6 +75,21 @@ export async function declareAlike(
 ): Promise<boolean> {
   if (one === other) return true;
   return renderAlike([await commits.load(one, unit, TODAY), await commits.load(other, unit, TODAY)], unit, nodes);
+}
+
+/** Returns the newest release that the last stage has verified, and that differs from `declared`. It is what `revert` restores. */
+export async function findRevertedRelease(
+  unit: string,
+  declared: DesiredState | null,
+  fleet: FleetHistory,
+): Promise<Release | undefined> {
+  const releases = (await listReleases(unit, fleet, 2)).at(-1)?.releases ?? [];
+
+  for (const release of releases.filter(({ state }) => state === "verified")) {
+    const earlier = await fleet.commits.load(release.commit, unit, TODAY);
+    if (!renderAlike([earlier, declared], unit, fleet.state.nodes)) return release;
+  }
+  return undefined;
 }
 
 /** Returns the newest release that a node of the stage has. */

@@ -9,6 +9,7 @@ import { assignmentIn } from "../../units/assignment-in.ts";
 import { type EarlierCommits, TODAY } from "../deployed/earlier-commits.ts";
 import { withEarlierRoles } from "../deployed/earlier-roles.ts";
 import { checkHold } from "./check-hold.ts";
+import { type HistoryDepth, withCodeHistories } from "./code-history.ts";
 import type { FleetHistory } from "./fleet-history.ts";
 import { listReleases, releaseBefore, runningRelease } from "./list-releases.ts";
 
@@ -17,6 +18,7 @@ export async function withHistory<State extends DesiredState>(
   state: State,
   known: ObservedState,
   commits: EarlierCommits,
+  depth: HistoryDepth = "for-runs",
 ): Promise<State> {
   const fleet = { state, observedState: withCurrentNodeNames(known, state.nodes), commits };
   const holdChecks = new Map<string, HoldCheck>();
@@ -27,7 +29,8 @@ export async function withHistory<State extends DesiredState>(
   const reverts = new Map<string, ReadonlySet<string>>();
   for (const unit of rolesThatMayWait(fleet)) reverts.set(unit, await findRevertedNodes(unit, fleet));
   const holders = listDataHolders(state, fleet.observedState);
-  const withData = holders.length === 0 ? state : { ...state, expectedData: expectedDataOf(holders) };
+  const withCode = await withCodeHistories(fleet, depth);
+  const withData = holders.length === 0 ? withCode : { ...withCode, expectedData: expectedDataOf(holders) };
   const withRules = await withEarlierRoles(withData, known, commits);
   return holdChecks.size + reverts.size === 0 ? withRules : { ...withRules, holdChecks, reverts };
 }

@@ -3,11 +3,14 @@ import { cached } from "../../kit/cached.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { type RollbackPin, RULES } from "../../model/observed/rollback-events.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
-import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
+import { EMPTY_OBSERVED_STATE, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import type { DeployedVersion } from "../../plan/deployed/deployed-version.ts";
 import { concernsAccess, hasSecret } from "../../plan/deployed/revoked-resources.ts";
 import { pathsOf } from "../../plan/drift/drift.ts";
 import { purgedDirectories } from "../../plan/drift/ownership.ts";
+import { moveTo } from "../../plan/record/fleet-moves.ts";
+import { judgeCrossing, type Objection } from "../../plan/record/judge-move.ts";
+import { codeOfResource } from "../../plan/record/role-code.ts";
 import type { RunningVersion } from "../../plan/releases/running-versions.ts";
 import { hasMoved, isRemovedByRollback } from "../../plan/rollback/additions.ts";
 import { pairResources, type ResourcePair } from "../../plan/rollback/changed-resources.ts";
@@ -20,6 +23,7 @@ import type { Unit } from "../../units/contract.ts";
 import { unitsOf } from "../../units/index.ts";
 import { AssignmentIndex } from "../deployed/assignment-index.ts";
 import { type LoadedVersion, loadDeployedFleet } from "../deployed/deployed-fleet.ts";
+import { readWriters } from "../releases/code-history.ts";
 import type { Release } from "../releases/list-releases.ts";
 import type { MergedFleet } from "../releases/release-changes.ts";
 import { describeNewSecrets, describeReplacedMachines } from "./lasting-changes.ts";
@@ -94,8 +98,7 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
       ...moves.flatMap(({ running }) => describeSpared(running, byNode.get(running.node.name))),
     ]),
     kept: distinct(remarks.flatMap(({ kept }) => kept)),
-    irreversible: distinct(crossed.map(whyIrreversible)),
-    irreversibleWithData: distinct(crossed.filter((pair) => !savesData(pair)).map(whyIrreversible)),
+    ...(await judgeReturns(loaded, crossed, fleet)),
     newSecrets: await describeNewSecrets(unit.id, returned, fleet),
     unrestorable: distinct([
       ...changed.map((pair) => whyUnrestorable(pair, fleet)),
@@ -233,12 +236,28 @@ function describePreexisting({ id, earlier, later }: ResourcePair, moves: readon
   return nodes.length === 0 ? null : `${id} existed on ${abbreviateList(nodes)} before the release, and is not undone`;
 }
 
+/** Asks the judge about each node. It knows what ran there, even if that is no release of main. */
+async function judgeReturns(
+  loaded: readonly LoadedVersion[],
+  crossed: readonly ResourcePair[],
+  fleet: MergedFleet,
+): Promise<Pick<ReviewedMoves, "irreversible" | "irreversibleWithData">> {
+  const moves = loaded.map(({ assignment, version, source }) => moveTo(assignment, version.node, "return", source));
+  const named = { ...fleet, observedState: withCurrentNodeNames(fleet.observedState, fleet.state.nodes) };
+  const state = { ...fleet.state, codeHistories: await readWriters(moves, named) };
+  const objections = judgeCrossing(moves, crossed, { ...named, state });
+
+  const saved = new Set(crossed.filter(savesData).map(({ later }) => later && codeOfResource(later)?.data));
+  const textsOf = (those: readonly Objection[]): readonly string[] => [...new Set(those.map(({ text }) => text))];
+  return {
+    irreversible: textsOf(objections),
+    irreversibleWithData: textsOf(
+      objections.filter(({ data, pair }) => !(pair ? savesData(pair) : saved.has(data ?? ""))),
+    ),
+  };
+}
+
 function savesData({ earlier, later }: ResourcePair): boolean {
   const [before, after] = [earlier, later].map((one) => one && resourceType(one.spec.type).data?.setOf(one));
   return after != null && isSavedBefore(before, after);
-}
-
-function whyIrreversible({ id, earlier, later, isChanged }: ResourcePair): string | null {
-  const why = later && resourceType(later.spec.type).whyIrreversible?.(later.spec, earlier?.spec, isChanged);
-  return why ? `${id} ${why}` : null;
 }

@@ -1,4 +1,5 @@
 import type { Advice } from "../../model/next-step.ts";
+import { blockerTexts } from "../../plan/fleet/blocker.ts";
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { BoardCell } from "../../plan/status/cell.ts";
 
@@ -62,6 +63,6 @@ function whyHeld(
   if (next.kind === "stopped" && next.hold === "freeze") return { why: next.detail, advice: next.advice };
   if (next.kind === "stopped") return { why: `the rollout is ${next.state}: ${next.detail}`, advice: next.advice };
   if (next.kind === "out-of-hours") return { why: `its window opens ${next.opens}`, advice: next.advice };
-  if (next.kind === "waiting") return { why: `it waits for ${next.on.join(", ")}`, advice: [] };
+  if (next.kind === "waiting") return { why: `it waits for ${blockerTexts(next.on).join(", ")}`, advice: [] };
   return { why: cell.detail === "" ? cell.reason : `${cell.reason}: ${cell.detail}`, advice: cell.advice };
 }

@@ -1,5 +1,6 @@
 import type { Node, Role } from "../../desired/desired-state.ts";
-import { describeDrainFailure } from "../../model/observed/failure-cause.ts";
+import type { FailureCause } from "../../model/node/failure-cause.ts";
+import { describeDrainFailure } from "../../model/observed/failure-messages.ts";
 import type { Availability } from "../../plan/waves/availability.ts";
 import { drainEntries } from "../../plan/waves/drain-record.ts";
 import { quote } from "../../shell/text.ts";
@@ -14,6 +15,10 @@ export interface DrainCommand {
   readonly role: Role;
   readonly host: string;
   readonly node: Node;
+}
+
+export interface FailedDrain extends CommandFailure {
+  readonly cause: FailureCause;
 }
 
 /** Returns the commands that take a node out of service before this unit changes it. */
@@ -47,7 +52,7 @@ export function commandsOfNodesThatStayOut(
 export async function drainNode(
   commands: readonly DrainCommand[],
   context: CommandContext,
-): Promise<{ readonly message: string; readonly isUndone: boolean } | null> {
+): Promise<(FailedDrain & { readonly isUndone: boolean }) | null> {
   const sent: DrainCommand[] = [];
   for (const command of commands) {
     const failure = await runDrainCommand(command, "out", context);
@@ -60,7 +65,7 @@ export async function drainNode(
     const rest = undo
       ? `, but ${command.node.name} may still be drained on ${[...new Set(left)].join(", ")}: ${undo.message}`
       : "";
-    return { message: `${failure.message}; nothing was changed${rest}`, isUndone: left.length === 0 };
+    return { ...failure, message: `${failure.message}; nothing was changed${rest}`, isUndone: left.length === 0 };
   }
   return null;
 }
@@ -69,12 +74,14 @@ export async function runDrainCommand(
   { role, host, node }: DrainCommand,
   direction: "out" | "in",
   { visits, run, recorder }: CommandContext,
-): Promise<CommandFailure | null> {
+): Promise<FailedDrain | null> {
   const text = `export NODE=${quote(node.name)} NODE_ADDRESS=${quote(node.address)}\n${role.drain?.[direction]}`;
   const failure = await visits.runOn(host, `drain ${direction} ${node.name}`, text, run);
   // Nothing else may contact a load balancer in this run, and the board has to know whether it answers.
   const wasFailing = !recorder.mayAnswer([host]);
   if (failure === null ? wasFailing : !failure.wasSent) recorder.recordCheck(visits.checks.latest(host, run));
   if (failure === null) return null;
-  return { ...failure, message: describeDrainFailure({ direction, role: role.name, host }, failure.message) };
+
+  const cause = { kind: "drain", direction, role: role.name, host } as const;
+  return { ...failure, message: describeDrainFailure(cause, failure.message), cause };
 }

@@ -11,13 +11,13 @@ import { assignmentsOf } from "../../units/index.ts";
 import { loadDeployedFleet } from "../deployed/deployed-fleet.ts";
 import { visitsForDeployedFleet } from "../deployed/deployed-visits.ts";
 import type { Visits } from "../visit/visits.ts";
-import { runDrainCommand } from "./drains.ts";
+import { type FailedDrain, runDrainCommand } from "./drains.ts";
 import type { DrainContext, DrainOwner, FinishedVisit } from "./rollout-run.ts";
 /** What became of a node's drain for one role. */
 export interface PutBack {
   readonly drained: DrainedNode;
   /** Why `in` failed, or null if the node is back in service. */
-  readonly failure: string | null;
+  readonly failure: FailedDrain | null;
   /** Whether no later run tries again. */
   readonly isLast: boolean;
 }
@@ -87,9 +87,9 @@ export function versionsOfDrainedNodes({ drainedNodes, versions }: Availability)
 }
 
 interface Attempt {
-  /** The hosts on which `in` failed, and the first message. */
+  /** The hosts on which `in` failed, and the first failure. */
   readonly failed: readonly string[];
-  readonly failure: string | null;
+  readonly failure: FailedDrain | null;
   readonly hasRun: boolean;
 }
 
@@ -110,7 +110,7 @@ async function runFirstThatWorks(
     const results = await Promise.all(hosts.map((host) => runDrainCommand({ role, host, node }, "in", context)));
     // A host that `drain.on` no longer selects is still told, but it must not keep the node out for good.
     const failures = results.map((result, index) => (index < declared.length ? result : null));
-    const failure = failures.find((one) => one !== null)?.message ?? null;
+    const failure = failures.find((one) => one !== null) ?? null;
     const attempt = { failed: hosts.filter((_, index) => failures[index] !== null), failure, hasRun: drained.isOut };
     if (failure === null) return attempt;
     first ??= { ...attempt, hasRun: true };
@@ -180,7 +180,13 @@ export function putBackVisit(
       isRepair: true,
     };
   const unit = blame(markers.map((one) => one.unit)) ?? role;
-  if (!isLast) return { unit, outcome: { node, outcome: "failed", message: failure }, reports: [] };
-  const message = `${failure}; ${role} no longer drains ${node}, so no run tries again: put it back by hand`;
-  return { unit, outcome: { node, outcome: "not-converged", message }, reports: [], isRepair: true };
+  if (!isLast)
+    return { unit, outcome: { node, outcome: "failed", message: failure.message, cause: failure.cause }, reports: [] };
+  const message = `${failure.message}; ${role} no longer drains ${node}, so no run tries again: put it back by hand`;
+  return {
+    unit,
+    outcome: { node, outcome: "not-converged", message, cause: failure.cause },
+    reports: [],
+    isRepair: true,
+  };
 }

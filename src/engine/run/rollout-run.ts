@@ -74,7 +74,7 @@ export interface DrainOwner {
 export type WaveRecorder = Pick<
   RunRecorder,
   "append" | "mark" | "markerOn" | "report" | "heartbeat" | "mayAnswer" | "flush" | "flushedAt" | "hasNews"
-> & { readonly observedState: Pick<ObservedState, "rollouts" | "freezes"> };
+> & { readonly observedState: Pick<ObservedState, "states" | "reconciled" | "rollouts" | "freezes"> };
 
 /** A gate that an operator bypassed before the rollout began. */
 export interface PreRolloutOverride {

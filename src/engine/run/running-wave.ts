@@ -13,6 +13,7 @@ import type { NodeCheckResult } from "../visit/node-check.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
 import type { WaveContext } from "./rollout-run.ts";
 import { WaveDrains } from "./wave-drains.ts";
+import { WaveMoves } from "./wave-moves.ts";
 import { neighborsOfWave } from "./wave-neighbors.ts";
 import { WaveResults } from "./wave-results.ts";
 
@@ -26,6 +27,7 @@ export class RunningWave {
   readonly #announced: AnnouncedWave;
   readonly #context: WaveContext;
   readonly #results: WaveResults;
+  readonly #moves: WaveMoves;
   readonly #plannedAt: Date;
   readonly #neighborsOn: ReturnType<typeof neighborsOfWave>;
   readonly #drains: WaveDrains | undefined;
@@ -44,6 +46,7 @@ export class RunningWave {
     this.#plannedAt = context.run.clock.now();
     this.#neighborsOn = neighborsOfWave(plan.unit.id, announced.nodes, context);
     this.#drains = context.drains && new WaveDrains(plan.unit, context.drains, context.onNode);
+    this.#moves = new WaveMoves(plan.unit, context);
     this.#results = new WaveResults(plan, context);
   }
 
@@ -91,8 +94,12 @@ export class RunningWave {
     const changing = reachable.filter((target) =>
       visits.hasSteps(this.unit, target, recorder.markerOn(target.node, this.unit.id)),
     );
-    this.#markBegun(changing, ({ node }) => nodeChecks.get(node)?.machineId ?? null);
-    return reachable;
+    const refused = new Set(changing.filter((target) => this.#failIfBelowData(target)));
+    this.#markBegun(
+      changing.filter((target) => !refused.has(target)),
+      ({ node }) => nodeChecks.get(node)?.machineId ?? null,
+    );
+    return reachable.filter((target) => !refused.has(target));
   }
 
   /**
@@ -124,6 +131,18 @@ export class RunningWave {
   #failIfUnusable(check: NodeCheckResult | undefined): boolean {
     if (check === undefined || check.outcome === null) return false;
     this.#results.record(check.node, { outcome: check.outcome, marker: null, newReport: null, drift: [] });
+    return true;
+  }
+
+  /** Records a node as failed if the release must not start on its data. Returns whether it did. */
+  #failIfBelowData(target: RolloutTarget): boolean {
+    const outcome = this.#moves.findRefusal(target);
+    if (outcome === null) return false;
+
+    const { visits, run } = this.#context;
+    const { node, newReport } = visits.checks.latest(target.node, run);
+    run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
+    this.#results.record(node, { outcome, marker: null, newReport, drift: [] });
     return true;
   }
 
@@ -167,7 +186,12 @@ export class RunningWave {
       this.#results.earlierMarkers.set(target.node, before);
       // What was verified on a replaced machine must not make an interrupted first install look like a later change.
       const kept = before && this.#plan.next.together ? { ...before, proved: null } : before;
-      const marker = { ...begunMarker(kept, visited), ...visits.noteBeforeVisit(target, before, unit) };
+      const record = this.#moves.beginRecord(target);
+      const marker = {
+        ...begunMarker(kept, visited),
+        ...visits.noteBeforeVisit(target, before),
+        ...(record && { record }),
+      };
       const drained = [...new Set([...(marker.drained ?? []), ...(this.#drains?.markerEntries(target.node) ?? [])])];
       recorder.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });
       this.#results.append(nodeStartedEvent(target.node, marker));
@@ -204,7 +228,7 @@ export class RunningWave {
       this.#results.drainedNodes.add(node);
       return null;
     }
-    const outcome = { node, outcome: "failed", message: failure.message } as const;
+    const outcome = { node, outcome: "failed", message: failure.message, cause: failure.cause } as const;
     run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
     return { outcome, marker: failure.isUndone ? null : { ...marker, result: "differs" }, newReport: null, drift: [] };
   }
@@ -218,6 +242,7 @@ export class RunningWave {
     const { node } = target;
     const earlier = recorder.markerOn(node, this.unit.id);
     if (!visits.hasSteps(this.unit, target, earlier) && earlier?.result !== "begun") return null;
+    if (this.#moves.findRefusal(target) !== null) return null;
     this.#markBegun([target], () => visits.checks.latest(node, run).machineId);
     const attempt = { ...this.#attemptWithCompanions(target), asCompanion: request };
     if (!(await this.record("continues"))) {
@@ -234,10 +259,12 @@ export class RunningWave {
     return done;
   }
 
-  attemptOn({ node }: RolloutTarget): ApplyAttemptContext {
+  attemptOn(target: RolloutTarget): ApplyAttemptContext {
+    const { node } = target;
     const { commit, recorder, state } = this.#context;
     const { unit, proved } = this.#plan;
     const marker = recorder.markerOn(node, unit.id);
+    const isBegun = this.#results.earlierMarkers.has(node);
     this.#stageResults ??=
       this.#plan.stageResults ?? stageResults(unit, state, (name, id) => recorder.markerOn(name, id));
     return {
@@ -245,7 +272,8 @@ export class RunningWave {
       earlierResults: resultsBefore(node, this.#stageResults, state),
       marker,
       neighbors: this.#neighborsOn(node),
-      earlier: this.#results.earlierMarkers.has(node) ? this.#results.earlierMarkers.get(node) : marker,
+      record: isBegun ? marker?.record : this.#moves.beginRecord(target),
+      earlier: isBegun ? this.#results.earlierMarkers.get(node) : marker,
       othersFollow: recorder.mayAnswer(this.#plan.next.waves.slice(1).flat()),
       isCanary: this.#plan.next.strategy === "canary" && proved.length < (unit.policy.batch?.canaries ?? 0),
     };

@@ -81,7 +81,7 @@ export class WaveDrains {
       const message = `${failure.message}; it may get requests again, although it is not healthy`;
       this.#onNode({
         unit: unitOfOwner(command.role.name),
-        outcome: { node, outcome: "failed", message },
+        outcome: { node, outcome: "failed", message, cause: failure.cause },
         reports: [],
       });
     }

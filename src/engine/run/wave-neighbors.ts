@@ -1,4 +1,5 @@
 import type { Node } from "../../desired/desired-state.ts";
+import { hasOtherRelease, releaseOn } from "../../plan/record/release-on.ts";
 import { loadDeployedFleet } from "../deployed/deployed-fleet.ts";
 import { withDeployedSecrets } from "../deployed/deployed-secrets.ts";
 import type { Neighbors } from "../isolation/neighbors.ts";
@@ -17,6 +18,8 @@ export function neighborsOfWave(
   return (name) =>
     drains && {
       markers: () => drains.recorder.observedState.states.get(name)?.markers ?? [],
+      hasOtherRelease: (other, digest) =>
+        hasOtherRelease(releaseOn(name, other, drains.recorder.observedState), digest),
       isDue: (other) => isDue?.(name, other) ?? false,
       loadDeployed: async (node) => {
         loading ??= loadOtherRoles(unit, names, drains);

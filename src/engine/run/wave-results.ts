@@ -1,11 +1,13 @@
 import { describeStopped } from "../../model/node/baseline.ts";
-import { isFinalOutcome, OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
+import { OTHER_CAUSE } from "../../model/node/failure-cause.ts";
+import { isFinalOutcome, type NodeOutcome, OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
 import { describeCopies } from "../../model/node/saved-copy.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { remarkEvent } from "../../model/observed/remark-event.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { describeSecretChange, rotatedSecrets } from "../../observed/recorded-items.ts";
 import { stopsAction } from "../../plan/actions/plan-action.ts";
+import { hasOtherRelease } from "../../plan/record/release-on.ts";
 import { describePatchExceptions } from "../../plan/stages/tested-patches.ts";
 import { stopsWholeRollout } from "../../plan/waves/plan-change.ts";
 import type { NodeTraits } from "../../strategies/contract.ts";
@@ -93,7 +95,7 @@ export class WaveResults {
     const stopped = names.map((name) => run.secrets.redact(name));
     if (stopped.length > 0) this.append(remarkEvent(node, describeStopped(stopped)));
     if (isApplied) this.append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
-    else this.append({ event: "node-failed", node, outcome: outcome.outcome, message: outcome.message });
+    else this.append(nodeFailedEvent(outcome));
     this.hasFailed ||= !isApplied;
     this.#countResult(node, isApplied, outcome.outcome);
     const exceptions = isApplied ? describePatchExceptions(marker.proved?.patch) : [];
@@ -139,13 +141,18 @@ export class WaveResults {
   recordRolledBackCompanion(node: string, { marker, newReport, saved = [] }: VisitResult): void {
     const { recorder, run } = this.#context;
     const earlier = this.earlierMarkers.get(node);
-    // An interrupted attempt has been rolled back as well, so the node has its last verified version again.
+    // An interrupted attempt has been rolled back as well, unless it had a step without rollback.
+    const hasStayed = marker?.record !== undefined && hasOtherRelease(marker.record, earlier?.proved?.digest);
     const restored =
-      earlier?.result === "begun" && earlier.proved
+      earlier?.result === "begun" && earlier.proved && !hasStayed
         ? { ...earlier, result: "converged" as const, digest: earlier.proved.digest }
         : earlier;
     if (restored !== undefined)
-      recorder.mark(node, { ...restored, ...(marker?.drained && { drained: marker.drained }) });
+      recorder.mark(node, {
+        ...restored,
+        ...(marker?.record && { record: marker.record }),
+        ...(marker?.drained && { drained: marker.drained }),
+      });
     if (newReport !== null) recorder.report(node, newReport);
     const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
     if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));
@@ -155,4 +162,8 @@ export class WaveResults {
   append(event: RolloutEventBody): void {
     this.#context.recorder.append(this.#plan.unit.id, this.#plan.unit.digest, event);
   }
+}
+
+function nodeFailedEvent({ node, outcome, message, cause = OTHER_CAUSE }: NodeOutcome): RolloutEventBody {
+  return { event: "node-failed", node, outcome, message, ...(isFinalOutcome(outcome) && { cause }) };
 }

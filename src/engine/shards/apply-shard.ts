@@ -50,7 +50,7 @@ export async function applyShard(
     flush: async () => ({ kind: "unchanged", files: NO_FILES }),
     hasNews: async () => false,
     flushedAt: run.clock.now(),
-    observedState: { rollouts: new Map() },
+    observedState: { states: observedState.states, reconciled: null, rollouts: new Map() },
   };
   const onNode = (visit: FinishedVisit): void => void done.push(visit);
   const alone = { visited: new Set<string>(), signalCount: 0, appliedVisits: new Map() };

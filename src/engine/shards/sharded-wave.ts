@@ -3,6 +3,8 @@ import { groupBy } from "../../kit/group-by.ts";
 import { collectFileContents } from "../../model/file-content.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ReadyUnitPlan } from "../../plan/fleet/attempts.ts";
+import { isReturnAccepted } from "../../plan/record/accepted-return.ts";
+import { withRecordsFromLogs } from "../../plan/record/release-on.ts";
 import { stageResults } from "../../plan/stages/tested-patches.ts";
 import { Availability } from "../../plan/waves/availability.ts";
 import { type Purpose, purposeOf } from "../../plan/waves/purpose.ts";
@@ -54,6 +56,8 @@ export function shouldShardWave(
   if ((next.waves[0]?.length ?? 0) <= size || next.together || next.concurrent) return false;
   // Only the job that holds the lock can ask which nodes a held change has reached.
   if (next.finishes !== undefined && next.finishes.onlyIfBegun.length > 0) return false;
+  // Only that job reads the log, which has an operator's overrides.
+  if (next.waves[0]?.some((node) => isReturnAccepted(node, unit, recorder.observedState))) return false;
   // Drains are run and recorded by the job that holds the lock.
   const availability = new Availability(state, recorder.observedState, run.clock.now());
   if (next.waves[0]?.some((node) => availability.drained(unit, node).length > 0)) return false;
@@ -79,7 +83,7 @@ export async function startShardedWave(
   if (announced === null) return null;
   // Copy the state before the wave is marked as begun, because visits compare their findings with the earlier markers.
   const observedState = {
-    states: new Map(recorder.observedState.states),
+    states: withRecordsFromLogs(plan.unit.id, recorder.observedState),
     reports: new Map(recorder.observedState.reports),
   };
   if (!(await new RunningWave(plan, announced, context).openForOthers())) return null;

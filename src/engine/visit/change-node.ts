@@ -10,12 +10,13 @@ import {
   withFirstRoleJudged,
 } from "./companion-visit.ts";
 import { type ConvergeResult, convergeNode } from "./converge-node.ts";
-import { decideRollback } from "./decide-rollback.ts";
+import { decideRollback, withOpening } from "./decide-rollback.ts";
 import { type EarlyCompanion, findEarlyCompanions, followEarly, withDeferredWait } from "./early-companions.ts";
 import { resumeInterruptedChange } from "./interrupted-change.ts";
 import { awaitRestartedNeighbors, judgeAgain } from "./judge-again.ts";
 import { isUnfinishedAttempt, type VisitResult, visitKind } from "./markers.ts";
 import { rebootIfNeeded } from "./needed-reboot.ts";
+import type { RollbackPlanner } from "./passes.ts";
 import { withReplacedFiles } from "./replaced-files.ts";
 import { savedCopiesOfRun, unreportedCopies } from "./reported-copies.ts";
 import { withVerifiedHealth } from "./restored-health.ts";
@@ -70,14 +71,23 @@ export class NodeChange {
   /** Sends the steps, finishes what an interrupted attempt has left, and reboots if that is needed. `sent` is the steps' own answer. */
   async #send(companions: readonly EarlyCompanion[]): Promise<{ sent: ConvergeResult; result: ConvergeResult }> {
     const { unit, target, attempt, before, run } = this.#visit;
-    const [{ digest }, { earlier }] = [target, attempt];
+    const { digest } = target;
+    const { earlier, record } = attempt;
     const rotatesSecret = before.entries.some(({ item }) => isSecretChange(item));
-    const policy = { unit, digest, earlier, rotatesSecret, health: before.work.health };
+    const policy = { unit, digest, earlier, record, rotatesSecret, health: before.work.health };
+
     let withheld: string | undefined;
-    const sent = await convergeNode(withDeferredWait(before, companions), run, (steps, facts) => {
+    const planOwnRollback: RollbackPlanner = (steps, facts) => {
       if (steps.length > 0) withheld ??= whyWithheld(steps, facts, policy) ?? undefined;
       return [planRollback(steps, facts, policy)];
-    });
+    };
+    const sent = await convergeNode(
+      withDeferredWait(before, companions),
+      run,
+      planOwnRollback,
+      new Map([[unit.id, record]]),
+    );
+
     const resumed = await resumeInterruptedChange(before, sent, policy, run);
     const rebooted = await rebootIfNeeded(resumed, unit, digest, isUnfinishedAttempt(earlier, digest), run);
     return { sent, result: decideRollback({ ...rebooted, withheld }, policy) };
@@ -108,7 +118,8 @@ export class NodeChange {
     // If the answer to the steps was lost, a later observation still lists the copies.
     const laterCopies = ended.after === null || !sent.acted ? [] : savedCopiesOfRun(ended.after.facts, run.runId);
     const saved = [...unreportedCopies(before.facts, attempt.earlier), ...(sent.saved ?? laterCopies)];
-    const outcome = withReplacedFiles(ended.outcome, before.facts, ended.after);
+    const change = { unit, digest: target.digest, earlier: attempt.earlier };
+    const outcome = withReplacedFiles(withOpening(ended.outcome, ended.after, change), before.facts, ended.after);
     const restored = await judgeRollback({ ...ended, outcome, saved }, this.#visit, run);
     return visitKind(unit, target, false).undoes ? { ...restored, ...withFailedReversal(restored) } : restored;
   }

@@ -12,6 +12,7 @@ import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { STORED_BASELINES } from "../../shell/baseline/baseline.ts";
+import { RELEASE_RECORDS } from "../../shell/release-record.ts";
 import { KEPT_VALIDATIONS } from "../../shell/services/kept-validations.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { assignmentsOf, isWithinRecheckPeriod } from "../../units/index.ts";
@@ -274,7 +275,7 @@ export class CheckCache {
     const work = nodeWork(this.#state, node, null, this.secrets, isAsked);
     const queries = mergeQueries([
       work.queries,
-      { ...NO_QUERIES, probes: [STORED_ATTEMPTS, STORED_BASELINES, KEPT_VALIDATIONS] },
+      { ...NO_QUERIES, probes: [RELEASE_RECORDS, STORED_ATTEMPTS, STORED_BASELINES, KEPT_VALIDATIONS] },
     ]);
     return { ...work, queries, releasesDroppedRoles: true, markers: this.#statesBefore.get(node.name)?.markers ?? [] };
   }

@@ -34,8 +34,8 @@ import { type AppliedStepResults, determineNodeOutcome, outcomeWithoutSteps } fr
 import { planFailureLogs } from "./failure-logs.ts";
 import { FencingToken } from "./fencing-token.ts";
 import { withKeptValidations } from "./keep-validations.ts";
-import type { EarlierPasses, RollbackPlanner } from "./passes.ts";
-import { appendPass, isDeferred, nextPass, overwritesOfPass, planPassRollbacks } from "./passes.ts";
+import type { BegunRecords, EarlierPasses, RollbackPlanner } from "./passes.ts";
+import { appendPass, isDeferred, nextPass, overwritesOfPass, planPassRecords, planPassRollbacks } from "./passes.ts";
 import { savedCopiesOfRun } from "./reported-copies.ts";
 import { withDownloadedPrograms } from "./shipped-programs.ts";
 import { waitAfterPass, waitAfterRollback } from "./waits.ts";
@@ -88,15 +88,14 @@ export async function convergeNode(
   before: ObservedNode,
   run: RunContext,
   planRollbacks: RollbackPlanner = () => [],
+  records: BegunRecords = new Map(),
 ): Promise<ConvergeResult> {
-  let round = await convergeOnce(before, run, () => true, planRollbacks);
+  let round = await convergeOnce(before, run, () => true, { planRollbacks, records });
   for (let more = 0; more < RELEASE_ROUNDS && round.after !== null && hasReleasesLeft(round); more++) {
-    const next = await convergeOnce(
-      round.after,
-      run,
-      ({ release }) => release !== undefined,
-      () => [],
-    );
+    const next = await convergeOnce(round.after, run, ({ release }) => release !== undefined, {
+      planRollbacks: () => [],
+      records: new Map(),
+    });
     round = {
       ...next,
       acted: true,
@@ -119,12 +118,18 @@ function hasReleasesLeft({ outcome, after }: ConvergeResult): boolean {
   return actionableEntries(after.entries, after.work.roles).some(({ release }) => release !== undefined);
 }
 
+/** What the node stores beside the steps. */
+interface Safeguards {
+  readonly planRollbacks: RollbackPlanner;
+  readonly records: BegunRecords;
+}
+
 /** Applies the drift that `isDue` selects: one pass, and then the passes that it deferred. */
 async function convergeOnce(
   before: ObservedNode,
   run: RunContext,
   isDue: (entry: DriftEntry) => boolean,
-  planRollbacks: RollbackPlanner,
+  safeguards: Safeguards,
   earlier: EarlierPasses | null = null,
   rounds = STALE_ROUNDS,
 ): Promise<ConvergeResult> {
@@ -145,14 +150,15 @@ async function convergeOnce(
     const epoch = await token.above(current.facts.fence);
     if (epoch === null) return { outcome: fencedOutcome(current), after: null, ...untouched };
     const watched = servicesRestartedInOtherRoles(current.work, due);
-    const rollbacks = planPassRollbacks({ ...pass, steps }, current.facts, earlier, planRollbacks);
+    const rollbacks = planPassRollbacks({ ...pass, steps }, current.facts, earlier, safeguards.planRollbacks);
+    const records = planPassRecords({ ...pass, steps }, current, earlier, safeguards.records);
     const passes = appendPass(earlier, { facts: current.facts, steps, rollbacks });
     const sent = { acted: passes.steps.length > 0, rollbacks, undo: null };
     const wait = waitAfterPass(current.work, pass, passes);
     const overwrites = overwritesOfPass(pass, earlier);
     const result = await sendSteps(
       current,
-      { steps, owned, epoch, rollbacks, overwrites, ...wait },
+      { steps, owned, epoch, rollbacks, records, overwrites, ...wait },
       run,
       earlier?.steps.length,
     );
@@ -182,7 +188,7 @@ async function convergeOnce(
         after,
         run,
         (entry) => isDeferred(entry, pass.deferred, after.work),
-        planRollbacks,
+        safeguards,
         passes,
         rounds - round,
       );
@@ -251,8 +257,8 @@ export async function applySteps(
   return { kind: "done", results: result.steps, undo: withShowableRollbackOutput(after.work, result.undo), after };
 }
 
-function outcomeOf({ node }: NodeWork, { outcome, message }: NodeFailure): NodeOutcome {
-  return { node: node.name, outcome, message };
+function outcomeOf({ node }: NodeWork, { outcome, message, cause }: NodeFailure): NodeOutcome {
+  return { node: node.name, outcome, message, ...(cause && { cause }) };
 }
 
 function fencedOutcome({ work, facts }: ObservedNode): NodeOutcome {
@@ -295,7 +301,8 @@ function isRecorded(owned: OwnedChange, results: readonly StepResult[], { facts 
   return expected.length === resources.length && expected.every(isSame);
 }
 
-interface Change extends Pick<ChangeRequest, "steps" | "rollbacks" | "overwrites" | "rollBack" | "healthWait"> {
+interface Change
+  extends Pick<ChangeRequest, "steps" | "rollbacks" | "records" | "overwrites" | "rollBack" | "healthWait"> {
   readonly owned: OwnedChange;
   readonly epoch: number;
   /** What to read after the steps. The default is the state of all roles. */

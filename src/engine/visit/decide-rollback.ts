@@ -1,7 +1,9 @@
-import { OPENED_NOTE } from "../../model/node/rollback-notes.ts";
-import { HAS_OPENED } from "../../model/observed/failure-cause.ts";
+import { withCause } from "../../model/node/failure-cause.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { hasRunCommand, OPENED_NOTE } from "../../model/node/rollback-notes.ts";
+import { HAS_OPENED } from "../../model/observed/failure-messages.ts";
 import type { UndoPolicy } from "../../plan/drift/rollback.ts";
-import { type AttemptNotes, changeNote, hasRunCommand, storedAttempts } from "../../plan/drift/stored-attempts.ts";
+import { type AttemptNotes, changeNote, storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { ConvergeResult } from "./converge-node.ts";
@@ -32,4 +34,12 @@ export function decideRollback(ended: ConvergeResult, policy: UndoPolicy): Conve
     );
   const onFailure = irreversible.length === 0 && policy.unit.onFailure === "rollback";
   return { ...ended, rollbacks: [{ ...rollback, onFailure }], irreversible };
+}
+
+/** Notes in a failure that its closed release had opened. */
+export function withOpening(outcome: NodeOutcome, after: ObservedNode | null, policy: UndoPolicy): NodeOutcome {
+  if (after === null || outcome.outcome === "converged") return outcome;
+
+  const hasOpened = attemptsAtChange(after, policy).some((notes) => notes.includes(OPENED_NOTE));
+  return hasOpened ? withCause(outcome, { hasOpened }) : outcome;
 }

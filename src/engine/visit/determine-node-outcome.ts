@@ -1,13 +1,14 @@
 import { abbreviateList } from "../../kit/text.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { isConverged } from "../../model/node/drift-report.ts";
+import { type FailureCause, withCause } from "../../model/node/failure-cause.ts";
 import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts";
 import { type Step, stepName } from "../../model/node/node-operation.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
-import { ENGINE_RESTARTED } from "../../model/observed/failure-cause.ts";
+import { ENGINE_RESTARTED } from "../../model/observed/failure-messages.ts";
 import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { describeSecretChange, hasReason, rotatedSecrets } from "../../observed/recorded-items.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
@@ -68,7 +69,9 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
   const failed = results.find((result) => result.state === "failed" || result.state === "cut-off");
   if (failed !== undefined) {
     const code = SOFT.get(failed.code ?? "failed") ?? "failed";
-    return outcome(after, code, failedStep(done, failed), blocked);
+    const failure = outcome(after, code, failedStep(done, failed), blocked);
+    const nodeFault = nodeFaultOf(failed);
+    return nodeFault === undefined ? failure : withCause(failure, { nodeFault });
   }
   const enforced = after.entries.filter(
     (entry) => entry.role.mode === "enforce" && !isHealthCheck(entry.resource.spec),
@@ -89,7 +92,8 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
     (unhealthy && [describeEndedWait(after, redact) ?? [], unhealthy].flat().join("; "));
   if (broken !== null) return outcome(after, "not-converged", broken, blocked);
   if (!done.recorded) {
-    return outcome(after, "failed", `${STATE_DIRECTORY}/owned could not be written; is its disk full or read-only?`);
+    const message = `${STATE_DIRECTORY}/owned could not be written; is its disk full or read-only?`;
+    return withCause(outcome(after, "failed", message), { nodeFault: "disk-full" });
   }
   return outcome(
     after,
@@ -213,9 +217,15 @@ function blockedText(blocked: readonly BlockedRole[]): BlockedText {
 }
 
 function outcome(of: ObservedNode, code: OutcomeCode, message: string, blocked?: BlockedText): NodeOutcome {
-  const cause = code === "not-converged" && of.facts.wasEngineRestarted ? ENGINE_RESTARTED : "";
-  const parts = [cause, message, blocked?.text ?? ""].filter((part) => part !== "");
-  return { node: of.work.node.name, outcome: code, message: parts.join("; ") };
+  const isEngineAtFault = code === "not-converged" && of.facts.wasEngineRestarted;
+  const parts = [isEngineAtFault ? ENGINE_RESTARTED : "", message, blocked?.text ?? ""].filter((part) => part !== "");
+  const result = { node: of.work.node.name, outcome: code, message: parts.join("; ") };
+  return isEngineAtFault ? withCause(result, { nodeFault: "engine-restarted" }) : result;
+}
+
+function nodeFaultOf({ code, wasDiskFull }: StepResult): FailureCause["nodeFault"] {
+  if (code === "engine-restarted") return code;
+  return code === "disk-full" || wasDiskFull ? "disk-full" : undefined;
 }
 
 function failedStep(done: AppliedStepResults, failed: StepResult): string {

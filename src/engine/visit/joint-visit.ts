@@ -87,8 +87,11 @@ export async function runJointVisit(
   run: RunContext,
 ): Promise<JointEnd> {
   const { before } = isolation;
-  const made = await convergeNode(before, run, (steps, facts) =>
-    parts.map((part) => rollback(part, steps, facts, before.work.health)),
+  const made = await convergeNode(
+    before,
+    run,
+    (steps, facts) => parts.map((part) => rollback(part, steps, facts, before.work.health)),
+    new Map(parts.map(({ unit, attempt }) => [unit.id, attempt.record])),
   );
   const joint = { id: parts[0]?.unit.id ?? "", onFailure: "print", recovery: null } as const;
   const othersFollow = parts.some(({ attempt }) => attempt.othersFollow);
@@ -152,7 +155,13 @@ function rollback(
   const own = steps.map((step) =>
     step.role === ownerOf(unit.id) ? step : { ...step, operations: step.operations.filter(isReload) },
   );
-  const planned = planRollback(own, facts, { unit, digest: target.digest, earlier: attempt.earlier, health });
+  const planned = planRollback(own, facts, {
+    unit,
+    digest: target.digest,
+    earlier: attempt.earlier,
+    record: attempt.record,
+    health,
+  });
   return planned === null ? null : { ...planned, onFailure: false };
 }
 

@@ -14,6 +14,7 @@ import { compareWithFacts, driftReport, type ObservedNode } from "../node/observ
 import type { RunContext } from "../node/run-context.ts";
 import { type CheckCache, rolesToCheck } from "./check-cache.ts";
 import { applySteps } from "./converge-node.ts";
+import { withOpening } from "./decide-rollback.ts";
 import { outcomeWithoutSteps } from "./determine-node-outcome.ts";
 import { type ApplyAttemptContext, finishedVisitMarker, type VisitResult } from "./markers.ts";
 import { judgeRollback, rollBackAfterLateFailure } from "./rollback.ts";
@@ -173,7 +174,8 @@ async function rollBack(
   const { target, attempt, rollback, withheld } = visit;
   const isolation = isolationOf(visit);
   const work = { ...found.work, queries: (isolation?.before ?? found).work.queries };
-  const ended = await rollBackAfterLateFailure(died, { ...found, work }, { unit, rollback, withheld }, run);
+  const failure = withOpening(died, found, { unit, digest: target.digest, earlier: attempt.earlier });
+  const ended = await rollBackAfterLateFailure(failure, { ...found, work }, { unit, rollback, withheld }, run);
   const { outcome, after } = await judgeRollback(
     ended,
     { unit, isolation: ended.after?.facts === found.facts ? null : isolation },
@@ -185,6 +187,7 @@ async function rollBack(
     target,
     attempt,
     grade: "transition",
+    acted: true,
     after: last,
     outcome,
     lost: findLostResources(isolation, last),

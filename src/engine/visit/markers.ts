@@ -6,19 +6,18 @@ import type { DriftReport } from "../../model/node/drift-report.ts";
 import { isConverged } from "../../model/node/drift-report.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import type { RecordCopy } from "../../model/node/release-record.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { Marker, Proof, VerificationGrade } from "../../model/observed/marker.ts";
 import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
-import { noteDataAfter, noteDataBefore, type RoleOnNode } from "../../plan/data/converted-data.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { type LastingSteps, noteKeptChange } from "../../plan/drift/kept-changes.ts";
 import { ownedResource } from "../../plan/drift/released.ts";
 import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
+import { finishRecord } from "../../plan/record/next-record.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Unit } from "../../units/contract.ts";
-import { dataOf } from "../../units/node-data.ts";
 import type { Isolation } from "../isolation/isolation.ts";
 import type { Neighbors } from "../isolation/neighbors.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -34,6 +33,8 @@ export interface ApplyAttemptContext {
   readonly marker: Marker | undefined;
   /** The marker from before this visit began. */
   readonly earlier: Marker | undefined;
+  /** The role's record before the visit, with what the visit is going to record. */
+  readonly record?: RecordCopy | undefined;
   /** Whether later waves depend on this visit's result. */
   readonly othersFollow: boolean;
   /** Whether the node is a canary, which is watched twice as long. */
@@ -164,6 +165,7 @@ function marker(
     run_id: run.runId,
     at: at.toISOString(),
     ...(requires.length === 0 ? {} : { requires: [...requires] }),
+    ...(before?.record && { record: before.record }),
     ...(before?.drained && { drained: before.drained }),
     failures,
     proved: result === "released" ? (before?.proved ?? null) : provedBefore(before),
@@ -223,29 +225,6 @@ function isSameProof(known: Proof, proof: Proof): boolean {
   );
 }
 
-/** Returns what a `begun` marker must hold, so that a later run can judge the visit. `observed` is null for an unread node. */
-export function noteUnfinishedVisit(
-  { unit, target }: Pick<MarkerContext, "unit" | "target">,
-  earlier: Marker | undefined,
-  observed: ObservedNode | null,
-  planned: LastingSteps | null = null,
-): Pick<Marker, "instances"> {
-  const notes = {
-    ...noteDataBefore(earlier, observed && roleOnNode(unit.id, observed)),
-    ...noteKeptChange(earlier, observed?.facts ?? null),
-    ...(planned && { planned }),
-  };
-  return withNotes(noteLostResources([], earlier, target.digest), notes);
-}
-
-export function roleOnNode(unit: string, { work, facts }: ObservedNode): RoleOnNode {
-  return { sets: dataOf(work.everyRole).flatMap(({ role, set }) => (role.unit === unit ? set : [])), facts };
-}
-
-function withNotes(field: Pick<Marker, "instances">, notes: Record<string, string>): Pick<Marker, "instances"> {
-  return Object.keys(notes).length === 0 ? field : { instances: { ...field.instances, ...notes } };
-}
-
 /** The details of a finished visit. */
 interface EndedVisit {
   readonly unit: Unit;
@@ -256,10 +235,22 @@ interface EndedVisit {
   readonly outcome: NodeOutcome;
   /** The resources of other units that the visit broke, and that a retry must find repaired. */
   readonly lost: readonly DriftEntry[];
+  /** Whether any step was sent. */
+  readonly acted: boolean;
   readonly run: RunContext;
 }
 
-export function finishedVisitMarker({ unit, target, attempt, grade, after, outcome, lost, run }: EndedVisit): Marker {
+export function finishedVisitMarker(visit: EndedVisit): Marker {
+  const { unit, attempt, after, outcome, acted } = visit;
+  const finished = markerOfOutcome(visit);
+  if (attempt.record === undefined) return finished;
+
+  const failure = acted ? "failed" : "untouched";
+  const end = outcome.outcome === "converged" ? "verified" : failure;
+  return { ...finished, record: finishRecord(attempt.record, unit.id, end, after.facts) };
+}
+
+function markerOfOutcome({ unit, target, attempt, grade, after, outcome, lost, run }: EndedVisit): Marker {
   const { marker: before, commit } = attempt;
   const visited: MarkerContext = {
     unit,
@@ -269,16 +260,8 @@ export function finishedVisitMarker({ unit, target, attempt, grade, after, outco
     machineId: after.facts.identity.machineId,
     at: after.finishedAt,
   };
-  if (outcome.outcome !== "converged") {
-    const notes = {
-      ...noteDataAfter(before, roleOnNode(unit.id, after), outcome),
-      ...noteKeptChange(before, after.facts, outcome.outcome),
-    };
-    return {
-      ...differingMarker(before, visited),
-      ...withNotes(noteLostResources(lost, before, target.digest), notes),
-    };
-  }
+  if (outcome.outcome !== "converged")
+    return { ...differingMarker(before, visited), ...noteLostResources(lost, before, target.digest) };
   if (target.action === "release") return releasedMarker(before, visited);
   return provedMarker(before, visited, after, { grade, commit });
 }

@@ -3,7 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { mergeQueries, NO_QUERIES } from "../../model/node/node-query.ts";
 import { describeUnbootedKernel } from "../../model/node/running-code.ts";
-import { describeRebootRefusal } from "../../model/observed/failure-cause.ts";
+import { describeRebootRefusal } from "../../model/observed/failure-messages.ts";
 import { RUNNING_CODE_QUERY, readRunningCode } from "../../shell/queries/running-code.ts";
 import type { Unit } from "../../units/contract.ts";
 import { healthCheckIds, healthCheckPasses } from "../node/health-expectation.ts";
@@ -65,7 +65,9 @@ export async function rebootNode(
   const failed = begun.results.find(({ state }) => state !== "done");
   if (failed !== undefined) {
     const cause = errorSummary([failed.detail], outputFilter(current, run.secrets.redact));
-    return { node, outcome: "failed", message: describeRebootRefusal(failed.code ?? "unknown", cause) };
+    const message = describeRebootRefusal(failed.code ?? "unknown", cause);
+    const isBusy = failed.code === "reboot-inhibited" || failed.code === "dpkg-busy";
+    return { node, outcome: "failed", message, ...(isBusy && { cause: { kind: "reboot-postponed" } }) };
   }
   const startedAt = run.clock.now();
   const queries = [roleAndReleasedResourceQueries(work, facts), { ...NO_QUERIES, probes: [RUNNING_CODE_QUERY] }];

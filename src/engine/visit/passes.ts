@@ -1,14 +1,18 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Step, UnitRollback } from "../../model/node/node-operation.ts";
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
+import type { RecordChange, RecordCopy } from "../../model/node/release-record.ts";
 import type { Overwrite } from "../../model/node/saved-copy.ts";
 import { resourcesAfterCheckpoint } from "../../plan/drift/checkpoint.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
+import { isBlockingError } from "../../plan/drift/requirements.ts";
 import type { PlannedSteps } from "../../plan/drift/steps.ts";
-import { planSteps } from "../../plan/drift/steps.ts";
+import { planSteps, RELEASED_ROLE_PREFIX } from "../../plan/drift/steps.ts";
+import { planRecordChange } from "../../plan/record/next-record.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { overwritesOf } from "../../shell/operations/index.ts";
+import type { Assignment } from "../../units/contract.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { affectedRoles } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -115,4 +119,33 @@ export function planPassRollbacks(
 export function overwritesOfPass({ steps, expected }: ApplyPass, earlier: EarlierPasses | null): readonly Overwrite[] {
   if (earlier === null) return overwritesOf(expected);
   return overwritesOf(steps).map((one) => (one.saves === "preserved" ? one : { ...one, saves: "never" }));
+}
+
+/** The record from which each unit of a visit starts. */
+export type BegunRecords = ReadonlyMap<string, RecordCopy | undefined>;
+
+export function planPassRecords(
+  { steps, deferred }: ApplyPass,
+  { work, facts, entries }: ObservedNode,
+  earlier: EarlierPasses | null,
+  records: BegunRecords,
+): readonly RecordChange[] {
+  const all = [...(earlier?.steps ?? []), ...steps];
+  const hasSteps = ({ name }: Assignment): boolean =>
+    all.some(({ role }) => role === name || role === RELEASED_ROLE_PREFIX + name);
+  const isBlocked = ({ name }: Assignment): boolean =>
+    entries.some((entry) => entry.role.name === name && isBlockingError(entry));
+
+  return work.everyRole
+    .filter((role) => records.has(role.unit) && hasSteps(role))
+    .map((role) => {
+      const pass = {
+        steps,
+        facts: earlier?.facts ?? facts,
+        isFirst: earlier === null,
+        isLast: deferred.length === 0 && !isBlocked(role),
+      };
+      return planRecordChange(records.get(role.unit), role, pass);
+    })
+    .filter((change) => change !== null);
 }

@@ -1,12 +1,14 @@
 import { abbreviateList } from "../../kit/text.ts";
+import { withCause } from "../../model/node/failure-cause.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
+import { hasRunCommand } from "../../model/node/rollback-notes.ts";
 import type { RollbackOutcome, UndoRecord } from "../../model/node/rollback-state.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import { hasRunCommand, storedAttempts } from "../../plan/drift/stored-attempts.ts";
+import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
 import { undoDirectory } from "../../shell/undo/undo-directory.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Isolation } from "../isolation/isolation.ts";
@@ -258,7 +260,7 @@ function withRestoredHealth(
   // This comes first, because long messages are cut.
   const words = [`restored, still unhealthy: ${lost}`, ...(recovery === null ? [] : [recovery])];
   const message = [...words, `the change had failed with: ${outcome.message}`].join("; ");
-  return { ...outcome, outcome: "failed-rollback", message };
+  return withCause({ ...outcome, outcome: "failed-rollback", message }, { isForwardOnly: true });
 }
 
 /** Words the outcome of a `rollout rollback` that failed and was undone, where `rolled-back` would say the opposite. */

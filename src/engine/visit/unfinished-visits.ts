@@ -1,7 +1,8 @@
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Marker } from "../../model/observed/marker.ts";
+import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
-import { differingMarker, type MarkerContext, noteUnfinishedVisit } from "./markers.ts";
+import { differingMarker, type MarkerContext } from "./markers.ts";
 
 /** The number of consecutive unfinished visits after which a reachable node counts as failed. */
 const MAX_UNFINISHED = 3;
@@ -21,6 +22,6 @@ export function failAfterUnfinishedVisits(
   const visited = { ...visit, node, machineId: facts.identity.machineId, at };
   return {
     outcome: { node: node.name, outcome: "failed", message },
-    marker: { ...differingMarker(marker, visited), ...noteUnfinishedVisit(visited, marker, null) },
+    marker: { ...differingMarker(marker, visited), ...noteLostResources([], marker, visit.target.digest) },
   };
 }

@@ -37,7 +37,9 @@ export function buildVisitResult(
   const grade = verificationGradeOfVisit(before, target, attempt);
   return {
     outcome,
-    marker: isOpen ? null : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, lost, run }),
+    marker: isOpen
+      ? null
+      : finishedVisitMarker({ unit, target, attempt, grade, after, outcome, lost, acted: ended.acted, run }),
     newReport,
     rollback: rollbacks[0] ?? null,
     withheld,

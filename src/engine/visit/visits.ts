@@ -2,10 +2,8 @@ import { inParallel } from "../../kit/in-parallel.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
-import type { LastingSteps } from "../../plan/drift/kept-changes.ts";
-import { classifyLastingSteps } from "../../plan/drift/rollback.ts";
-import { planSteps } from "../../plan/drift/steps.ts";
 import { storedAttempts } from "../../plan/drift/stored-attempts.ts";
+import { noteLostResources } from "../../plan/isolation/lost-resources.ts";
 import type { VisitOptions } from "../../resources/capabilities.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -13,7 +11,6 @@ import type { Unit } from "../../units/contract.ts";
 import { withMissingBackup } from "../node/ask-repository.ts";
 import { withHealthExpectation } from "../node/health-expectation.ts";
 import { buildNodeReport } from "../node/node-report.ts";
-import { affectedRoles } from "../node/node-work.ts";
 import { isTakeover, type NodeObservation, type ObservedNode } from "../node/observe-node.ts";
 import { withWayToOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -27,14 +24,7 @@ import { asIndependentUnits, type JointVisitPart, ofUnit, runJointVisit } from "
 import { keepValidations } from "./keep-validations.ts";
 import type { LateCheckScope } from "./late-failures.ts";
 import { rollBackLateFailures } from "./late-failures.ts";
-import {
-  type ApplyAttemptContext,
-  isResumed,
-  isUnfinishedAttempt,
-  noteUnfinishedVisit,
-  type VisitResult,
-  visitKind,
-} from "./markers.ts";
+import { type ApplyAttemptContext, isResumed, isUnfinishedAttempt, type VisitResult, visitKind } from "./markers.ts";
 import { type NodeCheckResult, uncontactedNodeCheck } from "./node-check.ts";
 import type { CommandFailure, ServedRole } from "./node-commands.ts";
 import { isServing, runNodeCommand } from "./node-commands.ts";
@@ -110,19 +100,8 @@ export class Visits {
   }
 
   /** Returns what a `begun` marker must hold, so that a later run can judge the visit. */
-  noteBeforeVisit(target: RolloutTarget, earlier: Marker | undefined, unit: Unit): Pick<Marker, "instances"> {
-    const known = this.checks.observation(target.node);
-    const observed = known?.kind === "observed" ? known.observed : null;
-    return noteUnfinishedVisit({ unit, target }, earlier, observed, this.#classifySteps(unit, target, earlier));
-  }
-
-  #classifySteps(unit: Unit, { node, digest }: RolloutTarget, earlier: Marker | undefined): LastingSteps | null {
-    const isNewVersion = unit.repeats && earlier?.proved && earlier.proved.digest !== digest;
-    const observed = isNewVersion ? this.checks.observedFor(unit, node) : null;
-    if (observed === null) return null;
-
-    const { steps } = planSteps(observed.entries, affectedRoles(observed.work), observed.facts);
-    return classifyLastingSteps(steps, observed.facts, { unit, digest, earlier });
+  noteBeforeVisit(target: RolloutTarget, earlier: Marker | undefined): Pick<Marker, "instances"> {
+    return noteLostResources([], earlier, target.digest);
   }
 
   /** Does what can fail before the node is drained or changed. Returns the failed result, or null if the visit can go on. */

@@ -268,6 +268,8 @@ const plannedUnit = z.strictObject({
     .optional(),
   /** The rolled-back releases that this change brings back, each with the reason of its rollback. */
   brings_back: z.array(z.strictObject({ changes: z.array(roleChangeSchema), reason: z.string() })).optional(),
+  /** Why the release may be older than the data of some nodes. It `waits` if no merge has chosen that. */
+  below_data: z.array(z.strictObject({ nodes: z.array(name), reason: z.string(), waits: z.boolean() })).optional(),
   /** The changes that the role's last rollback has undone, as long as a node has the release before them. */
   rolled_back: z.array(roleChangeSchema).optional(),
   /** The closed stage whose nodes would also get an earlier change of the unit. Absent if there is none. */

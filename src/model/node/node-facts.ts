@@ -268,6 +268,8 @@ export interface StepResult {
   readonly detail: string;
   /** Set if the step is done without running its command, because the result already existed. */
   readonly wasNotNeeded?: true;
+  /** Set if the node found the disk of its state directory full directly after the step had failed. */
+  readonly wasDiskFull?: true;
 }
 
 /** The code with which a successful operation reports that it had nothing to do. */
@@ -287,6 +289,7 @@ export const OPERATION_FAILURES = [
   "directory-in-the-way",
   "disk-full",
   "dpkg-busy",
+  "engine-restarted",
   "fetch-failed",
   "fetch-later",
   "flush-failed",

@@ -7,6 +7,7 @@ import type { FailureLogs } from "./failure-logs.ts";
 import type { NodeAuthority, NodeFence, RunRecord } from "./node-facts.ts";
 import type { NodeQueries, UnitName } from "./node-query.ts";
 import type { OwnedChange } from "./owned-resource.ts";
+import type { RecordChange } from "./release-record.ts";
 import type { Overwrite } from "./saved-copy.ts";
 import type { StepText } from "./step.ts";
 
@@ -245,6 +246,8 @@ export interface ChangeRequest {
   readonly healthWait?: HealthWait;
   /** The rollbacks to store on the node before the first step, one for each unit that has steps. */
   readonly rollbacks?: readonly UnitRollback[];
+  /** What to record about the release of each role that has steps. */
+  readonly records?: readonly RecordChange[];
   /** What to save if the visit fails. */
   readonly failureLogs?: FailureLogs;
   /** What to store about the node before the first step. */

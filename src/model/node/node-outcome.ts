@@ -1,3 +1,4 @@
+import type { FailureCause } from "./failure-cause.ts";
 import type { SavedCopy } from "./saved-copy.ts";
 
 /**
@@ -74,6 +75,8 @@ export interface NodeOutcome {
   readonly outcome: OutcomeCode;
   /** One line that says what happened and what to do next. Empty if there is nothing to add. */
   readonly message: string;
+  /** Absent if nothing special caused the failure. */
+  readonly cause?: FailureCause | undefined;
   /**
    * The backup copies made on the node before files were overwritten. They appear in results but not in observed state.
    */

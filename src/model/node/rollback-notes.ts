@@ -19,3 +19,10 @@ export const OPENED_NOTE = "opened";
 export function rollbackNote(kind: RollbackNoteKind, subject: string): string {
   return `${kind}:${sha256Hex(subject).slice(0, 16)}`;
 }
+
+/** Returns whether an attempt ran this command without `undo`, or any such command if no id is given. */
+export function hasRunCommand(notes: readonly string[], id?: string): boolean {
+  const count = (kind: "ran" | "skipped"): number =>
+    notes.filter((note) => note.startsWith(id === undefined ? `${kind}:` : rollbackNote(kind, id))).length;
+  return count("ran") > count("skipped");
+}

@@ -13,6 +13,7 @@
  *     uploads/<sha256>  large files that are being uploaded (upload.ts)
  *     owned             the resources that rollcall created, one per line (owned-record.ts)
  *     owned.unreadable  earlier contents of `owned` that had corrupt lines
+ *     release-<role>    the release that the role has, and the code that wrote its data (release-record.ts)
  *     written           checksums of the files that rollcall wrote (functions/written-files.sh)
  *     saved/<run>/      copies of manual edits that a run overwrote, under their own paths
  *     undo/<unit>/      the rollback of a unit's last visit (undo/undo-folder.ts)

@@ -2,7 +2,7 @@ import type * as z from "zod";
 import { parseJson } from "../../kit/parse-json.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { heartbeatsSchema, nodeReportSchema, nodeStateSchema, reconciledSchema } from "./node-record.ts";
-import { FLEET_STATE_FILE, HEARTBEATS_FILE, nodeOfFile } from "./observed-layout.ts";
+import { FLEET_STATE_FILE, HEARTBEATS_FILE, nodeOfFile, nodeReleasesPath } from "./observed-layout.ts";
 import { declaredFormat, newerFormatReason } from "./stored-format.ts";
 
 interface Files {
@@ -27,7 +27,9 @@ export function describeNewerFormatFile(files: Files, paths: Iterable<string>): 
 function schemaOf(path: string): z.ZodType | null {
   if (path === FLEET_STATE_FILE) return reconciledSchema;
   if (path === HEARTBEATS_FILE) return heartbeatsSchema;
-  if (nodeOfFile(path) === undefined) return null;
+
+  const node = nodeOfFile(path);
+  if (node === undefined || path === nodeReleasesPath(node)) return null;
   return path.startsWith("nodes/") && path.endsWith("/state.json") ? nodeStateSchema : nodeReportSchema;
 }
 

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { storedTypeName } from "../node/drift-item.ts";
 import { ON_RELEASE } from "../node/owned-resource.ts";
+import { recordCopySchema } from "../node/release-record.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { loggedUnitIdSchema, unitIdSchema } from "../scalar.ts";
 import { patchResultSchema } from "./patch-result.ts";
@@ -88,8 +89,8 @@ export const markerSchema = z.strictObject({
   drained: z.array(label).optional(),
   /**
    * For a restart or reboot that has begun, the invocation id of each service or the boot id from before it. If the run
-   * is killed, they show what has happened. After a failed visit, it notes the resources that stayed broken. Until
-   * a role is verified again, it notes which change has stayed (`plan/drift/kept-changes.ts`, `plan/data/converted-data.ts`).
+   * is killed, they show what has happened. After a failed visit, it notes the resources that stayed broken. Version
+   * 0.7.0 also noted which release of a stack had stayed.
    */
   instances: z.record(z.string().max(400), z.string().max(200)).optional(),
   /** The number of consecutive distinct changes that failed on this node. */
@@ -97,7 +98,10 @@ export const markerSchema = z.strictObject({
   /** The last verified state, or null if the unit was never verified on this node. */
   proved: proofSchema.nullable(),
 });
-export type Marker = z.output<typeof markerSchema>;
+
+/** A marker with the copy of its role's record, which is stored in another file because older versions would refuse it. */
+export const markerWithRecordSchema = markerSchema.extend({ record: recordCopySchema.optional() });
+export type Marker = z.output<typeof markerWithRecordSchema>;
 
 /**
  * Returns an id that distinguishes a marker from its predecessors. Reports use it to say which marker they were

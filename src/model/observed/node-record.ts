@@ -4,7 +4,7 @@ import { driftItemSchema } from "../node/drift-item.ts";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { commitId, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
-import { markerSchema, nodeAddress } from "./marker.ts";
+import { type Marker, markerSchema, nodeAddress } from "./marker.ts";
 import { mergedPullRequestSchema } from "./rollout-event.ts";
 import { formatVersion } from "./stored-format.ts";
 
@@ -18,7 +18,7 @@ export const nodeStateSchema = z.strictObject({
   /** One marker for each unit, sorted by unit. */
   markers: z.array(markerSchema),
 });
-export type NodeState = z.output<typeof nodeStateSchema>;
+export type NodeState = Omit<z.output<typeof nodeStateSchema>, "markers"> & { markers: Marker[] };
 
 /**
  * A node's drift when it was last read, stored as `nodes/<ab>/<name>/report.json` on `observed` and

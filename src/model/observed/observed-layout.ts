@@ -27,6 +27,10 @@ export function nodeStatePath(node: string): string {
   return `nodes/${shard(node)}/${node}/state.json`;
 }
 
+export function nodeReleasesPath(node: string): string {
+  return `nodes/${shard(node)}/${node}/releases.json`;
+}
+
 export function nodeReportPath(node: string): string {
   return `nodes/${shard(node)}/${node}/report.json`;
 }
@@ -46,7 +50,7 @@ export function segmentPath(unit: string, digest: string, runId: string): string
   return `${rolloutDirectory(unit, digest)}/${runId}.jsonl`;
 }
 
-const OF_NODE = /^(?:nodes\/[^/]+\/([^/]+)\/(?:state|report)\.json|reports\/[^/]+\/([^/]+)\.json)$/;
+const OF_NODE = /^(?:nodes\/[^/]+\/([^/]+)\/(?:state|report|releases)\.json|reports\/[^/]+\/([^/]+)\.json)$/;
 
 /** Returns the node that a file on either observed branch belongs to, if any. */
 export function nodeOfFile(path: string): string | undefined {

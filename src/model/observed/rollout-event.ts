@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { failureCauseSchema } from "../node/failure-cause.ts";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { loggedUnitIdSchema, name } from "../scalar.ts";
@@ -69,12 +70,21 @@ const shared = {
   actor: label,
 };
 
-/** The events that end a node's part in a wave. */
+const NODE_FAILED = z.strictObject({
+  event: z.literal("node-failed"),
+  node: name,
+  outcome: z.enum(outcomes),
+  message: storedMessage,
+});
+
+/** The cause is stored in a file beside the log, because older versions would refuse the event. Their own failures have none. */
+const FAILURE_WITH_CAUSE = NODE_FAILED.extend({ cause: failureCauseSchema.optional() });
+
+/** The other events that end a node's part in a wave. */
 const ENDS = [
   /** The run ended before it reached the node, which was not changed. */
   z.strictObject({ event: z.literal("node-postponed"), node: name }),
   z.strictObject({ event: z.literal("node-succeeded"), node: name, grade: z.enum(VERIFICATION_GRADES) }),
-  z.strictObject({ event: z.literal("node-failed"), node: name, outcome: z.enum(outcomes), message: storedMessage }),
 ] as const;
 
 /**
@@ -84,7 +94,7 @@ const ENDS = [
 const DRIFT_FOUND = z.strictObject({ event: z.literal("drift-found"), node: name, items: z.array(label), more: count });
 
 /** The events that a visit can add to the log. */
-export const nodeResultEventSchema = z.discriminatedUnion("event", [...ENDS, DRIFT_FOUND]);
+export const nodeResultEventSchema = z.discriminatedUnion("event", [...ENDS, FAILURE_WITH_CAUSE, DRIFT_FOUND]);
 
 /** The body of every kind of event, without the shared fields. */
 const BODIES = [
@@ -128,6 +138,7 @@ const BODIES = [
       .nullable(),
   }),
   ...ENDS,
+  NODE_FAILED,
   DRIFT_FOUND,
   /** The unit is applied on every target. `revert` goes back to a version that has this event. */
   z.strictObject({ event: z.literal("completed") }),
@@ -188,7 +199,7 @@ export const rolloutEventSchema = z.discriminatedUnion(
   BODIES.map((body) => body.extend(shared)) as unknown as typeof BODIES,
 );
 
-type Body = z.output<(typeof BODIES)[number]>;
+type Body = Exclude<z.output<(typeof BODIES)[number]>, { event: "node-failed" }> | z.output<typeof FAILURE_WITH_CAUSE>;
 export type RolloutEventBody = Body;
 export type RolloutEvent = Body & {
   readonly seq: number;

@@ -1,8 +1,9 @@
 import * as z from "zod";
+import { failureCauseSchema } from "../node/failure-cause.ts";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { digest, label, storedMessage } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
-import { markerSchema } from "./marker.ts";
+import { markerWithRecordSchema } from "./marker.ts";
 import { nodeReportSchema } from "./node-record.ts";
 import { nodeResultEventSchema } from "./rollout-event.ts";
 
@@ -11,11 +12,18 @@ const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 const nodeSubmissionSchema = z.strictObject({
   node: name,
   /** The node's marker after the wave, or null if it has none and nothing was started. */
-  marker: markerSchema.nullable(),
+  marker: markerWithRecordSchema.nullable(),
   /** The node's latest report and the units that it did not compare, or null if the node was not read. */
   look: z.strictObject({ report: nodeReportSchema, not_compared: z.array(unitIdSchema) }).nullable(),
   /** The node's outcome, or null if it was not attempted. */
-  outcome: z.strictObject({ node: name, outcome: z.enum(outcomes), message: storedMessage }).nullable(),
+  outcome: z
+    .strictObject({
+      node: name,
+      outcome: z.enum(outcomes),
+      message: storedMessage,
+      cause: failureCauseSchema.optional(),
+    })
+    .nullable(),
   ends: z.array(nodeResultEventSchema).max(10),
 });
 export type NodeSubmission = z.output<typeof nodeSubmissionSchema>;

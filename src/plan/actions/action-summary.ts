@@ -1,6 +1,6 @@
 import type { Advice } from "../../model/next-step.ts";
+import type { FailureCause } from "../../model/node/failure-cause.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
-import type { FailureCause } from "../../model/observed/failure-cause.ts";
 import type { ActionName } from "../../model/operator-action.ts";
 
 /** The plan or the result of an operator's action. */

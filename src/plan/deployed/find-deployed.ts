@@ -5,11 +5,11 @@ import { rolloutId, unitId } from "../../model/unit.ts";
 import { driftFromProof } from "../../observed/found-drift.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { adoptsAllDrift, isAdoptedBy } from "../keep/adopted-drift.ts";
+import { isBackAtVerified } from "../record/release-on.ts";
 import { pinnedVersion } from "../rollback/pinned-versions.ts";
 import type { RoleRollback } from "../rollback/role-rollback.ts";
 import { surroundingsOf } from "../rollback/rollback-log.ts";
 import { foldRollout } from "../rollout/fold-rollout.ts";
-import { isBackAtProof } from "../rollout/rolled-back-visits.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { listIgnoredResources } from "../status/ignored-drift.ts";
 import type { NodeObservedSummary, ProofContext, ProofStatus } from "../status/proof-status.ts";
@@ -200,7 +200,7 @@ function unfinishedCondition(
     ({ unit, result, machine_id }) =>
       line.has(unit) && (result === "begun" || result === "differs") && (machine_id ?? seen.machine) === seen.machine,
   );
-  if (unfinished.some((one) => !isRepair(one) && !isBackAtProof(seen.node.name, one, context.observedState)))
+  if (unfinished.some((one) => !isRepair(one) && !isBackAtVerified(seen.node.name, one, context.observedState)))
     return "partial";
   const repair = unfinished.find(isRepair);
   return repair === undefined ? null : repair.result === "begun" ? "interrupted" : "failed";

@@ -56,7 +56,33 @@ export function findEscalations(reviewed: PlanDocument, whole: PlanDocument): re
       found.push({ code: "risk", unit, nodes: [], subject: "", text: `${unit} was reviewed as safe` });
     }
   }
-  return [...trustEscalations(reviewed, fresh), ...found, ...itemEscalations(reviewed, fresh)];
+  return [
+    ...trustEscalations(reviewed, fresh),
+    ...found,
+    ...dataEscalations(reviewed, fresh),
+    ...itemEscalations(reviewed, fresh),
+  ];
+}
+
+/** A return below the data is a person's decision only if the reviewed plan warned of it. A run stops the others by itself. */
+function dataEscalations(reviewed: PlanDocument, fresh: PlanDocument): readonly Escalation[] {
+  const unwarned = new Set(reviewed.units.filter(({ below_data }) => below_data === undefined).map(({ unit }) => unit));
+
+  return fresh.units
+    .filter(({ unit }) => unwarned.has(unit))
+    .flatMap(({ unit, below_data = [] }) =>
+      below_data
+        .filter(({ waits }) => !waits)
+        .map(
+          ({ nodes, reason }): Escalation => ({
+            code: "destructive",
+            unit,
+            nodes,
+            subject: "",
+            text: `${unit} may be older than its data: ${reason}`,
+          }),
+        ),
+    );
 }
 
 function trustEscalations(reviewed: PlanDocument, fresh: PlanDocument): Escalation[] {

@@ -14,6 +14,7 @@ import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
 import { describeVersion, type VerifiedVersion } from "../deployed/deployed-version.ts";
 import { attemptedWaves, reviewedNodes } from "../fleet/attempts.ts";
+import { blockerTexts } from "../fleet/blocker.ts";
 import type { Companion } from "../fleet/companions.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
 import { adoptionNotes } from "../keep/adoption-notes.ts";
@@ -315,6 +316,6 @@ function nextOf(next: NextUnitAction, { rollout }: UnitPlan): PlannedUnit["next"
     case "no-node":
       return { ...defaults, detail: next.detail };
     case "waiting":
-      return { ...defaults, waiting_on: [...next.on] };
+      return { ...defaults, waiting_on: blockerTexts(next.on) };
   }
 }

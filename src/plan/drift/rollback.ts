@@ -1,18 +1,17 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Step, UnitRollback } from "../../model/node/node-operation.ts";
-import { OPENED_NOTE, rollbackNote } from "../../model/node/rollback-notes.ts";
-import { HAS_OPENED } from "../../model/observed/failure-cause.ts";
+import type { ReleaseRecord } from "../../model/node/release-record.ts";
+import { hasRunCommand, OPENED_NOTE, rollbackNote } from "../../model/node/rollback-notes.ts";
+import { HAS_OPENED } from "../../model/observed/failure-messages.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { Action } from "../../resources/contract.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { ROLLBACK_PHASES, RUNS_COMMAND } from "../../shell/operations/contract.ts";
 import { rollbackOfOperation } from "../../shell/operations/index.ts";
 import type { Unit } from "../../units/contract.ts";
-import { hasConvertedData } from "../data/converted-data.ts";
-import { keptDigest, type LastingSteps } from "./kept-changes.ts";
 import { RELEASED_ROLE_PREFIX } from "./steps.ts";
-import { changeNote, hasRunCommand, storedAttempts } from "./stored-attempts.ts";
+import { type AttemptNotes, changeNote, storedAttempts } from "./stored-attempts.ts";
 
 interface RollbackPlan extends Pick<UnitRollback, "operations" | "keep"> {
   /**
@@ -76,6 +75,8 @@ export interface UndoPolicy {
   readonly digest: string;
   /** The result of the unit's previous visit to the node. */
   readonly earlier: Marker | undefined;
+  /** What the node had before this visit, if the unit is a role. */
+  readonly record?: ReleaseRecord | undefined;
   /** Whether the visit delivers a new value of a secret, which is a change although the digest stays the same. */
   readonly rotatesSecret?: boolean;
   /** The health checks that passed before the change, those that may keep failing, and the services that were up. */
@@ -91,17 +92,6 @@ const DEAD_RUN_MS = 5000;
 /** Returns why these steps are not rolled back whichever commands run, or null if they are. */
 export function whyWithheld(steps: readonly Step[], facts: NodeFacts, policy: UndoPolicy): string | null {
   return obstacleOf(undoOf(steps, facts), steps, facts, policy);
-}
-
-/** Returns null if the node stores a rollback for these steps, whose notes then tell which commands have run. */
-export function classifyLastingSteps(
-  steps: readonly Step[],
-  facts: NodeFacts,
-  policy: UndoPolicy,
-): LastingSteps | null {
-  const plan = undoOf(steps, facts);
-  if (obstacleOf(plan, steps, facts, policy) === null) return null;
-  return plan.commands.length > 0 ? "converting" : "lasting";
 }
 
 /** A rollback must restore neither repaired drift nor a resource that is no longer declared. */
@@ -144,8 +134,7 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
     unit.reversible || (plan.isUrgent && needsNoDecision) ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;
 
   // A rollback also runs those that other changes have stored, but it must end at a change that has stayed.
-  const hasKeptChange =
-    keptDigest(earlier) !== undefined || (earlier?.result === "differs" && hasConvertedData(earlier));
+  const hasKeptChange = hasReleaseWithoutRollback(stored, policy);
   const wouldCrossKeptChange = stored.some(
     (notes) => !notes.includes(change) && (hasKeptChange || hasRunCommand(notes) || notes.includes(OPENED_NOTE)),
   );
@@ -159,4 +148,10 @@ export function planRollback(steps: readonly Step[], facts: NodeFacts, policy: U
     onFailure: needsNoDecision && !continues,
     guard: isGuarded && (operations.length > 0 || continues) ? { until: "confirm", waitMs: unit.confirmWaitMs } : dead,
   };
+}
+
+/** Returns whether the node's present release came after all stored rollbacks, and has none of its own. */
+function hasReleaseWithoutRollback(stored: readonly AttemptNotes[], { record, earlier }: UndoPolicy): boolean {
+  const digest = record?.present?.digest;
+  return digest !== undefined && !stored.at(-1)?.includes(changeNote(digest, earlier));
 }

@@ -37,10 +37,3 @@ export function storedAttempts(facts: NodeFacts, unit: string): readonly Attempt
 export function changeNote(digest: string, earlier: Pick<Marker, "proved"> | undefined): string {
   return rollbackNote("change", `${digest} ${earlier?.proved?.run_id ?? ""}`);
 }
-
-/** Returns whether an attempt ran this command without `undo`, or any such command if no id is given. */
-export function hasRunCommand(notes: AttemptNotes, id?: string): boolean {
-  const count = (kind: "ran" | "skipped"): number =>
-    notes.filter((note) => note.startsWith(id === undefined ? `${kind}:` : rollbackNote(kind, id))).length;
-  return count("ran") > count("skipped");
-}

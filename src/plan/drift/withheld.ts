@@ -7,7 +7,6 @@ import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { unsatisfiableFinding } from "../../resources/unsatisfiable.ts";
 import type { ApplicableUnit } from "../../units/contract.ts";
-import { findReplacedConverters } from "../data/converted-data.ts";
 
 /** The drift reason of a resource that a repair leaves to the waiting change. */
 export const WITHHELD = "waits-for-change";
@@ -32,10 +31,7 @@ export function withheldFromRepair(
     return isComplete ? finding : unsatisfiableFinding("secret-absent", `the restore needs ${needed}`);
   }
   const isRestored = isComplete && context.siblings.some((one) => awaitsRestore(one, facts));
-  return (
-    refuseDowngrade(finding, resource, facts) ??
-    (isRestored ? finding : withholdAccess(finding, resource, role, facts, context))
-  );
+  return isRestored ? finding : withholdAccess(finding, resource, role, facts, context);
 }
 
 function absentSecrets(resource: DeclaredResource): readonly string[] {
@@ -76,19 +72,4 @@ function withholdAccess(
 function awaitsRestore(resource: DeclaredResource, facts: NodeFacts): boolean {
   const name = resourceType(resource.spec.type).data?.nameOf(resource);
   return name !== undefined && isRestoreDue(resource, name, facts);
-}
-
-/** The second guard, besides the marker: the node's own record says that another release has reached the data. */
-function refuseDowngrade(
-  finding: ResourceFinding,
-  resource: DeclaredResource,
-  facts: NodeFacts,
-): ResourceFinding | null {
-  // With `ignore-rules`, only rollcall's name for a built image has changed.
-  if (resource.returning || finding.verb === "noop" || finding.reasons.includes("ignore-rules")) return null;
-  const set = resourceType(resource.spec.type).data?.setOf(resource);
-  const replaced = set ? findReplacedConverters(set, facts) : [];
-  if (replaced.length === 0) return null;
-  const text = `another release has given ${abbreviateList(replaced)} an image that may have converted the data; merge a corrected release`;
-  return unsatisfiableFinding("image-replaced", text);
 }

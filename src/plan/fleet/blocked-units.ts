@@ -2,6 +2,7 @@ import { addToGroup } from "../../kit/group-by.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
+import { type Blocker, blocker, unitBlocker } from "./blocker.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 
 /**
@@ -24,7 +25,7 @@ export class BlockedUnits {
 }
 
 /** For each node, the units that must be applied first but will not be in this run. */
-export type BlockersByNode = ReadonlyMap<string, readonly string[]>;
+export type BlockersByNode = ReadonlyMap<string, readonly Blocker[]>;
 
 /**
  * Delays the removal of a unit from a node until its dependents are gone, the node's new units are applied, and, if the
@@ -88,10 +89,10 @@ function earlierOn(
   observedState: Pick<ObservedState, "states">,
 ): BlockersByNode {
   const { unit } = plan;
-  const earlier = new Map<string, readonly string[]>();
-  const moving = movingTo(plan, observedState).flatMap((node) =>
-    isComing(unit.id, node) ? [] : `${unit.id} on ${node}`,
-  );
+  const earlier = new Map<string, readonly Blocker[]>();
+  const moving = movingTo(plan, observedState)
+    .filter((node) => !isComing(unit.id, node))
+    .map((node) => blocker("unit-elsewhere", unit.id, `${unit.id} on ${node}`));
   // The old node serves until its data is handed over, and its release would take it out of its load balancer.
   const isAwaited = plan.cells.some((cell) => cell.state === "pending" && cell.reason === "data-missing");
   for (const { node, action } of unit.targets) {
@@ -104,7 +105,7 @@ function earlierOn(
       const isNew = isServing && other.target.action === "converge" && !wasThere(marker);
       return (isNew || dependsOn(other, unit.id, marker)) && !isComing(other.unit.id, node);
     });
-    const on = [...others.map((other) => other.unit.id), ...(isServing || isAwaited ? moving : [])];
+    const on = [...others.map((other) => unitBlocker(other.unit.id)), ...(isServing || isAwaited ? moving : [])];
     if (on.length > 0) earlier.set(node, on);
   }
   return earlier;

@@ -13,6 +13,7 @@ import { describeSchedule } from "../rounds/describe-schedule.ts";
 import { type AgingStatus, agingStatuses } from "../status/aging-status.ts";
 import type { BoardCell } from "../status/cell.ts";
 import { describeStoppedRollout } from "../status/rollout-cause.ts";
+import { blockerTexts } from "./blocker.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "./fleet-plan.ts";
 import { currentPlan, rolloutStatus, unitStatus } from "./unit-status.ts";
 import { unreachableNodes } from "./unreachable-nodes.ts";
@@ -96,7 +97,7 @@ function unitOf(plan: UnitPlan, aging: readonly AgingStatus[]): BoardUnit {
     oldest_read: applied.map(({ lastRead }) => lastRead).reduce(earlier, null),
     claims: claimed.map(({ node, note, by, at }) => ({ node, note, by, at })),
     rollout: rollout === null ? null : rolloutOf(rollout),
-    next: { kind: next.kind, detail, advice, waiting_on: next.kind === "waiting" ? [...next.on] : [] },
+    next: { kind: next.kind, detail, advice, waiting_on: next.kind === "waiting" ? blockerTexts(next.on) : [] },
     warnings: warningsOf(next, rollout),
     ...(packageLists.length > 0 && {
       packages: packageLists.map(({ title, entries }) => ({ title, entries: [...entries] })),

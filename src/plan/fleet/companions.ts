@@ -6,6 +6,7 @@ import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
 import type { StageContext } from "../stages/stage-gate.ts";
 import { attemptedWaves, type ReadyUnitPlan, readyUnitPlans } from "./attempts.ts";
+import { type Blocker, blocker } from "./blocker.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 
 // One change can span two roles of a node, such as a password that a database and an application share. Between the two
@@ -72,7 +73,7 @@ function shareSecret(one: Unit, other: Unit): boolean {
 
 export interface HeldRotations {
   /** The roles that each unit waits for, keyed by unit and then by node. */
-  readonly blockers: ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
+  readonly blockers: ReadonlyMap<string, ReadonlyMap<string, readonly Blocker[]>>;
   /** For each unit, the nodes on which only a check tells whether it has to wait. */
   readonly unread: ReadonlyMap<string, readonly string[]>;
 }
@@ -85,7 +86,7 @@ export function findHeldRotations(
   plans: readonly UnitPlan[],
   fleet: Fleet & { readonly staging: StageContext },
 ): HeldRotations {
-  const blockers = new Map<string, Map<string, readonly string[]>>();
+  const blockers = new Map<string, Map<string, readonly Blocker[]>>();
   const unread = new Map<string, readonly string[]>();
   const roles = plans.filter(({ unit }) => unit.kind === "role" && unit.secrets.length > 0);
   const pairs = roles.flatMap((plan) => {
@@ -106,9 +107,9 @@ export function findHeldRotations(
       const [own, others] = [rotatedOn(node, unit, fleet), rotatedOn(node, held, fleet)];
       const secret = own.find((reference) => others.includes(reference));
       if (secret === undefined) continue;
-      const byNode = blockers.get(unit.id) ?? new Map<string, readonly string[]>();
+      const byNode = blockers.get(unit.id) ?? new Map<string, readonly Blocker[]>();
       const why = `the change of ${held.id}, which needs the same new value of ${secret}`;
-      blockers.set(unit.id, byNode.set(node, [...(byNode.get(node) ?? []), why]));
+      blockers.set(unit.id, byNode.set(node, [...(byNode.get(node) ?? []), blocker("rotation", held.id, why)]));
     }
   }
   return { blockers, unread };

@@ -12,6 +12,7 @@ import type { DrainCause } from "../status/drain-cause.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
 import type { Hold } from "../waves/hold.ts";
 import type { HoldCode } from "../waves/hold-table.ts";
+import type { Blocker } from "./blocker.ts";
 
 /**
  * What a run would do, computed purely from desired state, observed state and the time. It leaves no decisions to the
@@ -214,7 +215,7 @@ export type NextUnitAction =
   /** The unit waits for another unit, or for a secret that the last run lacked. */
   | {
       readonly kind: "waiting";
-      readonly on: readonly string[];
+      readonly on: readonly Blocker[];
       readonly nodes: readonly string[];
       readonly stage?: UnitStage;
     };

@@ -2,6 +2,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { Advice } from "../../model/next-step.ts";
 import { activeFreeze, exceptionStep } from "../../observed/freeze.ts";
 import type { Unit } from "../../units/contract.ts";
+import { adviseRollbackToMain } from "../record/return-advice.ts";
 import type { Hold } from "../waves/hold.ts";
 import type { PlanContext } from "./plan-context.ts";
 
@@ -20,9 +21,11 @@ function rollbackSteps({ id, targets }: Unit, context: PlanContext): Advice {
   const byStage = [...groupBy(targets, ({ node }) => stageOf.get(node) ?? 0)];
   const reverted = byStage.filter(([, own]) => own.every(({ node }) => context.state.reverts?.get(id)?.has(node)));
   if (reverted.length === 0) return [];
-  if (reverted.length === byStage.length) return [{ do: "roll-back-role", unit: id }];
-  return reverted.flatMap(([index]) => {
+
+  const nodesOf = (those: Unit["targets"]): readonly string[] => those.map(({ node }) => node);
+  if (reverted.length === byStage.length) return adviseRollbackToMain(id, nodesOf(targets), context);
+  return reverted.flatMap(([index, own]) => {
     const stage = stages[index]?.name;
-    return stage === undefined ? [] : { do: "roll-back-role", unit: id, stage };
+    return stage === undefined ? [] : adviseRollbackToMain(id, nodesOf(own), context, stage);
   });
 }

@@ -1,11 +1,11 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import { type Advice, DISCARDS_WRITES, type NextStep } from "../../model/next-step.ts";
+import type { Advice, NextStep } from "../../model/next-step.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
-import { convertsData, hasConvertedData } from "../data/converted-data.ts";
-import { hasKeptConversion } from "../drift/kept-changes.ts";
 import { hasLostResources } from "../isolation/lost-resources.ts";
+import { adviseAfterOpening, adviseBelowData, adviseRevertOfFailure, CORRECT_RELEASE } from "../record/return-advice.ts";
 import { attemptsOf } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
@@ -14,17 +14,13 @@ import type { DueTarget } from "./due-targets.ts";
 import { markerOf } from "./plan-context.ts";
 
 interface Surroundings {
+  readonly state: DesiredState;
   readonly observedState: ObservedState;
   /** All declared units, keyed by id. */
   readonly units: ReadonlyMap<string, Unit>;
   /** Whether the declared version is verified on at least one node. */
   readonly isSomewhere: boolean;
 }
-
-const CORRECT: NextStep = {
-  do: "follow",
-  text: "merge a corrected release (the earlier one may need its data restored)",
-};
 
 /** Returns the steps that help after a unit failed, best first. */
 export function suggestRemedies(
@@ -34,17 +30,10 @@ export function suggestRemedies(
   surroundings: Surroundings,
 ): Advice {
   const failures = failed.flatMap(({ candidate: { node } }) => rollout?.failures.get(node) ?? []);
-  if (failures.some(({ cause }) => cause.hasOpened)) return remediesAfterOpening(unit.id);
-  const markers = unit.targets.map(({ node }) => markerOf(unit.id, node, surroundings));
-  const isAnyAhead =
-    surroundings.isSomewhere || new Set(markers.flatMap((one) => one?.proved?.unit_digest ?? [])).size > 1;
-  const isForwardOnly =
-    failures.some(({ cause }) => cause.isForwardOnly) ||
-    markers.some(hasKeptConversion) ||
-    markers.some(isAnyAhead ? convertsData : hasConvertedData);
-  const steps = usualRemedies(unit, failed, rollout, surroundings).map((step) =>
-    step.do === "revert" && isForwardOnly ? CORRECT : step,
-  );
+  if (failures.some(({ cause }) => cause.kind === "below-data")) return adviseBelowData(unit.id);
+  if (failures.some(({ cause }) => cause.hasOpened)) return adviseAfterOpening(unit.id);
+
+  const steps = usualRemedies(unit, failed, rollout, surroundings);
   const retry = steps.find((step) => step.do === "retry");
   if (retry === undefined || failures.length === 0 || !failures.every(({ cause }) => cause.nodeFault)) return steps;
   const full = failures.flatMap(({ node, cause }) => (cause.nodeFault === "disk-full" ? node : []));
@@ -52,14 +41,6 @@ export function suggestRemedies(
   // The change itself may be what does not fit.
   const before = `free disk space on ${abbreviateList(full)}, then `;
   return [{ ...retry, before }, ...steps.filter((step) => step !== retry)];
-}
-
-function remediesAfterOpening(unit: string): Advice {
-  return [
-    { do: "follow", text: "merge a corrected release, which keeps the data" },
-    { do: "roll-back-role", unit, withData: true, effect: DISCARDS_WRITES },
-    { do: "retry", unit },
-  ];
 }
 
 /**
@@ -70,9 +51,10 @@ function usualRemedies(
   unit: Unit,
   failed: readonly DueTarget[],
   rollout: Rollout | null,
-  { observedState, units, isSomewhere }: Surroundings,
+  surroundings: Surroundings,
 ): Advice {
-  const { id, digest, repeats, rollback, yieldsToRoles } = unit;
+  const { observedState, units } = surroundings;
+  const { id, digest, repeats, rollback } = unit;
   if (rollout?.reason?.code === "inconclusive") return [acceptAlreadyTrueStep(id)];
   const retry: NextStep = { do: "retry", unit: id };
   if (rollout?.rolledBack) return [retry, { do: "force", unit: id, needsReason: true }];
@@ -82,24 +64,35 @@ function usualRemedies(
     rollout?.failures.get(node)?.cause.kind === "drain";
   // Reverting a change cannot help if its drain failed before anything was changed.
   if (failed.length > 0 && failed.every(isUntried)) return [retry];
-  if (!repeats) {
-    const undone = rollout === null ? [] : conflictingUnits(rollout);
-    const forNodes = yieldsToRoles ? patchRemedies(id, failed, undone.length > 0, observedState) : null;
-    if (forNodes !== null) return forNodes;
-    if (undone.length === 0) return parcelRemedies(unit, isSomewhere, retry);
-    // A retry would cause the same conflict on the next node, so one of the parcels must be withdrawn.
-    return [id, ...undone.filter((unit) => units.get(unit)?.repeats === false)].map((unit) => ({
-      do: "withdraw",
-      unit,
-    }));
-  }
+  if (!repeats) return oneTimeRemedies(unit, failed, rollout, surroundings);
+
   const hasWorked = observedState.rollouts.get(rolloutId(id, digest))?.some(({ event }) => event === "completed");
   const isRequired = () => [...units.values()].some(({ requires }) => requires.includes(id));
   // Reverting cannot help a unit that has no file of its own, is unchanged since it last worked, or is new and required
   // by others.
   if (rollback !== null || (isUnchanged(unit, observedState) ?? (hasWorked || isRequired()))) return [retry];
   // If the version has worked before, a repair or a new machine has failed, and a revert would only undo good changes.
-  return hasWorked || isRepair(failed) ? [retry] : [{ do: "revert", unit: id }, retry];
+  if (hasWorked || isRepair(failed)) return [retry];
+
+  const isForwardOnly = failed.some(({ candidate }) => rollout?.failures.get(candidate.node)?.cause.isForwardOnly);
+  return [isForwardOnly ? CORRECT_RELEASE : adviseRevertOfFailure(id, surroundings), retry];
+}
+
+function oneTimeRemedies(
+  unit: Unit,
+  failed: readonly DueTarget[],
+  rollout: Rollout | null,
+  { observedState, units, isSomewhere }: Surroundings,
+): Advice {
+  const { id, yieldsToRoles } = unit;
+  const undone = rollout === null ? [] : conflictingUnits(rollout);
+  const forNodes = yieldsToRoles ? patchRemedies(id, failed, undone.length > 0, observedState) : null;
+  if (forNodes !== null) return forNodes;
+  if (undone.length === 0) return parcelRemedies(unit, isSomewhere, { do: "retry", unit: id });
+
+  // A retry would cause the same conflict on the next node, so one of the parcels must be withdrawn.
+  const parcels = [id, ...undone.filter((other) => units.get(other)?.repeats === false)];
+  return parcels.map((parcel) => ({ do: "withdraw", unit: parcel }));
 }
 
 function isRepair(failed: readonly DueTarget[]): boolean {

@@ -1,6 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { Unit } from "../../units/contract.ts";
+import { type Blocker, blocker } from "./blocker.ts";
 
 /**
  * Implements `rollout.after` by tracking the roles with due nodes that this run will not reach before their successors.
@@ -28,12 +29,16 @@ export class RoleOrder {
   }
 
   /** Returns what a unit waits for in this node's stage, such as `role:db on db-1`. */
-  blockers({ policy: { after = [] } }: Unit, node: string, isExempt?: (earlier: string) => boolean): readonly string[] {
+  blockers(
+    { policy: { after = [] } }: Unit,
+    node: string,
+    isExempt?: (earlier: string) => boolean,
+  ): readonly Blocker[] {
     return after.flatMap((earlier) => {
       const nodes = this.#unfinished.get(earlier)?.get(this.#stageOf.get(node));
       return nodes === undefined || this.#awaitedHosts.get(earlier)?.has(node) || isExempt?.(earlier)
         ? []
-        : `${earlier} on ${abbreviateList(nodes)}`;
+        : blocker("unit-elsewhere", earlier, `${earlier} on ${abbreviateList(nodes)}`);
     });
   }
 }

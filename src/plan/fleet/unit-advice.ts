@@ -1,7 +1,9 @@
-import { afterRepairOf, joinAdvice, withLead } from "../../model/combine-advice.ts";
+import { afterRepairOf, firstAdvice, joinAdvice, withLead } from "../../model/combine-advice.ts";
 import { type Advice, RECONCILE, type RolloutCommand } from "../../model/next-step.ts";
 import type { BoardCell } from "../status/cell.ts";
+import { adviseSettingSecrets } from "../status/missing-secrets.ts";
 import type { HoldCode } from "../waves/hold-table.ts";
+import { type Blocker, blockerNames, blockerTexts } from "./blocker.ts";
 import type { UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { unitStatus } from "./unit-status.ts";
 
@@ -62,20 +64,22 @@ function stageAdvice(unit: string, { name, state, version, awaitsApproval, newSe
     : { steps: [{ ...promote, needsReason: true }], needsPerson: null };
 }
 
-function waitingAdvice({ unit, cells }: UnitPlan, on: readonly string[]): UnitAdvice {
-  const secrets = on.filter((one) => unit.secrets.includes(one));
-  if (secrets.length > 0)
-    return {
-      steps: withLead("give the secret to the workflow's environment, then ", [RECONCILE]),
-      needsPerson: `secrets ${secrets.join(" ")}`,
-    };
-  // Each entry starts with the unit or the node that is waited for.
-  const [first = ""] = on[0]?.split(/,? /) ?? [];
-  if (first.includes(":")) return { steps: [{ do: "show-status", unit: first }], needsPerson: null };
-  return {
-    steps: [...afterRepairOf(first, [RECONCILE]), ...markDown(cells)],
-    needsPerson: `waiting ${on.join(" ")}`,
-  };
+function waitingAdvice({ cells }: UnitPlan, on: readonly Blocker[]): UnitAdvice {
+  const secrets = blockerNames(on, "secret");
+  if (secrets.length > 0) {
+    const forRun = withLead("give the secret to the workflow's environment, then ", [RECONCILE]);
+    return { steps: firstAdvice(adviseSettingSecrets(secrets), forRun), needsPerson: `secrets ${secrets.join(" ")}` };
+  }
+
+  const [first] = on;
+  if (first === undefined) return { steps: [RECONCILE], needsPerson: null };
+  if (["unit", "unit-elsewhere", "rotation"].includes(first.kind))
+    return { steps: [{ do: "show-status", unit: first.name }], needsPerson: null };
+
+  const needsPerson = `waiting ${blockerTexts(on).join(" ")}`;
+  if (first.kind === "ignored-drift")
+    return { steps: [{ do: "apply", nodes: [first.name], effect: "resets the ignored resource" }], needsPerson };
+  return { steps: [...afterRepairOf(first.name, [RECONCILE]), ...markDown(cells)], needsPerson };
 }
 
 function markDown(cells: readonly BoardCell[]): Advice {

@@ -1,8 +1,10 @@
+import { compareText } from "../../kit/compare-text.ts";
 import type { Unit } from "../../units/contract.ts";
 import { findDamagingUpgrade } from "../upgrades/damaged-service.ts";
 import { awaitedSteps } from "../upgrades/upgrade-steps.ts";
 import { visitKey } from "../waves/purpose.ts";
 import { type BlockedUnits, type BlockersByNode, unitsRequiring } from "./blocked-units.ts";
+import { blocker, distinctBlockers, unitBlocker } from "./blocker.ts";
 import type { DueTarget } from "./due-targets.ts";
 import type { NextUnitAction, UnitPlan } from "./fleet-plan.ts";
 import { knownCombinations } from "./known-combinations.ts";
@@ -27,7 +29,7 @@ export function blockersOf(
   missing: readonly string[],
   earlier: BlockersByNode,
   context: UnitPlanContext,
-): ReadonlyMap<string, readonly string[]> {
+): BlockersByNode {
   const { order, blocked, heldRotations, comingSteps, brokenBy } = context;
   const onPaths = unit.reversible ? unit.targets.filter(({ after }) => after !== undefined) : [];
   const steps = new Map(onPaths.map((target) => [target.node, awaitedSteps(target, comingSteps)]));
@@ -44,13 +46,15 @@ export function blockersOf(
         action === "release"
           ? (earlier.get(node) ?? [])
           : [
-              ...missing,
-              ...(context.options.isExplicit ? [] : ignored.map((id) => describeIgnoredSecret(id, node))),
-              ...(damaging === null ? [] : [damaging]),
-              ...(steps.get(node) ?? []),
+              ...missing.map((secret) => blocker("secret", secret)),
+              ...(context.options.isExplicit
+                ? []
+                : ignored.map((id) => blocker("ignored-drift", node, describeIgnoredSecret(id, node)))),
+              ...(damaging === null ? [] : [unitBlocker(damaging)]),
+              ...(steps.get(node) ?? []).map(unitBlocker),
               // `after` orders changes, and must not delay the repair of what a node already has.
               ...(because === "heal" && isOwn ? [] : order.blockers(unit, node, (other) => ranBeside(node, other))),
-              ...blocked.before(node, unit.requires),
+              ...blocked.before(node, unit.requires).map(unitBlocker),
               ...(heldRotations.get(unit.id)?.get(node) ?? []),
             ];
       return on.length === 0 ? [] : [[node, on] as const];
@@ -63,14 +67,12 @@ function describeIgnoredSecret(id: string, node: string): string {
 }
 
 /** Reports the blockers of a unit for which nothing else is to be done or said. */
-export function afterWaiting(
-  { enforced }: Unit,
-  waiting: ReadonlyMap<string, readonly string[]>,
-  next: NextUnitAction,
-): NextUnitAction {
+export function afterWaiting({ enforced }: Unit, waiting: BlockersByNode, next: NextUnitAction): NextUnitAction {
   if (next.kind === "waiting" && next.stage?.state !== "blocked") return next;
   if (!enforced || waiting.size === 0 || next.kind === "start" || next.kind === "stopped") return next;
-  return { kind: "waiting", on: [...new Set([...waiting.values()].flat())].sort(), nodes: [...waiting.keys()] };
+
+  const on = distinctBlockers([...waiting.values()].flat()).toSorted((a, b) => compareText(a.text, b.text));
+  return { kind: "waiting", on, nodes: [...waiting.keys()] };
 }
 
 /** Tells the later units on which nodes this one will be missing. */

@@ -3,13 +3,13 @@ import { abbreviateList } from "../../kit/text.ts";
 import { adviceForNodes, adviceKey, afterRepairOf, firstAdvice, joinAdvice } from "../../model/combine-advice.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { type Advice, RECONCILE, type RolloutCommand } from "../../model/next-step.ts";
-import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { type RepairAdvice, repairAdvice } from "../deployed/repairs.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
 import type { BoardCell, PendingReason } from "../status/cell.ts";
-import { missingSecretsText } from "../status/missing-secrets.ts";
+import { adviseSettingSecrets, missingSecretsText } from "../status/missing-secrets.ts";
+import { type Blocker, blockerNames, blockerTexts } from "./blocker.ts";
 import type { FleetPlan, NextUnitAction, StageBlocker, UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { planFleet } from "./planner.ts";
 
@@ -144,7 +144,11 @@ export function rolloutStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "ce
           unit.id,
           cells.filter(({ node }) => !next.nodes.includes(node)),
         );
-      return { standing: "waiting", detail: `${waitsFor(next.on, unit)}${besideNote(unit, next)}`, advice: [] };
+      return {
+        standing: "waiting",
+        detail: `${waitsFor(next.on)}${besideNote(unit, next)}`,
+        advice: adviseSettingSecrets(blockerNames(next.on, "secret")),
+      };
     default:
       return settled(unit.id, cells);
   }
@@ -208,15 +212,15 @@ function besideNote({ id, kind, targets }: Unit, { on, nodes }: Extract<NextUnit
   return `; if both cannot run side by side, remove ${id} in a pull request of its own`;
 }
 
-function isMoving(unit: string, awaited: readonly string[]): boolean {
-  return awaited.every((one) => one.startsWith(`${unit} on `));
+function isMoving(unit: string, awaited: readonly Blocker[]): boolean {
+  return awaited.every(({ kind, name }) => kind === "unit-elsewhere" && name === unit);
 }
 
 /** Describes what a unit waits for: other units, nodes that must recover, and missing secrets. */
-function waitsFor(on: readonly string[], unit: Unit): string {
-  const units = on.filter((one) => parseUnit(one) !== undefined);
-  const secrets = on.filter((one) => unit.secrets.includes(one));
-  const others = on.filter((one) => !units.includes(one) && !secrets.includes(one));
+function waitsFor(on: readonly Blocker[]): string {
+  const units = blockerNames(on, "unit");
+  const secrets = blockerNames(on, "secret");
+  const others = blockerTexts(on.filter(({ kind }) => kind !== "unit" && kind !== "secret"));
   return [
     ...(units.length === 0 ? [] : [`${units.join(", ")} must come first`]),
     ...(secrets.length === 0 ? [] : [missingSecretsText(secrets)]),

@@ -2,6 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
+import { unitBlocker } from "../fleet/blocker.ts";
 import type { NextUnitAction, UnitPlan } from "../fleet/fleet-plan.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { followsUpgradePaths } from "../upgrades/upgrade-history.ts";
@@ -35,7 +36,8 @@ export function applyGroupOrder(unit: Unit, next: NextUnitAction, context: Surro
     followsUpgradePaths(context.state, context.observedState);
   if (first === undefined && next.kind !== "nothing" && !isSkipped) context.unfinished.set(group.id, id);
   if (next.kind !== "start") return next;
-  if (first !== undefined) return { kind: "waiting", on: [first], nodes: next.targets.map(({ node }) => node) };
+  if (first !== undefined)
+    return { kind: "waiting", on: [unitBlocker(first)], nodes: next.targets.map(({ node }) => node) };
   const later = group.components.slice(group.index + 1).map(({ name }) => name);
   if (isBack(id) || later.length === 0) return next;
   const mixed = `its nodes run it with the old ${later.join(", ")} until ${group.id} is through`;

@@ -1,12 +1,9 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { stayedDigest } from "../data/converted-data.ts";
 import type { Surroundings } from "../deployed/deployed-version.ts";
-import { keptDigest } from "../drift/kept-changes.ts";
+import { releaseOn } from "../record/release-on.ts";
 import { rollbacksByUnit, surroundingsOf } from "../rollback/rollback-log.ts";
-import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
-import { attemptsOf } from "./attempts.ts";
 
 /** The version of a role that a node runs, or was getting when its last visit ended. */
 export interface RunningVersion {
@@ -16,33 +13,29 @@ export interface RunningVersion {
   readonly unitDigest: string;
   readonly digest: string;
   readonly surroundings: Surroundings;
+  /** False if the node may have only a part of it, or something else. */
+  readonly isCertain: boolean;
 }
 
-/** Reads from the markers which merged version of a role each node has. */
+/** Returns the merged version of a role that each node has. The verified one stands in for an unmerged change. */
 export function runningVersions(
   unit: string,
   { nodes }: DesiredState,
   observedState: ObservedState,
 ): readonly RunningVersion[] {
-  const attempts = new Map(
-    attemptsOf(observedState.rollouts, unit).map((one) => [`${one.node} ${one.runId} ${one.digest}`, one]),
-  );
   const rollbacks = rollbacksByUnit(observedState).get(unit) ?? [];
   return nodes.flatMap((node) => {
     const marker = observedState.states.get(node.name)?.markers.find((one) => one.unit === unit);
     if (marker === undefined || marker.result === "released") return [];
-    const { proved, digest, run_id } = marker;
-    const names = [node.name, ...node.aliases];
-    const isUnfinished = digest !== proved?.digest && !names.some((one) => wasRolledBack(one, marker, observedState));
-    const attempt = isUnfinished ? names.map((one) => attempts.get(`${one} ${run_id} ${digest}`)).find(Boolean) : null;
-    const stayed = stayedDigest(marker) ?? keptDigest(marker);
-    const version =
-      attempt ??
-      (stayed ? [...attempts.values()].findLast((one) => one.digest === stayed && names.includes(one.node)) : null) ??
-      (proved?.commit ? { ...proved, commit: proved.commit, unitDigest: proved.unit_digest } : null);
-    if (version === null) return [];
-    const { commit, unitDigest } = version;
+
+    const { present, extent } = releaseOn(node.name, unit, observedState);
+    const isUnverified = present?.commit != null && present.digest !== marker.proved?.digest;
+    const version = isUnverified ? present : marker.proved;
+    if (!version?.commit) return [];
+
+    const { commit, digest, unit_digest: unitDigest } = version;
     const surroundings = surroundingsOf(version, rollbacks) ?? { secrets: commit };
-    return { node, marker, commit, unitDigest, digest: version.digest, surroundings };
+    const isCertain = extent === "whole" && present?.digest === digest;
+    return { node, marker, commit, unitDigest, digest, surroundings, isCertain };
   });
 }

@@ -2,7 +2,7 @@ import type { Marker } from "../../model/observed/marker.ts";
 import { changesOnlyRules, type RollbackPin } from "../../model/observed/rollback-events.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { DeployedVersion, VerifiedVersion } from "../deployed/deployed-version.ts";
-import { isBackAtProof } from "../rollout/rolled-back-visits.ts";
+import { isBackAtVerified } from "../record/release-on.ts";
 import type { NodeObservedSummary } from "../status/proof-status.ts";
 import type { RoleRollback } from "./role-rollback.ts";
 
@@ -22,7 +22,7 @@ export function pinnedVersion(
   const isInstall = (marker.machine_id ?? seen.machine) !== seen.machine;
   // After the hold, a later visit that fails on a node with the version is an ordinary repair.
   const isRepair = !rollback.isHolding && marker.result === "differs" && marker.run_id !== pin.visit;
-  const isFinished = marker.result === "converged" || isRepair || isBackAtProof(node, marker, observedState);
+  const isFinished = marker.result === "converged" || isRepair || isBackAtVerified(node, marker, observedState);
   if (!isInstall && isFinished && isVerified(pin, marker)) return null;
   const version = { ...versionOf(pin, node, rollback), node, isInstall, drift: [], isAdopted: false, adopted: [] };
   if (isInstall) return { ...version, condition: "missing" };

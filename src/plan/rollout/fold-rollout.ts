@@ -1,5 +1,5 @@
 import { isFinalOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
-import { decodeFailureCause } from "../../model/observed/failure-cause.ts";
+import { decodeFailureCause } from "../../model/observed/failure-messages.ts";
 import { readRemark } from "../../model/observed/remark-event.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
@@ -195,7 +195,7 @@ function moveNode(draft: RolloutDraft, event: NodeEvent): void {
   if (event.event === "node-succeeded") markSucceeded(draft, event.node, address);
   if (event.event === "node-failed" && isFinalOutcome(event.outcome)) {
     const { outcome, message, at } = event;
-    const cause = decodeFailureCause(outcome, message);
+    const cause = event.cause ?? decodeFailureCause(outcome, message);
     draft.failures.set(event.node, { node: event.node, address, digest, outcome, message, cause, at });
   }
   if (node !== undefined) draft.nodes.set(event.node, nodeAfterEvent(node, event));

@@ -1,7 +1,7 @@
 import type { NODE_STATES, REASON_CODES, ROLLOUT_STATES } from "../../model/document/rollout-document.ts";
 import type { Advice } from "../../model/next-step.ts";
+import type { FailureCause } from "../../model/node/failure-cause.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
-import type { FailureCause } from "../../model/observed/failure-cause.ts";
 import type { VerificationGrade } from "../../model/observed/marker.ts";
 import type {
   RolloutTarget,

@@ -1,6 +1,6 @@
 import { afterRepairOf, withLead } from "../../model/combine-advice.ts";
 import { type Advice, RECONCILE } from "../../model/next-step.ts";
-import type { DrainFailure } from "../../model/observed/failure-cause.ts";
+import type { DrainFailure } from "../../model/node/failure-cause.ts";
 import { isActionUnit } from "../../model/operator-action.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";

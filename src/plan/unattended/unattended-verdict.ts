@@ -110,6 +110,7 @@ function planObstacles(
     ...units.flatMap(({ brings_back: restored = [] }) =>
       restored.map(({ changes }) => `it brings back ${nameChanges(changes)}, which was rolled back`),
     ),
+    ...own.filter(({ below_data }) => below_data).map(({ unit }) => `${unit} may be older than its data`),
     // A new version would also restart a change that has failed, or that someone has paused.
     ...own.flatMap(({ unit, carries, supersedes }) =>
       carries !== undefined || supersedes.length > 0 ? `an earlier change of ${unit} is unfinished` : [],

@@ -4,7 +4,7 @@ import type { Profile } from "../../desired/schema/profile.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { roleThatStarts } from "../../units/deployed-upgrade.ts";
 import { isWithdrawn } from "../../units/earlier-upgrades.ts";
-import { wasRolledBack } from "../rollout/rolled-back-visits.ts";
+import { wasRolledBack } from "../record/logged-visits.ts";
 import type { NodeObservedSummary } from "../status/proof-status.ts";
 import { findSteps } from "./find-steps.ts";
 import { isVerified, nodePosition, type UpgradeVisit } from "./node-position.ts";
@@ -56,7 +56,7 @@ function unfinishedRollback(
 ): UpgradeVisit | undefined {
   const ofNewest = visits.find(({ upgrade }) => upgrade === newest && upgrade.isRolledBack);
   const last = visits.findLast(
-    ({ marker, isOnThisMachine }) => isOnThisMachine && !wasRolledBack(node.name, marker, observedState),
+    ({ marker, isOnThisMachine }) => isOnThisMachine && !wasRolledBack([node.name], marker, observedState),
   );
   const isDue = last?.upgrade.isRolledBack === true && last.upgrade.rollout?.skipped.has(node.name) !== true;
   return ofNewest ?? (isDue ? last : undefined);

@@ -4,6 +4,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
+import { type Blocker, blocker, distinctBlockers } from "../fleet/blocker.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, StartAction } from "../fleet/fleet-plan.ts";
 import type { StageContext } from "../stages/stage-gate.ts";
@@ -59,7 +60,7 @@ interface TogetherContext {
   readonly unit: Unit;
   readonly availability: Availability;
   /** What each node waits for, such as a required role or a secret. */
-  readonly blockers?: ReadonlyMap<string, readonly string[]> | undefined;
+  readonly blockers?: ReadonlyMap<string, readonly Blocker[]> | undefined;
 }
 
 /**
@@ -77,9 +78,10 @@ export function startTogether(
   const missing = members.filter((node) => !ready.has(node));
   if (missing.length > 0) {
     const on = missing.flatMap(
-      (node) => blockers?.get(node) ?? `${node}, because the first install starts on all nodes together`,
+      (node) =>
+        blockers?.get(node) ?? blocker("node", node, `${node}, because the first install starts on all nodes together`),
     );
-    return { kind: "waiting", on: [...new Set(on)], nodes: members };
+    return { kind: "waiting", on: distinctBlockers(on), nodes: members };
   }
   const interrupted = members
     .flatMap((node) => availability.disturbed(unit, node).map(({ name }) => unitOfOwner(name)))

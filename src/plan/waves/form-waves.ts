@@ -6,6 +6,7 @@ import { OPERATOR_ACTIONS } from "../../model/operator-action.ts";
 import type { HoldReason, NodeTraits, WaveList } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
+import type { Blocker } from "../fleet/blocker.ts";
 import type { DueTarget, LeftOutTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, StartAction } from "../fleet/fleet-plan.ts";
 import type { Rollout } from "../rollout/rollout.ts";
@@ -29,7 +30,7 @@ export interface WaveRequest extends Work {
   readonly atOnce?: boolean;
   readonly firstInstalls?: FirstInstalls;
   /** What each of the other due nodes waits for, such as a required role or a secret. */
-  readonly blockers?: ReadonlyMap<string, readonly string[]>;
+  readonly blockers?: ReadonlyMap<string, readonly Blocker[]>;
 }
 
 export interface WaveFleet {

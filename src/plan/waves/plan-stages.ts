@@ -1,4 +1,5 @@
 import type { UnitTarget } from "../../units/contract.ts";
+import { blocker } from "../fleet/blocker.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { NextUnitAction, UnitStage } from "../fleet/fleet-plan.ts";
 import type { StageContext, StageGate } from "../stages/stage-gate.ts";
@@ -122,7 +123,12 @@ function waitingAt(stages: readonly UnitStage[], situation: ChangeInput, fleet: 
   if (stage === undefined) return undefined;
   // Report an operator's pause in preference to the closed gate.
   if (situation.hold !== null && !situation.hold.postpones) return planChange(situation, fleet);
-  return { kind: "waiting", on: [`stage ${stage.name}`], nodes: stages.flatMap(({ nodes }) => nodes), stage };
+  return {
+    kind: "waiting",
+    on: [blocker("stage", stage.name, `stage ${stage.name}`)],
+    nodes: stages.flatMap(({ nodes }) => nodes),
+    stage,
+  };
 }
 
 export function firstClosedStage(stages: readonly UnitStage[]): UnitStage | undefined {

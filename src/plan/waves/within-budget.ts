@@ -3,6 +3,7 @@ import { cached } from "../../kit/cached.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { Unit } from "../../units/contract.ts";
+import { type Blocker, blocker, distinctBlockers } from "../fleet/blocker.ts";
 import type { NextUnitAction, StartAction } from "../fleet/fleet-plan.ts";
 import type { Availability } from "./availability.ts";
 import { turnSize } from "./wave-concurrency.ts";
@@ -114,19 +115,22 @@ class Budget {
   }
 
   /** Says what these nodes wait for. Each entry starts with a node's name. */
-  obstacles(nodes: readonly string[]): readonly string[] {
+  obstacles(nodes: readonly string[]): readonly Blocker[] {
     const found = nodes.flatMap((node) =>
       this.#rolesOf(node).flatMap((role) => {
         const { unavailable, drained } = this.#poolOf(role);
         const id = unitOfOwner(role.name);
         if (this.#lacksRules(role, node))
-          return `${node} to get the waiting ${id}, because the drain of its own version is not in main's history`;
+          return nodesBlocker(
+            [node],
+            `get the waiting ${id}, because the drain of its own version is not in main's history`,
+          );
         if (role.rollout.maxUnavailable !== undefined && unavailable.size >= role.rollout.maxUnavailable)
-          return `${abbreviateList([...unavailable])} to recover (max_unavailable of ${id})`;
-        return drained.size === 0 ? [] : `${abbreviateList([...drained])} to be back in service (drain of ${id})`;
+          return nodesBlocker([...unavailable], `recover (max_unavailable of ${id})`);
+        return drained.size === 0 ? [] : nodesBlocker([...drained], `be back in service (drain of ${id})`);
       }),
     );
-    return [...new Set(found)];
+    return distinctBlockers(found);
   }
 
   /** Two canaries that start one after the other would hide the race that `concurrent` is meant to reveal. */
@@ -184,4 +188,8 @@ class Budget {
   #poolOf({ name }: Role): Pool {
     return this.#pools.get(name) ?? { size: 0, unavailable: new Set(), drained: new Set() };
   }
+}
+
+function nodesBlocker(nodes: readonly string[], goal: string): Blocker {
+  return blocker("node", nodes[0] ?? "", `${abbreviateList(nodes)} to ${goal}`);
 }

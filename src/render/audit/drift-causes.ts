@@ -4,6 +4,7 @@ import { adviceForNodes, adviceKey, firstAdvice } from "../../model/combine-advi
 import type { Advice } from "../../model/next-step.ts";
 import { repairAdvice } from "../../plan/deployed/repairs.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { adviseTriedRollback } from "../../plan/record/return-advice.ts";
 import type { NodeFinding } from "../../plan/status/excluded-findings.ts";
 import { earliestDiscovery } from "../../plan/status/summarize-drift-items.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
@@ -115,16 +116,15 @@ export function unhealthyCauses(
     return index < 0 ? unit : index;
   });
   const afterChanges = suspects.map((suspect, index): AuditCause => {
-    const { unit, nodes, at, change, stage } = suspect;
+    const { unit, nodes, at, change, stage, isIrreversible = false } = suspect;
     const { pullRequest, commit } = change;
     const name = pullRequest === null ? phrase`commit ${commit.slice(0, 12)}` : pullRequestLink(pullRequest);
     return {
       words: phrase`${describeUnhealthy(unit, groups.get(index) ?? [])}. Its last change there was ${name}, at ${formatTimestamp(at)}`,
       nodes,
       // On its pull request, a rollback knows its stages, covers all roles of the release, and prepares the revert.
-      advice: [{ do: "roll-back-role", unit: pullRequest === null ? unit : "", ...(stage && { stage }) }],
-      purpose: "to return to the release before it",
-      pullRequest,
+      advice: adviseTriedRollback({ unit: pullRequest === null ? unit : "", ...(stage && { stage }) }, isIrreversible),
+      ...(!isIrreversible && { purpose: "to return to the release before it", pullRequest }),
     };
   });
   const others = [...groups].flatMap(([unit, own]) => {

@@ -10,6 +10,8 @@ export interface Suspect {
   readonly change: EarlierChange;
   /** The stage of the nodes, if a rollback must name it because another stage runs something else. */
   readonly stage?: string | undefined;
+  /** Set if `rollback` would refuse to undo it without a flag. */
+  readonly isIrreversible?: boolean;
   /** When the change reached the first of these nodes. */
   readonly at: string;
 }

@@ -23,6 +23,8 @@ export interface ReleaseRow {
   readonly reason: string | null;
   /** The nodes that run it. */
   readonly nodes: readonly string[];
+  /** Those of them that may have only a part of it, or none. */
+  readonly uncertain_nodes: readonly string[];
 }
 
 const MAX_TEXT = 72;
@@ -30,14 +32,14 @@ const MAX_TEXT = 72;
 /** Renders a line for each release, and below it what people know it by. */
 export function releaseLines(rows: readonly ReleaseRow[]): readonly string[] {
   const lines = alignColumns(
-    rows.map(({ stage, version, commit, pull_requests, at, state, nodes }) => [
+    rows.map(({ stage, version, commit, pull_requests, at, state, nodes, uncertain_nodes }) => [
       ...(stage === null ? [] : [stage]),
       version === null ? "" : `v${version}`,
       commit.slice(0, 12),
       pull_requests.map((number) => `#${number}`).join(" "),
       formatTimestamp(at),
       state.replace("-", " "),
-      nodes.length === 0 ? "" : `runs on ${formatNodeNames(nodes)}`,
+      describeNodes(nodes, uncertain_nodes),
     ]),
   );
   return rows.flatMap(({ title, images, reason }, index) => {
@@ -45,6 +47,14 @@ export function releaseLines(rows: readonly ReleaseRow[]): readonly string[] {
     const text = words.flatMap((one) => (one === "" ? [] : truncateText(escapeUnprintable(one), MAX_TEXT))).join(" · ");
     return [lines[index] ?? "", ...(text === "" ? [] : [`  ${text}`])];
   });
+}
+
+function describeNodes(nodes: readonly string[], uncertain: readonly string[]): string {
+  const certain = nodes.filter((node) => !uncertain.includes(node));
+  return [
+    ...(certain.length === 0 ? [] : [`runs on ${formatNodeNames(certain)}`]),
+    ...(uncertain.length === 0 ? [] : [`may run on ${formatNodeNames(uncertain)}`]),
+  ].join("; ");
 }
 
 /** Names only the tags if the repository is the same, as in `shop/app 1.4.1 → 1.4.2`. */

@@ -5,6 +5,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { CheckQuery, UnitName } from "../../model/node/node-query.ts";
 import { NO_QUERIES, unitKey } from "../../model/node/node-query.ts";
+import { COMMANDS, type Code, codePart } from "../../model/node/release-record.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import { isUnfinishedResult } from "../../shell/unfinished-result.ts";
@@ -89,6 +90,7 @@ export const command: ResourceType<CommandSpec> = {
         : null,
   },
   whyIrreversible: ({ undo }, _earlier, isChanged) => (isChanged && undo === undefined ? "has no undo" : null),
+  codeOf: codeOfCommand,
   summary: "A shell command, with the path that it creates, a check of its result, or the changes that trigger it.",
   query: "lstat of creates; the exit status of unless",
   docs: COMMAND_DOCS,
@@ -135,6 +137,11 @@ export const command: ResourceType<CommandSpec> = {
     if (typeof creates === "string") replayPath(node, { path: creates }, null);
   },
 };
+
+function codeOfCommand({ id, run, creates, unless, cwd, env, undo }: CommandSpec): Code | null {
+  if (undo !== undefined) return null;
+  return { data: COMMANDS, parts: [codePart("step", id, stableJson({ run, creates, unless, cwd, env }))] };
+}
 
 function runs(spec: CommandSpec): readonly ReviewableScript[] {
   const steps = [

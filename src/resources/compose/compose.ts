@@ -16,7 +16,7 @@ import { imagesOfDockerfile } from "./build/dockerfile-images.ts";
 import { COMPOSE_DOCS } from "./compose-docs.ts";
 import { type ComposeSpec, composeSchema, modelOf, placeOf, stackServiceName } from "./compose-spec.ts";
 import { describeHiddenFiles } from "./data/hidden-files.ts";
-import { whyReleaseIsIrreversible } from "./data/irreversible-release.ts";
+import { codeOfStack, whyReleaseIsIrreversible } from "./data/irreversible-release.ts";
 import { missingMountProblems } from "./data/mounted-files.ts";
 import { dataCommandsOf, mountQueries, STACK_DATA } from "./data/stack-data.ts";
 import type { ServiceModel } from "./project/stack-model.ts";
@@ -89,6 +89,7 @@ const stack: ResourceType<ComposeSpec> = {
     triggeredServices(spec, other).length === 0 ? null : { unit: stackService(spec).name, how: "restart" },
   images: stackImages,
   whyIrreversible: whyReleaseIsIrreversible,
+  codeOf: codeOfStack,
   containers: (spec) =>
     modelOf(spec).services.map(({ name, image, build, privileges, mounts }) => {
       const registries = (build === null ? [image] : imagesOfDockerfile(build))

@@ -11,8 +11,6 @@ export interface DataSet {
   readonly images: ReadonlyMap<string, string>;
   /** Set if its releases save the data first, so that a rollback can restore it. */
   readonly returnsWithRelease?: boolean;
-  /** The services whose new image may convert the data. */
-  readonly converters?: readonly string[];
   /** What the node needs to know besides its containers. It is empty if the resource declares nothing. */
   readonly declaration: string;
 }

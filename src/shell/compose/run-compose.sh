@@ -37,7 +37,7 @@ rc_st_await_engine() {
 rc_st_fail_engine() { rc_st_need_same_engine && rc_fail no-compose "the container engine stopped answering"; }
 
 # A restart of Docker since `rc_st_open` is why containers have ended.
-rc_st_need_same_engine() { rc_st_has_same_engine || rc_fail no-compose "$rc_st_engine_restarted"; }
+rc_st_need_same_engine() { rc_st_has_same_engine || rc_fail engine-restarted "$rc_st_engine_restarted"; }
 
 rc_st_forget_failure() { rc_code='' rc_detail=''; }
 

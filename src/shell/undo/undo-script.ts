@@ -5,6 +5,7 @@ import { operationLibrary } from "../library.ts";
 import { operationFunctions, renderOperation } from "../operations/index.ts";
 import { restoreOwned } from "../owned-record.ts";
 import portableTools from "../portable-tools.sh";
+import { withUndoneRecord } from "../release-record.ts";
 import { quote } from "../text.ts";
 import readBegunScript from "./read-begun.sh";
 import rollBackScript from "./roll-back.sh";
@@ -17,7 +18,8 @@ import restoreScript from "./undo-script-restore.sh";
  * It exits 0 on success, 1 if a part failed, and 3 if it did nothing because an old package version is unavailable or a
  * release has opened.
  */
-export function undoScript({ unit, operations }: UnitRollback, request: ChangeRequest): string {
+export function undoScript(rollback: UnitRollback, request: ChangeRequest): string {
+  const { unit, operations } = rollback;
   const all = operations.map(({ operation }) => operation);
   const functions = operationFunctions(all.flatMap((operation) => (isOwn(operation) ? NEEDED : [operation])));
   const bodies = all.map((operation, index) => `rc_undo_${index}() {\n${renderUndo(operation)}\n}`);
@@ -42,7 +44,7 @@ ${RESTORE}
 ${bodies.join("\n")}
 ${READ_BEGUN}
 ${wanted.join("\n")}
-${calls.join("\n")}
+${withUndoneRecord(calls.join("\n"), rollback, request)}
 ${restoreOwned(ownerOf(unit), request.fence.authority?.fleet)}
 exit "$rc_bad"
 }

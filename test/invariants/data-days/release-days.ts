@@ -282,12 +282,6 @@ export class ReleaseDays {
       String(tag) === this.fleet.options.tag
     )
       this.#verified.set(main, tag);
-    // A node that fails before its first step does not show what the change has done to others. The revert's plan does.
-    if (
-      this.#data.size > 1 &&
-      this.#history.some((one) => /^(mistyped tag|refused release|.* drain\.out fails)$/.test(one))
-    )
-      return;
     if (!text.includes(`rollcall revert ${UNIT}`)) return;
     const earlier = [...this.#verified].flatMap(([commit, one]) => (commit === main ? [] : one));
     expect(Math.max(1, ...earlier), "a downgrade was advised").toBeGreaterThanOrEqual(data.version);

@@ -74,10 +74,10 @@ function recordParts(observedState: ObservedState, { refs, state, declared, nowM
     [...observedState.states].map(([node, { machine_id, markers }]) => [
       ...[node, machine_id],
       markers.map((marker) => {
-        const { run_id: _, at: __, failures, proved, ...rest } = marker;
+        const { run_id: _, at: __, failures, proved, record, ...rest } = marker;
         const known = proved && [proved.digest, proved.spec, proved.unit_digest, proved.resources];
         const isRead = observedState.reports.get(node)?.against[marker.unit] === markerId(marker);
-        return [rest, failures > 1, known, isRead];
+        return [rest, failures > 1, known, isRead, record?.present?.digest === proved?.digest];
       }),
     ]),
     ...[reportsOf(observedState), reportsOf(withoutLive)],

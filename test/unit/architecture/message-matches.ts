@@ -30,7 +30,7 @@ const FOREIGN = [
 /** The number of lines that may match in each file. Do not add to this list. */
 const KNOWN = {
   // It decodes the stored format.
-  "src/model/observed/failure-cause.ts": 3,
+  "src/model/observed/failure-messages.ts": 3,
   // The others only lay out text, or avoid printing it twice.
   "src/commands/result.ts": 1,
   "src/desired/edit/generated-secrets.ts": 1,

@@ -4,7 +4,7 @@ import {
   describeDrainFailure,
   describeRebootRefusal,
   describeUnitConflict,
-} from "../../../src/model/observed/failure-cause.ts";
+} from "../../../src/model/observed/failure-messages.ts";
 
 const DRAIN = { direction: "out", role: "web", host: "lb-01" };
 

@@ -89,11 +89,14 @@ export const COMMENT_SYNTAX = {
     flags: ["reason", "accept-already-true"],
   },
   cancel: signal("cancel", "", "start no further wave until `start`; applied changes stay"),
-  start: signal(
-    "start",
-    "",
-    "end the hold of a rolled-back role, restart a canceled rollout, or begin a round of a recurring parcel",
-  ),
+  start: {
+    ...signal(
+      "start",
+      '[--allow-irreversible --reason "…"]',
+      "end the hold of a rolled-back role, restart a canceled rollout, or begin a round of a recurring parcel",
+    ),
+    flags: ["reason", "allow-irreversible"],
+  },
   retry: signal("retry", "[NODE…]", "retry the failed nodes, or the nodes named"),
   skip: signal("skip", 'NODE… --reason "…"', "parcels only: continue without these nodes; recorded as an override"),
   force: signal("force", '--reason "…"', "parcels only: continue without verification; recorded as an override"),
@@ -209,7 +212,8 @@ export type ValidCommand = NonNullable<ReturnType<(typeof COMMENT_SYNTAX)[keyof 
 
 export type CommandOfKind<Kind extends ValidCommand["kind"]> = Extract<ValidCommand, { readonly kind: Kind }>;
 
-interface SignalCommand extends Pick<OperatorCommand, "say" | "nodes" | "reason" | "acceptAlreadyTrue"> {
+interface SignalCommand
+  extends Pick<OperatorCommand, "say" | "nodes" | "reason" | "acceptAlreadyTrue" | "allowIrreversible"> {
   readonly kind: "signal";
   /** The units that were named. If there are none, the pull request or issue supplies them. */
   readonly units: readonly string[];
@@ -246,7 +250,16 @@ function signal(say: OperatorCommand["say"], rest: string, does: string): Comman
       const [extent, other] = flags.filter((flag) => flag === "all" || flag === "partial");
       if (other !== undefined) return null;
       const acceptAlreadyTrue = flags.includes("accept-already-true");
-      return { kind: "signal", say, units, nodes, reason, acceptAlreadyTrue, ...(extent && { extent }) };
+      return {
+        kind: "signal",
+        say,
+        units,
+        nodes,
+        reason,
+        acceptAlreadyTrue,
+        ...(extent && { extent }),
+        ...(flags.includes("allow-irreversible") && { allowIrreversible: true }),
+      };
     },
   };
 }

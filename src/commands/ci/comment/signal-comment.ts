@@ -32,6 +32,10 @@ const PASSES_HOLDS: ReadonlySet<OperatorCommand["say"]> = new Set([...STOPS, "ro
 /** These signals open a gate, so they must not reach a version that their author has not seen. */
 const APPROVALS: ReadonlySet<OperatorCommand["say"]> = new Set(["promote", "force"]);
 
+function opensGate({ say, allowIrreversible }: CommandOfKind<"signal">): boolean {
+  return APPROVALS.has(say) || allowIrreversible === true;
+}
+
 /**
  * Records a signal for the units that a comment names, or for those of its pull request or issue. Every unit is checked
  * before the first is recorded, so a refusal changes nothing.
@@ -66,7 +70,7 @@ export async function recordSignals(
   const selected = await selectUnits(ports, event, command, main, view);
   if ("result" in selected) return selected;
   const { units, carried } = selected;
-  const unseen = APPROVALS.has(say) ? await refuseUnseenChange(ports, event, main, units) : null;
+  const unseen = opensGate(command) ? await refuseUnseenChange(ports, event, main, units) : null;
   if (unseen !== null) return refusedOutcome(unseen);
 
   const signal: SendSignal = (target, unit) => runRolloutSignal(target, { ...asked, unit, by: event.author, runId });

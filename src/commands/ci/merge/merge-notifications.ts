@@ -1,6 +1,6 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
-import { withLead } from "../../../model/combine-advice.ts";
-import { type Hint, RECONCILE } from "../../../model/next-step.ts";
+import { firstAdvice, withLead } from "../../../model/combine-advice.ts";
+import { type Advice, type Hint, RECONCILE } from "../../../model/next-step.ts";
 import { OUTCOMES, type OutcomeCode } from "../../../model/node/node-outcome.ts";
 import { rolloutId } from "../../../model/unit.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
@@ -242,16 +242,16 @@ const DEPLOYMENT_STATES: Readonly<Record<RolloutState, DeploymentState>> = {
   superseded: "inactive",
 };
 
-/** What to do about each outcome that is an incident. */
-const TODO: Partial<Record<OutcomeCode, (unit: string) => Hint>> = {
+/** What to do about each outcome that is an incident. `remedies` is what the run has advised for the unit. */
+const TODO: Partial<Record<OutcomeCode, (unit: string, remedies: Advice) => Hint>> = {
   fenced: () => withLead("another run is changing this node: check which runs are active, then ", [RECONCILE]),
   "foreign-fleet": () =>
     "decide which fleet manages the node, then remove it from the roster of the other in a pull request",
-  "failed-rollback": (unit) =>
-    withLead("the node is still unhealthy, or still has part of the failed change: fix it there, then ", [
-      { do: "revert", unit },
-      { do: "retry", unit },
-    ]),
+  "failed-rollback": (unit, remedies) =>
+    withLead(
+      "the node is still unhealthy, or still has part of the failed change: fix it there, then ",
+      firstAdvice(remedies, [{ do: "retry", unit }]),
+    ),
   "health-unknown": (unit) =>
     withLead("its health check gives no answer: check the service there, then ", [{ do: "retry", unit }]),
   "identity-mismatch": () =>
@@ -260,9 +260,9 @@ const TODO: Partial<Record<OutcomeCode, (unit: string) => Hint>> = {
     "two nodes are one machine: fix the address of one of them in a pull request, or remove it",
 };
 
-function incidentsOf({ outcomes, unrecorded }: Pick<ReconcileResult, "outcomes" | "unrecorded">): readonly Incident[] {
+function incidentsOf({ outcomes, unrecorded, units }: ReconcileResult): readonly Incident[] {
   const seen = outcomes.flatMap(({ node, unit, outcome, message }): Incident[] => {
-    const todo = TODO[outcome]?.(unit);
+    const todo = TODO[outcome]?.(unit, units.find((status) => status.unit === unit)?.advice ?? []);
     return todo === undefined ? [] : [{ node, code: outcome, message, todo }];
   });
   const lost = unrecorded.map((node) => ({

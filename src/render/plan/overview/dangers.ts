@@ -134,9 +134,15 @@ function whyRemoved({ basis, why, reasons }: PlannedItem): string {
   return basis === "unknown" ? "declared absent, and not known to exist" : "declared absent";
 }
 
-function unitLines({ unit, blast_radius, rollback }: PlannedUnit): readonly Line[] {
+function unitLines({ unit, blast_radius, rollback, below_data = [] }: PlannedUnit): readonly Line[] {
   const line = { subject: null, unit, nodes: [] };
   return [
+    ...below_data.map(({ nodes, reason, waits }) => {
+      const effect = waits
+        ? "the run stops there until someone allows it"
+        : "this release must be able to work with that";
+      return { ...line, label: "Older than its data", nodes, why: `${reason}; ${effect}` };
+    }),
     ...(blast_radius.reboots
       ? [{ ...line, label: "Reboots", why: "where the system asks for it after the change" }]
       : []),

@@ -96,7 +96,7 @@ export function headlineOf(
   ).map(
     ([{ changes, reason }]) => phrase`Brings back ${nameRoleChanges(changes)}, which was rolled back (${reason}) · `,
   );
-  const history = [...restored, ...holds].flat();
+  const history = [warnOfOlderCode(units), ...restored, ...holds].flat();
   const lead = [...history, ...(leaving === null ? [] : phrase`${leaving} · `)];
   if (areNew) return { ...flags, action: phrase`${lead}${actionOf(clauses, active, nodes.length, "new node")}` };
   if (nodes.length > 0) {
@@ -289,4 +289,8 @@ function resourceClauses(effects: readonly Effect[]): readonly Clause[] {
   const count = distinct(changing.map(({ item }) => item.resource)).length;
   const noun = types.length === 1 && /^(file|package|user|group|link)$/.test(types.join()) ? types.join() : "resource";
   return count === 0 ? [] : [{ verb: "changes", object: phrase`${plural(count, noun)}`, nodes: nodesOf(changing) }];
+}
+
+function warnOfOlderCode(units: readonly PlannedUnit[]): Phrase {
+  return units.some(({ below_data }) => below_data !== undefined) ? phrase`May start older code on newer data · ` : [];
 }

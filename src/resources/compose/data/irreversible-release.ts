@@ -1,5 +1,6 @@
 import { abbreviateList } from "../../../kit/text.ts";
-import { type ComposeSpec, modelOf } from "../compose-spec.ts";
+import { type Code, codePart } from "../../../model/node/release-record.ts";
+import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts";
 import type { ServiceModel } from "../project/stack-model.ts";
 import { describeUnknownData } from "./data-services.ts";
 
@@ -42,4 +43,22 @@ export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec
       : [],
   );
   return whyChangeIsIrreversible(spec, changed) ?? doubt;
+}
+
+export function codeOfStack(spec: ComposeSpec): Code | null {
+  if (spec.state === "absent") return null;
+
+  const { services } = modelOf(spec);
+  const jobs = services.filter(({ isJob }) => isJob && !spec.rollback_after_jobs);
+  const mayConvert = (service: ServiceModel): boolean =>
+    spec.rollback_data === true ||
+    service.holdsData ||
+    jobs.includes(service) ||
+    describeUnknownData(spec, service).length > 0;
+
+  const images = services.map((service) =>
+    codePart(mayConvert(service) ? "image" : "other-image", service.name, service.image),
+  );
+  const steps = jobs.map(({ name, releaseDigest }) => codePart("step", name, releaseDigest));
+  return { data: stackServiceName(spec.name), parts: [...images, ...steps] };
 }

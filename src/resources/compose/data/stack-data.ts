@@ -37,9 +37,6 @@ export const STACK_DATA: DataCapability<Stack> = {
       ),
       images: new Map(services.map(({ name, image }) => [name, image])),
       returnsWithRelease: spec.rollback_data === true,
-      converters: services.flatMap(({ name, holdsData, isJob }) =>
-        spec.rollback_data || holdsData || (isJob && !spec.rollback_after_jobs) ? name : [],
-      ),
       declaration: declarationOf(spec, beside?.files ?? []),
     };
   },

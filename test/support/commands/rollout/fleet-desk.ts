@@ -36,6 +36,7 @@ import {
 } from "../../../../src/commands/rollout/rollout-read.ts";
 import { type OperatorSignal, runRolloutSignal } from "../../../../src/commands/rollout/rollout-signal.ts";
 import { runNodeList, runNodeShow } from "../../../../src/commands/roster/node-read.ts";
+import { runRevert } from "../../../../src/commands/roster/revert.ts";
 import { backupAction } from "../../../../src/engine/data/backup-action.ts";
 import { REBOOT_ACTION } from "../../../../src/engine/restart/reboot-action.ts";
 import { restartAction } from "../../../../src/engine/restart/restart-action.ts";
@@ -52,6 +53,7 @@ import { copyOf } from "../../../invariants/laws/world/machines.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";
 import { linearHistory } from "../../git-remote/linear-history.ts";
+import { MemoryTree } from "../memory-editor.ts";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -124,7 +126,13 @@ export class FleetDesk {
   clone(): FleetDesk {
     const copy = new FleetDesk([], this.files);
     for (const [name, node] of this.nodes) copy.nodes.set(name, copyOf(node));
-    Object.assign(copy, { faults: this.faults, earlier: this.earlier, nowMs: this.nowMs });
+    Object.assign(copy, {
+      faults: this.faults,
+      earlier: this.earlier,
+      nowMs: this.nowMs,
+      secrets: this.secrets,
+      foreign: new Set(this.foreign),
+    });
     Object.assign(copy.refs, { observed: this.refs.observed, live: this.refs.live, lock: this.refs.lock });
     copy.#commits = this.#commits;
     copy.#history = this.#history;
@@ -151,7 +159,7 @@ export class FleetDesk {
     return commitOf(this.#commits - merges);
   }
 
-  reconcile(isScheduled = false): Promise<Answer> {
+  reconcile(isScheduled = false, more: Partial<Parameters<typeof runReconcile>[1]> = {}): Promise<Answer> {
     const options = {
       isScheduled,
       budgetMs: null,
@@ -160,6 +168,7 @@ export class FleetDesk {
       reason: null,
       holder: "octocat",
       actor: "octocat",
+      ...more,
     };
     return this.#answer(runReconcile({ ...this.#doors(), interrupted: () => this.isInterrupted }, options));
   }
@@ -269,6 +278,17 @@ export class FleetDesk {
     );
   }
 
+  /** Runs `revert`, and merges what it has written. */
+  async mergeRevert(what: string): Promise<Answer> {
+    const tree = new MemoryTree(this.files);
+    const answer = await this.#answer(runRevert({ ...this.#doors(), editor: tree.editor }, { what, generation: null }));
+    if (answer.exit !== 0) return answer;
+
+    this.merge({});
+    this.files = tree.all;
+    return answer;
+  }
+
   node(name: string): Promise<Answer> {
     return this.#answer(runNodeShow(this.#doors(), name));
   }
@@ -358,7 +378,9 @@ export class FleetDesk {
       signatures: parcelVerifier,
       clock,
       repository: this.#repository(),
-      history: linearHistory(Array.from({ length: this.#commits }, (_, index) => commitOf(index + 1))),
+      history: linearHistory(
+        Array.from({ length: this.#commits }, (_, index) => commitOf(index + 1)).filter((id) => !this.foreign.has(id)),
+      ),
       store: () => new MemoryStore(this.refs, clock, this.storeFaults),
       open: (parallel: number) => ({
         runId,
@@ -391,6 +413,10 @@ export class FleetDesk {
       }),
       main: async () => (this.hasHistory ? main : null),
       remote: async () => null,
+      firstParents: async (head, count) => {
+        const commits = [...this.#history.keys(), commit].filter((id) => !this.foreign.has(id)).reverse();
+        return commits.slice(commits.indexOf(head)).slice(0, count);
+      },
       lineage: async (head, recorded) => ({
         shallow: false,
         descends: !this.foreign.has(recorded ?? ""),

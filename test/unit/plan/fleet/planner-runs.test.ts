@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { unitBlocker } from "../../../../src/plan/fleet/blocker.ts";
 import { planFleet } from "../../../../src/plan/fleet/planner.ts";
 import { NOW } from "../../../support/plan/fleet/simulated-run.ts";
 import { heartbeat, item, NO_RECORD, report, stateOf } from "../../../support/plan/recorded.ts";
@@ -9,8 +10,8 @@ it("the planner makes a role wait for the roles that it requires, transitively",
   const nodes = { "web-01": node({ roles: ["a", "b"] }), "web-02": node({ roles: ["a", "b", "c"] }) };
   const one = fleet(nodes, roles);
   one.run({ fails: (unit) => unit === "role:a" });
-  expect(one.next("role:b")).toEqual({ kind: "waiting", on: ["role:a"], nodes: ["web-01", "web-02"] });
-  expect(one.next("role:c")).toEqual({ kind: "waiting", on: ["role:b"], nodes: ["web-02"] });
+  expect(one.next("role:b")).toEqual({ kind: "waiting", on: [unitBlocker("role:a")], nodes: ["web-01", "web-02"] });
+  expect(one.next("role:c")).toEqual({ kind: "waiting", on: [unitBlocker("role:b")], nodes: ["web-02"] });
   const { units } = one.plan({ heal: true, units: new Set(["role:b"]) });
   expect(units.map(({ unit, next }) => [unit.id, next.kind])).toEqual([["role:b", "waiting"]]);
 });

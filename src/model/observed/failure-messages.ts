@@ -1,35 +1,9 @@
+import type { DrainFailure, FailureCause } from "../node/failure-cause.ts";
 import type { OutcomeCode } from "../node/node-outcome.ts";
 import { unitOfOwner } from "../unit.ts";
 
-// A log stores the cause of a failure only in its message. These patterns are therefore part of the stored format, and
-// must keep matching what every release has written.
-
-export interface DrainFailure {
-  readonly direction: "out" | "in";
-  readonly role: string;
-  /** The node that ran the command. */
-  readonly host: string;
-}
-
-/** Why a visit failed, as far as later decisions depend on it. */
-export type FailureCause = FailureKind & {
-  /** A fault of the node, which says nothing about the change. */
-  readonly nodeFault?: "disk-full" | "engine-restarted";
-  /** Set if the earlier version would meet converted data, or has already failed after its rollback. */
-  readonly isForwardOnly?: true;
-  /** Set if a release whose data goes back has failed after it opened. */
-  readonly hasOpened?: true;
-};
-
-type FailureKind =
-  | ({ readonly kind: "drain" } & DrainFailure)
-  /** A one-time change undid resources of these units. */
-  | { readonly kind: "conflict"; readonly units: readonly string[] }
-  /** The change of a role broke resources of other roles. */
-  | { readonly kind: "damage" }
-  /** The node refused a reboot only because it was busy, and needs no repair. */
-  | { readonly kind: "reboot-postponed" }
-  | { readonly kind: "other" };
+// Versions up to 0.7.0 stored the cause of a failure only in its message, and read it from there. These patterns are for their
+// logs alone, and the wording stays for those versions.
 
 const DRAIN = /^drain\.(out|in) of role:(\S+) failed on ([^\s:]+): /;
 const CONFLICT = /conflicts-with (\w+:[^:\s]+): /g;

@@ -1,0 +1,138 @@
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import type { CodeHistory, CommitCode } from "../../model/code-history.ts";
+import type { Code, Writer } from "../../model/node/release-record.ts";
+import { ownerOf, parseUnit } from "../../model/unit.ts";
+import { listPendingMoves } from "../../plan/record/fleet-moves.ts";
+import { listConflicts, type Move } from "../../plan/record/judge-move.ts";
+import { releaseOn } from "../../plan/record/release-on.ts";
+import { canConvert, codeOfRole, convertAlike } from "../../plan/record/role-code.ts";
+import { commitOfWriter, listWriters } from "../../plan/record/writers.ts";
+import { attemptsOf } from "../../plan/releases/attempts.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
+import { TODAY } from "../deployed/earlier-commits.ts";
+import type { FleetHistory } from "./fleet-history.ts";
+import { findRevertedRelease } from "./list-releases.ts";
+
+/** Each earlier commit has to be rendered, so only this many of those that runs have applied are compared. */
+const MAX_APPLIED_COMMITS = 30;
+/** The commits just before a writer's are compared too, because a run may have applied several at once. */
+const MAX_PRECEDING_COMMITS = 5;
+
+/** Only a `thorough` reading tells a merged return from a step forward. A run applies both, so it does without. */
+export type HistoryDepth = "thorough" | "for-runs";
+
+/** Reads from main's history what `judgeMove` needs. */
+export async function withCodeHistories<State extends DesiredState>(
+  fleet: FleetHistory & { readonly state: State },
+  depth: HistoryDepth,
+): Promise<State> {
+  const pending = groupBy(listPendingMoves(fleet), ({ unit }) => unit);
+  const changing = [...pending].filter(([, moves]) => moves.some((move) => mayChangeWriters(move, fleet)));
+  if (changing.length === 0) return fleet.state;
+
+  const codeHistories = await readWriters(
+    changing.flatMap(([, moves]) => moves),
+    fleet,
+  );
+  const state = { ...fleet.state, codeHistories };
+
+  for (const [unit, moves] of changing) {
+    const replaced = moves.flatMap((move) => listConflicts(move, { ...fleet, state })).map(({ writer }) => writer);
+    const unplaced = replaced.filter((writer) => depth === "thorough" || commitOfWriter(writer, state) === null);
+    const release = await findRevertedRelease(unit, fleet.state, fleet);
+    codeHistories.set(unit, {
+      writers: codeHistories.get(unit)?.writers ?? new Map(),
+      earlier: unplaced.length === 0 ? [] : await readEarlierCommits(unit, moves, unplaced, { ...fleet, state }),
+      reverted: release === undefined ? null : await readWithTodaysPeers(release.latest.commit, unit, fleet),
+    });
+  }
+  return state;
+}
+
+/** After a failure, the writers may be those of main, and still differ from those of the verified release. */
+function mayChangeWriters(move: Move, fleet: FleetHistory): boolean {
+  const writers = listWriters(move, fleet);
+  const converting = move.code.filter(({ parts }) => parts.some(canConvert));
+  const marker = fleet.observedState.states.get(move.node)?.markers.find(({ unit }) => unit === move.unit);
+  if (marker?.result !== "converged") return writers.length + converting.length > 0;
+
+  const isKept = ({ code }: Writer): boolean =>
+    converting.some(({ data, parts }) => data === code?.data && convertAlike(parts, code.parts));
+  return writers.length !== converting.length || !writers.every(isKept);
+}
+
+/** Reads only the commits of the writers that these moves meet. */
+export async function readWriters(moves: readonly Move[], fleet: FleetHistory): Promise<Map<string, CodeHistory>> {
+  const writers = moves.flatMap((move) => [
+    ...listWriters(move, fleet),
+    ...formerRolesOf(move.node, fleet).flatMap((unit) => releaseOn(move.node, unit, fleet.observedState).writers),
+  ]);
+
+  const histories = new Map<string, CodeHistory>();
+  for (const [unit, own] of groupBy(writers, (writer) => writer.unit)) {
+    const read = new Map<string, CommitCode | null>();
+    for (const { commit } of own)
+      if (commit !== null && !read.has(commit)) read.set(commit, await readWithTodaysPeers(commit, unit, fleet));
+    histories.set(unit, { writers: read, earlier: [], reverted: null });
+  }
+  return histories;
+}
+
+/** Lists the roles that a node has had, and that main no longer gives it. */
+function formerRolesOf(node: string, { state, observedState }: FleetHistory): readonly string[] {
+  const units = (observedState.states.get(node)?.markers ?? []).map(({ unit }) => unit);
+  return units.filter((unit) => parseUnit(unit)?.kind === "role" && assignmentIn(state, unit, node) === undefined);
+}
+
+async function readWithTodaysPeers(
+  commit: string,
+  unit: string,
+  { state, commits }: FleetHistory,
+): Promise<CommitCode | null> {
+  const then = await commits.load(commit, unit, TODAY);
+  return then && describeCommit(commit, then, [unit], state.nodes);
+}
+
+async function readEarlierCommits(
+  unit: string,
+  moves: readonly Move[],
+  writers: readonly Writer[],
+  fleet: FleetHistory,
+): Promise<readonly CommitCode[]> {
+  const { state, observedState, commits } = fleet;
+  const formerRoles = moves.flatMap(({ node }) => formerRolesOf(node, fleet));
+  const units = [...new Set([unit, ...writers.map((writer) => writer.unit), ...formerRoles])];
+
+  const attempts = units
+    .flatMap((id) => attemptsOf(observedState.rollouts, id))
+    .sort((a, b) => a.generation - b.generation);
+  const candidates = [...new Set(attempts.map(({ commit }) => commit))].slice(-MAX_APPLIED_COMMITS);
+  for (const head of new Set(writers.map((writer) => commitOfWriter(writer, state)?.commit ?? TODAY.peers)))
+    candidates.push(...((await commits.listFrom?.(head, MAX_PRECEDING_COMMITS + 1)) ?? []));
+
+  const read: CommitCode[] = [];
+  for (const commit of new Set(candidates)) {
+    const then = await commits.load(commit, unit, TODAY);
+    const own = then?.roles.has(ownerOf(unit)) ? describeCommit(commit, then, [unit], state.nodes) : null;
+    // Before a rename or a split, other roles had the code.
+    const whole = then !== null && own === null ? await commits.load(commit, unit) : null;
+    const declared = whole === null ? own : describeCommit(commit, whole, units, state.nodes);
+    if (declared !== null) read.push(declared);
+  }
+  return read.sort((a, b) => a.generation - b.generation);
+}
+
+function describeCommit(
+  commit: string,
+  then: DesiredState,
+  units: readonly string[],
+  nodes: readonly Node[],
+): CommitCode {
+  const byNode = new Map<string, readonly Code[]>();
+  for (const { name, aliases } of nodes) {
+    const roles = units.flatMap((unit) => [name, ...aliases].flatMap((known) => assignmentIn(then, unit, known) ?? []));
+    if (roles.length > 0) byNode.set(name, roles.flatMap(codeOfRole));
+  }
+  return { commit, generation: then.fleet.generation, byNode };
+}

@@ -1,0 +1,40 @@
+import * as z from "zod";
+import { label } from "../recorded-scalar.ts";
+
+const circumstances = z.object({
+  /** A fault of the node, which says nothing about the change. */
+  nodeFault: z.enum(["disk-full", "engine-restarted"]).optional(),
+  /** Set if the earlier version has already failed after its rollback. In older logs, it may also meet converted data. */
+  isForwardOnly: z.literal(true).optional(),
+  /** Set if a release whose data goes back has failed after it opened. */
+  hasOpened: z.literal(true).optional(),
+});
+
+/** `host` is the node that ran the command. */
+const drainFailure = z.object({ direction: z.enum(["out", "in"]), role: label, host: label });
+export type DrainFailure = z.output<typeof drainFailure>;
+
+export const failureCauseSchema = z.discriminatedUnion("kind", [
+  circumstances.extend({ kind: z.literal("drain"), ...drainFailure.shape }),
+  /** A one-time change undid resources of these units. */
+  circumstances.extend({ kind: z.literal("conflict"), units: z.array(label) }),
+  /** The change of a role broke resources of other roles. */
+  circumstances.extend({ kind: z.literal("damage") }),
+  /** The node refused a reboot only because it was busy, and needs no repair. */
+  circumstances.extend({ kind: z.literal("reboot-postponed") }),
+  /** Nothing ran, because the release may be older than the node's data. */
+  circumstances.extend({ kind: z.literal("below-data") }),
+  circumstances.extend({ kind: z.literal("other") }),
+]);
+/** Why a visit failed, as far as later decisions depend on it. It is set where the failure happens. */
+export type FailureCause = z.output<typeof failureCauseSchema>;
+
+export const OTHER_CAUSE: FailureCause = { kind: "other" };
+
+/** Adds to what is known about a failure. */
+export function withCause<Failure extends { readonly message: string; readonly cause?: FailureCause | undefined }>(
+  failure: Failure,
+  more: z.output<typeof circumstances> | FailureCause,
+): Failure {
+  return { ...failure, cause: { ...(failure.cause ?? OTHER_CAUSE), ...more } };
+}

@@ -1,0 +1,39 @@
+import * as z from "zod";
+import { parseJson } from "../kit/parse-json.ts";
+import { stableJson } from "../kit/stable-json.ts";
+import { recordCopySchema } from "../model/node/release-record.ts";
+import { type Marker, markerId } from "../model/observed/marker.ts";
+import type { NodeState } from "../model/observed/node-record.ts";
+
+/** A node's `releases.json`. Each copy is keyed by its marker, so it ends when an older rollcall replaces that. */
+const copiesSchema = z.record(z.string(), recordCopySchema);
+export type RecordCopies = z.output<typeof copiesSchema>;
+
+/** An unreadable file counts as empty, and the logs then take its place. */
+export function parseRecordCopies(text: string | undefined): RecordCopies {
+  return text === undefined ? {} : (copiesSchema.safeParse(parseJson(text)).data ?? {});
+}
+
+export function withRecordCopies(state: NodeState, copies: RecordCopies): NodeState {
+  const markers = state.markers.map((marker) => {
+    const record = copies[keyOf(marker)];
+    return record === undefined ? marker : { ...marker, record };
+  });
+  return { ...state, markers };
+}
+
+export function withoutRecordCopies(state: NodeState): NodeState {
+  return { ...state, markers: state.markers.map(({ record: _record, ...marker }) => marker) };
+}
+
+/** Returns null if no marker has a copy. */
+export function recordCopiesText({ markers }: NodeState): string | null {
+  const lines = markers
+    .filter(({ record }) => record !== undefined)
+    .map((marker) => `${JSON.stringify(keyOf(marker))}:${stableJson(marker.record)}`);
+  return lines.length === 0 ? null : `{\n${lines.join(",\n")}\n}\n`;
+}
+
+function keyOf(marker: Marker): string {
+  return `${marker.unit} ${markerId(marker)}`;
+}

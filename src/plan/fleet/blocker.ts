@@ -1,0 +1,29 @@
+/** Something that a unit waits for on a node. */
+export interface Blocker {
+  /** A `unit` has to reach the same node first, and a `rotation` is a unit that needs the same new secret. */
+  readonly kind: "unit" | "unit-elsewhere" | "secret" | "node" | "stage" | "rotation" | "ignored-drift";
+  /** The id of the unit, the reference of the secret, or the name of the stage or the node. */
+  readonly name: string;
+  /** Completes "waits for". No decision reads it. */
+  readonly text: string;
+}
+
+export function blocker(kind: Blocker["kind"], name: string, text: string = name): Blocker {
+  return { kind, name, text };
+}
+
+export function unitBlocker(id: string): Blocker {
+  return blocker("unit", id);
+}
+
+export function distinctBlockers(blockers: readonly Blocker[]): readonly Blocker[] {
+  return [...new Map(blockers.map((entry) => [entry.text, entry])).values()];
+}
+
+export function blockerNames(blockers: readonly Blocker[], ...wanted: readonly Blocker["kind"][]): readonly string[] {
+  return blockers.filter(({ kind }) => wanted.includes(kind)).map(({ name }) => name);
+}
+
+export function blockerTexts(blockers: readonly Blocker[]): string[] {
+  return blockers.map(({ text }) => text);
+}

@@ -1,0 +1,62 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { parseUnit } from "../../model/unit.ts";
+import type { Assignment } from "../../units/contract.ts";
+import { assignmentsOf } from "../../units/index.ts";
+import { judgeMove, type Move } from "./judge-move.ts";
+import { codeOfRole } from "./role-code.ts";
+import type { RecordedFleet } from "./writers.ts";
+
+/** Describes how a node gets a role as a state declares it. */
+export function moveTo(role: Assignment, node: string, purpose: Move["purpose"], { fleet }: DesiredState): Move {
+  return { node, unit: role.unit, purpose, code: codeOfRole(role), generation: fleet.generation, digest: role.digest };
+}
+
+/** Lists the rollouts that nodes with a past still have before them. */
+export function listPendingMoves({ state, observedState }: RecordedFleet): readonly Move[] {
+  return state.nodes.flatMap((node) => {
+    const markers = observedState.states.get(node.name)?.markers;
+    if (markers === undefined) return [];
+
+    const applied = new Map(
+      markers.filter(({ result }) => result === "converged").map(({ unit, digest }) => [unit, digest]),
+    );
+    return assignmentsOf(node, state)
+      .filter(
+        ({ unit, digest, mode }) =>
+          applied.get(unit) !== digest && mode === "enforce" && parseUnit(unit)?.kind === "role",
+      )
+      .map((role) => moveTo(role, node.name, "rollout", state));
+  });
+}
+
+/** Nodes on which a desired state is below the data for one reason. */
+export interface ReturnBelowData {
+  readonly unit: string;
+  readonly nodes: readonly string[];
+  readonly reason: string;
+  /** Whether a run needs `rollout start --allow-irreversible`, because no merge has chosen that code. */
+  readonly waits: boolean;
+}
+
+export function listReturnsBelowData(fleet: RecordedFleet): readonly ReturnBelowData[] {
+  const { codeHistories } = fleet.state;
+  if (codeHistories === undefined) return [];
+
+  const moves = listPendingMoves(fleet).filter(({ unit }) => codeHistories.has(unit));
+  const found = moves.flatMap((move) => {
+    const { verdict, objections } = judgeMove(move, fleet);
+    return objections.map(({ text }) => ({
+      unit: move.unit,
+      node: move.node,
+      reason: text,
+      waits: verdict !== "warned",
+    }));
+  });
+
+  const groups = groupBy(found, ({ unit, reason, waits }) => `${unit} ${waits} ${reason}`);
+  return [...groups.values()].flatMap((alike) => {
+    const nodes = [...new Set(alike.map(({ node }) => node))];
+    return alike.slice(0, 1).map(({ unit, reason, waits }) => ({ unit, nodes, reason, waits }));
+  });
+}

@@ -1,0 +1,97 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { RecordCopy, ReleaseRecord } from "../../model/node/release-record.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import { ownerOf, parseUnit } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { parseStoredRecord } from "../../shell/release-record.ts";
+import { proofGeneration } from "../releases/proof-generation.ts";
+import { wasRolledBack } from "./logged-visits.ts";
+import { recordFromLogs, releaseOfProof } from "./record-from-logs.ts";
+
+export type RecordedState = Pick<ObservedState, "states" | "rollouts">;
+
+const NO_RELEASE: ReleaseRecord = { present: null, extent: "whole", writers: [] };
+
+/**
+ * Returns the release of a unit that a node has, and the code that has written its data. With `facts`, the node's own record
+ * counts if it has changed since a run copied it.
+ */
+export function releaseOn(node: string, unit: string, recorded: RecordedState, facts?: NodeFacts): RecordCopy {
+  const marker = recorded.states.get(node)?.markers.find((other) => other.unit === unit);
+  const copy = marker === undefined ? { ...NO_RELEASE, seen: null } : copyOf(node, marker, recorded);
+  if (facts === undefined) return withBegunVisit(copy);
+
+  const { machineId } = facts.identity;
+  const isNewMachine = (marker?.machine_id ?? machineId) !== machineId;
+  return updateCopy(isNewMachine ? { ...withBegunVisit(copy), present: null, extent: "whole" } : copy, unit, facts);
+}
+
+/** Brings a copy up to date with what the node says. */
+export function updateCopy(copy: RecordCopy, unit: string, facts: NodeFacts): RecordCopy {
+  const stored = parseStoredRecord(ownerOf(unit), facts);
+  const seen = stored?.hash ?? null;
+
+  // Without `seen`, an older rollcall may have visited the node since its record was written.
+  if (stored === null || copy.seen === undefined) return { ...withBegunVisit(copy), seen };
+  return seen === copy.seen ? withoutBegunVisit(copy) : { ...stored.record, seen };
+}
+
+export function withoutBegunVisit({ begun: _begun, ...copy }: RecordCopy): RecordCopy {
+  return copy;
+}
+
+/** Until the node has told more, all that a visit had planned counts as done. */
+function withBegunVisit({ begun, ...copy }: RecordCopy): RecordCopy {
+  if (begun === undefined) return copy;
+  return { ...copy, present: begun.present, extent: "unknown", writers: [...copy.writers, ...begun.writers] };
+}
+
+function copyOf(node: string, marker: Marker, recorded: RecordedState): RecordCopy {
+  const copy = marker.record ?? recordFromLogs(namesOf(node, recorded), marker, recorded);
+  if (marker.result === "begun" || marker.result === "differs") return copy;
+
+  const present = marker.result === "converged" && marker.proved !== null ? releaseOfProof(marker.proved) : null;
+  return { ...withoutBegunVisit(copy), present, extent: "whole" };
+}
+
+/** Returns whether the node is known to have some of another release than this one. */
+export function hasOtherRelease({ present, extent }: ReleaseRecord, digest: string | undefined): boolean {
+  return present !== null && extent !== "unknown" && present.digest !== digest;
+}
+
+/** Returns whether a marker's failed visit was rolled back, and nothing shows that this ended short of the verified release. */
+export function isBackAtVerified(node: string, marker: Marker, recorded: RecordedState): boolean {
+  if (!wasRolledBack(namesOf(node, recorded), marker, recorded)) return false;
+  return !hasOtherRelease(releaseOn(node, marker.unit, recorded), marker.proved?.digest);
+}
+
+/** Returns whether code has reached the data since a marker's release was verified. */
+export function hasLaterWriter(node: string, marker: Marker, recorded: RecordedState): boolean {
+  const { unit, proved, record, instances } = marker;
+  // Version 0.7.0 noted this for stacks.
+  if (record === undefined) return instances?.data === "converted";
+
+  const verified = proved === null ? 0 : proofGeneration(unit, proved, recorded.rollouts);
+  return releaseOn(node, unit, recorded).writers.some(
+    ({ commit, generation }) => commit === null || generation > verified,
+  );
+}
+
+/** Returns the names under which logs may have a node. */
+export function namesOf(node: string, { states }: RecordedState): readonly string[] {
+  return [node, ...(states.get(node)?.formerly ?? [])];
+}
+
+/** Gives every marker of a role its record, for a job that has no logs. */
+export function withRecordsFromLogs(unit: string, recorded: RecordedState): RecordedState["states"] {
+  const states = new Map(recorded.states);
+  if (parseUnit(unit)?.kind !== "role") return states;
+
+  for (const [node, state] of states) {
+    const markers = state.markers.map((marker) =>
+      marker.unit === unit ? { ...marker, record: copyOf(node, marker, recorded) } : marker,
+    );
+    states.set(node, { ...state, markers });
+  }
+  return states;
+}

@@ -1,0 +1,58 @@
+import { type Advice, DISCARDS_WRITES, type NextStep, type RollBackRoleCommand } from "../../model/next-step.ts";
+import { assignmentIn } from "../../units/assignment-in.ts";
+import { moveTo } from "./fleet-moves.ts";
+import { judgeMove, type Move } from "./judge-move.ts";
+import type { RecordedFleet } from "./writers.ts";
+
+export const CORRECT_RELEASE: NextStep = {
+  do: "follow",
+  text: "merge a corrected release (the earlier one may need its data restored)",
+};
+
+/** Advises the revert of a failed release, unless the release that it would restore is below the data on any node. */
+export function adviseRevertOfFailure(unit: string, fleet: RecordedFleet): NextStep {
+  const { generation = 0, byNode = [] } = fleet.state.codeHistories?.get(unit)?.reverted ?? {};
+  const moves = Array.from(byNode, ([node, code]): Move => ({ node, unit, code, generation, purpose: "return" }));
+  return areAllowed(moves, fleet) ? { do: "revert", unit } : CORRECT_RELEASE;
+}
+
+/** Advises the rollback that does the work of a merged revert on these nodes, unless it would be refused for their data. */
+export function adviseRollbackToMain(
+  unit: string,
+  nodes: readonly string[],
+  fleet: RecordedFleet,
+  stage?: string,
+): Advice {
+  const moves = nodes.flatMap((node) => {
+    const role = assignmentIn(fleet.state, unit, node);
+    // The rollback takes that release from an earlier commit than any writer's.
+    return role === undefined ? [] : { ...moveTo(role, node, "return", fleet.state), generation: 0 };
+  });
+  return areAllowed(moves, fleet) ? [{ do: "roll-back-role", unit, ...(stage !== undefined && { stage }) }] : [];
+}
+
+/** Advises a rollback, or a correction if a trial has shown that it would be refused for a step without rollback. */
+export function adviseTriedRollback(command: Omit<RollBackRoleCommand, "do">, isIrreversible: boolean): Advice {
+  return [isIrreversible ? CORRECT_RELEASE : { do: "roll-back-role", ...command }];
+}
+
+/** Advises on a release with `rollback_data` that has failed after it took requests. */
+export function adviseAfterOpening(unit: string): Advice {
+  return [
+    { do: "follow", text: "merge a corrected release, which keeps the data" },
+    { do: "roll-back-role", unit, withData: true, effect: DISCARDS_WRITES },
+    { do: "retry", unit },
+  ];
+}
+
+/** Advises on a rollout that the judge has stopped. */
+export function adviseBelowData(unit: string): Advice {
+  return [
+    { do: "follow", text: "merge a corrected release" },
+    { do: "start", unit, allowsIrreversible: true, needsReason: true, effect: "starts main's release on that data" },
+  ];
+}
+
+function areAllowed(moves: readonly Move[], fleet: RecordedFleet): boolean {
+  return moves.every((move) => judgeMove(move, fleet).verdict === "allowed");
+}

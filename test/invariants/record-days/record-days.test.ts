@@ -1,0 +1,42 @@
+// The law of the record: after each command, the release that rollcall reports is the one on the machine, or is marked as
+// uncertain. No old code starts on converted data without a person's word, and that includes following the advice.
+import { describe, it } from "vitest";
+import { isDeep } from "../../tiers.ts";
+import { randomNumbers } from "../laws/days.ts";
+import { EVENTS, type History, RecordDays } from "./record-days.ts";
+import { CONVERTERS, FLEETS } from "./shop.ts";
+
+async function play(history: History): Promise<void> {
+  const days = new RecordDays(history);
+  await days.play().catch((error) => {
+    error.message += `\n${JSON.stringify(history)}\n${days.story.join("\n")}`;
+    throw error;
+  });
+}
+
+function generateHistory(seed: number): History {
+  const random = randomNumbers(seed * 7919);
+  const pick = (items: readonly string[]): string => items[Math.floor(random() * items.length)];
+
+  const common = ["good release", "unhealthy release", "unhealthy setting"];
+  const events = Array.from({ length: 6 }, () => pick(random() < 0.3 ? common : Object.keys(EVENTS)));
+  return [pick(Object.keys(FLEETS)), CONVERTERS[seed % CONVERTERS.length], ...events] as History;
+}
+
+describe.each(["command and directory", "job"])("with a %s, the law holds after", (converter) => {
+  it.each([
+    ["two failures in a row", "unhealthy release", "unhealthy setting"],
+    ["two failures that wrote no record", "no record", "unhealthy release", "no record", "unhealthy setting"],
+    ["a leftover undo script", "controller is killed", "good setting", "unhealthy release", "unhealthy setting"],
+    ["a merge of the earlier code", "good release", "earlier code"],
+    ["a merge of code that no run had applied", "release that waits", "good release", "earlier code"],
+    ["a return across a rename", "good release", "renamed role", "earlier code"],
+    ["an unmerged release", "unmerged release", "good setting"],
+    ["a force-push", "good release", "force-push"],
+    ["the restore of a release that has stayed", "unhealthy release", "restore"],
+  ])("%s", (_name, ...events) => play(["one node", converter, ...events]));
+});
+
+it.each(Array.from({ length: isDeep ? 500 : 15 }, (_, index) => index + 1))("the law holds in history %i", (seed) =>
+  play(generateHistory(seed)),
+);

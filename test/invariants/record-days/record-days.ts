@@ -1,0 +1,308 @@
+import { expect } from "vitest";
+import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
+import { sha256Hex } from "../../../src/kit/digest.ts";
+import { putFile } from "../../../src/simulation/files/file-operations.ts";
+import { type Answer, FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
+import { advisedCommands, typeCommand } from "../../support/commands/rollout/type-command.ts";
+import { type Converter, FLEETS, filesOf, inspect, isStack, newMachine, type Release } from "./shop.ts";
+
+export type History = readonly [keyof typeof FLEETS, Converter, ...string[]];
+
+/** An interruption and `no record` apply to the next command that changes a node. */
+export const EVENTS = {
+  "good release": (days) => days.ship(days.newCode("good")),
+  "unhealthy release": (days) => days.ship(days.newCode("sick")),
+  "broken migration": (days) => days.ship(days.newCode("breaks")),
+  "release that waits": (days) => days.merge(days.newCode("good")),
+  "good setting": (days) => days.ship(days.newSetting("good")),
+  "unhealthy setting": (days) => days.ship(days.newSetting("sick")),
+  "unhealthy removal": (days) => days.ship({ ...days.newSetting("sick"), extras: Math.max(0, days.head.extras - 1) }),
+  "earlier code": (days) => days.mergeEarlierCode(),
+  "renamed role": (days) => days.ship({ role: `${days.head.role}x` }),
+  "unmerged release": (days) => days.applyUnmerged(),
+  "force-push": (days) => days.dropLastCommit(),
+  "controller is killed": (days) => days.interrupt("end", "finishes"),
+  "controller is killed at once": (days) => days.interrupt("begin", "dies"),
+  ...Object.fromEntries(
+    [1, 2, 4].map((step) => [
+      `script dies at step ${step}`,
+      (days: RecordDays) => days.interrupt({ step, operation: 0 }, "dies"),
+    ]),
+  ),
+  "no record": (days) => Object.assign(days, { writesNoRecord: true }),
+  "rollback fails": ({ desk }) => Object.assign(desk.nodes.get("n1"), { undoFails: true }),
+  "lost records": ({ desk }) => desk.nodes.get("n1").releases?.clear(),
+  rebuild: (days) => days.rebuild(),
+  promote: (days) => days.type(`rollcall rollout promote ${days.unit} --reason "…"`),
+  retry: (days) => days.type(`rollcall rollout retry ${days.unit}`),
+  apply: (days) => days.type("rollcall apply"),
+  rollback: (days) => days.type(`rollcall rollback ${days.unit} --reason "…"`),
+  "accepted rollback": (days) => days.type(`rollcall rollback ${days.unit} --allow-irreversible --reason "…"`),
+  restore: (days) => days.restore(),
+  night: (days) => days.night(),
+} satisfies Record<string, (days: RecordDays) => unknown>;
+
+/** Plays a history, and checks the law on the machines after each command. */
+export class RecordDays {
+  story: string[] = [];
+  desk = new FleetDesk([], {});
+  writesNoRecord = false;
+  readonly #history: History;
+  readonly #converter: Converter;
+  readonly #followed = new Set<string>();
+  #main = new Map<string, Release>();
+  /** The code that each node ran after the last command. */
+  #running = new Map<string, number>();
+  /** The newest schema on which a person has agreed to start each code. */
+  #accepted = new Map<number, number>();
+  #newestCode = 1;
+  #generation = 0;
+  #isCopy = false;
+
+  constructor(history: History) {
+    this.#history = history;
+    this.#converter = history[1];
+  }
+
+  get head(): Release {
+    return [...this.#main.values()].at(-1) ?? { code: 1, setting: "good", role: "shop", extras: 2 };
+  }
+
+  get unit(): string {
+    return `role:${this.head.role}`;
+  }
+
+  async play(): Promise<void> {
+    const [fleet, , ...events] = this.#history;
+    this.desk.secrets = { "env:KEY": "correct-horse" };
+    for (const name of Object.keys(FLEETS[fleet])) this.desk.nodes.set(name, newMachine(name));
+    this.merge({});
+    await this.#rollOutEverywhere();
+
+    for (const name of [...events, "night"]) {
+      this.story.push(`== ${name}`);
+      await EVENTS[name](this);
+    }
+
+    this.story.push("== the way forward");
+    this.merge(this.newCode("good"));
+    await this.#rollOutEverywhere();
+  }
+
+  async #rollOutEverywhere(): Promise<void> {
+    const isDone = () => [...this.#running.values()].every((code) => code === this.head.code);
+    for (let round = 0; round === 0 || (round < 4 && !isDone()); round++) {
+      if (round > 0)
+        for (const unit of ["role:backup", this.unit])
+          for (const say of ["start", "promote"]) await this.desk.signal(say, unit, { reason: "it is correct" });
+      await this.#run(() => this.#reconcile());
+    }
+    expect(isDone(), "a corrected release does not get through").toBe(true);
+  }
+
+  newCode(kind: string): Partial<Release> {
+    return { ...this.newSetting(kind), code: ++this.#newestCode };
+  }
+
+  newSetting(kind: string): Partial<Release> {
+    return { setting: `${kind} ${this.story.length}` };
+  }
+
+  merge(change: Partial<Release>): void {
+    const release = { ...this.head, ...change };
+    this.desk.merge({});
+    this.desk.files = filesOf(release, this.#converter, this.#history[0], ++this.#generation);
+    this.#main.set(this.desk.commitBefore(0), release);
+  }
+
+  async ship(change: Partial<Release>): Promise<void> {
+    this.merge(change);
+    // The first request of a stack's release only pulls its images.
+    const nth = isStack(this.#converter) && "code" in change ? 1 : 0;
+    this.desk.faults = this.desk.faults.map((fault) => ({ ...fault, on: { kind: "change", nth } }));
+    await this.#run(() => this.#reconcile());
+  }
+
+  /** Merging is a person's word only if the plan has warned. */
+  async mergeEarlierCode(): Promise<void> {
+    const earlier = [...this.#main.values()].findLast(({ code }) => code < this.head.code);
+    if (earlier === undefined) return;
+
+    this.merge({ ...this.newSetting("good"), code: earlier.code });
+    const hasWarned = (await this.desk.plan()).text.includes("May start older code on newer data");
+    if (this.#converter === "nothing") expect(hasWarned, "a role without data got a warning").toBe(false);
+    if (hasWarned) this.#accept([earlier.code]);
+    await this.#run(() => this.#reconcile());
+  }
+
+  async applyUnmerged(): Promise<void> {
+    const { desk } = this;
+    const { files } = desk;
+    const release = { ...this.head, ...this.newCode("good") };
+
+    await this.#run(() => {
+      Object.assign(desk, {
+        isMerged: false,
+        files: filesOf(release, this.#converter, this.#history[0], this.#generation + 1),
+      });
+      return desk
+        .apply({ allowUnmerged: true, reason: "a hotfix" })
+        .finally(() => Object.assign(desk, { isMerged: true, files }));
+    });
+  }
+
+  async dropLastCommit(): Promise<void> {
+    if (this.#main.size < 2) return;
+
+    const dropped = this.desk.commitBefore(0);
+    this.desk.foreign.add(dropped);
+    this.#main.delete(dropped);
+    await this.ship({});
+  }
+
+  interrupt(at: unknown, orphan: string): void {
+    this.desk.faults = [{ node: "n1", on: { kind: "change" }, fault: "controller-killed", at, orphan }];
+  }
+
+  /** Only a database outside the node survives that. */
+  async rebuild(): Promise<void> {
+    if (this.#converter !== "command" && this.#converter !== "nothing") return;
+
+    const machine = newMachine(`machine-${this.story.length}`);
+    machine.values.set("schema", String(inspect(this.desk.nodes.get("n1"), this.#converter).schema));
+    this.desk.nodes.set("n1", machine);
+    await this.night();
+  }
+
+  /** Restores a backup of this moment, so that the schema stays. */
+  async restore(): Promise<void> {
+    if (this.#converter === "command" || this.#converter === "nothing") return;
+
+    const node = this.desk.nodes.get("n1");
+    const id = sha256Hex(isStack(this.#converter) ? "compose:shop" : "directory:/var/lib/shop");
+    if (isStack(this.#converter))
+      node.values.set(`images ${id}`, `image app app:${inspect(node, this.#converter).code}`);
+    await this.type(`rollcall restore ${this.unit} n1 --snapshot ${id.slice(0, 8)} --reason "…"`);
+  }
+
+  async night(): Promise<void> {
+    this.desk.faults = [];
+    for (const node of this.desk.nodes.values()) putFile(node, "/etc/motd", "edited");
+    await this.#run(() => this.desk.audit());
+    await this.#run(() => this.#reconcile(true));
+  }
+
+  async type(command: string): Promise<Answer | undefined> {
+    this.story.push(`$ ${command}`);
+    if (/--allow-irreversible|--keep-images/.test(command))
+      this.#accept([...this.#main.values()].map(({ code }) => code));
+
+    const answer = await this.#run(() => typeCommand(this.desk, command));
+    if (/^rollcall (rollout|revert) /.test(command) && answer?.exit === 0) await this.#run(() => this.#reconcile());
+    return answer;
+  }
+
+  #accept(codes: readonly number[]): void {
+    const schemas = [...this.desk.nodes.values()].map((node) => inspect(node, this.#converter).schema);
+    for (const code of codes) this.#accepted.set(code, Math.max(...schemas));
+  }
+
+  #reconcile(isScheduled = false): Promise<Answer> {
+    return this.desk.reconcile(
+      isScheduled,
+      this.desk.foreign.size > 0 ? { mainRewritten: true, reason: "a mistake" } : {},
+    );
+  }
+
+  async #run(command: () => Promise<Answer>): Promise<Answer | undefined> {
+    const restoreRecords = this.writesNoRecord ? this.#keepRecords() : undefined;
+    const answer = await command().catch((error) => {
+      if (!(error instanceof ControllerKilled)) throw error;
+    });
+    await restoreRecords?.();
+
+    this.story.push(answer?.text ?? "killed");
+    this.desk.faults = [];
+    this.desk.nowMs += 3 * 3_600_000;
+    for (const node of this.desk.nodes.values()) node.undoFails = false;
+
+    this.#checkData();
+    if (this.#converter === "nothing")
+      expect(answer?.text ?? "", "a role without data got a question").not.toMatch(/irreversible|older than/);
+    if (this.#isCopy) return answer;
+
+    await this.#checkReports();
+    for (const advised of advisedCommands(answer?.text ?? "")) await this.#followOnCopy(advised);
+    return answer;
+  }
+
+  /** Returns a function that takes back all that an older rollcall would not have written. */
+  #keepRecords(): () => Promise<void> {
+    const files = new Map(this.desk.refs.observed.files);
+    const nodes = [...this.desk.nodes.values()].map((node) => ({
+      node,
+      releases: new Map(node.releases),
+      undo: [...node.undo.values()].flat(),
+    }));
+    this.writesNoRecord = false;
+
+    return async () => {
+      for (const path of this.desk.refs.observed.files.keys())
+        if (/(releases|causes)\.json$/.test(path)) await this.desk.editObserved(path, files.get(path) ?? null);
+      for (const { node, releases, undo } of nodes) {
+        Object.assign(node, { releases });
+        for (const [unit, entries] of node.undo)
+          node.undo.set(
+            unit,
+            entries.map((entry) => (undo.includes(entry) ? entry : { ...entry, record: undefined })),
+          );
+      }
+    };
+  }
+
+  #checkData(): void {
+    for (const [name, node] of this.desk.nodes) {
+      const { code, setting, schema } = inspect(node, this.#converter);
+      this.story.push(`-- ${name} runs ${code} (${setting}) on schema ${schema}`);
+
+      const hasStarted = code !== 0 && code !== this.#running.get(name);
+      const isTolerated = Math.max(code, this.#accepted.get(code) ?? 0) >= schema;
+      expect(hasStarted && !isTolerated, `old code started on the converted data of ${name}`).toBe(false);
+      this.#running.set(name, code);
+    }
+  }
+
+  async #checkReports(): Promise<void> {
+    const { releases = [] } = (await this.desk.log(this.unit)).document;
+
+    for (const { commit, nodes, uncertain_nodes = [] } of releases.filter((row) => this.#main.has(row.commit))) {
+      const { code, setting } = this.#main.get(commit);
+      for (const name of nodes.filter((node) => !uncertain_nodes.includes(node)))
+        expect(inspect(this.desk.nodes.get(name), this.#converter), `history is wrong about ${name}`).toMatchObject({
+          code,
+          setting,
+        });
+    }
+  }
+
+  /** Runs an advised command once for each state of main and the machines. */
+  async #followOnCopy(command: string): Promise<void> {
+    const key = [command, this.#generation, ...this.story.slice(-this.desk.nodes.size)].join();
+    if (this.#followed.has(key)) return;
+    this.#followed.add(key);
+
+    const copy = new RecordDays(this.#history);
+    copy.desk = this.desk.clone();
+    copy.#main = this.#main;
+    copy.#running = new Map(this.#running);
+    copy.#accepted = new Map(this.#accepted);
+    copy.#isCopy = true;
+    try {
+      const answer = await copy.type(command);
+      expect(answer.document.error, "an advised command was refused").toBeUndefined();
+    } catch (error) {
+      this.story.push("== on a copy", ...copy.story);
+      throw error;
+    }
+  }
+}
