@@ -5,6 +5,7 @@ import type { PullRequest } from "../model/github/forge.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
 import { MergeHistory, pullRequestInSubject, WITHOUT_GITHUB } from "./ci/status/merge-history.ts";
 import type { Ports } from "./ports.ts";
+import { describeReturnsBelowData } from "./roster/revert-guards.ts";
 import { revertRange } from "./roster/revert-range.ts";
 
 export type MainCommitPorts = Pick<Ports, "repository"> & {
@@ -42,12 +43,19 @@ export function readMainCommits(
       // GitHub's merge commit has the title below its subject, and a squashed one has the number behind it.
       return pull?.title ?? (subject.startsWith("Merge pull request #") ? body : subject.replace(/ \(#\d+\)$/, ""));
     },
-    async canRevert(commit) {
+    async tryRevert(commit) {
       const parent = (await history.commit(commit))?.firstParent;
       const [now, after] = [await repository.at(main.commit), await repository.at(commit)];
       const before = parent ? await repository.at(parent) : undefined;
       const revert = now && after && before && (await revertRange(history, now, { before, after }, null));
-      return Boolean(revert && "writes" in revert && revert.writes.length > 0);
+      if (!now || !revert || "conflicts" in revert || revert.writes.length === 0) return "impossible";
+
+      const warnings = await describeReturnsBelowData(
+        { repository, history },
+        { now, writes: revert.writes },
+        observedState,
+      );
+      return warnings.length > 0 ? "below-data" : "allowed";
     },
     async resolve(name) {
       const id = (await history.commit(name))?.id;

@@ -59,6 +59,8 @@ export interface HoldCheck {
   readonly isCorrected: boolean;
   /** The ids of the resources that may still have a part of what was rolled back. */
   readonly remains: readonly string[];
+  /** Set if the rolled-back commits cannot be rendered, so that every resource that they changed remains. */
+  readonly isUncompared?: boolean;
   /** The other roles that have taken over its resources, and are held with it. */
   readonly heirs: readonly string[];
 }

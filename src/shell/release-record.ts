@@ -1,8 +1,7 @@
 import { sha256Hex } from "../kit/digest.ts";
 import { parseJson } from "../kit/parse-json.ts";
-import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { ChangeRequest, UnitRollback } from "../model/node/node-operation.ts";
-import { type ProbeQuery, probeAnswerLines } from "../model/node/probe.ts";
+import type { ProbeQuery } from "../model/node/probe.ts";
 import {
   PARTLY_UNDONE,
   type RecordLine,
@@ -34,9 +33,9 @@ export interface StoredRecord {
   readonly hash: string;
 }
 
-/** Returns null if the node has no record of the role, or if any of its lines is damaged. */
-export function parseStoredRecord(role: string, facts: NodeFacts): StoredRecord | null {
-  const texts = probeAnswerLines(RELEASE_RECORDS, facts).filter((line) => line.startsWith(`${role} `));
+/** Returns null if these lines have no record of the role, or if any of its lines is damaged. */
+export function parseStoredRecord(role: string, lines: readonly string[]): StoredRecord | null {
+  const texts = lines.filter((line) => line.startsWith(`${role} `));
   const [first, ...later] = texts.map((text) => parseJson(text.slice(role.length)));
   let record = first === undefined ? undefined : releaseRecordSchema.safeParse(first).data;
   if (record === undefined) return null;

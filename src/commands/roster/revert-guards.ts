@@ -16,6 +16,7 @@ import { type ObservedState, withCurrentNodeNames } from "../../observed/observe
 import { findRestoredAccess } from "../../plan/deployed/restored-access.ts";
 import { listReturnsBelowData } from "../../plan/record/fleet-moves.ts";
 import { renderAlike } from "../../plan/releases/rendering.ts";
+import { UNCOMPARED } from "../../plan/rollback/role-rollback.ts";
 import { rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -27,7 +28,8 @@ import { withoutRestoredAccess } from "./revert-access.ts";
 import type { RevertWrites } from "./revert-range.ts";
 import { withReleasesUndone } from "./revert-releases.ts";
 
-type HistoryPorts = Pick<Ports, "repository" | "history">;
+type HistoryPorts = Pick<Ports, "repository"> & { readonly history: Pick<Ports["history"], "commit"> };
+type RevertPorts = Pick<Ports, "repository" | "history">;
 
 /** Something that the author of a revert must know, with the steps that it calls for. */
 export interface RevertRemark {
@@ -54,7 +56,7 @@ export async function historyOf(
  * revert undoes nothing but the change which was named.
  */
 export async function guardRevert<Revert extends RevertWrites>(
-  ports: HistoryPorts,
+  ports: RevertPorts,
   now: DesiredFiles,
   { revert, isExact }: { readonly revert: Revert; readonly isExact: boolean },
   known: ObservedState,
@@ -163,7 +165,7 @@ function describeHeirs(
 function describeHold(
   unit: string,
   changes: readonly RoleChange[],
-  { remains: causes = [], isCorrected }: Partial<HoldCheck>,
+  { remains: causes = [], isCorrected, isUncompared }: Partial<HoldCheck>,
   hasWrites: boolean,
 ): RevertRemark {
   if (hasWrites && causes.length === 0) return { text: phrase`Its merge ends the hold of ${code(unit)}.`, advice: [] };
@@ -172,13 +174,18 @@ function describeHold(
       text: phrase`These files already end the hold of ${code(unit)}, with the first run that has them.`,
       advice: [],
     };
-  const cause =
-    causes.length === 0 ? [] : phrase`, because main differs from the earlier version in ${list(causes.map(code))}`;
-  const before = hasWrites ? "If that is intended, merge it, and then use " : "If that is intended, use ";
+
+  const difference = isUncompared
+    ? UNCOMPARED
+    : phrase`main differs from the earlier version in ${list(causes.map(code))}`;
+  const cause = causes.length === 0 ? [] : phrase`, because ${difference}`;
+  const condition = isUncompared ? "If main is correct" : "If that is intended";
+  const before = hasWrites ? `${condition}, merge it, and then use ` : `${condition}, use `;
   // The release may lie outside the role's files and variables, as the members of a group do.
-  const reverts = hasWrites
-    ? []
-    : changes.toReversed().map(({ commit }) => ({ do: "revert", unit: commit.slice(0, 12) }) as const);
+  const reverts =
+    hasWrites || isUncompared
+      ? []
+      : changes.toReversed().map(({ commit }) => ({ do: "revert", unit: commit.slice(0, 12) }) as const);
   return {
     text: phrase`${code(unit)} stays held by the rollback of ${nameRoleChanges(changes)}${cause}.`,
     advice: [...reverts, { do: "start", unit, before: reverts.length === 0 ? before : before.toLowerCase() }],

@@ -16,6 +16,8 @@ import type { ObservedNode } from "../node/observe-node.ts";
 import type { FleetHistory } from "../releases/fleet-history.ts";
 import { listReleases, runningRelease } from "../releases/list-releases.ts";
 import { unreadableVersion } from "../rollback/rollback-request.ts";
+import { declaredRole, judgeSnapshot } from "./judge-snapshot.ts";
+import type { SnapshotContents } from "./node-repository.ts";
 
 /**
  * Returns the commit of the newest earlier release that has these images. A rollback takes a whole stage back, so there is
@@ -41,30 +43,34 @@ export async function findReleaseWithImages(
 
 /**
  * Returns the unverified release that a restore must start in place of the verified one in `data`, or null. Among those with the
- * snapshot's `images`, it prefers one that is not below what has run since.
+ * snapshot's images, it prefers one that is not below the data.
  */
 export async function chooseRestoredRelease(
-  { work, facts }: ObservedNode,
+  observed: ObservedNode,
   { role, set }: RoleData,
-  images: ReadonlyMap<string, string>,
+  { images, records }: SavedCode,
   fleet: FleetHistory,
 ): Promise<UnverifiedRelease | null> {
-  const { name: node } = work.node;
+  const { name: node } = observed.work.node;
   const { unit } = role;
-  const fits = (candidate: RoleData["role"], generation: number): boolean =>
-    judgeMove({ node, unit, code: codeOfRole(candidate), generation, purpose: "return" }, fleet, facts).verdict ===
-    "allowed";
+  const fits = async (candidate: RoleData["role"], generation: number): Promise<boolean> => {
+    const onSnapshot = await judgeSnapshot(node, { role: candidate, set }, records, fleet);
+    // A snapshot without a record may have been written by any code that has run on the node.
+    const purpose = onSnapshot === null ? "return" : "restore";
+    const onNode = judgeMove({ node, unit, code: codeOfRole(candidate), generation, purpose }, fleet, observed.facts);
+    return [onSnapshot ?? onNode, onNode].every(({ verdict }) => verdict === "allowed");
+  };
 
   const verifiedHasImages = hasImages(role, set.name, images);
-  const declaredRole = work.everyRole.find((other) => other.unit === unit) ?? role;
-  if (verifiedHasImages && fits(declaredRole, 0)) return null;
+  if (verifiedHasImages && (await fits(declaredRole(role, observed), 0))) return null;
 
-  const others = (await loadUnverifiedReleases(node, unit, fleet)).filter((other) =>
-    hasImages(other.role, set.name, images),
-  );
-  const fitting = others.find((other) => fits(other.role, other.generation));
-  return (fitting ?? (verifiedHasImages ? undefined : others[0]))?.release ?? null;
+  const unverified = await loadUnverifiedReleases(node, unit, fleet);
+  const others = unverified.filter((other) => hasImages(other.role, set.name, images));
+  for (const other of others) if (await fits(other.role, other.generation)) return other.release;
+  return verifiedHasImages ? null : (others[0]?.release ?? null);
 }
+
+export type SavedCode = Pick<SnapshotContents, "images" | "records">;
 
 interface LoadedRelease {
   readonly release: UnverifiedRelease;

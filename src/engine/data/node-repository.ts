@@ -16,6 +16,8 @@ const READING_MS = 900_000;
 export interface SnapshotContents {
   /** The image with which each service wrote it. */
   readonly images: ReadonlyMap<string, string>;
+  /** The lines of the records that the roles had. Snapshots of 0.7.0 have none. */
+  readonly records: readonly string[];
   /** Its volumes and paths, and where services had them, as `SERVICE:TARGET`. */
   readonly storage: readonly string[];
 }
@@ -42,6 +44,7 @@ export class NodeRepository {
     const pairs = lines.map((line) => /^image ([\w.-]{1,100}) ([\w./:@-]{1,400})$/.exec(line) ?? []);
     return {
       images: new Map(pairs.flatMap(([, service, image]) => (service && image ? [[service, image] as const] : []))),
+      records: lines.flatMap((line) => /^release (.+)/.exec(line)?.[1] ?? []),
       storage: lines.flatMap((line) => /^has (.+)/.exec(line)?.[1] ?? []),
     };
   }

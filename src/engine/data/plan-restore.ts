@@ -12,12 +12,15 @@ import {
   LATEST,
   parseSnapshotChoice,
 } from "../../plan/data/choose-snapshot.ts";
+import { describeObjections } from "../../plan/record/judge-move.ts";
 import { storageOf, unsavedStorageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
 import { resourceType } from "../../resources/index.ts";
 import { dataOf, firstStartOf, type RoleData } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
+import type { FleetHistory } from "../releases/fleet-history.ts";
 import type { DataSource } from "./data-source.ts";
+import { declaredRole, judgeSnapshot } from "./judge-snapshot.ts";
 import type { NodeRepository } from "./node-repository.ts";
 import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "./restore-order.ts";
 import { needsSnapshot, refuseEmptySelection } from "./select-data.ts";
@@ -33,6 +36,7 @@ const FILL_STORAGE = {
 export interface RestoreSetting {
   readonly observed: ObservedNode;
   readonly repository: NodeRepository;
+  readonly history: FleetHistory;
   /** Null unless the data moves from another node. */
   readonly source: DataSource | null;
   /** Returns the release of a role that has these images, if the node can return to it together with its data. */
@@ -127,9 +131,10 @@ async function planOne(
   if (choice === null) refuseUnnamed(own, { name, list, overwrites, hasOthers }, source);
   if (takesLastBackup) await refuseOtherImages(order, data, source.imagesOf(name), setting);
   else if (snapshot !== null) {
-    const { images, storage } = await setting.repository.readContents(name, list.repository, snapshot.id);
+    const { images, records, storage } = await setting.repository.readContents(name, list.repository, snapshot.id);
     if (!overwrites) refuseLackingStorage(order, data, storage);
     await refuseOtherImages(order, data, images, setting);
+    await refuseLaterWriter(order, data, records, setting);
   }
   return { ...base, snapshot: takesLastBackup ? null : snapshot, overwrites };
 }
@@ -198,6 +203,27 @@ async function refuseOtherImages(
     `other images wrote the data of ${data.set.name}: ${changes.join(", ")}`,
     back ? [back, keep] : [keep],
   );
+}
+
+/** A job or a command can convert data without a new image. */
+async function refuseLaterWriter(
+  order: RestoreOrder,
+  { role, set }: RoleData,
+  records: readonly string[],
+  { observed, history }: RestoreSetting,
+): Promise<void> {
+  if (order.keepsImages || order.to !== null) return;
+
+  const judgment = await judgeSnapshot(order.node.name, { role: declaredRole(role, observed), set }, records, history);
+  if (judgment === null || judgment.verdict === "allowed") return;
+
+  const keep = stepOf(
+    { ...order, keepsImages: true },
+    "keeps the present release, which must be able to read that data",
+  );
+  throw refusal("other-images", `a later release wrote the data of ${set.name}: ${describeObjections(judgment)}`, [
+    keep,
+  ]);
 }
 
 function refuseUnknownSnapshot(order: RestoreOrder, { role, set }: RoleData, { repository }: SnapshotList): Error {

@@ -18,7 +18,7 @@ import type { RunContext } from "../node/run-context.ts";
 import type { ReconcileResult } from "../run/reconcile-result.ts";
 import { type DataSource, openDataSource } from "./data-source.ts";
 import { SourceDrain } from "./drain-source.ts";
-import { chooseRestoredRelease } from "./find-release.ts";
+import { chooseRestoredRelease, type SavedCode } from "./find-release.ts";
 import { NodeRepository } from "./node-repository.ts";
 import { planRestore, type RestoreSetting, withoutSnapshot } from "./plan-restore.ts";
 import { previewRoom } from "./preview-room.ts";
@@ -66,6 +66,8 @@ export interface EarlierReleases extends Pick<RestoreSetting, "findRelease"> {
   /** Records the rollback. It is called once the node has the request, so that no earlier image meets later data. */
   requestRollback(): Promise<void>;
 }
+
+const UNKNOWN_CODE: SavedCode = { images: new Map(), records: [] };
 
 /** Carries out `rollcall restore`. Until the data is requested, a refusal is thrown, and no data has changed. */
 export class NodeRestore {
@@ -115,7 +117,8 @@ export class NodeRestore {
     }
     if (isEmpty) return this.#startEmpty(selected, observed, repository);
     const source = await this.#openSource(selected);
-    const planned = await planRestore(this.#order, selected, { ...this.#fleet, observed, repository, source });
+    const history = { ...this.#fleet, observedState: this.#fleet.recorder.observedState };
+    const planned = await planRestore(this.#order, selected, { ...this.#fleet, history, observed, repository, source });
     const chosen = planned.map(({ data }) => data);
     this.#refuseHeldRoles(chosen, observed, !dryRun);
     const secrets = await this.#describeSecrets(planned);
@@ -199,24 +202,20 @@ export class NodeRestore {
       const marker = markerOf(data.role.unit, node.name, history);
       if (!marker?.proved || marker.result === "converged") continue;
 
-      const images = isEmpty || keepsImages ? new Map() : await this.#readSnapshotImages(data, observed, repository);
-      const release = await chooseRestoredRelease(observed, data, images, history);
+      const saved = isEmpty || keepsImages ? UNKNOWN_CODE : await this.#readSavedCode(data, observed, repository);
+      const release = await chooseRestoredRelease(observed, data, saved, history);
       if (release !== null) this.#visits.unverified.set(data.role.unit, release);
     }
     return this.#visits.unverified.size > 0;
   }
 
-  /** Returns the images that wrote the snapshot that the order means. */
-  async #readSnapshotImages(
-    { set }: RoleData,
-    { facts }: ObservedNode,
-    repository: NodeRepository,
-  ): Promise<ReadonlyMap<string, string>> {
+  /** Returns the code that wrote the snapshot that the order means. */
+  async #readSavedCode({ set }: RoleData, { facts }: ObservedNode, repository: NodeRepository): Promise<SavedCode> {
     const named = this.#order.snapshot ?? requestedSnapshot(dataStatusOf(set.name, facts));
     const list = await repository.listSnapshots(set.name);
     const snapshot = chooseSnapshot(list.snapshots, named === undefined ? null : parseSnapshotChoice(named));
     const contents = snapshot && (await repository.readContents(set.name, list.repository, snapshot.id));
-    return contents?.images ?? new Map();
+    return contents ?? UNKNOWN_CODE;
   }
 
   /** Tells the ledger whose place this node takes, so that no other node is offered the same data, and its own is not forgotten. */

@@ -55,7 +55,7 @@ export async function checkHold(history: readonly LoggedRollback[], fleet: Fleet
   // Upgrading rollcall alone must not end a hold that the earlier version has kept.
   const isJudged = request.span === undefined && state.fleet.generation <= (observedState.reconciled?.generation ?? 0);
   const isCorrected = compared !== null && remains.length + heirs.length === 0 && !isJudged;
-  return { number: request.number, isCorrected, remains, heirs };
+  return { number: request.number, isCorrected, remains, heirs, isUncompared: compared === null };
 }
 
 function nodesWith(unit: string, state: DesiredState): readonly Node[] {

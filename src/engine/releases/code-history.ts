@@ -50,6 +50,17 @@ export async function withCodeHistories<State extends DesiredState>(
   return state;
 }
 
+/** Reads all that the judge needs for a move that is no rollout. */
+export async function withHistoryOfMove(move: Move, fleet: FleetHistory): Promise<FleetHistory> {
+  const codeHistories = await readWriters([move], fleet);
+  const informed = { ...fleet, state: { ...fleet.state, codeHistories } };
+
+  const replaced = listConflicts(move, informed).map(({ writer }) => writer);
+  const earlier = replaced.length === 0 ? [] : await readEarlierCommits(move.unit, [move], replaced, informed);
+  codeHistories.set(move.unit, { writers: new Map(), reverted: null, ...codeHistories.get(move.unit), earlier });
+  return informed;
+}
+
 /** After a failure, the writers may be those of main, and still differ from those of the verified release. */
 function mayChangeWriters(move: Move, fleet: FleetHistory): boolean {
   const writers = listWriters(move, fleet);

@@ -1,4 +1,5 @@
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
+import type { RevertTrial } from "../../plan/record/return-advice.ts";
 import { containsRelease } from "../../plan/releases/compare-release.ts";
 import { renderingOf } from "../../plan/releases/rendering.ts";
 import { type EarlierCommits, TODAY } from "../deployed/earlier-commits.ts";
@@ -19,8 +20,8 @@ export interface MainCommits {
   pullRequestOf(commit: string): Promise<number | null>;
   /** Returns the title of a commit's pull request, or else its subject. */
   titleOf(commit: string): Promise<string>;
-  /** Returns whether `revert` can undo a commit on main without a conflict. */
-  canRevert(commit: string): Promise<boolean>;
+  /** Prepares the revert of a commit on main, and writes nothing. */
+  tryRevert(commit: string): Promise<RevertTrial>;
 }
 
 export interface MergedFleet extends FleetHistory {

@@ -13,19 +13,37 @@ const MAX_STEPS = 2;
 /** Returns why a request would be refused, or null if it would be recorded. */
 export type Trial = (asked: RollbackAsked) => Promise<RollbackRefusal | null>;
 
-/** Returns one command for each reading of a request, with the changes that it undoes. Each has passed the trial. */
+/**
+ * Returns one command for each reading of a request, with the changes that it undoes. Each has passed the trial. Those that
+ * leave a pull request in the last stage come last.
+ */
 export async function offerChoices(
   roles: readonly RoleReleases[],
   asked: RollbackAsked,
   trial: Trial,
 ): Promise<Advice> {
+  const choices = await findChoices(roles, asked, trial);
+  const last = roles[0]?.fleet.state.fleet.stages.at(-1)?.name;
+  const isForAllStages = asked.pullRequest !== null && asked.to === null && asked.stage === null;
+  const leavesLastStage = (step: NextStep): boolean => (stageOf(step) ?? last) !== last;
+  if (last === undefined || !isForAllStages || !choices.some(leavesLastStage)) return choices;
+
+  const lastAlone = await findChoices(roles, { ...asked, stage: last }, trial);
+  return [...lastAlone, ...choices.filter((step) => stageOf(step) === undefined), ...choices.filter(leavesLastStage)];
+}
+
+function stageOf(step: NextStep): string | undefined {
+  return step.do === "roll-back-role" ? step.stage : undefined;
+}
+
+async function findChoices(roles: readonly RoleReleases[], asked: RollbackAsked, trial: Trial): Promise<Advice> {
   const pull = asked.to === null ? asked.pullRequest : null;
   const own = { ...asked, units: roles.map(({ unit }) => unit) };
   const scope = roles.map((role) => inStage(role, asked.stage));
   const commits = await candidateCommits(scope, pull, pull === null ? MAX_STEPS : 1);
   const { steps, tooFar } = await tryChoices(roles, commits, { asked: own, trial, pull: pull?.number });
   if (steps.length > 0 && (pull === null || roles.length > 1)) return steps;
-  if (roles.length > 1) return (await Promise.all(roles.map((role) => offerChoices([role], asked, trial)))).flat();
+  if (roles.length > 1) return (await Promise.all(roles.map((role) => findChoices([role], asked, trial)))).flat();
   if (tooFar.length === 0) return steps;
   // Only a stage that needs several steps is offered the first, so that no other goes back for nothing.
   const stage = tooFar.length === 1 ? (tooFar[0] ?? null) : asked.stage;

@@ -2,6 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
+import { adviseTriedRevert } from "../../plan/record/return-advice.ts";
 import { type AssetMove, findMoves } from "../../plan/releases/moved-resources.ts";
 import { nameChanges } from "../../plan/rollback/role-rollback.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
@@ -20,8 +21,7 @@ interface LoadedChange extends RoleChange {
 export async function offerReverts(changes: readonly RoleChange[], { main }: MergedFleet): Promise<Advice> {
   const steps: Advice[number][] = [];
   for (const change of changes.toReversed())
-    if (await main.canRevert(change.commit))
-      steps.push({ do: "revert", unit: change.commit.slice(0, 12), effect: `reverts ${nameChanges([change])}` });
+    steps.push(...adviseTriedRevert(change.commit, nameChanges([change]), await main.tryRevert(change.commit)));
   return steps;
 }
 
@@ -31,11 +31,7 @@ export async function refuseOtherChange(
   stage: StageReleases,
   release: Release,
 ): Promise<RollbackRefusal> {
-  const revises = ({ before, after }: LoadedChange): boolean =>
-    stage.nodes.some(({ name }) => {
-      const [old, now] = [before, after].map((state) => assignmentIn(state, unit, name)?.digest);
-      return old !== undefined && now !== undefined && old !== now;
-    });
+  const revises = ({ before, after }: LoadedChange): boolean => differsOnAny(unit, stage.nodes, [before, after]);
   const change = await findChange(unit, [release.latest.commit, release.commit], revises, fleet);
   const name = change === undefined ? "a change of secrets or nodes" : nameChanges([change]);
   return {
@@ -46,9 +42,30 @@ export async function refuseOtherChange(
   };
 }
 
+/** Returns whether a merge has changed a role on a node that already had it. */
+export async function isChangedByMerge(
+  unit: string,
+  merge: { readonly before: string | null; readonly after: string },
+  { commits }: MergedFleet,
+): Promise<boolean> {
+  const before = merge.before === null ? null : await commits.load(merge.before, unit);
+  const after = await commits.load(merge.after, unit);
+  return before !== null && after !== null && differsOnAny(unit, before.nodes, [before, after]);
+}
+
+function differsOnAny(
+  unit: string,
+  nodes: DesiredState["nodes"],
+  states: readonly [DesiredState, DesiredState],
+): boolean {
+  return nodes.some(({ name }) => {
+    const [old, now] = states.map((state) => assignmentIn(state, unit, name)?.digest);
+    return old !== undefined && now !== undefined && old !== now;
+  });
+}
+
 /** A change that moved resources from one role to another, as a rename or a split does. */
-export interface Handover {
-  readonly commit: string;
+export interface Handover extends RoleChange {
   readonly message: string;
   /** The last change of the role that had the resources before. */
   readonly earlier: readonly RoleChange[];
@@ -67,9 +84,22 @@ export async function findHandover(unit: string, fleet: MergedFleet): Promise<Ha
   const earlier = await findChange(from, [change.commit], isEarlier, fleet);
   return {
     commit: change.commit,
+    pull_request: change.pull_request,
     message: `${nameChanges([change])} moved resources from ${from} to ${to}, and a rollback cannot cross that`,
     earlier: earlier === undefined ? [] : [earlier],
   };
+}
+
+/** Offers to revert the change before a handover. If that conflicts with the handover, the handover has to go first. */
+export async function offerRevertsAcross(handover: Handover, fleet: MergedFleet): Promise<Advice> {
+  const direct = await offerReverts(handover.earlier, fleet);
+  if (direct.length > 0 || handover.earlier.length === 0) return direct;
+
+  const first = await offerReverts([handover], fleet);
+  return first.map((step) => ({
+    ...step,
+    effect: `${step.effect}; after its merge, revert ${nameChanges(handover.earlier)}`,
+  }));
 }
 
 /** Returns whether one of the undone releases moved resources between a role and another that does not go back with it. */

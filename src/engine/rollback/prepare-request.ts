@@ -1,15 +1,16 @@
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Advice, Hint } from "../../model/next-step.ts";
 import { damagedLogs } from "../../observed/damage.ts";
+import { adviseRevertOfHeld, adviseTriedRevert } from "../../plan/record/return-advice.ts";
 import { MAX_RELEASES } from "../../plan/releases/attempts.ts";
-import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
+import { nameChanges, roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import type { Unit } from "../../units/contract.ts";
 import { unitsOf } from "../../units/index.ts";
 import { listReleases } from "../releases/list-releases.ts";
 import type { MergedFleet } from "../releases/release-changes.ts";
 import { resolveRelease, targetsAt } from "./named-target.ts";
 import { offerChoices } from "./offer-choices.ts";
-import { findHandover, type Handover, offerReverts } from "./other-causes.ts";
+import { findHandover, type Handover, isChangedByMerge, offerRevertsAcross } from "./other-causes.ts";
 import { type PreparedRollback, prepareRollback } from "./prepare-rollback.ts";
 import { inStage, type RoleReleases } from "./role-releases.ts";
 import { NOTHING_TO_ROLL_BACK, type RollbackAsked, type RollbackRefusal } from "./rollback-request.ts";
@@ -65,13 +66,14 @@ export async function adviseRevert(
   let handover: Handover | undefined;
   for (const unit of units) handover ??= await findHandover(unit, fleet);
   const own = pullRequest && handover?.commit !== pullRequest.after ? pullRequest : null;
-  const reverts: Advice =
-    own && (await fleet.main.canRevert(own.after))
-      ? [{ do: "revert", unit: "", effect: `reverts #${own.number}` }]
-      : await offerReverts(handover?.earlier ?? [], fleet);
+  const ownRevert = own === null ? [] : adviseTriedRevert("", `#${own.number}`, await fleet.main.tryRevert(own.after));
+  const reverts =
+    ownRevert.length > 0 || handover === undefined ? ownRevert : await offerRevertsAcross(handover, fleet);
+
   const rollbacks = roleRollbacks(fleet.state, fleet.observedState);
-  const held = units.find((unit) => rollbacks.get(unit)?.endedBy === null);
-  const otherwise: Hint = held === undefined ? "merge a correction instead" : [{ do: "revert", unit: held }];
+  const held = units.map((unit) => rollbacks.get(unit)).find((rollback) => rollback?.endedBy === null);
+  const otherwise: Hint =
+    held === undefined ? "merge a correction instead" : [adviseRevertOfHeld(held.unit, nameChanges(held.span.changes))];
   return {
     code,
     message: handover === undefined ? message : `${message}; ${handover.message}`,
@@ -100,16 +102,37 @@ async function prepareRoles(
 ): Promise<readonly PreparedRollback[] | RollbackRefusal> {
   const commit = asked.to === null ? null : await resolveRelease(asked.to, roles, fleet);
   if (commit !== null && typeof commit !== "string") return commit;
-  const results: (PreparedRollback | RollbackRefusal)[] = [];
+
+  const refusals: RoleRefusal[] = [];
+  const prepared: PreparedRollback[] = [];
   for (const unit of unitsOf(fleet.state, fleet.observedState))
-    for (const role of roles.filter((one) => one.unit === unit.id))
-      results.push(await prepareRole(unit, role, commit, asked, fleet));
-  const refusals = results.filter((one) => "code" in one);
-  const [first, ...others] = results.filter((one) => "event" in one);
-  const refusal = refusals.find(({ code }) => code !== NOTHING_TO_ROLL_BACK || first === undefined);
-  if (refusal !== undefined || first === undefined) return refusal ?? [];
+    for (const role of roles.filter((other) => other.unit === unit.id)) {
+      const result = await prepareRole(unit, role, commit, asked, fleet);
+      if ("code" in result) refusals.push({ ...result, unit: unit.id });
+      else prepared.push(result);
+    }
+
+  const blocking = refusals.find(({ code }) => code !== NOTHING_TO_ROLL_BACK);
+  const [first, ...others] = prepared;
+  if (blocking !== undefined) return blocking;
+  if (first === undefined) return (await selectRefusal(refusals, asked, fleet)) ?? [];
+
   const left = [...(first.event.left ?? []), ...refusals.map(({ message }) => message.slice(0, 4000))];
   return [{ ...first, event: { ...first.event, left } }, ...others];
+}
+
+type RoleRefusal = RollbackRefusal & { readonly unit: string };
+
+/** A pull request that adds a node concerns all of its roles, but the operator means one that changed on the other nodes. */
+async function selectRefusal(
+  refusals: readonly RoleRefusal[],
+  { pullRequest }: RollbackAsked,
+  fleet: MergedFleet,
+): Promise<RoleRefusal | undefined> {
+  if (pullRequest === null) return refusals[0];
+
+  for (const refusal of refusals) if (await isChangedByMerge(refusal.unit, pullRequest, fleet)) return refusal;
+  return refusals[0];
 }
 
 async function prepareRole(

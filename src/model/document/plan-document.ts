@@ -240,6 +240,8 @@ const plannedUnit = z.strictObject({
     on_failure: storedMessage,
     /** Whether a node on which the change fails is rolled back without an operator. */
     automatic: z.boolean().optional(),
+    /** Set if the change replaces code that has written data, which the earlier release may then be unable to use. */
+    may_convert_data: z.literal(true).optional(),
   }),
   /** Notes for reviewers. */
   notes: z.array(storedMessage),

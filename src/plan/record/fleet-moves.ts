@@ -3,7 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { judgeMove, type Move } from "./judge-move.ts";
+import { judgeMove, listConflicts, type Move } from "./judge-move.ts";
 import { codeOfRole } from "./role-code.ts";
 import type { RecordedFleet } from "./writers.ts";
 
@@ -40,11 +40,7 @@ export interface ReturnBelowData {
 }
 
 export function listReturnsBelowData(fleet: RecordedFleet): readonly ReturnBelowData[] {
-  const { codeHistories } = fleet.state;
-  if (codeHistories === undefined) return [];
-
-  const moves = listPendingMoves(fleet).filter(({ unit }) => codeHistories.has(unit));
-  const found = moves.flatMap((move) => {
+  const found = listMovesWithHistory(fleet).flatMap((move) => {
     const { verdict, objections } = judgeMove(move, fleet);
     return objections.map(({ text }) => ({
       unit: move.unit,
@@ -59,4 +55,15 @@ export function listReturnsBelowData(fleet: RecordedFleet): readonly ReturnBelow
     const nodes = [...new Set(alike.map(({ node }) => node))];
     return alike.slice(0, 1).map(({ unit, reason, waits }) => ({ unit, nodes, reason, waits }));
   });
+}
+
+/** Lists the roles whose rollout replaces code that has written data. */
+export function listConvertingUnits(fleet: RecordedFleet): ReadonlySet<string> {
+  const converting = listMovesWithHistory(fleet).filter((move) => listConflicts(move, fleet).length > 0);
+  return new Set(converting.map(({ unit }) => unit));
+}
+
+function listMovesWithHistory(fleet: RecordedFleet): readonly Move[] {
+  const { codeHistories } = fleet.state;
+  return codeHistories === undefined ? [] : listPendingMoves(fleet).filter(({ unit }) => codeHistories.has(unit));
 }

@@ -1,9 +1,10 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { RecordCopy, ReleaseRecord } from "../../model/node/release-record.ts";
+import { probeAnswerLines } from "../../model/node/probe.ts";
+import type { RecordCopy, ReleaseRecord, Writer } from "../../model/node/release-record.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf, parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import { parseStoredRecord } from "../../shell/release-record.ts";
+import { parseStoredRecord, RELEASE_RECORDS } from "../../shell/release-record.ts";
 import { proofGeneration } from "../releases/proof-generation.ts";
 import { wasRolledBack } from "./logged-visits.ts";
 import { recordFromLogs, releaseOfProof } from "./record-from-logs.ts";
@@ -28,12 +29,17 @@ export function releaseOn(node: string, unit: string, recorded: RecordedState, f
 
 /** Brings a copy up to date with what the node says. */
 export function updateCopy(copy: RecordCopy, unit: string, facts: NodeFacts): RecordCopy {
-  const stored = parseStoredRecord(ownerOf(unit), facts);
+  const stored = parseStoredRecord(ownerOf(unit), probeAnswerLines(RELEASE_RECORDS, facts));
   const seen = stored?.hash ?? null;
 
   // Without `seen`, an older rollcall may have visited the node since its record was written.
   if (stored === null || copy.seen === undefined) return { ...withBegunVisit(copy), seen };
   return seen === copy.seen ? withoutBegunVisit(copy) : { ...stored.record, seen };
+}
+
+/** Returns the writers of a role that a snapshot has recorded, or null if it has no record of that role. */
+export function writersInSnapshot(unit: string, lines: readonly string[]): readonly Writer[] | null {
+  return parseStoredRecord(ownerOf(unit), lines)?.record.writers ?? null;
 }
 
 export function withoutBegunVisit({ begun: _begun, ...copy }: RecordCopy): RecordCopy {

@@ -36,6 +36,21 @@ export function adviseTriedRollback(command: Omit<RollBackRoleCommand, "do">, is
   return [isIrreversible ? CORRECT_RELEASE : { do: "roll-back-role", ...command }];
 }
 
+export type RevertTrial = "allowed" | "below-data" | "impossible";
+
+/** Advises the revert of a commit, with the judge's warning. An empty `commit` stands for the pull request of a comment. */
+export function adviseTriedRevert(commit: string, name: string, trial: RevertTrial): Advice {
+  if (trial === "impossible") return [];
+
+  const warning = trial === "below-data" ? ", and may start older code on newer data" : "";
+  return [{ do: "revert", unit: commit.slice(0, 12), effect: `reverts ${name}${warning}` }];
+}
+
+/** Advises the revert of a held role. It only confirms a rollback that the judge has already seen. */
+export function adviseRevertOfHeld(unit: string, changes: string): NextStep {
+  return { do: "revert", unit, effect: `undoes ${changes}` };
+}
+
 /** Advises on a release with `rollback_data` that has failed after it took requests. */
 export function adviseAfterOpening(unit: string): Advice {
   return [

@@ -18,14 +18,18 @@ export interface RoleCode {
   readonly node: string;
   readonly unit: string;
   readonly code: readonly Code[];
+  /** The writers of a snapshot on which the code is to start. They count in place of those of the node. */
+  readonly saved?: readonly Writer[];
 }
 
 /** Lists the writers of a role's data, including data that it takes over from other roles of the node. */
 export function listWriters(
-  { node, unit, code }: RoleCode,
+  { node, unit, code, saved }: RoleCode,
   fleet: RecordedFleet,
   facts?: NodeFacts,
 ): readonly Writer[] {
+  if (saved !== undefined) return saved.flatMap((writer) => withCode(writer, node, fleet.state));
+
   const writersOf = (role: string): readonly Writer[] =>
     releaseOn(node, role, fleet.observedState, facts).writers.flatMap((writer) => withCode(writer, node, fleet.state));
 

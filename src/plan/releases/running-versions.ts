@@ -35,7 +35,9 @@ export function runningVersions(
 
     const { commit, digest, unit_digest: unitDigest } = version;
     const surroundings = surroundingsOf(version, rollbacks) ?? { secrets: commit };
-    const isCertain = extent === "whole" && present?.digest === digest;
+    const machine = observedState.reports.get(node.name)?.machine_id ?? marker.machine_id;
+    const isSameMachine = (marker.machine_id ?? machine) === machine;
+    const isCertain = isSameMachine && extent === "whole" && present?.digest === digest;
     return { node, marker, commit, unitDigest, digest, surroundings, isCertain };
   });
 }

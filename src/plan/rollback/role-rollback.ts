@@ -2,11 +2,12 @@ import type { DesiredState, HoldCheck, Node } from "../../desired/desired-state.
 import { abbreviateList } from "../../kit/text.ts";
 import type { RoleChange, RollbackPin } from "../../model/observed/rollback-events.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
+import { adviseRevertOfHeld } from "../record/return-advice.ts";
 import type { Hold } from "../waves/hold.ts";
 import { type LoggedRollback, rollbacksByUnit } from "./rollback-log.ts";
 
 /** The last rollback of a role, as it stands under one desired state. */
-export interface RoleRollback extends LoggedRollback, Pick<HoldCheck, "remains" | "heirs"> {
+export interface RoleRollback extends LoggedRollback, Pick<HoldCheck, "remains" | "heirs" | "isUncompared"> {
   /** Whether main may still have what was rolled back, so that its version may reach no node. */
   readonly isHolding: boolean;
   /** The pins, by the names that their nodes have now. `rollout start` removes them, and a merge does not. */
@@ -27,8 +28,8 @@ function evaluate(logged: LoggedRollback, state: DesiredState): Omit<RoleRollbac
   const pins = byCurrentName(endedBy === "operator" ? [] : request.pins, state.nodes);
   // A request that arrives during a run has not been compared with main, and holds.
   const check = [state.holdChecks?.get(unit)].find((one) => one?.number === request.number);
-  const { remains = [], heirs = [] } = check ?? {};
-  return { ...logged, pins, remains, heirs, isHolding: endedBy === null && check?.isCorrected !== true };
+  const { remains = [], heirs = [], isUncompared = false } = check ?? {};
+  return { ...logged, pins, remains, heirs, isUncompared, isHolding: endedBy === null && check?.isCorrected !== true };
 }
 
 function byCurrentName(pins: readonly RollbackPin[], nodes: readonly Node[]): ReadonlyMap<string, RollbackPin> {
@@ -68,16 +69,19 @@ export function describeHold({ span, request }: LoggedRollback): string {
   return `Held by the rollback of ${nameChanges(span.changes)} (${request.reason})`;
 }
 
+export const UNCOMPARED = "main cannot be compared with the rolled-back commits, as after a force-push";
+
 export function rollbackHold(rollback: RoleRollback): Hold {
-  const { unit, span, remains } = rollback;
+  const { unit, span, remains, isUncompared } = rollback;
   const name = nameChanges(span.changes);
-  const cause = remains.length === 0 ? "" : `; main differs from the earlier release in ${abbreviateList(remains)}`;
+  const difference = isUncompared ? UNCOMPARED : `main differs from the earlier release in ${abbreviateList(remains)}`;
+  const cause = remains.length === 0 ? "" : `; ${difference}`;
   return {
     kind: "rolled-back",
     state: "rolled_back",
     detail: describeHold(rollback) + cause,
     advice: [
-      { do: "revert", unit, effect: `undoes ${name}` },
+      adviseRevertOfHeld(unit, name),
       { do: "start", unit, effect: `only if main is correct: releases what is left of ${name}` },
     ],
   };

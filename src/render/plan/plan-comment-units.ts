@@ -15,6 +15,7 @@ import {
   describeSecondCanary,
   describeSupersededState,
   durationLine,
+  formatRollbackCondition,
   hasPlainRollback,
   reachesOneNode,
 } from "./plan-words.ts";
@@ -72,7 +73,10 @@ function waveFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
 function changeFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
   const { how, tier, on_failure } = unit.rollback;
   return [
-    ["Rollback", tier === "none" ? "" : commandCode(truncateText(how, detail.characters))],
+    [
+      "Rollback",
+      tier === "none" ? "" : commandCode(truncateText(how, detail.characters)) + formatRollbackCondition(unit.rollback),
+    ],
     ["If it fails", hasPlainRollback(unit) ? "" : truncatedMarkdown(on_failure, detail)],
     ...(unit.routine?.notes ?? []).slice(0, 6).map((note): Fact => ["Note", truncatedMarkdown(note, detail)]),
   ];

@@ -112,8 +112,12 @@ export function durationLine({ expected_ms, worst_wait_ms }: PlannedUnit["durati
   return `${expected}; if the run hits its time limit, the next one continues within ${formatRoundedDuration(worst_wait_ms)}`;
 }
 
-export function formatRollback({ how, tier }: PlannedUnit["rollback"]): string {
-  return tier === "none" ? `none: ${how}` : how;
+export function formatRollback(rollback: PlannedUnit["rollback"]): string {
+  return rollback.tier === "none" ? `none: ${rollback.how}` : rollback.how + formatRollbackCondition(rollback);
+}
+
+export function formatRollbackCondition({ may_convert_data }: PlannedUnit["rollback"]): string {
+  return may_convert_data ? " (only if the earlier release can use the new data)" : "";
 }
 
 /** Formats milliseconds as a rounded duration, such as `2 min` for 90000. */

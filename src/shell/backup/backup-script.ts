@@ -24,6 +24,7 @@ import retireScript from "./retire.sh";
 import roomScript from "./room.sh";
 import runResticScript from "./run-restic.sh";
 import saveScript from "./save.sh";
+import savedCodeScript from "./saved-code.sh";
 import stageScript from "./stage.sh";
 import stallScript from "./stall.sh";
 import stopOrderScript from "./stop-order.sh";
@@ -45,6 +46,7 @@ export const BACKUP_SCRIPT = [
   stallScript,
   lostStorageScript,
   saveScript,
+  savedCodeScript,
   dumpScript,
   loadScript,
   retentionScript,

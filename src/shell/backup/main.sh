@@ -73,10 +73,11 @@ print_snapshots() {
   head -n 2000 "$work/snapshots" | cut -d ' ' -f 1,3- | sed 's/^/snapshot /'
 }
 
-# DATA REPOSITORY SNAPSHOT: prints the images that wrote it, and the key and the mount of each storage.
+# DATA REPOSITORY SNAPSHOT: prints the images and releases that wrote it, and the key and the mount of each storage.
 print_contents() {
   open_for_reading "$1" "$2" && read_record "$3" || return
   grep '^image ' "$work/record" | head -n 200
+  grep '^release ' "$work/record"
   list_saved "$work/record" | head -n 200 | awk -F "$tab" '{ print "has " $1; print "has " $2 }'
 }
 

@@ -35,7 +35,7 @@ list_added_storage() {
 }
 
 save_before_release() {
-  local sources="$1" mount key path service commands lists_files=yes
+  local sources="$1" mount key path service commands is_before_release=yes
   shift
   list_storage && list_added_storage "$sources" >"$work/adding" || return
   # A snapshot has the outer path only, which the earlier version could not restore.

@@ -202,7 +202,7 @@ pass_while_still() {
   renew_changed_files
   touch -- "$work/still"
   write_record || return
-  [ -z "${lists_files-}" ] || list_before_pass || return
+  [ -z "${is_before_release-}" ] || list_before_pass || return
   run_pass "$work/unconfirmed" || return
   changed=$(find_changed "$work/still")
   if [ -n "$changed" ]; then
@@ -228,7 +228,7 @@ find_changed() {
 }
 
 # Each snapshot contains this record of itself: storage KEY MOUNT TYPE FILES BYTES KILOBYTES PATH, the keys that are
-# filled with data, identities, dumps, disks and their sizes, exclusions, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
+# filled with data, identities, dumps, disks and their sizes, exclusions, releases, images and owners. A dump has its snapshot and its load in the place of TYPE and FILES.
 write_record() {
   local key mount path type
   {
@@ -245,10 +245,11 @@ write_record() {
       grep -qxF -- "$path" "$work/disk-roots" || printf 'size %s\t%s\n' "$(measure "$path")" "$path"
     done
     sed 's/^/exclude /' "$work/excluded"
+    list_release_records
     if is_closed; then
       grep '^image ' "$own/request"
     elif [ -n "$stack" ]; then
-      awk '$1 == "service" { print "image", $2, $5 }' "$state/stack-$stack"
+      list_images
     else
       walk_storage -printf 'user %U %u\ngroup %G %g\n' 2>/dev/null | awk '!seen[$0]++'
     fi

@@ -4,7 +4,7 @@ import { sha256Hex } from "../../../src/kit/digest.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { type Answer, FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
 import { advisedCommands, typeCommand } from "../../support/commands/rollout/type-command.ts";
-import { type Converter, FLEETS, filesOf, inspect, isStack, newMachine, type Release } from "./shop.ts";
+import { type Converter, FLEETS, filesOf, inspect, isStack, newMachine, type Release, savedRecords } from "./shop.ts";
 
 export type History = readonly [keyof typeof FLEETS, Converter, ...string[]];
 
@@ -38,7 +38,8 @@ export const EVENTS = {
   apply: (days) => days.type("rollcall apply"),
   rollback: (days) => days.type(`rollcall rollback ${days.unit} --reason "…"`),
   "accepted rollback": (days) => days.type(`rollcall rollback ${days.unit} --allow-irreversible --reason "…"`),
-  restore: (days) => days.restore(),
+  restore: (days) => days.restore(true),
+  "restore without a record": (days) => days.restore(false),
   night: (days) => days.night(),
 } satisfies Record<string, (days: RecordDays) => unknown>;
 
@@ -50,14 +51,14 @@ export class RecordDays {
   readonly #history: History;
   readonly #converter: Converter;
   readonly #followed = new Set<string>();
-  #main = new Map<string, Release>();
+  main = new Map<string, Release>();
   /** The code that each node ran after the last command. */
-  #running = new Map<string, number>();
+  running = new Map<string, number>();
   /** The newest schema on which a person has agreed to start each code. */
-  #accepted = new Map<number, number>();
+  accepted = new Map<number, number>();
   #newestCode = 1;
   #generation = 0;
-  #isCopy = false;
+  isCopy = false;
 
   constructor(history: History) {
     this.#history = history;
@@ -65,7 +66,7 @@ export class RecordDays {
   }
 
   get head(): Release {
-    return [...this.#main.values()].at(-1) ?? { code: 1, setting: "good", role: "shop", extras: 2 };
+    return [...this.main.values()].at(-1) ?? { code: 1, setting: "good", role: "shop", extras: 2 };
   }
 
   get unit(): string {
@@ -90,7 +91,7 @@ export class RecordDays {
   }
 
   async #rollOutEverywhere(): Promise<void> {
-    const isDone = () => [...this.#running.values()].every((code) => code === this.head.code);
+    const isDone = () => [...this.running.values()].every((code) => code === this.head.code);
     for (let round = 0; round === 0 || (round < 4 && !isDone()); round++) {
       if (round > 0)
         for (const unit of ["role:backup", this.unit])
@@ -112,7 +113,7 @@ export class RecordDays {
     const release = { ...this.head, ...change };
     this.desk.merge({});
     this.desk.files = filesOf(release, this.#converter, this.#history[0], ++this.#generation);
-    this.#main.set(this.desk.commitBefore(0), release);
+    this.main.set(this.desk.commitBefore(0), release);
   }
 
   async ship(change: Partial<Release>): Promise<void> {
@@ -125,7 +126,7 @@ export class RecordDays {
 
   /** Merging is a person's word only if the plan has warned. */
   async mergeEarlierCode(): Promise<void> {
-    const earlier = [...this.#main.values()].findLast(({ code }) => code < this.head.code);
+    const earlier = [...this.main.values()].findLast(({ code }) => code < this.head.code);
     if (earlier === undefined) return;
 
     this.merge({ ...this.newSetting("good"), code: earlier.code });
@@ -152,11 +153,11 @@ export class RecordDays {
   }
 
   async dropLastCommit(): Promise<void> {
-    if (this.#main.size < 2) return;
+    if (this.main.size < 2) return;
 
     const dropped = this.desk.commitBefore(0);
     this.desk.foreign.add(dropped);
-    this.#main.delete(dropped);
+    this.main.delete(dropped);
     await this.ship({});
   }
 
@@ -175,13 +176,13 @@ export class RecordDays {
   }
 
   /** Restores a backup of this moment, so that the schema stays. */
-  async restore(): Promise<void> {
+  async restore(hasRecord: boolean): Promise<void> {
     if (this.#converter === "command" || this.#converter === "nothing") return;
 
     const node = this.desk.nodes.get("n1");
     const id = sha256Hex(isStack(this.#converter) ? "compose:shop" : "directory:/var/lib/shop");
-    if (isStack(this.#converter))
-      node.values.set(`images ${id}`, `image app app:${inspect(node, this.#converter).code}`);
+    const images = isStack(this.#converter) ? [`image app app:${inspect(node, this.#converter).code}`] : [];
+    node.values.set(`images ${id}`, [...images, ...(hasRecord ? savedRecords(node) : [])].join("\n"));
     await this.type(`rollcall restore ${this.unit} n1 --snapshot ${id.slice(0, 8)} --reason "…"`);
   }
 
@@ -195,7 +196,7 @@ export class RecordDays {
   async type(command: string): Promise<Answer | undefined> {
     this.story.push(`$ ${command}`);
     if (/--allow-irreversible|--keep-images/.test(command))
-      this.#accept([...this.#main.values()].map(({ code }) => code));
+      this.#accept([...this.main.values()].map(({ code }) => code));
 
     const answer = await this.#run(() => typeCommand(this.desk, command));
     if (/^rollcall (rollout|revert) /.test(command) && answer?.exit === 0) await this.#run(() => this.#reconcile());
@@ -204,7 +205,7 @@ export class RecordDays {
 
   #accept(codes: readonly number[]): void {
     const schemas = [...this.desk.nodes.values()].map((node) => inspect(node, this.#converter).schema);
-    for (const code of codes) this.#accepted.set(code, Math.max(...schemas));
+    for (const code of codes) this.accepted.set(code, Math.max(...schemas));
   }
 
   #reconcile(isScheduled = false): Promise<Answer> {
@@ -229,7 +230,7 @@ export class RecordDays {
     this.#checkData();
     if (this.#converter === "nothing")
       expect(answer?.text ?? "", "a role without data got a question").not.toMatch(/irreversible|older than/);
-    if (this.#isCopy) return answer;
+    if (this.isCopy) return answer;
 
     await this.#checkReports();
     for (const advised of advisedCommands(answer?.text ?? "")) await this.#followOnCopy(advised);
@@ -265,18 +266,18 @@ export class RecordDays {
       const { code, setting, schema } = inspect(node, this.#converter);
       this.story.push(`-- ${name} runs ${code} (${setting}) on schema ${schema}`);
 
-      const hasStarted = code !== 0 && code !== this.#running.get(name);
-      const isTolerated = Math.max(code, this.#accepted.get(code) ?? 0) >= schema;
+      const hasStarted = code !== 0 && code !== this.running.get(name);
+      const isTolerated = Math.max(code, this.accepted.get(code) ?? 0) >= schema;
       expect(hasStarted && !isTolerated, `old code started on the converted data of ${name}`).toBe(false);
-      this.#running.set(name, code);
+      this.running.set(name, code);
     }
   }
 
   async #checkReports(): Promise<void> {
     const { releases = [] } = (await this.desk.log(this.unit)).document;
 
-    for (const { commit, nodes, uncertain_nodes = [] } of releases.filter((row) => this.#main.has(row.commit))) {
-      const { code, setting } = this.#main.get(commit);
+    for (const { commit, nodes, uncertain_nodes = [] } of releases.filter((row) => this.main.has(row.commit))) {
+      const { code, setting } = this.main.get(commit);
       for (const name of nodes.filter((node) => !uncertain_nodes.includes(node)))
         expect(inspect(this.desk.nodes.get(name), this.#converter), `history is wrong about ${name}`).toMatchObject({
           code,
@@ -293,10 +294,10 @@ export class RecordDays {
 
     const copy = new RecordDays(this.#history);
     copy.desk = this.desk.clone();
-    copy.#main = this.#main;
-    copy.#running = new Map(this.#running);
-    copy.#accepted = new Map(this.#accepted);
-    copy.#isCopy = true;
+    copy.main = this.main;
+    copy.running = new Map(this.running);
+    copy.accepted = new Map(this.accepted);
+    copy.isCopy = true;
     try {
       const answer = await copy.type(command);
       expect(answer.document.error, "an advised command was refused").toBeUndefined();

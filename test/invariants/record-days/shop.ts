@@ -128,3 +128,8 @@ export function inspect(node: MemoryNode, converter: Converter) {
     schema: Number(node.values.get("schema") ?? 0),
   };
 }
+
+/** Returns what a snapshot of this moment says about the releases. */
+export function savedRecords({ releases = new Map() }: MemoryNode): readonly string[] {
+  return [...releases].flatMap(([role, lines]) => lines.map((line) => `release ${role} ${JSON.stringify(line)}`));
+}

@@ -4,7 +4,7 @@ import { currentPlan } from "../../../src/plan/fleet/unit-status.ts";
 import { rolloutIssue } from "../../../src/render/github/merge-issues.ts";
 import { mergeSummary } from "../../../src/render/github/merge-summary.ts";
 import type { World } from "../laws/world/world.ts";
-import { nextIn, run, textOf, withoutKind } from "./story.ts";
+import { isAgent, nextIn, run, textOf, withoutKind } from "./story.ts";
 
 /** What every command reports for one state of the unit `a`. */
 export interface Answers {
@@ -16,11 +16,14 @@ export interface Answers {
   readonly says: string;
   /** The suggested command. It is omitted if no command helps or none is needed. */
   readonly next?: string;
+  /** The same for an agent, which has no data to protect. */
+  readonly agentNext?: string;
 }
 
 /** Asserts that the commands and the GitHub pages all report the same status and next step. */
 export async function expectAnswers(world: World, answers: Answers): Promise<void> {
-  const { exits, agentExits = exits, says, next = "" } = answers;
+  const { exits, agentExits = exits, says } = answers;
+  const next = (isAgent(world) ? answers.agentNext : undefined) ?? answers.next ?? "";
   const codes: (number | null)[] = [];
   for (const verb of ["reconcile", "board", "audit", "check", "status of a"]) {
     await run(world, verb);

@@ -7,7 +7,7 @@
 - name: a failed canary
   fleet: n1 n2 n3 | a
   steps:
-    - { do: [bad a], answers: { exits: 1 1 0 1 1, agentExits: 1 1 1 1 1, says: failed, next: "merge a corrected release (the earlier one may need its data restored), or rollcall rollout retry a" } }
+    - { do: [bad a], answers: { exits: 1 1 0 1 1, agentExits: 1 1 1 1 1, says: failed, next: "merge a corrected release (the earlier one may need its data restored), or rollcall rollout retry a", agentNext: "rollcall revert a, or rollcall rollout retry a" } }
 - name: a canary that the change cut off
   fleet: n1 n2 n3 | a
   steps:

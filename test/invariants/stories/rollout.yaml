@@ -15,7 +15,7 @@
 - name: a canary that fails keeps the change from the others, and the fix begins there
   fleet: n1 n2 d1 | a
   steps:
-    - { do: [bad a, reconcile], exit: 1, has: { a: new old old }, next: "merge a corrected release (the earlier one may need its data restored), or rollcall rollout retry a" }
+    - { do: [bad a, reconcile], exit: 1, has: { a: new old old }, next: "merge a corrected release (the earlier one may need its data restored), or rollcall rollout retry a", agentNext: "rollcall revert a, or rollcall rollout retry a" }
     - { do: reconcile, exit: 1, asked: "" }
     - { do: [edit a, reconcile], exit: 0, waves: n1 | d1 | n2, has: { a: new new new } }
 - name: a new unit that fails can be taken back, too

@@ -11,7 +11,7 @@ import { fleetOf } from "../laws/world/declared.ts";
 import { KINDS, kindNamed } from "../laws/world/kind.ts";
 import { World } from "../laws/world/world.ts";
 import { expectAnswers } from "./answers.ts";
-import { canPlay, run, type Story, seen, textOf } from "./story.ts";
+import { canPlay, run, type Story, seen, stepsFor, textOf } from "./story.ts";
 
 const topics = readdirSync("test/invariants/stories").filter((file) => file.endsWith(".yaml"));
 const stories = topics.map((file): [string, readonly Story[]] => [
@@ -30,7 +30,7 @@ describe.each([...KINDS.keys()])("rollout scenarios for the unit kind %s", (name
         const fleet = fleetOf(story.fleet, kind);
         const world = story.new === true ? new World(fleet) : await settled(fleet);
         const path: string[] = [];
-        for (const { do: names, meanwhile = {}, says = [], answers, ...expected } of story.steps) {
+        for (const { do: names, meanwhile = {}, says = [], answers, ...expected } of stepsFor(world, story)) {
           world.meanwhile = new Map(
             Object.entries(meanwhile).map(([moment, then]) => [
               moment,

@@ -24,6 +24,8 @@ export interface Step extends Readonly<Partial<Seen>> {
   readonly meanwhile?: Readonly<Record<string, string | readonly string[]>>;
   /** What all commands must report for the only unit, which is named `a`. */
   readonly answers?: Answers;
+  /** Replaces `next` for an agent, which has no data to protect. */
+  readonly agentNext?: string;
   /** Text that the last command's output must contain. */
   readonly says?: readonly string[];
 }
@@ -120,6 +122,14 @@ export function withoutKind({ declared }: World, text: string): string {
   return text.replaceAll(declared.kind.unit.replace("NAME", ""), "");
 }
 
+export function isAgent({ declared }: World): boolean {
+  return declared.kind.unit.startsWith("agent:");
+}
+
+export function stepsFor(world: World, { steps }: Story): readonly Step[] {
+  return steps.map(({ agentNext, ...step }) => (agentNext && isAgent(world) ? { ...step, next: agentNext } : step));
+}
+
 function gradesOf(grades: Readonly<Record<string, number>>): string {
   return Object.entries(grades)
     .flatMap(([grade, count]) => (count > 0 ? [`${count} ${grade}`] : []))
@@ -127,7 +137,9 @@ function gradesOf(grades: Readonly<Record<string, number>>): string {
 }
 
 export function nextIn(text: string): string {
-  const lines = [...text.matchAll(/next: ((?:rollcall|merge a corrected) .*?)(?= {2,}|$)/gm)].map(([, command = ""]) => command);
+  const lines = [...text.matchAll(/next: ((?:rollcall|merge a corrected) .*?)(?= {2,}|$)/gm)].map(
+    ([, command = ""]) => command,
+  );
   return [...new Set(lines)].join(" · ");
 }
 

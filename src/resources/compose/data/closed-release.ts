@@ -129,5 +129,19 @@ export function describeClosing(spec: ComposeSpec, carried: readonly CarriedStor
     ...carried.map(({ from, source }) => `${from} is dumped and loaded into ${source}, and stays as it is`),
     ...(saved.length === 0 ? [] : [`saved first, and restored by a rollback: ${abbreviateList(saved)}`]),
     `not restored: ${abbreviateList(outside)}, and anything once it has opened`,
+    ...(!spec.rollback_data
+      ? []
+      : ["a database outside the stack does not go back: for one, use holds_data without rollback_data"]),
   ].join("; ");
+}
+
+/** Warns that `rollback_data` does not cover a change that restarts a service with data, but does not start closed. */
+export function describeUnsavedRestart(spec: ComposeSpec, planned: readonly PlannedContainer[]): string | undefined {
+  const restarted = planned.filter(({ action }) => action === "recreate" || action === "restart");
+  const names = modelOf(spec)
+    .services.filter(({ name, storage }) => storage.length > 0 && restarted.some(({ service }) => service === name))
+    .map(({ name }) => name);
+
+  if (!spec.rollback_data || names.length === 0) return undefined;
+  return `the data of ${abbreviateList(names)} does not go back if this fails, because only a new image or a job starts closed`;
 }

@@ -12,6 +12,7 @@ import { type ComposeSpec, modelOf, stackServiceName } from "../compose-spec.ts"
 import {
   describeClosing,
   describeOutdatedStorage,
+  describeUnsavedRestart,
   findCarried,
   startsClosed,
   whyNotClosed,
@@ -196,7 +197,9 @@ function decideAboutData(
     return (
       refuseDataLoss(resource, planned, facts, context) ?? {
         containers: withStartFirst(spec, stack, planned, around).map((one) => asStoppedWithEngine(one, facts)),
-        params: returning ? {} : { data_warning: describeDowngradeRisk(spec, planned) ?? password },
+        params: returning
+          ? {}
+          : { data_warning: describeDowngradeRisk(spec, planned) ?? password ?? describeUnsavedRestart(spec, planned) },
       }
     );
   const all = withClosing(spec, planned);

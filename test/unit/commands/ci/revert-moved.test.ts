@@ -29,7 +29,8 @@ async function revertAfter([files, change], later, { isHeld = false } = {}) {
   if (isHeld) expect((await team.command(number, '/rollcall rollback --reason "price is 0"')).exitCode).toBe(0);
   await team.land(later);
   const main = { branch: "origin/main", commit: team.git.main };
-  const isOffered = await readMainCommits(team.git.ports(main.commit), main, EMPTY_OBSERVED_STATE).canRevert(commit);
+  const trial = await readMainCommits(team.git.ports(main.commit), main, EMPTY_OBSERVED_STATE).tryRevert(commit);
+  const isOffered = trial !== "impossible";
   const { reply, branch } = await team.command(number, isHeld ? "/rollcall revert" : `/rollcall revert ${commit}`);
   const [now, reverted] = [team.git.files(), team.git.files(team.git.branches.get(branch))];
   const paths = Object.keys({ ...now, ...reverted }).filter((path) => path !== "roster/fleet.yaml");

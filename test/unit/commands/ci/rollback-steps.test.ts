@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { PRODUCTION, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
+import { all, node, PRODUCTION, ROLES, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
 
 const ROLLBACK = '/rollcall rollback --reason "checkout is broken"';
 const ACCOUNT = "  - { type: user, name: eve }\n";
@@ -57,4 +57,66 @@ it("a revert keeps later work if the stages got the release with different commi
   await team.land(cart("1", { more: added + later }));
   const { branch, reply } = await team.command(bad, "/rollcall revert role:cart");
   expect(team.git.files(team.git.branches.get(branch))["host-roles/cart.yaml"], reply).toContain("/etc/later");
+});
+
+it("production comes first if the stages had different releases before a change of two roles", async () => {
+  const team = await shop({ fleet: { github: { allow_comments: ["rollback", "rollback-to"] } } });
+  await team.land(cart("1", { db: "db2" }));
+  const bad = await ship(team, all(cart("2", { db: "db2" }), role("api", { limit: "2" })));
+  await ship(team, cart("2", { db: "db3" }));
+
+  const { reply } = await team.command(bad, ROLLBACK);
+  const [first] = offersIn(reply);
+  expect(first, reply).toContain("--stage production");
+
+  await team.command(bad, `${first.split(" (")[0]} --reason "broken"`);
+  expect(valuesOn(team, PRODUCTION[0], "limit")).toEqual(["1", "1", "1"]);
+});
+
+it("a split that is in the way of a revert is reverted first", async () => {
+  const entry = (value) => `  - { type: file, path: /etc/price, content: "${value}" }\n`;
+  const team = await withoutRollbackTo(cart("1", { more: entry("good") }));
+  const bad = await ship(team, cart("2", { more: entry("bad") }));
+  const moved = role("price", { more: "  - type: file\n    path: /etc/price\n    content: bad\n" });
+  const nodes = [STAGING, ...PRODUCTION].map((name) => node(name, [...ROLES, "price"]));
+  await ship(team, all(cart("2"), moved, ...nodes));
+
+  const { reply } = await team.command(bad, ROLLBACK);
+  expect(reply).toContain(`after its merge, revert #${bad}`);
+
+  for (const comment of [/\/rollcall revert \w+/.exec(reply)[0], "/rollcall revert"]) {
+    const { branch } = await team.comment(bad, comment);
+    const revert = await team.openBranch(team.git.branches.get(branch));
+    team.merge(revert);
+    await team.reconcile();
+    await team.command(revert, "/rollcall promote");
+  }
+  expect(team.read(PRODUCTION[0], "/etc/price")).toBe("good");
+});
+
+it("after a force-push, a hold says that main cannot be compared", async () => {
+  const team = await withoutRollbackTo(cart("1"));
+  const before = team.git.main;
+  const bad = await ship(team, cart("2"));
+  await team.command(bad, ROLLBACK);
+  team.git.main = before;
+
+  const { reply } = await team.command(bad, "/rollcall revert role:cart");
+  expect(reply).toMatch(/cannot be compared.*\/rollcall start role:cart/s);
+  expect(reply).not.toContain("main differs");
+});
+
+it("the refusal for a new peer names the role that has changed on the other nodes", async () => {
+  const peers = `role: mail
+description: Test.
+syntax: jinja
+resources:
+  - { type: file, path: /etc/mail, template: true, content: "{% for peer in nodes('all') %}{{ peer.name }} {% endfor %}" }
+`;
+  const team = await withoutRollbackTo({ "host-roles/mail.yaml": peers });
+  const added = await ship(team, node("web-03"));
+
+  const { reply } = await team.command(added, ROLLBACK);
+  expect(reply).toContain("role:mail");
+  expect(reply).not.toContain("role:api");
 });

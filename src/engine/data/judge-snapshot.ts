@@ -1,0 +1,37 @@
+import { COMMANDS } from "../../model/node/release-record.ts";
+import { type Judgment, judgeMove, type Move } from "../../plan/record/judge-move.ts";
+import { writersInSnapshot } from "../../plan/record/release-on.ts";
+import { codeOfRole } from "../../plan/record/role-code.ts";
+import type { RoleData } from "../../units/node-data.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+import { withHistoryOfMove } from "../releases/code-history.ts";
+import type { FleetHistory } from "../releases/fleet-history.ts";
+
+/** Asks the judge whether a release may start on a snapshot. Returns null if that has no record of the role. */
+export async function judgeSnapshot(
+  node: string,
+  { role, set }: Pick<RoleData, "role" | "set">,
+  records: readonly string[],
+  fleet: FleetHistory,
+): Promise<Judgment | null> {
+  const { unit } = role;
+  const saved = writersInSnapshot(unit, records)?.filter(
+    ({ code }) => code === null || [set.name, COMMANDS].includes(code.data),
+  );
+  if (saved === undefined) return null;
+
+  const move: Move = {
+    node,
+    unit,
+    saved,
+    code: codeOfRole(role),
+    generation: fleet.state.fleet.generation,
+    purpose: "return",
+  };
+  return judgeMove(move, await withHistoryOfMove(move, fleet));
+}
+
+/** Returns a role as it was before its secrets were filled in. */
+export function declaredRole(role: RoleData["role"], { work }: ObservedNode): RoleData["role"] {
+  return work.everyRole.find(({ unit }) => unit === role.unit) ?? role;
+}

@@ -1,0 +1,46 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+
+const sources = readdirSync("src", { recursive: true, encoding: "utf8" })
+  .filter((path) => path.endsWith(".ts"))
+  .map((path) => ({ path, text: readFileSync(`src/${path}`, "utf8") }));
+
+it.each([
+  ["reads a node's record", /(?<!function )\b(parseStoredRecord|recordFromLogs)\(/, ["plan/record/release-on.ts"]],
+  [
+    "touches the copy of a record",
+    /marker\??\.record\b/,
+    // The others only store it, or carry it to the next marker.
+    [
+      "plan/record/release-on.ts",
+      "engine/run/running-wave.ts",
+      "engine/run/wave-results.ts",
+      "observed/record-copies.ts",
+    ],
+  ],
+  ["asks a resource whether its release is irreversible", /\.whyIrreversible\b/, ["plan/record/judge-move.ts"]],
+  ["asks a resource for its code", /\.codeOf\b/, ["plan/record/role-code.ts"]],
+  ["gives a verdict on a move", /verdict: .*"needs-flag"/, ["plan/record/judge-move.ts"]],
+  ["takes a cause from a message", /(?<!function )\bdecodeFailureCause\(/, ["plan/rollout/fold-rollout.ts"]],
+  [
+    "advises a revert or a rollback",
+    /(?<!readonly )do: "(revert|roll-back-role)"/,
+    [
+      "plan/record/return-advice.ts",
+      // These continue, complete or correct a command with which the operator has already asked to go back.
+      "commands/rollback/rollback-result.ts",
+      "commands/rollout/rollout-signal.ts",
+      "commands/roster/revert-guards.ts",
+      "commands/roster/revert.ts",
+      "engine/data/return-data.ts",
+      "engine/rollback/rollback-request.ts",
+      "plan/rollback/rollback-status.ts",
+      "plan/rollout/fold-rollout-signal.ts",
+      // The judge adds its condition to this row of a plan.
+      "plan/document/planned-unit.ts",
+    ],
+  ],
+])("no further module %s", (_name, pattern, expected) => {
+  const found = sources.filter(({ text }) => pattern.test(text)).map(({ path }) => path);
+  expect(found.sort()).toEqual(expected.sort());
+});

@@ -1,0 +1,96 @@
+import { describe, expect, it } from "vitest";
+import { sha256Hex } from "../../../../src/kit/digest.ts";
+import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
+import { MigratingFleet } from "../../../invariants/data-days/migrating-fleet.ts";
+import { savedRecords } from "../../../invariants/record-days/shop.ts";
+import { typeCommand } from "../../../support/commands/rollout/type-command.ts";
+import { role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
+
+const inOneLine = (text: string): string => text.replace(/\s+/g, " ");
+
+describe("on GitHub, a return to an earlier migration", () => {
+  const cart = (schema: number) =>
+    role("cart", {
+      limit: String(schema),
+      more: `  - { type: command, id: migrate, run: migrate ${schema}, creates: /etc/schema-${schema} }\n`,
+    });
+
+  it("gets a warning from revert and from its plan, and is applied after the merge", async () => {
+    const team = await shop({ files: cart(1) });
+    const release = await team.land(cart(2));
+    expect(team.plan(release)).toContain("only if the earlier release can use the new data");
+    expect(team.plan(release)).not.toMatch(/older code/);
+
+    const revert = await team.openRevert(release);
+    expect(team.comments(release).at(-1)).toContain("may start older code on newer data");
+    expect(team.plan(revert)).toContain("May start older code on newer data");
+
+    team.merge(revert);
+    await team.reconcile();
+    expect(valuesOn(team, STAGING, "limit")[1]).toBe("1");
+  });
+
+  it("is held if the later migration ran only after its plan", async () => {
+    const team = await shop({ files: cart(1) });
+    team.merge(await team.open(cart(2)));
+    const revert = await team.open(cart(1));
+    expect(team.plan(revert)).not.toMatch(/older code/);
+    await team.reconcile({ isOldWorkflow: true });
+
+    team.merge(revert);
+    const { text } = await team.reconcile();
+    expect(valuesOn(team, STAGING, "limit")[1], text).toBe("2");
+    expect(inOneLine(text)).toContain("older code");
+  });
+});
+
+it("a snapshot that a later job has converted needs the operator's word, and an earlier one does not", async () => {
+  const fleet = new MigratingFleet();
+  const { desk } = fleet;
+  const node = desk.nodes.get("n1");
+  const id = sha256Hex("compose:shop");
+  const release = async (schema: number) => {
+    fleet.merge({ stack: {}, services: { migrate: { command: `migrate ${schema}` } } });
+    await desk.reconcile();
+    return savedRecords(node);
+  };
+  const restore = (records, flag = "") => {
+    node.values.set(`images ${id}`, records.join("\n"));
+    return typeCommand(desk, `rollcall restore role:shop n1 --snapshot ${id.slice(0, 8)}${flag} --reason "…"`);
+  };
+
+  const earlier = await release(1);
+  const later = await release(2);
+  expect(await restore(earlier)).toMatchObject({ exit: 0 });
+
+  await release(1);
+  expect((await restore(later)).document.error).toMatchObject({ code: "other-images" });
+  expect(await restore(later, " --keep-images")).toMatchObject({ exit: 0 });
+});
+
+it("an application's log does not choose the advice", async () => {
+  const fleet = new MigratingFleet();
+  fleet.merge();
+  await fleet.desk.reconcile();
+
+  const says = "inotify_add_watch: no space left on device";
+  fleet.desk.nodes.get("n1").engine.crashing.set(simulatedImageId("app:2"), { afterMs: 0, says });
+  fleet.merge({ tag: "2" });
+  expect(inOneLine((await fleet.desk.reconcile()).text)).toContain(says);
+
+  const { text } = await fleet.desk.reconcile();
+  expect(text).toContain("rollcall revert");
+  expect(text).not.toContain("free disk space");
+});
+
+it("a plan with rollback_data says which data does not go back", async () => {
+  const fleet = new MigratingFleet();
+  fleet.merge();
+  await fleet.desk.reconcile();
+
+  fleet.merge({ services: { db: { command: "postgres -c fsync=off" } } });
+  expect(inOneLine((await fleet.desk.plan()).text)).toContain("the data of db does not go back");
+
+  fleet.merge({ tag: "2" });
+  expect(inOneLine((await fleet.desk.plan()).text)).toContain("a database outside the stack does not go back");
+});
