@@ -19,7 +19,7 @@ it.each([
     ],
   ],
   ["asks a resource whether its release is irreversible", /\.whyIrreversible\b/, ["plan/record/judge-move.ts"]],
-  ["asks a resource for its code", /\.codeOf\b/, ["plan/record/role-code.ts"]],
+  ["asks a resource for its code", /\.codeOf\?\.\(/, ["plan/record/role-code.ts"]],
   ["gives a verdict on a move", /verdict: .*"needs-flag"/, ["plan/record/judge-move.ts"]],
   ["takes a cause from a message", /(?<!function )\bdecodeFailureCause\(/, ["plan/rollout/fold-rollout.ts"]],
   [
