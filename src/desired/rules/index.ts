@@ -46,6 +46,7 @@ import { checkNetworkReload } from "./unloaded-network.ts";
 import { checkUnrenderedJinja } from "./unrendered-jinja.ts";
 import { checkUnusedFiles } from "./unused-files.ts";
 import { checkVendoredFiles } from "./vendored.ts";
+import { checkVolatilePaths } from "./volatile-paths.ts";
 
 /** The cross-file validation rules. To add a rule, write it in its own file and list it here. */
 const RULES: readonly ValidationRule[] = [
@@ -96,6 +97,7 @@ const RESOURCE_RULES: readonly ValidationRule[] = [
   validateReadOnlyChecks,
   checkNetworkReload,
   checkBootStarts,
+  checkVolatilePaths,
   checkBackupOrder,
   checkFirstInstall,
 ];

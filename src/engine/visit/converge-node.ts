@@ -8,6 +8,7 @@ import {
   type UnitRollback,
 } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { mergeQueries } from "../../model/node/node-query.ts";
 import type { OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
 import type { RollbackOutcome } from "../../model/node/rollback-state.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
@@ -30,6 +31,7 @@ import {
 } from "../node/observe-node.ts";
 import { withShowableRollbackOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
+import { changedSettingsQueries } from "./changed-settings.ts";
 import { type AppliedStepResults, determineNodeOutcome, outcomeWithoutSteps } from "./determine-node-outcome.ts";
 import { planFailureLogs } from "./failure-logs.ts";
 import { FencingToken } from "./fencing-token.ts";
@@ -73,7 +75,7 @@ export interface ConvergeResult {
   /** The role that was applied together with this change, if one was. */
   readonly companion?: { readonly unit: string; readonly isUndone: boolean };
   /** The steps and their results. It is missing if the node did not answer. */
-  readonly done?: Pick<AppliedStepResults, "steps" | "results" | "recorded">;
+  readonly done?: Pick<AppliedStepResults, "steps" | "results" | "recorded" | "answers">;
 }
 
 const NOTHING_DONE = { acted: false, rollbacks: [], undo: null } as const;
@@ -156,9 +158,13 @@ async function convergeOnce(
     const sent = { acted: passes.steps.length > 0, rollbacks, undo: null };
     const wait = waitAfterPass(current.work, pass, passes);
     const overwrites = overwritesOfPass(pass, earlier);
+    const queries = mergeQueries([
+      roleAndReleasedResourceQueries(current.work, current.facts),
+      changedSettingsQueries(current.work, passes.steps),
+    ]);
     const result = await sendSteps(
       current,
-      { steps, owned, epoch, rollbacks, records, overwrites, ...wait },
+      { steps, owned, epoch, rollbacks, records, overwrites, queries, ...wait },
       run,
       earlier?.steps.length,
     );
@@ -212,7 +218,7 @@ async function convergeOnce(
       saved,
       ran,
       wait: wait.healthWait,
-      done: { steps, results: result.steps, recorded },
+      done: { steps, results: result.steps, recorded, answers: result.facts.probes },
     };
   }
   const message = "another run keeps changing this node; wait for it to end, then apply again";

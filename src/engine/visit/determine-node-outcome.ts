@@ -6,6 +6,7 @@ import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts"
 import { type Step, stepName } from "../../model/node/node-operation.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-query.ts";
+import type { ProbeAnswers } from "../../model/node/probe.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { ENGINE_RESTARTED } from "../../model/observed/failure-messages.ts";
@@ -29,6 +30,7 @@ import { affectedRoles } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import { showableOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
+import { describeIneffectiveSettings } from "./changed-settings.ts";
 import { describeEmptyStarts } from "./empty-starts.ts";
 import type { EarlierPasses } from "./passes.ts";
 import {
@@ -51,6 +53,8 @@ export interface AppliedStepResults {
   readonly earlier?: EarlierPasses | null;
   /** Whether the node's list of managed resources was read back as expected. */
   readonly recorded: boolean;
+  /** What the probes said directly after the steps, if `after` is a later reading. */
+  readonly answers?: ProbeAnswers | undefined;
   /** Masks secrets. It must be called before text is truncated. */
   readonly redact: (text: string) => string;
 }
@@ -106,6 +110,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       ran.length === 0 ? "" : describeEmptyStarts(after.work, (earlier ?? before).facts),
       describeUnwatchedScript((earlier ?? before).facts, after),
       ...remarksOf(after).map((text) => given.redact(text)),
+      ...settingsWarnings(done),
       describeNodeWarnings(after),
     ]
       .filter((words) => words !== "")
@@ -144,9 +149,17 @@ export function describeNodeWarnings(observed: ObservedNode): string {
     .join("; ");
 }
 
+function settingsWarnings({ after, answers = after.facts.probes, redact }: AppliedStepResults): readonly string[] {
+  return describeIneffectiveSettings(after.work, answers).map((text) => redact(text).slice(0, 400));
+}
+
 function remarksOf({ work, facts }: ObservedNode): readonly string[] {
   const resources = work.only === null ? [] : work.roles.flatMap((role) => role.resources);
-  return resources.flatMap((resource) => resourceType(resource.spec.type).remarks?.(resource, facts) ?? []);
+  return resources.flatMap((resource) => remarksOn(resource, facts));
+}
+
+function remarksOn(resource: DriftEntry["resource"], facts: ObservedNode["facts"]): readonly string[] {
+  return resourceType(resource.spec.type).remarks?.(resource, facts) ?? [];
 }
 
 function describeClaim(observed: ObservedNode): string {
@@ -264,7 +277,8 @@ function stillDiffers(entry: DriftEntry, done: AppliedStepResults): string {
   const explained: typeof AFTER_STEPS = { ...AFTER_STEPS, ...(exit && { stopped: exit }) };
   const why = entry.finding.reasons.map((reason) => (done.steps.length === 0 ? reason : (explained[reason] ?? reason)));
   const differs = `${what}: ${why.join(", ")}${explainError(entry)}${laterCause(entry, done)}${earlyEndAdvice(entry, done)}`;
-  return logged === "" ? differs : `${differs}; its log ends with: ${logged}`;
+  const remarks = declaredService(entry.resource.spec) ? remarksOn(entry.resource, done.after.facts) : [];
+  return [differs, ...remarks.map(done.redact), ...(logged === "" ? [] : [`its log ends with: ${logged}`])].join("; ");
 }
 
 /** A service that exits until something else answers would have needed more time than a crash is given by default. */

@@ -11,9 +11,13 @@ import { waitForHealth } from "./waits.ts";
 /** Judges the steps of a change by a later observation. */
 export function judgeAgain(ended: ConvergeResult, now: ObservedNode, { before, run }: StartedVisit): ConvergeResult {
   const after = compareWithFacts(before.work, now.facts, now.startedAt, now.finishedAt);
-  const { steps = [], results = [], recorded = true } = ended.done ?? {};
+  const { steps = [], results = [], recorded = true, answers } = ended.done ?? {};
   const redact = (text: string): string => run.secrets.redact(text);
-  return { ...ended, after, outcome: determineNodeOutcome({ before, after, steps, results, recorded, redact }) };
+  return {
+    ...ended,
+    after,
+    outcome: determineNodeOutcome({ before, after, steps, results, recorded, answers, redact }),
+  };
 }
 
 /** Lets the node wait, and judges the change again. */

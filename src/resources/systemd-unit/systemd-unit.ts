@@ -17,6 +17,7 @@ import { haveSameValuesExcept } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { isCrashLooping, isMasked, isUnitActive, unitExists } from "../unit-state.ts";
 import { shellCommandSchema, validationRuns } from "../validate-key.ts";
+import { activeTriggerQueries, describeActiveTriggers } from "./active-triggers.ts";
 import { installLinkQueries } from "./install-links.ts";
 import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
@@ -108,11 +109,13 @@ export const systemdUnit: ResourceType<UnitSpec> = {
   queries: (spec) => ({
     ...NO_QUERIES,
     units: [unitName(spec)],
+    probes: activeTriggerQueries(spec),
     paths: [
       ...(spec.unit_file === undefined ? [] : [{ path: spec.unit_file, hash: false, entries: false }]),
       ...installLinkQueries(spec),
     ],
   }),
+  remarks: ({ spec }, facts) => describeActiveTriggers(spec, facts),
   observe: ({ spec }, facts) => observe(spec, facts),
   compare,
   runs: validationRuns,

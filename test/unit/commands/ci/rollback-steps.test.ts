@@ -77,8 +77,8 @@ it("a split that is in the way of a revert is reverted first", async () => {
   const entry = (value) => `  - { type: file, path: /etc/price, content: "${value}" }\n`;
   const team = await withoutRollbackTo(cart("1", { more: entry("good") }));
   const bad = await ship(team, cart("2", { more: entry("bad") }));
-  const moved = role("price", { more: "  - type: file\n    path: /etc/price\n    content: bad\n" });
-  const nodes = [STAGING, ...PRODUCTION].map((name) => node(name, [...ROLES, "price"]));
+  const moved = role("tariff", { more: "  - type: file\n    path: /etc/price\n    content: bad\n" });
+  const nodes = [STAGING, ...PRODUCTION].map((name) => node(name, [...ROLES, "tariff"]));
   await ship(team, all(cart("2"), moved, ...nodes));
 
   const { reply } = await team.command(bad, ROLLBACK);

@@ -40,7 +40,7 @@ describe("on GitHub, a return to an earlier migration", () => {
     team.merge(revert);
     const { text } = await team.reconcile();
     expect(valuesOn(team, STAGING, "limit")[1], text).toBe("2");
-    expect(inOneLine(text)).toContain("older code");
+    expect(inOneLine(text)).toContain("may be older than its data");
   });
 });
 

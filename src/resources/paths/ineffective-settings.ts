@@ -1,0 +1,94 @@
+import * as z from "zod";
+import { parseJson } from "../../kit/parse-json.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import type { ProbeQuery } from "../../model/node/probe.ts";
+import { contentText } from "../../model/text-content.ts";
+import { defineProbe } from "../../simulation/assumptions.ts";
+import type { DeclaredResource } from "../contract.ts";
+import { declaredPath, isDeclaredPresent, wholeFileContent } from "./declared-path.ts";
+
+/** Asks a program whether a file of its settings is in force. That takes time, so only a change of the file does it. */
+export interface SettingsCheck {
+  readonly query: ProbeQuery;
+  /** Returns the warnings that follow from the answer. They may quote the file. */
+  describe(lines: readonly string[]): readonly string[];
+}
+
+export function settingsCheckOf(resource: DeclaredResource): SettingsCheck | null {
+  const key = declaredPath(resource);
+  if (key === null || !isDeclaredPresent(resource)) return null;
+
+  if (UNIT_FILE.test(key)) return { query: { probe: UNIT_COMPLAINTS, key }, describe: quoteAs("systemd") };
+  if (LOGROTATE_FILE.test(key)) return { query: { probe: SKIPPED_LOGS, key }, describe: quoteAs("logrotate") };
+  return key === DOCKER_SETTINGS ? containerLogCheck(resource) : null;
+}
+
+function quoteAs(program: string): SettingsCheck["describe"] {
+  return (lines) => lines.slice(0, 3).map((line) => `${program} says: ${line}`);
+}
+
+const UNIT_FILE =
+  /^\/(etc|(usr\/(local\/)?)?lib)\/systemd\/system\/[^/]+\.(service|socket|timer|path|mount|target)(\.d\/[^/]+\.conf)?$/;
+
+/** systemd also reports on the units that these need, and may spell `/lib` as `/usr/lib`. */
+const UNIT_COMPLAINTS = defineProbe({
+  name: "unit-complaints",
+  script: `rc_complaints=$(cd / && printf '%s\\n' "$@" | sed 's|.*/systemd/system/||; s|[.]d/.*||' | sort -u |
+xargs -d '\\n' timeout 20 systemd-analyze verify --man=no -- 2>&1 | sort -u)
+for rc_key; do
+printf '%s\\n' "$rc_complaints" | grep -F -- "\${rc_key#/usr}:" | while IFS= read -r rc_line; do rc_answer "$rc_key" "$rc_line"; done
+done`,
+  simulate: () => [],
+});
+
+const LOGROTATE_FILE = /^\/etc\/logrotate\.d\/[\w.+-]+$/;
+
+/** An error counts only if the whole configuration has it too, because that may set `su` for all files. */
+const SKIPPED_LOGS = defineProbe({
+  name: "skipped-logs",
+  script: `rc_complaints=$(timeout 20 logrotate -d /etc/logrotate.conf 2>&1 </dev/null | grep '^error: skipping ') || return 0
+for rc_key; do
+timeout 20 logrotate -d "$rc_key" 2>&1 </dev/null | grep -xF -- "$rc_complaints" |
+while IFS= read -r rc_line; do rc_answer "$rc_key" "\${rc_line#error: }"; done
+done`,
+  simulate: () => [],
+});
+
+const DOCKER_SETTINGS = "/etc/docker/daemon.json";
+
+const CONTAINER_LOGS = defineProbe({
+  name: "container-logs-settings",
+  script: `systemctl -q is-active docker.service || return 0
+timeout 20 docker ps -q | xargs -r timeout 20 docker container inspect -f '[{{json .Name}},{{json .HostConfig.LogConfig}}]' |
+while IFS= read -r rc_line; do rc_answer "$1" "$rc_line"; done`,
+  simulate: () => [],
+});
+
+const optionsSchema = z.record(z.string(), z.string()).nullish();
+const defaultsSchema = z.object({ "log-driver": z.string().optional(), "log-opts": optionsSchema });
+const containerSchema = z.tuple([z.string(), z.object({ Type: z.string(), Config: optionsSchema })]);
+
+/** Docker copies its defaults into a container when it creates that. */
+function containerLogCheck(resource: DeclaredResource): SettingsCheck | null {
+  const content = wholeFileContent(resource);
+  const defaults = content && defaultsSchema.safeParse(parseJson(contentText(content))).data;
+  const driver = defaults?.["log-driver"];
+  const options = Object.entries(defaults?.["log-opts"] ?? {});
+  if (driver === undefined && options.length === 0) return null;
+
+  const describe = (lines: readonly string[]): readonly string[] => {
+    const containers = lines.map((line) => containerSchema.safeParse(parseJson(line)).data);
+    const names = containers
+      .filter((container) => container !== undefined)
+      .filter(
+        ([, { Type, Config }]) => (driver ?? Type) !== Type || options.some(([key, value]) => Config?.[key] !== value),
+      )
+      .map(([name]) => name.slice(1));
+
+    const rule = "a container gets them only when it is created, and only if it has none of its own";
+    return names.length === 0
+      ? []
+      : [`the log settings of ${DOCKER_SETTINGS} are not in force for ${abbreviateList(names.sort())}: ${rule}`];
+  };
+  return { query: { probe: CONTAINER_LOGS, key: DOCKER_SETTINGS }, describe };
+}

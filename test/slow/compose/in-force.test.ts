@@ -1,0 +1,101 @@
+// Each change is applied, although the program that it configures does not follow it. The result has to say so.
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { FleetRepository } from "../../fleet/command-line.ts";
+import type { FleetNode } from "../../fleet/fleet-node.ts";
+import { type ComposeFleet, startComposeFleet } from "./support/compose-fleet.ts";
+import { sh } from "./support/docker-node.ts";
+import { logIn, REGISTRY } from "./support/registry.ts";
+
+const UNITS = "/etc/systemd/system";
+const SERVICE = "[Service]\nExecStart=/bin/sleep infinity\n";
+let fleet: ComposeFleet;
+let node: FleetNode;
+let repository: FleetRepository;
+let generation = 0;
+
+beforeAll(async () => {
+  fleet = await startComposeFleet("in-force", 1, ["nginx", "haproxy", "apache2", "logrotate"]);
+  [node] = fleet.nodes;
+  await Promise.all([fleet.registry.pushApp("1"), logIn(node)]);
+  repository = new FleetRepository(fleet);
+  repository.writeFleet({ work: "" });
+});
+afterAll(async () => {
+  repository?.remove();
+  await fleet?.stop();
+});
+
+const file = (path: string, content: string) => ({ type: "file", path, content });
+
+async function run(command: string, ...resources: object[]): Promise<string> {
+  generation++;
+  repository.write({
+    "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\ndefaults: { user: ops }\nrollout: { health_wait: 1s }\n`,
+    "host-roles/work.yaml": JSON.stringify({ role: "work", description: "Test.", version: generation, resources }),
+  });
+  repository.commit();
+
+  const { code, stdout, stderr } = await repository.rollcall(command);
+  expect(code, stdout + stderr).toBe(0);
+  return (stdout + stderr).replace(/\s+/g, " ");
+}
+
+it("quotes the lines that systemd ignores in a unit, a template and a drop-in", async () => {
+  const result = await run(
+    "reconcile",
+    file(`${UNITS}/limit.service`, `${SERVICE}StartLimitIntervalSec=0\n`),
+    file(`${UNITS}/worker@.service`, `${SERVICE}[Install]\nUser=nobody\n`),
+    file(`${UNITS}/limit.service.d/more.conf`, "[Service]\nRestart=allways\n"),
+  );
+  for (const place of [
+    "limit.service:3: Unknown key",
+    "worker@.service:4: Unknown key",
+    "limit.service.d/more.conf:2:",
+  ])
+    expect(result).toContain(`systemd says: ${UNITS}/${place}`);
+
+  expect(await run("reconcile", file(`${UNITS}/limit.service`, SERVICE))).not.toContain("systemd says");
+});
+
+it("names the socket that can start a stopped service", async () => {
+  await sh(
+    node,
+    `cd ${UNITS}; echo '${SERVICE}' >rpc.service; printf '[Socket]\\nListenStream=/run/rpc\\n' >rpc.socket
+systemctl daemon-reload; systemctl start rpc.socket rpc.service`,
+  );
+  const stopped = (name: string) => ({ type: "systemd_unit", name, state: "stopped" });
+
+  expect(await run("reconcile", stopped("rpc.service"))).toContain("rpc.socket can still start rpc.service");
+  expect(await run("reconcile", stopped("rpc.socket"), stopped("rpc.service"))).not.toContain("can still start");
+});
+
+it("quotes why logrotate will skip logs that do not exist yet", async () => {
+  const directory = { type: "directory", path: "/var/log/shop", group: "adm", mode: "0775" };
+  const rotation = (line: string) => file("/etc/logrotate.d/shop", `/var/log/shop/*.log {\n missingok\n ${line}\n}\n`);
+
+  expect(await run("reconcile", rotation("daily"), directory)).toMatch(/logrotate says: .*insecure permissions/);
+  expect(await run("reconcile", rotation("su root adm"), directory)).not.toContain("logrotate says");
+});
+
+it("names the containers that lack a new limit of their logs", async () => {
+  const start = (options: string) =>
+    sh(node, `docker run -d --init --entrypoint sleep ${options} ${REGISTRY}/app:1 9999`);
+  await start("--name unlimited");
+  await start("--name limited --log-opt max-size=7m");
+  const settings = { ...JSON.parse(await sh(node, "cat /etc/docker/daemon.json")), "log-opts": { "max-size": "7m" } };
+
+  expect(await run("reconcile", file("/etc/docker/daemon.json", JSON.stringify(settings)))).toContain(
+    "not in force for unlimited:",
+  );
+});
+
+it("warns of a directory that a reboot removes, unless systemd creates it again", async () => {
+  const directory = { type: "directory", path: "/var/run/carbon" };
+  expect(await run("validate", directory)).toContain("lost-at-boot");
+
+  const remedies = [
+    file("/etc/tmpfiles.d/carbon.conf", "d /run/carbon\n"),
+    file(`${UNITS}/carbon.service`, `${SERVICE}RuntimeDirectory=carbon\n`),
+  ];
+  for (const remedy of remedies) expect(await run("validate", directory, remedy)).not.toContain("lost-at-boot");
+});
