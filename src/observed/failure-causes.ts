@@ -1,13 +1,8 @@
-import * as z from "zod";
 import { parseJson } from "../kit/parse-json.ts";
 import { stableJson } from "../kit/stable-json.ts";
-import { failureCauseSchema } from "../model/node/failure-cause.ts";
+import { causesSchema, type StoredCauses } from "../model/node/failure-cause.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
-
-/** The causes of the failures in one segment of a log, by the sequence numbers of their events. */
-const causesSchema = z.record(z.string(), failureCauseSchema);
-type StoredCauses = z.output<typeof causesSchema>;
 
 export function causesPath(segment: string): string {
   return segment.replace(/\.jsonl$/, ".causes.json");

@@ -1,13 +1,8 @@
-import * as z from "zod";
 import { parseJson } from "../kit/parse-json.ts";
 import { stableJson } from "../kit/stable-json.ts";
-import { recordCopySchema } from "../model/node/release-record.ts";
+import { copiesSchema, type RecordCopies } from "../model/node/release-record.ts";
 import { type Marker, markerId } from "../model/observed/marker.ts";
 import type { NodeState } from "../model/observed/node-record.ts";
-
-/** A node's `releases.json`. Each copy is keyed by its marker, so it ends when an older rollcall replaces that. */
-const copiesSchema = z.record(z.string(), recordCopySchema);
-export type RecordCopies = z.output<typeof copiesSchema>;
 
 /** An unreadable file counts as empty, and the logs then take its place. */
 export function parseRecordCopies(text: string | undefined): RecordCopies {

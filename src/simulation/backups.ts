@@ -145,7 +145,9 @@ export function nextSnapshot({ starts }: MemoryNode, name: string): string {
 export function noteImages(node: MemoryNode, stack: string): void {
   const services = textOf(node, stackRecordPath(stack))?.matchAll(/^service (\S+) \S+ \S+ (\S+)/gm) ?? [];
   const lines = [...services].map(([, service, image]) => `image ${service} ${image}`);
-  node.values.set(`images ${nextSnapshot(node, `compose:${stack}`)}`, lines.join("\n"));
+  // The later lines are those of the release that is about to start.
+  const records = Array.from(node.releases, ([role, [first]]) => `release ${role} ${JSON.stringify(first)}`);
+  node.values.set(`images ${nextSnapshot(node, `compose:${stack}`)}`, [...lines, ...records].join("\n"));
 }
 
 export function noteRelease(node: MemoryNode, name: string, generation: number): void {

@@ -43,7 +43,7 @@ export async function findReleaseWithImages(
 
 /**
  * Returns the unverified release that a restore must start in place of the verified one in `data`, or null. Among those with the
- * snapshot's images, it prefers one that is not below the data.
+ * snapshot's images, it takes the one that is below the fewest writers.
  */
 export async function chooseRestoredRelease(
   observed: ObservedNode,
@@ -53,21 +53,26 @@ export async function chooseRestoredRelease(
 ): Promise<UnverifiedRelease | null> {
   const { name: node } = observed.work.node;
   const { unit } = role;
-  const fits = async (candidate: RoleData["role"], generation: number): Promise<boolean> => {
+  const countObjections = async (candidate: RoleData["role"], generation: number): Promise<number> => {
     const onSnapshot = await judgeSnapshot(node, { role: candidate, set }, records, fleet);
     // A snapshot without a record may have been written by any code that has run on the node.
     const purpose = onSnapshot === null ? "return" : "restore";
     const onNode = judgeMove({ node, unit, code: codeOfRole(candidate), generation, purpose }, fleet, observed.facts);
-    return [onSnapshot ?? onNode, onNode].every(({ verdict }) => verdict === "allowed");
+    return (onSnapshot?.objections.length ?? 0) + onNode.objections.length;
   };
 
-  const verifiedHasImages = hasImages(role, set.name, images);
-  if (verifiedHasImages && (await fits(declaredRole(role, observed), 0))) return null;
+  let chosen: UnverifiedRelease | null = null;
+  let fewest = hasImages(role, set.name, images) ? await countObjections(declaredRole(role, observed), 0) : Infinity;
+  if (fewest === 0) return null;
 
   const unverified = await loadUnverifiedReleases(node, unit, fleet);
-  const others = unverified.filter((other) => hasImages(other.role, set.name, images));
-  for (const other of others) if (await fits(other.role, other.generation)) return other.release;
-  return verifiedHasImages ? null : (others[0]?.release ?? null);
+  for (const candidate of unverified.filter((other) => hasImages(other.role, set.name, images))) {
+    const count = await countObjections(candidate.role, candidate.generation);
+    if (count >= fewest) continue;
+    chosen = candidate.release;
+    fewest = count;
+  }
+  return chosen;
 }
 
 export type SavedCode = Pick<SnapshotContents, "images" | "records">;

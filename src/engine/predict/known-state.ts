@@ -5,7 +5,7 @@ import type { NodeReport } from "../../model/observed/node-record.ts";
 import { isActionUnit } from "../../model/operator-action.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
-import { hasLaterWriter, isBackAtVerified } from "../../plan/record/release-on.ts";
+import { hasWriterInBetween, isBackAtVerified } from "../../plan/record/release-on.ts";
 import { TRIGGERED_REASONS } from "../../resources/due-restart.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -93,7 +93,7 @@ function leftHalfway(node: string, observedState: ObservedState): ReadonlyMap<st
   return new Map(
     markers
       .filter(({ result }) => result === "begun" || result === "differs")
-      .map((one) => [one.unit, hasLaterWriter(node, one, observedState) ? undefined : one.proved?.digest]),
+      .map((one) => [one.unit, hasWriterInBetween(node, one, observedState) ? undefined : one.proved?.digest]),
   );
 }
 

@@ -38,3 +38,7 @@ export function withCause<Failure extends { readonly message: string; readonly c
 ): Failure {
   return { ...failure, cause: { ...(failure.cause ?? OTHER_CAUSE), ...more } };
 }
+
+/** The causes of the failures in one segment of a log, by the sequence numbers of their events. */
+export const causesSchema = z.record(z.string(), failureCauseSchema);
+export type StoredCauses = z.output<typeof causesSchema>;

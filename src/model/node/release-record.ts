@@ -85,3 +85,7 @@ export interface RecordChange {
 }
 
 export const PARTLY_UNDONE: RecordLine = { extent: "partial" };
+
+/** A node's `releases.json`. Each copy is keyed by its marker, so it ends when an older rollcall replaces that. */
+export const copiesSchema = z.record(z.string(), recordCopySchema);
+export type RecordCopies = z.output<typeof copiesSchema>;

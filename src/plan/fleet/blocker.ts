@@ -27,3 +27,7 @@ export function blockerNames(blockers: readonly Blocker[], ...wanted: readonly B
 export function blockerTexts(blockers: readonly Blocker[]): string[] {
   return blockers.map(({ text }) => text);
 }
+
+export function namesUnit({ kind }: Blocker): boolean {
+  return kind === "unit" || kind === "unit-elsewhere";
+}

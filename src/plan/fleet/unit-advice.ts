@@ -3,7 +3,7 @@ import { type Advice, RECONCILE, type RolloutCommand } from "../../model/next-st
 import type { BoardCell } from "../status/cell.ts";
 import { adviseSettingSecrets } from "../status/missing-secrets.ts";
 import type { HoldCode } from "../waves/hold-table.ts";
-import { type Blocker, blockerNames, blockerTexts } from "./blocker.ts";
+import { type Blocker, blockerNames, blockerTexts, namesUnit } from "./blocker.ts";
 import type { UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { unitStatus } from "./unit-status.ts";
 
@@ -73,7 +73,7 @@ function waitingAdvice({ cells }: UnitPlan, on: readonly Blocker[]): UnitAdvice 
 
   const [first] = on;
   if (first === undefined) return { steps: [RECONCILE], needsPerson: null };
-  if (["unit", "unit-elsewhere", "rotation"].includes(first.kind))
+  if (namesUnit(first) || first.kind === "rotation")
     return { steps: [{ do: "show-status", unit: first.name }], needsPerson: null };
 
   const needsPerson = `waiting ${blockerTexts(on).join(" ")}`;

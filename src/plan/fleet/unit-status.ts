@@ -9,7 +9,7 @@ import { type RepairAdvice, repairAdvice } from "../deployed/repairs.ts";
 import { describeSchedule } from "../rounds/describe-schedule.ts";
 import type { BoardCell, PendingReason } from "../status/cell.ts";
 import { adviseSettingSecrets, missingSecretsText } from "../status/missing-secrets.ts";
-import { type Blocker, blockerNames, blockerTexts } from "./blocker.ts";
+import { type Blocker, blockerNames, blockerTexts, namesUnit } from "./blocker.ts";
 import type { FleetPlan, NextUnitAction, StageBlocker, UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { planFleet } from "./planner.ts";
 
@@ -218,9 +218,9 @@ function isMoving(unit: string, awaited: readonly Blocker[]): boolean {
 
 /** Describes what a unit waits for: other units, nodes that must recover, and missing secrets. */
 function waitsFor(on: readonly Blocker[]): string {
-  const units = blockerNames(on, "unit");
+  const units = blockerTexts(on.filter(namesUnit));
   const secrets = blockerNames(on, "secret");
-  const others = blockerTexts(on.filter(({ kind }) => kind !== "unit" && kind !== "secret"));
+  const others = blockerTexts(on.filter((entry) => !namesUnit(entry) && entry.kind !== "secret"));
   return [
     ...(units.length === 0 ? [] : [`${units.join(", ")} must come first`]),
     ...(secrets.length === 0 ? [] : [missingSecretsText(secrets)]),

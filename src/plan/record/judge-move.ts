@@ -1,8 +1,9 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { CommitCode } from "../../model/code-history.ts";
+import { buildHashOf } from "../../model/node/image-build.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { COMMANDS, type CodePart, type Writer } from "../../model/node/release-record.ts";
+import { COMMANDS, type CodePart, codePart, type Writer } from "../../model/node/release-record.ts";
 import { resourceType } from "../../resources/index.ts";
 import { nodeIn } from "../../units/assignment-in.ts";
 import { assignmentsOf } from "../../units/index.ts";
@@ -42,6 +43,9 @@ export interface Objection {
 /** Decides whether a release may start on a node's data. It is below that data if it may be older than what wrote it. */
 export function judgeMove(move: Move, fleet: RecordedFleet, facts?: NodeFacts): Judgment {
   const { node, unit, purpose, digest } = move;
+  const unrecorded = purpose === "repair" ? findOtherImages(move, facts) : [];
+  if (unrecorded.length > 0) return { verdict: "refused", objections: unrecorded };
+
   const record = releaseOn(node, unit, fleet.observedState, facts);
   if (record.extent === "whole" && record.present !== null && record.present.digest === digest) return ALLOWED;
 
@@ -77,6 +81,24 @@ export function judgeCrossing(
 
 const ALLOWED: Judgment = { verdict: "allowed", objections: [] };
 const OTHER_RELEASE: Objection = { data: null, text: "another release has stayed there" };
+
+/**
+ * An unrecorded `apply` by an older rollcall shows only in a stack's own record. Built images are left out, because their names
+ * have changed between versions.
+ */
+function findOtherImages({ code }: Move, facts: NodeFacts | undefined): readonly Objection[] {
+  return [...(facts?.stacks?.records ?? [])].flatMap(([stack, { services }]) => {
+    const data = `compose:${stack}`;
+    const replaced = partsFor(data, code).filter(({ kind, name, hash }) => {
+      const image = kind === "image" ? services.get(name)?.image : undefined;
+      return image !== undefined && buildHashOf(image) === null && codePart(kind, name, image).hash !== hash;
+    });
+    return replaced.map(({ name }) => ({
+      data,
+      text: `another image of ${name} may have converted the data of ${data}`,
+    }));
+  });
+}
 
 /** A writer whose code a move replaces. */
 interface Conflict {

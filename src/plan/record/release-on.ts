@@ -71,16 +71,16 @@ export function isBackAtVerified(node: string, marker: Marker, recorded: Recorde
   return !hasOtherRelease(releaseOn(node, marker.unit, recorded), marker.proved?.digest);
 }
 
-/** Returns whether code has reached the data since a marker's release was verified. */
-export function hasLaterWriter(node: string, marker: Marker, recorded: RecordedState): boolean {
+/** Returns whether code has reached the data after a marker's verified release, and before its own change. */
+export function hasWriterInBetween(node: string, marker: Marker, recorded: RecordedState): boolean {
   const { unit, proved, record, instances } = marker;
   // Version 0.7.0 noted this for stacks.
   if (record === undefined) return instances?.data === "converted";
 
   const verified = proved === null ? 0 : proofGeneration(unit, proved, recorded.rollouts);
-  return releaseOn(node, unit, recorded).writers.some(
-    ({ commit, generation }) => commit === null || generation > verified,
-  );
+  const { present, writers } = releaseOn(node, unit, recorded);
+  const ownCommit = present?.digest === marker.digest ? present.commit : undefined;
+  return writers.some(({ commit, generation }) => commit === null || (commit !== ownCommit && generation > verified));
 }
 
 /** Returns the names under which logs may have a node. */

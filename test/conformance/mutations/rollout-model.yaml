@@ -225,8 +225,8 @@
   replace: ': "transition";'
 - rows: [5.apply-fails]
   file: src/engine/visit/markers.ts
-  find: if (outcome.outcome !== "converged") {
-  replace: if (outcome.outcome === "not-converged") {
+  find: if (outcome.outcome !== "converged")
+  replace: if (outcome.outcome === "not-converged")
 - rows: [5.verify-first, 5.twice]
   file: src/resources/procedure/procedure.ts
   find: "if (reading.exit === 0) return null;"
