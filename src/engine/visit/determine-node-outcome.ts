@@ -150,7 +150,9 @@ export function describeNodeWarnings(observed: ObservedNode): string {
 }
 
 function settingsWarnings({ after, answers = after.facts.probes, redact }: AppliedStepResults): readonly string[] {
-  return describeIneffectiveSettings(after.work, answers).map((text) => redact(text).slice(0, 400));
+  return describeIneffectiveSettings(after.work, answers)
+    .slice(0, 5)
+    .map((text) => redact(text).slice(0, 400));
 }
 
 function remarksOf({ work, facts }: ObservedNode): readonly string[] {

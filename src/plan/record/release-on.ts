@@ -73,14 +73,24 @@ export function isBackAtVerified(node: string, marker: Marker, recorded: Recorde
 
 /** Returns whether code has reached the data after a marker's verified release, and before its own change. */
 export function hasWriterInBetween(node: string, marker: Marker, recorded: RecordedState): boolean {
-  const { unit, proved, record, instances } = marker;
+  const { unit, record, instances } = marker;
   // Version 0.7.0 noted this for stacks.
   if (record === undefined) return instances?.data === "converted";
 
-  const verified = proved === null ? 0 : proofGeneration(unit, proved, recorded.rollouts);
-  const { present, writers } = releaseOn(node, unit, recorded);
-  const ownCommit = present?.digest === marker.digest ? present.commit : undefined;
-  return writers.some(({ commit, generation }) => commit === null || (commit !== ownCommit && generation > verified));
+  const { present } = releaseOn(node, unit, recorded);
+  const ownCommit = present?.digest === marker.digest ? present.commit : null;
+  return listUnverifiedWriters(node, marker, recorded).some(({ commit }) => commit === null || commit !== ownCommit);
+}
+
+/** Lists the code that has reached the data since a marker's release was verified. */
+export function listUnverifiedWriters(node: string, marker: Marker, recorded: RecordedState): readonly Writer[] {
+  const { unit, proved, result } = marker;
+  if (proved === null || result === "converged") return [];
+
+  const verified = proofGeneration(unit, proved, recorded.rollouts);
+  return releaseOn(node, unit, recorded).writers.filter(
+    ({ commit, generation }) => commit === null || generation > verified,
+  );
 }
 
 /** Returns the names under which logs may have a node. */

@@ -2,6 +2,7 @@ import { type Advice, DISCARDS_WRITES, type NextStep, type RollBackRoleCommand }
 import { assignmentIn } from "../../units/assignment-in.ts";
 import { moveTo } from "./fleet-moves.ts";
 import { judgeMove, type Move } from "./judge-move.ts";
+import { listUnverifiedWriters } from "./release-on.ts";
 import type { RecordedFleet } from "./writers.ts";
 
 export const CORRECT_RELEASE: NextStep = {
@@ -11,7 +12,10 @@ export const CORRECT_RELEASE: NextStep = {
 
 /** Advises the revert of a failed release, unless the release that it would restore is below the data on any node. */
 export function adviseRevertOfFailure(unit: string, fleet: RecordedFleet): NextStep {
-  const { generation = 0, byNode = [] } = fleet.state.codeHistories?.get(unit)?.reverted ?? {};
+  const reverted = fleet.state.codeHistories?.get(unit)?.reverted;
+  if (!reverted) return hasUnverifiedWriter(unit, fleet) ? CORRECT_RELEASE : { do: "revert", unit };
+
+  const { generation, byNode } = reverted;
   const moves = Array.from(byNode, ([node, code]): Move => ({ node, unit, code, generation, purpose: "return" }));
   return areAllowed(moves, fleet) ? { do: "revert", unit } : CORRECT_RELEASE;
 }
@@ -66,6 +70,14 @@ export function adviseBelowData(unit: string): Advice {
     { do: "follow", text: "merge a corrected release" },
     { do: "start", unit, allowsIrreversible: true, needsReason: true, effect: "starts main's release on that data" },
   ];
+}
+
+/** Without main's history, as in a shallow clone, any earlier release counts as below such a writer. */
+function hasUnverifiedWriter(unit: string, { observedState }: RecordedFleet): boolean {
+  return [...observedState.states].some(([node, { markers }]) => {
+    const marker = markers.find((other) => other.unit === unit);
+    return marker !== undefined && listUnverifiedWriters(node, marker, observedState).some(({ code }) => code !== null);
+  });
 }
 
 function areAllowed(moves: readonly Move[], fleet: RecordedFleet): boolean {

@@ -26,7 +26,7 @@ it.each<[string, (shop: Shop) => unknown, Settings, string]>([
 ])("the advice after %s fits that cause", async (_what, prepare, change, expected) => {
   const shop = await installed();
   prepare(shop);
-  await shop.change(change);
+  await shop.change({ ...change, fleet: { generation: 2 } });
   const [plan] = planFleet(shop.state, shop.world.observedState, shop.world.clock.now()).units;
   expect(formatAdvice(unitStatus(plan).advice)).toBe(expected);
 });
