@@ -29,9 +29,12 @@ export function canConvert({ kind }: CodePart): boolean {
   return kind !== "other-image";
 }
 
-/** Parts are compared by their content, so a service or a command can be renamed. */
+/** Services can share an image, so a part is compared with its namesake. Without one, it may have been renamed. */
 export function withoutParts(parts: readonly CodePart[], others: readonly CodePart[]): readonly CodePart[] {
-  return parts.filter(({ hash }) => !others.some((other) => other.hash === hash));
+  return parts.filter(({ name, hash }) => {
+    const namesakes = others.filter((other) => other.name === name);
+    return !(namesakes.length > 0 ? namesakes : others).some((other) => other.hash === hash);
+  });
 }
 
 export function convertAlike(parts: readonly CodePart[], others: readonly CodePart[]): boolean {

@@ -45,6 +45,7 @@ it("quotes the lines that systemd ignores in a unit, a template and a drop-in", 
     "reconcile",
     file(`${UNITS}/limit.service`, `${SERVICE}StartLimitIntervalSec=0\n`),
     file(`${UNITS}/worker@.service`, `${SERVICE}[Install]\nUser=nobody\n`),
+    { type: "directory", path: `${UNITS}/limit.service.d` },
     file(`${UNITS}/limit.service.d/more.conf`, "[Service]\nRestart=allways\n"),
   );
   for (const place of [

@@ -11,7 +11,7 @@ const OPTIONS = { migrates: "start", keys: "holds_data: [db, app]" } as const;
 const RESTORE = ["restore", "role:orders", "n1", "--snapshot", "latest", "--reason", "a test"];
 let orders: Orders;
 
-const running = (): Promise<string> => sh(orders.node, "docker exec orders-app-1 printenv VERSION");
+const running = (): Promise<string> => sh(orders.node, "docker exec orders-app-1 sh -c 'echo $VERSION'");
 
 async function expectNoEarlierStart(): Promise<void> {
   const starts = (await sh(orders.node, "cat /srv/orders/ledger/migrations")).split("\n");

@@ -94,3 +94,16 @@ it("a plan with rollback_data says which data does not go back", async () => {
   fleet.merge({ tag: "2" });
   expect(inOneLine((await fleet.desk.plan()).text)).toContain("a database outside the stack does not go back");
 });
+
+it.each(["1", "2"])("a return to an earlier image gets a warning although another service has tag %s", async (tag) => {
+  const fleet = new MigratingFleet();
+  const services = { migrate: { image: "tool:1" }, worker: { image: `app:${tag}`, restart: "always" } };
+  for (const release of ["1", "2"]) {
+    fleet.merge({ tag: release, services, stack: { holds_data: ["db", "app"] } });
+    expect((await fleet.desk.plan()).text).not.toContain("older code");
+    await fleet.desk.reconcile();
+  }
+
+  fleet.merge({ tag: "1" });
+  expect((await fleet.desk.plan()).text).toContain("May start older code on newer data");
+});
