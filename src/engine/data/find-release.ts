@@ -16,7 +16,7 @@ import type { ObservedNode } from "../node/observe-node.ts";
 import type { FleetHistory } from "../releases/fleet-history.ts";
 import { listReleases, runningRelease } from "../releases/list-releases.ts";
 import { unreadableVersion } from "../rollback/rollback-request.ts";
-import { declaredRole, judgeSnapshot } from "./judge-snapshot.ts";
+import { declaredRole, isWrittenByCommands, judgeSnapshot } from "./judge-snapshot.ts";
 import type { SnapshotContents } from "./node-repository.ts";
 
 /**
@@ -55,6 +55,8 @@ export async function chooseRestoredRelease(
   const { unit } = role;
   const countObjections = async (candidate: RoleData["role"], generation: number): Promise<number> => {
     const onSnapshot = await judgeSnapshot(node, { role: candidate, set }, records, fleet);
+    if (onSnapshot !== null && isWrittenByCommands({ role, set })) return onSnapshot.objections.length;
+
     // A snapshot without a record may have been written by any code that has run on the node.
     const purpose = onSnapshot === null ? "return" : "restore";
     const onNode = judgeMove({ node, unit, code: codeOfRole(candidate), generation, purpose }, fleet, observed.facts);

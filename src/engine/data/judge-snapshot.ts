@@ -1,4 +1,5 @@
 import { COMMANDS } from "../../model/node/release-record.ts";
+import { moveTo } from "../../plan/record/fleet-moves.ts";
 import { type Judgment, judgeMove, type Move } from "../../plan/record/judge-move.ts";
 import { writersInSnapshot } from "../../plan/record/release-on.ts";
 import { codeOfRole } from "../../plan/record/role-code.ts";
@@ -15,9 +16,8 @@ export async function judgeSnapshot(
   fleet: FleetHistory,
 ): Promise<Judgment | null> {
   const { unit } = role;
-  const saved = writersInSnapshot(unit, records)?.filter(
-    ({ code }) => code === null || [set.name, COMMANDS].includes(code.data),
-  );
+  const data = isWrittenByCommands({ role, set }) ? COMMANDS : set.name;
+  const saved = writersInSnapshot(unit, records)?.filter(({ code }) => code === null || code.data === data);
   if (saved === undefined) return null;
 
   const move: Move = {
@@ -29,6 +29,21 @@ export async function judgeSnapshot(
     purpose: "return",
   };
   return judgeMove(move, await withHistoryOfMove(move, fleet));
+}
+
+/** A directory has no code of its own. */
+export function isWrittenByCommands({ role, set }: Pick<RoleData, "role" | "set">): boolean {
+  return !codeOfRole(role).some(({ data }) => data === set.name);
+}
+
+/** Asks the judge about the commands that have run on a node. They may have converted more than a restore brings back. */
+export async function judgeCommands(
+  role: RoleData["role"],
+  observed: ObservedNode,
+  fleet: FleetHistory,
+): Promise<Judgment> {
+  const move = moveTo(declaredRole(role, observed), observed.work.node.name, "restore", fleet.state);
+  return judgeMove(move, await withHistoryOfMove(move, fleet), observed.facts);
 }
 
 /** Returns a role as it was before its secrets were filled in. */

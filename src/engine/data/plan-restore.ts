@@ -20,7 +20,7 @@ import { dataOf, firstStartOf, type RoleData } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { FleetHistory } from "../releases/fleet-history.ts";
 import type { DataSource } from "./data-source.ts";
-import { declaredRole, judgeSnapshot } from "./judge-snapshot.ts";
+import { declaredRole, judgeCommands, judgeSnapshot } from "./judge-snapshot.ts";
 import type { NodeRepository } from "./node-repository.ts";
 import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "./restore-order.ts";
 import { needsSnapshot, refuseEmptySelection } from "./select-data.ts";
@@ -81,6 +81,7 @@ export async function planRestore(
   for (const one of due) {
     const isMissing = named.length === 0 && missing.includes(one);
     planned.push(isMissing ? { ...withoutSnapshot(one[0]), isMissing } : await planOne(order, ...one, setting));
+    await refuseLaterCommands(order, one[0], setting);
   }
   return planned;
 }
@@ -224,6 +225,23 @@ async function refuseLaterWriter(
   throw refusal("other-images", `a later release wrote the data of ${set.name}: ${describeObjections(judgment)}`, [
     keep,
   ]);
+}
+
+async function refuseLaterCommands(
+  order: RestoreOrder,
+  { role, set }: RoleData,
+  { observed, history }: RestoreSetting,
+): Promise<void> {
+  if (order.keepsImages || order.to !== null) return;
+
+  const judgment = await judgeCommands(role, observed, history);
+  if (judgment.verdict === "allowed") return;
+
+  const accept = stepOf(
+    { ...order, keepsImages: true },
+    "starts the earlier release, which must be able to work with the rest",
+  );
+  throw refusal("other-images", `${describeObjections(judgment)}, and only ${set.name} goes back`, [accept]);
 }
 
 function refuseUnknownSnapshot(order: RestoreOrder, { role, set }: RoleData, { repository }: SnapshotList): Error {

@@ -19,6 +19,7 @@ import type { ReconcileResult } from "../run/reconcile-result.ts";
 import { type DataSource, openDataSource } from "./data-source.ts";
 import { SourceDrain } from "./drain-source.ts";
 import { chooseRestoredRelease, type SavedCode } from "./find-release.ts";
+import { isWrittenByCommands } from "./judge-snapshot.ts";
 import { NodeRepository } from "./node-repository.ts";
 import { planRestore, type RestoreSetting, withoutSnapshot } from "./plan-restore.ts";
 import { previewRoom } from "./preview-room.ts";
@@ -202,7 +203,8 @@ export class NodeRestore {
       const marker = markerOf(data.role.unit, node.name, history);
       if (!marker?.proved || marker.result === "converged") continue;
 
-      const saved = isEmpty || keepsImages ? UNKNOWN_CODE : await this.#readSavedCode(data, observed, repository);
+      const keepsPresent = isEmpty || (keepsImages && !isWrittenByCommands(data));
+      const saved = keepsPresent ? UNKNOWN_CODE : await this.#readSavedCode(data, observed, repository);
       const release = await chooseRestoredRelease(observed, data, saved, history);
       if (release !== null) this.#visits.unverified.set(data.role.unit, release);
     }

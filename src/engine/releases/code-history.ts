@@ -1,6 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { stageNameOf } from "../../desired/stage-of.ts";
 import { groupBy } from "../../kit/group-by.ts";
-import type { CodeHistory, CommitCode } from "../../model/code-history.ts";
+import { type CodeHistory, type CommitCode, placementKey } from "../../model/code-history.ts";
 import type { Code, Writer } from "../../model/node/release-record.ts";
 import { ownerOf, parseUnit } from "../../model/unit.ts";
 import { listPendingMoves } from "../../plan/record/fleet-moves.ts";
@@ -13,6 +14,7 @@ import { assignmentIn } from "../../units/assignment-in.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
 import type { FleetHistory } from "./fleet-history.ts";
 import { findRevertedRelease } from "./list-releases.ts";
+import { findCommitOfWriter } from "./place-writer.ts";
 
 /** Each earlier commit has to be rendered, so only this many of those that runs have applied are compared. */
 const MAX_APPLIED_COMMITS = 30;
@@ -42,7 +44,8 @@ export async function withCodeHistories<State extends DesiredState>(
     const unplaced = replaced.filter((writer) => depth === "thorough" || commitOfWriter(writer, state) === null);
     const release = await findRevertedRelease(unit, fleet.state, fleet);
     codeHistories.set(unit, {
-      writers: codeHistories.get(unit)?.writers ?? new Map(),
+      writers: new Map(),
+      ...codeHistories.get(unit),
       earlier: unplaced.length === 0 ? [] : await readEarlierCommits(unit, moves, unplaced, { ...fleet, state }),
       reverted: release === undefined ? null : await readWithTodaysPeers(release.latest.commit, unit, fleet),
     });
@@ -75,19 +78,70 @@ function mayChangeWriters(move: Move, fleet: FleetHistory): boolean {
 
 /** Reads only the commits of the writers that these moves meet. */
 export async function readWriters(moves: readonly Move[], fleet: FleetHistory): Promise<Map<string, CodeHistory>> {
-  const writers = moves.flatMap((move) => [
-    ...listWriters(move, fleet),
-    ...formerRolesOf(move.node, fleet).flatMap((unit) => releaseOn(move.node, unit, fleet.observedState).writers),
-  ]);
+  const { codeHistories: _read, ...state } = fleet.state;
+  const writers = moves.flatMap((move) => {
+    const { node } = move;
+    const former = formerRolesOf(node, fleet).flatMap((unit) => releaseOn(node, unit, fleet.observedState).writers);
+    return [...listWriters(move, { ...fleet, state }), ...former].map((writer) => ({ node, writer }));
+  });
 
   const histories = new Map<string, CodeHistory>();
-  for (const [unit, own] of groupBy(writers, (writer) => writer.unit)) {
-    const read = new Map<string, CommitCode | null>();
-    for (const { commit } of own)
-      if (commit !== null && !read.has(commit)) read.set(commit, await readWithTodaysPeers(commit, unit, fleet));
-    histories.set(unit, { writers: read, earlier: [], reverted: null });
-  }
+  for (const [unit, own] of groupBy(writers, ({ writer }) => writer.unit))
+    histories.set(unit, await readWritersOf(unit, own, fleet));
   return histories;
+}
+
+async function readWritersOf(
+  unit: string,
+  own: readonly { readonly node: string; readonly writer: Writer }[],
+  fleet: FleetHistory,
+): Promise<CodeHistory> {
+  const writers = new Map<string, CommitCode | null>();
+  const read = async (commit: string | null): Promise<CommitCode | null> => {
+    if (commit === null) return null;
+    if (!writers.has(commit))
+      writers.set(
+        commit,
+        await readCommitOfWriter(
+          commit,
+          unit,
+          own.map(({ node }) => node),
+          fleet,
+        ),
+      );
+    return writers.get(commit) ?? null;
+  };
+
+  const placed = new Map<string, CommitCode>();
+  for (const { node, writer } of own) {
+    if ((await read(writer.commit)) !== null) continue;
+    const found = await read(await findCommitOfWriter(node, writer, fleet));
+    if (found !== null) placed.set(placementKey(node, writer), found);
+  }
+  return { writers, placed, earlier: [], reverted: null };
+}
+
+/** Today's roster does not show what a node got if it has lost the role since, or has changed its stage and so its variables. */
+async function readCommitOfWriter(
+  commit: string,
+  unit: string,
+  names: readonly string[],
+  fleet: FleetHistory,
+): Promise<CommitCode | null> {
+  const { state, commits } = fleet;
+  const today = await readWithTodaysPeers(commit, unit, fleet);
+  if (today === null) return null;
+
+  const stages = state.fleet.stages.length > 1 ? await commits.stagesAt(commit) : null;
+  const hasChangedStage = (node: Node): boolean =>
+    stages?.hasNode(node.name) === true && !stages.includes(stageNameOf(node, state), node.name);
+  const wanted = new Set(names);
+  const changed = state.nodes.filter(
+    (node) => wanted.has(node.name) && (!today.byNode.has(node.name) || hasChangedStage(node)),
+  );
+  const then = changed.length === 0 ? null : await commits.load(commit, unit);
+  if (then === null) return today;
+  return { ...today, byNode: new Map([...today.byNode, ...describeCommit(commit, then, [unit], changed).byNode]) };
 }
 
 /** Lists the roles that a node has had, and that main no longer gives it. */

@@ -12,6 +12,7 @@ import { codeOfRole } from "../../plan/record/role-code.ts";
 import type { RecordedFleet } from "../../plan/record/writers.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
+import { dataOf } from "../../units/node-data.ts";
 import { isTakeover } from "../node/observe-node.ts";
 import type { WaveContext } from "./rollout-run.ts";
 
@@ -34,6 +35,9 @@ export class WaveMoves {
     if (role === undefined || commit === null || this.#unit.isReturning) return null;
 
     const purpose = this.#purposeOf(role, target);
+    // `restore` asks the judge before the node has its request.
+    if (purpose === "restore" && dataOf([role]).length > 0) return null;
+
     const judgment = judgeMove(moveTo(role, node, purpose, state), this.#fleet, this.#factsOf(node));
     if (judgment.verdict === "allowed" || judgment.verdict === "warned") return null;
     if (purpose === "rollout" && isReturnAccepted(node, this.#unit, recorder.observedState)) return null;

@@ -143,8 +143,12 @@ function commandsOfOtherRoles({ node: name, unit }: Move, state: DesiredState): 
 
 /** Only code that main first declared after the writer's is a step forward. */
 function isBelow(move: Move, { writer }: Conflict, state: DesiredState): boolean {
-  const since = generationOnMain(move, writer, state);
+  const since = generationOnMain(writer, state);
   if (since === null || move.generation < since) return true;
+
+  // With written counters, an earlier commit can have the writer's generation.
+  const isOfEarlierCommit = move.purpose !== "rollout" && move.saved === undefined;
+  if (isOfEarlierCommit && move.generation === since) return true;
   if (writer.code === null) return false;
 
   const { data, parts } = writer.code;
@@ -159,28 +163,28 @@ function isBelow(move: Move, { writer }: Conflict, state: DesiredState): boolean
 }
 
 /** Returns the generation with which a writer's code reached main, or null if it never has. */
-function generationOnMain(move: Move, writer: Writer, state: DesiredState): number | null {
+function generationOnMain(writer: Writer, state: DesiredState): number | null {
   const declared = commitOfWriter(writer, state);
-  if (declared !== null) return declared?.generation ?? writer.generation;
-
-  const { code } = writer;
-  const merged = earlierCommits(move, state)
-    .filter(({ generation }) => generation >= writer.generation)
-    .find((commit) => code !== null && convertAlike(partsAt(commit, move, code.data), code.parts));
-  return merged?.generation ?? null;
+  return declared === null ? null : (declared ?? writer).generation;
 }
 
-/** Returns whether a merge since the writer's visit has chosen the code of the move. */
-function hasMergeChangedCode(move: Move, { writer }: Conflict, state: DesiredState): boolean {
-  const since = generationOnMain(move, writer, state);
+/** Returns whether a merge since the writer's visit has chosen all the code that takes the place of the writer's. */
+function hasMergeChangedCode(move: Move, { writer, replaced }: Conflict, state: DesiredState): boolean {
+  const since = generationOnMain(writer, state);
   if (since !== null) return move.generation >= since || commitOfWriter(writer, state) !== undefined;
 
-  const before = earlierCommits(move, state).findLast(({ generation }) => generation <= writer.generation);
-  const concerned = writer.code === null ? move.code : [writer.code];
-  return (
-    before !== undefined &&
-    concerned.some(({ data }) => !convertAlike(partsAt(before, move, data), partsFor(data, move.code)))
-  );
+  const before = state.codeHistories
+    ?.get(move.unit)
+    ?.earlier.findLast(({ generation }) => generation <= writer.generation);
+  if (before === undefined) return false;
+  if (writer.code === null)
+    return move.code.some(({ data, parts }) => !convertAlike(partsAt(before, move, data), parts));
+
+  const earlier = partsAt(before, move, writer.code.data);
+  const wanted = partsFor(writer.code.data, move.code);
+  const changed = [...withoutParts(earlier, wanted), ...withoutParts(wanted, earlier)];
+  const isNewRole = !before.byNode.has(move.node);
+  return isNewRole || replaced.every(({ name }) => changed.some((part) => part.name === name));
 }
 
 function earlierCommits({ unit, node }: Move, { codeHistories }: DesiredState): readonly CommitCode[] {

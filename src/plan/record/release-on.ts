@@ -93,6 +93,17 @@ export function listUnverifiedWriters(node: string, marker: Marker, recorded: Re
   );
 }
 
+/** Returns whether a writer from the logs stands for the verified release, and that has this digest. */
+export function isVerifiedWriter(node: string, writer: Writer, digest: string, recorded: RecordedState): boolean {
+  const { unit, commit, generation } = writer;
+  const proof = recorded.states.get(node)?.markers.find((marker) => marker.unit === unit)?.proved;
+  return (
+    proof?.digest === digest &&
+    proof.commit === commit &&
+    proofGeneration(unit, proof, recorded.rollouts) === generation
+  );
+}
+
 /** Returns the names under which logs may have a node. */
 export function namesOf(node: string, { states }: RecordedState): readonly string[] {
   return [node, ...(states.get(node)?.formerly ?? [])];

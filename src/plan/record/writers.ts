@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import type { CommitCode } from "../../model/code-history.ts";
+import { type CommitCode, placementKey } from "../../model/code-history.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { COMMANDS, type Code, type CodePart, type Writer } from "../../model/node/release-record.ts";
 import { parseUnit } from "../../model/unit.ts";
@@ -62,8 +62,12 @@ function selectInherited(writers: readonly Writer[], wanted: Code, remaining: re
     .filter(({ code }) => code.parts.length > 0);
 }
 
-/** Fills in the code of a writer that only the logs tell of, if its commit has been read. */
-function withCode(writer: Writer, node: string, state: DesiredState): readonly Writer[] {
+/** Gives a writer its commit on main, and its code if only the logs tell of it, as far as these have been read. */
+function withCode(recorded: Writer, node: string, state: DesiredState): readonly Writer[] {
+  const placed = state.codeHistories?.get(recorded.unit)?.placed?.get(placementKey(node, recorded));
+  const writer =
+    placed === undefined ? recorded : { ...recorded, commit: placed.commit, generation: placed.generation };
+
   const declared = writer.code === null ? commitOfWriter(writer, state) : undefined;
   if (!declared) return [writer];
 

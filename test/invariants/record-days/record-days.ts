@@ -229,7 +229,7 @@ export class RecordDays {
 
     this.#checkData();
     if (this.#converter === "nothing")
-      expect(answer?.text ?? "", "a role without data got a question").not.toMatch(/irreversible|older than/);
+      expect(answer?.text ?? "", "a role without data got a question").not.toMatch(/step without rollback|older than/);
     if (this.isCopy) return answer;
 
     await this.#checkReports();
