@@ -330,7 +330,7 @@ rc_no_health_data=no-health-data
 rc_not_needed=not-needed
 rc_words_kept=2000
 rc_step() {
-  local index="$1" role="$2" shows_progress="$3" skipped='' need said status
+  local index="$1" role="$2" shows_progress="$3" skipped='' disk='' need said status
   shift 3
   for need; do
     case " $rc_failed " in *" $need "*) skipped=blocked ;; esac
@@ -364,7 +364,9 @@ rc_step() {
     return
   fi
   [ "$rc_code" = "$rc_no_health_data" ] || rc_failed="$rc_failed $role"
-  rc_record "end $index failed $status $rc_code"
+  # A program usually deletes what it could not finish, which frees a little.
+  if rc_disk_full "$rc_state" 16384; then disk=' full'; fi
+  rc_record "end $index failed $status $rc_code$disk"
   if [ -n "$rc_detail" ]; then
     printf '%s\n' "$rc_detail"
   else
@@ -457,6 +459,15 @@ rc_own_before() { :; }
 rc_own_after() { :; }
 rc_prepare_undo() { :; }
 rc_settle_undo() { return 1; }
+
+rc_record_releases_begun() {
+
+:
+}
+rc_record_releases_done() {
+
+:
+}
 rc_keep_step_output() { :; }
 rc_save_logs() { :; }
 rc_save_overwritten() { :; }
@@ -489,7 +500,7 @@ rc_flush_backups() {
   done
   for attempt in "$rc_state"/undo/*/[0-9]*-"$rc_run"; do set -- "$@" "$attempt" "$attempt/do" "$attempt/notes"; done
   rc_flush_files "$rc_state" "$rc_state"/last "$rc_state"/staged "$rc_state"/baseline-* "$rc_home" \
-    "$rc_state"/undo "$rc_state"/undo/* "$@"
+    "$rc_state"/release-* "$rc_state"/undo "$rc_state"/undo/* "$@"
 }
 
 # FUNCTION [NOTE]: runs an operation, and flushes whatever it wrote before the next one can rely on it. Its own error comes first.
@@ -520,9 +531,11 @@ rc_flush_changes() {
   fi
 }
 
-# Flushes the result, the list of owned resources and the removal of pending restarts.
+# Flushes the result, the list of owned resources, the releases and the removal of pending restarts.
 rc_flush_records() {
-  set -- "$rc_outcome" "$rc_state"
+  set -- "$rc_state"/release-*
+  [ -e "$1" ] || shift
+  set -- "$rc_outcome" "$rc_state" "$@"
   [ ! -d "$rc_state/pending" ] || set -- "$@" "$rc_state/pending"
   sync "$@" || rc_fail flush-failed "$rc_state could not be written to disk"
 }
@@ -609,9 +622,10 @@ rc_repair_after_cut() {
 
 rc_change() {
 rc_repair_after_cut || { rc_record ended; printf 'emptied %s\n' "$rc_emptied"; return; }
-if rc_save_overwritten && rc_prepare_undo && { rc_own_before || :; } && rc_flush_backups ; then
+if rc_save_overwritten && rc_prepare_undo && { rc_own_before || :; } && rc_record_releases_begun && rc_flush_backups ; then
 rc_step 0 0 yes 0
 rc_step 1 1 yes 1 0
+rc_record_releases_done
 rc_save_logs
 if ! rc_flush_changes false; then
 rc_report_unflushed
