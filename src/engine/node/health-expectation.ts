@@ -1,6 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type RollbackNoteKind, rollbackNote } from "../../model/node/rollback-notes.ts";
 import type { Marker } from "../../model/observed/marker.ts";
+import { hasLeftUnverified } from "../../plan/record/release-on.ts";
 import { declaredServices } from "../../resources/declared-services.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { ServiceState } from "../../resources/service-contract.ts";
@@ -68,7 +69,7 @@ function healthExpectation(
 ): HealthExpectation {
   const passed = new Set(healthCheckIds(roles).filter((id) => healthCheckPasses(id, facts)));
   // After an interrupted or failed attempt at the same change, that attempt may be why a check fails.
-  const isRetry = earlier?.result !== "converged" && earlier?.digest === digest;
+  const isRetry = earlier?.result !== "converged" && (earlier?.digest === digest || hasLeftUnverified(earlier, digest));
   const known = isRetry || earlier?.result === "released" ? [] : (earlier?.proved?.resources ?? []);
   return {
     passed,

@@ -93,6 +93,11 @@ export function listUnverifiedWriters(node: string, marker: Marker, recorded: Re
   );
 }
 
+/** Returns whether a marker's visit has left this release on the node, although it was never verified there. */
+export function hasLeftUnverified(marker: Marker | undefined, digest: string | undefined): boolean {
+  return digest !== undefined && marker?.record?.present?.digest === digest && marker.proved?.digest !== digest;
+}
+
 /** Returns whether a writer from the logs stands for the verified release, and that has this digest. */
 export function isVerifiedWriter(node: string, writer: Writer, digest: string, recorded: RecordedState): boolean {
   const { unit, commit, generation } = writer;

@@ -34,9 +34,11 @@ it("a release that 0.7.0 has left keeps running after a further failure, a repai
   expect(await released.ended).toMatchObject({ code: 1 });
   expect(await running()).toBe("2-late");
 
-  const role = repository.read("host-roles/orders.yaml");
+  const role = repository.read("host-roles/orders.yaml").replace("health: [", "health: [grep -q y /etc/orders, ");
   data.commit({ "host-roles/orders.yaml": `${role}  - { type: file, path: /etc/orders, content: x }\n` });
-  expect(await data.run(1, "reconcile")).not.toContain("rollcall revert");
+  const result = await data.run(1, "reconcile");
+  expect(result).toContain("rolled-back");
+  expect(result).not.toContain("rollcall revert");
   await data.run(1, "audit");
   await data.run(1, "reconcile");
   expect(await data.run(2, "rollback", "role:orders", "--reason", "a test")).toContain("--allow-irreversible");

@@ -107,3 +107,21 @@ it.each(["1", "2"])("a return to an earlier image gets a warning although anothe
   fleet.merge({ tag: "1" });
   expect((await fleet.desk.plan()).text).toContain("May start older code on newer data");
 });
+
+it("a restore does not verify an unhealthy release to which a later one was rolled back", async () => {
+  const fleet = new MigratingFleet();
+  const { desk } = fleet;
+  fleet.merge({ stack: {} });
+  await desk.reconcile();
+  fleet.late.add("2");
+  fleet.merge({ tag: "2" });
+  await desk.reconcile();
+
+  desk.nodes.get("n1").commands.set("greets", { exitCode: 1, output: "500" });
+  fleet.merge({ greeting: "fails", role: { health: ["answers", "greets"] } });
+  expect((await desk.reconcile()).text).toContain("rolled-back");
+
+  const { exit, text } = await desk.restore("n1", { unit: "role:shop", snapshot: "latest" });
+  expect([exit, fleet.tagOn("n1")], text).toEqual([1, "2"]);
+  expect(inOneLine(text)).toContain("keeps a release that had already failed");
+});
