@@ -26,7 +26,7 @@ export const RUN_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
   "later-snapshot":
     "The newest backup may be outdated: a later snapshot found some storage empty, or the node has handed the data over. Name a snapshot, or the node that has the data.",
   "other-images":
-    "Other images wrote the snapshot. Return to their release with --to, or keep the present ones with --keep-images.",
+    "Other images, jobs or commands wrote the data. Return to their release with --to, or accept that with --keep-images.",
   "unknown-source": "--from must name another node that has held the data.",
   "other-stage": "Data moves only between the nodes of one stage.",
   "restore-held":
