@@ -18,7 +18,10 @@ export const FLEET_EVENTS = {
   drains: { means: "a version whose drain fails or is corrected" },
   roles: { means: "a role is given to a node, taken from it or deleted", commands: ["node set", "vendor remove"] },
   renames: { means: "a role gets another name" },
-  secrets: { means: "a secret is rotated, mistyped or withheld", commands: ["secret set", "secret generate"] },
+  secrets: {
+    means: "a secret is rotated, mistyped or withheld",
+    commands: ["secret set", "secret generate", "secret import"],
+  },
   offboardings: { means: "an account loses its access" },
 
   roster: {
