@@ -81,7 +81,6 @@ export async function planRestore(
   for (const one of due) {
     const isMissing = named.length === 0 && missing.includes(one);
     planned.push(isMissing ? { ...withoutSnapshot(one[0]), isMissing } : await planOne(order, ...one, setting));
-    await refuseLaterCommands(order, one[0], setting);
   }
   return planned;
 }
@@ -227,10 +226,10 @@ async function refuseLaterWriter(
   ]);
 }
 
-async function refuseLaterCommands(
+export async function refuseLaterCommands(
   order: RestoreOrder,
   { role, set }: RoleData,
-  { observed, history }: RestoreSetting,
+  { observed, history }: Pick<RestoreSetting, "observed" | "history">,
 ): Promise<void> {
   if (order.keepsImages || order.to !== null) return;
 

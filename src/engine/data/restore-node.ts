@@ -21,7 +21,7 @@ import { SourceDrain } from "./drain-source.ts";
 import { chooseRestoredRelease, type SavedCode } from "./find-release.ts";
 import { isWrittenByCommands } from "./judge-snapshot.ts";
 import { NodeRepository } from "./node-repository.ts";
-import { planRestore, type RestoreSetting, withoutSnapshot } from "./plan-restore.ts";
+import { planRestore, type RestoreSetting, refuseLaterCommands, withoutSnapshot } from "./plan-restore.ts";
 import { previewRoom } from "./preview-room.ts";
 import {
   orderWords,
@@ -122,6 +122,7 @@ export class NodeRestore {
     const planned = await planRestore(this.#order, selected, { ...this.#fleet, history, observed, repository, source });
     const chosen = planned.map(({ data }) => data);
     this.#refuseHeldRoles(chosen, observed, !dryRun);
+    await Promise.all(chosen.map((data) => refuseLaterCommands(this.#order, data, { observed, history })));
     const secrets = await this.#describeSecrets(planned);
     if (dryRun)
       return { ...this.#result(planned, null), notes: [...(await previewRoom(planned, repository)), ...secrets] };

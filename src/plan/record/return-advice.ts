@@ -1,8 +1,9 @@
 import { type Advice, DISCARDS_WRITES, type NextStep, type RollBackRoleCommand } from "../../model/next-step.ts";
+import type { Writer } from "../../model/node/release-record.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
 import { moveTo } from "./fleet-moves.ts";
 import { judgeMove, type Move } from "./judge-move.ts";
-import { listUnverifiedWriters } from "./release-on.ts";
+import { listUnverifiedWriters, releaseOn } from "./release-on.ts";
 import type { RecordedFleet } from "./writers.ts";
 
 export const CORRECT_RELEASE: NextStep = {
@@ -72,11 +73,17 @@ export function adviseBelowData(unit: string): Advice {
   ];
 }
 
-/** Without main's history, as in a shallow clone, any earlier release counts as below such a writer. */
-function hasUnverifiedWriter(unit: string, { observedState }: RecordedFleet): boolean {
+/** If the release that a revert restores is unknown, as in a shallow clone or after a rename, it counts as below such a writer. */
+function hasUnverifiedWriter(unit: string, { state, observedState }: RecordedFleet): boolean {
   return [...observedState.states].some(([node, { markers }]) => {
     const marker = markers.find((other) => other.unit === unit);
-    return marker !== undefined && listUnverifiedWriters(node, marker, observedState).some(({ code }) => code !== null);
+    if (marker === undefined) return false;
+
+    const writersOf = (role: string): readonly Writer[] => releaseOn(node, role, observedState).writers;
+    const leaving = markers.filter((other) => other.result !== "released" && !assignmentIn(state, other.unit, node));
+    const replacesRole = marker.proved === null && leaving.some((other) => writersOf(other.unit).length > 0);
+    const unverified = replacesRole ? writersOf(unit) : listUnverifiedWriters(node, marker, observedState);
+    return unverified.some((writer) => writer.code !== null && writer.unit === unit);
   });
 }
 

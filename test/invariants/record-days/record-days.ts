@@ -96,7 +96,8 @@ export class RecordDays {
       if (round > 0)
         for (const unit of ["role:backup", this.unit])
           for (const say of ["start", "promote"]) await this.desk.signal(say, unit, { reason: "it is correct" });
-      await this.#run(() => this.#reconcile());
+      const answer = await this.#run(() => this.#reconcile());
+      if (answer?.text.includes("a restore was interrupted")) await this.type('rollcall restore n1 --reason "…"');
     }
     expect(isDone(), "a corrected release does not get through").toBe(true);
   }

@@ -1,5 +1,6 @@
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { contentText } from "../../../src/model/text-content.ts";
+import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
 
@@ -111,6 +112,7 @@ export function readFile(node: MemoryNode, path: string): string | undefined {
 }
 
 function convert(node: MemoryNode, code: number): void {
+  if (node.files.get("/var/lib/shop") !== undefined) putFile(node, "/var/lib/shop/orders", "data");
   node.values.set("schema", String(Math.max(code, Number(node.values.get("schema") ?? 0))));
 }
 
