@@ -5,7 +5,12 @@ import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { hasLostResources } from "../isolation/lost-resources.ts";
-import { adviseAfterOpening, adviseBelowData, adviseRevertOfFailure, CORRECT_RELEASE } from "../record/return-advice.ts";
+import {
+  adviseAfterOpening,
+  adviseBelowData,
+  adviseRevertOfFailure,
+  CORRECT_RELEASE,
+} from "../record/return-advice.ts";
 import { attemptsOf } from "../releases/attempts.ts";
 import { conflictingUnits } from "../rollout/conflicts.ts";
 import { acceptAlreadyTrueStep } from "../rollout/fold-rollout-signal.ts";
