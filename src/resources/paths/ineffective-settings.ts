@@ -33,10 +33,19 @@ const UNIT_FILE =
 /** systemd also reports on the units that these need, and may spell `/lib` as `/usr/lib`. */
 const UNIT_COMPLAINTS = defineProbe({
   name: "unit-complaints",
-  script: `rc_complaints=$(cd / && printf '%s\\n' "$@" | sed 's|.*/systemd/system/||; s|[.]d/.*||' | sort -u |
-xargs -d '\\n' timeout 20 systemd-analyze verify --man=no -- 2>&1 | sort -u)
+  script: `rc_complaints=$(
 for rc_key; do
-printf '%s\\n' "$rc_complaints" | grep -F -- "\${rc_key#/usr}:" | while IFS= read -r rc_line; do rc_answer "$rc_key" "$rc_line"; done
+rc_key=\${rc_key#*/systemd/system/}
+shift
+set -- "$@" "\${rc_key%.d/*}"
+done
+cd / && exec timeout 20 systemd-analyze verify --man=no -- "$@" 2>&1
+)
+[ -n "$rc_complaints" ] || return 0
+printf '%s\\n' "$rc_complaints" | while IFS= read -r rc_line; do
+for rc_key; do
+case $rc_line in *"\${rc_key#/usr}:"*) rc_answer "$rc_key" "$rc_line" ;; esac
+done
 done`,
   simulate: () => [],
 });

@@ -61,7 +61,7 @@ list_identities() {
 
 # An overlay may number a directory again at any time, so only its birth time counts there.
 print_identity() {
-  local path="$1" inode=%i
+  local path="$1" inode='%i'
   [ "$(stat -f -c %T -- "$path")" != overlayfs ] || inode=0
   stat -c "$inode.%W" -- "$path"
 }
