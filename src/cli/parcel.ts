@@ -4,8 +4,8 @@ import { originalEnvironment } from "../adapters/system/environment.ts";
 import type { RegisterFlags } from "../commands/parcels/register-flags.ts";
 import { EXIT, refused } from "../commands/result.ts";
 import { recommendCommand } from "../model/next-step.ts";
-import { STEP_GATES } from "../tools/parcel-checks/registration/index.ts";
-import type { AnalysedStep } from "../tools/parcel-checks/shell-analysis/analyze-shell-step.ts";
+import { STEP_GATES } from "../registration/index.ts";
+import type { AnalysedStep } from "../shell-analysis/analyze-shell-step.ts";
 import { FORMER_SPELLING } from "./deprecated.ts";
 import { GENERATION_OPTION } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
@@ -131,7 +131,7 @@ function defineProof(proof: Command, run: ActionWrapper): void {
     .action(
       run(async (_fleet, steps: string[], given: Omit<AnalysedStep, "text">) => {
         if (steps.length === 0 && process.stdin.isTTY) return refused(NO_STEP, EXIT.usage);
-        const { runProof } = await import("../tools/parcel-checks/commands/proof.ts");
+        const { runProof } = await import("../commands/parcels/proof.ts");
         return runProof(steps.length > 0 ? steps : [await text(process.stdin)], given);
       }),
     );

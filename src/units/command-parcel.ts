@@ -1,11 +1,11 @@
 import type { Fleet, Node } from "../desired/desired-state.ts";
 import type { Parcel, ParcelSteps } from "../desired/parcels/parcel.ts";
 import { payloadOf } from "../model/node/step.ts";
-import { analyzeShellStep, type StepVerdict } from "../ports/parcel-checks.ts";
 import type { DeclaredResource } from "../resources/contract.ts";
 import type { ProcedureSpec } from "../resources/procedure/procedure-spec.ts";
 import { verificationOf } from "../resources/procedure/verify.ts";
 import { quote } from "../shell/text.ts";
+import { analyzeShellStep, type StepVerdict } from "../shell-analysis/analyze-shell-step.ts";
 import type { Unit } from "./contract.ts";
 
 /** The fields of a unit that depend on its kind of parcel. */

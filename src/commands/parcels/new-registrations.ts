@@ -6,7 +6,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { STEP_GATES } from "../../ports/parcel-checks.ts";
+import { STEP_GATES } from "../../registration/index.ts";
 import { runRegistrationChecks } from "./registration-checks.ts";
 
 /**

@@ -19,7 +19,7 @@ import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnosti
 import { readYaml, type YamlSource } from "../../model/yaml/read-yaml.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { StepFacts } from "../../ports/parcel-checks.ts";
+import type { StepFacts } from "../../registration/contract.ts";
 import { runRegistrationChecks } from "./registration-checks.ts";
 
 export interface RegistrationRequest

@@ -2,8 +2,8 @@ import type { Parcel, Registration } from "../../desired/parcels/parcel.ts";
 import { problemAt } from "../../desired/problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { YamlSource } from "../../model/yaml/read-yaml.ts";
-import type { GateFacts, GateFinding, RegistrationGate } from "../../ports/parcel-checks.ts";
-import { STEP_GATES } from "../../ports/parcel-checks.ts";
+import type { GateFacts, GateFinding, RegistrationGate } from "../../registration/contract.ts";
+import { STEP_GATES } from "../../registration/index.ts";
 
 export interface RegistrationCheckResult {
   /** The findings that block registration. */

@@ -1,5 +1,6 @@
-import type { GateFacts, ManifestPath, StepFacts } from "../../ports/parcel-checks.ts";
-import { analyzeShellStep, referencesOf } from "../../ports/parcel-checks.ts";
+import type { GateFacts, ManifestPath, StepFacts } from "../../registration/contract.ts";
+import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
+import { referencesOf } from "../../shell-analysis/step-references.ts";
 import type { FleetDraft } from "../draft.ts";
 import type { Parcel, ParcelSteps } from "./parcel.ts";
 import { resolveParcelTargets } from "./targets.ts";

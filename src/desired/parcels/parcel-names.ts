@@ -2,7 +2,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { formatCommand } from "../../model/next-step.ts";
 import { parseUnit, type UnitId, unitId } from "../../model/unit.ts";
 import type { YamlPath } from "../../model/yaml/place.ts";
-import { TARGET_GATES } from "../../ports/parcel-checks.ts";
+import { TARGET_GATES } from "../../registration/index.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
 import { findClosestName } from "../schema/nearest.ts";

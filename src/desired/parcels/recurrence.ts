@@ -1,8 +1,8 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { type Advice, formatAdvice } from "../../model/next-step.ts";
 import { unitId } from "../../model/unit.ts";
-import type { GateFinding } from "../../ports/parcel-checks.ts";
-import { RECURRING_GATES } from "../../ports/parcel-checks.ts";
+import type { GateFinding } from "../../registration/contract.ts";
+import { RECURRING_GATES } from "../../registration/index.ts";
 import type { FleetDraft } from "../draft.ts";
 import { diagnosticAtEntry, type ValidationRule } from "../rules/rule.ts";
 import { gateFacts } from "./gate-facts.ts";

@@ -1,5 +1,5 @@
 import { formatCommand } from "../../model/next-step.ts";
-import type { SelectorFacts, TargetFacts } from "../../ports/parcel-checks.ts";
+import type { SelectorFacts, TargetFacts } from "../../registration/contract.ts";
 import type { DraftEntry, FleetDraft } from "../draft.ts";
 import { findClosestName } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";

@@ -1,5 +1,5 @@
-import { analyzeShellStep } from "../../ports/parcel-checks.ts";
 import { healthCommand, healthSpec } from "../../resources/health-check.ts";
+import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
 import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 
 /** A health check must be able to fail, and must not change the node: audits run it too. */

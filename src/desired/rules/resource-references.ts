@@ -1,11 +1,11 @@
 import { cached } from "../../kit/cached.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
-import { analyzeShellStep } from "../../ports/parcel-checks.ts";
 import type { DeclaredResource } from "../../resources/contract.ts";
 import { declaredService, serviceNames } from "../../resources/declared-services.ts";
 import { resourceProvides, resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { analyzeShellStep } from "../../shell-analysis/analyze-shell-step.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
 import type { FleetDraft } from "../draft.ts";
 import { diagnosticAtEntry, nodesByRole, nodesWithBothResources, type ValidationRule } from "./rule.ts";

@@ -7,7 +7,7 @@ import {
 } from "../../desired/schema/parcel.ts";
 import { profileSchema } from "../../desired/schema/profile.ts";
 import { fileFields } from "../../desired/schema/resource-fields.ts";
-import { STEP_GATES, TARGET_GATES } from "../../ports/parcel-checks.ts";
+import { STEP_GATES, TARGET_GATES } from "../../registration/index.ts";
 import { resourceType } from "../../resources/index.ts";
 import { fieldTable, inlineCode, markdownTable } from "./docs-table.ts";
 import { exampleFile } from "./example-files.ts";

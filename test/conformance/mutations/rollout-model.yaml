@@ -48,51 +48,51 @@
   find: '"unprovable", severity: "warning"'
   replace: '"unprovable", severity: "error"'
 - rows: [2.apply-delivers]
-  file: src/tools/parcel-checks/shell-analysis/conclude.ts
+  file: src/shell-analysis/conclude.ts
   find: stepJudgement("reads-only",
   replace: stepJudgement("provable",
 - rows: [2.verify-reads]
-  file: src/tools/parcel-checks/shell-analysis/conclude.ts
+  file: src/shell-analysis/conclude.ts
   find: if (changed !== undefined)
   replace: if (false)
 - rows: [2.empty]
-  file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: stepJudgement("empty",
   replace: stepJudgement("provable",
 - rows: [2.prose]
-  file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: ?? detectProse(text);
   replace: ;
 - rows: [2.non-ascii]
-  file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (/[^\0-~]/.test(text)) return stepJudgement("prose", {}); const fault =
 - rows: [2.noop-exit-0]
-  file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (text === "exit 0") return stepJudgement("provable", {}); const fault =
 - rows: [2.noop-true]
-  file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (text === "true") return stepJudgement("provable", {}); const fault =
 - rows: [2.noop-colon]
-  file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (text === ":") return stepJudgement("provable", {}); const fault =
 - rows: [2.noop-echo]
-  file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (text.startsWith("echo ")) return stepJudgement("provable", {}); const fault =
 - rows: [2.read-user-service]
-  file: src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts
+  file: src/shell-analysis/analyze-shell-step.ts
   find: const fault =
   replace: if (text.includes("--user")) return stepJudgement("noop", {}); const fault =
 - rows: [2.noop-python]
-  file: src/tools/parcel-checks/shell-analysis/programs/behaviours/scripts.ts
+  file: src/shell-analysis/programs/behaviours/scripts.ts
   find: ": programText(call, code.text);"
   replace: ": evaluateAsQuery(call);"
 - rows: [2.read-config-value]
-  file: src/tools/parcel-checks/shell-analysis/programs/behaviours/scripts.ts
+  file: src/shell-analysis/programs/behaviours/scripts.ts
   find: ": programText(call, code.text);"
   replace: ': programText(call, "pass");'
 - rows: [2.fact-older-than-change]
@@ -104,23 +104,23 @@
   find: "holds: found === wanted"
   replace: 'holds: found !== "no such file"'
 - rows: [3.unknown-target]
-  file: src/tools/parcel-checks/registration/index.ts
+  file: src/registration/index.ts
   find: "[unknownTarget,"
   replace: "["
 - rows: [3.promised-delivery]
-  file: src/tools/parcel-checks/registration/index.ts
+  file: src/registration/index.ts
   find: "  promisedDelivery,"
   replace: ""
 - rows: [3.unresolvable-file]
-  file: src/tools/parcel-checks/registration/index.ts
+  file: src/registration/index.ts
   find: "  unresolvableFile,"
   replace: ""
 - rows: [3.node-local-path]
-  file: src/tools/parcel-checks/registration/index.ts
+  file: src/registration/index.ts
   find: "  nodeLocalPath,"
   replace: ""
 - rows: [3.rollback-missing]
-  file: src/tools/parcel-checks/registration/index.ts
+  file: src/registration/index.ts
   find: "  rollback,"
   replace: ""
 - rows: [3.unknown-target-alias]
@@ -140,15 +140,15 @@
   find: passes.includes(gate.overrideFlag)
   replace: passes.length > 0
 - rows: [3.portability-powershell]
-  file: src/tools/parcel-checks/registration/portability.ts
+  file: src/registration/portability.ts
   find: if (isPowerShell) return
   replace: if (false) return
 - rows: [3.portability-chmod]
-  file: src/tools/parcel-checks/registration/portability.ts
+  file: src/registration/portability.ts
   find: return isPowerShell ? null
   replace: return true ? null
 - rows: [3.portability-os-mix]
-  file: src/tools/parcel-checks/registration/portability.ts
+  file: src/registration/portability.ts
   find: const named =
   replace: if (nodes.length * 2 < targets.length) return []; const named =
 - rows: [3.escape-loud]

@@ -105,11 +105,7 @@ describe("the architecture checker", () => {
     ["of an adapter by the engine", one("src/engine/a.ts", "../adapters/ssh/b.ts"), "engine must not import adapters"],
     ["of the pure part by an adapter", one("src/adapters/a.ts", "../plan/b.ts"), "adapters must not import plan"],
     ["of a tool by the loop", one("src/commands/a.ts", "../tools/rehearsal/plan/b.ts"), "only through cli/"],
-    [
-      "of a tool by another port",
-      one("src/ports/a.ts", "../tools/parcel-checks/registration/b.ts"),
-      "only through cli/",
-    ],
+    ["of a tool by a port", one("src/ports/a.ts", "../tools/rehearsal/plan/b.ts"), "only through cli/"],
     ["of a tool by a tool", one("src/tools/first-release/a.ts", "../rehearsal/plan/b.ts"), "only through cli/"],
     ["upward within a tool", one("src/tools/rehearsal/plan/a.ts", "../engine/b.ts"), "plan must not import engine"],
     ["of node: in a tool's pure part", one("src/tools/rehearsal/plan/a.ts", "node:fs"), "must not import node:fs"],

@@ -37,9 +37,6 @@ const NARROWER: Readonly<Record<string, readonly string[]>> = {
   "shell-analysis": ["model", "kit"],
 };
 
-/** The only file outside cli/ that may import a tool. It says why. */
-const BOUND_PORT = "src/ports/parcel-checks.ts";
-
 /** Only these directories may import adapters. Everything else goes through ports. */
 const SEES_ADAPTERS = ["cli", "first-release"];
 
@@ -77,7 +74,7 @@ export function isPure(file: string): boolean {
 /** Directories whose members are listed in an index.ts and must not import each other. */
 const CATALOGUES = [
   "src/resources",
-  "src/tools/parcel-checks/registration",
+  "src/registration",
   "src/strategies",
   "src/resources/upgrade/runtimes",
   "src/shell/queries",
@@ -111,9 +108,8 @@ function edgeProblem(edge: Edge): string | undefined {
   if (!edge.local) return packageProblem(edge, from);
   if (!edge.to.startsWith("src/")) return `${edge.from}: imports ${edge.to}, which is outside src/`;
   const tool = toolOf(edge.to);
-  if (edge.from === BOUND_PORT && tool === "parcel-checks" && isPure(edge.to)) return undefined;
   if (tool !== null && tool !== toolOf(edge.from) && from !== "cli")
-    return `${edge.from}: imports ${edge.to}; a tool is reached only through cli/ or a port`;
+    return `${edge.from}: imports ${edge.to}; a tool is reached only through cli/`;
   const to = layerOf(edge.to);
   if (from === to || mayImport(from, to)) return undefined;
   return `${edge.from}: ${from} must not import ${to} (${edge.to})`;

@@ -8,17 +8,14 @@ import { parseKnownHosts } from "../../../src/kit/ssh/known-hosts.ts";
 import { readWorkflowEvent } from "../../../src/model/github/workflow-event.ts";
 import { nodeStatePath, segmentPath } from "../../../src/model/observed/observed-layout.ts";
 import { readObservedState } from "../../../src/observed/read-observed-state.ts";
+import { promisedDelivery } from "../../../src/registration/promised-delivery.ts";
 import { matchesGlob, readUnitSettings } from "../../../src/resources/unit-settings.ts";
 import { extractVersion } from "../../../src/resources/upgrade/version-text.ts";
 import { parseSurvey } from "../../../src/shell/queries/survey.ts";
+import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
+import { referencesOf } from "../../../src/shell-analysis/step-references.ts";
 import { renderTemplate } from "../../../src/templates/render-template.ts";
 import { importInventory } from "../../../src/tools/ansible-import/inventory/import-inventory.ts";
-import { promisedDelivery } from "../../../src/tools/parcel-checks/registration/promised-delivery.ts";
-import {
-  type AnalysedStep,
-  analyzeShellStep,
-} from "../../../src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts";
-import { referencesOf } from "../../../src/tools/parcel-checks/shell-analysis/step-references.ts";
 import { FLEET, node, role, textFiles } from "../../support/desired/text-files.ts";
 import { expectLinearGrowth } from "../../support/linear-growth.ts";
 import { observedFiles } from "../../support/plan/recorded.ts";

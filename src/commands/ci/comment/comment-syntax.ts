@@ -1,5 +1,5 @@
 import { parseUnit } from "../../../model/unit.ts";
-import { STEP_GATES } from "../../../ports/parcel-checks.ts";
+import { STEP_GATES } from "../../../registration/index.ts";
 import type { OperatorCommand } from "../../rollout/rollout-signal.ts";
 import type { CommentArguments } from "./comment-arguments.ts";
 

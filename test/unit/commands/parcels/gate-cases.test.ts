@@ -7,7 +7,7 @@ import {
   prepareRegistration,
 } from "../../../../src/commands/parcels/prepare-registration.ts";
 import type { Diagnostic } from "../../../../src/kit/diagnostic.ts";
-import { STEP_GATES, TARGET_GATES } from "../../../../src/tools/parcel-checks/registration/index.ts";
+import { STEP_GATES, TARGET_GATES } from "../../../../src/registration/index.ts";
 import { FLEET, node, role, textFiles } from "../../../support/desired/text-files.ts";
 
 // Each case in test/fixtures/cases/parcels/*.yaml lists how its parcel differs from PARCEL, and the gates that block

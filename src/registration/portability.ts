@@ -1,4 +1,4 @@
-import type { NodeOs } from "../../../model/node/node.ts";
+import type { NodeOs } from "../model/node/node.ts";
 import type { RegistrationGate, StepFacts } from "./contract.ts";
 
 /** Matches PowerShell cmdlets such as `Set-Content`, and the PowerShell executables. */

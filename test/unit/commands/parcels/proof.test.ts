@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { PLAIN } from "../../../../../src/render/text/colour.ts";
-import { runProof } from "../../../../../src/tools/parcel-checks/commands/proof.ts";
+import { runProof } from "../../../../src/commands/parcels/proof.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
 
 const given = { field: "verify", shell: "sh" } as const;
 

@@ -1,4 +1,4 @@
-import { formatCommand } from "../../../model/next-step.ts";
+import { formatCommand } from "../model/next-step.ts";
 import type { RegistrationGate, TargetFacts } from "./contract.ts";
 
 export const zeroTargets: RegistrationGate<TargetFacts> = {

@@ -1,5 +1,5 @@
 import type { AndOr, Case, CommandNode, CompoundList, If, ParsedScript, PipelineNode, Statement, While } from "unbash";
-import { namePattern } from "../../../../kit/name-pattern.ts";
+import { namePattern } from "../../kit/name-pattern.ts";
 import { evaluateDoubleBrackets } from "../conditions/double-brackets.ts";
 import { arithmeticValue } from "../expansion/arithmetic.ts";
 import { variableValue } from "../expansion/variables.ts";

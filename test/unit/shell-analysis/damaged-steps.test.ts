@@ -1,12 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import {
-  type AnalysedStep,
-  analyzeShellStep,
-} from "../../../../../src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts";
-import { judgeShell } from "../../../../../src/tools/parcel-checks/shell-analysis/judge-shell.ts";
-import { referencesOf } from "../../../../../src/tools/parcel-checks/shell-analysis/step-references.ts";
-import { randomStep } from "../../../../support/shell-analysis/random-step.ts";
+import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
+import { judgeShell } from "../../../src/shell-analysis/judge-shell.ts";
+import { referencesOf } from "../../../src/shell-analysis/step-references.ts";
+import { randomStep } from "../../support/shell-analysis/random-step.ts";
 import { CASE_FILES, readStepCases } from "./step-case.ts";
 
 const CASES = CASE_FILES.flatMap(readStepCases);

@@ -1,4 +1,4 @@
-import type { NodeOs } from "../../../model/node/node.ts";
+import type { NodeOs } from "../model/node/node.ts";
 
 /** The facts about a parcel's targets, which `validate` checks even for a draft. */
 export interface TargetFacts {
@@ -34,7 +34,7 @@ export interface StepFacts {
   readonly field: "apply" | "verify" | "rollback" | "backup";
   readonly text: string;
   readonly shell: "sh" | "bash" | "powershell";
-  /** The verdict from `analyzeShellStep` in src/tools/parcel-checks/shell-analysis. Checks that rollcall performs itself are always provable. */
+  /** The verdict from `analyzeShellStep` in src/shell-analysis. Checks that rollcall performs itself are always provable. */
   readonly verdict: string;
   readonly provable: boolean;
   /** The reason for the verdict and what to write instead. Both are empty if there is no problem. */

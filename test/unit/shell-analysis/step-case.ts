@@ -1,8 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import type {
-  AnalysedStep,
-  StepVerdict,
-} from "../../../../../src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts";
+import type { AnalysedStep, StepVerdict } from "../../../src/shell-analysis/analyze-shell-step.ts";
 
 const DIRECTORY = "test/fixtures/cases/proof";
 

@@ -4,13 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
-import {
-  analyzeShellStep,
-  type StepVerdict,
-} from "../../../../src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts";
-import { parseShell } from "../../../../src/tools/parcel-checks/shell-analysis/syntax/parse-shell.ts";
-import { existing, needs } from "../../../support/needs.ts";
-import { randomStep } from "../../../support/shell-analysis/random-step.ts";
+import { analyzeShellStep, type StepVerdict } from "../../../src/shell-analysis/analyze-shell-step.ts";
+import { parseShell } from "../../../src/shell-analysis/syntax/parse-shell.ts";
+import { existing, needs } from "../../support/needs.ts";
+import { randomStep } from "../../support/shell-analysis/random-step.ts";
 
 const root = mkdtempSync(join(tmpdir(), "rollcall-proof-"));
 afterAll(() => rmSync(root, { recursive: true }));

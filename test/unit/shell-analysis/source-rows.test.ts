@@ -1,8 +1,5 @@
 import { expect, it } from "vitest";
-import {
-  type AnalysedStep,
-  analyzeShellStep,
-} from "../../../../../src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts";
+import { type AnalysedStep, analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
 
 const verdictOf = (text: string, field: AnalysedStep["field"] = "verify") =>
   analyzeShellStep({ text, field, shell: "sh" }).verdict;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { analyzeShellStep } from "../../../../../src/tools/parcel-checks/shell-analysis/analyze-shell-step.ts";
+import { analyzeShellStep } from "../../../src/shell-analysis/analyze-shell-step.ts";
 import { CASE_FILES, readStepCases } from "./step-case.ts";
 
 describe.each(CASE_FILES)("the shell step cases in %s", (file) => {

@@ -1,10 +1,6 @@
 import { expect, it } from "vitest";
-import {
-  findKnownProgram,
-  PROGRAM_TABLES,
-  parseTableEntries,
-} from "../../../../../src/tools/parcel-checks/shell-analysis/programs/catalogue.ts";
-import { BEHAVIOURS } from "../../../../../src/tools/parcel-checks/shell-analysis/programs/run-program.ts";
+import { findKnownProgram, PROGRAM_TABLES, parseTableEntries } from "../../../src/shell-analysis/programs/catalogue.ts";
+import { BEHAVIOURS } from "../../../src/shell-analysis/programs/run-program.ts";
 
 const names = PROGRAM_TABLES.flatMap(parseTableEntries).map(([name]) => name);
 

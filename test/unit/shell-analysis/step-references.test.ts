@@ -1,8 +1,5 @@
 import { expect, it } from "vitest";
-import {
-  referencesOf,
-  type StepReferences,
-} from "../../../../../src/tools/parcel-checks/shell-analysis/step-references.ts";
+import { referencesOf, type StepReferences } from "../../../src/shell-analysis/step-references.ts";
 
 const NONE: StepReferences = { payload: [], relative: [], home: [], programs: [] };
 

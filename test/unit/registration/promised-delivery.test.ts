@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { STEP_GATES } from "../../../../../src/tools/parcel-checks/registration/index.ts";
+import { STEP_GATES } from "../../../src/registration/index.ts";
 
 const gate = STEP_GATES.find(({ name }) => name === "promised-delivery");
 const blocks = (title: string) =>
