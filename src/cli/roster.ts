@@ -71,7 +71,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
     .option(...GENERATION_OPTION)
     .action(
       run(async (fleet, what: string, { generation = null }: Guard) => {
-        const { runRevert } = await import("../commands/roster/revert.ts");
+        const { runRevert } = await import("../commands/revert/revert.ts");
         return runRevert(fleet, { what, generation });
       }),
     );

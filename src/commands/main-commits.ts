@@ -1,12 +1,12 @@
+import { MergeHistory, pullRequestInSubject, WITHOUT_GITHUB } from "../engine/releases/merge-history.ts";
 import type { MainCommits } from "../engine/releases/release-changes.ts";
+import { revertRange } from "../engine/rollback/revert/revert-range.ts";
 import { cached } from "../kit/cached.ts";
 import { ExpectedError } from "../kit/expected-error.ts";
 import type { PullRequest } from "../model/github/forge.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
-import { MergeHistory, pullRequestInSubject, WITHOUT_GITHUB } from "./ci/status/merge-history.ts";
 import type { Ports } from "./ports.ts";
-import { describeReturnsBelowData } from "./roster/revert-guards.ts";
-import { revertRange } from "./roster/revert-range.ts";
+import { describeReturnsBelowData } from "./revert/revert-remarks.ts";
 
 export type MainCommitPorts = Pick<Ports, "repository"> & {
   readonly history: Pick<Ports["history"], "before" | "commit" | "newestChange" | "merge">;

@@ -1,8 +1,8 @@
+import { MergeHistory, type MergeHistoryPorts, WITHOUT_GITHUB } from "../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import { formatCommand, formatStep } from "../../model/next-step.ts";
 import { type CarriedChange, describeCarried, describeRest } from "../../render/plan/overview/other-changes.ts";
 import { phraseText } from "../../render/plan/overview/phrase.ts";
-import { MergeHistory, type MergeHistoryPorts, WITHOUT_GITHUB } from "../ci/status/merge-history.ts";
 import { PromotionScopes } from "../ci/status/promotion-scope.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 import { type OperatorCommand, runRolloutSignal } from "./rollout-signal.ts";

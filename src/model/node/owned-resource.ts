@@ -75,3 +75,8 @@ export const ownedResourceSchema = z
     ({ on_release, ...entry }): OwnedResource =>
       on_release === undefined ? { ...entry, on_release: "keep", unresolved: true } : { ...entry, on_release },
   );
+
+export interface ResourceOnNode {
+  readonly node: string;
+  readonly resource: string;
+}

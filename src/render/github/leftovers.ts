@@ -1,10 +1,6 @@
+import type { ResourceOnNode } from "../../model/node/owned-resource.ts";
 import { distinct, groupAlike } from "../plan/overview/effects.ts";
 import { code, list, nodeNames, type Phrase, phrase, phraseMarkdown } from "../plan/overview/phrase.ts";
-
-export interface ResourceOnNode {
-  readonly node: string;
-  readonly resource: string;
-}
 
 /** Names resources with their nodes, as in `file:/etc/a, file:/etc/b on web-01`. */
 function nameResources(resources: readonly ResourceOnNode[]): Phrase {

@@ -30,8 +30,8 @@ it.each([
       // These continue, complete or correct a command with which the operator has already asked to go back.
       "commands/rollback/rollback-result.ts",
       "commands/rollout/rollout-signal.ts",
-      "commands/roster/revert-guards.ts",
-      "commands/roster/revert.ts",
+      "commands/revert/revert-remarks.ts",
+      "engine/rollback/revert/refusals.ts",
       "engine/data/return-data.ts",
       "engine/rollback/rollback-request.ts",
       "plan/rollback/rollback-status.ts",

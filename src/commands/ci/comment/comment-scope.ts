@@ -1,3 +1,4 @@
+import { type Merge, MergeHistory, type Replacement } from "../../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { ForgeAnswer } from "../../../model/github/forge.ts";
 import { readRolloutMark } from "../../../render/github/merge-issues.ts";
@@ -5,7 +6,6 @@ import { markdownCode } from "../../../render/text/markdown-text.ts";
 import type { Refusal } from "../../result.ts";
 import type { RolloutView } from "../../rollout/rollout-view.ts";
 import { ALL_ISSUES } from "../issue-sync.ts";
-import { type Merge, MergeHistory, type Replacement } from "../status/merge-history.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
 
 /** The units that the merged pull request or rollout issue under a comment is about. */

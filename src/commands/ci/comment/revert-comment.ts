@@ -1,3 +1,4 @@
+import { MergeHistory } from "../../../engine/releases/merge-history.ts";
 import { parseUnit } from "../../../model/unit.ts";
 import { nameChanges } from "../../../plan/rollback/role-rollback.ts";
 import { rollbacksByUnit } from "../../../plan/rollback/rollback-log.ts";
@@ -5,10 +6,10 @@ import { markdownText } from "../../../render/text/markdown-text.ts";
 import { runParcelWithdraw } from "../../parcels/parcel-edit.ts";
 import type { Ports } from "../../ports.ts";
 import type { CommandResult } from "../../result.ts";
+import { type PlannedRevert, planMergeRevert, planRevert } from "../../revert/plan-revert.ts";
+import { writeRevert } from "../../revert/revert.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
-import { type PlannedRevert, planMergeRevert, planRevert, writeRevert } from "../../roster/revert.ts";
 import { repositoryAtCommit } from "../plan/recomputed-plan.ts";
-import { MergeHistory } from "../status/merge-history.ts";
 import { authorshipOf, type CommentEvent } from "./comment-event.ts";
 import { type CommentOutcome, refusedOutcome } from "./comment-outcome.ts";
 import { pinMain, readCommentScope } from "./comment-scope.ts";

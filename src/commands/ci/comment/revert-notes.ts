@@ -1,3 +1,5 @@
+import type { MergeHistory } from "../../../engine/releases/merge-history.ts";
+import type { OverwrittenPart } from "../../../engine/rollback/revert/revert-range.ts";
 import { realPathOf } from "../../../ports/desired-files.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { markdownAdvice } from "../../../render/github/comment-advice.ts";
@@ -5,9 +7,7 @@ import { describeAdditions } from "../../../render/github/leftovers.ts";
 import { unitNames } from "../../../render/plan/overview/effects.ts";
 import { type EarlierChange, nameChanges, nameRoleChanges } from "../../../render/plan/overview/other-changes.ts";
 import { code, type Phrase, phrase, phraseMarkdown, pullRequestLink } from "../../../render/plan/overview/phrase.ts";
-import type { PlannedRevert } from "../../roster/revert.ts";
-import type { OverwrittenPart } from "../../roster/revert-range.ts";
-import type { MergeHistory } from "../status/merge-history.ts";
+import type { PlannedRevert } from "../../revert/plan-revert.ts";
 
 const LIMITS = { characters: 120, lines: 12 };
 

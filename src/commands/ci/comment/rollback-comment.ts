@@ -1,4 +1,5 @@
 import { unwrittenStore } from "../../../engine/preview/preview-apply.ts";
+import { MergeHistory, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import { commandOf } from "../../../engine/rollback/rollback-request.ts";
 import { rollbackWords } from "../../../model/next-step.ts";
 import { parseUnit } from "../../../model/unit.ts";
@@ -9,7 +10,6 @@ import { type CommandResult, EXIT, type Refusal, refused } from "../../result.ts
 import { type RollbackOrder, recordRollback } from "../../rollback/record-rollback.ts";
 import { type RollbackPorts, runRecordedRollback, runRollbackCommand } from "../../rollback/rollback.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
-import { MergeHistory, WITHOUT_GITHUB } from "../status/merge-history.ts";
 import { refreshMergeStatuses } from "../status/refresh-statuses.ts";
 import { refuseUnlistedOrLate } from "./action-comment.ts";
 import { type CiCommentPorts, type CommentEvent, resultFromError } from "./comment-event.ts";

@@ -1,3 +1,4 @@
+import { MergeHistory } from "../../../engine/releases/merge-history.ts";
 import {
   carriedParagraph,
   describeForeignRelease,
@@ -6,7 +7,6 @@ import {
 } from "../../../render/github/promotion-view.ts";
 import type { CarriedChange } from "../../../render/plan/overview/other-changes.ts";
 import type { RolloutView } from "../../rollout/rollout-view.ts";
-import { MergeHistory } from "../status/merge-history.ts";
 import { PromotionScopes } from "../status/promotion-scope.ts";
 import type { CiCommentPorts, CommentEvent } from "./comment-event.ts";
 import { type CommentOutcome, refusedOutcome } from "./comment-outcome.ts";

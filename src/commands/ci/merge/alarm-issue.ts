@@ -1,3 +1,4 @@
+import type { FleetOnMain } from "../../../engine/releases/merge-history.ts";
 import type { ObservedState } from "../../../observed/observed-state.ts";
 import { unitOfItem } from "../../../observed/recorded-items.ts";
 import type { NodeFinding } from "../../../plan/status/excluded-findings.ts";
@@ -10,7 +11,6 @@ import type { Ports } from "../../ports.ts";
 import { findSuspects } from "../audit-suspects.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
 import { AUDIT_ISSUE, IssueSync } from "../issue-sync.ts";
-import type { FleetOnMain } from "../status/merge-history.ts";
 
 export interface AlarmPorts extends MainCommitPorts, Pick<Ports, "clock"> {
   readonly reporter: GitHubReporter;

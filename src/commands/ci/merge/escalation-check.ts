@@ -1,3 +1,4 @@
+import { MergeHistory, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import type { UnreviewedHold } from "../../../model/observed/node-record.ts";
 import { type Escalation, findEscalations } from "../../../plan/document/escalation.ts";
@@ -6,7 +7,6 @@ import { diffPlans } from "../../../plan/document/plan-diff.ts";
 import { mergeReviewedPlans, planOfUnits, unreviewedBaseline } from "../../../plan/document/reviewed-plan.ts";
 import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
 import { type PlanCommits, recomputePlan } from "../plan/recomputed-plan.ts";
-import { MergeHistory, WITHOUT_GITHUB } from "../status/merge-history.ts";
 import { findUnreviewedCombinations, type ShownCommit } from "./combined-results.ts";
 import { type ReviewPorts, type Reviews, reviewsOf } from "./reviews.ts";
 import { findUnreviewedHold } from "./unreviewed-hold.ts";

@@ -1,3 +1,4 @@
+import type { FleetOnMain } from "../../../engine/releases/merge-history.ts";
 import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
 import { firstAdvice, withLead } from "../../../model/combine-advice.ts";
 import { type Advice, type Hint, RECONCILE } from "../../../model/next-step.ts";
@@ -31,7 +32,6 @@ import { renderActionComment } from "../../../render/github/merge-status.ts";
 import { NOT_NOTIFIED, nextNotice, readNotified, situationKey } from "../../../render/github/notified.ts";
 import { isSameOffer, readPlanOffer } from "../../../render/github/offered-plan.ts";
 import { ALL_ISSUES, type IssueSync } from "../issue-sync.ts";
-import type { FleetOnMain } from "../status/merge-history.ts";
 import type { MergeStatuses } from "../status/merge-statuses.ts";
 import { type AlarmPorts, findUnhealthy, reportAlarm } from "./alarm-issue.ts";
 import { rolloutView } from "./merge-rows.ts";

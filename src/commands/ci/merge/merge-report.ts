@@ -1,3 +1,4 @@
+import type { FleetOnMain } from "../../../engine/releases/merge-history.ts";
 import type { ReconcileResult } from "../../../engine/run/reconcile-result.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import { joinAdvice } from "../../../model/combine-advice.ts";
@@ -23,7 +24,6 @@ import type { CheckedMerge, MergeApproval, MergeHooks } from "../../rollout/reco
 import type { GitHubReporter } from "../github-reporter.ts";
 import { recomputePlan } from "../plan/recomputed-plan.ts";
 import { withReviewLimit } from "../plan/review-limit.ts";
-import type { FleetOnMain } from "../status/merge-history.ts";
 import type { MergeStatuses } from "../status/merge-statuses.ts";
 import { type Acceptance, findSelfApproval } from "./acceptance.ts";
 import { checkEscalation, type EscalationCheck } from "./escalation-check.ts";

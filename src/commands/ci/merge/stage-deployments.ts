@@ -1,4 +1,5 @@
 import { stageOf } from "../../../desired/stage-of.ts";
+import { MergeHistory, type MergeHistoryPorts, type Replacement } from "../../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { abbreviateList } from "../../../kit/text.ts";
@@ -12,7 +13,6 @@ import type { DeploymentState } from "../../../ports/forge.ts";
 import type { Ports } from "../../ports.ts";
 import { type RolloutPorts, type RolloutView, readRollouts } from "../../rollout/rollout-view.ts";
 import { GitHubReporter } from "../github-reporter.ts";
-import { MergeHistory, type MergeHistoryPorts, type Replacement } from "../status/merge-history.ts";
 
 type DeploymentPorts = RolloutPorts & Pick<Ports, "forge" | "run"> & Pick<MergeHistoryPorts, "history">;
 

@@ -1,5 +1,6 @@
 import { parse } from "yaml";
 import { FLEET_FILE } from "../../../desired/layout.ts";
+import { type Merge, MergeHistory, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { UnreviewedHold } from "../../../model/observed/node-record.ts";
@@ -8,7 +9,6 @@ import { findHeldUnits } from "../../../plan/document/held-units.ts";
 import type { Repository } from "../../../ports/repository.ts";
 import { unitsOf } from "../../../units/index.ts";
 import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
-import { type Merge, MergeHistory, WITHOUT_GITHUB } from "../status/merge-history.ts";
 import type { ReviewPorts, Reviews } from "./reviews.ts";
 
 interface Excess extends Pick<Reviews, "commits"> {

@@ -1,9 +1,9 @@
+import { MergeHistory } from "../../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
 import type { EarlierChange, EarlierChanges } from "../../../render/plan/overview/other-changes.ts";
 import type { Ports } from "../../ports.ts";
 import { findUnreleasedChanges, includesChange } from "../status/earlier-changes.ts";
-import { MergeHistory } from "../status/merge-history.ts";
 import type { PlanSubject } from "./pull-request-subject.ts";
 
 /**

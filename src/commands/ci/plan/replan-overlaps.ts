@@ -1,4 +1,5 @@
 import { readFleet } from "../../../desired/draft.ts";
+import { MergeHistory, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import type { ForgeAnswer, PullRequest } from "../../../model/github/forge.ts";
 import type { Forge } from "../../../ports/forge.ts";
@@ -6,7 +7,6 @@ import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { PLAN_COMMENT_MARKER, readPlanMark } from "../../../render/plan/plan-mark.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import type { MainTip } from "../comment/comment-scope.ts";
-import { MergeHistory, WITHOUT_GITHUB } from "../status/merge-history.ts";
 import { isNearLimit, type PullRequestPorts, planAndReport } from "./pull-request.ts";
 import { trialMergeSubject } from "./pull-request-subject.ts";
 import { isSameLogin } from "./unattended-status.ts";

@@ -1,4 +1,5 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
+import type { MergeHistory } from "../../../engine/releases/merge-history.ts";
 import { groupBy } from "../../../kit/group-by.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import { isPlainRevert } from "../../../plan/releases/compare-release.ts";
@@ -6,7 +7,6 @@ import { renderingOf } from "../../../plan/releases/rendering.ts";
 import { carriesChange, type StateChange } from "../../../plan/stages/carried-change.ts";
 import type { EarlierChange } from "../../../render/plan/overview/other-changes.ts";
 import { assignmentIn, hasNode } from "../../../units/assignment-in.ts";
-import type { MergeHistory } from "./merge-history.ts";
 
 /** What a promotion of one unit would bring to the nodes of a stage. */
 interface Release {

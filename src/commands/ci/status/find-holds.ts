@@ -1,3 +1,4 @@
+import { MergeHistory, type MergeHistoryPorts, WITHOUT_GITHUB } from "../../../engine/releases/merge-history.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import { activeFreeze } from "../../../observed/freeze.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
@@ -5,7 +6,6 @@ import { frozenParagraphs, heldParagraphs } from "../../../render/github/hold-pa
 import type { HeldChange } from "../../../render/plan/overview/held-changes.ts";
 import type { Ports } from "../../ports.ts";
 import { type RolloutPorts, readRollouts } from "../../rollout/rollout-view.ts";
-import { MergeHistory, type MergeHistoryPorts, WITHOUT_GITHUB } from "./merge-history.ts";
 
 export function pendingNodes({ cells }: UnitPlan): readonly string[] {
   return cells.flatMap(({ state, node }) => (state === "pending" ? node : []));

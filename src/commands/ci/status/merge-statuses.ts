@@ -1,5 +1,12 @@
 import type { DesiredState } from "../../../desired/desired-state.ts";
 import { stageOf } from "../../../desired/stage-of.ts";
+import type { FleetOnMain } from "../../../engine/releases/merge-history.ts";
+import { MergeHistory, type MergeHistoryPorts } from "../../../engine/releases/merge-history.ts";
+import {
+  findUndeclaredResources,
+  nameOnNode,
+  staysOnNode,
+} from "../../../engine/rollback/revert/undeclared-resources.ts";
 import { ExpectedError } from "../../../kit/expected-error.ts";
 import type { ForgeComment } from "../../../model/github/forge.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
@@ -28,12 +35,9 @@ import { PLAN_COMMENT_MARKER } from "../../../render/plan/plan-mark.ts";
 import type { Ports } from "../../ports.ts";
 import type { Refusal } from "../../result.ts";
 import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
-import { findUndeclaredResources, nameOnNode, staysOnNode } from "../../roster/revert-leftovers.ts";
 import type { GitHubReporter } from "../github-reporter.ts";
 import { mergeSummaryRow } from "../merge/merge-rows.ts";
 import { findHeldChanges, pendingNodes } from "./find-holds.ts";
-import type { FleetOnMain } from "./merge-history.ts";
-import { MergeHistory, type MergeHistoryPorts } from "./merge-history.ts";
 import { type OwnMerge, PromotionScopes } from "./promotion-scope.ts";
 import { findRevertedPullRequests } from "./reverted-merges.ts";
 import { describeRollbackHold, undoesMerge } from "./rollback-holds.ts";

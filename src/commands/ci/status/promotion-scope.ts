@@ -1,3 +1,4 @@
+import type { FleetOnMain, Merge, MergeHistory } from "../../../engine/releases/merge-history.ts";
 import { cached } from "../../../kit/cached.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
@@ -7,7 +8,6 @@ import { firstClosedStage } from "../../../plan/waves/plan-stages.ts";
 import type { PromotionChoice, PromotionView } from "../../../render/github/promotion-view.ts";
 import type { CarriedChange, EarlierChange } from "../../../render/plan/overview/other-changes.ts";
 import { findUnreleasedChanges, type UnreleasedChanges } from "./earlier-changes.ts";
-import type { FleetOnMain, Merge, MergeHistory } from "./merge-history.ts";
 
 /** The merged pull request on which a promotion is asked for. */
 export interface OwnMerge extends Merge {

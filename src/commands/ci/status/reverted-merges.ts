@@ -1,9 +1,9 @@
 import { changedPaths } from "../../../desired/generation-fence.ts";
+import type { Merge, MergeHistory } from "../../../engine/releases/merge-history.ts";
 import { isRevert, revertsLines } from "../../../plan/releases/compare-release.ts";
 import { renderingOf } from "../../../plan/releases/rendering.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { Repository } from "../../../ports/repository.ts";
-import type { Merge, MergeHistory } from "./merge-history.ts";
 
 /** How many earlier changes of the same files are compared. A revert of an older one leaves its status as it is. */
 const MAX_COMPARED = 20;

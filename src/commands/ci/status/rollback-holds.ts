@@ -1,7 +1,7 @@
+import type { Merge, MergeHistory } from "../../../engine/releases/merge-history.ts";
 import type { RoleChange } from "../../../model/observed/rollback-events.ts";
 import type { RoleRollback } from "../../../plan/rollback/role-rollback.ts";
 import type { RollbackHoldView } from "../../../render/github/hold-paragraphs.ts";
-import type { Merge, MergeHistory } from "./merge-history.ts";
 
 export function undoesMerge({ span }: RoleRollback, { number, after }: Merge & { readonly number: number }): boolean {
   return span.changes.some(({ commit, pull_request }) => pull_request === number || commit === after);

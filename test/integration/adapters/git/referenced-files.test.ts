@@ -9,7 +9,7 @@ import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-sto
 import { openFleetRepository } from "../../../../src/cli/fleet-repository.ts";
 import { pathFilterFindings } from "../../../../src/commands/repository/workflow-findings.ts";
 import { runWorkflows } from "../../../../src/commands/repository/workflows.ts";
-import { runRevert } from "../../../../src/commands/roster/revert.ts";
+import { runRevert } from "../../../../src/commands/revert/revert.ts";
 import { DESIRED_DIRECTORIES } from "../../../../src/model/desired-paths.ts";
 import { gitFleet, temporaryDirectory } from "../../../support/desired/git-fleet.ts";
 import { node } from "../../../support/desired/text-files.ts";

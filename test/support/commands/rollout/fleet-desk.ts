@@ -24,6 +24,7 @@ import { runBoard } from "../../../../src/commands/plan/board.ts";
 import { runPlan } from "../../../../src/commands/plan/plan.ts";
 import { type BoardPorts, readBoard } from "../../../../src/commands/plan/read-board.ts";
 import type { CommandResult } from "../../../../src/commands/result.ts";
+import { runRevert } from "../../../../src/commands/revert/revert.ts";
 import { type RollbackOptions, runRollbackCommand } from "../../../../src/commands/rollback/rollback.ts";
 import { runEvents, runLog } from "../../../../src/commands/rollout/log.ts";
 import { runMetrics } from "../../../../src/commands/rollout/metrics.ts";
@@ -36,7 +37,6 @@ import {
 } from "../../../../src/commands/rollout/rollout-read.ts";
 import { type OperatorSignal, runRolloutSignal } from "../../../../src/commands/rollout/rollout-signal.ts";
 import { runNodeList, runNodeShow } from "../../../../src/commands/roster/node-read.ts";
-import { runRevert } from "../../../../src/commands/roster/revert.ts";
 import { backupAction } from "../../../../src/engine/data/backup-action.ts";
 import { REBOOT_ACTION } from "../../../../src/engine/restart/reboot-action.ts";
 import { restartAction } from "../../../../src/engine/restart/restart-action.ts";

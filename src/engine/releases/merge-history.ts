@@ -1,24 +1,24 @@
-import type { DesiredState } from "../../../desired/desired-state.ts";
-import { roleInputDigests } from "../../../desired/expansion/input-digests.ts";
-import { generationOf } from "../../../desired/generation-fence.ts";
-import { loadDesired } from "../../../desired/load-desired.ts";
-import { cached } from "../../../kit/cached.ts";
-import { ExpectedError } from "../../../kit/expected-error.ts";
-import { DESIRED_DIRECTORIES } from "../../../model/desired-paths.ts";
-import type { PullRequest } from "../../../model/github/forge.ts";
-import { ownerOf, parseUnit } from "../../../model/unit.ts";
-import type { ObservedState } from "../../../observed/observed-state.ts";
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { roleInputDigests } from "../../desired/expansion/input-digests.ts";
+import { generationOf } from "../../desired/generation-fence.ts";
+import { loadDesired } from "../../desired/load-desired.ts";
+import { cached } from "../../kit/cached.ts";
+import { ExpectedError } from "../../kit/expected-error.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-paths.ts";
+import type { PullRequest } from "../../model/github/forge.ts";
+import { ownerOf, parseUnit } from "../../model/unit.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import {
   changedUnits,
   NO_UNITS,
   retargetedNodes,
   type UnitDigests,
   unitDigestsOf,
-} from "../../../plan/fleet/changed-units.ts";
-import type { Forge } from "../../../ports/forge.ts";
-import type { Commit, History } from "../../../ports/history.ts";
-import type { Repository } from "../../../ports/repository.ts";
-import { hasNode } from "../../../units/assignment-in.ts";
+} from "../../plan/fleet/changed-units.ts";
+import type { Forge } from "../../ports/forge.ts";
+import type { Commit, History } from "../../ports/history.ts";
+import type { Repository } from "../../ports/repository.ts";
+import { hasNode } from "../../units/assignment-in.ts";
 
 /** The fleet as a run or a command found it. */
 export interface FleetOnMain {

@@ -1,15 +1,15 @@
-import { overlayWrites } from "../../desired/edit/overlay.ts";
-import type { RangeFiles } from "../../desired/edit/revert-commit.ts";
-import { changedVariables, revertValues } from "../../desired/edit/revert-values.ts";
-import { changedPaths } from "../../desired/generation-fence.ts";
-import { fileKind, roleOfFile } from "../../desired/layout.ts";
-import { loadDesired } from "../../desired/load-desired.ts";
-import { unreadableVersion } from "../../engine/rollback/rollback-request.ts";
-import { ownerOf } from "../../model/unit.ts";
-import { renderAlike } from "../../plan/releases/rendering.ts";
-import type { FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Ports } from "../ports.ts";
+import { overlayWrites } from "../../../desired/edit/overlay.ts";
+import type { RangeFiles } from "../../../desired/edit/revert-commit.ts";
+import { changedVariables, revertValues } from "../../../desired/edit/revert-values.ts";
+import { changedPaths } from "../../../desired/generation-fence.ts";
+import { fileKind, roleOfFile } from "../../../desired/layout.ts";
+import { loadDesired } from "../../../desired/load-desired.ts";
+import { ownerOf } from "../../../model/unit.ts";
+import { renderAlike } from "../../../plan/releases/rendering.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { unreadableVersion } from "../rollback-request.ts";
+import type { GitPorts } from "./git-ports.ts";
 import { revertParts } from "./revert-parts.ts";
 import {
   hasSettings,
@@ -32,7 +32,7 @@ export interface ReleaseSpan {
 
 /** Extends a revert so that it also undoes these releases. It touches only their roles' files and variables. */
 export async function withReleasesUndone(
-  { repository, history }: Pick<Ports, "repository" | "history">,
+  { repository, history }: GitPorts,
   now: DesiredFiles,
   given: RevertWrites,
   spans: readonly ReleaseSpan[],
@@ -71,7 +71,7 @@ function withoutUndoneFiles({ before, after }: RangeFiles, undone: DesiredFiles 
 /** Returns `PATH NAME` for each variable that one of these commits has changed. */
 async function keysChangedBy(
   commits: readonly string[],
-  { repository, history }: Pick<Ports, "repository" | "history">,
+  { repository, history }: GitPorts,
 ): Promise<ReadonlySet<string>> {
   const keys = new Set<string>();
   for (const commit of commits) {
@@ -88,7 +88,7 @@ async function keysChangedBy(
 
 /** Keeps as much later work as it can. The whole role returns only if its parts cannot. */
 async function revertRoleFiles(
-  history: Ports["history"],
+  history: GitPorts["history"],
   now: DesiredFiles,
   range: RangeFiles,
   target: string,

@@ -1,9 +1,9 @@
-import type { DesiredState } from "../../desired/desired-state.ts";
-import type { OnRelease } from "../../model/node/owned-resource.ts";
-import { ownerOf, parseUnit } from "../../model/unit.ts";
-import type { ObservedState } from "../../observed/observed-state.ts";
-import { classifyOwnedResources, type OwnedEntry } from "../../plan/drift/released.ts";
-import { assignmentsOf } from "../../units/index.ts";
+import type { DesiredState } from "../../../desired/desired-state.ts";
+import type { OnRelease, ResourceOnNode } from "../../../model/node/owned-resource.ts";
+import { ownerOf, parseUnit } from "../../../model/unit.ts";
+import type { ObservedState } from "../../../observed/observed-state.ts";
+import { classifyOwnedResources, type OwnedEntry } from "../../../plan/drift/released.ts";
+import { assignmentsOf } from "../../../units/index.ts";
 
 /** A resource that was last verified on a node, and that a desired state no longer declares there. */
 export interface UndeclaredResource extends OwnedEntry {
@@ -38,10 +38,7 @@ export function staysOnNode({ fate, gone, isPurged }: UndeclaredResource): boole
   return !isPurged && (fate !== "remove" || gone === null);
 }
 
-export function nameOnNode({ node, owned: { type, id, removal } }: UndeclaredResource): {
-  readonly node: string;
-  readonly resource: string;
-} {
+export function nameOnNode({ node, owned: { type, id, removal } }: UndeclaredResource): ResourceOnNode {
   const name = removal?.path ?? removal?.name ?? id;
   return { node, resource: name.startsWith(`${type}:`) ? name : `${type}:${name}` };
 }

@@ -1,21 +1,21 @@
-import type { DesiredState } from "../../desired/desired-state.ts";
-import { overlayWrites } from "../../desired/edit/overlay.ts";
-import { createRemovalRole, prependRemovals, type RemovalEntry } from "../../desired/edit/revert-removals.ts";
-import { loadDesired } from "../../desired/load-desired.ts";
-import { groupBy } from "../../kit/group-by.ts";
-import { NO_FACTS } from "../../model/node/no-facts.ts";
-import { ownerOf, unitId } from "../../model/unit.ts";
-import type { ObservedState } from "../../observed/observed-state.ts";
-import { isRemovedByRollback } from "../../plan/rollback/additions.ts";
-import type { FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { ResourceOnNode } from "../../render/github/leftovers.ts";
-import type { DeclaredResource } from "../../resources/contract.ts";
-import { resourceType } from "../../resources/index.ts";
-import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
-import type { Assignment } from "../../units/contract.ts";
-import { assignmentsOf } from "../../units/index.ts";
-import { findUndeclaredResources, nameOnNode, staysOnNode, type UndeclaredResource } from "./revert-leftovers.ts";
+import type { DesiredState } from "../../../desired/desired-state.ts";
+import { overlayWrites } from "../../../desired/edit/overlay.ts";
+import { createRemovalRole, prependRemovals, type RemovalEntry } from "../../../desired/edit/revert-removals.ts";
+import { loadDesired } from "../../../desired/load-desired.ts";
+import { groupBy } from "../../../kit/group-by.ts";
+import { NO_FACTS } from "../../../model/node/no-facts.ts";
+import type { ResourceOnNode } from "../../../model/node/owned-resource.ts";
+import { ownerOf, unitId } from "../../../model/unit.ts";
+import type { ObservedState } from "../../../observed/observed-state.ts";
+import { isRemovedByRollback } from "../../../plan/rollback/additions.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { DeclaredResource } from "../../../resources/contract.ts";
+import { resourceType } from "../../../resources/index.ts";
+import { assignmentIn, nodeIn } from "../../../units/assignment-in.ts";
+import type { Assignment } from "../../../units/contract.ts";
+import { assignmentsOf } from "../../../units/index.ts";
+import { findUndeclaredResources, nameOnNode, staysOnNode, type UndeclaredResource } from "./undeclared-resources.ts";
 
 /** The writes of a revert, and what becomes of the resources that the reverted change added. */
 export interface RevertWithRemovals {

@@ -1,12 +1,12 @@
-import { executableBitOf, overlayWrites } from "../../desired/edit/overlay.ts";
-import type { RangeFiles } from "../../desired/edit/revert-commit.ts";
-import { changedPaths } from "../../desired/generation-fence.ts";
-import { fileKind, roleFilesDirectory, roleOfFile } from "../../desired/layout.ts";
-import { decodeUtf8 } from "../../kit/text.ts";
-import { revertMovedLines } from "../../plan/releases/moved-lines.ts";
-import type { FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Succession } from "./revert-heirs.ts";
+import { executableBitOf, overlayWrites } from "../../../desired/edit/overlay.ts";
+import type { RangeFiles } from "../../../desired/edit/revert-commit.ts";
+import { changedPaths } from "../../../desired/generation-fence.ts";
+import { fileKind, roleFilesDirectory, roleOfFile } from "../../../desired/layout.ts";
+import { decodeUtf8 } from "../../../kit/text.ts";
+import { revertMovedLines } from "../../../plan/releases/moved-lines.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { Succession } from "./successions.ts";
 
 /**
  * Undoes the changes of these files in the heirs of their roles, as after a rename or a split. Returns null unless each has

@@ -1,20 +1,18 @@
-import type { DesiredState } from "../../desired/desired-state.ts";
-import { readDraft } from "../../desired/draft.ts";
-import { nodeFile } from "../../desired/layout.ts";
-import { loadDesired } from "../../desired/load-desired.ts";
-import { loadWithPeers } from "../../desired/with-peers.ts";
-import { ownerOf, rolloutId, unitId } from "../../model/unit.ts";
-import type { ObservedState } from "../../observed/observed-state.ts";
-import { attemptsOf } from "../../plan/releases/attempts.ts";
-import { renderAlike, renderingOf } from "../../plan/releases/rendering.ts";
-import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { assignmentIn } from "../../units/assignment-in.ts";
-import type { UnitReverter } from "../../units/contract.ts";
-import { MergeHistory, type Search, WITHOUT_GITHUB } from "../ci/status/merge-history.ts";
-import type { Ports } from "../ports.ts";
-
-type HistoryPorts = Pick<Ports, "repository" | "history">;
+import type { DesiredState } from "../../../desired/desired-state.ts";
+import { readDraft } from "../../../desired/draft.ts";
+import { nodeFile } from "../../../desired/layout.ts";
+import { loadDesired } from "../../../desired/load-desired.ts";
+import { loadWithPeers } from "../../../desired/with-peers.ts";
+import { ownerOf, rolloutId, unitId } from "../../../model/unit.ts";
+import type { ObservedState } from "../../../observed/observed-state.ts";
+import { attemptsOf } from "../../../plan/releases/attempts.ts";
+import { renderAlike, renderingOf } from "../../../plan/releases/rendering.ts";
+import { foldRollout } from "../../../plan/rollout/fold-rollout.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { assignmentIn } from "../../../units/assignment-in.ts";
+import type { UnitReverter } from "../../../units/contract.ts";
+import { MergeHistory, type Search, WITHOUT_GITHUB } from "../../releases/merge-history.ts";
+import type { GitPorts } from "./git-ports.ts";
 
 /** The reason why `revert UNIT` cannot tell what to restore, and the candidate commits, newest first. */
 export interface RevertAmbiguity {
@@ -28,7 +26,7 @@ interface Change {
   readonly after: DesiredFiles;
 }
 
-async function* changesOf(search: Search, ports: HistoryPorts): AsyncGenerator<Change> {
+async function* changesOf(search: Search, ports: GitPorts): AsyncGenerator<Change> {
   const merges = new MergeHistory({ ...ports, forge: WITHOUT_GITHUB }, { branch: "", commit: "HEAD" });
   for await (const { id, firstParent } of search.paths?.length === 0 ? [] : merges.commits(search)) {
     const [before, after] = [firstParent && (await ports.repository.at(firstParent)), await ports.repository.at(id)];
@@ -51,7 +49,7 @@ export interface RevertedUnit {
 export async function findChangeOutsideRoleFiles(
   { unit, name, earlier }: RevertedUnit,
   now: DesiredFiles,
-  ports: HistoryPorts,
+  ports: GitPorts,
 ): Promise<RevertAmbiguity | null> {
   const { roles, groups } = readDraft(now);
   const isGiven = groups.some(({ value }) => value.roles.includes(ownerOf(unit)));
@@ -74,7 +72,7 @@ export async function findChangeOutsideRoleFiles(
 export async function findFailureOutsideRoleFiles(
   { unit, name, earlier, observedState }: RevertedUnit,
   now: DesiredFiles,
-  ports: HistoryPorts,
+  ports: GitPorts,
 ): Promise<RevertAmbiguity | null> {
   const attempts = attemptsOf(observedState.rollouts, unit);
   const failed = attempts.findLast(({ result }) => result === "failed");
@@ -104,7 +102,7 @@ const MAX_VERSIONS = 12;
 export async function findDoubtfulVersion(
   { unit, name, earlier, observedState }: RevertedUnit,
   { now, then, commit }: { readonly now: DesiredFiles; readonly then: DesiredFiles; readonly commit: string },
-  ports: HistoryPorts,
+  ports: GitPorts,
 ): Promise<RevertAmbiguity | null> {
   const digest = earlier.digest(name, then);
   const [current, restored] = [earlier.content(name, now), earlier.content(name, then)];
@@ -136,7 +134,7 @@ export async function findDoubtfulVersion(
 export async function findDoubtfulReplacement(
   { unit, name, earlier }: RevertedUnit,
   restored: ReadonlyMap<string, readonly string[]>,
-  ports: HistoryPorts,
+  ports: GitPorts,
 ): Promise<RevertAmbiguity | null> {
   const open = new Set(restored.keys());
   const broughtBy = new Map<string, string>();

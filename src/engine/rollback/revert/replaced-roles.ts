@@ -1,13 +1,13 @@
-import { readDraft } from "../../desired/draft.ts";
-import { overlayWrites } from "../../desired/edit/overlay.ts";
-import { type RolesToRestore, withRestoredRoles } from "../../desired/edit/revert-role.ts";
-import { currentNamesByAlias } from "../../desired/former-names.ts";
-import { BASE_ROLE } from "../../desired/roles/roles-of.ts";
-import { parseUnit } from "../../model/unit.ts";
-import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
-import type { FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Ports } from "../ports.ts";
+import { readDraft } from "../../../desired/draft.ts";
+import { overlayWrites } from "../../../desired/edit/overlay.ts";
+import { type RolesToRestore, withRestoredRoles } from "../../../desired/edit/revert-role.ts";
+import { currentNamesByAlias } from "../../../desired/former-names.ts";
+import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
+import { parseUnit } from "../../../model/unit.ts";
+import { type ObservedState, withCurrentNodeNames } from "../../../observed/observed-state.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { GitPorts } from "./git-ports.ts";
 
 /** The maximum number of commits to inspect. Anything older is treated as a single change. */
 const MAX = 100;
@@ -28,7 +28,7 @@ interface RevertContext {
  * Extends a revert so that nodes that lose the unit get back the roles it replaced: those removed by the commit that
  * added it, and those still applied there.
  */
-export async function withReplacedRoles(revertContext: RevertContext, ports: Pick<Ports, "repository" | "history">) {
+export async function withReplacedRoles(revertContext: RevertContext, ports: GitPorts) {
   const { now, writes, having, observedState, before } = revertContext;
   const after = overlayWrites(now, writes);
   const staying = new Set(having(after));
@@ -59,7 +59,7 @@ export async function withReplacedRoles(revertContext: RevertContext, ports: Pic
 async function leftWith(
   losing: ReadonlySet<string>,
   { now, having, since }: RevertContext,
-  { repository, history }: Pick<Ports, "repository" | "history">,
+  { repository, history }: GitPorts,
 ): Promise<Map<string, RolesToRestore>> {
   const replaced = new Map<string, RolesToRestore>();
   const renamed = currentNamesByAlias(readDraft(now).nodes.map(({ value }) => value));

@@ -6,7 +6,7 @@ import { gitHistory } from "../../../../src/adapters/git/git-history.ts";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { runValidate } from "../../../../src/commands/repository/validate.ts";
-import { runRevert } from "../../../../src/commands/roster/revert.ts";
+import { runRevert } from "../../../../src/commands/revert/revert.ts";
 import type { ObservedFiles, ObservedStore } from "../../../../src/ports/observed-store.ts";
 import { type GitFleet, gitFleet } from "../../../support/desired/git-fleet.ts";
 import { node } from "../../../support/desired/text-files.ts";

@@ -5,15 +5,13 @@ import { roleOfFile } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { checkHold } from "../../engine/releases/check-hold.ts";
 import { withCodeHistories } from "../../engine/releases/code-history.ts";
-import type { FleetHistory } from "../../engine/releases/fleet-history.ts";
-import { findRestoredReleases } from "../../engine/releases/restored-releases.ts";
-import { ExpectedError } from "../../kit/expected-error.ts";
+import type { GuardFindings } from "../../engine/rollback/revert/guard-revert.ts";
+import type { RevertWrites } from "../../engine/rollback/revert/revert-range.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { Advice } from "../../model/next-step.ts";
 import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { unitOfOwner } from "../../model/unit.ts";
-import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
-import { findRestoredAccess } from "../../plan/deployed/restored-access.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { listReturnsBelowData } from "../../plan/record/fleet-moves.ts";
 import { renderAlike } from "../../plan/releases/rendering.ts";
 import { UNCOMPARED } from "../../plan/rollback/role-rollback.ts";
@@ -22,14 +20,7 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { nameRoleChanges } from "../../render/plan/overview/other-changes.ts";
 import { code, list, type Phrase, phrase, strong } from "../../render/plan/overview/phrase.ts";
-import { createAncestorReader } from "../earlier-commits.ts";
-import type { Ports } from "../ports.ts";
-import { withoutRestoredAccess } from "./revert-access.ts";
-import type { RevertWrites } from "./revert-range.ts";
-import { withReleasesUndone } from "./revert-releases.ts";
-
-type HistoryPorts = Pick<Ports, "repository"> & { readonly history: Pick<Ports["history"], "commit"> };
-type RevertPorts = Pick<Ports, "repository" | "history">;
+import { type HistoryPorts, historyOf } from "./history-of.ts";
 
 /** Something that the author of a revert must know, with the steps that it calls for. */
 export interface RevertRemark {
@@ -37,59 +28,19 @@ export interface RevertRemark {
   readonly advice: Advice;
 }
 
-/** Returns the history of the fleet as these files see it, or null if they are not valid. */
-export async function historyOf(
-  { repository, history }: HistoryPorts,
-  files: DesiredFiles,
-  known: ObservedState,
-): Promise<FleetHistory | null> {
-  const { state } = loadDesired(files);
-  if (state === null) return null;
-  const commit = ((await repository.main()) ?? { commit: (await history.commit("HEAD"))?.id ?? null }).commit;
-  // The time only matters for signatures, which are not read.
-  const commits = createAncestorReader(repository, { commit, files }, null, new Date(0));
-  return { state, observedState: withCurrentNodeNames(known, state.nodes), commits };
-}
-
-/**
- * Keeps a revert from bringing back a rolled-back release. It also keeps revoked access out, unless `isExact` says that the
- * revert undoes nothing but the change which was named.
- */
-export async function guardRevert<Revert extends RevertWrites>(
-  ports: RevertPorts,
-  now: DesiredFiles,
-  { revert, isExact }: { readonly revert: Revert; readonly isExact: boolean },
-  known: ObservedState,
-): Promise<Revert & { readonly remarks: readonly RevertRemark[] }> {
-  const stateAfter = (writes: readonly FileWrite[]) => loadDesired(overlayWrites(now, writes)).state;
-  const [fleet, first] = [await historyOf(ports, now, known), stateAfter(revert.writes)];
-  if (fleet === null || first === null) return { ...revert, remarks: [] };
-  const restored = await findRestoredReleases({ main: fleet.state, changed: first }, fleet);
-  const spans = restored.map(({ unit, release, before }) => ({
-    unit,
-    target: before.latest.commit,
-    releases: [release.commit],
-  }));
-  const extended = await withReleasesUndone(ports, now, revert, spans);
-  const texts = spans.map(
-    ({ unit, releases: [commit = ""] }) =>
+/** Says what the guard has kept out of a revert, or has let through. */
+export function describeGuard({ leftOut, access, restoresAccess }: GuardFindings): readonly RevertRemark[] {
+  const texts = leftOut.map(
+    ({ unit, commit }) =>
       phrase`It leaves out the release of ${code(unit)} at commit ${code(commit.slice(0, 12))}, which was rolled back.`,
   );
-  const access = abbreviateList(findRestoredAccess(fleet.state, stateAfter(extended.writes) ?? first), 10);
-  const mayRestore = access === "" || (isExact && spans.length === 0);
-  const writes = mayRestore ? extended.writes : withoutRestoredAccess(now, fleet.state, extended.writes);
-  if (writes === null)
-    throw new ExpectedError(`the revert would restore access that main has revoked: ${access}`, {
-      code: "revert-conflict",
-      hint: "nothing was written; edit the files yourself",
-    });
   if (access !== "")
     texts.push(
-      mayRestore
+      restoresAccess
         ? phrase`It ${strong("restores access")}: ${code(access)}.`
         : phrase`It leaves ${code(access)} as in main, so that revoked access stays revoked.`,
     );
-  return { ...revert, ...extended, writes, remarks: texts.map((text) => ({ text, advice: [] })) };
+  return texts.map((text) => ({ text, advice: [] }));
 }
 
 /** Warns of each role that a revert takes below its data. */

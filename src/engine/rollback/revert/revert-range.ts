@@ -1,15 +1,15 @@
-import { overlayWrites } from "../../desired/edit/overlay.ts";
-import { planCommitRevert, type RangeFiles, type RevertConflict } from "../../desired/edit/revert-commit.ts";
-import { restoredRole } from "../../desired/edit/revert-role.ts";
-import { revertValues, valueOfKey } from "../../desired/edit/revert-values.ts";
-import { changedPaths } from "../../desired/generation-fence.ts";
-import { fileKind, roleOfFile } from "../../desired/layout.ts";
-import { unitId } from "../../model/unit.ts";
-import type { FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { History } from "../../ports/history.ts";
-import { editsChangedResources, findSuccessions, missesMovedResource, type Succession } from "./revert-heirs.ts";
-import { revertMovedFiles, rolesIn } from "./revert-moved.ts";
+import { overlayWrites } from "../../../desired/edit/overlay.ts";
+import { planCommitRevert, type RangeFiles, type RevertConflict } from "../../../desired/edit/revert-commit.ts";
+import { restoredRole } from "../../../desired/edit/revert-role.ts";
+import { revertValues, valueOfKey } from "../../../desired/edit/revert-values.ts";
+import { changedPaths } from "../../../desired/generation-fence.ts";
+import { fileKind, roleOfFile } from "../../../desired/layout.ts";
+import { unitId } from "../../../model/unit.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { History } from "../../../ports/history.ts";
+import { revertMovedFiles, rolesIn } from "./moved-files.ts";
+import { editsChangedResources, findSuccessions, missesMovedResource, type Succession } from "./successions.ts";
 
 /** A part of a file that returns to its earlier value, although later changes have set it again. */
 export interface OverwrittenPart {
