@@ -13,6 +13,7 @@ import type { RoleChange } from "../../model/observed/rollback-events.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { listReturnsBelowData } from "../../plan/record/fleet-moves.ts";
+import { redirectToRevert } from "../../plan/record/return-advice.ts";
 import { renderAlike } from "../../plan/releases/rendering.ts";
 import { UNCOMPARED } from "../../plan/rollback/role-rollback.ts";
 import { rollbacksByUnit } from "../../plan/rollback/rollback-log.ts";
@@ -134,9 +135,7 @@ function describeHold(
   const before = hasWrites ? `${condition}, merge it, and then use ` : `${condition}, use `;
   // The release may lie outside the role's files and variables, as the members of a group do.
   const reverts =
-    hasWrites || isUncompared
-      ? []
-      : changes.toReversed().map(({ commit }) => ({ do: "revert", unit: commit.slice(0, 12) }) as const);
+    hasWrites || isUncompared ? [] : changes.toReversed().map(({ commit }) => redirectToRevert(commit.slice(0, 12)));
   return {
     text: phrase`${code(unit)} stays held by the rollback of ${nameRoleChanges(changes)}${cause}.`,
     advice: [...reverts, { do: "start", unit, before: reverts.length === 0 ? before : before.toLowerCase() }],

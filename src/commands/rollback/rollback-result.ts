@@ -11,6 +11,7 @@ import { unitOfItem } from "../../observed/recorded-items.ts";
 import { isReturning } from "../../plan/deployed/deployed-version.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { unitStatus } from "../../plan/fleet/unit-status.ts";
+import { adviseRollbackWithData } from "../../plan/record/return-advice.ts";
 import { describeHold } from "../../plan/rollback/role-rollback.ts";
 import {
   type ReturnedData,
@@ -74,17 +75,7 @@ export function rollbackResult(
       ...unfinished.map(({ finish }) => [finish]),
       ...(further?.length ? [further] : []),
       ...(preview !== null && !hasFailed ? [] : plans.map(adviceOf)),
-      ...offersData.map(
-        (unit): Advice => [
-          {
-            do: "roll-back-role",
-            unit,
-            withData: true,
-            dryRun: true,
-            before: "its data stays as it is; to restore it too: ",
-          },
-        ],
-      ),
+      ...offersData.map((unit) => [adviseRollbackWithData(unit)]),
     ],
   };
   return { exitCode, document: rollbackJson(view), text: (paint) => renderRollback(view, paint) };

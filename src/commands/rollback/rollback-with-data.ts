@@ -9,7 +9,7 @@ import { shortSnapshotId } from "../../model/data/snapshot.ts";
 import { NO_SWAP } from "../../model/data/swap-result.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
-import { restoreStep } from "../../plan/data/awaiting-cause.ts";
+import { restoreStep } from "../../plan/record/return-advice.ts";
 import { type RoleRollback, roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { ReturnedData } from "../../render/run/render-rollback.ts";

@@ -3,6 +3,7 @@ import type { NewRolloutEvent, Signal } from "../../model/observed/rollout-event
 import { parseUnit, rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import { IRREVERSIBLE_GATE } from "../../plan/record/accepted-return.ts";
+import { redirectToRevert } from "../../plan/record/return-advice.ts";
 import { checkSignal } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
 import { findPausedOrCancelledRollout } from "../../plan/rollout/holder.ts";
@@ -212,7 +213,7 @@ function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], 
     const message = `main has another version of ${unit} than ${id}`;
     const hint: Advice = [
       { do: "reconcile", before: "to roll out main's version: " },
-      { do: "revert", unit, before: "to return to the earlier one: " },
+      { ...redirectToRevert(unit), before: "to return to the earlier one: " },
     ];
     return { kind: "refused", refusal: { code: "not-current", message, hint } };
   }

@@ -39,6 +39,8 @@ export interface RestoreSetting {
   readonly history: FleetHistory;
   /** Null unless the data moves from another node. */
   readonly source: DataSource | null;
+  /** Throws if a role could not start even with its data. */
+  refuseHeldRoles(chosen: readonly RoleData[]): void;
   /** Returns the release of a role that has these images, if the node can return to it together with its data. */
   findRelease(data: RoleData, images: ReadonlyMap<string, string>): Promise<string | null>;
 }
@@ -63,6 +65,9 @@ export async function planRestore(
   );
   const due = named.length > 0 ? named : holding;
   if (due.length === 0) throw refuseEmptySelection(order);
+
+  // This comes first, because the other refusals offer commands that it would stop.
+  setting.refuseHeldRoles(due.map(([data]) => data));
 
   const missing = due.filter(
     ([{ set }, { snapshots }]) =>

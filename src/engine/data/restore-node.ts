@@ -119,9 +119,16 @@ export class NodeRestore {
     if (isEmpty) return this.#startEmpty(selected, observed, repository);
     const source = await this.#openSource(selected);
     const history = { ...this.#fleet, observedState: this.#fleet.recorder.observedState };
-    const planned = await planRestore(this.#order, selected, { ...this.#fleet, history, observed, repository, source });
+    const refuseHeldRoles = (roles: readonly RoleData[]): void => this.#refuseHeldRoles(roles, observed, !dryRun);
+    const planned = await planRestore(this.#order, selected, {
+      ...this.#fleet,
+      history,
+      observed,
+      repository,
+      source,
+      refuseHeldRoles,
+    });
     const chosen = planned.map(({ data }) => data);
-    this.#refuseHeldRoles(chosen, observed, !dryRun);
     await Promise.all(chosen.map((data) => refuseLaterCommands(this.#order, data, { observed, history })));
     const secrets = await this.#describeSecrets(planned);
     if (dryRun)

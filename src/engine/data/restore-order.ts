@@ -2,7 +2,7 @@ import type { Node } from "../../desired/desired-state.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Snapshot } from "../../model/data/snapshot.ts";
 import { formatAdvice, type Hint, type NextStep } from "../../model/next-step.ts";
-import { restoreStep } from "../../plan/data/awaiting-cause.ts";
+import { restoreStep } from "../../plan/record/return-advice.ts";
 import type { RoleData } from "../../units/node-data.ts";
 
 /** What an operator asks of `restore`. */

@@ -3,8 +3,8 @@ import { isWithin } from "../../kit/paths.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { restoreStep } from "../../plan/data/awaiting-cause.ts";
 import { describeOtherImages } from "../../plan/data/choose-snapshot.ts";
+import { redirectToRollback, restoreStep } from "../../plan/record/return-advice.ts";
 import type { RoleRollback } from "../../plan/rollback/role-rollback.ts";
 import { type DataSet, isSavedBefore, storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
@@ -53,7 +53,7 @@ export async function planDataRollback(
   }
   if (planned.length > 0) return planned;
   const message = `${unit} has no data to roll back: it is back already, or no release since has saved it with rollback_data`;
-  throw refusal("nothing-to-restore", message, [{ do: "roll-back-role", unit, effect: "leaves the data as it is" }]);
+  throw refusal("nothing-to-restore", message, [{ ...redirectToRollback(unit), effect: "leaves the data as it is" }]);
 }
 
 /** Returns the image that rollcall has last given each service on the node. */

@@ -3,6 +3,7 @@ import { cached } from "../../kit/cached.ts";
 import { ownerOf, parseUnit, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { wholeReleaseOn } from "../../plan/record/release-on.ts";
 import { roleRollbacks } from "../../plan/rollback/role-rollback.ts";
 import { hasDrainRecord } from "../../plan/waves/drain-record.ts";
 import { attemptedVersion, hasRules, haveSameRules } from "../../plan/waves/role-versions.ts";
@@ -73,6 +74,8 @@ function versionsInUse({ nodes, roles }: DesiredState, observedState: ObservedSt
           : cached(versions, digest, () => ({ role, digest, commit, verified: new Map() }));
       const { proved } = marker;
       if (proved !== null) add(proved.unit_digest, proved.commit)?.verified.set(node, proved.digest);
+      const running = wholeReleaseOn(node.name, marker, observedState);
+      if (running !== null) add(running.unit_digest, running.commit);
       const attempt = marker.drained && attemptedVersion(node.name, marker, observedState);
       if (attempt) add(attempt.digest, attempt.commit);
     }

@@ -1,5 +1,6 @@
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Advice, Hint, RollBackRoleCommand } from "../../model/next-step.ts";
+import { redirectToRollback } from "../../plan/record/return-advice.ts";
 
 /** What an operator asks of a rollback. */
 export interface RollbackAsked {
@@ -61,8 +62,7 @@ export function commandOf({
   dryRun,
 }: RollbackAsked): RollBackRoleCommand {
   return {
-    do: "roll-back-role",
-    unit: units.join(" "),
+    ...redirectToRollback(units.join(" ")),
     without,
     ...(to !== null && { to }),
     ...(stage !== null && { stage }),

@@ -43,7 +43,12 @@ export function commandsOfNodesThatStayOut(
   const { drainedNodes, versions } = availability;
   return drainedNodes.flatMap(({ node: name, role: roleName, isOut, hasFailed, hosts }) => {
     const node = nodes.get(name);
-    const role = [versions.attempted(roleName, name), versions.running(roleName, name)].find((one) => one?.drain);
+    const known = [
+      versions.attempted(roleName, name),
+      versions.running(roleName, name),
+      versions.verified(roleName, name),
+    ];
+    const role = known.find((version) => version?.drain);
     return isOut && !hasFailed && node && role ? hosts.map((host) => ({ role, host, node })) : [];
   });
 }

@@ -66,6 +66,7 @@ function versionsToTry(
   const candidates = [
     markers.some(({ unit }) => unit === unitOfOwner(role)) ? versions.attempted(role, node) : undefined,
     versions.running(role, node),
+    versions.verified(role, node),
     versions.running(servedRole, node),
     owner.versionsAtStart.get(node)?.get(role),
   ].flatMap((version) => (version?.drain === undefined ? [] : version));

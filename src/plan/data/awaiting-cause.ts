@@ -1,9 +1,10 @@
-import { type Advice, formatCommand, type NextStep } from "../../model/next-step.ts";
+import type { Advice } from "../../model/next-step.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
+import { restoreStep } from "../record/return-advice.ts";
 import type { PendingCause } from "../status/pending-target-context.ts";
 
 /** Returns the item for whose data a unit waits on the reported node, whatever version it was compared with. */
@@ -57,9 +58,4 @@ function awaitingAdvice(
   if (restorable !== true) return [empty];
   const restore = from === null ? restoreStep([node]) : restoreStep([unit, node, "--from", from]);
   return isUnfinished ? [restore] : [restore, empty];
-}
-
-export function restoreStep([first = "", ...words]: readonly string[], effect?: string): NextStep {
-  const command = formatCommand("restore", first, ...words, ...(words.includes("--dry-run") ? [] : ["--reason", "…"]));
-  return { do: "run", command, ...(effect !== undefined && { effect }) };
 }

@@ -18,8 +18,9 @@ import { blockerTexts } from "../fleet/blocker.ts";
 import type { Companion } from "../fleet/companions.ts";
 import { type NextUnitAction, overridesOf, type UnitPlan } from "../fleet/fleet-plan.ts";
 import { adoptionNotes } from "../keep/adoption-notes.ts";
+import { redirectToRevert } from "../record/return-advice.ts";
 import { returnsToPins, rollbackFields, rollbackNotes } from "../rollback/rollback-status.ts";
-import { appliedProof } from "../stages/carried-change.ts";
+import { verifiedProof } from "../stages/carried-change.ts";
 import type { Availability } from "../waves/availability.ts";
 import { rolloutHoursOf } from "../waves/holds.ts";
 import { hasOtherRules } from "../waves/role-versions.ts";
@@ -170,7 +171,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
 function changedRulesNotes({ unit, cells }: UnitPlan, { state, observedState }: UnitContext): readonly string[] {
   if (state.earlierRoles === undefined) return [];
   const nodes = cells.flatMap(({ node }) =>
-    hasOtherRules(state, appliedProof(observedState, unit.id, node)) ? node : [],
+    hasOtherRules(state, verifiedProof(observedState, unit.id, node)) ? node : [],
   );
   if (nodes.length === 0 || !state.roles.has(ownerOf(unit.id))) return [];
   return [
@@ -209,7 +210,7 @@ function recheckNotes(groups: readonly PlannedGroup[]): readonly string[] {
 
 /** Describes how to roll a unit back: a parcel's own rollback step, or reverting a role to its previous version. */
 function rollbackOf({ repeats, rollback }: Unit, reverted: string): Pick<PlannedUnit["rollback"], "how" | "tier"> {
-  if (repeats) return { how: rollback ?? formatStep({ do: "revert", unit: reverted }), tier: "declared" };
+  if (repeats) return { how: rollback ?? formatStep(redirectToRevert(reverted)), tier: "declared" };
   return rollback === null ? { how: "it names no rollback", tier: "none" } : { how: rollback.trim(), tier: "declared" };
 }
 

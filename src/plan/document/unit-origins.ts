@@ -5,7 +5,7 @@ import { assignmentIn } from "../../units/assignment-in.ts";
 import { changedUnits, unitDigestsOf } from "../fleet/changed-units.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { rollbacksByUnit } from "../rollback/rollback-log.ts";
-import { appliedProof, carriesChange, stagesWaitingAt } from "../stages/carried-change.ts";
+import { carriesChange, stagesWaitingAt, verifiedProof } from "../stages/carried-change.ts";
 
 interface OriginSource {
   readonly state: DesiredState;
@@ -50,7 +50,7 @@ function nodesLackingEarlierChange(
     // This change corrects the release that was rolled back, which is no other change that it brings along.
     const digest = baseState && assignmentIn(baseState, unit, node)?.digest;
     if (last?.endedBy === null && digest && digest === rolledBack.get(node)) return [];
-    const proof = appliedProof(observedState, unit, node);
+    const proof = verifiedProof(observedState, unit, node);
     const applied = proof && earlierStates.find((one) => assignmentIn(one, unit, node)?.digest === proof.digest);
     // If the node's version cannot be read, it is safer to warn.
     const isCarried =

@@ -1,6 +1,6 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
-import type { RecordCopy, ReleaseRecord, Writer } from "../../model/node/release-record.ts";
+import type { PresentRelease, RecordCopy, ReleaseRecord, Writer } from "../../model/node/release-record.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf, parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -63,6 +63,17 @@ function copyOf(node: string, marker: Marker, recorded: RecordedState): RecordCo
 /** Returns whether the node is known to have some of another release than this one. */
 export function hasOtherRelease({ present, extent }: ReleaseRecord, digest: string | undefined): boolean {
   return present !== null && extent !== "unknown" && present.digest !== digest;
+}
+
+/** Returns the merged release whose steps have all run on a node. After an unfinished visit, that is the verified one. */
+export function wholeReleaseOn(node: string, marker: Marker, recorded: RecordedState): PresentRelease | null {
+  const { unit, result, proved } = marker;
+  if (proved === null || result !== "differs") return proved;
+
+  const record = releaseOn(node, unit, recorded);
+  const hasStayed =
+    record.extent === "whole" && hasOtherRelease(record, proved.digest) && record.present?.commit !== null;
+  return hasStayed ? record.present : proved;
 }
 
 /** Returns whether a marker's failed visit was rolled back, and nothing shows that this ended short of the verified release. */

@@ -1,6 +1,16 @@
-import { type Advice, DISCARDS_WRITES, type NextStep, type RollBackRoleCommand } from "../../model/next-step.ts";
+import { stageOf } from "../../desired/stage-of.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import {
+  type Advice,
+  DISCARDS_WRITES,
+  formatCommand,
+  type NextStep,
+  type RollBackRoleCommand,
+} from "../../model/next-step.ts";
 import type { Writer } from "../../model/node/release-record.ts";
+import { ownerOf, parseUnit } from "../../model/unit.ts";
 import { assignmentIn } from "../../units/assignment-in.ts";
+import { attemptsOf } from "../releases/attempts.ts";
 import { moveTo } from "./fleet-moves.ts";
 import { judgeMove, type Move } from "./judge-move.ts";
 import { listUnverifiedWriters, releaseOn } from "./release-on.ts";
@@ -13,6 +23,8 @@ export const CORRECT_RELEASE: NextStep = {
 
 /** Advises the revert of a failed release, unless the release that it would restore is below the data on any node. */
 export function adviseRevertOfFailure(unit: string, fleet: RecordedFleet): NextStep {
+  if (hasOnlyFailedBefore(unit, fleet)) return { do: "follow", text: "merge a corrected release" };
+
   const reverted = fleet.state.codeHistories?.get(unit)?.reverted;
   if (!reverted) return hasUnverifiedWriter(unit, fleet) ? CORRECT_RELEASE : { do: "revert", unit };
 
@@ -71,6 +83,50 @@ export function adviseBelowData(unit: string): Advice {
     { do: "follow", text: "merge a corrected release" },
     { do: "start", unit, allowsIrreversible: true, needsReason: true, effect: "starts main's release on that data" },
   ];
+}
+
+/** Continues a rollback that the judge has accepted. */
+export function adviseRestOfRollback(unit: string, without: readonly string[]): NextStep {
+  return { do: "roll-back-role", unit, without };
+}
+
+/** Offers the other reading of an accepted rollback. It is a dry run, because the real one discards writes. */
+export function adviseRollbackWithData(unit: string): NextStep {
+  const before = "its data stays as it is; to restore it too: ";
+  return { do: "roll-back-role", unit, withData: true, dryRun: true, before };
+}
+
+/** Corrects a request to go back. The command itself asks the judge before it changes anything. */
+export function redirectToRollback(unit: string): RollBackRoleCommand {
+  return { do: "roll-back-role", unit };
+}
+
+/** Corrects a request to go back. The revert of a unit or a commit only writes files, and prints the judge's warning. */
+export function redirectToRevert(what: string): NextStep {
+  return { do: "revert", unit: what };
+}
+
+/** Builds an advised `restore`. Only that command can ask the judge, because it has to read the snapshot first. */
+export function restoreStep([first = "", ...words]: readonly string[], effect?: string): NextStep {
+  const command = formatCommand("restore", first, ...words, ...(words.includes("--dry-run") ? [] : ["--reason", "…"]));
+  return { do: "run", command, ...(effect !== undefined && { effect }) };
+}
+
+/** Without a release that its last stage has verified, a role returns to its previous version, unless that failed too. */
+function hasOnlyFailedBefore(unit: string, { state, observedState }: RecordedFleet): boolean {
+  const role = parseUnit(unit)?.kind === "role" ? state.roles.get(ownerOf(unit)) : undefined;
+  if (role === undefined) return false;
+
+  const earlier = attemptsOf(observedState.rollouts, unit).filter(({ unitDigest }) => unitDigest !== role.digest);
+  const previous = earlier.filter(({ unitDigest }) => unitDigest === earlier.at(-1)?.unitDigest);
+  const results = new Set(previous.map(({ result }) => result));
+  if (!results.has("failed") || results.has("verified")) return false;
+
+  const nodes = state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
+  const byStage = groupBy(nodes, (node) => stageOf(node, state.fleet.stages, state.roles));
+  const lastStage = byStage.get(Math.max(...byStage.keys())) ?? [];
+  const names = new Set(lastStage.flatMap(({ name, aliases }) => [name, ...aliases]));
+  return !earlier.some(({ node, result }) => result === "verified" && names.has(node));
 }
 
 /** If the release that a revert restores is unknown, as in a shallow clone or after a rename, it counts as below such a writer. */

@@ -4,6 +4,7 @@ import type { Advice } from "../../model/next-step.ts";
 import { isReturning } from "../deployed/deployed-version.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import type { PlanContext } from "../fleet/plan-context.ts";
+import { adviseRestOfRollback } from "../record/return-advice.ts";
 import { type BoardCell, PENDING_REASONS, type PendingReason } from "../status/cell.ts";
 import { describeHold, nameChanges, type RoleRollback, rollbackHold, rolledBackChanges } from "./role-rollback.ts";
 
@@ -63,7 +64,7 @@ export function continueRollbackAdvice(
     waiting.map(({ node }) => node),
   );
   const without = peers.filter((node) => isSilent(node) && !request.without.includes(node));
-  const again = { do: "roll-back-role", unit: unit.id, without } as const;
+  const again = adviseRestOfRollback(unit.id, without);
   if (!isHolding || !waiting.some(({ condition }) => condition === "failed")) return [again];
   return [again, { do: "start", unit: unit.id, effect: "gives up the rollback, and releases main as it is" }];
 }

@@ -5,6 +5,7 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { isActionUnit } from "../../model/operator-action.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { isContinuousUnit } from "../../units/kinds.ts";
+import { redirectToRevert, redirectToRollback } from "../record/return-advice.ts";
 import type { RequestedSignal, Rollout, SignalCheckResult } from "./rollout.ts";
 import type { RolloutDraft } from "./rollout-draft.ts";
 
@@ -60,11 +61,11 @@ const GUARDS: Readonly<
   rollback: (rollout) => {
     if (parseUnit(rollout.unit)?.kind === "role")
       return refuse("revert-instead", "this signal is for upgrades", [
-        { do: "roll-back-role", unit: rollout.unit },
-        { do: "revert", unit: rollout.unit },
+        redirectToRollback(rollout.unit),
+        redirectToRevert(rollout.unit),
       ]);
     if (isContinuousUnit(rollout.unit))
-      return refuse("revert-instead", "it is rolled back through git", [{ do: "revert", unit: rollout.unit }]);
+      return refuse("revert-instead", "it is rolled back through git", [redirectToRevert(rollout.unit)]);
     return rollout.rolledBack === null ? null : wrongState(rollout, "rollback");
   },
   "approve-canary": (rollout, wanted) => {

@@ -46,8 +46,8 @@ export function stagesWaitingAt(
   return new Map(stages);
 }
 
-/** Returns the proof of the version that a node has, or null if it has none. */
-export function appliedProof({ states }: ObservedState, unit: string, node: string): Proof | null {
+/** Returns what a node last verified, from which a promotion is counted. `releaseOn` says what it runs. */
+export function verifiedProof({ states }: ObservedState, unit: string, node: string): Proof | null {
   const marker = states.get(node)?.markers.find((one) => one.unit === unit);
   return marker?.result === "released" ? null : (marker?.proved ?? null);
 }

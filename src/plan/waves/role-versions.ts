@@ -5,6 +5,7 @@ import type { Marker, Proof } from "../../model/observed/marker.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { isServiceType } from "../../resources/declared-services.ts";
+import { wholeReleaseOn } from "../record/release-on.ts";
 
 /** The keys of a role that keep it available during a change. They are in no node's digest. */
 export type AvailabilityRules = Pick<Role, "drain"> & { readonly rollout: Pick<Role["rollout"], "maxUnavailable"> };
@@ -61,8 +62,14 @@ export class RoleVersions {
     return this.#state.earlierRoles?.get(digest ?? "") ?? this.#state.roles.get(name);
   }
 
-  /** Returns the version that was last verified on the node. */
+  /** Returns the version that the node has, also if it has failed and stayed. */
   running(name: string, node: string): Role | undefined {
+    const marker = this.markerOf(name, node);
+    return this.version(name, marker && wholeReleaseOn(node, marker, this.#observedState)?.unit_digest);
+  }
+
+  /** Returns the version that was last verified on the node. */
+  verified(name: string, node: string): Role | undefined {
     return this.version(name, this.markerOf(name, node)?.proved?.unit_digest);
   }
 

@@ -6,6 +6,7 @@ import { contentText } from "../../model/text-content.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
 import type { DeclaredResource } from "../contract.ts";
 import { declaredPath, isDeclaredPresent, wholeFileContent } from "./declared-path.ts";
+import { LOGROTATE_FILE } from "./rotated-logs.ts";
 
 /** Asks a program whether a file of its settings is in force. That takes time, so only a change of the file does it. */
 export interface SettingsCheck {
@@ -41,7 +42,7 @@ set -- "$@" "\${rc_key%.d/*}"
 done
 cd / && exec timeout 20 systemd-analyze verify --man=no -- "$@" 2>&1
 )
-[ -n "$rc_complaints" ] || return 0
+case $rc_complaints in */systemd/system/*) ;; *) return 0 ;; esac
 printf '%s\\n' "$rc_complaints" | while IFS= read -r rc_line; do
 for rc_key; do
 case $rc_line in *"\${rc_key#/usr}:"*) rc_answer "$rc_key" "$rc_line" ;; esac
@@ -50,12 +51,13 @@ done`,
   simulate: () => [],
 });
 
-const LOGROTATE_FILE = /^\/etc\/logrotate\.d\/[\w.+-]+$/;
-
 /** An error counts only if the whole configuration has it too, because that may set `su` for all files. */
 const SKIPPED_LOGS = defineProbe({
   name: "skipped-logs",
-  script: `rc_complaints=$(timeout 20 logrotate -d /etc/logrotate.conf 2>&1 </dev/null | grep '^error: skipping ') || return 0
+  script: `command -v logrotate >/dev/null || return 0
+rc_complaints=$(exec timeout 20 logrotate -d /etc/logrotate.conf 2>&1 </dev/null)
+case $rc_complaints in *'error: skipping '*) ;; *) return 0 ;; esac
+rc_complaints=$(printf '%s\\n' "$rc_complaints" | grep '^error: skipping ') || return 0
 for rc_key; do
 timeout 20 logrotate -d "$rc_key" 2>&1 </dev/null | grep -xF -- "$rc_complaints" |
 while IFS= read -r rc_line; do rc_answer "$rc_key" "\${rc_line#error: }"; done

@@ -6,12 +6,13 @@ import type { ReasonDoc } from "../resource-docs.ts";
 /** logrotate names only the later of two files, so a log counts if the key's file lists it too. */
 const DUPLICATE_LOGS = defineProbe({
   name: "logrotate",
-  script: `[ -f "$1" ] && command -v logrotate >/dev/null || return 0
-timeout 20 logrotate -d /etc/logrotate.conf 2>&1 </dev/null | sed -n 's/^error: .* duplicate log entry for //p' |
-while IFS= read -r rc_log; do
-timeout 20 logrotate -d "$1" 2>&1 </dev/null | grep -qxF -- "considering log $rc_log" || continue
-rc_answer "$1" "$rc_log"
-break
+  script: `command -v logrotate >/dev/null || return 0
+rc_complaints=$(exec timeout 20 logrotate -d /etc/logrotate.conf 2>&1 </dev/null)
+case $rc_complaints in *' duplicate log entry for '*) ;; *) return 0 ;; esac
+rc_complaints=$(printf '%s\\n' "$rc_complaints" | sed -n 's/^error: .* duplicate log entry for /considering log /p')
+for rc_key; do
+rc_line=$(timeout 20 logrotate -d "$rc_key" 2>&1 </dev/null | grep -m 1 -xF -- "$rc_complaints") || continue
+rc_answer "$rc_key" "\${rc_line#considering log }"
 done`,
   simulate: () => [],
 });
@@ -24,8 +25,10 @@ export const DUPLICATE_LOG_REASON: ReasonDoc = {
   means: "another file of `/etc/logrotate.d` lists the same log, so logrotate skips one of the two files",
 };
 
+export const LOGROTATE_FILE = /^\/etc\/logrotate\.d\/[\w.+-]+$/;
+
 export function logrotateQueries(path: string): readonly ProbeQuery[] {
-  return /^\/etc\/logrotate\.d\/[\w.+-]+$/.test(path) ? [{ probe: DUPLICATE_LOGS, key: path }] : [];
+  return LOGROTATE_FILE.test(path) ? [{ probe: DUPLICATE_LOGS, key: path }] : [];
 }
 
 /** Describes a log that both this file of logrotate and another one list, or returns null. */

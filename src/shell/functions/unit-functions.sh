@@ -123,9 +123,15 @@ rc_my_run_socket() {
 
 # Runs a job of systemd, and waits as long as the unit's own timeouts allow, if that is longer than the step's.
 rc_my_job() {
-  local verb="$1" unit="$2" step_timeout status
+  local verb="$1" unit="$2" step_timeout timeouts status
   step_timeout=$rc_timeout
-  rc_timeout=$(rc_my_ask show -p TimeoutStartUSec,TimeoutStopUSec -- "$unit" 2>/dev/null | rc_my_job_seconds "$verb")
+  timeouts=$(rc_my_ask show -p TimeoutStartUSec,TimeoutStopUSec -- "$unit" 2>/dev/null)
+  # Most units have the defaults, for which no further process is needed.
+  case $timeouts in
+    '' | *'=1min 30s'?Timeout*'=1min 30s') ;;
+    *) rc_timeout=$(printf '%s\n' "$timeouts" | rc_my_job_seconds "$verb") ;;
+  esac
+
   rc_my_systemctl "$verb" -- "$unit"
   status=$?
   [ "$rc_code" != step-timeout ] ||

@@ -35,10 +35,7 @@ const NOTED_SYSTEMCTL = '#!/bin/sh\necho "$1" >>/run/calls\nexec /usr/bin/system
 const reloads = async (): Promise<number> =>
   Number((await node.exec("journalctl --no-pager -t systemd | grep -c 'Reloading[.]'")).stdout);
 
-/** One `systemd-analyze verify` checks all changed unit files. */
-const UNIT_CHECK_PROCESSES = 7;
-
-test("applying 24 resources takes at most 120 processes, one check of units and 7 sync calls", async () => {
+test("applying 24 resources takes at most 120 processes and 7 sync calls on the node", async () => {
   const counts: number[] = [];
   const counting: Transport = {
     observe: (target, queries) => transport.observe(target, queries),
@@ -68,7 +65,7 @@ test("applying 24 resources takes at most 120 processes, one check of units and 
       ". 750 root:root\nconf.d 755 root:root\nports 640 root:ops\nenv 640 root:root\n.:\nconf.d\nenv\nports\n\nconf.d:\nlog.conf\nmain.conf\nnet.conf\nA=1\n1\n2\n",
   });
   expect(processes).toBeGreaterThan(30);
-  expect(processes).toBeLessThanOrEqual(120 + UNIT_CHECK_PROCESSES);
+  expect(processes).toBeLessThanOrEqual(120);
   // The last one flushes the result, which must follow the changes.
   expect(flushes).toBeLessThanOrEqual(7);
   const before = await reloads();

@@ -26,11 +26,13 @@ function generateHistory(seed: number): History {
 describe.each(["command and directory", "job"])("with a %s, the law holds after", (converter) => {
   it.each([
     ["two failures in a row", "unhealthy release", "unhealthy setting"],
+    ["a rollback to a release that has stayed", "unhealthy release", "failing new check"],
     ["two failures that wrote no record", "no record", "unhealthy release", "no record", "unhealthy setting"],
     ["a leftover undo script", "controller is killed", "good setting", "unhealthy release", "unhealthy setting"],
     ["a merge of the earlier code", "good release", "earlier code"],
     ["a merge of code that no run had applied", "release that waits", "good release", "earlier code"],
     ["a return across a rename", "good release", "renamed role", "earlier code"],
+    ["two failures under a new name", "unhealthy setting", "renamed role", "unhealthy setting"],
     ["an unmerged release", "unmerged release", "good setting"],
     ["a force-push", "good release", "force-push"],
     ["the restore of a release that has stayed", "unhealthy release", "restore"],
@@ -40,3 +42,6 @@ describe.each(["command and directory", "job"])("with a %s, the law holds after"
 it.each(Array.from({ length: isDeep ? 500 : 15 }, (_, index) => index + 1))("the law holds in history %i", (seed) =>
   play(generateHistory(seed)),
 );
+
+it("a restore offers no choice of images while its role is held", () =>
+  play(["stages", "image", "unmerged release", "night", "restore"]));

@@ -16,6 +16,7 @@ export const EVENTS = {
   "release that waits": (days) => days.merge(days.newCode("good")),
   "good setting": (days) => days.ship(days.newSetting("good")),
   "unhealthy setting": (days) => days.ship(days.newSetting("sick")),
+  "failing new check": (days) => days.ship(days.newSetting("sick with a new check")),
   "unhealthy removal": (days) => days.ship({ ...days.newSetting("sick"), extras: Math.max(0, days.head.extras - 1) }),
   "earlier code": (days) => days.mergeEarlierCode(),
   "renamed role": (days) => days.ship({ role: `${days.head.role}x` }),
@@ -75,6 +76,7 @@ export class RecordDays {
 
   async play(): Promise<void> {
     const [fleet, , ...events] = this.#history;
+    this.desk.commitOf = (count) => sha256Hex(String(count)).slice(0, 40);
     this.desk.secrets = { "env:KEY": "correct-horse" };
     for (const name of Object.keys(FLEETS[fleet])) this.desk.nodes.set(name, newMachine(name));
     this.merge({});

@@ -56,7 +56,8 @@ export function filesOf(release: Release, converter: Converter, fleet: keyof typ
       version,
       description: "A role.",
       on_release: "remove",
-      health: ["answers"],
+      // A check that has already failed before a change is no reason to roll it back, whereas a new one is.
+      health: [release.setting.includes("with a new check") ? `answers ${release.setting}` : "answers"],
       resources: resourcesOf(release, converter),
     },
     ...(isStack(converter) && { [`host-roles/${role}/files/shop/compose.yaml`]: stackOf(release, converter) }),
@@ -99,8 +100,9 @@ export function newMachine(name: string): MemoryNode {
   node.program = (machine, run) => {
     if (run.startsWith("migrate ")) convert(machine, Number(run.slice(8)));
     const setting = readFile(machine, "/etc/shop") ?? "";
-    const fails =
-      run === "answers" ? setting.startsWith("sick") : run.startsWith("migrate ") && setting.startsWith("breaks");
+    const fails = run.startsWith("answers")
+      ? setting.startsWith("sick")
+      : run.startsWith("migrate ") && setting.startsWith("breaks");
     return fails ? { exitCode: 1, output: "no" } : undefined;
   };
   return node;

@@ -150,7 +150,12 @@ describe("a neighbor that someone stops during another role's wait", () => {
 
 it.each(["app", "shop"])("a log that both nginx and the file %s give to logrotate is reported", async (name) => {
   const rotation = (log: string) => ({
-    role: () => ({ resources: [{ type: "file", path: `/etc/logrotate.d/${name}`, content: `${log} {\n daily\n}\n` }] }),
+    role: () => ({
+      resources: [
+        { type: "file", path: "/etc/logrotate.d/a-first", content: "# Nothing.\n" },
+        { type: "file", path: `/etc/logrotate.d/${name}`, content: `${log} {\n daily\n}\n` },
+      ],
+    }),
   });
   await sh(node, "touch /var/log/nginx/shop.log");
   commit("work", rotation("/var/log/nginx/shop.log"));

@@ -6,7 +6,8 @@ export function linearHistory(
 ): Pick<History, "before" | "changes" | "commit" | "newestChange" | "merge"> {
   return {
     commit: async (ref) => {
-      const index = commits.findIndex((id) => id === ref || id.endsWith(ref));
+      const [abbreviated, other] = commits.filter((id) => id.startsWith(ref));
+      const index = commits.findIndex((id) => id.endsWith(ref) || (id === abbreviated && other === undefined));
       return index < 0 ? undefined : { id: commits[index], firstParent: commits[index - 1] ?? null };
     },
     newestChange: async (_paths, head = commits.at(-1)) => (head === "HEAD" ? commits.at(-1) : head),

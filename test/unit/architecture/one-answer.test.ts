@@ -22,23 +22,12 @@ it.each([
   ["asks a resource for its code", /\.codeOf\?\.\(/, ["plan/record/role-code.ts"]],
   ["gives a verdict on a move", /verdict: .*"needs-flag"/, ["plan/record/judge-move.ts"]],
   ["takes a cause from a message", /(?<!function )\bdecodeFailureCause\(/, ["plan/rollout/fold-rollout.ts"]],
+  ["advises a revert or a rollback", /(?<!readonly )do: "(revert|roll-back-role)"/, ["plan/record/return-advice.ts"]],
   [
-    "advises a revert or a rollback",
-    /(?<!readonly )do: "(revert|roll-back-role)"/,
-    [
-      "plan/record/return-advice.ts",
-      // These continue, complete or correct a command with which the operator has already asked to go back.
-      "commands/rollback/rollback-result.ts",
-      "commands/rollout/rollout-signal.ts",
-      "commands/revert/revert-remarks.ts",
-      "engine/rollback/revert/refusals.ts",
-      "engine/data/return-data.ts",
-      "engine/rollback/rollback-request.ts",
-      "plan/rollback/rollback-status.ts",
-      "plan/rollout/fold-rollout-signal.ts",
-      // The judge adds its condition to this row of a plan.
-      "plan/document/planned-unit.ts",
-    ],
+    "advises a restore",
+    /Command\("restore"/,
+    // The second only repeats the logged words of an unfinished one.
+    ["plan/record/return-advice.ts", "plan/actions/action-command.ts"],
   ],
 ])("no further module %s", (_name, pattern, expected) => {
   const found = sources.filter(({ text }) => pattern.test(text)).map(({ path }) => path);

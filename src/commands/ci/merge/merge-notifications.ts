@@ -9,7 +9,7 @@ import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { unitAdvice } from "../../../plan/fleet/unit-advice.ts";
 import { isSettledStatus, unitStatus } from "../../../plan/fleet/unit-status.ts";
 import type { RolloutState } from "../../../plan/rollout/rollout.ts";
-import { appliedProof } from "../../../plan/stages/carried-change.ts";
+import { verifiedProof } from "../../../plan/stages/carried-change.ts";
 import type { CommitState, DeploymentState } from "../../../ports/forge.ts";
 import {
   ESCALATION_COMMENT_MARKER,
@@ -218,7 +218,7 @@ export class MergeNotifications {
 function isOnlyRepaired({ unit, cells }: UnitPlan, observedState: ObservedState): boolean {
   return unit.targets.every(
     ({ node, digest }, index) =>
-      cells[index]?.state !== "pending" || appliedProof(observedState, unit.id, node)?.digest === digest,
+      cells[index]?.state !== "pending" || verifiedProof(observedState, unit.id, node)?.digest === digest,
   );
 }
 

@@ -2,7 +2,7 @@ import type { FleetOnMain, Merge, MergeHistory } from "../../../engine/releases/
 import { cached } from "../../../kit/cached.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { rolledBackChanges } from "../../../plan/rollback/role-rollback.ts";
-import { appliedProof } from "../../../plan/stages/carried-change.ts";
+import { verifiedProof } from "../../../plan/stages/carried-change.ts";
 import { staysBehind } from "../../../plan/stages/promotion-readiness.ts";
 import { firstClosedStage } from "../../../plan/waves/plan-stages.ts";
 import type { PromotionChoice, PromotionView } from "../../../render/github/promotion-view.ts";
@@ -146,7 +146,7 @@ export class PromotionScopes {
       const { state, observedState, commit: head } = this.#fleet;
       const nodes = stage.nodes.map((node) => ({
         node,
-        applied: appliedProof(observedState, unit, node)?.commit ?? null,
+        applied: verifiedProof(observedState, unit, node)?.commit ?? null,
       }));
       const release = { unit, nodes, state, head, rolledBack: plan.rollback ? rolledBackChanges(plan.rollback) : [] };
       return { unit, stage: stage.name, ...(await findUnreleasedChanges(this.#merges, release)) };

@@ -3,6 +3,7 @@ import { findClosestName } from "../../../desired/schema/nearest.ts";
 import { withLead } from "../../../model/combine-advice.ts";
 import type { Hint } from "../../../model/next-step.ts";
 import { unitId } from "../../../model/unit.ts";
+import { redirectToRevert } from "../../../plan/record/return-advice.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { RevertAmbiguity } from "./ambiguity.ts";
 
@@ -46,7 +47,7 @@ export function refuseEmptyCommit(commit: string): RevertRefusal {
     code: NOTHING_TO_REVERT,
     message: `commit ${commit.slice(0, 12)} changed nothing under roster/, host-roles/ or parcels/, and no file that a role references`,
     hint: withLead("a merge is compared with its first parent; a role needs no commit: ", [
-      { do: "revert", unit: "role:NAME" },
+      redirectToRevert("role:NAME"),
     ]),
   };
 }
@@ -77,8 +78,7 @@ export function refuseAmbiguity({ why, commits }: RevertAmbiguity): RevertRefusa
     code: "revert-ambiguous",
     message: `${why}; see ${ids.join(" and ")}`,
     hint: ids.map((id, index) => ({
-      do: "revert",
-      unit: id,
+      ...redirectToRevert(id),
       ...(index === 0 && { before: "nothing was written; name each commit to undo, newest first: " }),
     })),
   };

@@ -66,10 +66,6 @@ function parsedOnce(files: Files): DesiredFiles {
   return parsed;
 }
 
-function commitOf(count: number): string {
-  return String(count).padStart(40, "c");
-}
-
 export interface Answer {
   readonly exit: number;
   readonly text: string;
@@ -110,6 +106,8 @@ export class FleetDesk {
   hasHistory = true;
   /** Whether the working tree is merged into main. */
   isMerged = true;
+  /** Names the nth commit. By default, all have the same short id, which keeps expected texts simple. */
+  commitOf = (count: number): string => String(count).padStart(40, "c");
   nowMs = Date.parse("2026-11-30T10:00:00Z");
   readonly #clock = { now: () => new Date(this.nowMs) };
   #commits = 1;
@@ -127,6 +125,7 @@ export class FleetDesk {
     const copy = new FleetDesk([], this.files);
     for (const [name, node] of this.nodes) copy.nodes.set(name, copyOf(node));
     Object.assign(copy, {
+      commitOf: this.commitOf,
       faults: this.faults,
       earlier: this.earlier,
       nowMs: this.nowMs,
@@ -141,7 +140,7 @@ export class FleetDesk {
   }
 
   merge(files: Files): void {
-    this.#history = new Map([...this.#history, [commitOf(this.#commits), this.files]]);
+    this.#history = new Map([...this.#history, [this.commitOf(this.#commits), this.files]]);
     this.files = { ...this.files, ...files };
     this.#commits += 1;
   }
@@ -156,7 +155,7 @@ export class FleetDesk {
 
   /** Returns the commit that was main this many merges ago. */
   commitBefore(merges: number): string {
-    return commitOf(this.#commits - merges);
+    return this.commitOf(this.#commits - merges);
   }
 
   reconcile(isScheduled = false, more: Partial<Parameters<typeof runReconcile>[1]> = {}): Promise<Answer> {
@@ -379,7 +378,9 @@ export class FleetDesk {
       clock,
       repository: this.#repository(),
       history: linearHistory(
-        Array.from({ length: this.#commits }, (_, index) => commitOf(index + 1)).filter((id) => !this.foreign.has(id)),
+        Array.from({ length: this.#commits }, (_, index) => this.commitOf(index + 1)).filter(
+          (id) => !this.foreign.has(id),
+        ),
       ),
       store: () => new MemoryStore(this.refs, clock, this.storeFaults),
       open: (parallel: number) => ({
@@ -397,7 +398,7 @@ export class FleetDesk {
 
   #repository(): Repository {
     const files = parsedOnce(this.files);
-    const commit = commitOf(this.#commits);
+    const commit = this.commitOf(this.#commits);
     const main = { branch: "origin/main", commit };
     return {
       workingTree: async () => files,

@@ -84,6 +84,22 @@ describe("a change of drain alone", () => {
   });
 });
 
+it("a node is put back by the command of a release that has stayed, after a later one is rolled back to it", async () => {
+  const fleet = await Drained.start();
+  const node = fleet.desk.nodes.get("s");
+  const { program } = node;
+  node.program = (machine, run) => (/^answers [23]/.test(run) ? { exitCode: 1, output: "500" } : program(machine, run));
+  const migration = { type: "command", id: "migrate", run: "migrate", creates: "/etc/schema" };
+  const release = (version, commands) => {
+    const resources = [migration, file("/etc/a", version, { restarts: ["app.service"] }), ...SERVICE];
+    return fleet.stage(fleet.role(resources, { ...commands, health: [`answers ${version}`] }));
+  };
+
+  await release("2", drain("v2"));
+  const commands = await fleet.commandsOf(() => release("3", { drain: { out: "out v3", in: "typo" } }));
+  expect(commands).toBe("s: out v3, s: typo, s: in v2");
+});
+
 describe("a node whose drain.in fails", () => {
   const BROKEN = { drain: { out: "out v1", in: "typo" } };
 
