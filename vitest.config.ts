@@ -25,20 +25,27 @@ const LINUX_ONLY = "test/support/linux-only.ts";
 /** A larger young generation means fewer collections. Workers that start programs must stay small, and do not get it. */
 const ROOMY = ["--min-semi-space-size=32", "--max-semi-space-size=64"];
 
+/** test/run.mjs sets this to the directory in which it lists the files of a stage, and from which it reads the results. */
+const results = process.env.ROLLCALL_TEST_CPU;
+const stage: { files: string[]; tree?: string; loaders?: Record<string, string> } | undefined =
+  results === undefined ? undefined : JSON.parse(readFileSync(`${results}/stage.json`, "utf8"));
+
+const LOADER = "test/support/loader/register.mjs";
+/** A stage has the source bundled. Without one, a stack trace names the files of src/. */
+const LOADING = importing(stage?.loaders?.plain ?? LOADER);
+const REMEMBERING = stage?.loaders
+  ? importing(stage.loaders.remembering)
+  : importing(LOADER, "test/invariants/laws/remembering/register.mjs");
+
 /** Node loads the tests through test/support/loader, which saves the fifth of their CPU time that Vite's module runner takes. */
 const NATIVE = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  execArgv: [...V8_FLAGS, ...importing("test/support/loader/register.mjs")],
+  execArgv: [...V8_FLAGS, ...LOADING],
 };
 
 function importing(...files: string[]): string[] {
   return files.flatMap((file) => ["--import", new URL(file, import.meta.url).href]);
 }
-
-/** test/run.mjs sets this to the directory in which it lists the files of a stage, and from which it reads the results. */
-const results = process.env.ROLLCALL_TEST_CPU;
-const stage: { files: string[]; tree?: string } | undefined =
-  results === undefined ? undefined : JSON.parse(readFileSync(`${results}/stage.json`, "utf8"));
 
 /** Without a stage, as in `npx vitest run PATH`, any file can be run. */
 function filesOf(suite: string): string[] {
@@ -66,7 +73,7 @@ export default defineConfig({
       suite("unit", 2, { execArgv: [...ROOMY, ...NATIVE.execArgv], hookTimeout: 60_000 }),
       suite("integration", 3, { setupFiles: [...SEED, LINUX_ONLY], hookTimeout: 120_000 }),
       suite("invariants", SHARED_WORKERS, {
-        execArgv: [...ROOMY, ...NATIVE.execArgv, ...importing("test/invariants/laws/remembering/register.mjs")],
+        execArgv: [...ROOMY, ...V8_FLAGS, ...REMEMBERING],
         setupFiles: [...SEED, LINUX_ONLY, "test/invariants/stories/with-notes.ts"],
         testTimeout: 3_600_000,
       }),

@@ -8,6 +8,8 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
+import { SUBSTITUTES } from "./invariants/laws/remembering/hooks.mjs";
+import { bundleSource } from "./support/loader/bundle-source.mjs";
 import "./support/loader/register.mjs";
 
 // TypeScript can be imported only after the loader is registered.
@@ -57,6 +59,7 @@ let countedCpu = 0;
 if (selection.description) console.log(selection.description);
 await guard("build", "node", ["build.mjs"]);
 if (tier !== "quick") await buildAction();
+const loaders = await bundleForWorkers();
 // Stages that mostly wait run beside stages that mostly compute, so that no core is idle.
 await Promise.all([stage("types", types), stage("lint", lint), ...shortSuites()]);
 await Promise.all([stage("browser", browser), longSuites()]);
@@ -95,6 +98,14 @@ function filesBelow(path) {
 
 function hasWork(name) {
   return !SUITES.includes(name) || selected.some((file) => suiteOf(file) === name);
+}
+
+/** If the source cannot be bundled, its build has failed too, and the workers load the files. */
+async function bundleForWorkers() {
+  if (failures.length > 0 || !wanted.some((name) => SUITES.includes(name))) return undefined;
+
+  const plain = await bundleSource();
+  return { plain, remembering: wanted.includes("invariants") ? await bundleSource(SUBSTITUTES) : plain };
 }
 
 /** Builds the action once for all test files. Otherwise test/support/workflows/built-action.ts builds it. */
@@ -146,7 +157,7 @@ async function vitest(projects) {
   const begun = performance.now();
   const folder = join(reports, projects.join("-"));
   mkdirSync(folder);
-  writeFileSync(join(folder, "stage.json"), JSON.stringify({ files: selected, tree: checkout?.tree }));
+  writeFileSync(join(folder, "stage.json"), JSON.stringify({ files: selected, tree: checkout?.tree, loaders }));
   const report = join(folder, "report.json");
   const args = ["run", ...projects.flatMap((name) => ["--project", name]), ...shard];
   const { code, cpu } = await execute(bin("vitest"), [...args, `--outputFile.json=${report}`], {
