@@ -66,8 +66,10 @@ export async function planRestore(
   const due = named.length > 0 ? named : holding;
   if (due.length === 0) throw refuseEmptySelection(order);
 
-  // This comes first, because the other refusals offer commands that it would stop.
-  setting.refuseHeldRoles(due.map(([data]) => data));
+  // The other refusals offer commands that a hold would stop. A repeated move must first say that its data has arrived.
+  const chosen = due.map(([data]) => data);
+  const isRepeatedMove = setting.source?.isAnswering === true && setting.source.hasHandedOver;
+  if (!isRepeatedMove) setting.refuseHeldRoles(chosen);
 
   const missing = due.filter(
     ([{ set }, { snapshots }]) =>
@@ -87,6 +89,7 @@ export async function planRestore(
     const isMissing = named.length === 0 && missing.includes(one);
     planned.push(isMissing ? { ...withoutSnapshot(one[0]), isMissing } : await planOne(order, ...one, setting));
   }
+  if (isRepeatedMove) setting.refuseHeldRoles(chosen);
   return planned;
 }
 
