@@ -82,8 +82,12 @@ function addDataCommands(program: Command, run: ActionWrapper): void {
       "this snapshot, latest, or the last backup up to this time in UTC (default: the newest backup)",
     )
     .option("--from <node>", "move the data from a node of the same stage that no longer has the role")
-    .option("--empty", "restore nothing, and start without the data; it deletes nothing", false)
-    .option("--as-is", "restore nothing, and accept the data that the node has; this also cancels a restore", false)
+    .option(
+      "--empty",
+      "restore nothing, and start with the storage as it is; it deletes nothing, and cancels a restore",
+      false,
+    )
+    .option("--as-is", "an alias of --empty", false)
     .option("--allow-missing", "start data that has no backup as it is, and restore the rest", false)
     .option("--keep-images", "if other images wrote the snapshot, keep the present ones and run their jobs", false)
     .option("--to <release>", "if other images wrote the snapshot, return to their release and hold the role")

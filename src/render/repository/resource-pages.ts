@@ -1,4 +1,5 @@
 import { resourceFields } from "../../desired/schema/resource-fields.ts";
+import { groupBy } from "../../kit/group-by.ts";
 import { SEVERITIES, type Severity } from "../../model/node/drift-item.ts";
 import type { ResourceType } from "../../resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../resources/index.ts";
@@ -13,13 +14,35 @@ const SESSION = resourceType("session");
 /** Generates the pages of docs/reference/resources/, one for each resource type plus an index, keyed by file name. */
 export function resourcePages(): ReadonlyMap<string, string> {
   const types = RESOURCE_CATALOGUE as unknown as readonly ResourceType[];
+  const common = listCommonReasons(types);
   return new Map([
-    ["resources/README.md", indexPage(types)],
-    ...types.map((type) => [`resources/${type.type}.md`, page(type)] as const),
+    ["resources/README.md", indexPage(types, common)],
+    ...types.map((type) => [`resources/${type.type}.md`, page(type, common)] as const),
   ]);
 }
 
-function indexPage(types: readonly ResourceType[]): string {
+/** A reason that this many types have is explained only in the index. */
+const MIN_SHARING_TYPES = 6;
+
+function listCommonReasons(types: readonly ResourceType[]): readonly ReasonDoc[] {
+  const alike = groupBy(
+    types.flatMap(({ docs }) => docs.reasons),
+    reasonKey,
+  );
+  const common = [...alike.values()]
+    .filter(({ length }) => length >= MIN_SHARING_TYPES)
+    .flatMap((all) => all.slice(0, 1));
+
+  // A page lists only codes, so each must have one meaning.
+  return [...new Map(common.map((reason) => [reason.codes.join(), reason])).values()];
+}
+
+function reasonKey(reason: ReasonDoc): string {
+  return reasonRow(reason).join();
+}
+
+function indexPage(types: readonly ResourceType[], common: readonly ReasonDoc[]): string {
+  const commonFields = resourceFields(resourceType("file")).filter(({ key }) => COMMON_KEYS.has(key));
   const rows = types.map(({ type, summary, docs }) => [
     `[\`${type}\`](${type}.md)`,
     summary,
@@ -30,9 +53,15 @@ function indexPage(types: readonly ResourceType[]): string {
 # Resource types
 
 The resources that a role can declare. Resources are compared and applied in the order of
-the role's list.
+the role's list. The [guides](../../README.md#further-guides) have complete examples.
 
 ${markdownTable(["type", "what it is", "verbs"], rows)}
+
+## Common fields
+
+${fieldTable(commonFields)}
+
+## Differences
 
 Each resource that differs from its declaration is one *drift item*. It names one verb; \`params\` has the details, and
 \`params.reasons\` the reasons, most important first. Severities:
@@ -45,6 +74,12 @@ ${markdownTable(
 A resource that rollcall created and that no role of the node declares any more is no longer managed: a \`warn\` whose first reason is
 \`released\`. It is kept unless its role has \`on_release: remove\`. Even then, what existed on the node before stays. A kept resource is reported until the next
 apply of its role, and a kept [login](../../guides/access.md#removing-a-person) until it is gone.
+
+## Common reasons
+
+${markdownTable(["severity", "reason", "when"], common.map(reasonRow))}
+
+## Parcels and agents
 
 A parcel is one resource on its nodes, of the type \`procedure\`: ${PROCEDURE.summary}
 
@@ -68,7 +103,13 @@ const SEVERITY_ROWS: Readonly<Record<Severity, readonly string[]>> = {
 
 const COMMON_KEYS = new Set(["id", "confirm", "only", "restarts", "reloads"]);
 
-function page(type: ResourceType): string {
+function page(type: ResourceType, common: readonly ReasonDoc[]): string {
+  const commonKeys = new Set(common.map(reasonKey));
+  const own = type.docs.reasons.filter((reason) => !commonKeys.has(reasonKey(reason)));
+  const shared = type.docs.reasons.filter((reason) => !own.includes(reason)).flatMap(({ codes }) => codes);
+  const further =
+    shared.length === 0 ? "" : `\n[Common reasons](README.md#common-reasons): ${shared.map(inlineCode).join(", ")}.\n`;
+
   const fields = resourceFields(type);
   return `${GENERATED}
 
@@ -80,19 +121,13 @@ ${type.summary}
 ${type.docs.example.trimEnd()}
 \`\`\`
 
-By default, deleting it from a role [leaves what it has installed on the node](../../guides/roles.md#removing-things). The [guides](../../README.md#further-guides) have complete examples.
+By default, deleting it from a role [leaves it on the node](../../guides/roles.md#removing-things).
 
 ## Fields
 
 ${fieldTable(fields.filter(({ key }) => !COMMON_KEYS.has(key)))}
 
-It also takes these common fields:
-
-${fieldTable(fields.filter(({ key }) => COMMON_KEYS.has(key)))}
-
-## What is read from the node
-
-One read-only query for all resources of the type: ${type.query}.
+It also takes the [common fields](README.md#common-fields).
 
 ## Verbs
 
@@ -100,10 +135,10 @@ ${markdownTable(["verb", "what it does", "params"], type.docs.verbs.map(verbRow)
 
 ## What differs
 
-${markdownTable(["severity", "reason", "when"], type.docs.reasons.map(reasonRow))}
+rollcall reads: ${type.query}.
 
-[All types](README.md)
-`;
+${markdownTable(["severity", "reason", "when"], own.map(reasonRow))}
+${further}`;
 }
 
 function verbRow({ verb, does, params }: ResourceVerbDoc): readonly string[] {

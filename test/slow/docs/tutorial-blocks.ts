@@ -20,10 +20,12 @@ export function asPattern(output: string): RegExp {
   return new RegExp(parts.join(".*"), "s");
 }
 
-/** Splits the tutorial into its two paths. The one in containers starts a second fleet, and uses the role of the first. */
+/** Returns the tutorial's two paths. The one in containers starts a second fleet, and uses the role of the first. */
 export function tutorialBlocks() {
-  const blocks = codeBlocks("docs/guides/tutorial.md");
+  const onMachines = codeBlocks("docs/guides/tutorial.md");
+  const role = onMachines.find(({ language }) => language === "yaml");
+
+  const blocks = codeBlocks("docs/guides/rehearsal.md");
   const start = blocks.findLastIndex(({ text }) => text.startsWith("rollcall init"));
-  const role = blocks.find(({ language }) => language === "yaml");
-  return { onMachines: blocks.slice(0, start), inContainers: [blocks[start], role, ...blocks.slice(start + 1)] };
+  return { onMachines, inContainers: [blocks[start], role, ...blocks.slice(start + 1)] };
 }
