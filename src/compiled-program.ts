@@ -35,6 +35,7 @@ function compiled(file: string): object {
   const script = new Script(readFileSync(file, "latin1"), cachedData === null ? options : { ...options, cachedData });
   const module = { exports: {} };
   (script.runInThisContext() as Wrapped)(module.exports, createRequire(file), module, file, dirname(file));
+
   const known = script.cachedDataRejected === false ? (kept?.readDoubleLE() ?? 0) : 0;
   // The cache is rewritten at exit if this command compiled over 10% more code than the cache covers.
   process.once("exit", () => {

@@ -72,6 +72,7 @@ export async function checkGenerationFence(
 ): Promise<FenceResult<MergeRefusal>> {
   const { generation, observedBranch } = state.fleet;
   const lineage = await repository.lineage(commit, observedState.reconciled?.commit ?? null);
+
   const since = observedState.reconciled?.commit;
   const derived = since === commit || lineage.shallow ? null : await readDerivedEnds(repository, since, commit);
   const refusal =
@@ -80,6 +81,7 @@ export async function checkGenerationFence(
   if (derived !== null) return { refusal, lineage };
   if (refusal?.code !== STALE_GENERATION || since === undefined || !sharesGeneration(lineage, generation))
     return { refusal, lineage };
+
   const isValid =
     (await isGenerationIncremented(repository, since, commit, generation)) || (await inPullRequests(since));
   return { refusal: isValid ? null : refusal, lineage };
@@ -91,7 +93,8 @@ async function readDerivedEnds(
   since: string | undefined,
   commit: string,
 ): Promise<DerivedEnds | null> {
-  const [last, head] = [since === undefined ? undefined : await repository.at(since), await repository.at(commit)];
+  const last = since === undefined ? undefined : await repository.at(since);
+  const head = await repository.at(commit);
   if (head === undefined || (last?.counters ?? head.counters) === undefined) return null;
   if (last === undefined) return { lastGeneration: 0, isChanged: true };
   return { lastGeneration: generationOf(last)?.generation ?? 0, isChanged: changedPaths(last, head).length > 0 };
@@ -110,15 +113,21 @@ export async function checkImmutableContent(
 ): Promise<readonly Diagnostic[]> {
   const last = reconciled === null ? undefined : await repository.at(reconciled.commit);
   if (reconciled === null || last === undefined) return found;
+
   const hint = formatAdvice(bumpSince(reconciled.commit));
   const fence = [
-    ...checkRoleVersions(last, files, "merged").map((one) => ({ ...one, hint })),
+    ...checkRoleVersions(last, files, "merged").map((diagnostic) => ({ ...diagnostic, hint })),
     ...checkUntrackedBits(last, files),
     ...checkParcelsImmutable(last, files),
   ];
+
   const isRestored = ({ code, file }: Diagnostic) =>
     code === "parcel-immutable" && last.read(file)?.sha256 === files.read(file)?.sha256;
-  const isReported = ({ code, file }: Diagnostic) => found.some((one) => one.code === code && one.file === file);
-  const all = [...found.filter((one) => !isRestored(one)), ...fence.filter((one) => !isReported(one))];
+  const isReported = ({ code, file }: Diagnostic) =>
+    found.some((diagnostic) => diagnostic.code === code && diagnostic.file === file);
+  const all = [
+    ...found.filter((diagnostic) => !isRestored(diagnostic)),
+    ...fence.filter((diagnostic) => !isReported(diagnostic)),
+  ];
   return refuseNewWarnings(last, state, all);
 }

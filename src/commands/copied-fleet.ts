@@ -13,10 +13,12 @@ export async function refuseCopiedFleet(
   repository: Pick<Repository, "remote" | "origin">,
 ): Promise<Refusal | null> {
   if (identity === null || identity.home === null) return null;
+
   const remote = await repository.remote();
   const { home } = identity;
   if (remote === null || isHomeRemote(home, remote)) return null;
   if ((await repository.origin?.())?.names.some((name) => isHomeRemote(home, name))) return null;
+
   return {
     code: "copied-fleet",
     message: `fleet.home is ${home}, but this repository's remote is ${remote}: no node was contacted`,

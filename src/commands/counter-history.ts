@@ -55,12 +55,15 @@ export class CounterHistory {
   /** Whatever is not on main counts as one more commit after its base, however many commits it has. */
   async #addCounters(files: DesiredFiles, ref: string, source: "commit" | "working-tree"): Promise<DesiredFiles> {
     if (!hasDerivedCounters(files)) return files;
+
     const { commit, base } = (await this.#log.locate(ref)) ?? {};
     const counted = base === undefined ? null : await this.#tallyAt(base);
     if (counted !== null && source === "commit" && commit === base)
       return { ...files, counters: { ...counted, provisional: false } };
+
     const baseFiles = base === undefined ? undefined : await this.#repository.at(base);
     const tally = counted === null ? startTally(baseFiles) : copyTally(counted);
+
     const changes = (baseFiles === undefined ? files.paths : changedPaths(baseFiles, files)).map((path) => ({
       path,
       exists: files.read(path) !== undefined,
@@ -73,6 +76,7 @@ export class CounterHistory {
   async #tallyAt(head: string): Promise<Tally | null> {
     const known = this.#tallies.get(head);
     if (known !== undefined) return known;
+
     const { start, commits } = await this.#readBack(head);
     let tally = start && copyTally(start);
     for (const [index, commit] of commits.entries()) {
@@ -81,12 +85,15 @@ export class CounterHistory {
       if (mode === "derived" && tally === null)
         tally = startTally(commit.parent === null ? undefined : await this.#repository.at(commit.parent));
       if (tally === null) continue;
+
       countChanges(tally, commit.files);
       if (commits.length - index <= RECENT_COMMITS) this.#tallies.set(commit.id, copyTally(tally));
+
       // Commands rarely ask for old commits, so fewer of their tallies are kept.
       const interval = commits.length - index > 5 * CACHE_INTERVAL ? 10 * CACHE_INTERVAL : CACHE_INTERVAL;
       if ((index + 1) % interval === 0) await this.#log.cache.write(commit.id, serializeTally(tally));
     }
+
     this.#tallies.set(head, tally);
     return tally;
   }
@@ -104,12 +111,14 @@ export class CounterHistory {
         if (!(await this.#log.deepen(next))) throw shallowClone(next);
         continue;
       }
+
       const known = await this.#firstKnown(
         page.map(({ id }) => id),
         cached,
       );
       const read = await this.#log.changes(page.slice(0, known?.index).reverse(), statesCounter);
       commits = [...read, ...commits];
+
       if (known !== undefined) return { start: known.tally, commits };
       if (read.some((commit) => modeSetBy(commit) === "written")) break;
       next = page.at(-1)?.parent ?? null;

@@ -45,6 +45,7 @@ export function createAncestorReader(
   const states = new Map<string, DesiredState | null>();
   const statesWithPeers = new Map<string, StateWithPeers | null>();
   const stages = new Map<string, Promise<EarlierStages | null>>();
+
   const isAncestor = async (commit: string, of: string): Promise<boolean> => {
     const { descends, shallow } = await repository.lineage(of, commit);
     if (descends || !shallow || (await repository.deepen?.(of)) !== true) return descends;
@@ -54,6 +55,7 @@ export function createAncestorReader(
     main.commit !== null && (await isAncestor(commit, main.commit)) ? repository.at(commit) : undefined;
   const filesAt = (commit: string) => cached(ancestors, commit, () => readAncestor(commit));
   const filesOrMain = async (commit: string) => (commit === TODAY.peers ? main.files : filesAt(commit));
+
   const render = (
     { key, files, later, deployed }: Sources,
     unit: string,
@@ -61,6 +63,7 @@ export function createAncestorReader(
   ): DesiredState | null => {
     const { currentNodes: names, secrets, peers, needsPeers } = options;
     const own = [key, ...(names ?? [])].join(" ");
+
     // Comparisons name no secrets, and a rotation must make no difference to them.
     const keys = secrets === undefined ? later : deployed;
     const withPeers =
@@ -70,10 +73,12 @@ export function createAncestorReader(
       );
     if (needsPeers) return withPeers && !withPeers.mayLackPeers ? withPeers.state : null;
     if (withPeers) return withPeers.state;
+
     return cached(states, own, () =>
       names ? loadWithCurrentNodes(files, main.files, names) : loadDesired(files).state,
     );
   };
+
   return {
     isAncestor,
     async listFrom(commit, count) {
@@ -98,15 +103,18 @@ export function createAncestorReader(
     },
     async load(commit, unit, options = {}) {
       const { secrets = commit, peers } = options;
-      const [own, deployed] = [await filesOrMain(commit), await filesOrMain(secrets)];
+      const own = await filesOrMain(commit);
+      const deployed = await filesOrMain(secrets);
       const later = peers === undefined ? undefined : await filesOrMain(peers);
       if (own === undefined || deployed === undefined || (peers !== undefined && later === undefined)) return null;
+
       const source = peers === TODAY.peers || later === undefined ? deployed : usableSecrets(deployed, later, unit);
       const rotated = own === source ? [] : rotatedSecretFiles(own, source);
       const files = rotated.length === 0 ? own : overlayWrites(own, rotated);
       const key = `${commit} ${rotated.length === 0 ? "" : secrets}`;
       const state = render({ key, files, later, deployed: rotated.length === 0 ? own : deployed }, unit, options);
       if (state === null || signatures === null || parseUnit(unit)?.kind !== "parcel") return state;
+
       const trust = { files, trusted: main.files, verifier: signatures, now, observedState: null, named: unit };
       return withTrustedParcels(state, trust);
     },

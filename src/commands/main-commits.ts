@@ -28,11 +28,13 @@ export function readMainCommits(
       return undefined;
     }
   };
+
   const findPullRequest = async (commit: string): Promise<number | null> => {
     const pull = await askGitHub(commit);
     if (pull !== undefined) return pull?.number ?? null;
     return pullRequestInSubject((await history.commit(commit))?.subject) ?? reviewedAlone(commit, observedState);
   };
+
   return {
     head: main.commit,
     changes: (unit, head, until) => merges.commits({ head, until, units: [unit] }),
@@ -45,7 +47,8 @@ export function readMainCommits(
     },
     async tryRevert(commit) {
       const parent = (await history.commit(commit))?.firstParent;
-      const [now, after] = [await repository.at(main.commit), await repository.at(commit)];
+      const now = await repository.at(main.commit);
+      const after = await repository.at(commit);
       const before = parent ? await repository.at(parent) : undefined;
       const revert = now && after && before && (await revertRange(history, now, { before, after }, null));
       if (!now || !revert || "conflicts" in revert || revert.writes.length === 0) return "impossible";
@@ -74,8 +77,9 @@ function reviewedAlone(commit: string, { rollouts }: ObservedState): number | nu
     }),
   );
   const own = rounds.filter(({ created }) => created.commit === commit);
+
   const isNew = ({ number, created }: (typeof rounds)[number]): boolean =>
-    !rounds.some((one) => one.number === number && one.created.generation < created.generation);
+    !rounds.some((round) => round.number === number && round.created.generation < created.generation);
   const [first = null, other] = new Set(own.filter(isNew).map(({ number }) => number));
   return other === undefined ? first : null;
 }

@@ -45,6 +45,7 @@ export async function runOnMain(
     return work({ ...opened, state: withRecordedRounds(opened.state, observedState), merged, store, run });
   };
   if (holder === null) return open(before, unlocked);
+
   return withFleetLock(store, { holder, runId: unlocked.runId, takeOver: null }, async (lock) => {
     // Main is read again, because another run may have applied a newer commit before this one got the lock.
     const merged = await loadMergedState(ports.repository, before);

@@ -22,6 +22,7 @@ export async function loadMergedState(
 ): Promise<MergedState | CommandResult> {
   const main = await repository.main();
   if (known !== undefined && main?.commit === known.commit) return known;
+
   const files = main === null ? undefined : await repository.at(main.commit);
   if (main === null || files === undefined) {
     const message = "no main branch was found; rollcall runs only what is merged";
@@ -32,11 +33,14 @@ export async function loadMergedState(
         : `next: ${way}`;
     return refused({ code: "no-main-branch", message, hint }, EXIT.refused);
   }
+
   const loaded = loadStateWithWarnings(files);
   if (!("exitCode" in loaded)) return { ...main, ...loaded, files };
+
   const isFixed = !("exitCode" in loadState(await repository.workingTree()));
   const way = isFixed ? howToReachMainHint(await repository.status()) : null;
   if (way === null) return { ...loaded, exitCode: EXIT.refused };
+
   const message = `the files on ${main.branch} are not valid, and those here are`;
   return refused({ code: "main-invalid", message, hint: `next: ${way}` }, EXIT.refused);
 }

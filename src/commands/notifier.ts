@@ -36,10 +36,14 @@ export class Notifier {
 
   notify(notifications: readonly Notification[]): void {
     const { notify } = this.#fleet;
-    for (const one of notifications)
-      if (notify !== null && (ALWAYS_SENT.has(one.type) || notify.on.some((word) => isAbout(word, one))))
+    for (const notification of notifications)
+      if (
+        notify !== null &&
+        (ALWAYS_SENT.has(notification.type) || notify.on.some((word) => isAbout(word, notification)))
+      )
         this.#sent = this.#sent.then(async (failure) => {
-          const own = failure === null || URGENT.has(one.type) ? await this.#post(notify.url, one) : null;
+          const own =
+            failure === null || URGENT.has(notification.type) ? await this.#post(notify.url, notification) : null;
           return failure ?? own;
         });
   }
@@ -58,13 +62,17 @@ export class Notifier {
   async #post(reference: string, notification: Notification): Promise<string | null> {
     const { secrets, webhook, clock } = this.#run;
     if (webhook === undefined) return null;
+
     const until = this.#until + (URGENT.has(notification.type) ? URGENT_EXTRA_MS : 0);
     if (clock.now().getTime() > until) return "it answers too slowly";
+
     const url = await secrets.resolve(reference, this.#fleet.secrets);
     if (url.kind === "absent") return `this run does not have ${reference}`;
     if (url.kind === "problem") return url.message;
+
     const event = cloudEvent(notification, this.#fleet);
     if (this.#fleet.notify?.format !== "slack") return webhook(url.value, event, "application/cloudevents+json");
+
     const message = slackMessage(event);
     return message === null ? null : webhook(url.value, message, "application/json");
   }

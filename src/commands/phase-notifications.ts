@@ -28,10 +28,13 @@ export function withPhaseNotifications(progress: Progress, { runId, clock, notif
         unit = event.unit;
         for (const node of event.nodes) phases.delete(node);
       }
+
       const phase = phaseOf(event, phases);
       if (phase === null || !("node" in event) || phases.get(event.node) === phase) return;
+
       const { node } = event;
       phases.set(node, phase);
+
       const type = "rollcall.node.upgrade_phase_changed";
       const data = { node, unit, phase, run_id: runId };
       notify([{ id: `${runId}/phase/${++count}`, type, subject: node, time: clock.now().toISOString(), data }]);

@@ -30,6 +30,7 @@ function equivalentComment({ path, operands, options }: TypedCommand): string | 
   const units = [...(options.get("role") ?? []).map((role) => unitId("role", role)), ...(options.get("unit") ?? [])];
   // A comment is recorded under its author's name.
   const flags = [...options].filter(([name]) => !["role", "unit", "by"].includes(name));
+
   const words = [
     ...(path[0] === "rollout" ? path.slice(1) : path),
     ...units,

@@ -32,6 +32,7 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
   const targetsOf = new Map(
     PARCEL_KIND.units(state).map(({ id, targets }) => [id, new Set(targets.map(({ node }) => node))]),
   );
+
   const isAsked = ({ id, digest, registration, change, recurrence }: Parcel): boolean => {
     if (unitId("parcel", id) === named) return true;
     // A signature that was good at the merge must also hold for every later round.
@@ -39,10 +40,12 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
     if (change.kind === "group") {
       // A group controls its components, so it must be verified whenever one of them is.
       const components = change.components.map(({ upgrade }) => state.parcels.get(upgrade));
-      return components.some((one) => one !== undefined && isAsked(one));
+      return components.some((parcel) => parcel !== undefined && isAsked(parcel));
     }
+
     const once = { registeredAt: registration?.at ?? null };
     if (observedState === null) return isWithinRecheckPeriod(once, null, now);
+
     const targets = state.nodes.filter(({ name }) => targetsOf.get(unitId("parcel", id))?.has(name));
     return targets.some((node) => {
       const context = { observedState, ignores: () => undefined };
@@ -50,13 +53,15 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
       return proof.kind !== "valid" || isWithinRecheckPeriod(once, proof.proof.at, now);
     });
   };
+
   // Any earlier upgrade may be on a node's path, or supply a config or the version that a rollback returns to.
   const upgrades = [...upgradesByProfile(state).values()].flatMap((all) =>
     all.some(isAsked) || observedState !== null ? all : [],
   );
   const earlier = new Set<Parcel>(upgrades);
-  const problems = await signatureProblems({ state, ...signed }, (one) => earlier.has(one) || isAsked(one));
+  const problems = await signatureProblems({ state, ...signed }, (parcel) => earlier.has(parcel) || isAsked(parcel));
   if (problems.size === 0) return state;
+
   const parcels = [...state.parcels].map(([id, parcel]) => {
     const refusal = problems.get(unitId("parcel", id)) ?? null;
     return [id, refusal === null ? parcel : { ...parcel, refusal }] as const;

@@ -23,6 +23,7 @@ export async function withFleetLock(
     const { code, message, hint } = answer;
     return refused({ code, message, hint }, code === "disk-full" ? EXIT.internal : EXIT.refused);
   }
+
   try {
     return await work(answer.lock, answer.tookOver);
   } finally {

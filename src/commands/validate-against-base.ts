@@ -34,6 +34,7 @@ export async function validateAgainstBase(
     ...checkParcelsImmutable(base, files),
     ...validateNewRegistrations(base, draft),
   ];
+
   return state === null || verifier === null
     ? fences
     : [...fences, ...(await signatures(base, { files, state }, verifier))];
@@ -49,10 +50,12 @@ async function signatures(
   // A signature is valid for only one fleet, so a new fleet ID requires checking every parcel.
   const isRenamed = state.fleet.identity?.id !== readFleet(base).value?.value.identity?.id;
   if (changed.length === 0 && !isRenamed) return [];
+
   const faults = await signatureProblems(
     { state, files, trusted: base, verifier },
     ({ id }) => isRenamed || changed.some((path) => path.startsWith(parcelDirectory(id))),
   );
+
   return [...faults].map(([unit, { code, detail, advice }]) =>
     fileDiagnostic(parcelManifestPath(parseUnit(unit)?.name ?? ""), {
       code,

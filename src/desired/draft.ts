@@ -67,6 +67,7 @@ export function readDraft(files: DesiredFiles): FleetDraft {
     diagnostics.push(...read.diagnostics);
     return read.value;
   };
+
   const found = files.paths.map((path) => ({ path, file: fileKind(path) }));
   const entries = <Value>(
     kind: "node" | "group" | "profile" | "role" | "parcel",
@@ -76,29 +77,34 @@ export function readDraft(files: DesiredFiles): FleetDraft {
     const known = own.flatMap(({ path, name }) => keep(read(path, name)) ?? []);
     return { names: new Set(own.map(({ name }) => name)), read: known };
   };
+
   const fleet = keep(readFleet(files));
   const nodes = entries("node", (path, name) =>
     readCached(files, path, name, (source) =>
       withNodeDeprecations(withTypedVariables(validateAgainstSchema(nodeSchema, source.value, source), source), source),
     ),
   );
+
   const groups = entries("group", (path, name) =>
     readCached(files, path, name, (source) =>
       withTypedVariables(validateAgainstSchema(nodeGroupSchema, source.value, source), source),
     ),
   );
+
   const profiles = entries("profile", (path, name) =>
     readCached(files, path, name, (source) => validateAgainstSchema(profileSchema, source.value, source)),
   );
   const roles = entries("role", (_path, name) => readRoleEntry(files, name));
   // An invalid fleet.yaml may be meant to have derived counters.
   if (fleet !== null && fleet.source.value.counters !== "derived") diagnostics.push(...missingVersions(roles, files));
+
   const parcels = entries("parcel", (path, name) =>
     readFile(files, path, name, (source) => readParcel(source, name, files)),
   );
   for (const { path, file } of found) if (file.kind === "stray") diagnostics.push(strayFile(path, file.hint));
   diagnostics.push(...nearMisses(files));
   diagnostics.push(...(files.refused ?? []).map(refusedFile));
+
   return {
     files,
     fleet,
@@ -190,8 +196,10 @@ function readCached<Value extends object>(
   };
   const known = checkedFiles.get(content);
   if (known?.path === path) return whole(known.value as Value);
+
   const read = validateReading(readYamlUncached(path, content), stem, check);
   if (read.value === null || read.diagnostics.length > 0) return read;
+
   const { value } = read.value;
   checkedFiles.set(content, { path, value });
   return whole(value);

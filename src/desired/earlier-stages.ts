@@ -21,6 +21,7 @@ const stagesOfMain = new WeakMap<DesiredFiles, DesiredState["fleet"]["stages"]>(
 export function readEarlierStages(files: DesiredFiles, main: DesiredFiles): EarlierStages | null {
   const { fleet, nodes, names } = readDraft(files);
   if (fleet === null) return null;
+
   const { stages, generation } = fleet.value;
   const indexes = new Map(nodes.map(({ stem, value }) => [stem, stageOf(value, stages, names.roles)]));
   const today = cached(stagesOfMain, main, () => readDraft(main).fleet?.value.stages ?? []);
@@ -29,6 +30,7 @@ export function readEarlierStages(files: DesiredFiles, main: DesiredFiles): Earl
     const hasGone = !today.some((other) => other.name === name);
     return (hasGone && added.find((other) => String(other.match) === String(match))?.name) || name;
   });
+
   return {
     generation,
     hasNode: (node) => indexes.has(node),

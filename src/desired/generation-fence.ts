@@ -21,10 +21,12 @@ export function checkGenerationIncremented(base: DesiredFiles, head: DesiredFile
   const now = generationOf(head);
   if (before === null || now === null || now.generation > before || head.counters?.provisional) return [];
   if (changed.length === 0 && now.generation === before) return [];
+
   const problem =
     head.counters === undefined
       ? `${describe(changed.map((path) => referencedPathOf(head, path) ?? realPathOf(base, path)))} changed, but the generation was not incremented`
       : "the first-parent history changed, and its generation is too low";
+
   return [
     problemAt(now.source, ["generation"], "value", {
       code: STALE_GENERATION,
@@ -55,10 +57,12 @@ export function changedPaths(base: DesiredFiles, head: DesiredFiles, directory =
 function allChanged(base: DesiredFiles, head: DesiredFiles): readonly string[] {
   const countsBits = tracksExecutableBits(head);
   const isChanged = (path: string) => {
-    const [a, b] = [base.read(path), head.read(path)];
+    const a = base.read(path);
+    const b = head.read(path);
     if (a === b || a === undefined || b === undefined) return a !== b;
     return a.size !== b.size || a.sha256 !== b.sha256 || (countsBits && !a.isExecutable !== !b.isExecutable);
   };
+
   const near = base.alike !== undefined && base.alike.of === head.alike?.of ? [base.alike.but, head.alike.but] : null;
   const paths = near?.flatMap((but) => [...but.keys()]) ?? [...base.paths, ...head.paths];
   return [...new Set(paths)].filter(isChanged).sort();

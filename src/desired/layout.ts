@@ -92,10 +92,12 @@ const NAMED = [
 export function fileKind(path: string): FileKind {
   if (path === FLEET_FILE) return { kind: "fleet" };
   if (path === VENDOR_FILE) return { kind: "other" };
+
   for (const [kind, pattern] of NAMED) {
     const name = pattern.exec(path)?.[1];
     if (name !== undefined) return { kind, name };
   }
+
   const role = /^host-roles\/([^/]+)\/files\/./.exec(path)?.[1];
   if (role !== undefined) return { kind: "role-file", role };
   if (!path.startsWith("parcels/") && /\.ya?ml$/i.test(path)) return { kind: "stray", hint: strayHint(path) };

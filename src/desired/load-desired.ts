@@ -36,9 +36,12 @@ export function validateDraft(draft: FleetDraft, omitted: readonly ValidationRul
   const expansion = expandRoles(exceeded.length > 0 ? { ...draft, roles: [] } : draft);
   const crowded = exceeded.length > 0 ? exceeded : checkResourceCounts(draft, expansion.variants);
   const found = crowded.length > 0 ? crowded : checkRules(draft, expansion, omitted);
+
   const ambiguous = new Map(expansion.ambiguousUses.map(({ warning }) => [JSON.stringify(warning), warning]));
   const diagnostics = sortDiagnostics(
-    [...draft.diagnostics, ...found, ...ambiguous.values()].map((one) => withStoredPath(one, draft.files)),
+    [...draft.diagnostics, ...found, ...ambiguous.values()].map((diagnostic) =>
+      withStoredPath(diagnostic, draft.files),
+    ),
   );
   const generation = draft.fleet?.value.generation ?? null;
   return { state: hasErrors(diagnostics) ? null : assembleDesiredState(draft, expansion), generation, diagnostics };
@@ -64,11 +67,13 @@ function withStoredPath(diagnostic: Diagnostic, files: DesiredFiles): Diagnostic
 export function assembleDesiredState(draft: FleetDraft, expansion?: RoleExpansion): DesiredState | null {
   const { files, fleet, nodes, profiles, roles, parcels } = draft;
   if (fleet === null) return null;
+
   const defaults = JSON.stringify(fleet.value.defaults);
   const ambiguousUses = (expansion?.ambiguousUses ?? []).map(({ key, warning }) => ({
     key,
     warning: withStoredPath(warning, files),
   }));
+
   return {
     fleet: withListedCertificates(fleet.value, files),
     ...(ambiguousUses.length > 0 && { ambiguousUses }),

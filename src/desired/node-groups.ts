@@ -19,10 +19,12 @@ export function withGroups<Member extends Named<NodeFile>>(
       value.nodes.some((name) => name !== "all" && fits(name)) || (value.match.length > 0 && value.match.every(fits)),
   );
   if (own.length === 0) return node;
+
   own.sort((a, b) => a.value.priority - b.value.priority);
   const given = own
     .flatMap(({ value }) => value.roles)
     .filter((role) => roles.has(role) && !node.value.roles.includes(role));
+
   const value = {
     ...node.value,
     groups: own.map(({ stem }) => stem),

@@ -20,15 +20,20 @@ export function refuseNewWarnings(
 
 function refuseMarkedWarnings(base: DesiredFiles, diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   if (!diagnostics.some(({ isErrorIfNew }) => isErrorIfNew)) return diagnostics;
+
   const known = loadDesired(base).diagnostics;
   // Lines move and the lists of nodes in messages grow without making a problem new.
   const identify = ({ code, file, hint, about = "" }: Diagnostic): string => `${code} ${file} ${hint} ${about}`;
-  const identifyWithMessage = (one: Diagnostic): string => `${identify(one)} ${one.message}`;
+  const identifyWithMessage = (diagnostic: Diagnostic): string => `${identify(diagnostic)} ${diagnostic.message}`;
   const grown = moreFrequent(known, diagnostics, identify);
+
   // The message picks out the added problem. If it is the same too, all that could be the added one are refused.
   const added = moreFrequent(known, diagnostics, identifyWithMessage);
-  const isNew = (one: Diagnostic): boolean => grown.has(identify(one)) && added.has(identifyWithMessage(one));
-  return diagnostics.map((one) => (one.isErrorIfNew && isNew(one) ? { ...one, severity: "error" } : one));
+  const isNew = (diagnostic: Diagnostic): boolean =>
+    grown.has(identify(diagnostic)) && added.has(identifyWithMessage(diagnostic));
+  return diagnostics.map((diagnostic) =>
+    diagnostic.isErrorIfNew && isNew(diagnostic) ? { ...diagnostic, severity: "error" } : diagnostic,
+  );
 }
 
 /** Returns the identities that occur more often in `now` than in `before`. */
@@ -57,5 +62,5 @@ function refuseNewUses(
       .filter(({ key }) => !known.has(key))
       .map(({ warning }) => [identify(warning), { ...warning, severity: "error" } as const]),
   );
-  return [...diagnostics.filter((one) => !errors.has(identify(one))), ...errors.values()];
+  return [...diagnostics.filter((diagnostic) => !errors.has(identify(diagnostic))), ...errors.values()];
 }

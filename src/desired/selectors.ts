@@ -17,12 +17,14 @@ export function selectorMatchesNode(
   roles: { has(name: string): boolean },
 ): boolean {
   if (written === "all") return true;
+
   const [, kind, value = ""] = /^([a-z]+):(.*)$/.exec(written) ?? [];
   if (kind === undefined) return node.name === written || node.aliases.includes(written);
   if (kind === "class") return node.class === value;
   if (kind === "role") return roleNamesOf(node, roles).includes(value);
   if (kind === "group") return node.groups.includes(value);
   if (kind === "profile") return node.profiles.includes(value);
+
   const at = value.indexOf("=");
   const key = value.slice(0, at);
   return kind === "label" && at > 0 && Object.hasOwn(node.labels, key) && node.labels[key] === value.slice(at + 1);

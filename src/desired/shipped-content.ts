@@ -42,6 +42,7 @@ function fromSource(source: string, role: string, files: DesiredFiles): Resource
     const hint = `Name a file under ${directory} by its path from there.`;
     return { content: null, problem: { code: "source-outside", message, hint } };
   }
+
   const content = files.read(directory + source);
   if (content !== undefined)
     return { content, problem: gitPlaceholderProblem(realPathOf(files, directory + source), content) };
@@ -49,6 +50,7 @@ function fromSource(source: string, role: string, files: DesiredFiles): Resource
     const message = `${directory}${source} is a directory, and this resource ships one file`;
     return { content: null, problem: { code: "source-missing", message, hint: "Name a file inside it." } };
   }
+
   const message = `there is no file ${directory}${source}`;
   return { content: null, problem: { code: "source-missing", message, hint: "Add the file, or fix its name." } };
 }

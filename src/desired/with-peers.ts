@@ -31,19 +31,23 @@ export function loadWithPeers(
   role: string,
   keys = later,
 ): StateWithPeers | null {
-  const [draft, today] = [withPublicKeys(readDraft(earlier), readDraft(keys)), readDraft(later)];
+  const draft = withPublicKeys(readDraft(earlier), readDraft(keys));
+  const today = readDraft(later);
   const stageIn = (node: NodeFile): number => stageOf(node, today.fleet?.value.stages ?? [], today.names.roles);
   const hasRole = (node: NodeFile): boolean => roleNamesOf(node, draft.names.roles).includes(role);
+
   // A node that got the role or its stage later needs the variables that came with it.
   const isOlder = (node: NodeEntry): boolean => {
     const before = earlierSelf(node, draft);
     return before !== undefined && hasRole(node.value) && hasRole(before) && stageIn(before) === stageIn(node.value);
   };
   const older = new Set(today.nodes.filter(isOlder));
+
   const own = new Set([...today.nodes, ...draft.nodes].flatMap(({ value }) => (hasRole(value) ? value.groups : [])));
   const { groups, standIns } = earlierGroups(draft, today, [...older], own);
   const names = { ...draft.names, groups: new Set(groups.map(({ stem }) => stem)) };
   const combined = { ...draft, groups, names };
+
   const moved = new Map<number, Variables>();
   const movedIn = (stage: number): Variables =>
     cached(moved, stage, () =>
@@ -52,6 +56,7 @@ export function loadWithPeers(
         draft,
       ),
     );
+
   const nodes = today.nodes.map((node) => {
     const before = earlierSelf(node, draft);
     if (older.has(node)) return withEarlierValues(node, draft, before);
@@ -62,6 +67,7 @@ export function loadWithPeers(
     const value = { ...node.value, groups: ordered, vars: { ...former, ...node.value.vars } };
     return withEarlierValues({ ...node, value }, combined);
   });
+
   // The earlier files may still name a node that has left.
   const known = { ...names, nodes: new Set([...names.nodes, ...today.names.nodes]) };
   const render = (all: readonly NodeEntry[]): DesiredState | null => {
@@ -73,6 +79,7 @@ export function loadWithPeers(
   };
   const plain = render(nodes);
   if (plain !== null) return { state: plain, mayLackPeers: false };
+
   const state = render(withFormerNames(nodes, draft, role));
   return state && { state, mayLackPeers: hasJoinedUnderNewName(draft, today) };
 }
@@ -84,6 +91,7 @@ function hasJoinedUnderNewName(draft: FleetDraft, today: FleetDraft): boolean {
     ...Object.keys(labels).map((key) => `label ${key}`),
   ];
   const present = new Set(today.nodes.flatMap(({ value }) => namesOf(value)));
+
   const successors = new Set(
     today.nodes.flatMap((node) => {
       const former = namesOf(earlierSelf(node, draft) ?? node.value);
@@ -121,26 +129,29 @@ function withPublicKeys(draft: FleetDraft, keys: FleetDraft): FleetDraft {
   ): Entry => {
     const { vars } = entry.value;
     const rotated = Object.keys(vars).flatMap((secret) => {
-      const [name, value] = [publicVariable(secret), other[publicVariable(secret)]];
+      const name = publicVariable(secret);
+      const value = other[publicVariable(secret)];
       const isPair = typeof vars[secret] === "object" && stableJson(vars[secret]) === stableJson(other[secret] ?? null);
       return isPair && name in vars && value !== undefined && value !== vars[name] ? [[name, value]] : [];
     });
+
     return rotated.length === 0
       ? entry
       : { ...entry, value: { ...entry.value, vars: { ...vars, ...Object.fromEntries(rotated) } } };
   };
+
   const byName = new Map(
     keys.nodes.flatMap(({ stem, value }) => [...value.aliases, stem].map((name) => [name, value.vars])),
   );
   const nodes = draft.nodes.map((node) => withKeys(node, byName.get(node.stem)));
-  const groups = draft.groups.map((one) =>
-    withKeys(one, keys.groups.find(({ stem }) => stem === one.stem)?.value.vars),
+  const groups = draft.groups.map((entry) =>
+    withKeys(entry, keys.groups.find(({ stem }) => stem === entry.stem)?.value.vars),
   );
   return { ...draft, nodes, groups, fleet: draft.fleet && withKeys(draft.fleet, keys.fleet?.value.vars) };
 }
 
 function selectsAny(selectors: readonly string[], { nodes, names }: FleetDraft): boolean {
-  return nodes.some(({ value }) => selectors.every((one) => selectorMatchesNode(one, value, names.roles)));
+  return nodes.some(({ value }) => selectors.every((selector) => selectorMatchesNode(selector, value, names.roles)));
 }
 
 /** Gives the nodes back their other roles, groups and labels that no node has any more, as after a rename. */
@@ -153,8 +164,8 @@ function withFormerNames(nodes: readonly NodeEntry[], draft: FleetDraft, role: s
     const formerLabels = Object.fromEntries(Object.entries(before.labels).filter(([key]) => !labels.has(key)));
     const value = {
       ...node.value,
-      roles: [...node.value.roles, ...before.roles.filter((one) => !roles.has(one))],
-      groups: [...before.groups.filter((one) => !groups.has(one)), ...node.value.groups],
+      roles: [...node.value.roles, ...before.roles.filter((role) => !roles.has(role))],
+      groups: [...before.groups.filter((group) => !groups.has(group)), ...node.value.groups],
       labels: { ...formerLabels, ...node.value.labels },
     };
     return { ...node, value };
@@ -177,9 +188,11 @@ function earlierGroups(
   const standIns = new Map<string, readonly string[]>();
   for (const { stem } of added) {
     const members = older.filter(({ value }) => value.groups.includes(stem));
-    const hadAll = (name: string): boolean => members.every((one) => earlierSelf(one, draft)?.groups.includes(name));
+    const hadAll = (name: string): boolean =>
+      members.every((entry) => earlierSelf(entry, draft)?.groups.includes(name));
     if (members.length > 0) standIns.set(stem, gone.filter(hadAll));
   }
+
   const earlier = draft.groups.map((group) => {
     const now = own.has(group.stem) ? undefined : today.groups.find(({ stem }) => stem === group.stem);
     return now ? { ...now, value: { ...now.value, vars: { ...group.value.vars, ...now.value.vars } } } : group;

@@ -48,7 +48,10 @@ export function nextWindowOpening({ days, from, to, zone }: TimeWindow, now: Dat
     return days.includes((day - ago + 7) % 7) && since >= 0 && since < length;
   });
   if (isOpen) return null;
-  const ahead = [0, 1, 2, 3, 4, 5, 6, 7].find((one) => days.includes((day + one) % 7) && (one > 0 || from > minute));
+
+  const ahead = [0, 1, 2, 3, 4, 5, 6, 7].find(
+    (offset) => days.includes((day + offset) % 7) && (offset > 0 || from > minute),
+  );
   const time = [Math.floor(from / 60), from % 60].map((part) => String(part).padStart(2, "0")).join(":");
   return `${DAYS[(day + (ahead ?? 0)) % 7]} ${time} ${zone}`;
 }
@@ -61,6 +64,7 @@ function localTime(now: Date, timeZone: string): { readonly day: number; readonl
     minute: "2-digit",
     hourCycle: "h23",
   });
+
   const parts = new Map(shown.formatToParts(now).map(({ type, value }) => [type, value]));
   return {
     day: DAYS.indexOf(parts.get("weekday") ?? ""),

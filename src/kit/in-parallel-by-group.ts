@@ -21,9 +21,11 @@ export async function inParallelByGroup<Item>(
       await Promise.race(running);
       continue;
     }
+
     const [item] = waiting.splice(next, 1) as [Item];
     const group = groupOf(item);
     atWork.set(group, (atWork.get(group) ?? 0) + 1);
+
     const done = work(item).finally(() => {
       atWork.set(group, (atWork.get(group) ?? 1) - 1);
       running.delete(done);

@@ -25,11 +25,11 @@ function fits(signs: readonly Sign[], name: string): boolean {
   let star = -1;
   let from = 0;
   for (let at = 0; at < name.length; ) {
-    const one = signs[sign];
-    if (one === "*") {
+    const entry = signs[sign];
+    if (entry === "*") {
       star = sign++;
       from = at;
-    } else if (one?.(name.charAt(at))) {
+    } else if (entry?.(name.charAt(at))) {
       sign++;
       at++;
     } else if (star >= 0) {
@@ -37,5 +37,5 @@ function fits(signs: readonly Sign[], name: string): boolean {
       at = ++from;
     } else return false;
   }
-  return signs.slice(sign).every((one) => one === "*");
+  return signs.slice(sign).every((sign) => sign === "*");
 }

@@ -23,6 +23,7 @@ const PUBLIC_SUBKEY = 14;
 export function readOpenPgpKeys(bytes: Uint8Array): readonly OpenPgpKey[] | null {
   const packets = readPackets(bytes);
   if (packets?.[0]?.tag !== PUBLIC_KEY) return null;
+
   const keys: { fingerprint: string; userId: string; subkeys: string[] }[] = [];
   for (const { tag, body } of packets) {
     const current = keys.at(-1);
@@ -68,6 +69,7 @@ function readHeader(
     const count = [1, 2, 4][first & 3];
     return count === undefined ? null : { tag: (first >> 2) & 15, size: 1 + count, length: numberAt(1, count) };
   }
+
   const tag = first & 63;
   if (second < 192) return { tag, size: 2, length: second };
   if (second < 224) return { tag, size: 3, length: (second - 192) * 256 + third + 192 };

@@ -29,6 +29,7 @@ export function roundSlips(fields: string): readonly ScheduleSlip[] {
     const hint = `Name the minute, as in "0 ${hour} ${day} ${month} ${weekday}".`;
     slips.push({ message: `the minute field ${minute} starts a round every minute`, hint, isMistake: true });
   }
+
   if (day !== "*" && weekday !== "*") {
     const [, first, last] = /^(\d+)-(\d+)$/.exec(day) ?? [];
     const isWeek = Number(first) % 7 === 1 && Number(last) === Number(first) + 6 && /^\w+$/.test(weekday);

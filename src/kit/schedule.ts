@@ -21,11 +21,13 @@ export function parseSchedule(written: string): Schedule | { readonly problem: s
   const words = written.trim().split(/\s+/);
   const text = words.join(" ");
   if (text === "manual") return { text, fields: null, zone: "UTC" };
+
   const [zone = "UTC", ...rest] = words.slice(FIELD_COUNT);
   const fields = words.slice(0, FIELD_COUNT).join(" ");
   if (words.length < FIELD_COUNT || rest.length > 0 || !/^[A-Za-z]/.test(zone) || !/^[\w*/,# -]+$/.test(fields))
     return { problem: `must be ${FORMAT}` };
   if (!isTimeZone(zone)) return { problem: `has the unknown time zone ${zone}; use a name such as Europe/Berlin` };
+
   const schedule = { text, fields, zone };
   try {
     return nextTimes(schedule, SOME_DATE, 1).length === 0 ? { problem: "matches no date" } : schedule;

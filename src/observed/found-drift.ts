@@ -91,11 +91,11 @@ export function driftEventWrites(
   now: Date,
 ): ObservedWrites {
   const isKnown = createLoggedDriftMatcher(files, now);
-  const unlogged = found.filter((one) => !isKnown(one));
+  const unlogged = found.filter((drift) => !isKnown(drift));
   const writes = new Map<string, string | null>();
   for (const own of groupBy(unlogged, ({ unit, proof }) => segmentPath(unit, proof.unit_digest, SEGMENT)).values()) {
     const [{ unit, proof }] = own as [FoundDrift];
-    const events = own.map((one) => eventOf(one, finder));
+    const events = own.map((drift) => eventOf(drift, finder));
     for (const [path, text] of appendEvents(files, unit, proof.unit_digest, SEGMENT, events))
       writes.set(path, withoutOldest(text ?? ""));
   }

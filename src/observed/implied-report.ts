@@ -18,12 +18,14 @@ export function isImpliedByMarkers(
   const applied = new Set<string>();
   for (const { unit, result, run_id } of markers)
     if (run_id === runId && result === "converged" && parseUnit(unit)?.kind === "parcel") applied.add(unit);
+
   const remaining = new Map(before.items.map((item) => [itemKey(item), item]));
   const isKnown = (item: RecordedItem): boolean => {
     const known = remaining.get(itemKey(item));
     remaining.delete(itemKey(item));
     return known?.severity === item.severity && meaningOf(known) === meaningOf(item);
   };
+
   const otherMarkers = ({ against }: NodeReport): string =>
     markers.map(({ unit }) => (applied.has(unit) ? "" : against[unit])).join();
   return (

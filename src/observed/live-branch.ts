@@ -59,6 +59,7 @@ export class LiveBranchUpdates {
       const report = newReports.reduce<NodeReport | undefined>(mergedReport, stored);
       if (report !== undefined) writes.set(liveReportPath(node), nodeReportText(report));
     }
+
     const heartbeats = heartbeatsIn(files);
     for (const [node, own] of this.#heartbeats)
       heartbeats.set(node, newerOf(heartbeats.get(node), own, this.#seen.get(node), now));

@@ -15,17 +15,20 @@ export interface NewReport {
 export function mergedReport(previous: NodeReport | undefined, { report: next, isCompared }: NewReport): NodeReport {
   const items = recordedItems(next.items);
   if (previous === undefined || previous.machine_id !== next.machine_id) return { ...next, items };
+
   const before = recordedItems(previous.items);
   const known = new Map(before.map((item) => [itemKey(item), item]));
   const kept = before.filter((item) => !isCompared(unitOfItem(item)));
   const fresh = items
     .filter((item) => isCompared(unitOfItem(item)))
     .map((item) => withFirstSight(item, known.get(itemKey(item))));
+
   const merged = (old: Readonly<Record<string, string>>, own: Readonly<Record<string, string>>) =>
     Object.fromEntries([
       ...Object.entries(old).filter(([unit]) => !isCompared(unit)),
       ...Object.entries(own).filter(([unit]) => isCompared(unit)),
     ]);
+
   return {
     ...next,
     digests: merged(previous.digests, next.digests),
@@ -36,7 +39,8 @@ export function mergedReport(previous: NodeReport | undefined, { report: next, i
 
 function withFirstSight(item: RecordedItem, before: RecordedItem | undefined): RecordedItem {
   if (before?.discovered_at === undefined || before.discovered_at === item.discovered_at) return item;
-  const [old, now] = [rotatedSecrets([before]).join(), rotatedSecrets([item]).join()];
+  const old = rotatedSecrets([before]).join();
+  const now = rotatedSecrets([item]).join();
   // A new value of a secret is one finding, whichever version of the resource it is compared with.
   return old === now && (now !== "" || meaningOf(before) === meaningOf(item))
     ? { ...item, discovered_at: before.discovered_at }

@@ -74,17 +74,20 @@ export function renamedNodes(
   nodes: readonly Named[],
 ): readonly RenamedNode[] {
   // Heartbeats have no history, so for a past state the discovery times of drift items are used instead.
-  const foundAt = ({ items }: NodeReport) => items.reduce((last, one) => laterOf(last, one.discovered_at ?? "0"), "0");
+  const foundAt = ({ items }: NodeReport) =>
+    items.reduce((last, item) => laterOf(last, item.discovered_at ?? "0"), "0");
   const seenAt = (name: string) => {
     const report = reports.get(name);
     return heartbeats.get(name)?.observed_at ?? (report === undefined ? "" : foundAt(report));
   };
+
   const declared = new Set(nodes.map(({ name }) => name));
   const later = new Map(
     [...states.values()].flatMap(({ node, formerly = [] }) =>
       declared.has(node) ? [] : formerly.map((name) => [name, node] as const),
     ),
   );
+
   return nodes.flatMap(({ name: node, aliases }) => {
     const back = later.get(node);
     const others = back === undefined ? aliases : [...aliases, back];
@@ -102,9 +105,9 @@ export function withCurrentNodeNames(observedState: ObservedState, nodes: readon
   if (renamed.length === 0) return observedState;
   const now = { ...observedState, states: new Map(observedState.states), reports: new Map(observedState.reports) };
   const heartbeats = new Map(observedState.heartbeats);
-  for (const one of renamed) {
-    moveRenamedNodeData(now, one);
-    move(heartbeats, one.node, one.report, (heartbeat) => heartbeat);
+  for (const node of renamed) {
+    moveRenamedNodeData(now, node);
+    move(heartbeats, node.node, node.report, (heartbeat) => heartbeat);
   }
   return { ...now, heartbeats };
 }

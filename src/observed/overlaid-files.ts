@@ -7,6 +7,7 @@ export function filesWithWrites(files: ObservedFiles, writes: ObservedWrites): O
     if (text === null) paths.delete(path);
     else paths.add(path);
   }
+
   return {
     commit: files.commit,
     paths: [...paths].sort(),

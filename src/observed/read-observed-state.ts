@@ -60,6 +60,7 @@ export function readObservedState(
   const reading = { damaged, before, shared: new Map() };
   const states = readStates(observed, reading);
   const newest = readEach(live, LIVE_REPORT, reading);
+
   const isOfNow = ([node, report]: [string, NodeReport]) => matches(report, states.get(node)) === null;
   const current = new Map([...newest].filter(isOfNow));
   const reports = new Map(current);
@@ -67,12 +68,14 @@ export function readObservedState(
   for (const [node, recorded] of readEach(observed, REPORT, reading, current))
     reports.set(node, newerOf(newest.get(node), recorded, states.get(node)));
   for (const [node, report] of newest) if (!reports.has(node)) reports.set(node, report);
+
   const heartbeats = readHeartbeats(live, reading);
   const rollouts = readSegments(observed, damaged, before);
   const reconciled = readReconciled(observed, reading);
   const dataLedger = readDataLedger(observed, reading);
   const freezeLog = readFreezeLog(observed);
   damaged.push(...freezeLog.damaged);
+
   const hasBaseline = observed.paths.includes(UPGRADE_BASELINE_FILE);
   const upgradeBaseline = hasBaseline ? (observed.read(UPGRADE_BASELINE_FILE)?.trim() ?? "") : "";
   return {
@@ -108,7 +111,8 @@ function foreignCommits(path: string, { foreign = [] }: ObservedFiles): readonly
  */
 function newerOf(live: NodeReport | undefined, recorded: NodeReport, state: NodeState | undefined): NodeReport {
   if (live === undefined) return recorded;
-  const [own, other] = [matches(live, state) ?? Infinity, matches(recorded, state) ?? Infinity];
+  const own = matches(live, state) ?? Infinity;
+  const other = matches(recorded, state) ?? Infinity;
   return own >= other ? live : recorded;
 }
 
@@ -116,8 +120,8 @@ function newerOf(live: NodeReport | undefined, recorded: NodeReport, state: Node
  * Counts the current markers that a report was compared with, or returns null if it matches all of its units' markers.
  */
 function matches({ against, digests }: NodeReport, state: NodeState | undefined): number | null {
-  const compared = (state?.markers ?? []).filter((one) => digests[one.unit] !== undefined);
-  const held = compared.filter((one) => against[one.unit] === markerId(one));
+  const compared = (state?.markers ?? []).filter((marker) => digests[marker.unit] !== undefined);
+  const held = compared.filter((marker) => against[marker.unit] === markerId(marker));
   return held.length === compared.length ? null : held.length;
 }
 
@@ -225,6 +229,7 @@ function heartbeatsOf(text: string | undefined): {
   const heartbeats = new Map<string, Heartbeat>();
   const file = readBy(text, heartbeatsEnvelopeSchema);
   if ("message" in file) return { heartbeats, damaged: [{ path: HEARTBEATS_FILE, ...file }] };
+
   const damaged: Damage[] = [];
   for (const [node, written] of Object.entries(file.value.nodes)) {
     const heartbeat = checked(written, heartbeatSchema);

@@ -34,6 +34,7 @@ export function readSegments(
     for (const event of segment.events) log.push(withStoredCause(event, causes));
     for (const fault of segment.faults) damaged.push({ path, ...fault });
   }
+
   for (const log of logs.values()) log.sort((a, b) => a.seq - b.seq);
   return logs;
 }
@@ -57,9 +58,9 @@ function segmentOf(text: string | undefined, id: string): Segment {
   const lines = text.split("\n");
   const read = (lines.at(-1) === "" ? lines.slice(0, -1) : lines).map((line) => readEvent(line, id));
   return {
-    events: read.filter((one) => "event" in one),
-    faults: read.flatMap((one, index) =>
-      "event" in one ? [] : { ...one, message: `line ${index + 1}: ${one.message}` },
+    events: read.filter((event) => "event" in event),
+    faults: read.flatMap((event, index) =>
+      "event" in event ? [] : { ...event, message: `line ${index + 1}: ${event.message}` },
     ),
   };
 }
@@ -71,10 +72,13 @@ function segmentOf(text: string | undefined, id: string): Segment {
 function readEvent(line: string, id: string): RolloutEvent | Fault {
   const written = parseJson(line);
   if (written === undefined) return { message: "it is not JSON" };
+
   const newer = newerFormatReason(written);
   if (newer !== null) return { message: newer, newer: true };
+
   const parsed = rolloutEventSchema.safeParse(written);
   if (!parsed.success) return { message: describeSchemaError(parsed.error) };
+
   // The schema adds the shared event fields at run time, but its static type does not include them.
   const event = parsed.data as RolloutEvent & { v?: number };
   if ("v" in event) delete event.v;

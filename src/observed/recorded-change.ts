@@ -180,6 +180,7 @@ function filesOfState(node: string, state: NodeState): readonly (readonly [strin
 function stateAfter(before: NodeState | undefined, change: Extract<RecordedChange, { kind: "marker" }>): NodeState {
   const { node, marker, machineId = before?.machine_id ?? null } = change;
   const markers = before?.markers ?? [];
+
   // A restart changes nothing that is declared, so its marker is needed only while something about it is open.
   const isOver = isActionUnit(marker.unit) && marker.result !== "begun" && marker.drained === undefined;
   const others = markers.filter(({ unit }) => unit !== marker.unit);
@@ -207,7 +208,7 @@ export function findUnreliableMarkers(
 ): readonly MarkerInvalidation[] {
   return [...(visitedAt.get(address) ?? [])].flatMap((node): MarkerInvalidation[] => {
     if (node === visited || addresses.get(node) === address) return [];
-    const marker = states.get(node)?.markers.find((one) => one.unit === unit);
+    const marker = states.get(node)?.markers.find((candidate) => candidate.unit === unit);
     if (marker?.address !== address || marker.visited_as === visited) return [];
     return [{ kind: "marker", node, marker: { ...marker, visited_as: visited } }];
   });

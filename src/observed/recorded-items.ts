@@ -53,7 +53,8 @@ export function isSecretChange({ action_to_apply: { params } }: DriftItem | Reco
 /** Returns whether a new value of a secret explains one of a node's `items`, or the restart or command that it is. */
 export function isCausedBySecretChange(item: RecordedItem, items: readonly RecordedItem[]): boolean {
   const isTriggered = item.action_to_apply.params?.because !== undefined;
-  const isRotating = (one: RecordedItem): boolean => unitOfItem(one) === unitOfItem(item) && isSecretChange(one);
+  const isRotating = (recordedItem: RecordedItem): boolean =>
+    unitOfItem(recordedItem) === unitOfItem(item) && isSecretChange(recordedItem);
   return isSecretChange(item) || (isTriggered && items.some(isRotating));
 }
 

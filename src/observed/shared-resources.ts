@@ -21,10 +21,12 @@ export function readStateWithSharedResources(text: string, shared: SharedResourc
     const list = part.slice(0, ends[index]);
     return cached(shared, list, () => provedResourcesSchema.safeParse(parseJson(`[${list}`)).data ?? null);
   });
+
   const rest = [head, ...parts.map((part, index) => part.slice(ends[index]))].join(`${LIST_START}]`);
   const state = nodeStateSchema.safeParse(parseJson(rest)).data;
   const proofs = state?.markers.flatMap(({ proved }) => proved ?? []) ?? [];
   if (state === undefined || proofs.length !== lists.length) return null;
+
   for (const [index, proof] of proofs.entries()) {
     const list = lists[index] ?? null;
     if (list === null || proof.resources.length > 0) return null;

@@ -27,7 +27,7 @@ export function nodeReportText(report: NodeReport): string {
 export function heartbeatsText(heartbeats: ReadonlyMap<string, Heartbeat>): string {
   const nodes = [...heartbeats].sort(([a], [b]) => (a < b ? -1 : 1));
   const lines = nodes.map(([node, heartbeat]) => `${JSON.stringify(node)}:${stableJson(heartbeat)}`);
-  const format = nodes.reduce((highest, [, one]) => Math.max(highest, formatNeededBy("heartbeat", one)), 1);
+  const format = nodes.reduce((highest, [, heartbeat]) => Math.max(highest, formatNeededBy("heartbeat", heartbeat)), 1);
   return `{"nodes":{\n${lines.join(",\n")}\n},"v":${format}}\n`;
 }
 

@@ -60,11 +60,14 @@ function obstacle({ shell, programs, text }: StepFacts, os: NodeOs): string | nu
   const isPowerShell = shell === "powershell" || cmdlet !== undefined;
   if (os === "windows") return isPowerShell ? null : `is written for ${shell}`;
   if (isPowerShell) return cmdlet === undefined ? "is PowerShell" : `calls ${cmdlet}, which is PowerShell`;
+
   const windows = programs.find((program) => WINDOWS_PROGRAM.test(program));
   if (windows !== undefined) return `calls ${windows}, which only Windows has`;
+
   const [option] =
     MISSING_OPTIONS[os].find(([name, form]) => programs.includes(name.split(" ")[0] ?? "") && form.test(text)) ?? [];
   if (option !== undefined) return `uses ${option}, which ${NAMES[os]} does not support`;
+
   const other = os === "linux" ? "macos" : "linux";
   const foreign = programs.find((program) => ONLY_ON[other].has(program));
   return foreign === undefined ? null : `calls ${foreign}, which only ${NAMES[other]} has`;

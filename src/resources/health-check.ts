@@ -21,6 +21,7 @@ export function healthSpec(check: HealthSpec["check"]): HealthSpec {
       : Object.entries(check)
           .map(([form, value]) => `${form} ${typeof value === "string" ? value : stableJson(value)}`)
           .join();
+
   const short = full
     .replace(/[\s\p{Cc}]+/gu, " ")
     .slice(0, ID_LENGTH)

@@ -38,13 +38,13 @@ export function inlineSecretProblems(
  * Returns whether two declarations agree on every key that both set, ignoring the common keys and those in `merged`.
  */
 export function haveSameValuesExcept<R extends ResourceSpec>(
-  one: R,
+  item: R,
   other: R,
   ...merged: readonly (keyof R)[]
 ): boolean {
-  return (Object.keys(one) as (keyof R)[])
+  return (Object.keys(item) as (keyof R)[])
     .filter(
-      (key) => !(key in commonKeys) && !merged.includes(key) && one[key] !== undefined && other[key] !== undefined,
+      (key) => !(key in commonKeys) && !merged.includes(key) && item[key] !== undefined && other[key] !== undefined,
     )
-    .every((key) => stableJson(one[key]) === stableJson(other[key]));
+    .every((key) => stableJson(item[key]) === stableJson(other[key]));
 }

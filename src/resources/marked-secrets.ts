@@ -33,6 +33,7 @@ function withSecretValues(resource: DeclaredResource, secrets: SecretValues): De
   const isKnown = (reference: string): boolean =>
     ![null, secretPlaceholder(reference)].includes(secrets.valueOf(reference));
   if (!resource.marked?.every(isKnown)) return { ...shown, secrets, shown };
+
   const valueFor = (reference: string): string => secrets.valueOf(reference) ?? "";
   try {
     return {

@@ -14,6 +14,7 @@ export function scriptWrites(script: string, payload: Payload["files"] = []): re
     content.size > MAX_TEXT_BYTES ? [] : new TextDecoder().decode(content.bytes()),
   );
   const words = [script, ...texts].flatMap((text) => text.match(PATH_WORD) ?? []);
+
   const paths = words.map((word) =>
     linkTarget(
       "/",

@@ -61,6 +61,7 @@ function resolveSpecifiers(text: string, unit: string): string | undefined {
   const stem = unit.slice(0, unit.lastIndexOf("."));
   const at = stem.indexOf("@");
   const prefix = at === -1 ? stem : stem.slice(0, at);
+
   const instance = at === -1 ? "" : stem.slice(at + 1);
   const known: Readonly<Record<string, string>> = {
     "%": "%",
@@ -72,6 +73,7 @@ function resolveSpecifiers(text: string, unit: string): string | undefined {
     I: unescapeUnitName(instance),
     j: prefix.slice(prefix.lastIndexOf("-") + 1),
   };
+
   let unknown = false;
   const resolved = text.replace(/%(.)/g, (_all, letter: string) => {
     unknown ||= known[letter] === undefined;
@@ -91,5 +93,5 @@ function unescapeUnitName(name: string): string {
 export function matchesGlob(path: string, pattern: string): boolean {
   const parts = path.split("/");
   const patterns = pattern.split("/");
-  return parts.length === patterns.length && patterns.every((one, at) => namePattern(one)(parts[at] ?? ""));
+  return parts.length === patterns.length && patterns.every((pattern, at) => namePattern(pattern)(parts[at] ?? ""));
 }

@@ -35,6 +35,7 @@ function pasted(text: string): StepJudgement | undefined {
       reason: "the step contains a carriage return, which becomes part of the line's last word",
       hint: "save the file with LF line endings",
     });
+
   if (PROMPT.test(text))
     return stepJudgement("syntax-error", { reason: "the step begins with a shell prompt", hint: "remove the prompt" });
   if (/^\s*(```|~~~|\*\*|\/\/\s|`[^`]+`\s*$)/.test(text))

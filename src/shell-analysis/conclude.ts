@@ -32,12 +32,14 @@ function onVerify(ends: readonly ShellExecution[], questions: Questions, decidin
       reason: `the step changes the node (${brief(changed)}), but checks run repeatedly and must be read-only`,
       hint: "move the change to `apply`, and use only read-only commands here",
     });
+
   if (ends.every(succeeded)) {
     const read = ends.find((end) => end.read)?.read;
     if (read === undefined && !ends.some((end) => end.ranUnknown))
       return stepJudgement("noop", adviceOf(ends) ?? ALWAYS_GREEN);
     return stepJudgement("masked", adviceOf(ends) ?? lost(read));
   }
+
   const facts = deciding.filter(([, { kind }]) => kind === "fact" || kind === "download");
   if (facts.length === 0) return stepJudgement("weak", weakness(deciding) ?? OWN_VALUE);
   return silentPass(ends, questions, deciding) ? stepJudgement("weak", SILENCE) : stepJudgement("provable", READS_FACT);
@@ -71,6 +73,7 @@ function onApply(ends: readonly ShellExecution[], questions: Questions, deciding
   if (ends.every(succeeded)) return stepJudgement("masked", FAILURE_LOST);
   if (ends.some((end) => end.lostFailure === "used")) return stepJudgement("masked", EMPTY_PIPE);
   if (ends.some((end) => isHollow(end, questions))) return stepJudgement("masked", EMPTY_DOWNLOAD);
+
   const handedOn = deciding.some(
     ([, { kind }]) => kind !== "weak" && kind !== "environment" && kind !== "count" && kind !== "constant",
   );

@@ -24,6 +24,7 @@ export function judgeShell(text: string, field: "apply" | "verify", dialect: "sh
       judgement: stepJudgement("noop", { reason: "the step contains no command", hint: "specify a command" }),
       work,
     };
+
   const questions = new Map<string, NodeCondition>();
   const around = { condition: false, input: undefined, bounded: false, inLoop: false, callers: 0 };
   const scope: ShellScope = { evaluator: EVALUATOR, questions, work, field, dialect, ...around };

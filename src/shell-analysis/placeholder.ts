@@ -7,6 +7,7 @@ const TAKES_GO_TEMPLATES = /\b(docker|podman|nerdctl|buildah|skopeo|go)\b|format
 /** Finds a tag that a template engine should have filled in. Steps are not templates, so the node would get the braces as they are. */
 export function unfilledPlaceholder(text: string): StepJudgement | undefined {
   if (!text.includes("{{")) return undefined;
+
   for (const line of commandLines(text)) {
     for (const { 0: tag, 1: name = "", index } of line.matchAll(TAG)) {
       if ((GO_TEMPLATE.test(name) && TAKES_GO_TEMPLATES.test(text)) || isSearchedFor(line.slice(0, index))) continue;

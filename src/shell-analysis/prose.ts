@@ -63,6 +63,7 @@ export function detectProse(step: string): StepJudgement | undefined {
       hint: "remove the character, or replace it with its ASCII equivalent",
     });
   }
+
   const advice = pastedText(text) ?? (isSentence(bare) ? SENTENCE_ADVICE : undefined);
   return advice && stepJudgement("prose", advice);
 }
@@ -74,6 +75,7 @@ function pastedText(text: string): typeof SENTENCE_ADVICE | undefined {
     return { reason: "the step is a URL, not a command", hint: "specify the command to run on the node" };
   if (/^([-*•]|\d+[.)]|\[[ xX]\])\s+[^\s-]/.test(text))
     return { reason: "the step is a list item", hint: "specify only the command, without the surrounding syntax" };
+
   if (/^\{?["']?\w+["']?:$/.test(text.split(/\s/)[0] ?? ""))
     return {
       reason: "the step is a YAML or JSON fragment",
@@ -93,15 +95,17 @@ interface Words {
 }
 
 function isSentence(bare: string): boolean {
-  const line = bare.split("\n").find((one) => one.trim() !== "") ?? "";
+  const line = bare.split("\n").find((candidate) => candidate.trim() !== "") ?? "";
   const first = line.split(/&&|\|\||[;|]/)[0]?.trim() ?? "";
   if (/\s[-=]>\s/.test(bare)) return true;
+
   const [head, ...rest] = first
     .replace(/^sudo\s+(?!-)/, "")
     .split(/\s+/)
     .map((word) => word.replace(/(?<![,.:!?])[,.:!?]+$/, ""))
     .filter(Boolean);
   if (head === undefined || /^[\w-]*\(\)|^[({!]|[=$]/.test(head)) return false;
+
   const plain = rest.filter(isPlain);
   const technical = rest.some((word) => /^--?\w|[=$"<>]/.test(word));
   const words: Words = { head, rest, plain, technical };
@@ -162,12 +166,14 @@ function isPlainSentence(words: Words): boolean {
   const capital = /^[A-Z][a-z]+$/.test(head);
   if (rest.length === 0) return capital || INSTRUCTION_WORDS.test(head) || REPORTS.test(head);
   if (rest.every((word) => word === '""')) return capital || /^(run|execute|type|enter|use|call|do)$/i.test(head);
+
   const sentence = sentenceWords(words);
   if (capital && rest.some((word) => SPOKEN.test(word))) return true;
   if (technical && sentence < 2) return false;
   if (capital || INSTRUCTION_WORDS.test(head) || PREDICATE_WORDS.test(rest[0] ?? "")) return true;
   if ((sentence > 0 || hasLinking(words)) && mostlyPlain(words)) return true;
   if (allPlain(words) && (SENTENCE.test(head) || LINKING.test(head))) return true;
+
   // Plain words and numbers that end in a status, as in "backup finished" or "port 443 open", are a sentence.
   const spoken = rest.every((word) => isPlain(word) || /^\d+%?$/.test(word));
   return spoken && STATUS_WORDS.test(rest.at(-1) ?? "");

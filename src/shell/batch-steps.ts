@@ -28,6 +28,7 @@ export function renderSteps(
   const calls = inBatches(steps).map(({ kind, indexes }) => {
     const singles = indexes.map(single).join("\n");
     if (kind === null || indexes.length === 1) return singles;
+
     const name = `rc_batch_${indexes[0]}`;
     const operations = indexes.flatMap((index) => steps[index]?.operations ?? []);
     if (kind === "placed") {
@@ -37,6 +38,7 @@ export function renderSteps(
     } else functions.push(`${name}() {\n${onUnits(operations)}\n}`);
     return `rc_together ${every} ${name} ${indexes.join(" ")} || {\n${singles}\nrc_again=''\n}`;
   });
+
   return {
     functions: [...(functions.length === 0 ? [] : [BATCH_FUNCTIONS]), ...functions].join("\n"),
     listStaging: listings.join("\n"),
@@ -69,6 +71,7 @@ function inBatches(steps: readonly Step[]): readonly Batch[] {
       kind === last.kind &&
       last.indexes.length < MAX_STEPS &&
       !paths.some((path) => last.taken.has(path));
+
     const batch = joins ? last : { kind, indexes: [], taken: new Set<string>() };
     if (!joins) batches.push(batch);
     batch.indexes.push(index);
@@ -81,6 +84,7 @@ function kindOf({ operations, independent }: Step, shared: readonly Directory[])
   if (operations.length === 0) return null;
   if (operations.every((operation) => isPlaced(operation, shared))) return "placed";
   if (independent !== true) return null;
+
   const isAllOf = (...verbs: readonly NodeOperation["do"][]) =>
     operations.every(
       (operation) =>
@@ -102,8 +106,11 @@ function onUnits(operations: readonly NodeOperation[]): string {
   const on = (...verbs: readonly NodeOperation["do"][]) =>
     operations.flatMap((operation) => (verbs.includes(operation.do) && "unit" in operation ? operation.unit : []));
   const names = (...verbs: readonly NodeOperation["do"][]) => on(...verbs).map(({ name }) => quote(name));
-  const [enabled, started, restarted] = [names("enable-unit"), names("start-unit"), names("restart-unit")];
+  const enabled = names("enable-unit");
+  const started = names("start-unit");
+  const restarted = names("restart-unit");
   const woken = [...started, ...restarted];
+
   // `systemctl enable` reloads the manager itself.
   const isStale = enabled.length === 0 && operations.some((operation) => operation.do === "reload-daemon");
   const records = on("clear-pending").map((unit) => `"$rc_state"/${quote(pendingFile(unit))}`);
@@ -135,6 +142,7 @@ export function placeFiles(
   const batch = operations.every((operation) => isPlaced(operation, []))
     ? `${renderListStaging(operations)} && sync "$rc_state/staged" &&\n${renderBatch(operations)}`
     : "false";
+
   return `(
 ${operationLibrary(1)}
 ${FILE_FUNCTIONS}
@@ -168,6 +176,7 @@ function renderBatch(operations: readonly Placed[]): string {
   const above = new Set(
     operations.flatMap((operation) => ("path" in operation ? directoriesAbove(operation.path) : [])),
   );
+
   const records = recordsOf(operations);
   const into = stagingParentsOf(operations);
   const owned = [...directories.map((directory) => ({ ...directory, staged: quote(directory.path) })), ...files];

@@ -90,6 +90,7 @@ export function frameReader(boundary: string, onStep: (index: number) => void = 
       while (status === null) {
         const at = rest.indexOf(mark);
         const end = at === -1 ? -1 : endOfMark(rest, at + mark.length);
+
         const settled = at === -1 ? Math.max(0, rest.length - mark.length + 1) : at;
         if (begun) section?.push(rest.slice(0, settled));
         else greeted ||= (at === -1 ? rest : rest.slice(0, at)).includes(LOGIN_SHELL_MARKER);
@@ -97,6 +98,7 @@ export function frameReader(boundary: string, onStep: (index: number) => void = 
           rest = rest.slice(settled);
           return;
         }
+
         take(rest.slice(at + mark.length, end));
         rest = rest.slice(end + 1);
       }

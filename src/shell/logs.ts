@@ -34,6 +34,7 @@ export function logCommand(source: LogSource, { lines, sinceMs, follows }: LogRa
     const container = [source.stack, source.service, String(source.replica)];
     return ["/bin/sh", "-c", CONTAINER_LOG, "rollcall", ...container, count, since, follows ? "yes" : ""];
   }
+
   return [
     ...["journalctl", "--quiet", "--all", "--output=json", "--output-fields=MESSAGE", `--lines=${count}`],
     // With a time and a count, journalctl takes the oldest lines unless it reads backward, which it cannot while following.

@@ -132,6 +132,7 @@ function stepResult(index: number, [state, status = "", code = "", disk]: readon
   if (state === "done" && status === NOT_NEEDED) return { index, state, code: null, detail: "", wasNotNeeded: true };
   if (state === "done") return { index, state, code: null, detail: "" };
   if (state === "skipped") return { index, state, code: null, detail: SKIPPED[status] ?? "" };
+
   return {
     index,
     state: "failed",

@@ -31,9 +31,10 @@ export function ownedLine({ role, type, id, removal, on_release, ...rest }: Owne
 export function parseOwned(lines: readonly string[], fleet?: string): OwnedFact {
   const owner = lines.find((line) => line.startsWith(OWNER))?.slice(OWNER.length);
   if (owner !== undefined && owner !== fleet) return { resources: [], rejected: 0 };
+
   const resources = new Map<string, OwnedResource>();
   let rejected = 0;
-  for (const [index, line] of lines.filter((one) => one.startsWith(WORD)).entries()) {
+  for (const [index, line] of lines.filter((line) => line.startsWith(WORD)).entries()) {
     const read = index < OWNED_LIMIT && line.length <= LINE_LIMIT ? parseLine(line.slice(WORD.length)) : null;
     if (read === null) rejected += 1;
     else resources.set(`${read.role} ${read.type} ${read.id} ${JSON.stringify(read.removal)}`, read);
@@ -43,7 +44,9 @@ export function parseOwned(lines: readonly string[], fleet?: string): OwnedFact 
 
 /** Describes the first entry that a newer build wrote. Rewriting the file would drop it. */
 export function describeNewerOwnedEntry(lines: readonly string[]): string | undefined {
-  for (const line of lines.filter((one) => one.startsWith(WORD) && one.length <= LINE_LIMIT).slice(0, OWNED_LIMIT)) {
+  for (const line of lines
+    .filter((candidate) => candidate.startsWith(WORD) && candidate.length <= LINE_LIMIT)
+    .slice(0, OWNED_LIMIT)) {
     const entry = parseJson(line.slice(WORD.length));
     const reason = newerFormatReason(entry, ownedResourceSchema.safeParse(entry).error?.issues);
     if (reason !== null) return `owned: ${reason}`;
@@ -79,12 +82,14 @@ const SAVE_UNREADABLE = '(umask 077; cat "$rc_state/owned" >>"$rc_state/owned.un
  */
 export function ownedFunctions(change: OwnedChange | undefined, fleet?: string): string {
   if (change === undefined) return "rc_own_before() { :; }\nrc_own_after() { :; }";
+
   const after = change.after.map(({ resource, only }) => {
     const say = `printf '%s\\n' ${quote(ownedLine(resource))}`;
     if (only === null) return say;
     const pattern = `*" ${only.step} "*)`;
     return `case $rc_done in ${only.done ? `${pattern} ${say} ;;` : `${pattern} ;; *) ${say} ;;`} esac`;
   });
+
   const owner = fleet === undefined ? "" : `[ -z "$1" ] || set -- ${quote(`${OWNER}${fleet}\n`)}"$1"\n`;
   return `rc_own() {
 ${owner}[ -n "\${rc_owned+read}" ] || [ ! -s "$rc_state/owned" ] || rc_owned=$(cat "$rc_state/owned")

@@ -44,6 +44,7 @@ export function replyFailure(
   changing: boolean,
 ): ReplyFailure | undefined {
   if (reply.frame.status !== null) return undefined;
+
   const consequence = changing
     ? "; the next reconcile or apply reads the result from the node"
     : `; run ${formatCommand("check")} again`;
@@ -78,10 +79,12 @@ function notBegun(reply: ScriptReply, become: NodeTarget["become"]): ReplyFailur
     const message = `the account's login shell does not run commands (${ending(reply)}${lastStderrLine(reply)}); ${knownAdvice(reply) ?? "give it one such as /bin/sh, and no forced command"}`;
     return { outcome: "unsupported-node", message };
   }
+
   if (become === "sudo" && code === 1) {
     const message = `sudo -n was refused${lastStderrLine(reply)}; ${knownAdvice(reply) ?? "the account needs NOPASSWD for /bin/sh in sudoers, or become: none with a user that is root"}`;
     return { outcome: "sudo-refused", message };
   }
+
   const program = become === "sudo" ? "sudo or /bin/sh" : "/bin/sh";
   const problem = code === 126 || code === 127 ? "cannot be run" : "did not run the script";
   return { outcome: "unsupported-node", message: `${program} ${problem} (${ending(reply)}${lastStderrLine(reply)})` };

@@ -36,6 +36,7 @@ export function renderRunner(request: ChangeRequest): string {
   const single = (index: number): string => stepCall(request.steps[index] as Step, index, roles, index % every === 0);
   const { functions, listStaging, calls } = renderSteps(request.steps, every, single);
   const mayStopServices = request.baseline && (request.steps.length > 0 || request.rollBack !== undefined);
+
   const parts = {
     backUp: "rc_save_overwritten && rc_prepare_undo && { rc_own_before || :; } && rc_record_releases_begun",
     change: `${calls}\nrc_record_releases_done\nrc_save_logs`,
@@ -44,6 +45,7 @@ elif ! rc_settle_undo; then rc_own_after
 fi`,
     refuse: noRollback(request.steps),
   };
+
   return `${RECORD}
 ${words(request.confidential === true)}
 ${STEP}
@@ -127,6 +129,7 @@ function stepFunctions(step: Step, index: number, request: ChangeRequest): strin
     const isLater = operation.do === "reload-daemon" && operation.user === null && enabled !== null;
     return `rc_effect_${index}_${part}() {\n${isLater ? `rc_my_has_file ${quote(enabled)} || ` : ""}${body}\n}\n`;
   });
+
   const effects = step.operations.map((operation, part) => withFlush(`rc_effect_${index}_${part}`, operation));
   const calls = [...renderWriterRecords(request, index), ...withIrreversibleCommandNotes(effects, step, request)];
   // Each step runs in its own subshell, so this timeout does not affect the next step.

@@ -36,6 +36,7 @@ export function sessionLine({ become }: Pick<NodeTarget, "become">, request: Ses
   const { command, asRoot, container, input } = request;
   const hasTerminal = input === "terminal";
   const sudo = become === "sudo" && (asRoot || container !== null) ? "sudo -n" : "";
+
   const start = [
     hasTerminal ? "" : `printf '\\${START_BYTE.toString(8)}'\n`,
     asRoot && become === "none" ? REQUIRE_ROOT : "",
@@ -43,6 +44,7 @@ export function sessionLine({ become }: Pick<NodeTarget, "become">, request: Ses
   ].join("");
   if (hasTerminal && command.length === 0 && container === null)
     return forAnyShell(`${start}exec ${sudo === "" ? '"$SHELL" -l' : `${sudo} -i`}`);
+
   const { stack = "", service = "" } = container ?? {};
   const shell = container === null ? LOGIN_SHELL : CONTAINER_SHELL;
   const words = [stack, service, input, ...(command.length === 0 ? shell : command)];

@@ -30,8 +30,10 @@ export function inWriteOrder({ steps, rollbacks = [], rollBack }: ChangeRequest,
   const kept = rollbacks.flatMap(({ keep }) => keep);
   // A run without steps judges what an interrupted run has written.
   const isJudging = steps.length === 0 && rollBack === undefined;
-  const flushesAll = isJudging || steps.some(({ operations }) => operations.some((one) => flushOf(one) === "at-end"));
+  const flushesAll =
+    isJudging || steps.some(({ operations }) => operations.some((operation) => flushOf(operation) === "at-end"));
   const reportEmptied = `{ rc_record ended; printf 'emptied %s\\n' "$rc_emptied"; return; }`;
+
   return `rc_repair_after_cut || ${rollBack === undefined ? reportEmptied : ":"}
 if ${parts.backUp} && rc_flush_backups ${quoteWords(...kept)}; then
 ${parts.change}

@@ -5,11 +5,13 @@ export function setAccount(node: MemoryNode, operation: OperationOf<"set-account
   const { name, system, home, shell, groups, needsHome } = operation;
   const missing = (groups ?? []).find((group) => !node.groups.has(group));
   if (missing !== undefined) return { code: "command-failed", detail: `group '${missing}' does not exist` };
+
   const isNew = !node.users.has(name);
   const known = node.accounts.get(name);
   const directory = home ?? node.users.get(name) ?? `/home/${name}`;
   node.users.set(name, directory);
   node.groups.add(name);
+
   node.accounts.set(name, {
     shell: shell ?? known?.shell ?? (system ? "/usr/sbin/nologin" : "/bin/bash"),
     uid: operation.uid ?? known?.uid,
@@ -17,6 +19,7 @@ export function setAccount(node: MemoryNode, operation: OperationOf<"set-account
     comment: operation.comment ?? known?.comment,
     groups: [...new Set([...(groups ?? []), ...(groups === null || operation.appends ? (known?.groups ?? []) : [])])],
   });
+
   if (isNew && needsHome) putDirectories(node, directory);
   return null;
 }
@@ -39,6 +42,7 @@ export function accountFile(node: MemoryNode, path: string): string | undefined 
     return rows.join("");
   }
   if (path !== "/etc/group") return undefined;
+
   const members = (group: string) =>
     [...node.accounts].flatMap(([name, { groups }]) => (groups.includes(group) ? name : []));
   return [...numbers].map(([group, number]) => `${group}:x:${number}:${members(group).join(",")}\n`).join("");

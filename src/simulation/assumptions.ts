@@ -23,7 +23,8 @@ const UNKNOWN_ATTRIBUTES = { mode: "7777", owner: "4294967294", group: "42949672
 
 /** Makes some attributes of a simulated path unknown, if the path exists. */
 export function forgetAttributes(node: MemoryNode, path: string, keys: readonly ("mode" | "owner" | "group")[]): void {
-  const [entry, place] = [node.files.get(path), node.files.place(path)];
+  const entry = node.files.get(path);
+  const place = node.files.place(path);
   if (entry === undefined || place.kind !== "place" || keys.length === 0) return;
   node.files.put(place.path, { ...entry, ...Object.fromEntries(keys.map((key) => [key, UNKNOWN_ATTRIBUTES[key]])) });
 }

@@ -72,6 +72,7 @@ export function requestText({
     ...(isRollback ? [IS_ROLLBACK] : []),
     ...(skipsJobs ? [SKIPS_JOBS] : []),
   ];
+
   const kept = [
     ...spared.whole.map((path) => `keep ${path}`),
     ...spared.directories.map((path) => `directory ${path}`),
@@ -80,7 +81,8 @@ export function requestText({
   return `${[...lines, ...kept].join("\n")}\n`;
 }
 
-const [ENV, SETTINGS] = [`${BACKUP_DIRECTORY}/env`, `${BACKUP_DIRECTORY}/settings`];
+const ENV = `${BACKUP_DIRECTORY}/env`;
+const SETTINGS = `${BACKUP_DIRECTORY}/settings`;
 
 function textOf(node: MemoryNode, path: string): string | undefined {
   const entry = node.files.get(path);
@@ -186,7 +188,7 @@ export function readFilling(node: MemoryNode, directory: string): readonly strin
   const files = node.files.entries().filter(([path, { type }]) => type !== "directory" && isWithin(path, directory));
   if (files.length === 0) return ["empty"];
   const hasData = files.some(
-    ([path, one]) => one.type === "file" && !node.written.get(path)?.includes(one.content.sha256),
+    ([path, entry]) => entry.type === "file" && !node.written.get(path)?.includes(entry.content.sha256),
   );
   return [hasData ? "filled" : "declared"];
 }
@@ -207,7 +209,7 @@ export function readRepository(node: MemoryNode, key: string): readonly string[]
   if (command === "backed-up") return (node.values.get(command) ?? "done").split("\n");
 
   const images = node.values.get(`images ${snapshot}`)?.split("\n") ?? [];
-  if (command === "contents") return [...images, ...listStorage(node, name).map((one) => `has ${one}`), "done"];
+  if (command === "contents") return [...images, ...listStorage(node, name).map((storage) => `has ${storage}`), "done"];
   const ids = [sha256Hex(name), ...releasesOf(node, name).map((line) => line.slice(0, 64))];
   const closed = textOf(node, dataFilePath(name, "request"))?.includes(IS_CLOSED) ? [requestOf(node, name)] : [];
   const snapshots = [...ids, ...closed].map((id) => `snapshot ${id} 1-00000000 1 complete 0 0`);

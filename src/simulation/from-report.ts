@@ -44,16 +44,19 @@ function entryOf(observed: Readonly<Record<string, unknown>>, before: FileEntry 
     const value = observed[key];
     return typeof value === "string" ? value : otherwise;
   };
+
   const owned = {
     mode: text("mode", "0644"),
     owner: text("owner", "root"),
     group: text("group", "root"),
     immutable: false,
   };
+
   const type = text("type", "file");
   if (type === "directory") return { ...owned, type };
   if (type === "link") return { ...owned, type, target: text("target", "/nowhere") };
   if (type !== "file") return { ...owned, type: "other" };
+
   const kept = before?.type === "file" ? before.content : undefined;
   const sha256 = text("sha256", "");
   const same = kept !== undefined && kept.sha256 === sha256;
@@ -70,16 +73,19 @@ export function asReportedFields(record: unknown): Readonly<Record<string, unkno
 
 export function replayPackage(node: MemoryNode, declared: ReportedFields, observed: ReportedFields | null): void {
   const name = String(declared.name).split(":")[0];
-  const offered = node.repository.filter((one) => one.name === name).at(-1);
+  const offered = node.repository.filter((pkg) => pkg.name === name).at(-1);
   if (offered === undefined) return;
+
   const key = `${offered.name}:${offered.architecture}`;
   if (observed === null) {
     node.packages.delete(key);
     return;
   }
+
   const version = typeof observed.version === "string" ? observed.version : offered.version;
   const status = typeof observed.status === "string" ? observed.status : "installed";
   const want = observed.hold === true ? "hold" : "install";
+
   const { architecture, provides } = offered;
   node.packages.set(key, {
     name: offered.name,

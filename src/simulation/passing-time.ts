@@ -33,11 +33,14 @@ function nextState(node: MemoryNode, runtime: UnitRuntime, atMs: number): UnitRu
     const started = { activeState: "active", subState: "running", sinceMs: atMs, turnsAtMs: atMs + lastsMs } as const;
     return { ...runtime, ...started, invocation: newInvocation(node) };
   }
+
   const failure = { ...runtime, activeState: "failed", subState: "failed", turnsAtMs: null } as const;
   if (runtime.loaded.definition.restart === "no") return { ...failure, result: "exit-code" };
+
   const restarts = runtime.restarts + 1;
   const tooOften = (lastsMs + RESTART_AFTER_MS) * START_LIMIT <= START_INTERVAL_MS;
   if (tooOften && restarts >= START_LIMIT) return { ...failure, result: "start-limit-hit", restarts };
+
   const waiting = { activeState: "activating", subState: "auto-restart", turnsAtMs: atMs + RESTART_AFTER_MS } as const;
   return { ...runtime, ...waiting, result: "exit-code", restarts };
 }

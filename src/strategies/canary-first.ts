@@ -11,8 +11,9 @@ export const canaryFirst: Strategy = {
   waves: ({ candidates, proved, policy: { batch = DEFAULT_BATCH_POLICY } }) => {
     const missing = Math.max(0, batch.canaries - proved.length);
     const first = orderCandidates(candidates, batch.seed).slice(0, missing);
-    const rest = orderCandidates(candidates.filter((one) => !first.includes(one)));
+    const rest = orderCandidates(candidates.filter((candidate) => !first.includes(candidate)));
     const known = `already applied on ${abbreviateList(proved.map(({ node }) => node))}`;
+
     return {
       waves: [...(first.length === 0 ? [] : [candidateNames(first)]), ...batchesOf(rest, batch.size)],
       reasons: {

@@ -22,20 +22,22 @@ export interface CanaryChoice {
 export function chooseCanary(pool: readonly WaveCandidate[], { policy, candidates, others }: WaveInput): CanaryChoice {
   const { canary: wanted } = policy;
   const all = [...candidates, ...others];
-  const halfway = pool.filter((one) => one.halfway);
+  const halfway = pool.filter((candidate) => candidate.halfway);
   if (halfway.length > 0) {
     const node = firstOf(halfway);
     const why = `${node.node}: the last change did not succeed there, ${describeLastAnswer(node)}`;
     return { node, why, warnings: unreachableWarning(node) };
   }
+
   const fit = pool.filter(({ unfit }) => !unfit);
   const able = fit.length > 0 ? fit : pool;
   const named = able.find(({ node }) => node === wanted);
   if (named !== undefined) {
-    const kin = all.filter((one) => hasSameClassAndOs(one, named)).length;
+    const kin = all.filter((node) => hasSameClassAndOs(node, named)).length;
     const why = `${named.node}: declared in canary:; ${describeClass(named)} (${kin} of ${all.length}), ${describeLastAnswer(named)}`;
     return { node: named, why, warnings: unreachableWarning(named) };
   }
+
   const { alike, why } = majorityOf(able, all);
   const node = firstOf(alike);
   const warnings = wanted === null ? [] : [passedOver(wanted, node.node, candidates)];
@@ -65,10 +67,10 @@ function majorityOf(
   pool: readonly WaveCandidate[],
   all: readonly NodeTraits[],
 ): { readonly alike: readonly WaveCandidate[]; readonly why: string } {
-  const classes = ranked(pool, all, (one) => one.class);
+  const classes = ranked(pool, all, (node) => node.class);
   const [most] = classes;
   if (most === undefined) throw new Error("there are no candidates");
-  const ofClass = all.filter((one) => one.class === most.key);
+  const ofClass = all.filter((node) => node.class === most.key);
   const [alike] = ranked(most.members, ofClass, ({ os }) => os);
   if (alike === undefined) throw new Error("a class has no members");
   const why = `majority class ${describeClass(firstOf(alike.members))} (${alike.size} of ${all.length})`;
@@ -87,12 +89,12 @@ interface Group {
 function ranked(
   pool: readonly WaveCandidate[],
   all: readonly NodeTraits[],
-  keyOf: (one: NodeTraits) => string,
+  keyOf: (node: NodeTraits) => string,
 ): readonly Group[] {
   const sizes = groupBy(all, keyOf);
   return [...groupBy(pool, keyOf)]
     .map(([key, members]) => {
-      const fresh = members.filter((one) => unreachableRank(one) === 0).length;
+      const fresh = members.filter((candidate) => unreachableRank(candidate) === 0).length;
       return { key, members, size: sizes.get(key)?.length ?? 0, fresh };
     })
     .sort((a, b) => b.size - a.size || b.fresh - a.fresh || (a.key < b.key ? -1 : 1));

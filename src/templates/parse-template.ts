@@ -43,6 +43,7 @@ function parseLine(text: string, line: number, parts: Part[], problems: Template
     const place = { line, column: at + 1 };
     parts.push(text.slice(done, at));
     TAG.lastIndex = at;
+
     const tag = TAG.exec(text);
     if (tag === null) {
       const { end, ...fault } = malformed(text, at);
@@ -66,6 +67,7 @@ function malformed(line: string, at: number): Fault & { readonly end: number } {
     const message = "{{ is not closed by }} on its line";
     return { code: "unclosed-tag", message, hint: LITERAL_HINT, end: line.length };
   }
+
   const inside = line.slice(at + 2, close).trim();
   const message =
     inside === "" ? "{{ }} names no variable" : `{{ ${shortened(inside)} }} is not the name of a variable`;

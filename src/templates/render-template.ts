@@ -19,6 +19,7 @@ export type SimpleRenderResult =
 export function renderTemplate(content: string | Uint8Array, scope: TemplateScope): SimpleRenderResult {
   const text = typeof content === "string" ? content : decodeUtf8(content);
   if (text === undefined) return { kind: "problems", problems: [notText(content as Uint8Array)] };
+
   const { parts, problems } = parseTemplate(text);
   const undefinedOnes = parts.flatMap((part) =>
     typeof part === "string" || scope.has(part.name) ? [] : undefinedVariable(part, scope),
@@ -27,6 +28,7 @@ export function renderTemplate(content: string | Uint8Array, scope: TemplateScop
     const all = [...problems, ...undefinedOnes].sort((a, b) => a.line - b.line || a.column - b.column);
     return { kind: "problems", problems: all };
   }
+
   return {
     kind: "rendered",
     text: parts.map((part) => (typeof part === "string" ? part : (scope.get(part.name) ?? ""))).join(""),

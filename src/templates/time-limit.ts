@@ -19,12 +19,14 @@ export function withTimeLimit<Result>(
 ): Result | typeof TIMED_OUT {
   runner ??= { script: new Script("task()"), context: createContext({}) };
   runner.context.task = task;
+
   const before = cpuMs();
   try {
     return runner.script.runInContext(runner.context, { timeout }) as Result;
   } catch (error) {
     if ((error as { code?: string }).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
   }
+
   reset();
   // On a busy machine the task may have had little CPU time, so retry with a longer timeout.
   return cpuMs() - before < CPU_LIMIT_MS * 0.7 ? withTimeLimit(task, reset, timeout * 3) : TIMED_OUT;
@@ -32,7 +34,8 @@ export function withTimeLimit<Result>(
 
 /** Returns a function that says whether more than a number of milliseconds of CPU time were used since this call. */
 export function startCpuTimer(): (limitMs: number) => boolean {
-  const [wallBefore, cpuBefore] = [Date.now(), cpuMs()];
+  const wallBefore = Date.now();
+  const cpuBefore = cpuMs();
   // Reading the clock is much cheaper than the system call for the CPU time.
   return (limitMs) => Date.now() - wallBefore > limitMs && cpuMs() - cpuBefore > limitMs;
 }

@@ -71,10 +71,12 @@ const groupCache = new WeakMap<DesiredState, ReadonlyMap<string, Group>>();
 function groupsOf(state: DesiredState): ReadonlyMap<string, Group> {
   const known = groupCache.get(state);
   if (known !== undefined) return known;
+
   const having = state.nodes.filter(({ agents }) => agents.length > 0);
   const placed = having.flatMap((node) => [null, ...node.agents].map((agent) => ({ node, agent })));
   const byName = groupBy(placed, ({ agent }) => nameOf(agent));
   const names = [...byName.keys()].filter((name) => name !== RESERVED_TMUX_SESSION).sort();
+
   const groups = new Map(
     (having.length === 0 ? [] : [RESERVED_TMUX_SESSION, ...names]).map((name) => [
       name,

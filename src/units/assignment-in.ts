@@ -16,5 +16,5 @@ export function hasNode(state: DesiredState | null, name: string): boolean {
 /** Returns what a desired state requires of a node for one unit, or undefined if it requires nothing. */
 export function assignmentIn(state: DesiredState, unit: string, name: string): Assignment | undefined {
   const node = nodeIn(state, name);
-  return node === undefined ? undefined : assignmentsOf(node, state).find((one) => one.unit === unit);
+  return node === undefined ? undefined : assignmentsOf(node, state).find((assignment) => assignment.unit === unit);
 }

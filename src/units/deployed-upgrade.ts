@@ -34,9 +34,11 @@ export function withDeployedUpgrades(
   state: DesiredState,
 ): readonly Assignment[] {
   return (state.upgradePaths?.nodes.get(node.name) ?? []).reduce((all, { profile: name, install }) => {
-    const [profile, parcel] = [state.profiles.get(name), state.parcels.get(install?.upgrade ?? "")];
+    const profile = state.profiles.get(name);
+    const parcel = state.parcels.get(install?.upgrade ?? "");
     if (install === undefined || profile === undefined || parcel?.change.kind !== "upgrade") return all;
     if (!isInstallable(parcel, profile, node, state)) return all;
+
     const upgrade = upgradeSpecOf(parcel, parcel.change, profile, node, state);
     const spec: UpgradeSpec = {
       ...upgrade,
@@ -44,9 +46,10 @@ export function withDeployedUpgrades(
       artifacts: upgrade.baseArtifacts ?? upgrade.artifacts,
       ...(install.isRebuilt && { isRebuilt: true }),
     };
+
     return all.map((role) => {
       const at = role.unit === install.role ? role.resources.findIndex(claimsServiceOf(profile)) : -1;
-      if (at < 0 || role.resources.some((one) => one.spec.id === spec.id)) return role;
+      if (at < 0 || role.resources.some((resource) => resource.spec.id === spec.id)) return role;
       return { ...role, resources: role.resources.toSpliced(at, 0, { role: role.name, spec, content: null }) };
     });
   }, assignments);

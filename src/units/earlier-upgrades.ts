@@ -21,7 +21,7 @@ const histories = new WeakMap<DesiredState["parcels"], ReadonlyMap<string, reado
 export function upgradesByProfile({ parcels }: DesiredState): ReadonlyMap<string, readonly UpgradeParcel[]> {
   return cached(histories, parcels, () => {
     const all = [...parcels.values()].filter(
-      (one): one is UpgradeParcel => one.change.kind === "upgrade" && one.registration !== null,
+      (parcel): parcel is UpgradeParcel => parcel.change.kind === "upgrade" && parcel.registration !== null,
     );
     all.sort((a, b) => compareRegistrations(a, b) || compareText(a.id, b.id));
     return groupBy(all, ({ change }) => change.profile);
@@ -36,28 +36,28 @@ export function isWithdrawn({ id }: Parcel, { fleet }: DesiredState): boolean {
 export function newestUpgrade(profile: string, state: DesiredState): UpgradeParcel | undefined {
   return upgradesByProfile(state)
     .get(profile)
-    ?.findLast((one) => !isWithdrawn(one, state));
+    ?.findLast((parcel) => !isWithdrawn(parcel, state));
 }
 
 /** Returns a profile's upgrades that are neither withdrawn nor superseded, oldest first. */
 export function declaredUpgrades(profile: string, state: DesiredState): readonly UpgradeParcel[] {
-  const all = (upgradesByProfile(state).get(profile) ?? []).filter((one) => !isWithdrawn(one, state));
+  const all = (upgradesByProfile(state).get(profile) ?? []).filter((parcel) => !isWithdrawn(parcel, state));
   const superseded = new Set(all.flatMap(({ supersedes }) => supersedes));
   return all.filter(({ id }) => !superseded.has(id));
 }
 
 export function upgradePathOf(node: string, profile: string, { upgradePaths }: DesiredState): UpgradePath | undefined {
-  return upgradePaths?.nodes.get(node)?.find((one) => one.profile === profile);
+  return upgradePaths?.nodes.get(node)?.find((path) => path.profile === profile);
 }
 
 /** Returns the earlier upgrades on which this one builds, oldest first. */
 function upgradesBefore({ id, change }: Parcel, state: DesiredState): readonly UpgradeParcel[] {
   if (change.kind !== "upgrade") return [];
   const all = upgradesByProfile(state).get(change.profile) ?? [];
-  const own = all.findIndex((one) => one.id === id);
+  const own = all.findIndex((parcel) => parcel.id === id);
   const { rolledBack = [], inheritingAll = [] } = state.upgradePaths ?? {};
   return declaredUpgrades(change.profile, state).filter(
-    (one) => all.indexOf(one) < own && (inheritingAll.includes(id) || !rolledBack.includes(one.id)),
+    (parcel) => all.indexOf(parcel) < own && (inheritingAll.includes(id) || !rolledBack.includes(parcel.id)),
   );
 }
 
@@ -93,6 +93,7 @@ export function withCrossedMigration<One extends Parcel>(parcel: One, state: Des
   const { change } = parcel;
   const crossed = state.parcels.get(state.upgradePaths?.crossings.get(parcel.id) ?? "");
   if (change.kind !== "upgrade" || crossed?.change.kind !== "upgrade") return parcel;
+
   const note = `it crosses the breaking migration of ${crossed.id}, and takes over its canary, approval and recovery plan`;
   return {
     ...parcel,

@@ -48,7 +48,7 @@ export function declarationsOf(state: DesiredState): ReadonlyMap<string, Declara
   const known = declarationCache.get(state);
   if (known !== undefined) return known;
   const all = UNIT_KIND_CATALOGUE.flatMap((kind) => kind.declarations(state));
-  const byName = new Map(all.map((one) => [one.name, one]));
+  const byName = new Map(all.map((declaration) => [declaration.name, declaration]));
   declarationCache.set(state, byName);
   return byName;
 }

@@ -38,7 +38,8 @@ export function withReleaseTargets(
 
 /** Returns a sort key that approximates the run order of an undeclared unit. */
 function placeOf(unit: string): string {
-  const [kind, name] = [unitKindOf(unit), parseUnit(unit)?.name];
+  const kind = unitKindOf(unit);
+  const name = parseUnit(unit)?.name;
   return [kind === undefined ? -1 : UNIT_KIND_CATALOGUE.indexOf(kind), kind?.base === name ? 0 : 1, unit].join(" ");
 }
 
@@ -52,16 +53,18 @@ function leavingByUnit(
   const hasOnlyItsRoles = rolesAlone(state, observedState);
   const known = state.nodes.filter((node) => !hasOnlyItsRoles(node));
   if (known.length === 0) return leaving;
+
   const own = new Map<string, string[]>(known.map(({ name }) => [name, []]));
   for (const { id, targets } of units) for (const { node } of targets) own.get(node)?.push(id);
   for (const node of known) {
     const asked = own.get(node.name) ?? [];
     const markers = observedState.states.get(node.name)?.markers ?? [];
-    const others = markers.filter((one) => !asked.includes(one.unit) && !isReleased(one, node));
+    const others = markers.filter((marker) => !asked.includes(marker.unit) && !isReleased(marker, node));
+
     const found = leftovers(observedState.reports.get(node.name)).filter((unit) => !asked.includes(unit));
-    for (const unit of new Set([...others.map((one) => one.unit), ...found])) {
+    for (const unit of new Set([...others.map((other) => other.unit), ...found])) {
       if (unitKindOf(unit)?.releases !== true) continue;
-      const proved = markers.find((one) => one.unit === unit)?.proved;
+      const proved = markers.find((marker) => marker.unit === unit)?.proved;
       const target = unitTarget(node, "release", sha256Hex(`release ${unit} ${proved?.digest ?? ""}`));
       const others = leaving.get(unit);
       if (others === undefined) leaving.set(unit, [target]);
@@ -112,6 +115,7 @@ function deletedUnit(id: string, targets: readonly UnitTarget[], { rollout, defa
   const kind = unitKindOf(id)?.name;
   // Leave alone a kind of unit that only a newer rollcall knows.
   if (kind === undefined) return [];
+
   const digest = sha256Hex(`${id} released`);
   return [
     {

@@ -47,6 +47,7 @@ function anonymousPart({ spec, content }: DeclaredResource, node: Node): string 
     content === null || content.size > MAX_TEXT_BYTES
       ? (content?.sha256 ?? "")
       : new TextDecoder().decode(content.bytes());
+
   const type = resourceType(spec.type);
   const fields = stableJson({ ...spec, content: undefined });
   return stableJson([
@@ -114,6 +115,7 @@ function digestOf(role: RenderedRole, scopeOf: () => TemplateScope): string {
     byValues: new Map<string, string>(),
   }));
   const scope = names.length === 0 ? NO_VARIABLES : scopeOf();
+
   return cached(byValues, JSON.stringify(names.map((name) => scope.get(name))), () => {
     const parts = role.resources
       .flatMap(partsOf)

@@ -41,12 +41,14 @@ const activeParcelCache = new WeakMap<DesiredState, readonly ActiveParcel[]>();
 function activeParcels(state: DesiredState): readonly ActiveParcel[] {
   const known = activeParcelCache.get(state);
   if (known !== undefined) return known;
+
   const withdrawn = new Set(state.fleet.withdrawn.map(({ parcel }) => parcel));
   const all = [...state.parcels.values()].filter(
     (parcel): parcel is Enlisted =>
       parcel.registration !== null && (!withdrawn.has(parcel.id) || isStepOfSomeNode(parcel, state)),
   );
   all.sort((a, b) => compareRegistrations(a, b) || (a.id < b.id ? -1 : 1));
+
   // A group is not a unit itself; only its components run.
   const grouped = inOrder(all.reduce(withGroup, all))
     .map((parcel) => withCrossedMigration(parcel, state))
@@ -78,6 +80,7 @@ function withGroup(
   { change: group, id, start, after, refusal }: Enlisted,
 ): readonly Enlisted[] {
   if (group.kind !== "group") return all;
+
   const place = (parcel: Parcel) => group.components.findIndex(({ upgrade }) => upgrade === parcel.id);
   const components = group.components.map(({ name, version, upgrade }) => ({
     name,
@@ -85,8 +88,10 @@ function withGroup(
     unit: unitId("parcel", upgrade),
     ...(!all.some((parcel) => parcel.id === upgrade) && { isWithdrawn: true as const }),
   }));
+
   return all.map((parcel) => {
     if (place(parcel) < 0) return parcel;
+
     const { change } = parcel;
     const strategy = change.kind === "upgrade" && !change.hasStrategy ? group.strategy : null;
     return {
@@ -107,8 +112,8 @@ function targetsOf(parcel: ActiveParcel, state: DesiredState): readonly string[]
   const all = activeParcels(state);
   // A registration lists renamed nodes under their former names.
   const now = currentNamesByAlias(state.nodes);
-  const targets = (one: ActiveParcel) =>
-    one.recurrence?.targets ?? one.registration.targets.map((name) => now.get(name) ?? name);
+  const targets = (parcel: ActiveParcel) =>
+    parcel.recurrence?.targets ?? parcel.registration.targets.map((name) => now.get(name) ?? name);
   const gone = new Set(all.filter(({ supersedes }) => supersedes.includes(id)).flatMap(targets));
   return targets(parcel).filter((name) => !gone.has(name));
 }
@@ -140,6 +145,7 @@ function parcelUnit(parcel: ActiveParcel, state: DesiredState): Unit[] {
   const { start, after, risk, reboot, refusal, registration, group, recurrence } = parcel;
   const targets = unitTargets(parcel, state);
   if (targets.length === 0 && (recurrence === undefined || isReplaced(parcel, state))) return [];
+
   const digest = digestOf(parcel);
   return [
     {
@@ -157,7 +163,7 @@ function parcelUnit(parcel: ActiveParcel, state: DesiredState): Unit[] {
       refusal,
       startsByHand: start === "manual",
       confirmWaitMs: state.fleet.defaults.confirmWaitMs,
-      escapes: [...registration.escapes, ...bypassed(parcel)].map((one) => ({ ...one, at: registration.at })),
+      escapes: [...registration.escapes, ...bypassed(parcel)].map((override) => ({ ...override, at: registration.at })),
       targets,
       requires: after,
       ...(parcel.supersedes.length === 0 ? {} : { supersedes: parcel.supersedes.map((id) => unitId("parcel", id)) }),
@@ -218,7 +224,7 @@ function assignment(parcel: ActiveParcel, node: Node, state: DesiredState): Assi
 /** Returns a parcel's resources for a node, or for no particular node if `node` is null. */
 function conduct(parcel: ActiveParcel, node: Node | null, state: DesiredState): ApplicableUnit {
   const name = idOf(parcel);
-  const declared = resourcesOf(parcel, node, state).map((one) => ({ role: name, content: null, ...one }));
+  const declared = resourcesOf(parcel, node, state).map((resource) => ({ role: name, content: null, ...resource }));
   return { name, mode: "enforce", requires: [], onRelease: "keep", resources: declared };
 }
 

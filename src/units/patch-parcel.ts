@@ -50,6 +50,7 @@ export function patchResource(
   const packages = declaredPackages(roles);
   // Updating a package whose version a role pins would only create drift.
   const pinned = packages.filter(({ isPinned }) => isPinned).map(({ name }) => name);
+
   const { stages } = state.fleet;
   const stage = node === null ? 0 : stageOf(node, stages, state.roles);
   const spec: PatchSpec = {
@@ -64,6 +65,7 @@ export function patchResource(
     ...(autoremove !== "never" && { autoremove: { scope: autoremove, declared: packages.map(({ name }) => name) } }),
     ...(onlyTested && { onlyTested: { hasEarlierStage: stage > 0, hasLaterStage: stage < stages.length - 1 } }),
   };
+
   const marked = services?.flatMap((service) => service.marked) ?? [];
   return { spec, ...(marked.length > 0 && { marked }) };
 }

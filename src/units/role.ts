@@ -45,14 +45,16 @@ const EARLIER_ROLE: UnitReverter = {
   nodes: (name, files) => readDraft(files).nodes.flatMap(({ stem, value }) => (value.roles.includes(name) ? stem : [])),
   restored(name, then, now) {
     if (then.read(roleManifestPath(name)) === undefined) return withoutRole(name, now);
+
     const { names } = readDraft(now);
     const had = readDraft(then).nodes.filter(({ stem, value }) => value.roles.includes(name) && names.nodes.has(stem));
     const retired = findDeletedRoles(name, then, now);
     const alsoDue = had.flatMap(({ stem, value }) => {
-      const roles = retired.filter((one) => value.roles.includes(one)).map((one) => `roles+=${one}`);
+      const roles = retired.filter((role) => value.roles.includes(role)).map((role) => `roles+=${role}`);
       return roles.length === 0 ? [] : [formatCommand("node set", stem, ...roles)];
     });
-    const writes = [...new Set([...retired, name])].flatMap((one) => restoredRole(one, then, now));
+
+    const writes = [...new Set([...retired, name])].flatMap((role) => restoredRole(role, then, now));
     return { kind: "writes", writes: withRestoredRecords(writes, then, now), alsoDue };
   },
 };
@@ -75,11 +77,13 @@ const assigned = new WeakMap<Role, Map<string, Assignment>>();
 function assignment(role: Role, node: Node, { rollout }: Fleet): Assignment {
   const known = assigned.get(role) ?? new Map<string, Assignment>();
   assigned.set(role, known);
+
   const digest = roleNodeDigest(role, node);
   const healthWaitMs = role.rollout.healthWaitMs ?? rollout.healthWaitMs;
   const healthTimeoutMs = role.rollout.healthTimeoutMs ?? rollout.healthTimeoutMs;
   const hasOwnTimeout = role.rollout.healthTimeoutMs !== undefined || rollout.hasOwnTimeout === true;
   const key = `${digest} ${healthWaitMs} ${healthTimeoutMs} ${hasOwnTimeout}`;
+
   const made = known.get(key) ?? {
     ...newAssignment(role, digest, healthWaitMs, healthTimeoutMs),
     hasOwnTimeout,
@@ -147,6 +151,7 @@ function mayHoldData({ resources = [] }: Role): boolean {
 function targetOf(role: Role, node: Node): UnitTarget {
   const target = unitTarget(node, "converge", roleNodeDigest(role, node));
   if (role.rendering === undefined) return target;
+
   const { cohort, blockedBy } = role.rendering;
   return {
     ...target,
@@ -201,7 +206,9 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
 function verifiabilityOf({ resources = [] }: Role): Pick<Unit, "verifiability"> {
   const doubtful = resources.filter(({ spec }) => resourceType(spec.type).unverified !== undefined);
   if (doubtful.length === 0) return {};
-  const [doubt = null] = doubtful.flatMap((one) => resourceType(one.spec.type).unverified?.predict(one) ?? []);
+  const [doubt = null] = doubtful.flatMap(
+    (resource) => resourceType(resource.spec.type).unverified?.predict(resource) ?? [],
+  );
   return { verifiability: { doubt } };
 }
 
@@ -235,6 +242,7 @@ function inOrder(roles: ReadonlyMap<string, Role>, names: readonly string[]): Ro
     for (const required of [...role.requires, ...(role.rollout.after ?? []).map(ownerOf)].sort()) visit(required);
     ordered.set(name, role);
   };
+
   visit(BASE_ROLE);
   for (const name of names) visit(name);
   return [...ordered.values()];
@@ -250,14 +258,17 @@ const filteredRoleCache = new WeakMap<Role, Map<string, RenderedRole>>();
 export function roleOnNode(role: Role, node: Node, { roles }: Pick<DesiredState, "roles">): Role {
   if (!isRendered(role)) return role;
   if (role.byNode !== undefined) return role.byNode.get(node.name) ?? withoutResources(role);
+
   const known = filteredRoleCache.get(role) ?? new Map<string, RenderedRole>();
   filteredRoleCache.set(role, known);
+
   // Most roles have no `only:` conditions, so remember that and skip the filtering.
   const whole = known.get("") ?? (role.resources.some(({ only }) => only !== undefined) ? undefined : role);
   if (whole !== undefined) {
     known.set("", whole);
     return whole;
   }
+
   const asked = role.resources.map((resource) => resourceAppliesToNode(resource, node, roles));
   const key = asked.map(Number).join("");
   const kept = known.get(key) ?? { ...role, resources: role.resources.filter((_, index) => asked[index]) };

@@ -49,6 +49,7 @@ export function upgradeUnit(
     fleet: { rollout },
     profiles,
   } = state;
+
   const inherited = inheritedConfigs(parcel, state);
   const all = (upgradesByProfile(state).get(upgrade.profile) ?? []).map(({ id }) => unitId("parcel", id));
   const own = unitId("parcel", parcel.id);
@@ -56,6 +57,7 @@ export function upgradeUnit(
   const isStep = newestUpgrade(upgrade.profile, state)?.id !== parcel.id;
   // Only the newest upgrade's own templates are validated with the fleet.
   const unvalidated = isStep ? [...ownConfigs(parcel, upgrade), ...inherited] : inherited;
+
   const { strategy, migration } = upgrade;
   const { type, failure_threshold: failureThreshold = rollout.failureThreshold } = strategy;
   const batch = {
@@ -65,6 +67,7 @@ export function upgradeUnit(
     force: strategy.force_continue === true,
     approval: migration === "breaking",
   };
+
   return {
     provable: true,
     byHand: null,
@@ -121,6 +124,7 @@ export function upgradeResources(
 ): (Pick<DeclaredResource, "spec"> & { readonly content?: FileContent })[] {
   const profile = state.profiles.get(upgrade.profile);
   if (profile === undefined) return [];
+
   const upgradeSpec = upgradeSpecOf(parcel, upgrade, profile, node, state);
   const previous = node && previousVersion(upgradeSpec, profile, node, state);
   const files = upgradeSpec.configs.map(({ path, content }) => {
@@ -182,14 +186,16 @@ function previousVersion(
   const { upgrade = "", isInBackup = true } = upgradePathOf(node.name, profile.profile, state)?.previous ?? {};
   const parcel = state.parcels.get(upgrade);
   if (parcel?.change.kind !== "upgrade" || !state.upgradePaths?.rolledBack.includes(undone.parcel)) return null;
+
   const before = upgradeSpecOf(parcel, parcel.change, profile, node, state);
   const artifacts = before.baseArtifacts ?? before.artifacts;
-  const undeclared = undone.configs.filter(({ path }) => !before.configs.some((one) => one.path === path));
+  const undeclared = undone.configs.filter(({ path }) => !before.configs.some((config) => config.path === path));
   const first = undeclared.flatMap(({ path }) => firstContent(path, node, state));
   const isComplete =
     isInstallable(parcel, profile, node, state) &&
     first.length === undeclared.length &&
     (artifacts.length > 0 || undone.artifacts.length === 0);
+
   const files = { artifacts, configs: [...before.configs, ...first] };
   return { version: before.version, isInBackup, ...(isComplete && { files }) };
 }
@@ -230,6 +236,7 @@ function renderedConfigs(
     const content = rendered(config, profile, node);
     return content === null ? [] : { path: config.path, content };
   });
+
   const inherited = inheritedConfigs(parcel, state).flatMap((config) => {
     const content =
       config.parcel.refusal !== null || isManagedByRole(config.path, node, state)
@@ -272,10 +279,12 @@ function unusableConfig(
   state: DesiredState,
 ): Unit["refusal"] {
   if (profile === undefined) return null;
+
   for (const config of inherited) {
     const { id, refusal } = config.parcel;
     const from = `it needs ${config.path} from ${id}`;
     if (refusal !== null) return { ...refusal, detail: `${from}: ${refusal.detail}` };
+
     const lacking = state.nodes.find(
       (node) =>
         node.profiles.includes(profile.profile) &&

@@ -31,7 +31,9 @@ export function upgradeTargets({ id, digest }: Parcel, profile: string, state: D
     if (place < 0 && !isPassed) return [];
     const target = unitTarget(node, "converge", digest);
     if (isPassed) return [{ ...target, isPassed }];
-    return [place === 0 ? target : { ...target, after: path.slice(0, place).map((one) => unitId("parcel", one)) }];
+    return [
+      place === 0 ? target : { ...target, after: path.slice(0, place).map((parcel) => unitId("parcel", parcel)) },
+    ];
   });
 }
 

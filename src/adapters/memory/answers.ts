@@ -83,7 +83,10 @@ function isOthers({ owner, authority }: MemoryNode): boolean {
 
 function probeAnswers(node: MemoryNode, queries: readonly ProbeQuery[]): ProbeAnswers {
   return new Map(
-    queries.map((one) => [probeKey(one), (one.probe as Partial<SimulatedProbe>).simulate?.(node, one.key) ?? []]),
+    queries.map((query) => [
+      probeKey(query),
+      (query.probe as Partial<SimulatedProbe>).simulate?.(node, query.key) ?? [],
+    ]),
   );
 }
 
@@ -99,6 +102,7 @@ function pathFact(node: MemoryNode, query: PathQuery): PathFact {
   const entry = node.files.get(query.path) ?? node.assumed.get(query.path);
   const place = node.files.place(query.path);
   if (entry === undefined) return { found: null };
+
   const { type, mode, owner, group } = entry;
   return {
     found: {
@@ -137,10 +141,12 @@ function unitFacts(node: MemoryNode, name: UnitName): [string, UnitFact][] {
 function unitFact(node: MemoryNode, name: UnitName): UnitFact {
   const found = findUnit(node, name);
   if (found === undefined) return { ...UNKNOWN_UNIT, id: name.name };
+
   const own = { name: found.id, user: name.user };
   const running = node.runtime.get(unitKey(own));
   const stale = needsReload(node, own, found);
   const unit = running !== undefined && stale ? running.loaded : found.kind === "found" ? found.unit : null;
+
   return {
     ...UNKNOWN_UNIT,
     reachable: true,

@@ -41,13 +41,15 @@ export function debianNode(seed: NodeSeed): MemoryNode {
     node.users.set(user, `/home/${user}`);
     node.groups.add(user);
   }
+
   node.hostKey = seed.name;
   putFile(node, "/etc/machine-id", `${textContent(seed.name).sha256.slice(0, 32)}\n`);
   putFile(node, "/etc/hostname", `${seed.name}\n`);
   for (const [path, text] of Object.entries(seed.files ?? {})) putFile(node, path, text);
   node.repository = seed.repository ?? [];
+
   for (const name of seed.installed ?? []) {
-    const found = node.repository.filter((one) => [one.name, `${one.name}=${one.version}`].includes(name)).at(-1);
+    const found = node.repository.filter((pkg) => [pkg.name, `${pkg.name}=${pkg.version}`].includes(name)).at(-1);
     if (found === undefined) throw new Error(`the repository of ${seed.name} has no package ${name}`);
     unpackSimulatedPackage(node, found);
   }

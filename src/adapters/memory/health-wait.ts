@@ -31,18 +31,21 @@ export function factsAfterWait(
 ): NodeFacts {
   const plan = planHealthWait(request);
   if (plan === null) return answerQueries(node, request.queries);
+
   const { ms, checks, deferral = [] } = plan.wait;
   const pass = (keys: readonly string[] = []): boolean =>
     request.queries.checks.every(({ key, step }) => !keys.includes(key) || node.resultOf(step.run).exitCode === 0);
   const hasFailed = run.steps.some(({ state }) => state === "failed");
   if (!hasFailed && (deferral === "always" || !pass(deferral)))
     return { ...answerQueries(node, request.queries), isWaitDeferred: true };
+
   const watch = new SimulatedWatch(node, plan.wait, hasFailed ? watchAfterRollback(plan.watch) : plan.watch);
   if (!hasFailed || run.undo !== null || !plan.skipsAfterFailure) {
     watch.awaitChecks(() => pass(hasFailed ? checks?.onFailure : checks?.onSuccess), checks?.timeoutMs);
     if (checks?.slower) watch.awaitChecks(() => pass(checks.slower?.keys), checks.slower.timeoutMs);
     if ((plan.marksRestarts && watch.hasStarted) || (checks?.alwaysWaits && !hasFailed)) watch.stayUp(ms);
   }
+
   const facts = answerQueries(node, request.queries);
   const marked = plan.marksRestarts ? withProcessesStartedSince(facts, watch.running) : facts;
   return watch.culprit === null ? marked : { ...marked, endedWait: watch.culprit };
@@ -123,36 +126,43 @@ class SimulatedWatch {
     const running = this.#list.filter(({ state }) => state === "up");
     const started = running.filter(({ invocation }) => !this.#wait.known.includes(invocation));
     this.running = new Set(running.map(({ invocation }) => invocation));
-    const mayStart = (one: Process): boolean => one.state === "restarting" && this.#watched(one)?.isOwn === true;
+    const mayStart = (running: Process): boolean =>
+      running.state === "restarting" && this.#watched(running)?.isOwn === true;
     this.hasStarted ||= started.length > 0 || (this.#watch.isPatient && this.#list.some(mayStart));
-    this.#recovered = started.filter((one) => one.restarts > 0 && this.#watched(one)?.isOwn);
+    this.#recovered = started.filter((running) => running.restarts > 0 && this.#watched(running)?.isOwn);
   }
 
   #lookAfter(ms: number, previous: readonly Process[] = this.#list): void {
     advanceTime(this.#node, ms);
     const list = listProcesses(this.#node);
     const started = list.filter(
-      (one) => one.state === "up" && this.#crashes(one) <= 0 && !this.#wait.known.includes(one.invocation),
+      (running) =>
+        running.state === "up" && this.#crashes(running) <= 0 && !this.#wait.known.includes(running.invocation),
     );
     const mayWait = ({ program }: Process): boolean =>
-      this.#watch.isPatient || started.some((one) => one.program !== program);
+      this.#watch.isPatient || started.some((running) => running.program !== program);
+
     const crashing = list.filter(
-      (one) =>
-        one.state === "restarting" || this.#crashes(one) > this.#crashes(previous.find(({ id }) => id === one.id)),
+      (running) =>
+        running.state === "restarting" ||
+        this.#crashes(running) > this.#crashes(previous.find(({ id }) => id === running.id)),
     );
+
     const hasHadTime = this.#elapsedMs >= LEAST_WATCH_MS;
     const looping = crashing.find(
-      (one) =>
+      (running) =>
         hasHadTime &&
-        !mayWait(one) &&
-        (this.#watched(one)?.restarts ?? null) !== null &&
-        this.#crashes(one) >= MOST_CRASHES,
+        !mayWait(running) &&
+        (this.#watched(running)?.restarts ?? null) !== null &&
+        this.#crashes(running) >= MOST_CRASHES,
     );
-    const crashed = crashing.find((one) => this.#watched(one)?.isOwn);
+
+    const crashed = crashing.find((running) => this.#watched(running)?.isOwn);
     this.#list = list;
     this.#isSuspicious ||= crashed !== undefined && !mayWait(crashed) && this.#watched(crashed)?.restarts !== null;
     this.#crashed = crashed ? { service: crashed.service, isWaiting: mayWait(crashed) } : null;
-    this.culprit = (list.find((one) => one.state === "failed" && this.#watched(one)) ?? looping)?.service ?? null;
+    this.culprit =
+      (list.find((running) => running.state === "failed" && this.#watched(running)) ?? looping)?.service ?? null;
   }
 
   #watched({ service }: Process): CrashWatch["services"][number] | undefined {
@@ -179,6 +189,7 @@ function listProcesses(node: MemoryNode): readonly Process[] {
     const state = UNIT_STATES[subState] ?? "ended";
     return { id, service: id, program: id, state, invocation, restarts: restarts - Number(state === "restarting") };
   });
+
   const containers = node.engine.containers.map((container): Process => {
     const { id, stack, status, invocation, restarts, imageId } = containerFact(node, container);
     const state = status === "running" ? "up" : status === "restarting" ? status : "ended";

@@ -76,20 +76,25 @@ export class MemoryTransport implements Transport {
   async change(target: NodeTarget, request: ChangeRequest, onStep: (index: number) => void): Promise<ChangeResult> {
     const contact = await this.#contact(target, "change");
     if ("kind" in contact) return contact;
+
     const { node, call } = contact;
     const cut = this.#breakAt("begin", node, call, null);
     if (cut !== null) return cut;
+
     const refusal = acquireFence(node, request);
     if (refusal !== null) return refusal;
+
     const intervene = intervention(call, request);
     const run = new NodeRun(node, request, { onStep, intervene });
     for (let at = run.next(); at !== undefined; at = run.next()) {
       const lost = this.#breakAt(at, node, call, run);
       if (lost !== null) return lost;
     }
+
     const lost = this.#breakAt("end", node, call, null);
     if (lost !== null) return lost;
     if (run.fenced) return fenced(node);
+
     if (request.leaves) node.forgetController();
     return { kind: "changed", steps: run.steps, undo: run.undo, facts: factsAfterWait(node, request, run) };
   }
@@ -97,6 +102,7 @@ export class MemoryTransport implements Transport {
   async confirm(target: NodeTarget, { units, runId, forget }: ConfirmedVisit): Promise<ConfirmChangeResult> {
     const contact = await this.#contact(target, "confirm");
     if ("kind" in contact) return contact;
+
     const { undone, undo, fence } = contact.node;
     const isLate = units.map((unit) => {
       const record = undone.get(unit);
@@ -110,7 +116,8 @@ export class MemoryTransport implements Transport {
   }
 
   isSameHost(one: HostAddress, other: HostAddress): boolean {
-    const [a, b] = [this.#fleet.get(one.name), this.#fleet.get(other.name)];
+    const a = this.#fleet.get(one.name);
+    const b = this.#fleet.get(other.name);
     return a !== undefined && a.hostKey === b?.hostKey;
   }
 
@@ -122,14 +129,17 @@ export class MemoryTransport implements Transport {
     this.#mustBeOpen();
     const counted = this.calls(target.name);
     this.#calls.set(target.name, { ...counted, [kind]: counted[kind] + 1 });
+
     const faults = this.#faults.filter((fault) => concerns(fault, target.name, kind, counted[kind]));
     for (const fault of faults) {
       for (let turn = 0; fault.fault === "late" && turn < fault.turns; turn++) await Promise.resolve();
     }
     this.#mustBeOpen();
+
     const node = this.#fleet.get(target.name);
     const failure = node === undefined ? failureOf("unreachable") : connectFailure(faults, target);
     if (node === undefined || failure !== undefined) return failure ?? failureOf("unreachable");
+
     advanceTime(node, BETWEEN_CONTACTS_MS + node.delayMs);
     node.atWork?.goOn();
     runAutomaticRollback(node);
@@ -149,9 +159,11 @@ export class MemoryTransport implements Transport {
         node.fence = fault.by;
         continue;
       }
+
       node.atWork = run === null ? node.atWork : run.orphan(fault.orphan);
       if (fault.fault === "link-lost") return lostLink();
       if (fault.fault === "visit-ends") return failureOf("in-work", "still running; the next run reads the result");
+
       this.#state = "killed";
       throw new ControllerKilled(
         `killed at ${typeof at === "string" ? at : `step ${at.step}, effect ${at.operation}`}`,
@@ -170,10 +182,12 @@ function acquireFence(node: MemoryNode, request: ChangeRequest): Exclude<ChangeR
   const asSeen = seen === null ? node.fence === null : isSameFence(node.fence, seen);
   if (!asSeen) return { kind: "stale", by: node.fence, facts: answerQueries(node, request.queries) };
   if (node.fence !== null && node.fence.runId !== own.runId && epoch <= node.fence.epoch) return fenced(node);
+
   node.fence = own;
   node.authority = authority;
   const waited = node.atWork !== null;
   if (node.atWork?.stop() === false) return failureOf("busy", "an older run is still active and did not stop in time");
+
   // If an earlier run made progress meanwhile, the steps were planned from outdated facts.
   const wentOn = lastRun !== undefined && runProgress(lastRun) !== runProgress(node.lastRun);
   return waited || wentOn ? { kind: "stale", by: seen, facts: answerQueries(node, request.queries) } : null;

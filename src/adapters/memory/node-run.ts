@@ -57,16 +57,19 @@ export class NodeRun {
   orphan(fate: OrphanedRunFate): OrphanedRun | null {
     this.#hooks = { ...this.#hooks, onStep: () => {} };
     if (fate === "dies") return null;
+
     const toEnd = (): void => {
       while (this.next() !== undefined);
       this.#node.atWork = null;
     };
     if (fate === "hangs") return { goOn: () => {}, stop: () => false };
+
     const stop = (): boolean => {
       toEnd();
       return true;
     };
     if (fate === "finishes") return { goOn: toEnd, stop };
+
     return {
       goOn: () => {
         for (let passed = 0; passed < fate.boundaries; passed++) if (this.next() === undefined) return toEnd();
@@ -143,6 +146,7 @@ export class NodeRun {
       const result = intervene === null ? run() : intervene(operation, { step: index, operation: number }, run);
       if (result !== null) return result;
     }
+
     if (step.operations.length > 0) yield { step: index, operation: step.operations.length };
     return null;
   }

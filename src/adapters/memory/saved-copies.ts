@@ -10,12 +10,15 @@ import type { MemoryNode } from "../../simulation/memory-node.ts";
  */
 export function saveOverwritten(node: MemoryNode, request: ChangeRequest): readonly SavedCopy[] {
   return (request.overwrites ?? overwritesOf(request.steps)).flatMap(({ path, sums, saves }) => {
-    const [file, written] = [node.files.get(path), node.written.get(path)];
+    const file = node.files.get(path);
+    const written = node.written.get(path);
     const known = [...(written ?? []), ...sums];
     const isEdit = file?.type === "file" && written !== undefined && !known.includes(file.content.sha256);
     if (isEdit && saves === "preserved") return [];
+
     node.written.set(path, [...new Set(known)]);
     if (!isEdit || saves === "never") return [];
+
     const copy = `${STATE_DIRECTORY}/saved/${request.runId}${path}`;
     node.savedCopies.set(copy, file.content);
     return { path, isEdit, copy, skipped: null };

@@ -16,21 +16,25 @@ import { debianNode } from "./debian-node.ts";
 /** Creates a deterministic in-memory node that has exactly the given prerequisites. */
 export function simulatedNode(needs: SimulatedPrerequisites): MemoryNode {
   const { name, users, groups, packages, managers } = needs;
-  const installed = packages.filter((one) => one.installed).map((one) => packageNameWithoutArchitecture(one.name));
+  const installed = packages.filter((pkg) => pkg.installed).map((pkg) => packageNameWithoutArchitecture(pkg.name));
   const node = debianNode({ name, users, groups, repository: packages.flatMap(offered), installed });
   if (needs.machineId !== null) putFileWithUnknownContent(node, "/etc/machine-id", needs.machineId);
   for (const user of managers) node.lingering.add(user);
   for (const directory of needs.directories) putDirectories(node, directory);
+
   for (const path of needs.files) {
     // A unit that is to be stopped must be able to run from the file that is removed with it.
-    const unit = needs.running.find((one) => path.endsWith(`/${one.name}`) || path.endsWith(`/${fileName(one.name)}`));
+    const unit = needs.running.find(
+      (candidate) => path.endsWith(`/${candidate.name}`) || path.endsWith(`/${fileName(candidate.name)}`),
+    );
     if (unit === undefined) putFileWithUnknownContent(node, path);
     else putFile(node, path, unitText(unit.name));
   }
+
   for (const unit of needs.units) putFile(node, unitPath(node, unit), unitText(unit.name));
   for (const user of [null, ...managers]) reloadDaemon(node, user);
   for (const unit of needs.running) {
-    const brought = needs.packages.find(({ units }) => units.some((one) => unitKey(one) === unitKey(unit)));
+    const brought = needs.packages.find(({ units }) => units.some((other) => unitKey(other) === unitKey(unit)));
     if (brought !== undefined && !brought.installed) continue;
     enableUnit(node, unit);
     startUnit(node, unit);
@@ -49,6 +53,7 @@ function offered({ name, versions, units }: SimulatedPackage): RepositoryPackage
     mode: "0644",
     conffile: false,
   }));
+
   return [...versions, SIMULATED_VERSION].map((version) =>
     repositoryPackage({ name: packageNameWithoutArchitecture(name), version, architecture, files }),
   );

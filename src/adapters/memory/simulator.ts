@@ -22,7 +22,7 @@ class Machine implements SimulatedMachine {
   owns(resources: readonly OwnedResource[], adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[]): void {
     const keyOf = ({ role, type, id }: Pick<OwnedResource, "role" | "type" | "id">): string => `${role} ${type} ${id}`;
     const theirs = new Set(adopted.map(keyOf));
-    this.node.owned = [...this.node.owned.filter((one) => !theirs.has(keyOf(one))), ...resources];
+    this.node.owned = [...this.node.owned.filter((resource) => !theirs.has(keyOf(resource))), ...resources];
   }
 }
 

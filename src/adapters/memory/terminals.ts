@@ -11,12 +11,14 @@ import type { MemoryNode } from "../../simulation/memory-node.ts";
 export function listTerminalSessions(node: MemoryNode): Terminals {
   const holder = node.runtime.get(TERMINALS_SERVICE);
   if (holder?.activeState !== "active") return { server: "off", sessions: [] };
+
   const nobody = { fleet: "", projection: "", attached: 0 };
   const own = [...node.runtime].flatMap(([key, { activeState, invocation }]): TerminalSession[] => {
     const name = /^rollcall-agent@(.+)\.service$/.exec(key)?.[1];
     if (name === undefined || activeState !== "active") return [];
     return [{ ...nobody, ...projectionOf(node, name), name, run: invocation }];
   });
+
   return {
     server: "on",
     sessions: [{ ...nobody, name: RESERVED_TMUX_SESSION, run: holder.invocation }, ...own, ...node.strangers],
@@ -27,6 +29,6 @@ function projectionOf(node: MemoryNode, agent: string): Pick<TerminalSession, "f
   const file = node.files.get(`/etc/rollcall/agents/${agent}.env.generated`);
   const read = file?.type === "file" ? parseEnvironmentFile(file.content.bytes()) : null;
   const entries = read?.kind === "refused" ? [] : (read?.entries ?? []);
-  const textOf = (name: string): string => entries.find((one) => one.name === name)?.value ?? "";
+  const textOf = (name: string): string => entries.find((entry) => entry.name === name)?.value ?? "";
   return { fleet: textOf("ROLLCALL_FLEET"), projection: textOf("ROLLCALL_PROJECTION") };
 }

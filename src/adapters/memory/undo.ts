@@ -28,6 +28,7 @@ export function prepareUndo(
     const found = keep.map((path) => [path, node.files.get(path)] as const).filter(isThere);
     const kept = new Map([...(replaced?.kept ?? []), ...found]);
     const { owned, boots } = replaced ?? node;
+
     const below = afresh ? [] : stack.filter((entry) => entry !== replaced);
     const notes = [...(replaced?.notes ?? []), ...(rollback.notes ?? [])];
     const record = records?.find(({ role }) => role === ownerOf(unit))?.before;
@@ -62,6 +63,7 @@ export function* rollBack(node: MemoryNode, unit: string, runId: string): Genera
     node.undone.set(unit, { state: "stays", runId, why: HAS_OPENED });
     return { result: "stays", why: HAS_OPENED };
   }
+
   const left: UndoEntry[] = [];
   let why = "";
   for (const entry of (node.undo.get(unit) ?? []).toReversed()) {
@@ -71,12 +73,14 @@ export function* rollBack(node: MemoryNode, unit: string, runId: string): Genera
       yield "undo";
       failed ??= node.undoFails ? { code: "write-failed", detail: "its disk is full" } : undo(node, operation, entry);
     }
+
     if (failed !== null) {
       left.unshift(entry);
       why = why === "" ? `${failed.code}: ${failed.detail}` : why;
     } else restoreOwned(node, unit, entry.owned);
     if (left.length === 0) restoreReleaseRecord(node, entry);
   }
+
   node.undo.set(unit, left);
   const result = left.length === 0 ? "undone" : "undo-failed";
   node.undone.set(unit, { state: result, runId, why });
@@ -113,12 +117,14 @@ function undo(node: MemoryNode, operation: UndoOperation, { kept }: UndoEntry): 
     node.files.put(place.path, entry);
     return null;
   }
+
   if (operation.do === "quiet-unit") {
     const stopped = stopUnit(node, operation.unit);
     if (node.runtime.get(unitKey(operation.unit))?.activeState === "failed")
       node.runtime.delete(unitKey(operation.unit));
     return stopped;
   }
+
   const result = simulateOperation(node, operation);
   // A directory that has gained other files since its creation is left in place.
   return operation.do === "remove-directory" && result?.code === "not-removable" ? null : result;
@@ -128,7 +134,7 @@ function undo(node: MemoryNode, operation: UndoOperation, { kept }: UndoEntry): 
 function restoreOwned(node: MemoryNode, unit: string, before: readonly OwnedResource[]): void {
   if (node.owner !== null && node.owner !== node.authority?.fleet) return;
   const isOwn = ({ role }: OwnedResource) => role === ownerOf(unit);
-  node.owned = [...node.owned.filter((one) => !isOwn(one)), ...before.filter(isOwn)];
+  node.owned = [...node.owned.filter((resource) => !isOwn(resource)), ...before.filter(isOwn)];
   node.owner = node.owned.length === 0 ? null : (node.authority?.fleet ?? null);
 }
 

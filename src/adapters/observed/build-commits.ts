@@ -40,6 +40,7 @@ function commitCommands(commit: NewCommit, mark: number): (string | Uint8Array)[
   const { message, at, email = NO_ACCOUNT, parent, tree, writes, executables } = commit;
   const name = `refs/rollcall/building/${mark}`;
   const seconds = Math.floor(at.getTime() / 1000);
+
   // Deletions come first, because a write may replace a directory with a file.
   const removals = [...writes].flatMap(([path, text]) => (text === null ? `D ${checkedPath(path)}\n` : []));
   return [

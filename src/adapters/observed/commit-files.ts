@@ -58,6 +58,7 @@ export class CommitFiles {
     const listed = await listTree(this.#directory, commit, undefined, "top");
     // Symlinks and submodules are skipped because rollcall never writes them.
     const files = listed.filter(({ type, mode }) => type === "blob" && mode !== "120000");
+
     const known = this.#contents;
     const news = await readBlobs(
       this.#directory,

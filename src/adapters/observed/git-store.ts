@@ -72,10 +72,12 @@ export function gitObservedStore(
       return isProtected && protectedHint ? { ...answer, hint: await protectedHint() } : answer;
     },
   };
+
   const parts = { observed: new CommitFiles(directory), live: new CommitFiles(directory) };
   const signed = new SignedBranches(directory, signing);
   const ports: StorePorts = { directory, refs, clock, parts, names, signed, alone: createMutex() };
   const write = (branchWrite: BranchWrite) => ports.alone(() => writeBranch(ports, branchWrite));
+
   return {
     read: (then) => ports.alone(() => (then === undefined ? readBoth(ports) : readAtTime(ports, then))),
     lastFetched: () => ports.alone(() => readLastFetched(ports)),
@@ -103,6 +105,7 @@ function liveWrite(edit: BranchWrite["edit"], lock: HeldLock | null): BranchWrit
 async function readBoth(ports: StorePorts): ReturnType<ObservedStore["read"]> {
   const fetched = await ports.refs.fetch();
   if (fetched.kind === "failed") throw new ExpectedError(fetched.message, fetched);
+
   const { tips } = fetched;
   const lock = await readLock(ports.directory, tips.lock);
   const isOpen = !(await ports.signed.isRequired());
@@ -110,6 +113,7 @@ async function readBoth(ports: StorePorts): ReturnType<ObservedStore["read"]> {
     observed: await readTrustedFiles(ports, "observed", tips),
     live: await readTrustedFiles(ports, "live", tips),
   };
+
   const needsSignature = await ports.signed.wantsSignature(tips.observed);
   return { ...files, isOpen, holder: lockHolder(lock), ...(needsSignature && { needsSignature }) };
 }
@@ -124,10 +128,12 @@ async function readAtTime(ports: StorePorts, then: Date): ReturnType<ObservedSto
   const { refs, directory } = ports;
   const fetched = await refs.fetch();
   if (fetched.kind === "failed") throw new ExpectedError(fetched.message, fetched);
+
   const { observed: tip } = fetched.tips;
   const observed = tip === null ? null : await newestCommitBefore(directory, tip, then);
   const files = await readTrustedFiles(ports, "observed", { ...fetched.tips, observed });
   if (tip === null || observed !== null) return { observed: files, live: NO_FILES };
+
   const first = await oldestCommitOf(directory, tip);
   const isCut = hasEventsBy(await ports.parts.observed.at(first.commit), then);
   return { observed: files, live: NO_FILES, ...(isCut && { begins: first.at }) };
@@ -172,16 +178,20 @@ async function tryToWrite(
 ): Promise<WriteResult | ConcurrentRefUpdate> {
   const fetched = known === null ? await ports.refs.fetch() : { kind: "fetched" as const, tips: known };
   if (fetched.kind === "failed") return fetched;
+
   const { tips } = fetched;
   const isLast = branchWrite.target === "live";
   const own = branchWrite.lock === null ? null : await renewalOf(branchWrite.lock, tips.lock);
   const isLost = own !== null && "lost" in own;
   if (isLost && !isLast) return { kind: "lock-lost", by: own.lost };
+
   const change = await prepareChange(ports, branchWrite, tips);
   if (change.kind === "failed") return change;
+
   const { files, writes } = change;
   if (change.kind === "unchanged")
     return known === null ? { kind: "unchanged", files } : tryToWrite(ports, branchWrite, null);
+
   const lock = isLost ? null : withFormat(own, branchFormat(files, writes));
   const { ending } = branchWrite;
   const live =
@@ -215,6 +225,7 @@ async function prepareChange(
   );
   const newer = describeNewerFormatFile(files, unknown);
   if (newer !== null) return { kind: "failed", code: "record-newer", message: newer, hint: UPDATE_HINT };
+
   const isDue =
     isOutdone(files) ||
     (await ports.signed.wantsSignature(files.commit)) ||
@@ -241,17 +252,21 @@ async function pushChanges(
     const parent = isOutdone(files) ? tips[branchWrite.target] : files.commit;
     commits.push(await commitFor(ports, branchWrite, { files, parent }, writes, at));
   }
+
   const built = await buildCommits(directory, lock === null ? commits : [...commits, lockCommit(lock.record, at)]);
   if (built.kind === "failed") return built;
+
   const moves: RefChange[] = [];
   for (const [index, { branchWrite }] of changes.entries()) {
     const commit = await signed.signed(built.ids[index] ?? "");
     if (typeof commit !== "string") return commit;
     moves.push({ ref: branchWrite.target, from: tips[branchWrite.target], to: commit });
   }
+
   const renewal = built.ids.at(-1) ?? "";
   const answer = await refs.swap(lock === null ? moves : [...moves, { ref: "lock", from: tips.lock, to: renewal }]);
   if (answer.kind !== "swapped") return answer;
+
   lock?.held.landed(lock.record, renewal);
   const [files = NO_FILES, live] = changes.map(({ branchWrite, files: base, writes }, index) =>
     parts[branchWrite.target].advance(base.commit, moves[index]?.to ?? "", writes),
@@ -312,13 +327,16 @@ async function commitFor(
 async function takeLock(ports: StorePorts, request: LockRequest): Promise<LockResult> {
   const objection = await ports.signed.objection();
   if (objection !== null) return { ...objection, kind: "refused" };
+
   let meant: string | null = null;
   const answer = await retryOnConcurrentUpdate<LockResult | GitRefusal>(async (attempt) => {
     const known = attempt === 1 ? ports.refs.known() : null;
     const fetched = known === null ? await ports.refs.fetch() : { kind: "fetched" as const, tips: known };
     if (fetched.kind === "failed") return fetched;
+
     const seen = await readLock(ports.directory, fetched.tips.lock);
     if (attempt === 1) meant = tokenOf(seen);
+
     // A forced takeover applies only to the holder seen first, not to another run that took the lock meanwhile.
     const takeOver = tokenOf(seen) === meant ? request.takeOver : null;
     const locked = await lockFrom(ports, { ...request, takeOver }, fetched.tips, seen);
@@ -342,10 +360,12 @@ async function lockFrom(ports: StorePorts, request: LockRequest, tips: RefTips, 
   const dead = seen.kind === "record" && isKnownDead(seen.record.process);
   const freedom = checkLockAvailability(seen, request, now, dead);
   if (freedom.kind === "refused") return freedom;
+
   const v = seen.kind === "record" ? seen.record.v : 1;
   const record = { ...newLock(request, epochOf(seen) + 1, now, freedom.tookOver), v };
   const built = await buildCommits(directory, [lockCommit(record, now)]);
   if (built.kind === "failed") return built;
+
   const [commit = ""] = built.ids;
   const unmoved = (["observed", "live"] as const).flatMap((ref) => {
     const tip = tips[ref];
@@ -353,6 +373,7 @@ async function lockFrom(ports: StorePorts, request: LockRequest, tips: RefTips, 
   });
   const answer = await refs.swap([{ ref: "lock", from: tips.lock, to: commit }, ...unmoved]);
   if (answer.kind !== "swapped") return answer;
+
   const takenFrom = seen.kind === "record" && freedom.tookOver !== null ? seen.record.run_id : undefined;
   const lock = new GitHeldLock(ports, record, commit, request.leaseMs, takenFrom);
   return { kind: "held", lock, tookOver: freedom.tookOver } as const;

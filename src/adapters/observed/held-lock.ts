@@ -45,6 +45,7 @@ export class GitHeldLock implements HeldLock {
     this.#commit = commit;
     this.#leaseMs = leaseMs;
     this.#renewedAt = ports.clock.now().getTime();
+
     // The timer renews the lock during long steps on a node, which would otherwise outlast the lease.
     this.#timer = setInterval(() => void this.keep().catch(() => {}), Math.max(1000, leaseMs / 4));
     this.#timer.unref();
@@ -113,6 +114,7 @@ export class GitHeldLock implements HeldLock {
   async renewal(tip: string | null): Promise<{ readonly record: LockRecord } | { readonly lost: string }> {
     if (this.#lost !== null) return { lost: this.#lost };
     if (tip === this.#commit) return { record: this.#renewed() };
+
     const seen = await readLock(this.#ports.directory, tip);
     if (
       tip !== null &&
@@ -125,6 +127,7 @@ export class GitHeldLock implements HeldLock {
       this.#record = seen.record;
       return { record: this.#renewed() };
     }
+
     this.#lost = describeLockHolder(seen);
     clearInterval(this.#timer);
     return { lost: this.#lost };
@@ -151,12 +154,15 @@ export class GitHeldLock implements HeldLock {
       // The first attempt skips the fetch, because the ref has usually not moved.
       const own = attempt === 1 ? null : await this.#asFetched();
       if (own !== null) return own;
+
       const record = change(this.#renewed());
       const built = await buildCommits(directory, [lockCommit(record, clock.now())]);
       if (built.kind === "failed") return built;
+
       const [commit = ""] = built.ids;
       const answer = await refs.swap([{ ref: "lock", from: this.#commit, to: commit }]);
       if (answer.kind !== "swapped") return answer;
+
       this.landed(record, commit);
       return { kind: "put" };
     });

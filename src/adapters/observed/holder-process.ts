@@ -4,7 +4,9 @@ import { bootId, isProcessGone, isZombie, processStartTime } from "../files/proc
 
 /** Identifies this process so that others on this machine can check whether it is alive. Returns null without /proc. */
 export function identifyOwnProcess(): LockProcess | null {
-  const [boot, namespace, began] = [bootId(), ownNamespace(), processStartTime(process.pid)];
+  const boot = bootId();
+  const namespace = ownNamespace();
+  const began = processStartTime(process.pid);
   return boot === null || namespace === null || began === null ? null : { boot, namespace, pid: process.pid, began };
 }
 

@@ -43,12 +43,14 @@ export async function readRefTips(directory: string, names: RefNames): Promise<R
 /** Refuses to move a branch that is checked out, because its working tree would then appear to revert the change. */
 async function checkedOutRef(directory: string, names: RefNames, changes: readonly RefChange[]) {
   if (await isElsewhere(directory, Object.values(names))) return null;
+
   const words = ["for-each-ref", "--format=%(refname) %(worktreepath)", ...Object.values(names)];
   const lines = (await runGitOrThrow(directory, words)).toString("utf8").split("\n");
   const trees = new Map(lines.map((line) => [line.split(" ", 1)[0] ?? "", line.slice(line.indexOf(" ") + 1)]));
   const moving = changes.flatMap(({ ref, from, to }) => (from === to ? [] : names[ref]));
   const ref = moving.find((name) => (trees.get(name) ?? "") !== "");
   if (ref === undefined) return null;
+
   return {
     kind: "failed",
     code: "branch-checked-out",

@@ -24,6 +24,7 @@ export function checkLockAvailability(
   dead: boolean,
 ): LockAvailability {
   if (seen.kind === "absent") return { kind: "free", tookOver: null };
+
   const byHand = request.takeOver === null ? null : `${describeLockHolder(seen)}, by hand: ${request.takeOver}`;
   if (seen.kind === "damaged") {
     if (byHand !== null) return { kind: "free", tookOver: byHand };
@@ -34,15 +35,18 @@ export function checkLockAvailability(
       hint: withLead("update rollcall everywhere; or: ", TAKE_OVER),
     };
   }
+
   const { record } = seen;
   if (record.holder === null) return { kind: "free", tookOver: null };
   if (record.left_for !== undefined && record.run_id === request.runId) return { kind: "free", tookOver: null };
   if (dead)
     return { kind: "free", tookOver: `${describeLockHolder(seen)}, whose process no longer exists on this machine` };
+
   const ahead = Date.parse(record.expires_at) - now.getTime();
   if (ahead <= 0)
     return { kind: "free", tookOver: `${describeLockHolder(seen)}, whose lease ended at ${record.expires_at}` };
   if (byHand !== null) return { kind: "free", tookOver: byHand };
+
   const longest = Math.max(request.leaseMs, record.left_for ?? 0);
   return ahead > longest + CLOCK_TOLERANCE ? wrongClock(record, now) : locked(seen, record);
 }

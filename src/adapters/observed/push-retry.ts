@@ -29,6 +29,7 @@ export async function retryOnConcurrentUpdate<Answer extends { readonly kind: st
         hint: "try again; check which other runs write to the observed state",
       };
     }
+
     await delay(Math.random() * Math.min(3000, 40 * 2 ** number));
   }
 }

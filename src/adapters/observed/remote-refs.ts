@@ -35,6 +35,7 @@ import { type ConcurrentRefUpdate, retryOnConcurrentUpdate } from "./push-retry.
 export function observedRefs(directory: string, names: RefNames): ObservedRefs {
   let home: RefStorage | null = null;
   let known: RefTips | null = null;
+
   /** True if the last operation confirmed the tips of all refs, so that the next fetch can be skipped. */
   let isCertain = false;
   const find = async () => ((await hasRemote(directory)) ? remoteRefs(directory, names) : localRefs(directory, names));
@@ -100,17 +101,21 @@ async function fetchTips(directory: string, names: RefNames, known: RefNames): P
   return retryOnConcurrentUpdate<RefFetchResult>(async () => {
     const asked = await askTips(directory, names);
     if (asked.kind !== "fetched") return asked;
+
     if (asked.tips.observed === null) {
       const moved = await moveLocalStateToRemote(directory, names, known, asked.tips);
       if (moved !== null) return moved;
     }
+
     const here = await readRefTips(directory, known);
     const news = OBSERVED_REFS.filter((ref) => asked.tips[ref] !== null && asked.tips[ref] !== here[ref]);
     if (news.length === 0) return asked;
+
     const refspecs = news.map((ref) => `+${names[ref]}:${known[ref]}`);
     const first = here.observed === null ? asked.tips.observed : null;
     const answer = first === null ? await fetchRefs(directory, refspecs) : await fetchTip(directory, refspecs, first);
     if (answer.code === 0) return { kind: "fetched", tips: await after(directory, known, asked.tips) };
+
     // Retry if another local process was fetching at the same time, or if a ref was deleted after it was listed.
     const again = isRefCollision(answer) || /couldn't find remote ref|shallow file has changed/i.test(answer.err);
     const refusal = classifyGitFailure(answer);
@@ -130,11 +135,13 @@ async function moveLocalStateToRemote(
 ): Promise<RefFetchResult | ConcurrentRefUpdate | null> {
   const here = await readRefTips(directory, names);
   if (here.observed === null) return null;
+
   // The push starts from the remote's current tips, because a refused run may have left a lock ref there.
   const changes = OBSERVED_REFS.flatMap((ref) =>
     here[ref] === null ? [] : [{ ref, from: remote[ref], to: here[ref] }],
   );
   const refs = changes.map(({ ref }) => names[ref].replace(/^refs\/heads\//, ""));
+
   const pushed = await push(directory, names, known, changes);
   if (pushed.kind === "swapped") {
     // git refuses to delete a branch that is checked out, and that failure is ignored.
@@ -142,6 +149,7 @@ async function moveLocalStateToRemote(
     return { kind: "fetched", tips: here };
   }
   if (pushed.kind === "raced") return pushed;
+
   return {
     kind: "failed",
     code: "record-left-behind",
@@ -186,12 +194,14 @@ async function push(
   ];
   const leases = changes.map(({ ref, from }) => `--force-with-lease=${names[ref]}:${from ?? ""}`);
   const refspecs = changes.map(({ ref, to }) => `${to}:${names[ref]}`);
+
   // These refspecs make git update the tracking refs, which protects the commits from pruning and shortens the next
   // fetch.
   const tracked = changes.map(({ ref }) => `remote.${REMOTE}.fetch=+${names[ref]}:${known[ref]}`);
   const settings = ["core.logAllRefUpdates=false", ...tracked];
   const answer = await runRemoteGit(directory, ["push", ...quiet, ...leases, REMOTE, ...refspecs], { settings });
   if (answer.code === 0) return { kind: "swapped" };
+
   const now = await askTips(directory, names);
   const rejected = rejections(answer.out);
   const meaning = interpretFailedSwap(changes, answer, now.kind === "fetched" ? now.tips : null, rejected);

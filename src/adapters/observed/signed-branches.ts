@@ -66,6 +66,7 @@ export class SignedBranches {
   async believed(tip: string | null, ref: string): Promise<TrustedCommit> {
     const rules = await this.#signing.rules();
     if (tip === null || rules.signers === null) return { commit: tip, foreign: [] };
+
     const foreign: ForeignCommit[] = [];
     for (let commit: string | undefined = tip; commit !== undefined && foreign.length < MAX_FOREIGN; ) {
       const why = await this.#objectionTo(commit, { ...rules, signers: rules.signers });
@@ -114,9 +115,11 @@ export class SignedBranches {
   async signed(commit: string): Promise<string | GitRefusal> {
     const rules = await this.#signing.rules();
     if (rules.signers === null && !rules.signsAnyway) return commit;
+
     const text = await commitText(this.#directory, commit);
     const answer = await this.#signing.sign(text, rules);
     if (answer?.kind !== "signed") return rules.signers === null ? commit : refusalOf(answer);
+
     const header = `gpgsig ${answer.signature.trimEnd().replaceAll("\n", "\n ")}\n`;
     const end = text.indexOf("\n\n") + 1;
     const input = Buffer.concat([text.subarray(0, end), Buffer.from(header), text.subarray(end)]);
@@ -124,6 +127,7 @@ export class SignedBranches {
       input,
     });
     if (code !== 0) throw new Error(`git cannot store a signed commit: ${err}`);
+
     const signed = out.toString("latin1").trim();
     // The key was verified before the first write, so this commit is trusted.
     this.#judged.set(signed, null);
@@ -161,11 +165,14 @@ export class SignedBranches {
   async #testSigningKey(): Promise<GitRefusal | null> {
     const rules = await this.#signing.rules();
     if (rules.signers === null) return null;
+
     const text = Buffer.from("may this key write the observed state?");
     const answer = await this.#signing.sign(text, rules);
     if (answer?.kind !== "signed") return refusalOf(answer);
+
     const verdict = await this.#signing.verify(text, Buffer.from(answer.signature), rules.signers);
     if (verdict.kind === "good") return null;
+
     return refusalOf({
       kind: "problem",
       detail: `the signing key of this machine may not sign it: ${verdict.detail}`,

@@ -23,6 +23,7 @@ export function offlinePorts(directory: string, { repository, simulator, clock }
     const commit = await resolveCommit(directory, `refs/remotes/${REMOTE}/${branch}`);
     return commit === undefined ? NO_FILES : files.at(commit);
   };
+
   return {
     repository: {
       ...repository,

@@ -17,6 +17,7 @@ export async function earlierAgeValues(options: AgeSourceOptions, commits: reado
   const { ROLLCALL_AGE_KEY: key, ROLLCALL_AGE_KEY_FILE: keyFile } = options.environment;
   const blobs = key || keyFile ? await replacedBlobs(options.root, commits) : [];
   if (blobs.length === 0) return [];
+
   const decrypt = (await import("./age.ts")).ageSource(options);
   const values = new Set<string>();
   for (const blob of blobs) {

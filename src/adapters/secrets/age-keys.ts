@@ -20,6 +20,7 @@ export async function readAgeKeys(environment: NodeJS.ProcessEnv): Promise<AgeKe
       return secretProblem("no-key", `ROLLCALL_AGE_KEY_FILE ${file} cannot be read: ${code}`, AGE_KEY_HINT);
     }
   }
+
   const identities: string[] = [];
   for (const { source, text: lines } of written) {
     const found = identitiesIn(lines);
@@ -28,6 +29,7 @@ export async function readAgeKeys(environment: NodeJS.ProcessEnv): Promise<AgeKe
     identities.push(...found);
   }
   if (identities.length > 0) return { kind: "keys", identities };
+
   return file === ""
     ? { kind: "none" }
     : secretProblem("no-key", `ROLLCALL_AGE_KEY_FILE ${file} holds no identity`, AGE_KEY_HINT);

@@ -31,14 +31,17 @@ export function ageSource({ root, environment }: AgeSourceOptions): SecretSource
     const what = `the file ${target}`;
     const content = committed ?? (await encryptedFile(root, target, what));
     if (!(content instanceof Uint8Array)) return content;
+
     const keys = await readAgeKeys(environment);
     if (keys.kind === "problem") return keys;
     if (keys.kind === "none") {
       return { kind: "absent", why: `${what} is encrypted, and ROLLCALL_AGE_KEY is not set here` };
     }
+
     const decrypter = decrypterFor(keys.identities);
     if (decrypter === null)
       return secretProblem("no-key", "an age identity of ROLLCALL_AGE_KEY is damaged", AGE_KEY_HINT);
+
     const opened = await open(content, decrypter);
     return opened instanceof Uint8Array
       ? decodeSecretText(opened, what, MAX_DECRYPTED_BYTES)
@@ -52,11 +55,13 @@ type Failure = Pick<SourceProblem, "code" | "message" | "hint">;
 async function open(content: Uint8Array, decrypter: Decrypter): Promise<Uint8Array | Failure> {
   const file = dearmored(content);
   if (file === null || !hasAgeHeader(file)) return NOT_ENCRYPTED;
+
   try {
     await decrypter.decryptHeader(file);
   } catch {
     return WRONG_KEY;
   }
+
   try {
     return await decrypter.decrypt(file);
   } catch {
@@ -90,6 +95,7 @@ async function encryptedFile(root: string, target: string, what: string): Promis
       `\`age -r RECIPIENT -o ${target}\` writes it.`,
     );
   }
+
   if (!(await isInsideDirectory(found.path, root))) {
     return secretProblem(
       "outside-repository",
@@ -97,8 +103,10 @@ async function encryptedFile(root: string, target: string, what: string): Promis
       "Commit the file itself.",
     );
   }
+
   const content = await readSmallFile(found.path, what, MAX_FILE_BYTES);
   if (!(content instanceof Uint8Array) || content.length <= MAX_FILE_BYTES) return content;
+
   return secretProblem(
     "too-large",
     `${what} has more than ${MAX_FILE_BYTES} bytes`,

@@ -19,6 +19,7 @@ export function fileSource({ environment }: FileSourceOptions): SecretSource {
     const what = `the file ${target}`;
     if (folder === null)
       return secretNotAllowedProblem(what, "Set secrets.folder there to the directory that holds it.");
+
     const found = await locateSecretFile(join(folder, target), what);
     if (found.kind === "missing") return { kind: "absent", why: `${what} does not exist` };
     if (found.kind === "problem") return found;
@@ -26,8 +27,10 @@ export function fileSource({ environment }: FileSourceOptions): SecretSource {
       const hint = "Put the file itself there.";
       return secretProblem("outside-folder", `${what} is a link that points outside ${folder}`, hint);
     }
+
     const forbidden = forbiddenPlace(found.path, what) ?? gitProblem(found.path, what, environment);
     if (forbidden !== null) return forbidden;
+
     const content = await readSmallFile(found.path, what, MAX_SECRET_BYTES);
     return content instanceof Uint8Array ? decodeSecretText(content, what) : content;
   };
@@ -58,10 +61,12 @@ function gitProblem(path: string, what: string, environment: NodeJS.ProcessEnv):
       hint,
     );
   }
+
   if (status.kind === "not-ignored") {
     const hint = "Add it to .gitignore, or keep it outside the repository.";
     return secretProblem("secret-not-ignored", `${what} is in a git work tree and not ignored`, hint);
   }
+
   const hint = "rollcall uses the file only if git confirms that it is not committed.";
   return secretProblem("git-failed", `git cannot tell whether ${what} is committed: ${status.message}`, hint);
 }

@@ -15,6 +15,7 @@ export const generateValue: SecretCipher["generateValue"] = (type, comment) => {
     const pair = newKeyPair(comment);
     return { value: pair.private, publicHalf: pair.public.trim() };
   }
+
   const { privateKey, publicKey } = generateKeyPairSync("x25519", {
     privateKeyEncoding: { type: "pkcs8", format: "der" },
     publicKeyEncoding: { type: "spki", format: "der" },

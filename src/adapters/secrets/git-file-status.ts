@@ -15,11 +15,13 @@ export type GitFileStatus =
 export function gitFileStatus(path: string, environment: NodeJS.ProcessEnv): GitFileStatus {
   const directory = dirname(path);
   if (!inWorkTree(directory)) return { kind: "kept-out" };
+
   const options = ["--literal-pathspecs", "ls-files", "-t", "-z", "--cached", "--others", "--exclude-standard"];
   const { code, out, err } = runGitSync(directory, [...options, "--", basename(path)], {
     env: gitEnvironment(environment),
   });
   if (code !== 0) return { kind: "unknown", message: err.trim().split("\n")[0] ?? "" };
+
   const output = out.toString("utf8");
   if (output === "") return { kind: "kept-out" };
   return { kind: output.startsWith("? ") ? "not-ignored" : "tracked" };

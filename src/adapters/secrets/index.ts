@@ -31,6 +31,7 @@ export function openSecrets(options: SecretOptions): SecretSources {
   const known = new Map<string, Promise<SourceResolution>>();
   const values = new Set<string>();
   const sources = sourcesFor(options);
+
   const isOwn = ownCredentialDetector(options.environment);
   const lookUp = async (
     ref: SecretRef,
@@ -45,6 +46,7 @@ export function openSecrets(options: SecretOptions): SecretSources {
     }
     return resolution;
   };
+
   return {
     resolve(ref, reach, committed) {
       const text = secretRefText(ref);

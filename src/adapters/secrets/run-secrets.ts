@@ -19,11 +19,13 @@ export function createRunSecrets(options: SecretOptions, commits: () => readonly
   const restorable = (options.environment.ROLLCALL_RESTORE_SECRETS ?? "").split(/[\s,]+/);
   const names = new Set<string>();
   let earlier: Promise<readonly string[]> | undefined;
+
   const redact = (text: string, open?: ReadonlySet<string>): string => {
     const values = [...sources.values(), ...forms];
     if (values.length !== known.length) [known, mask] = [values, redactor(values)];
     return mask(text, open);
   };
+
   return {
     resolve: (reference, reach, committed) => sources.resolve(secretRef.parse(reference), reach, committed),
     async recallEarlier() {

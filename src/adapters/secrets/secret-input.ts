@@ -36,6 +36,7 @@ async function prompt(): Promise<string> {
     output: new Writable({ write: (_chunk, _encoding, done) => done() }),
     terminal: true,
   });
+
   try {
     for await (const line of reader) return line;
     return "";

@@ -10,6 +10,7 @@ export function decodeSecretText(bytes: Uint8Array, what: string, maxBytes = MAX
       "Keep one secret in one small file.",
     );
   }
+
   const hint = "Save it as UTF-8 without a byte-order mark; encode a binary secret, for example as base64.";
   let text: string;
   try {
@@ -17,8 +18,10 @@ export function decodeSecretText(bytes: Uint8Array, what: string, maxBytes = MAX
   } catch {
     return secretProblem("not-text", `${what} is not UTF-8 text`, hint);
   }
+
   if (text.includes("\0")) return secretProblem("not-text", `${what} holds a NUL character`, hint);
   if (text.startsWith("\ufeff")) return secretProblem("not-text", `${what} starts with a byte-order mark`, hint);
+
   const value = text.replace(/\r?\n$/, "");
   return value === "" ? { kind: "absent", why: `${what} is empty` } : { kind: "value", value };
 }

@@ -57,10 +57,12 @@ async function signInProcess(text: string, purpose: SignatureNamespace, statemen
       "ROLLCALL_SIGNING_KEY is no ed25519 key without a passphrase",
       'Create one: ssh-keygen -t ed25519 -N "" -f KEY',
     );
+
   const about = [field(purpose), field(""), field("sha512")];
   const digest = createHash("sha512").update(statement).digest();
   const raw = key.sign(Buffer.concat([Buffer.from("SSHSIG"), ...about, field(digest)]));
   if (raw instanceof Error) throw raw;
+
   const version = Buffer.from([0, 0, 0, 1]);
   const signature = field(Buffer.concat([field(key.type), field(raw)]));
   const body = Buffer.concat([Buffer.from("SSHSIG"), version, field(key.getPublicSSH()), ...about, signature]);

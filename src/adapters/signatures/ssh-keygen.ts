@@ -31,6 +31,7 @@ export async function runOpensshTool(
       if (texts[name].length < MAX_OUTPUT) texts[name] += text;
     });
   }
+
   // The program may exit before it has read all input. The exit code reports any failure.
   child.stdin.on("error", () => {});
   child.stdin.end(input);

@@ -27,6 +27,7 @@ export interface Signature {
 export async function verifySignature(purpose: SignatureNamespace, given: Signature): Promise<SignatureVerdict> {
   const { statement, signature } = given;
   if (signature.length > MAX_BYTES) return UNREADABLE;
+
   const list = new TextDecoder().decode(given.signers).split("\n");
   let limit: string | undefined;
   for (let tried = 0; tried < MAX_LINES; tried++) {
@@ -39,6 +40,7 @@ export async function verifySignature(purpose: SignatureNamespace, given: Signat
     limit = why;
     list[Number(line) - 1] = "";
   }
+
   const alone = await withTemporaryFiles({ signature }, (paths) =>
     check(purpose, statement, paths, "check-novalidate"),
   );
@@ -80,11 +82,13 @@ function problemOf(
   limit: string | undefined,
 ): SignatureVerdict {
   if (code !== 0) return /parse signature|armor/.test(err) ? UNREADABLE : SOMETHING_ELSE;
+
   const key = /\bkey (SHA256:\S+)/.exec(out)?.[1] ?? "an unknown key";
   const detail =
     limit === undefined
       ? `it is signed by ${key}, which roster/allowed_signers does not list`
       : `it is signed by ${key}, whose line in roster/allowed_signers ${LIMITS[limit] ?? `does not permit ${purpose}`}`;
+
   return {
     kind: "problem",
     detail,

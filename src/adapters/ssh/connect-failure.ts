@@ -48,11 +48,13 @@ export function connectionClosedFailure(
 ): ConnectFailure {
   if (phase === "TCP connection")
     return connectFailure("unreachable", `${formatHostPort(target)} cannot be reached: ${detail}`, true);
+
   const closed = `${formatHostPort(target)} closed the connection (${phase})`;
   if (phase !== "authentication") {
     const advice = "check that it is an SSH server and that its MaxStartups is high enough";
     return connectFailure("unreachable", `${closed}: ${detail}; ${advice}`, true);
   }
+
   const reason =
     banner
       .replace(/[\p{Cc}\s]+/gu, " ")

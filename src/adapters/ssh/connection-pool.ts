@@ -87,14 +87,17 @@ export function connectionPool<Kind extends SshConnection>(connect: Connect<Kind
     const { jump } = target;
     const bastion = jump === null ? null : await leaseBastion(jump);
     if (bastion !== null && isConnectFailure(bastion)) return bastion;
+
     const via = jump?.name ?? null;
     if (via !== null) await enterBastion(via);
+
     const link = await connect(target, bastion?.link ?? null);
     if (isConnectFailure(link)) {
       if (via !== null) leaveBastion(via);
       bastion?.giveBack("fine");
       return link;
     }
+
     const entry: Entry<Kind> = { key, link, bastion, via, users: 0, closed: false };
     link.once("close", () => drop(entry));
     open.set(key, entry);
@@ -122,13 +125,16 @@ export function connectionPool<Kind extends SshConnection>(connect: Connect<Kind
       reused,
       giveBack(how) {
         if (given) return;
+
         given = true;
         entry.users--;
         if (how === "broken") drop(entry);
         if (entry.users > 0 || entry.closed) return;
+
         open.delete(entry.key);
         open.set(entry.key, entry);
         for (const wake of waiting.splice(0)) wake();
+
         const idle = [...open.values()].filter(({ users }) => users === 0);
         for (const surplus of idle.slice(0, Math.max(0, idle.length - MAX_IDLE))) drop(surplus);
       },

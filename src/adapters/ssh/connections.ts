@@ -32,16 +32,19 @@ export async function openConnections(options: ConnectionOptions): Promise<SshCo
   const { environment, keepaliveIntervalMs = KEEPALIVE_INTERVAL_MS } = options;
   const keys = await readPrivateKeys(environment);
   if (keys.kind === "trouble") return keys;
+
   const given = options.knownHosts;
   const knownHosts = given === undefined ? await readKnownHosts(options.knownHostsFile) : parseKnownHosts(given);
   const setting = { knownHosts, keys, keepaliveIntervalMs, configFile: environment.ROLLCALL_SSH_CONFIG || null };
   const own = ssh2Connections(setting, options.dial);
+
   let program: Promise<ConnectionPool> | undefined;
   const poolFor = (target: NodeTarget): ConnectionPool | Promise<ConnectionPool> => {
     if (options.dial !== undefined || !needsProgram(target, keys, knownHosts)) return own;
     program ??= import("./openssh/connect.ts").then(({ opensshConnections }) => opensshConnections(setting));
     return program;
   };
+
   const pool: ConnectionPool = {
     lease: async (target) => (await poolFor(target)).lease(target),
     leaseAgain: async (target) => (await poolFor(target)).leaseAgain(target),

@@ -16,11 +16,13 @@ export function hostKeyFailure(
       `${formatHostPort(target)} presents ${shown}, which roster/known_hosts revokes`,
     );
   }
+
   if (verdict === "changed") {
     const known = identity.keys.map((key) => `${key.type} ${fingerprint(key)}`).join(", ");
     const message = `${formatHostPort(target)} presents ${shown}, but roster/known_hosts has ${known}: it was reinstalled, or the connection is intercepted; ${howToReplace(identity, presented)}`;
     return connectFailure("host-key-changed", message);
   }
+
   const authority = identity.authorityOnly
     ? ", only a CA (@cert-authority), and it shows no valid certificate of that"
     : "";

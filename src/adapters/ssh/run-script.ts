@@ -120,12 +120,14 @@ function answerTo(request: ScriptRequest): Answer {
     if (received > request.maxBytes) return "overflow";
     return reader.isComplete() ? "complete" : reader.hasBegun() ? "begun" : "noise";
   };
+
   const take = (piece: Buffer, keep: (text: string) => void): void => {
     if (listener === null) return;
     received += piece.length;
     if (received <= request.maxBytes) keep(piece.toString("latin1"));
     listener(progress());
   };
+
   return {
     out: (piece) => take(piece, reader.push),
     err: (piece) => take(piece, errors.push),

@@ -21,6 +21,7 @@ export function hostKeyScanner(given: NodeJS.ProcessEnv): HostKeyScanner {
     for (const [, level] of [...groupBy(targets, jumpCount)].sort(([a], [b]) => a - b)) {
       const opened = await openConnections({ knownHostsFile: "", knownHosts, environment });
       if (opened.kind === "trouble") return new Map(targets.map(({ name }) => [name, { error: opened.message }]));
+
       try {
         await inParallel(level, SCANS_AT_ONCE, async (target) => {
           const result = await scan(opened.pool, target);

@@ -28,6 +28,7 @@ export function sshTerminal(options: ConnectionOptions): Terminal {
     const opened = await opening;
     if (opened.kind === "trouble") return { kind: "failure", outcome: "auth-failed", message: opened.message };
     if (signal?.aborted) return NOT_STARTED;
+
     const leasing = opened.pool.leaseAgain(target);
     const end = (): void => void leasing.then((lease) => isConnectFailure(lease) || lease.giveBack("broken"), ignore);
     const { aborted, forget } = watchSignal(signal);
@@ -72,8 +73,10 @@ async function runOn(link: SshConnection, target: NodeTarget, line: string, stre
   const session = await link.run(line, target.connectTimeoutMs, { out, err });
   if ("why" in session)
     return session.why === "refused" ? { kind: "failure", outcome: "unsupported-node", message: session.detail } : LOST;
+
   onStart?.();
   void sendInput(session, input);
+
   const { aborted, forget } = watchSignal(signal);
   // The exit status can arrive before the last output, so it counts only once the session has ended.
   const exit = await Promise.race([session.ended.then(() => session.exit()), closed, aborted]);

@@ -38,6 +38,7 @@ import { runScript, type ScriptRequest } from "./run-script.ts";
 export async function sshTransport(options: ConnectionOptions): Promise<Transport> {
   const opened = await openConnections(options);
   if (opened.kind === "trouble") return withoutKeys(opened.message);
+
   const { pool, knownHosts } = opened;
   const unlessTimedOut = skipLateNodes();
   const confirmPaced = pacedConfirmations(pool);
@@ -93,11 +94,13 @@ async function runWithoutSteps(
     longestMs: Math.min(longestCheckMs(queries), target.visitTimeoutMs),
     maxBytes: maxReplyBytes(queries),
   };
+
   const exchange = { boundary, script: scriptOf({ boundary }), ...limits, onStep: () => {} };
   const reply = await withUploads(pool, target, uploadsOf(queries.payloads, exchange.script), () =>
     ask(pool, target, exchange, useNewConnection),
   );
   if ("kind" in reply) return reply;
+
   const failure = replyFailure(reply, target.become, false);
   return failure === undefined ? { sections: reply.frame.sections } : { kind: "failure", ...failure };
 }
@@ -126,6 +129,7 @@ async function observeWhenBack(
   const end = performance.now() + longestMs;
   const stepTimeoutMs = Math.min(BOOT_SILENCE_MS, target.stepTimeoutMs);
   const impatient: NodeTarget = { ...target, stepTimeoutMs, connectsOnce: true };
+
   const failures: NodeFailure[] = [];
   for (let pauseMs = POLL_MS; ; ) {
     await setTimeout(Math.min(pauseMs, Math.max(POLL_MS, end - performance.now())));
@@ -188,9 +192,11 @@ function pacedConfirmations(pool: ConnectionPool): Transport["confirm"] {
     const answer = await confirm(pool, target, visit);
     if (!visit.useNewConnection) return answer;
     if (answer.kind !== "failure") connected.set(target.name, [...recent, now]);
+
     // The run's main connection also counts towards the firewall's rate limit.
     const mayBeLimited = recent.length + 1 >= RATE_LIMIT.connections;
     if (answer.kind !== "failure" || answer.outcome !== "unreachable" || !mayBeLimited) return answer;
+
     await setTimeout(RATE_LIMIT.windowMs);
     return confirm(pool, target, visit);
   };
@@ -209,12 +215,15 @@ async function change(
     longestMs: target.visitTimeoutMs + (request.healthWait?.ms ?? 0),
     maxBytes: maxReplyBytes(request.queries, request.steps.length),
   };
+
   const reply = await withUploads(pool, target, uploadsOf(request, script), () =>
     ask(pool, target, { boundary, script, ...limits, onStep }),
   );
   if ("kind" in reply) return reply;
+
   const failure = replyFailure(reply, target.become, true);
   if (failure !== undefined) return withCauseOfDelay({ kind: "failure", ...failure }, pool, target);
+
   const { sections } = reply.frame;
   return changeResult(
     parseVerdict(sections),
@@ -229,6 +238,7 @@ const CAUSE_OF_DELAY_MS = 10_000;
 
 async function withCauseOfDelay(failure: NodeFailure, pool: ConnectionPool, target: NodeTarget): Promise<NodeFailure> {
   if (failure.outcome !== "in-work") return failure;
+
   const visitTimeoutMs = Math.min(CAUSE_OF_DELAY_MS, target.visitTimeoutMs);
   const answer = await runWithoutSteps(
     pool,
@@ -275,8 +285,10 @@ async function upload(pool: ConnectionPool, target: NodeTarget, content: FileCon
     onStep: () => {},
   });
   if ("kind" in reply) return reply;
+
   const failure = replyFailure(reply, target.become, false);
   if (failure !== undefined) return { kind: "failure", ...failure, message: `an upload failed: ${failure.message}` };
+
   const result = reply.frame.sections.get(UPLOAD_SECTION)?.trim();
   return result === "received" ? null : stateDirectoryFailure(result === "full", lastStderrLine(reply));
 }

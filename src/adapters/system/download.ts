@@ -23,8 +23,10 @@ async function fetchFile({ url, sha256 }: Parameters<Download>[0]): ReturnType<D
     const type = response.headers.get("content-type") ?? "";
     const what = /^text\/html/.test(type) ? "got a web page " : "";
     if (!response.ok) return `${url}: ${what}(status ${response.status})`;
+
     const bytes = await boundedBytes(response);
     if (bytes === null) return `${url}: larger than ${MAX_BYTES / 1024 / 1024} MB`;
+
     const found = createHash("sha256").update(bytes).digest("hex");
     return found === sha256
       ? { sha256, size: bytes.length, bytes: () => bytes }

@@ -40,6 +40,7 @@ function wipe(names: ReadonlySet<string>): void {
     const status = readFileSync("/proc/self/stat", "latin1");
     // `env_start` is field 50 in proc(5), and field 3 follows the last parenthesis.
     let at = Number(status.slice(status.lastIndexOf(")") + 2).split(" ")[47]);
+
     const memory = openSync("/proc/self/mem", "r+");
     for (const line of lines) {
       const sign = line.indexOf("=") + 1;

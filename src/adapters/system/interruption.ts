@@ -29,6 +29,7 @@ export async function untilInterrupted<Answer>(work: (interrupted: () => boolean
     forget();
     process.kill(process.pid, signal);
   };
+
   const onSignal = (signal: NodeJS.Signals): void => {
     if (asked) {
       void stop(signal);
@@ -42,6 +43,7 @@ export async function untilInterrupted<Answer>(work: (interrupted: () => boolean
     clearTimeout(grace);
     for (const signal of SIGNALS) process.removeListener(signal, onSignal);
   };
+
   for (const signal of SIGNALS) process.on(signal, onSignal);
   try {
     return await work(() => asked);

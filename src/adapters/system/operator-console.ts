@@ -14,20 +14,24 @@ export async function withOperatorConsole<Answer>(work: (io: OperatorConsole) =>
   const controller = new AbortController();
   // Each node listens.
   setMaxListeners(0, controller.signal);
+
   let received: NodeJS.Signals | null = null;
   let isReading = false;
   const onReaderLeft = (): void => controller.abort();
+
   const onSignal = (signal: NodeJS.Signals): void => {
     received = signal;
     // A second signal ends the process at once.
     forgetSignals();
     controller.abort();
   };
+
   const forgetSignals = (): void => {
     for (const signal of SIGNALS) process.removeListener(signal, onSignal);
   };
   for (const signal of SIGNALS) process.on(signal, onSignal);
   process.stdout.on("error", onReaderLeft);
+
   const stopWatching = watchReader(onReaderLeft);
   try {
     return await work({
@@ -56,6 +60,7 @@ function sinkOf(stream: NodeJS.WriteStream, signal: AbortSignal): OutputSink<Uin
     if (typeof piece === "string") writeText(stream, piece);
     else stream.write(piece);
     if (!stream.writableNeedDrain || signal.aborted) return undefined;
+
     draining ??= new Promise<void>((resolve) => {
       const done = (): void => {
         draining = undefined;

@@ -41,6 +41,7 @@ async function liveProgress(stream: NodeJS.WriteStream): Promise<Progress> {
   const tally = new Tally();
   let ticker: NodeJS.Timeout | undefined;
   const redraw = (): void => show(tally.screen(stream.columns));
+
   return {
     event: (event) => {
       tally.add(event);

@@ -31,6 +31,7 @@ export function watchReader(onLeft: () => void): () => void {
     // Without Perl, the next write finds the pipe closed.
     watcher.on("error", () => {}).on("exit", (code) => code === 0 && onLeft());
   }, INTERVAL_MS);
+
   return () => {
     clearInterval(timer);
     watcher?.kill();

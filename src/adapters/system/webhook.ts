@@ -19,6 +19,7 @@ export const postEvent: Webhook = async (url, body, mediaType) => {
         signal: AbortSignal.timeout(WAIT_MS),
       });
       if (ok) return null;
+
       // Slack takes one message a second, and names the pause after a burst.
       const pauseMs = 1000 * Number(/^\d+$/.exec(headers.get("retry-after") ?? "")?.[0] ?? 1);
       const canRetry = (status === 429 || status >= 500) && retries < MAX_RETRIES && pauseMs <= WAIT_MS;

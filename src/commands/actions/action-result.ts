@@ -39,10 +39,12 @@ function nextCommands(
   const apply: Advice = driftedNode === null ? [] : [{ do: "apply", nodes: [driftedNode] }];
   const first = stop?.reason === "unrecorded" ? adviceOf(stop.hint) : firstAdvice(advice, apply);
   if (first.length > 0) return [first, again];
+
   const broken = nodes.find(({ state }) => state === "failed") ?? nodes.find(({ state }) => state === "unreachable");
   if (broken?.cause?.kind === "drain") return [withLead(`${correctDrainStep(broken.cause)}, then `, again)];
   if (broken?.cause?.kind === "reboot-postponed")
     return [withLead(`wait until ${broken.node} has finished, then `, again)];
+
   const node = broken?.node ?? awaitedNode;
   return [node === null ? again : afterRepairOf(node, again)];
 }

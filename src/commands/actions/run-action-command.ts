@@ -33,12 +33,15 @@ export interface ActionOptions {
 export async function runActionCommand(ports: MainRunPorts, options: ActionOptions): Promise<CommandResult> {
   const main = await loadMainRun(ports);
   if ("exitCode" in main) return main;
+
   const { state } = main.merged;
   // A deleted role can still be named where it runs, which only observed state shows.
   const subject = resolveSubject(state, options, () => true);
   if ("code" in subject) return refused(subject, EXIT.refused);
+
   const copied = await refuseCopiedFleet(state.fleet, ports.repository);
   if (copied !== null) return refused(copied, EXIT.refused);
+
   const holder = options.dryRun ? null : `${options.holder}, ${options.action.name}`;
   return runOnMain(ports, main, { actor: options.actor, holder }, (opened) => runOpened(ports, options, opened));
 }
@@ -52,13 +55,16 @@ async function runOpened(
   const { observedState } = recorder;
   const subject = resolveSubject(merged.state, options, (unit) => isInstalledAnywhere(unit, observedState));
   if ("code" in subject) return refused(subject, EXIT.refused);
+
   const fleet = { state, observedState, commits, now: run.clock.now() };
   const prepared = await prepareAction({ ...subject, action, reason, comment, fromStart }, run.runId, fleet);
   if ("code" in prepared)
     return prepared.code === ALREADY_COMPLETED ? completedEarlier(prepared) : refused(prepared, EXIT.refused);
   if (options.dryRun) return actionResult(summarizeAction(prepared, observedState, null, fleet.now), prepared, null);
+
   const secrets = await secretValues(merged.state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
+
   const { interrupted } = ports;
   const result = await runAction(prepared, { commit: merged.commit, actor, secrets, recorder, interrupted }, run);
   const summary = summarizeAction(prepared, recorder.observedState, result.outcomes, run.clock.now());
@@ -92,6 +98,7 @@ function resolveSubject(
     ] as const);
     return { code: "unknown-unit", message: `${unit} is not a role of this fleet`, hint };
   }
+
   const selectors = resolveSelectors(state, { ...WHOLE_FLEET, nodes });
   if ("code" in selectors) return nodes.some(isNamePattern) ? { ...selectors, hint: "name each node" } : selectors;
   return { role, named: [...new Set(selectors.flatMap((selector) => [...selector.nodes]))].sort() };

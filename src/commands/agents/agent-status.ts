@@ -19,6 +19,7 @@ export function runAgentStatus(ports: NodePorts, selection: Selection, verb: Age
   return runOverNodes(ports, selection, EXIT.failed, async ({ works, run }) => {
     const having = works.filter(({ node }) => node.agents.length > 0);
     run.progress.event({ kind: "begin", task: "check", nodes: having.map(({ node }) => node.name) });
+
     const agents: AgentStatus[] = [];
     const unread: NodeOutcome[] = [];
     for (const observation of await observeFleet(having, run)) {
@@ -31,6 +32,7 @@ export function runAgentStatus(ports: NodePorts, selection: Selection, verb: Age
       agents.push(...agentStatuses(work.node, facts, items));
       run.progress.event({ kind: "finished", node: work.node.name, outcome: "converged" });
     }
+
     const view: AgentsView = { agents, unread, explains: verb === "doctor" };
     const isGood = unread.length === 0 && agents.every(({ findings }) => findings.length === 0);
     return {

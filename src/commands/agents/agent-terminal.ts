@@ -22,8 +22,10 @@ export async function runAgentAttach(ports: SessionPorts, which: string, watch: 
     const hint = [{ ...recommendCommand("agent logs", which), before: "run it in a terminal; what it printed: " }];
     return refused({ code: "no-terminal", message: "this command needs an interactive terminal", hint }, EXIT.usage);
   }
+
   const found = await findAgent(ports, which);
   if ("exitCode" in found) return found;
+
   // Use the running tmux server's own binary, because a client from an upgraded package may be incompatible with it.
   const server = `/proc/$(systemctl show -p MainPID --value ${TERMINALS_SERVICE})/exe`;
   const attach = `attach-session ${watch ? "-r " : ""}-t =${found.agent}`;
@@ -34,6 +36,7 @@ export async function runAgentAttach(ports: SessionPorts, which: string, watch: 
   const ended = await ports.terminal.attach(found.target, line, ports.io.signal);
   if (typeof ended !== "number") return unreachable(ended);
   if (ended === 0) return { exitCode: EXIT.ok, document: { ok: true }, text: () => "" };
+
   const message = `${which} shows no terminal: it does not run, or the connection was lost`;
   return refused(
     { code: "not-attached", message, hint: [recommendCommand("agent doctor", found.target.name)] },
@@ -45,16 +48,19 @@ export async function runAgentAttach(ports: SessionPorts, which: string, watch: 
 export async function runAgentLogs(ports: SessionPorts, which: string, lines: number): Promise<CommandResult> {
   const found = await findAgent(ports, which);
   if ("exitCode" in found) return found;
+
   const journal = `exec journalctl --no-pager -q -o short-iso -n ${lines} -u ${agentServiceName(found.agent)}`;
   const output = new OutputTail(MAX_LOG_BYTES);
   const keep = (piece: Uint8Array): void => output.add(piece);
   const streams = { out: keep, err: keep, signal: ports.io.signal };
   const exitCode = await ports.terminal.run(found.target, asRoot(found.target, journal), streams);
   if (typeof exitCode !== "number") return unreachable(exitCode);
+
   const logLines = output
     .text()
     .split("\n")
     .filter((line) => line !== "");
+
   return {
     exitCode: exitCode === 0 ? EXIT.ok : EXIT.failed,
     document: { ok: exitCode === 0, lines: logLines },
@@ -74,6 +80,7 @@ async function findAgent(
 ): Promise<{ readonly target: NodeTarget; readonly agent: string } | CommandResult> {
   const state = loadState(await repository.workingTree());
   if ("exitCode" in state) return state;
+
   const all = state.nodes.flatMap((node) =>
     node.agents.map(({ name }) => ({ node, name, key: `${node.name}/${name}` })),
   );
@@ -85,6 +92,7 @@ async function findAgent(
     return refused({ code: "disabled", message, hint }, EXIT.refused);
   }
   if (found !== undefined) return { target: nodeTarget(state, found.node), agent: found.name };
+
   const keys = all.map(({ key }) => key);
   const known = keys.length === 0 ? "none declared yet" : `agents here: ${keys.slice(0, 12).join(", ")}`;
   const hint = didYouMeanHint(which, keys, `write NODE/NAME; ${known}`);

@@ -24,6 +24,7 @@ export function freezeNotifications(freezes: readonly FreezeEvent[]): readonly N
       except: event.except,
       next: formatCommand("unfreeze"),
     };
+
     return {
       id: `${SUBJECT}/${index + 1}/${type}`,
       type,

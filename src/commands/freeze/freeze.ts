@@ -57,18 +57,23 @@ export async function runFreeze(ports: FreezePorts, request: FreezeRequest): Pro
     const hint = 'everyone whose change waits will see it: --reason "…"';
     return refused({ code: "reason-missing", message: "freeze needs --reason", hint }, EXIT.usage);
   }
+
   const usage = checkReason(reason);
   if (usage !== null) return refused(usage, EXIT.usage);
+
   const now = ports.clock.now();
   const until = request.until === null ? null : parseUntil(request.until, now);
   if (until !== null && isRefusal(until)) return refused(until, EXIT.usage);
+
   const view = await readRollouts(ports);
   const except = resolveExceptions(request.except, view);
   if (isRefusal(except)) return refused(except, EXIT.refused);
+
   const pins = describeOutdatedPins((await ports.workflows?.()) ?? []);
   const terms = { reason, until: until?.toISOString() ?? null, except };
   const change = await recordEvent(ports, view, { event: "freeze", ...originOf(request, now), ...terms });
   if ("exitCode" in change) return change;
+
   const warnings = [...(pins === null ? [] : [{ code: "workflow-outdated", message: pins }]), ...change.warnings];
   return resultOf({ ...change, warnings });
 }
@@ -117,9 +122,11 @@ async function recordEvent(
     isRecorded = !isRepeated && (event.event === "freeze" || before !== null);
     return isRecorded ? withBoard(files, appendFreezeEvent(files, event), view, now) : new Map();
   };
+
   const written = await view.store.record(edit, { message: `chore(freeze): ${event.event}`, lock: null });
   if (written.kind === "failed") return refused(written, EXIT.failed);
   if (written.kind === "lock-lost") throw new Error("a freeze takes no lock and cannot lose one");
+
   const fleet = view.state?.fleet;
   const failure =
     isRecorded && fleet !== undefined && open !== undefined ? await notifyFreezes(fleet, view.store, open(1)) : null;
@@ -145,6 +152,7 @@ function resultOf({ isRecorded, before, after, warnings }: FreezeChange): Comman
       : [`${after === null ? "ends" : "replaces"} the freeze by ${previous.by}: ${previous.reason}`]),
     ...(isRecorded && after !== null ? ["an active run finishes the nodes in progress, and starts no others"] : []),
   ];
+
   const next = (paint: Paint): readonly string[] =>
     after === null ? nextLines([RECONCILE], paint) : [`to end it: ${adviceText([{ do: "unfreeze" }], paint)}`];
   return {

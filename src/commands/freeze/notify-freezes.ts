@@ -19,16 +19,19 @@ export async function notifyFreezes(
   run: Pick<RunContext, "secrets" | "webhook" | "clock">,
 ): Promise<string | null> {
   if (fleet.notify === null) return null;
+
   const { observed: files } = await store.read();
   const { freezes } = readFreezeLog(files);
   const pending = freezeNotifications(freezes)
     .slice(notifiedCount(files))
     .filter(({ time }) => run.clock.now().getTime() - Date.parse(time) < MAX_AGE_MS);
   if (pending.length === 0) return null;
+
   const notifier = new Notifier(fleet, run);
   notifier.notify(pending);
   const failure = await notifier.flush();
   if (failure !== null) return failure;
+
   // If this write fails, the next run sends the same events again, with the same ids.
   await store.record(
     (current) => new Map([[FREEZES_NOTIFIED_FILE, `${Math.max(freezes.length, notifiedCount(current))}\n`]]),

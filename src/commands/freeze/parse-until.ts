@@ -16,6 +16,7 @@ export function parseUntil(text: string, now: Date): Date | Refusal {
     message: `--until ${JSON.stringify(text.slice(0, 60))} ${problem}`,
     hint,
   });
+
   const written = text.trim();
   const duration = parseDuration(written.replace(/^(\d+)w/, (_, weeks) => `${Number(weeks) * 7}d`));
   const time = duration === undefined ? parseTimestamp(written) : now.getTime() + duration;
@@ -29,18 +30,21 @@ export function parseUntil(text: string, now: Date): Date | Refusal {
 function parseTimestamp(text: string): number | { readonly problem: string; readonly hint?: string } {
   const [, date, hour, minute = "00", second = "00", zone = ""] = TIMESTAMP.exec(text) ?? [];
   if (date === undefined) return { problem: "is not a time" };
+
   const local = `${date}T${(hour ?? "0").padStart(2, "0")}:${minute}:${second}`;
   const time = Date.parse(`${local}Z`);
   // Date.parse turns 30 February into 2 March.
   if (Number.isNaN(time) || !new Date(time).toISOString().startsWith(local))
     return { problem: "does not exist in the calendar" };
   if (hour === undefined) return time + DAY_MS;
+
   const offset = OFFSET.exec(zone);
   if (offset === null) {
     const example = local.slice(0, 16);
     const problem = zone === "" ? "has no time zone" : "has a time zone that is ambiguous or unknown";
     return { problem, hint: `write ${example}Z for UTC, or an offset such as ${example}+01:00` };
   }
+
   const [, sign, hours = "0", minutes = "0"] = offset;
   return time - (sign === "-" ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
 }

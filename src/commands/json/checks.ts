@@ -28,17 +28,17 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
     outcomes: result.outcomes.map(outcomeJson),
     corrective: result.corrective.map(findingJson),
     intentional: result.intentional.map(findingJson),
-    unchecked: result.unchecked.map((one) => pickJsonFields(one, "node", "unit", "resource", "why")),
+    unchecked: result.unchecked.map((resource) => pickJsonFields(resource, "node", "unit", "resource", "why")),
     aside: result.aside.map(excludedFindingJson),
     silence: result.unreachable.map((node) =>
       pickJsonFields(withHint(node), "node", "reason", "since", "hint", "behind", "detail"),
     ),
-    drained: result.drained.map((one) => pickJsonFields(withHint(one), "node", "unit", "since", "detail", "hint")),
-    differing_images: result.differingImages.map((one) => pickJsonFields(one, "node", "resource", "detail")),
+    drained: result.drained.map((cause) => pickJsonFields(withHint(cause), "node", "unit", "since", "detail", "hint")),
+    differing_images: result.differingImages.map((warning) => pickJsonFields(warning, "node", "resource", "detail")),
     leftover_files: result.leftoverFiles.map((file) => pickJsonFields(file, "node", "resource", "detail")),
-    failed_jobs: result.failedJobs.map((one) => pickJsonFields(one, "node", "unit", "detail")),
-    revoked_access: result.revoked.map((one) => pickJsonFields(one, "node", "unit", "detail")),
-    behind: result.behind.map((one) => pickJsonFields(one, "node", "unit", "detail")),
+    failed_jobs: result.failedJobs.map((job) => pickJsonFields(job, "node", "unit", "detail")),
+    revoked_access: result.revoked.map((access) => pickJsonFields(access, "node", "unit", "detail")),
+    behind: result.behind.map((node) => pickJsonFields(node, "node", "unit", "detail")),
     at_work: result.atWork.map((node) => pickJsonFields(node, "node", "unit", "run_id")),
     units: result.units.map((unit) => ({
       unit: unit.unit,
@@ -46,8 +46,8 @@ export function auditJson(result: AuditResult, leftOut: UncheckedScope): JsonObj
       detail: unit.detail,
       hint: formatAdvice(unit.advice),
     })),
-    updates: result.updates.map((one) =>
-      pickJsonFields(one, "node", "updates", "security", "security_names", "reboot", "lists_at"),
+    updates: result.updates.map((update) =>
+      pickJsonFields(update, "node", "updates", "security", "security_names", "reboot", "lists_at"),
     ),
     ...Object.fromEntries(AGING_KEYS.map((key) => [key, []])),
     ...writeAgingLists(result.aging, ({ node, unit, name, details, overdue }) => ({

@@ -10,9 +10,9 @@ export function snapshotJson(snapshot: Snapshot): JsonObject {
 
 export function snapshotsJson(listed: readonly ListedData[]): JsonObject {
   return {
-    data: listed.map((one) => ({
-      ...pickJsonFields(one, "node", "name", "error"),
-      snapshots: one.snapshots.map(snapshotJson),
+    data: listed.map((data) => ({
+      ...pickJsonFields(data, "node", "name", "error"),
+      snapshots: data.snapshots.map(snapshotJson),
     })),
   };
 }
@@ -22,14 +22,14 @@ export function restoreJson(view: RestoreView): JsonObject {
     node: view.node,
     from: view.from,
     dry_run: view.isDryRun,
-    data: view.data.map((one) => ({
-      ...pickJsonFields(one, "name", "unit", "overwrites", "replaced"),
-      snapshot: one.snapshot && snapshotJson(one.snapshot),
-      aside: one.swap.aside,
-      made_room: one.swap.madeRoom,
-      done: one.isDone,
+    data: view.data.map((data) => ({
+      ...pickJsonFields(data, "name", "unit", "overwrites", "replaced"),
+      snapshot: data.snapshot && snapshotJson(data.snapshot),
+      aside: data.swap.aside,
+      made_room: data.swap.madeRoom,
+      done: data.isDone,
     })),
-    visits: view.visits.map((one) => pickJsonFields(one, "unit", "outcome", "message")),
+    visits: view.visits.map((outcome) => pickJsonFields(outcome, "unit", "outcome", "message")),
     notes: view.notes,
     undo: view.undo.map(formatStep),
     next: view.next.map(formatStep),

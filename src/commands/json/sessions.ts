@@ -32,7 +32,7 @@ export function logsJson({ isOk, entries, omitted, problems, skipped, unmasked }
     lines: entries.map((entry) => pickJsonFields(entry, "time", "node", "source", "text")),
     omitted,
     problems: problems.map((problem) => pickJsonFields(problem, "node", "outcome", "message")),
-    skipped: skipped.map((one) => pickJsonFields(one, "node", "reason")),
+    skipped: skipped.map((skip) => pickJsonFields(skip, "node", "reason")),
     unmasked,
   };
 }

@@ -29,6 +29,7 @@ export async function findKeepOffers(
       offers.set(finding, { kind: "adopted" });
       continue;
     }
+
     const why = refuseRecordedFile(item, change)?.why ?? (await findWaitingChange(node.name, item));
     offers.set(finding, why === null ? { kind: "offered", change } : { kind: "refused", why });
   }

@@ -64,12 +64,14 @@ export async function findKeptEdit(ports: KeepPorts, target: KeepTarget): Promis
   const selection = { ...WHOLE_FLEET, nodes: [target.node] };
   const fleet = await loadSelectedFleet(await ports.repository.workingTree(), ports, selection, EXIT.failed);
   if ("exitCode" in fleet) return fleet;
+
   const [work, ...more] = fleet.works;
   if (work === undefined || more.length > 0)
     return refused(
       { code: "usage", message: "keep takes exactly one node", hint: "name it without a pattern" },
       EXIT.usage,
     );
+
   const observation = await observeNode(work, fleet.run);
   if (observation.kind === "left") {
     const { node, outcome, message } = observation.outcome;
@@ -78,24 +80,30 @@ export async function findKeptEdit(ports: KeepPorts, target: KeepTarget): Promis
       EXIT.notObserved,
     );
   }
+
   const { observed } = observation;
   const entries = observed.entries.filter(({ item, release }) => item.severity !== "warn" && release === undefined);
   const entry =
     entries.find(({ item }) => itemName(item) === target.item) ??
     entries.find(({ item }) => item.resource.id === target.item);
   if (entry === undefined) return refused(notDiffering(work.node.name, target.item, entries), EXIT.refused);
+
   const { item } = entry;
   const change = parseUnit(unitOfItem(item))?.kind === "role" ? manualChangeOf(item) : null;
   if (change === null) return refuseKeep(item, unsupported(entry));
+
   const stored = await ports.store(fleet.state.fleet.observedBranch).read();
   const observedState = readObservedState(stored.observed, stored.live);
   const waiting = await waitingChangeFinder(ports.repository, fleet.state, observedState)(item.host, item);
   if (waiting !== null) return refuseKeep(item, { code: "keep-waiting", why: waiting });
+
   const notAdmitted = (await target.admit?.(item, change)) ?? null;
   if (notAdmitted !== null) return refused(notAdmitted, EXIT.refused);
+
   const kept = await editFor(fleet, observed, entry, change);
   const converted = "exitCode" in kept ? null : await findConvertedFile(kept, ports.repository);
   if (converted === null) return kept;
+
   const why = `it has CRLF line endings, which git would convert in ${converted}; mark that file -text in .gitattributes`;
   return refuseKeep(item, { code: "keep-unsupported", why });
 }
@@ -123,6 +131,7 @@ async function editFor(
   const { item, resource } = entry;
   const read = "path" in item.declared ? await readEditedFile(observed, entry, change, run) : { text: null };
   if ("code" in read) return refuseKeep(item, read);
+
   const rendered = new TextDecoder("utf-8", { ignoreBOM: true }).decode(resource.content?.bytes());
   const texts = read.text === null ? null : { rendered, onNode: read.text };
   const kept = keptWrites({ files, state, node: observed.work.node, item, change, texts });
@@ -135,6 +144,7 @@ async function editFor(
       writes: kept.writes,
       files,
     };
+
   const result = refuseKeep(item, { code: "keep-unsupported", why: kept.why });
   const diff =
     texts &&
@@ -144,11 +154,13 @@ async function editFor(
       { text: texts.onNode, label: "on the node" },
     );
   if (diff === null) return result;
+
   // The bar keeps a line from the node from imitating rollcall's output or a workflow command.
   const lines = diff
     .trimEnd()
     .split("\n")
     .map((line) => `| ${line.split("\t").map(escapeUnprintable).join("\t")}\n`);
+
   return {
     ...result,
     document: { ...(result.document as object), diff },
@@ -178,6 +190,7 @@ export function writeKeptEdit(
         formatCommand("plan"),
       ]);
       if (!outcome.ok) return result;
+
       const reach =
         others.length === 0 ? "no other node gets it" : `other nodes will get it too: ${abbreviateList(others, 20)}`;
       const summary = escapeUnprintable(`${node}: kept the ${properties.join(", ")} of ${item}; ${reach}`);

@@ -17,14 +17,17 @@ const MOVED = /^<!--.*-->\nThis page is now \[.*\]\((.*)\)/;
 /** Runs `manual`, which prints the index, a page or a section, or else searches for the words. */
 export function runManual(files: Pages, words: readonly string[]): CommandResult {
   if (files.size === 0) return unknownPage("this build of rollcall has no manual", "read docs/ in its repository");
+
   const pages = new Map([...files].filter(([, text]) => !MOVED.test(text)));
   const query = words.length === 0 ? INDEX : words.join(" ");
   const [path = "", anchor] = query.split("#");
   const [name, ...others] = pagesNamed(MOVED.exec(files.get(nameOf(path)) ?? "")?.[1] ?? path, pages);
   if (name !== undefined) return printPage(name, pages.get(name) ?? "", anchor, others);
+
   const isPath = /^(\.\.|docs|guides|reference)\/|\.md$/.test(path);
   const matches = isPath ? [] : searchManual(pages, query);
   if (matches.length > 0) return printMatches(matches);
+
   const near = nearPages(nameOf(path), pages);
   return unknownPage(
     isPath ? `the manual has no page ${path}` : `the manual has no page or section with: ${query}`,
@@ -63,10 +66,12 @@ function printPage(name: string, page: string, anchor: string | undefined, other
     const anchors = sectionsOf(page).map((section) => `#${section.anchor}`);
     return unknownPage(`${name} has no section ${anchor}`, `its sections: ${anchors.join(", ")}`);
   }
+
   const note =
     name === INDEX
       ? `${formatCommand("manual", "PAGE")} prints the target of a link, and ${formatCommand("manual", "WORDS")} searches all pages.`
       : `Other pages of that name: ${others.join(", ")}`;
+
   return {
     exitCode: EXIT.ok,
     document: { ok: true, page: name, text, matches: [] },

@@ -51,6 +51,7 @@ export async function runApply(
   if ((allowUnmerged || allowUnrecorded) && (reason ?? "").trim() === "")
     return refused(reasonMissing(allowUnmerged ? "--allow-unmerged" : "--allow-unrecorded"), EXIT.usage);
   if (options.diff && !options.dryRun) return refused(DIFF_OF_APPLY, EXIT.usage);
+
   const ports = { repository, open, signatures: record.signatures };
   return runOverNodes(ports, options, EXIT.refused, async (fleet) => {
     const repositoryStatus = await repository.status(fleet.files);
@@ -61,11 +62,13 @@ export async function runApply(
       return runApplyDryRun({ repository, ...record, fleet, selection: options, source });
     }
     if (refusal !== null) return refused(refusal, EXIT.refused);
+
     const escapes = [
       ...(objection === null ? [] : [{ gate: objection.code, reason: reason ?? "" }]),
       ...(allowUnrecorded ? [{ gate: "unrecorded", reason: reason ?? "" }] : []),
     ];
     if (options.waitMs) await waitForNodes(fleet, options.waitMs);
+
     const apply = { repository, open, fleet, selection: options, escapes, isMerged: objection === null, ...record };
     return suggestingUnrecorded(() => applyUnderLock(apply));
   });
@@ -128,6 +131,7 @@ export function refuseUnmergedCheckout(repositoryStatus: RepositoryStatus): Refu
       hint: "commit it to the main branch: git init -b main && git add -A && git commit",
     };
   }
+
   if (repositoryStatus.dirty.length > 0) {
     const [first] = repositoryStatus.dirty;
     const more = repositoryStatus.dirty.length > 1 ? ` and ${repositoryStatus.dirty.length - 1} more` : "";
@@ -137,6 +141,7 @@ export function refuseUnmergedCheckout(repositoryStatus: RepositoryStatus): Refu
       hint: `${commitCommand(repositoryStatus)}, or git stash, ${way}`,
     };
   }
+
   if (repositoryStatus.mainBranch === null) {
     const message = "no main branch was found, so HEAD cannot be checked against it";
     return { code: "unmerged", message, hint: `create the branch main or fetch origin, ${way}` };
@@ -145,6 +150,7 @@ export function refuseUnmergedCheckout(repositoryStatus: RepositoryStatus): Refu
     const message = `HEAD ${repositoryStatus.head.slice(0, 12)} is not on ${repositoryStatus.mainBranch}`;
     return { code: "unmerged", message, hint: `${howToReachMainHint(repositoryStatus)}, ${way}` };
   }
+
   if (repositoryStatus.behind) {
     const message = `HEAD ${repositoryStatus.head.slice(0, 12)} is behind ${repositoryStatus.mainBranch}, which changed the fleet since`;
     return {

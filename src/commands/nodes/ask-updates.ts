@@ -18,6 +18,7 @@ export function runUpdatesQuery(ports: NodePorts, selection: Selection): Promise
       node,
       updates: redactSecretsDeep(readUpdates(facts, ""), run.secrets.redact),
     }));
+
     const groups = groupBy(nodes, ({ updates }) =>
       JSON.stringify([
         summarizeUpdates(updates),
@@ -31,6 +32,7 @@ export function runUpdatesQuery(ports: NodePorts, selection: Selection): Promise
     const answers = [...groups.values()]
       .map((alike): UpdateAnswer => ({ answer: summarizeUpdates(alike[0]?.updates ?? null), nodes: alike }))
       .sort((a, b) => b.nodes.length - a.nodes.length || compareText(a.answer, b.answer));
+
     const now = run.clock.now().toISOString();
     return {
       exitCode: outcomes.length === 0 ? EXIT.ok : EXIT.notObserved,

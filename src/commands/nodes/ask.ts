@@ -14,11 +14,13 @@ import type { Selection } from "./selectors.ts";
  */
 export async function runFactQuery(ports: NodePorts, written: string, selection: Selection): Promise<CommandResult> {
   if (written === "updates") return runUpdatesQuery(ports, selection);
+
   const fact = parseFactQuery(written);
   if (fact === undefined) {
     const hint = "specify a fact such as updates, package:openssl, service:ssh.service or file:/etc/hosts";
     return refused({ code: "unknown-fact", message: `unknown fact ${written}`, hint }, EXIT.usage);
   }
+
   return runOverNodes(ports, selection, EXIT.notObserved, async ({ works, run }) => {
     const result = await queryFleetFact(works, fact, run);
     return {

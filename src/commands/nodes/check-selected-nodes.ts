@@ -18,11 +18,11 @@ export async function checkSelectedNodes(
 ): Promise<CheckResult & { readonly aside: readonly ExcludedFinding[] }> {
   const { state, works, run } = await withKnownApplied(fleet, store(fleet.state.fleet.observedBranch));
   const result = withoutExcludedFindings(await checkNodes(works, run, { diff }), state, run.clock.now());
-  const outcomes = result.outcomes.map((one): NodeOutcome => {
-    const node = works.find((work) => work.node.name === one.node)?.node;
-    if (node === undefined || node.down === null || OUTCOMES[one.outcome].observed) return one;
+  const outcomes = result.outcomes.map((outcome): NodeOutcome => {
+    const node = works.find((work) => work.node.name === outcome.node)?.node;
+    if (node === undefined || node.down === null || OUTCOMES[outcome.outcome].observed) return outcome;
     const isNamed = [node.name, ...node.aliases].some((name) => named.includes(name));
-    if (isNamed || downStatus(node.down, undefined, run.clock.now()).standing !== "down") return one;
+    if (isNamed || downStatus(node.down, undefined, run.clock.now()).standing !== "down") return outcome;
     return { node: node.name, outcome: "skipped", message: `marked down: "${node.down.reason}"` };
   });
   return { ...result, outcomes };

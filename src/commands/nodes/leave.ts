@@ -28,21 +28,25 @@ export async function findFormerNode(
 ): Promise<FormerNode | CommandResult> {
   const merged = await loadMergedState(repository);
   if ("exitCode" in merged) return merged;
+
   const declared = merged.state.nodes.find((node) => node.name === name || node.aliases.includes(name));
   if (declared !== undefined) {
     const message = `${name} is still in the roster on main${declared.name === name ? "" : `, as ${declared.name}`}`;
     const hint = [{ ...recommendCommand("node remove", declared.name), after: ", and merge that first" }];
     return refused({ code: "still-declared", message, hint }, EXIT.refused);
   }
+
   const removal = await history.newestChange([`roster/nodes/${name}.yaml`]);
   const before = removal === null ? null : ((await history.commit(removal))?.firstParent ?? null);
   const files = before === null ? undefined : await repository.at(before);
   const state = files === undefined ? null : loadState(files);
-  const node = state === null || "exitCode" in state ? undefined : state.nodes.find((one) => one.name === name);
+  const node =
+    state === null || "exitCode" in state ? undefined : state.nodes.find((candidate) => candidate.name === name);
   if (files === undefined || state === null || "exitCode" in state || node === undefined) {
     const hint = [{ do: "show-history", after: " for the nodes that there were" }] as const;
     return refused({ code: "unknown-node", message: `there never was a node ${name} on main`, hint }, EXIT.refused);
   }
+
   const knownHosts = new TextDecoder().decode(files.read(KNOWN_HOSTS)?.bytes());
   return { target: nodeTarget(state, node), knownHosts, observedBranch: merged.state.fleet.observedBranch };
 }
@@ -76,6 +80,7 @@ async function removeOwnFiles(target: NodeTarget, run: RunContext): Promise<Refu
   const queries = { ...NO_QUERIES, texts: [AGENTS] };
   const seen = await run.transport.observe(target, queries);
   if (seen.kind === "failure") return unreachable(seen.message);
+
   const { texts, undone } = seen.facts;
   if (texts.get(AGENTS) !== null)
     return needed("agents still run there", [
@@ -86,6 +91,7 @@ async function removeOwnFiles(target: NodeTarget, run: RunContext): Promise<Refu
     ]);
   if ([...undone.values()].some(({ state }) => state === "armed" || state === "undoing"))
     return needed("a change there is still being rolled back", "try again in a few minutes");
+
   const result = await applyUnrecordedSteps(target, seen.facts, { steps: [], leaves: true }, run);
   if (!("kind" in result)) return null;
   return result.outcome === "busy" ? needed(result.message, "run the same command again") : unreachable(result.message);

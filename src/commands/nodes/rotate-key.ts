@@ -29,12 +29,14 @@ export async function runRotateKey(
     const works = all.filter(isActive);
     const declared = declaredKeys(works, rotation);
     if (declared !== null) return refused(declared, EXIT.refused);
+
     const request = { holder, runId: run.runId, takeOver: null };
     return withFleetLock(ports.store(state.fleet.observedBranch), request, async (lock) => {
       const renewed = { ...ports.openNew(run.parallel), lock };
       const nodes = await rotateKey(works, rotation, { old: { ...run, lock }, new: renewed });
-      const open = nodes.filter((one) => one.state !== "rotated");
+      const open = nodes.filter((node) => node.state !== "rotated");
       const isStopped = open.length > 0 && nodes.length < works.length;
+
       return {
         exitCode: open.length === 0 ? EXIT.ok : isStopped ? EXIT.failed : EXIT.notObserved,
         document: {
@@ -63,6 +65,7 @@ function declaredKeys(works: readonly NodeWork[], { removed }: KeyRotation): Ref
           message: `role ${role} declares the old key in ${(shown ?? resource).spec.id}`,
           hint,
         };
+
       scanned.add(resource);
     }
   return null;

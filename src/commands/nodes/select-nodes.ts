@@ -24,7 +24,7 @@ export function selectNodes(
   if ("code" in found) return found;
   const { nodes: chosen, roles } = found;
   const only = roles.length === 0 ? null : new Set(roles);
-  const isAsked = (one: Assignment) => isWithinRecheckPeriod(one, null, now);
+  const isAsked = (assignment: Assignment) => isWithinRecheckPeriod(assignment, null, now);
   const works = chosen.map((node) => nodeWork(state, node, only, secrets, isAsked));
   return { works, leftOut: { nodes: namesWithout(state.nodes, chosen), roles: rolesWithout(state, chosen, only) } };
 }

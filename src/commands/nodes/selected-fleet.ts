@@ -41,8 +41,10 @@ export async function loadSelectedFleet(
 ): Promise<SelectedFleet | CommandResult> {
   const loaded = loadState(files);
   if ("exitCode" in loaded) return { ...loaded, exitCode: unusable };
+
   const copied = await refuseCopiedFleet(loaded.fleet, repository);
   if (copied !== null) return refused(copied, EXIT.refused);
+
   const run = open(loaded.fleet.rollout.parallel);
   const trusted = merged ?? (loaded.parcels.size === 0 ? files : await fetchedMain(repository, files));
   const trust = {
@@ -53,11 +55,14 @@ export async function loadSelectedFleet(
     observedState: null,
     named: selection.unit,
   };
+
   const state = await withTrustedParcels(loaded, trust);
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, unusable);
+
   const selected = selectNodes(state, selection, secrets, run.clock.now());
   if ("code" in selected) return refused(selected, EXIT.usage);
+
   const classes = new Map(state.nodes.map((node) => [node.name, node.class]));
   const view = { classOf: (node: string) => classes.get(node) ?? "", leftOut: selected.leftOut };
   return { files, state, secrets, works: selected.works, run, view };

@@ -50,12 +50,12 @@ export function resolveSelectors(state: DesiredState, selection: Selection): rea
   return found.find(isRefusal) ?? found.filter(isCriterion);
 }
 
-function isRefusal(one: ResolvedSelector | Refusal): one is Refusal {
-  return "code" in one;
+function isRefusal(selector: ResolvedSelector | Refusal): selector is Refusal {
+  return "code" in selector;
 }
 
-function isCriterion(one: ResolvedSelector | Refusal): one is ResolvedSelector {
-  return !isRefusal(one);
+function isCriterion(selector: ResolvedSelector | Refusal): selector is ResolvedSelector {
+  return !isRefusal(selector);
 }
 
 function byName(state: DesiredState, asked: string): ResolvedSelector | Refusal {
@@ -98,9 +98,12 @@ function byLabel(state: DesiredState, label: string): ResolvedSelector | Refusal
     const hint = "write --label key=value, such as --label region=eu";
     return { code: "unknown-label", message: `${label} is not a label`, hint };
   }
-  const [key, value] = [label.slice(0, at), label.slice(at + 1)];
+
+  const key = label.slice(0, at);
+  const value = label.slice(at + 1);
   const nodes = namesWhere(state, (node) => Object.hasOwn(node.labels, key) && node.labels[key] === value);
   if (nodes.size > 0) return { asked: `--label ${label}`, kind: `label ${key}`, nodes };
+
   const labels = new Set(state.nodes.flatMap((node) => Object.entries(node.labels).map((pair) => pair.join("="))));
   const hint = nearOr(label, [...labels], "labels here", "none yet");
   return { code: "unknown-label", message: `no node has the label ${label}`, hint };
@@ -108,7 +111,7 @@ function byLabel(state: DesiredState, label: string): ResolvedSelector | Refusal
 
 function byUnit(state: DesiredState, unit: string): ResolvedSelector | Refusal {
   const units = [...declarationsOf(state).keys()].map(unitOfOwner);
-  if (units.some((one) => one === unit)) return byRole(state, ownerOf(unit), `--unit ${unit}`);
+  if (units.some((other) => other === unit)) return byRole(state, ownerOf(unit), `--unit ${unit}`);
   return {
     code: "unknown-unit",
     message: `there is no unit ${unit}`,
@@ -121,20 +124,24 @@ function byRole(state: DesiredState, name: string, asked: string): ResolvedSelec
     const hint = nearOr(name, [...declarationsOf(state).keys()], "roles here", "none yet");
     return { code: "unknown-role", message: `there is no role ${name}`, hint };
   }
+
   const nodes = namesWhere(state, (node) => assignmentsOf(node, state).some((role) => role.name === name));
   if (nodes.size > 0) return { asked, kind: "role", nodes, role: name };
+
   // Nodes still have an earlier upgrade or parcel while the one that replaces it waits.
   const successors = PARCEL_KIND.units(state).filter(({ kin = [], supersedes = [] }) =>
     [...kin, ...supersedes].includes(name),
   );
   const waiting = new Set(successors.flatMap(({ targets }) => targets.map(({ node }) => node)));
   if (waiting.size > 0) return { asked, kind: "role", nodes: waiting, role: name };
+
   if (parseUnit(name)?.kind === "parcel")
     return {
       code: "unused-role",
       message: `${name} has no targets`,
       hint: [{ do: "show-board", after: " lists the units that have some" }],
     };
+
   const hint = [
     {
       ...recommendCommand("node set", "NAME", `roles+=${name}`, "--generation", state.fleet.generation),

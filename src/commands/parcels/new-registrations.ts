@@ -18,15 +18,18 @@ export function validateNewRegistrations(base: DesiredFiles, draft: FleetDraft):
     const { registration, risk } = value;
     const file = registrationFile(stem);
     if (registration === null || base.read(file) !== undefined) return [];
+
     const facts = gateFacts(value, draft);
     const named = new Set(registration.escapes.map(({ gate }) => gate));
     const allowed = STEP_GATES.flatMap(({ name, overrideFlag: flag }) =>
       flag !== null && named.has(name) ? [flag] : [],
     );
     const { findings } = runRegistrationChecks({ source, facts, risk }, { allowed, reason: "", by: "" });
+
     const meant = new Set(facts.targets.map(({ name }) => name));
     const others = registration.targets.filter((name) => !meant.has(name));
     if (others.length === 0) return findings;
+
     const message = `the parcel ${stem} is registered for ${abbreviateList(others, 5)}, which its targets do not select`;
     return [
       ...findings,

@@ -53,31 +53,38 @@ export function prepareRegistration(
   const path = parcelManifestPath(id);
   const content = files.read(path);
   if (content === undefined) return refuseEdit(path, unknownParcelProblem(id, files));
+
   const { source, diagnostics } = readYaml(path, content);
   if (source === null) return { diagnostics };
+
   const text = registeredManifest(source.text, request, listParcelFiles(id, files, source));
   if (text === null) return refuseEdit(path, UNWRITABLE);
+
   const fresh: FileWrite[] = [registrationFile(id), signatureFile(id)].map((old) => ({ path: old, text: null }));
   const draft = readDraft(overlayWrites(files, [{ path, text }, ...fresh]));
   const entry = draft.parcels.find(({ stem }) => stem === id);
   const names =
     entry === undefined ? [] : [...checkParcelReferences(entry, draft), ...checkDraftDependencies(entry, draft)];
+
   const isReported = ({ code, key }: Diagnostic) =>
     code === "unregistered" || names.some((finding) => finding.code === code && finding.key === key);
   const own = validateDraft(draft)
-    .diagnostics.filter((one) => one.file.startsWith(parcelDirectory(id)) && !isReported(one))
-    .map((one): Diagnostic => (one.isErrorIfNew ? { ...one, severity: "error" } : one));
+    .diagnostics.filter((diagnostic) => diagnostic.file.startsWith(parcelDirectory(id)) && !isReported(diagnostic))
+    .map((diagnostic): Diagnostic => (diagnostic.isErrorIfNew ? { ...diagnostic, severity: "error" } : diagnostic));
   if (entry === undefined || draft.fleet === null) return { diagnostics: own.length > 0 ? own : draft.diagnostics };
   if (draft.fleet.value.withdrawn.some(({ parcel }) => parcel === id)) return refuseEdit(path, withdrawn(id));
+
   const facts = gateFacts(entry.value, draft);
   const { findings, escapes } = runRegistrationChecks({ source: entry.source, facts, risk: entry.value.risk }, request);
   const all = sortDiagnostics([...own, ...names, ...findings]);
   if (hasErrors(all)) return { diagnostics: all };
+
   // Parcels run in the order of their generations, so each needs a higher one than those before it.
   const above = Math.max(0, ...draft.parcels.map(({ value }) => value.registration?.generation ?? 0));
   const guard = { generation: request.generation ?? null, branchPoint: request.branchPoint, above };
   const generation = nextGeneration(generationOf(files)?.generation ?? 0, guard);
   const registration = { generation, by, at, targets: facts.targets.map(({ name }) => name), escapes };
+
   return {
     writes: [
       { path, text },

@@ -9,7 +9,7 @@ export function runProof(steps: readonly string[], { field, shell }: Omit<Analys
   return {
     exitCode: judged.every(({ provable }) => provable) ? EXIT.ok : EXIT.failed,
     document: judged.map(({ step, verdict, provable, reason, hint }) => ({ step, verdict, provable, reason, hint })),
-    text: (paint) => judged.map((one) => `${paragraph(one, paint)}\n`).join(""),
+    text: (paint) => judged.map((judgment) => `${paragraph(judgment, paint)}\n`).join(""),
   };
 }
 

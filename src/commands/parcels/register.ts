@@ -51,6 +51,7 @@ export interface RegisterRequest extends RegistrationRequest {
 export async function runRegister(ports: RegisterPorts, given: RegisterRequest): Promise<CommandResult> {
   const request = { ...given, branchPoint: readGenerationFromFile(await ports.editor.branchPoint?.())?.generation };
   if (request.allowed.length > 0 && request.reason.trim() === "") return refused(REASON_MISSING, EXIT.usage);
+
   const { repository, editor } = ports;
   const { mainBranch } = await repository.status();
   const main = mainBranch === null ? undefined : await repository.at(mainBranch);
@@ -59,21 +60,26 @@ export async function runRegister(ports: RegisterPorts, given: RegisterRequest):
     result: { ...attempt(files, { main, freshId, signed: null }, request), files, freshId },
   }));
   if (first.kind === "busy") return refused({ ...first, code: "busy" }, EXIT.refused);
+
   const { files, freshId, ...found } = first.result;
   if (!found.outcome.ok || "diagnostics" in found.prepared) return blocked(found.outcome);
+
   const signed = await signedBy(ports, found.prepared, { files, main, key: request.key });
   if ("problem" in signed) {
     const problem = fileDiagnostic(parcelManifestPath(request.id), { code: "signature", ...signed.problem });
     return blocked({ ...found.outcome, diagnostics: [problem] });
   }
+
   // Signing may wait for a passphrase, so it ran outside the edit lock. The edit is recomputed under the lock.
   const answer = await editor.exclusively((now) => {
     const last = attempt(now, { main, freshId, signed }, request);
     return { writes: last.outcome.writes, result: last };
   });
   if (answer.kind === "busy") return refused({ ...answer, code: "busy" }, EXIT.refused);
+
   const { outcome, prepared } = answer.result;
   if (!outcome.ok || "diagnostics" in prepared) return blocked(outcome);
+
   const { registration, warnings } = prepared;
   const { generation, writes } = outcome;
   const { signer } = signed;
@@ -115,10 +121,12 @@ function attempt(
   const moved =
     signed !== null && "writes" in found && parcelTextToSign(found.parcel, found.fleet) !== signed.statement;
   const prepared = moved ? { diagnostics: [fileDiagnostic(parcelManifestPath(id), MOVED)] } : found;
+
   const signature = signed?.signature ?? null;
   // A parcel that is already on main keeps its old signature if no new one is needed.
   const signing = isMerged && signature === null ? [] : [{ path: signatureFile(id), text: signature }];
   const edit = "diagnostics" in prepared ? prepared : { writes: [...prepared.writes, ...signing] };
+
   // Derived counters order parcels by their merge, so the generation need not reach that of the registration.
   const above = "diagnostics" in prepared || files.counters !== undefined ? null : prepared.registration.generation - 1;
   return {
@@ -146,12 +154,15 @@ async function signedBy(
   const fleets = [fleet, main === undefined ? undefined : readFleet(main).value?.value];
   if (key === null && !needsSignature(parcel, fleets))
     return { statement, signature: null, signer: null, warnings: [] };
+
   const signers = signersOf(files);
   const signed = await signer.sign(statement, key, signers);
   if (signed.kind === "problem") return { problem: { message: signed.detail, hint: signed.hint } };
+
   const bytes = new TextEncoder().encode(signed.signature);
   const verdict = await signatures.verify(statement, bytes, signers);
   if (verdict.kind === "problem") return { problem: { message: verdict.detail, hint: verdict.hint ?? MOVED.hint } };
+
   const merged = main === undefined ? verdict : await signatures.verify(statement, bytes, signersOf(main));
   const warnings = merged.kind === "good" ? [] : [fileDiagnostic(ALLOWED_SIGNERS, notMerged(verdict.signer))];
   return { statement, signature: signed.signature, signer: verdict.signer, warnings };
@@ -225,10 +236,12 @@ function signAgain(
     const hint = `Create a new parcel: \`${formatCommand("parcel new", "ID")}\`. To sign this parcel again, pass no flag except --key.`;
     return { diagnostics: [fileDiagnostic(parcelManifestPath(id), { code: "parcel-immutable", message, hint })] };
   }
+
   const { state, diagnostics } = loadDesired(files);
   const parcel = state?.parcels.get(id);
   const manifest = files.read(parcelManifestPath(id))?.bytes();
   if (state === null || !parcel?.registration || manifest === undefined) return { diagnostics };
+
   const writes = [{ path: parcelManifestPath(id), text: manifest }];
   return { writes, parcel, registration: parcel.registration, fleet: state.fleet, warnings: [] };
 }

@@ -27,12 +27,13 @@ export function runRegistrationChecks(
     found: gate.check(facts),
     passes: gate.overrideFlag !== null && passes.includes(gate.overrideFlag),
   })).filter(({ found }) => found.length > 0);
+
   return {
-    findings: judged.flatMap((one) =>
-      one.passes ? [] : one.found.map((finding) => diagnosticOf(source, one.gate, finding)),
+    findings: judged.flatMap((judgment) =>
+      judgment.passes ? [] : judgment.found.map((finding) => diagnosticOf(source, judgment.gate, finding)),
     ),
     escapes: judged
-      .filter((one) => one.passes)
+      .filter((judgment) => judgment.passes)
       .map(({ gate }) => ({
         gate: gate.name,
         reason: gate.overrideFlag === "--risk safe" ? "risk: safe" : reason,

@@ -28,12 +28,14 @@ export interface BoardOptions {
 export async function runBoard(ports: BoardPorts, options: BoardOptions): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
+
   const whole = read.board;
   const board = options.unit === null ? whole : ofUnit(whole, options.unit);
   if (board.units.length === 0 && options.unit !== null) {
     const known = whole.units.map(({ unit }) => unit);
     return refused(unknownUnitRefusal(options.unit, known), EXIT.usage);
   }
+
   const exitCode = boardExitCode(board);
   const { page: place } = options;
   const html =
@@ -41,6 +43,7 @@ export async function runBoard(ports: BoardPorts, options: BoardOptions): Promis
       ? ""
       : renderBoardPage(pageView(read.state, read.observedState, board, ports.clock.now(), read.readUpdates()));
   if (typeof place === "function") await place(html);
+
   return {
     exitCode,
     document: boardJson(board),
@@ -55,6 +58,6 @@ export async function runBoard(ports: BoardPorts, options: BoardOptions): Promis
 function ofUnit(board: Board, name: string): Board {
   const units = board.units.filter(({ unit }) => unit === name);
   const nodes = new Set(units.flatMap(({ applied, pending }) => [...applied, ...pending.map(({ node }) => node)]));
-  const unreachable = board.silent.filter(({ node, behind }) => [node, ...behind].some((one) => nodes.has(one)));
+  const unreachable = board.silent.filter(({ node, behind }) => [node, ...behind].some((name) => nodes.has(name)));
   return { ...board, units, silent: unreachable };
 }

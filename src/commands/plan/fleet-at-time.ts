@@ -9,6 +9,7 @@ export async function fleetAtTime(ports: HistoricalBoardPorts, asked: Date): Pro
   const { repository, history, store, clock } = ports;
   // A time in the future, such as the end of today, is clamped to now.
   const moment = new Date(Math.min(asked.getTime(), clock.now().getTime()));
+
   const main = await repository.main();
   const commit = main === null ? null : await history.before(main.commit, moment);
   if (main === null || commit === null) {
@@ -18,6 +19,7 @@ export async function fleetAtTime(ports: HistoricalBoardPorts, asked: Date): Pro
       EXIT.usage,
     );
   }
+
   const readStatus = async () => ({ ...(await repository.status()), head: commit, dirty: [], merged: true });
   return {
     ...ports,

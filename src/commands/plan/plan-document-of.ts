@@ -102,6 +102,7 @@ export async function planDocumentOf(ports: PlanPorts, request: PlanRequest): Pr
   const repositoryStatus = await repository.status(headFiles);
   const baseFiles = await findComparisonBase(repository, request.base, async () => repositoryStatus);
   if (baseFiles !== undefined && "refusal" in baseFiles) return baseFiles;
+
   let stored: Promise<FetchedObservedState> | undefined;
   const readStored = (branch: string): Promise<FetchedObservedState> =>
     (stored ??= readStoredState(repositoryStatus.head === null ? null : ports.store(branch)));
@@ -120,29 +121,35 @@ async function planChange(
   const { repository } = ports;
   const { draft, repositoryStatus, baseFiles } = change;
   const headFiles = draft.files;
+
   const skipped = shortcut?.skipped ?? new Map();
   const judged = validateDraft({ ...draft, skipped });
   const against =
     baseFiles === undefined
       ? []
       : await validateAgainstBase(repository, baseFiles, { draft, state: judged.state }, ports.signatures);
+
   const behind = request.base === null ? checkBehindMain(repositoryStatus) : [];
   const own =
     baseFiles === undefined ? judged.diagnostics : refuseNewWarnings(baseFiles, judged.state, judged.diagnostics);
   const diagnostics = sortDiagnostics([...behind, ...own, ...against]);
+
   const head = {
     commit: repositoryStatus.dirty.length === 0 ? repositoryStatus.head : null,
     generation: judged.generation,
     ...(headFiles.counters?.provisional && { provisional: true as const }),
   };
+
   const { state } = judged;
   if (state === null) {
     if (shortcut !== null) return planChange(ports, request, change, null);
     const { blocks, warnings } = findingsOf(diagnostics);
     return { document: blockedPlan(head, blocks, warnings), made: null };
   }
+
   const copied = ports.open === null ? null : await refuseCopiedFleet(state.fleet, repository);
   if (copied !== null) return { refusal: copied, exitCode: EXIT.refused };
+
   const { observed, live, observedState } = await change.readStored(state.fleet.observedBranch);
   const damaged = observedState.damaged.map(({ path, message }) => ({
     code: "damaged-record",
@@ -151,6 +158,7 @@ async function planChange(
     file: null,
     line: null,
   }));
+
   const base = await baseOf(
     ports,
     request.base,
@@ -158,6 +166,7 @@ async function planChange(
     observedState,
     skipped,
   );
+
   // An older checkout of main is not about to be merged, so the immutability check does not apply.
   const isOlder = repositoryStatus.merged && repositoryStatus.behind;
   const { blocks, warnings } = findingsOf(
@@ -165,17 +174,20 @@ async function planChange(
       ? diagnostics
       : await checkImmutableContent(repository, { files: headFiles, state }, observedState, diagnostics),
   );
+
   const keyless = missingHostKeyWarnings(base.side, { state, files: headFiles });
   const source = { blocks, warnings: [...warnings, ...damaged, ...keyless], head, scheduleMs: request.scheduleMs };
   const trust = trustChanges(base.side, { state, files: headFiles });
   const found = { trust, warnings: judged.diagnostics };
   if (shortcut !== null && !(base.side && isUnaffectedBySkipping(shortcut.stored, found, [base.side.state, state])))
     return planChange(ports, request, change, null);
+
   const main = { commit: repositoryStatus.head, files: headFiles };
   const commits = createAncestorReader(repository, main, null, ports.clock.now());
   const causes = base.side === null ? [] : planCauses(base.side, { state, files: headFiles });
   const answer = await planned(ports, { state, observedState, commits, base, source: { ...source, trust, causes } });
   if ("refusal" in answer) return answer;
+
   const fleet = { state, observedState, commits };
   const document = await withRollbacks(answer.document, base.side?.state, fleet);
   const unattended = base.side && judgeUnattended(base.side, { state, files: headFiles }, document, observedState);
@@ -235,12 +247,14 @@ async function planned(
   const replaced = replacedMachines(source.trust);
   const started = withDueRounds(declared, before, now);
   const withRules = await withHistory(declared, before, commits, "thorough");
+
   const observedState = withoutMachineData(withAllSecrets(started), replaced);
   const state = withUpgradePaths(withRecordedRounds(withRules, started), observedState);
   const plan = planAsRun(state, observedState, now);
   const visits = expectedVisitsByNode(plan);
   const former = formerNames(state.nodes, (name) => observedState.states.has(name));
   const known = withoutMachineData(withCurrentNodeNames(observedState, state.nodes), replaced);
+
   const head = indexDesiredState(withWholePaths(state));
   const sources = [...(base.side === null ? [] : [earlierDeclaredState(base.side.state, former)]), head];
   for (const commit of findOlderAppliedCommits(visits, sources, known).slice(0, MAX_COMMITS)) {
@@ -248,13 +262,16 @@ async function planned(
     const older = files === undefined ? null : loadDesired(files).state;
     if (older !== null) sources.push(earlierDeclaredState(older, former));
   }
+
   const run = open?.(state.fleet.rollout.parallel) ?? null;
   const secrets = run === null ? null : await secretValues(state, run.secrets);
   if (secrets !== null && "kind" in secrets) return { refusal: secrets, exitCode: EXIT.refused };
+
   const live = run === null || secrets === null ? null : { run, secrets };
   const input = { head, commits, sources, observedState: known, simulator, now };
   const { items: expected, asked } = await planItems(visits, input, live);
   const items = await withWorstCaseItems(expected, new Map([...visits].filter(([node]) => !asked.has(node))), input);
+
   const document = assemblePlan({
     ...source,
     warnings: [...source.warnings, ...missingSecretWarnings(plan, before)],
@@ -265,7 +282,7 @@ async function planned(
     base: base.told,
     // The base gets the same rounds, or every round would look like a part of this change.
     baseState: base.side === null ? null : withRecordedRounds(base.side.state, started),
-    earlierStates: sources.map((one) => one.state),
+    earlierStates: sources.map((state) => state.state),
     items,
     repairs: await predictRepairs(plan, input, commits),
     asked: live === null ? null : asked,
@@ -306,10 +323,13 @@ function planAsRun(state: DesiredState, observedState: ObservedState, now: Date)
   const plan = planFleet(state, observedState, now, options);
   const unread = new Set(plan.units.flatMap((unit) => unit.unread));
   if ([...unread].every((name) => observedState.heartbeats.has(name))) return plan;
+
   const after = (readFirst: ReadonlySet<string>) =>
     planFleet(state, observedState, now, { ...options, readFirst }).units;
-  const [units, later] = [after(unread), after(new Set(state.nodes.map(({ name }) => name)))];
+  const units = after(unread);
+  const later = after(new Set(state.nodes.map(({ name }) => name)));
   const first = units.findIndex(({ next }) => next.kind === "start");
+
   const markerOn = (node: string, id: string): Marker | undefined =>
     observedState.states.get(node)?.markers.find(({ unit }) => unit === id);
   const withFirst = new Set<UnitPlan>(selectJointPlans(units, { markerOn }));

@@ -65,17 +65,21 @@ export async function runSimulation(
 ): Promise<CommandResult> {
   const answer = await answerOf({ ...ports, open: null }, { ...request, needsAllRoles: true });
   if ("refusal" in answer) return refused(answer.refusal, answer.exitCode);
+
   const { document, made } = answer;
   if (made === null || document.blocks.length > 0) return planResult(document, { diff: false });
+
   const faults = parseFaults(text, new Set(made.state.nodes.map(({ name }) => name)));
   if ("problem" in faults) {
     return refused({ code: "unknown-fault", message: faults.problem, hint: FAULT_HINT }, EXIT.usage);
   }
+
   const commit = document.head.commit ?? "0".repeat(40);
   const { state, input, observed, live } = made;
   const { runs, observedState } = await simulateReconcile({ ...input, state, commit, observed, live, faults });
   const desired = { source: "main" as const, branch: "simulated", commit: document.head.commit, unmerged: false };
   const board = boardOf(state, observedState, input.now, desired);
+
   return {
     exitCode: EXIT.ok,
     document: {
@@ -102,14 +106,17 @@ async function fencedPlan(
   const { document, made } = planned;
   const { commit } = document.head;
   if (made === null || commit === null || !made.repositoryStatus.merged) return planned;
+
   const { refusal } = await checkGenerationFence(repository, { state: made.state, commit }, made.input.observedState);
   if (refusal === null) return planned;
   // An older checkout of main is harmless. Only a tip that does not descend from the last run indicates rewritten
   // history.
   if (refusal.code === "not-descending" && made.repositoryStatus.behind) return planned;
+
   const isOfRecord = refusal.code === "record-damaged" || refusal.code === "record-newer";
   if (refusal.code !== "shallow-clone")
     return blocked(planned, refusal, isOfRecord ? FLEET_STATE_FILE : "roster/fleet.yaml");
+
   // A shallow clone cannot decide this, so it is only a warning. The clone that reconciles may have the full history.
   const finding: PlanFinding = findingOf(refusal, null);
   return { document: { ...document, warnings: [...document.warnings, finding] }, made };

@@ -37,23 +37,27 @@ export async function readBoard(ports: BoardPorts): Promise<RecordedFleet | Comm
   const { desired, files, history } = await wantedState(ports.repository);
   const loaded = loadState(files);
   if ("exitCode" in loaded) return loaded;
+
   const store = history ? ports.store(loaded.fleet.observedBranch) : null;
   const stored = await store?.read();
   const recorded = stored === undefined ? EMPTY_OBSERVED_STATE : readObservedState(stored.observed, stored.live);
   const { isOpen, begins } = stored ?? {};
   const now = ports.clock.now();
   if (begins !== undefined) return notKept(now, begins);
+
   const observedState = ports.isPast ? { ...recorded, heartbeats: lastVisits(loaded, recorded, now) } : recorded;
   const trust = { files, trusted: files, verifier: ports.signatures, now, observedState, named: null };
   const trusted = await withTrustedParcels(ports.isPast ? neverStale(loaded) : loaded, trust);
   const commits = createAncestorReader(ports.repository, { commit: desired.commit, files }, null, now);
   const state = await withHistory(trusted, observedState, commits);
+
   const refusal = ports.isPast
     ? null
     : await refusalOf(ports.repository, { desired, files, state: loaded }, observedState);
   const wanted = refusal === null ? desired : { ...desired, refused: refusal };
   const { observed: seen, ...rest } = boardOf(state, observedState, now, wanted);
   const board = { ...rest, observed: { ...seen, unsigned: isOpen === true } };
+
   const readUpdates = (): readonly NodePendingUpdates[] => {
     if (stored === undefined || ports.isPast) return [];
     const active = state.nodes.filter(({ inactive }) => inactive === undefined);
@@ -94,7 +98,7 @@ function asPastBoard(board: Board, then: Date): Board {
   const units = board.units.map((unit) => ({
     ...unit,
     next: { ...unit.next, advice: [] },
-    pending: unit.pending.map((one) => ({ ...one, advice: [] })),
+    pending: unit.pending.map((node) => ({ ...node, advice: [] })),
   }));
   return { ...board, units, observed: { ...board.observed, read_at: null }, at: then.toISOString() };
 }
@@ -129,6 +133,7 @@ async function wantedState(repository: Repository): Promise<{
   const { head, dirty, merged } = await repository.status(tree);
   const history = head !== null;
   const unmerged = dirty.length > 0 || !merged;
+
   const files = main === null ? undefined : await repository.at(main.commit);
   if (main === null || files === undefined) {
     const commit = dirty.length === 0 ? head : null;

@@ -12,12 +12,13 @@ export async function withRollbacks(
   fleet: FleetHistory,
 ): Promise<PlanDocument> {
   if (base === undefined) return document;
+
   const restored = await findRestoredReleases({ main: base, changed: fleet.state }, fleet);
   const units: PlannedUnit[] = [];
   for (const planned of document.units) {
     const own = restored.filter(({ unit }) => unit === planned.unit);
-    const described = await Promise.all(own.map((one) => describeRestored(one, fleet)));
-    const distinct = [...new Map(described.map((one) => [JSON.stringify(one), one])).values()];
+    const described = await Promise.all(own.map((release) => describeRestored(release, fleet)));
+    const distinct = [...new Map(described.map((rollback) => [JSON.stringify(rollback), rollback])).values()];
     units.push({
       ...planned,
       ...(planned.held && { held: { ...planned.held, own_lines: findOwnLines(planned, base) } }),

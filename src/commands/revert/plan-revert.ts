@@ -70,11 +70,13 @@ export async function planMergeRevert(
   const now = await ports.repository.workingTree();
   const ends = await readRange(ports, range);
   if ("code" in ends) return complete(ports, now, ends);
+
   const { before, after } = ends;
   const withdrawn = new Set(readDraft(now).fleet?.value.withdrawn.map(({ parcel }) => parcel));
   const parcels = after.paths.map(fileKind).flatMap((file) => (file.kind === "parcel" ? file.name : []));
   const isRegistered = (files: DesiredFiles, id: string): boolean => files.read(registrationFile(id)) !== undefined;
   const added = parcels.filter((id) => isRegistered(after, id) && !isRegistered(before, id));
+
   const others = await prepareRangeRevert(
     ports,
     now,
@@ -84,12 +86,14 @@ export async function planMergeRevert(
   );
   if ("code" in others && (others.code !== NOTHING_TO_REVERT || added.length === 0))
     return complete(ports, now, others);
+
   let writes = "code" in others ? [] : others.writes;
   for (const id of added.filter((parcel) => !withdrawn.has(parcel))) {
     const request = withdrawParcel(id, withdrawal)(overlayWrites(now, writes));
     if ("diagnostics" in request) return validationResult(null, request.diagnostics);
     writes = joinWrites(writes, request.writes);
   }
+
   return complete(ports, now, {
     isExact: true,
     ...("code" in others ? {} : others),

@@ -80,6 +80,7 @@ export async function describeHoldsAfter(
   const held = [...rollbacksByUnit(known)].filter(([, [last]]) => last?.endedBy === null);
   const fleet = held.length === 0 ? null : await historyOf(ports, overlayWrites(now, writes), known);
   if (fleet === null) return [];
+
   const edited = changedPaths(now, overlayWrites(now, writes));
   const remarks: RevertRemark[] = [];
   for (const [unit, history] of held) {
@@ -108,6 +109,7 @@ function describeHeirs(
       text: phrase`${held}, because its resources have moved to ${list(heirs.map(code))}. The revert edits them there.`,
       advice: [{ do: "start", unit, before: "Merge it, and then use " }],
     };
+
   return {
     text: phrase`${held}. Its resources have moved to ${list(heirs.map(code))}, where ${strong("nothing is reverted")}.`,
     advice: [{ do: "start", unit, before: "Merge the correction there, and only then use " }],

@@ -41,11 +41,13 @@ export async function writeRevert(
   generation: number | null,
 ): Promise<CommandResult> {
   if ("exitCode" in prepared) return prepared;
+
   const { now } = prepared;
   const hasRemote = (await ports.repository.remote()) !== null;
   const writes = incrementVersions(now, prepared.writes);
   // With nothing to write, the edit would only increment the generation, so it is skipped.
   if (writes.length === 0) return answerOf(unchanged(now), prepared, hasRemote);
+
   const guard = { generation };
   return runEdit(
     ports.editor,
@@ -75,11 +77,13 @@ function answerOf(outcome: EditOutcome, revert: PlannedRevert, hasRemote: boolea
   const { from, alsoDue = [], removed, staying, remarks } = revert;
   const { ok, generation, writes, diagnostics } = outcome;
   if (!ok) return validationResult(generation, diagnostics);
+
   const changed = writes.map(({ path }) => path);
   const notes = [
     ...describeLostChanges(revert),
     ...remarks.map(({ text, advice }) => `${phraseText(text)} ${formatAdvice(advice)}`.trim()),
   ];
+
   const next = changed.length === 0 ? [] : [...alsoDue, ...nextCommands(revert, changed, hasRemote)];
   return {
     exitCode: EXIT.ok,
@@ -89,8 +93,8 @@ function answerOf(outcome: EditOutcome, revert: PlannedRevert, hasRemote: boolea
       changed,
       diagnostics: diagnostics.map(diagnosticJson),
       from: from.commit,
-      removed: removed.map((one) => pickJsonFields(one, "node", "resource")),
-      staying: staying.map((one) => pickJsonFields(one, "node", "resource")),
+      removed: removed.map((placed) => pickJsonFields(placed, "node", "resource")),
+      staying: staying.map((placed) => pickJsonFields(placed, "node", "resource")),
       notes,
       next,
     },

@@ -27,11 +27,13 @@ export async function endRollback(
     run_id: runId,
     actor: by,
   } as const;
+
   const written = await store.record((files) => appendEvents(files, unit, log, runId, [event]), {
     message: `chore(rollout): start ${unit}`,
     lock: null,
   });
   if (written.kind === "failed") return refused(written, EXIT.failed);
+
   const message = `the hold of the rollback of ${nameChanges(span.changes)} has ended; the version on main is due again`;
   return {
     exitCode: EXIT.ok,

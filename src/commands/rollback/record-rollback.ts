@@ -39,17 +39,21 @@ export async function recordRollback(
   const { actor, runId, comment } = order;
   const without = resolveSelectors(state, { ...WHOLE_FLEET, nodes: order.without });
   if ("code" in without) return without;
+
   const wrong =
     checkReason(order.reason) ?? checkStage(order, state) ?? (await refuseCopiedFleet(state.fleet, repository));
   if (wrong !== null) return wrong;
+
   const { observed, live } = await store.read();
   const observedState = withCurrentNodeNames(readObservedState(observed, live), state.nodes);
   const repeated = [...rollbacksByUnit(observedState).values()]
     .flat()
     .filter(({ request }) => request.comment === comment);
   if (comment !== null && repeated.length > 0) return repeated.map(({ unit }) => unit);
+
   const { refusal } = await checkMergeFence(repository, merged, observedState);
   if (refusal !== null) return refusal;
+
   const commits = createAncestorReader(repository, merged, null, clock.now());
   const fleet = { state, observedState, commits, main: readMainCommits(ports, merged, observedState) };
   const unknown = findUnknownRole(order, state);
@@ -59,16 +63,18 @@ export async function recordRollback(
     const message = `${unknown.unit} is no longer a role of this fleet`;
     return adviseRevert({ code: unknown.refusal.code, message }, { ...order, units: [unknown.unit] }, fleet);
   }
+
   const prepared = await prepareRequest({ ...order, without: without.flatMap(({ nodes }) => [...nodes]) }, fleet);
   if ("code" in prepared) return prepared;
+
   const shared = { at: clock.now().toISOString(), run_id: runId, actor };
   const units = prepared.map(({ unit }) => unit);
   const written = await store.record(
     (files) =>
       new Map(
-        prepared.flatMap((one) => {
-          const events = eventsOf(one, merged).map((event) => ({ ...event, ...shared }));
-          return [...appendEvents(files, one.unit, one.log, runId, events)];
+        prepared.flatMap((rollback) => {
+          const events = eventsOf(rollback, merged).map((event) => ({ ...event, ...shared }));
+          return [...appendEvents(files, rollback.unit, rollback.log, runId, events)];
         }),
       ),
     { message: `chore(rollout): roll back ${units.join(" ")}`, lock: null },
@@ -85,7 +91,7 @@ function findUnknownRole(
   { roles }: DesiredState,
 ): { readonly unit: string; readonly refusal: Refusal } | null {
   const ids: readonly string[] = [...roles.keys()].map(unitOfOwner);
-  const unit = units.find((one) => !ids.includes(one));
+  const unit = units.find((candidate) => !ids.includes(candidate));
   if (unit === undefined) return null;
   const kind = parseUnit(unit)?.kind;
   const near = didYouMeanHint(kind ? unit : unitOfOwner(unit), ids, [

@@ -36,7 +36,7 @@ interface ResultOptions {
 /** Returns whether every node had returned before the request was recorded. */
 export function isRepetition(plans: readonly UnitPlan[], ran: ReconcileResult, { states }: ObservedState): boolean {
   const isUnvisited = (unit: string, [node, { from, visit }]: readonly [string, RollbackPin]): boolean =>
-    from === null || states.get(node)?.markers.find((one) => one.unit === unit)?.run_id === visit;
+    from === null || states.get(node)?.markers.find((marker) => marker.unit === unit)?.run_id === visit;
   return (
     ran.outcomes.length === 0 &&
     plans.every(
@@ -62,6 +62,7 @@ export function rollbackResult(
     states.has("waiting") ||
     !states.has("restored");
   const exitCode = hasFailed ? EXIT.failed : states.has("unreachable") ? EXIT.notObserved : EXIT.ok;
+
   const adviceOf = (plan: UnitPlan): Advice =>
     preparesRevert && plan.rollback?.isHolding ? plan.rollback.advice : unitStatus(plan).advice;
   const view = {
@@ -84,16 +85,19 @@ export function rollbackResult(
 function summarizeRole(plan: UnitPlan, ran: ReconcileResult, preview: PreviewLog | null): RolledBackRole | null {
   const { unit, rollback } = plan;
   if (rollback === undefined) return null;
+
   const items =
     preview?.visits.flatMap(({ observed }) => observed.entries.map(({ item }) => item)) ??
     ran.reports.flatMap((report) => report.items);
-  const targets = new Set(unit.targets.flatMap(({ node, action }) => (action === "converge" ? node : [])));
+
+  const targets = new Set(unit.targets.filter(({ action }) => action === "converge").map(({ node }) => node));
   const nodes = [...rollback.pins].flatMap(([node, { from, to }]) => {
     if (from === null || !targets.has(node)) return [];
     const own = items.filter((item) => item.host === node && unitOfItem(item) === unit.id);
     const changes = own.flatMap(describeChanges);
     return { node, from, to, changes: [...new Set(changes)], ...stateOf(node, plan, ran) };
   });
+
   const { stays, left = [], irreversible } = rollback.request;
   const hold = rollback.isHolding ? describeHold(rollback) : null;
   return { unit: unit.id, nodes, undoes: rollback.span.changes, stays: [...left, ...stays], irreversible, hold };
@@ -103,6 +107,7 @@ function summarizeRole(plan: UnitPlan, ran: ReconcileResult, preview: PreviewLog
 function describeChanges(item: DriftItem): readonly string[] {
   const { verb, params } = item.action_to_apply;
   if (verb === "noop") return [];
+
   const containers = plannedContainers({ params }).map((container) => {
     const { action, service, to } = container;
     const image = to === undefined ? "" : ` from ${to}`;
@@ -112,6 +117,7 @@ function describeChanges(item: DriftItem): readonly string[] {
     return isStopped ? `${what} with an interruption` : withInterruption(what, container);
   });
   if (containers.length > 0) return containers;
+
   const reasons = Array.isArray(params.reasons) ? params.reasons.map(String) : [];
   return [`${serviceInterruptionOf({ verb, params, reasons }) ?? verb} ${itemName(item)}`];
 }
@@ -119,15 +125,17 @@ function describeChanges(item: DriftItem): readonly string[] {
 const NOT_READ = `returned in an earlier run, and was not read again; ${formatCommand("audit")} reads it`;
 
 function stateOf(node: string, plan: UnitPlan, ran: ReconcileResult): Pick<RolledBackNode, "state" | "message"> {
-  const outcomes = ran.outcomes.filter((one) => one.node === node && one.unit === plan.unit.id);
+  const outcomes = ran.outcomes.filter((outcome) => outcome.node === node && outcome.unit === plan.unit.id);
   const failure = outcomes.find(({ outcome }) => outcome !== "converged");
   if (failure !== undefined)
     return { state: OUTCOMES[failure.outcome].observed ? "failed" : "unreachable", message: failure.message };
-  const cell = plan.cells.find((one) => one.node === node);
+
+  const cell = plan.cells.find((candidate) => candidate.node === node);
   const isIdle = cell?.state === "pending" && (cell.reason === "down" || cell.reason === "disabled");
-  const version = plan.deployed.find((one) => one.node === node);
+  const version = plan.deployed.find((candidate) => candidate.node === node);
   const isMissing = version === undefined ? isIdle : isReturning(version) || version.isInstall;
-  const drained = plan.drained.find((one) => one.node === node);
+  const drained = plan.drained.find((cause) => cause.node === node);
+
   const remarks = outcomes.length === 0 ? NOT_READ : outcomes.flatMap(({ message }) => message || []).join("; ");
   if (!isMissing)
     return drained ? { state: "failed", message: drained.detail } : { state: "restored", message: remarks };

@@ -44,18 +44,25 @@ export async function rollBackData(
   const known = withCurrentNodeNames(readObservedState(observed, live), fleet.state.nodes);
   const rollback = roleRollbacks(fleet.state, known).get(unit);
   if (rollback === undefined) throw new Error(`the rollback of ${unit} was not recorded`);
+
   try {
     const planned = await planDataRollback(rollback, fleet, run);
-    const data = planned.map((one) => pendingData(unit, one));
+    const data = planned.map((data) => pendingData(unit, data));
     if (record === null) return { data, visits: [] };
+
     for (const { request } of planned) await request();
     await record();
+
     const visits: RestoreResult["visits"][number][] = [];
     const releases = { findRelease: async () => null, requestRollback: record };
-    for (const [index, one] of planned.entries()) {
-      const result = await new NodeRestore({ ...orderOf(unit, one), reason }, { ...fleet, ...releases }, run).run();
+    for (const [index, returningData] of planned.entries()) {
+      const result = await new NodeRestore(
+        { ...orderOf(unit, returningData), reason },
+        { ...fleet, ...releases },
+        run,
+      ).run();
       visits.push(...result.visits);
-      data[index] = returnedData(unit, one, result);
+      data[index] = returnedData(unit, returningData, result);
       if (!data[index].isDone) break;
     }
     return { data, visits };
@@ -77,9 +84,9 @@ export function crossesSavedData({ unit, pins, request }: RoleRollback, state: D
   );
 }
 
-function pendingData(unit: string, one: ReturningData): ReturnedData {
-  const { node, name, snapshot } = one;
-  const finish = stepAfterFailure(orderOf(unit, one), false);
+function pendingData(unit: string, data: ReturningData): ReturnedData {
+  const { node, name, snapshot } = data;
+  const finish = stepAfterFailure(orderOf(unit, data), false);
   return {
     node: node.name,
     name,
@@ -93,22 +100,23 @@ function pendingData(unit: string, one: ReturningData): ReturnedData {
   };
 }
 
-function returnedData(unit: string, one: ReturningData, { data, notes }: RestoreResult): ReturnedData {
+function returnedData(unit: string, returningData: ReturningData, { data, notes }: RestoreResult): ReturnedData {
   const {
     isDone = false,
     hasArrived = false,
     replaced = null,
     swap = NO_SWAP,
-  } = data.find(({ name }) => name === one.name) ?? {};
-  const words = [unit, one.node.name, "--snapshot", shortSnapshotId(replaced ?? "")];
+  } = data.find(({ name }) => name === returningData.name) ?? {};
+  const words = [unit, returningData.node.name, "--snapshot", shortSnapshotId(replaced ?? "")];
   const undo = replaced === null ? null : restoreStep(words, "first merge a release that can read them");
+
   return {
-    ...pendingData(unit, one),
+    ...pendingData(unit, returningData),
     isDone,
     replaced,
     undo,
     swap,
     notes,
-    finish: stepAfterFailure(orderOf(unit, one), hasArrived),
+    finish: stepAfterFailure(orderOf(unit, returningData), hasArrived),
   };
 }

@@ -49,15 +49,18 @@ const PLAIN_REQUEST = {
 export async function runRollbackCommand(ports: RollbackPorts, options: RollbackOptions): Promise<CommandResult> {
   const fleet = await loadMainRun(ports);
   if ("exitCode" in fleet) return fleet;
+
   const { merged, run } = fleet;
   const wrong = options.withData ? checkDataOptions(options) : null;
   if (wrong !== null) return refused(wrong, EXIT.usage);
+
   const store = options.dryRun || options.withData ? unwrittenStore(await fleet.store.read()) : fleet.store;
   const order = { comment: null, pullRequest: null, allowsSeveral: true, ...options, runId: `${run.runId}-request` };
   const units = await recordRollback(ports, merged, store, order);
   if ("code" in units) return refused(units, EXIT.refused);
   if (options.withData) return runWithData(ports, { ...order, units }, fleet, store);
   if (!options.dryRun) return runUnderLock(ports, { ...options, units }, fleet);
+
   const silent = { merged, store, run: { ...run, progress: NO_PROGRESS } };
   return runOnMain(ports, silent, { actor: options.actor, holder: null }, (opened) =>
     runOpened(ports, { ...options, units }, opened, { visits: [], commands: [] }),
@@ -77,11 +80,13 @@ async function runWithData(
     const { merged, store, run, state, recorder, commits } = opened;
     const secrets = await secretValues(state, run.secrets);
     if ("kind" in secrets) return refused(secrets, EXIT.refused);
+
     const record = async (): Promise<void> => {
       const recorded = await recordRollback(ports, merged, store, order);
       if ("code" in recorded) throw refusal(recorded.code, recorded.message, recorded.hint);
       await recorder.flush(`chore(rollout): roll back the data of ${order.units.join(" ")}`);
     };
+
     const own = { state, commit: merged.commit, actor, secrets, recorder, commits, interrupted: ports.interrupted };
     const returned = await rollBackData(
       order,
@@ -118,10 +123,14 @@ async function runOpened(
   const { observedState } = recorder;
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
+
   const rollbacks = [...roleRollbacks(state, observedState).values()].filter(({ unit }) => units.includes(unit));
   const notify = (phase: "initiated" | "completed"): void =>
-    notifier.notify(preview === null ? rollbacks.map((one) => rollbackNotification(one, phase, run.clock.now())) : []);
+    notifier.notify(
+      preview === null ? rollbacks.map((rollback) => rollbackNotification(rollback, phase, run.clock.now())) : [],
+    );
   notify("initiated");
+
   const fleet = { state, secrets, observedState, now: run.clock.now() };
   const request = {
     state,
@@ -135,15 +144,17 @@ async function runOpened(
   };
   const rest = await runRollback(new Set(units), request, run);
   const ran = { ...rest, outcomes: [...returned.visits, ...rest.outcomes] };
+
   const plans = currentPlan(state, recorder.observedState, run.clock.now()).units;
   const own = plans.filter(({ unit }) => units.includes(unit.id)).toReversed();
   const history = { state, observedState, commits, main: readMainCommits(ports, merged, observedState) };
   const allowsSeveral = !preparesRevert || state.fleet.github?.allow_comments?.includes("rollback-to") === true;
   const asked = { ...PLAIN_REQUEST, units, allowsSeveral, dryRun: preview !== null };
   const further = isRepetition(own, ran, observedState) ? await listChoices(asked, history) : null;
-  const offersData = rollbacks.flatMap((one) =>
-    returned.data.length === 0 && crossesSavedData(one, state) ? one.unit : [],
-  );
+
+  const offersData = rollbacks
+    .filter((rollback) => returned.data.length === 0 && crossesSavedData(rollback, state))
+    .map((rollback) => rollback.unit);
   const result = rollbackResult(own, ran, { preview, preparesRevert, further, data: returned.data, offersData });
   if (result.exitCode === EXIT.ok) notify("completed");
   return notifier.withDeliveryResult(result);

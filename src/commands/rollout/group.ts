@@ -25,6 +25,7 @@ export async function signalGroup(
   const answers: CommandResult[] = [];
   // Components are rolled back in reverse order.
   for (const unit of say === "rollback" ? units.toReversed() : units) answers.push(await signal(unit));
+
   const taken = answers.filter(({ exitCode }) => exitCode === EXIT.ok);
   const failed = components.find(({ status }) => status?.standing === "failed");
   if (taken.length === 0 && failed !== undefined && say === "resume")
@@ -32,6 +33,7 @@ export async function signalGroup(
       { code: "wrong-state", message: `${id} stopped because ${failed.unit} failed`, hint: next },
       EXIT.refused,
     );
+
   const reported = taken.length === 0 ? answers.slice(0, 1) : taken;
   return {
     exitCode: reported[0]?.exitCode ?? EXIT.refused,
@@ -46,8 +48,8 @@ export function componentToSkip(
   [name, ...others]: readonly string[],
   plans: readonly UnitPlan[],
 ): { readonly unit: string; readonly nodes: readonly string[] } | null {
-  const unit = components.find((one) => one.component === name || one.unit === name)?.unit;
-  const plan = plans.find((one) => one.unit.id === unit);
+  const unit = components.find((component) => component.component === name || component.unit === name)?.unit;
+  const plan = plans.find((candidate) => candidate.unit.id === unit);
   // A node of that name is skipped in every component, as before.
   if (plan === undefined || others.length > 0 || plan.cells.some(({ node }) => node === name)) return null;
   const { nodes = new Map(), failures = new Map() } = plan.rollout ?? {};

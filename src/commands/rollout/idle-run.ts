@@ -28,10 +28,12 @@ export async function runIfNothingIsDue<Answer>(
     seen ??= store.read();
     return seen;
   };
+
   const unchanged = async (files: ObservedFiles, edit: (files: ObservedFiles) => ObservedWrites) => {
     if ([...edit(files)].some(([path, text]) => (files.read(path) ?? null) !== text)) return due();
     return { kind: "unchanged", files } as const;
   };
+
   const lock: HeldLock = {
     runId: run.runId,
     epoch: 0,
@@ -40,6 +42,7 @@ export async function runIfNothingIsDue<Answer>(
     leave: due,
     release: async () => {},
   };
+
   const transport: Transport = {
     observe: due,
     change: due,
@@ -47,10 +50,12 @@ export async function runIfNothingIsDue<Answer>(
     isSameHost: (one, other) => run.transport.isSameHost(one, other),
     close: async () => {},
   };
+
   try {
     // A held lock means that another run is active or has died, which only a real run can handle.
     if (((await read()).holder ?? null) !== null) return null;
     if ((await read()).needsSignature) return null;
+
     return await work({
       store: {
         read,

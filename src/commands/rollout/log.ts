@@ -23,6 +23,7 @@ export interface LogOptions {
 export async function runLog(ports: BoardPorts & MainCommitPorts, { about, most }: LogOptions): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
+
   const { state, observedState } = read;
   const unit = about !== null && (parseUnit(about) !== undefined || isActionUnit(about)) ? about : null;
   const node = unit === null ? about : null;
@@ -30,6 +31,7 @@ export async function runLog(ports: BoardPorts & MainCommitPorts, { about, most 
     unit,
     names: node === null ? null : namesOf(node, state.nodes),
   });
+
   const ofFleet = about === null ? (observedState.freezes ?? []).map(freezeLogLine).toReversed() : [];
   const found = [...ofFleet, ...ofRollouts].sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
   if (found.length === 0 && about !== null && unit === null && !state.nodes.some(({ name }) => name === about)) {
@@ -42,6 +44,7 @@ export async function runLog(ports: BoardPorts & MainCommitPorts, { about, most 
       EXIT.refused,
     );
   }
+
   const entries = found.slice(0, most);
   const releases = unit !== null && parseUnit(unit)?.kind === "role" ? await readReleaseRows(ports, read, unit) : null;
   return {
@@ -62,12 +65,14 @@ export async function runLog(ports: BoardPorts & MainCommitPorts, { about, most 
 export async function runEvents(ports: BoardPorts, about: string | null): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
+
   const events = [...read.observedState.rollouts.values()]
     .flatMap((log) => notificationsOf(log))
     .concat(freezeNotifications(read.observedState.freezes ?? []))
     .filter(({ subject, data }) => about === null || about === subject || about === data.unit)
     .sort((a, b) => Date.parse(a.time) - Date.parse(b.time))
     .map((notification) => cloudEvent(notification, read.state.fleet));
+
   return {
     exitCode: EXIT.ok,
     document: events,

@@ -8,6 +8,7 @@ import { type CommandResult, EXIT } from "../result.ts";
 export async function runMetrics(ports: BoardPorts, format?: MetricsFormat): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
+
   const metrics = metricsText(
     read.board,
     read.observedState.rollouts,

@@ -19,16 +19,19 @@ export async function refuseMissingState(
 ): Promise<Refusal | null> {
   const { identity, observedBranch: branch } = state.fleet;
   if (observedState.reconciled !== null || identity === null) return null;
+
   const unknown = state.nodes.filter(
     ({ name, inactive, down, os }) =>
       !observedState.states.has(name) && inactive === undefined && down === null && os !== "windows",
   );
+
   const answers = await inParallel(unknown, run.parallel, async (node) => {
     const answer = await run.transport.observe(nodeTarget(state, node), mergeQueries([]));
     return answer.kind === "observed" && answer.facts.authority?.fleet === identity.id ? [node.name] : [];
   });
   const managed = answers.flat();
   if (managed.length === 0) return null;
+
   return {
     code: "state-missing",
     message: `this fleet already manages ${abbreviateList(managed, 4)}, but the branch ${branch} has no record of that; nothing was changed`,

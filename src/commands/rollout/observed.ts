@@ -31,6 +31,7 @@ export async function runCompact(
 ): Promise<CommandResult> {
   const merged = await loadMergedState(ports.repository);
   if ("exitCode" in merged) return merged;
+
   const { state } = merged;
   const nodes = new Set(state.nodes.map(({ name }) => name));
   const store = ports.store(state.fleet.observedBranch);
@@ -41,6 +42,7 @@ export async function runCompact(
       dropped = outlived(files, nodes, before);
       return new Map(dropped.paths.map((path) => [path, null]));
     };
+
     const answer = await store.reroot(edit, { message: "chore(observed): start a new history", lock });
     if (answer.kind === "failed") return refused(answer, EXIT.failed);
     if (answer.kind === "lock-lost") {

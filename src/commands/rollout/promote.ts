@@ -35,32 +35,38 @@ export async function promoteStage(
     const known = view.plans.map(({ unit }) => unit.id);
     return refused(unknownUnitRefusal(named, known), EXIT.refused);
   }
+
   const stage = firstClosedStage(plan?.stages ?? []);
   if (plan === undefined || stage === undefined)
     return refused(
       { code: "no-gate", message: `no stage of ${named} is waiting`, hint: [{ do: "show-board" }] },
       EXIT.refused,
     );
+
   const { id, digest, targets } = plan.unit;
   // An approval during the soak waits for its end, unless a reason asks to cut the soak short.
   const isEarly = !isReadyForApproval(plan) || (stage.state === "soaking" && reason !== null);
   if (isEarly && reason === null) return refused(notReadyRefusal(plan, stage), EXIT.refused);
+
   const shared = { at: now.toISOString(), run_id: runId, actor: by };
-  const leaving = targets.flatMap(({ node, action }) =>
-    action === "release" && stage.nodes.includes(node) ? node : [],
-  );
+  const leaving = targets
+    .filter(({ node, action }) => action === "release" && stage.nodes.includes(node))
+    .map(({ node }) => node);
   const events: NewRolloutEvent[] = [
     { event: "promoted", stage: stage.name, version: stage.version, leaving, overrides: isEarly, ...shared },
   ];
   if (isEarly && reason !== null) events.push({ event: "escape", gate: `stage ${stage.name}`, reason, ...shared });
+
   const record = await view.store.record((files) => appendEvents(files, id, digest, runId, events), {
     message: `chore(rollout): promote ${id}${reason === null ? "" : `\n\n${reason}`}`,
     lock: null,
   });
   if (record.kind === "failed")
     return refused({ code: record.code, message: record.message, hint: record.hint }, EXIT.failed);
+
   const when = stage.state === "soaking" ? "; the first run after the soak applies it" : "";
   const message = `${id} is promoted to ${stage.name}${isEarly ? " as an override" : when}`;
+
   // A promotion is recorded under a hold too, but it reaches no node until that is lifted.
   const held = heldAction(plan.next);
   const advice = held?.advice ?? (isEarly || when === "" ? [RECONCILE] : []);

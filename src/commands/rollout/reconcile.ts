@@ -44,6 +44,7 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
         EXIT.refused,
       );
     }
+
     const context = { ...run, lock, parallel: merged.state.fleet.rollout.parallel };
     return runMerge(ports, options, { merged, store, run: context, lock, tookOver, repositoryStatus });
   });
@@ -69,6 +70,7 @@ function tryWithoutLock(
       judge: (merge) => (merge.recorded?.commit === merge.commit ? observer.judge(merge) : readOnly.somethingIsDue()),
       ended: (result) => observer.ended(result),
     };
+
     return runMerge({ ...ports, ...(idleObserver && { observer: idleObserver }) }, options, {
       merged,
       store: readOnly.store,

@@ -30,6 +30,7 @@ export async function requestRound(
     const message = `${unit.id}: ${name} cannot begin: ${obstacle.detail}`;
     return refused({ code: "round-blocked", message, hint: obstacle.advice }, EXIT.refused);
   }
+
   const isRecorded = nextRound?.starts !== true;
   if (isRecorded) {
     const event = { event: "round-requested", reason, at: now.toISOString(), run_id: runId, actor: by } as const;
@@ -42,6 +43,7 @@ export async function requestRound(
       return refused({ code, message, hint }, EXIT.failed);
     }
   }
+
   const message = `${name} ${isRecorded ? "is" : "is already"} due; the next run begins it`;
   return {
     exitCode: EXIT.ok,

@@ -30,6 +30,7 @@ export async function runRolloutList(ports: RolloutPorts, { all }: { readonly al
   const view = await readRollouts(ports);
   const lines = view.rollouts.map((rollout) => lineOf(rollout, view)).sort(currentFirst);
   const shown = all ? lines : lines.filter(({ current, ended }) => current !== false || !ended);
+
   const groups = [...view.groups.values()];
   const document = {
     rollouts: shown.map(rolloutSummaryJson),
@@ -37,6 +38,7 @@ export async function runRolloutList(ports: RolloutPorts, { all }: { readonly al
     left_out: lines.length - shown.length,
     damaged: view.damaged,
   };
+
   return {
     exitCode: EXIT.ok,
     document,
@@ -99,10 +101,13 @@ export async function runRolloutStatus(ports: RolloutPorts, written: string): Pr
   const view = await readRollouts(ports);
   const group = view.groups.get(written);
   if (group !== undefined) return groupStatusResult(group);
+
   const named = parseUnitArgument(written, view);
   if (isRefusal(named)) return refused(named, EXIT.refused);
+
   const rollout = selectRollout(named, view.rollouts, view.wanted);
   if (rollout !== null && isRefusal(rollout)) return refused(rollout, EXIT.refused);
+
   const unit = named.digest === null ? view.statuses.get(named.unit) : undefined;
   const current = rollout === null ? false : isCurrentRollout(rollout, view.wanted);
   // The version on main has no rollout yet, so the unit's status is shown instead of an older rollout.
@@ -117,11 +122,14 @@ export async function runRolloutStatus(ports: RolloutPorts, written: string): Pr
       text: (paint) => renderUnitStatus(named.unit, unit, paint),
     };
   if (rollout === null) return refused(noRolloutRefusal(named.unit), EXIT.failed);
+
   const status = statusOf(rollout, current, view);
-  const { hold = null } = findPausedOrCancelledRollout(view.rollouts.filter((one) => one.unit === named.unit)) ?? {};
+  const { hold = null } =
+    findPausedOrCancelledRollout(view.rollouts.filter((rollout) => rollout.unit === named.unit)) ?? {};
   const signals = status === null ? [] : allowedSignals({ ...rollout, hold }, status);
   const document = documentOf(rollout, view);
-  const plan = current === true ? view.plans?.find((one) => one.unit.id === named.unit) : undefined;
+
+  const plan = current === true ? view.plans?.find((candidate) => candidate.unit.id === named.unit) : undefined;
   const schedule = plan === undefined ? "" : describeSchedule(plan);
   return {
     exitCode: exitOf(status),

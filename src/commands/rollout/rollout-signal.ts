@@ -61,6 +61,7 @@ export async function runRolloutSignal(
   const usage = usageOf({ ...request, say });
   if (usage !== null) return refused(usage, EXIT.usage);
   if (say === "promote") return promoteStage(await readRollouts(ports), request, ports.clock.now());
+
   const operatorSignal = { ...request, say };
   const view = await readRollouts(ports);
   const group = view.groups.get(operatorSignal.unit);
@@ -68,8 +69,10 @@ export async function runRolloutSignal(
   if (skipped !== null) return runRolloutSignal(ports, { ...operatorSignal, ...skipped });
   if (group !== undefined)
     return signalGroup(group, operatorSignal.say, (unit) => runRolloutSignal(ports, { ...operatorSignal, unit }));
+
   const named = parseUnitArgument(operatorSignal.unit, view);
   if (isRefusal(named)) return refused(named, EXIT.refused);
+
   const plan = view.plans?.find(({ unit }) => unit.id === named.unit);
   if (request.allowIrreversible && !isStoppedBelowData(plan?.rollout))
     return refused(notBelowData(named.unit), EXIT.refused);
@@ -77,6 +80,7 @@ export async function runRolloutSignal(
     return endRollback(view.store, plan.heldBy, request, ports.clock.now());
   if (say === "start" && plan !== undefined && asksForNewRound(plan))
     return requestRound(view.store, plan, request, ports.clock.now());
+
   let verdict: Verdict = { kind: "refused", refusal: noRolloutRefusal(named.unit) };
   let loggedSignal = operatorSignal;
   const record = await view.store.record(
@@ -179,16 +183,19 @@ function verdictOn(
   unit: string,
 ): Verdict {
   if (rollout !== null && isRefusal(rollout)) return { kind: "refused", refusal: rollout };
+
   const declared = units.get(unit);
   if (signal.say === "start" && declared?.startsByHand === true) {
     if (rollout === null) return { kind: "start-early", unit, digest: declared.digest };
     if (rollout.hold !== null && rollout.wave === 0 && rollout.round === 1) return { kind: "say", rollout };
   }
+
   if (rollout === null && declared?.recurrence !== undefined && signal.say !== "start") {
     const message = `${unit} has not run a round yet, so there is nothing to ${signal.say}`;
     return { kind: "refused", refusal: { code: "no-rollout", message, hint: [{ do: "withdraw", unit }] } };
   }
   if (signal.say === "start") return verdictOnStart(rollout, wanted, unit);
+
   const answer = checkSignal(rollout, {
     signal: signal.say,
     nodes: signal.nodes,
@@ -197,6 +204,7 @@ function verdictOn(
   });
   if (answer.allowed && rollout !== null) return { kind: "say", rollout };
   if (answer.allowed) return { kind: "refused", refusal: noRolloutRefusal(unit) };
+
   const { code, message, advice: hint } = answer;
   return { kind: "refused", refusal: { code, message: `${rollout?.id ?? unit}: ${message}`, hint } };
 }
@@ -204,11 +212,13 @@ function verdictOn(
 function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], unit: string): Verdict {
   if (rollout === null)
     return { kind: "needless", id: unit, message: "it has no rollout yet: the next run starts one" };
+
   const { id, state, hold, rolledBack, failures, openVisits, skipped } = rollout;
   if (hold === null && wanted?.has(unit) === false && parseUnit(unit)?.kind === "parcel") {
     const message = `${unit} is withdrawn, superseded or not on main`;
     return { kind: "refused", refusal: { code: "not-current", message, hint: [{ do: "show-board" }] } };
   }
+
   if (hold === null && isCurrentRollout(rollout, wanted) === false) {
     const message = `main has another version of ${unit} than ${id}`;
     const hint: Advice = [
@@ -217,12 +227,15 @@ function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], 
     ];
     return { kind: "refused", refusal: { code: "not-current", message, hint } };
   }
+
   if (hold?.signal === "pause") {
     const hint: Advice = [{ do: "resume", unit }];
     return { kind: "refused", refusal: { code: "wrong-state", message: `${id}: it is paused`, hint } };
   }
+
   const isHeld = hold !== null || rolledBack !== null;
   if (isHeld || failures.size + openVisits.size + skipped.size > 0) return { kind: "say", rollout };
+
   const message = FINAL_ROLLOUT_STATES.has(state)
     ? `it is ${state}: there is nothing to start`
     : "the next run continues by itself";
@@ -265,6 +278,7 @@ function answerOf(
     const { code, message, hint } = record;
     return refused({ code, message, hint }, EXIT.failed);
   }
+
   if (record.kind === "lock-lost") throw new Error("a signal takes no lock and cannot lose one");
   if (verdict.kind === "refused") return refused(verdict.refusal, EXIT.refused);
   if (verdict.kind === "start-early") {
@@ -276,6 +290,7 @@ function answerOf(
       text: () => `${id}: ${message}\n`,
     };
   }
+
   if (verdict.kind === "needless") {
     const { id, message } = verdict;
     return {
@@ -284,11 +299,13 @@ function answerOf(
       text: () => `${id}: ${message}\n`,
     };
   }
+
   const before = verdict.rollout;
   const after = readUnitRollouts(record.files, before.unit).find(({ id }) => id === before.id) ?? before;
   const current = isCurrentRollout(after, wanted);
   const isPatch = plans?.some(({ unit }) => unit.id === before.unit && unit.yieldsToRoles) === true;
   const effect = effectOf(signal, before, current, isPatch);
+
   return {
     exitCode: EXIT.ok,
     document: {
@@ -343,6 +360,7 @@ function usageOf({ say, nodes, reason, acceptAlreadyTrue, allowIrreversible }: O
       message: `${say} applies to the whole rollout; only skip and retry take nodes`,
       hint: [{ do: say, unit: "UNIT" }],
     };
+
   if (reason !== null) return checkReason(reason);
   if (allowIrreversible) return reasonMissing("--allow-irreversible");
   if (say === "start" || say === "promote" || !needsReason({ signal: say, acceptAlreadyTrue })) return null;

@@ -61,6 +61,7 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
   const store = ports.store(declared?.fleet.observedBranch ?? DEFAULT_BRANCH);
   const { observed, live } = await store.read();
   const observedState = readObservedState(observed, live);
+
   const commits = createAncestorReader(
     ports.repository,
     { commit: main?.commit ?? null, files },
@@ -69,6 +70,7 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
   );
   const state = declared && (await withHistory(declared, observedState, commits));
   const plans = state === null || !merged ? null : currentPlan(state, observedState, ports.clock.now()).units;
+
   return {
     store,
     state: merged ? state : null,
@@ -80,7 +82,7 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
     // Restarts take no signals, and only `history` shows them.
     rollouts: foldAll(observedState.rollouts).filter(({ unit }) => !isActionUnit(unit)),
     wanted: plans === null ? null : new Map(plans.map(({ unit }) => [unit.id, unit.digest])),
-    reversible: plans === null ? null : new Set(plans.flatMap(({ unit }) => (unit.reversible ? unit.id : []))),
+    reversible: plans === null ? null : new Set(plans.filter(({ unit }) => unit.reversible).map(({ unit }) => unit.id)),
     units: new Map(plans?.map(({ unit }) => [unit.id, unit])),
     statuses: new Map(plans?.map((plan) => [plan.unit.id, unitStatus(plan)])),
     aliases: new Map(state?.nodes.map(({ name, aliases }) => [name, aliases])),
@@ -102,6 +104,7 @@ async function desired(repository: RolloutPorts["repository"]) {
   const files = main === null ? undefined : await repository.at(main.commit);
   const read = files ?? (await repository.workingTree());
   const { state, diagnostics } = loadDesired(read);
+
   return {
     state,
     merged: files !== undefined && !hasErrors(diagnostics),

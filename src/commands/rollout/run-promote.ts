@@ -16,6 +16,7 @@ export async function runPromote(ports: PromotePorts, command: OperatorCommand):
   const carried = await findCarriedCommits(ports, command.unit);
   const result = await runRolloutSignal(ports, command);
   if (result.exitCode !== EXIT.ok) return result;
+
   const commits = carried.flatMap(({ changes }) => changes.map(({ commit }) => commit));
   return {
     ...result,
@@ -29,6 +30,7 @@ async function findCarriedCommits(ports: PromotePorts, named: string): Promise<r
   const { state, observedState, plans } = await readRollouts(ports);
   const main = await repository.main();
   if (state === null || main === null) return [];
+
   const merges = new MergeHistory({ repository, history, forge: WITHOUT_GITHUB }, main);
   try {
     const scopes = new PromotionScopes(merges, { ...main, state, observedState }, plans ?? []);

@@ -33,18 +33,22 @@ export async function runBootstrap(
   const files = await repository.workingTree();
   const state = loadState(files);
   if ("exitCode" in state) return state;
-  const node = state.nodes.find((one) => one.name === name || one.aliases.includes(name));
+
+  const node = state.nodes.find((candidate) => candidate.name === name || candidate.aliases.includes(name));
   if (node === undefined) return refused(unknownNodeProblem(name, files), EXIT.failed);
   if (node.os !== "linux") {
     const message = `${node.name} runs ${node.os}, and cloud-init prepares Linux machines`;
     return refused({ code: "not-linux", message, hint: "set up its SSH server by hand" }, EXIT.failed);
   }
+
   const earlier = knownHostsLines(new TextDecoder().decode(files.read(KNOWN_HOSTS)?.bytes())).find(
     ({ marker, names }) =>
       marker === null && names.toLowerCase().split(",").includes(knownHostName(node.address, node.port)),
   );
+
   return runEdit(editor, { generation }, known(node, hostKey.public), (outcome) => {
     if (!outcome.ok) return validationResult(outcome.generation, outcome.diagnostics);
+
     const changed = outcome.writes.map(({ path }) => path);
     const text = renderCloudInitUserData({ ...node, opens, hostKey });
     return {

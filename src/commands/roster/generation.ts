@@ -34,6 +34,7 @@ export async function runGenerationBump(
     if (base !== undefined && "refusal" in base) return refused(base.refusal, base.exitCode);
     bases.push(base);
   }
+
   const known = bases.filter((files) => files !== undefined);
   const merged = Math.max(0, ...known.map((files) => generationOf(files)?.generation ?? 0));
   const guard = {

@@ -33,6 +33,7 @@ export async function runNodeAdd(
 ): Promise<CommandResult> {
   const changes = parseNodeChanges(words);
   if ("code" in changes) return refused(changes, EXIT.usage);
+
   const guard = { generation, tolerates: isMissingNodeSecret };
   const add = addNode(name, changes);
   let scans: readonly NodeScan[] = [];
@@ -41,15 +42,18 @@ export async function runNodeAdd(
     const after = previewEdit(files, guard, add(files));
     if (after !== null) scans = await scanMissingKeys(scanner, after, [name]);
   }
+
   const [scan] = scans;
   if (scan !== undefined && "error" in scan) {
     const hint = "Nothing was written. Run it again when the machine answers, or leave out --scan.";
     return refused({ code: "scan-failed", message: `${name} was not scanned: ${scan.error}`, hint }, EXIT.failed);
   }
+
   const edit = (files: DesiredFiles): EditRequest => {
     const request = add(files);
     return "diagnostics" in request ? request : { writes: withScannedKeys(files, request.writes, scans) };
   };
+
   const bootstrap = `   # or, where nothing is installed yet: ${formatCommand("bootstrap", name)} > ../user-data.yaml`;
   return runEdit(editor, guard, edit, (outcome) => {
     const result = editCommandResult(outcome, [
@@ -57,6 +61,7 @@ export async function runNodeAdd(
       formatCommand("plan"),
     ]);
     if (scanner === null || !outcome.ok) return result;
+
     const kept = ["roster/known_hosts already identifies this address, so nothing was scanned."];
     return {
       ...result,

@@ -43,6 +43,7 @@ export async function runNodeFacts(
 ): Promise<CommandResult> {
   const state = loadState(await repository.workingTree());
   if ("exitCode" in state) return state;
+
   const isNamed = (node: Node, name: string): boolean => node.name === name || node.aliases.includes(name);
   const unknown = names.find((name) => !state.nodes.some((node) => isNamed(node, name)));
   if (unknown !== undefined)
@@ -50,6 +51,7 @@ export async function runNodeFacts(
       unknown,
       state.nodes.map(({ name }) => name),
     );
+
   const chosen = state.nodes.filter((node) =>
     names.length === 0
       ? node.os === "linux" && node.down === null && !node.inactive
@@ -57,21 +59,25 @@ export async function runNodeFacts(
   );
   const run = open(state.fleet.rollout.parallel);
   run.progress.event({ kind: "begin", task: "ask", nodes: chosen.map(({ name }) => name) });
+
   const nodes = await inParallel(chosen, run.parallel, (node) => readFacts(state, node, run));
   const exitCode = nodes.some(({ error }) => error !== null) ? EXIT.notObserved : EXIT.ok;
   const readings = nodes.map((reading) => pickJsonFields(reading, "node", "facts", "changed", "error"));
+
   const lines = nodes.map(textOfReading).join("");
   const outdated = nodes.filter(({ changed }) => Object.keys(changed).length > 0);
   if (!write || outdated.length === 0) {
     const next = outdated.length === 0 ? "" : `next: ${formatCommand("node facts", ...names, "--write")}\n`;
     return { exitCode, document: { nodes: readings, changed: [] }, text: () => lines + next };
   }
+
   const edit = (files: DesiredFiles): { writes: FileWrite[] } => ({
     writes: outdated.map(({ node, changed }) => ({
       path: nodeFile(node),
       text: withFacts(new TextDecoder().decode(files.read(nodeFile(node))?.bytes()), changed),
     })),
   });
+
   return runEdit(editor, { generation }, edit, ({ ok, generation: next, writes, diagnostics }) => {
     if (!ok) return validationResult(next, diagnostics);
     const changed = writes.map(({ path }) => path);

@@ -15,6 +15,7 @@ export async function runNodeList(ports: BoardPorts): Promise<CommandResult> {
 export async function runNodeShow(ports: BoardPorts, name: string): Promise<CommandResult> {
   const nodes = await statuses(ports);
   if ("exitCode" in nodes) return nodes;
+
   const found = nodes.find(({ node, aliases }) => node === name || aliases.includes(name));
   if (found === undefined) {
     const hint = didYouMeanHint(

@@ -60,7 +60,8 @@ interface DownEdit extends Authorship {
 /** Runs `node down`, which marks a node as down. Repeating it resets the timestamp. */
 export async function runNodeDown(editor: DesiredEditor, edit: DownEdit): Promise<CommandResult> {
   const { name, by, at, generation } = edit;
-  const [reason, recheck] = [edit.reason.trim(), edit.recheck.trim()];
+  const reason = edit.reason.trim();
+  const recheck = edit.recheck.trim();
   if (reason === "") return refused(DOWN_REASON, EXIT.usage);
   return runEdit(editor, { generation }, markNodeDown(name, { reason, recheck, by, at }));
 }

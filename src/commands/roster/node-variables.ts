@@ -35,29 +35,33 @@ export function runVars(files: DesiredFiles, name: string): CommandResult {
   const draft = readDraft(files);
   const invalid = hasErrors(draft.diagnostics) ? loadState(files) : null;
   if (invalid !== null && "exitCode" in invalid) return invalid;
+
   const node = draft.nodes.find(({ stem, value }) => stem === name || value.aliases.includes(name));
   if (node === undefined) return refuseUnknownNode(name, [...draft.names.nodes]);
+
   const scopes = new VariableScopeFactory(draft);
   const names = roleNamesOf(node.value, draft.names.roles);
   const common = variablesOf(scopes.of(node, null), null);
   const ofRoles = draft.roles
     .filter(({ stem }) => names.includes(stem))
     .flatMap((role) => variablesOf(scopes.of(node, role), role.stem));
-  const keyOf = (one: ShownVariable): string => JSON.stringify({ ...one, role: null });
-  const own = ofRoles.filter((one) => !common.some((other) => keyOf(other) === keyOf(one)));
+
+  const keyOf = (variable: ShownVariable): string => JSON.stringify({ ...variable, role: null });
+  const own = ofRoles.filter((variable) => !common.some((other) => keyOf(other) === keyOf(variable)));
   const rest = common.filter(
-    (one) =>
-      !own.some((other) => other.name === one.name) ||
-      (one.error === null && ofRoles.some((other) => keyOf(other) === keyOf(one))),
+    (variable) =>
+      !own.some((other) => other.name === variable.name) ||
+      (variable.error === null && ofRoles.some((other) => keyOf(other) === keyOf(variable))),
   );
   const vars = [...rest, ...own].sort((a, b) => compareText(a.name, b.name));
+
   const { groups, facts } = node.value;
   const factLines = Object.entries(facts).map(([fact, value]) => `facts.${fact} = ${JSON.stringify(value)}\n`);
   return {
     exitCode: EXIT.ok,
     document: { node: node.stem, groups, facts, vars: vars.map(variableJson) },
     text: (paint) =>
-      [...vars.map((one) => lineOf(one, paint)), ...factLines].join("") || `${node.stem} has no variables\n`,
+      [...vars.map((variable) => lineOf(variable, paint)), ...factLines].join("") || `${node.stem} has no variables\n`,
   };
 }
 
@@ -68,6 +72,7 @@ function variablesOf(scope: VariableScope, role: string | null): ShownVariable[]
       line: source.locate(["vars", name], "key").line,
     });
     const [place, ...replaces] = scope.layersWith(name).map(placeOf).reverse();
+
     const found = scope.variable(name);
     const result =
       found instanceof ExpansionError
@@ -81,7 +86,7 @@ function lineOf({ name, role, value, error, file, line, replaces }: ShownVariabl
   const notes = [
     `${file}:${line}`,
     ...(role === null ? [] : [`in role ${role}`]),
-    ...replaces.map((one) => `replaces ${one.file}:${one.line}`),
+    ...replaces.map((replace) => `replaces ${replace.file}:${replace.line}`),
   ];
   return `${name} = ${error === null ? escapeUnprintable(JSON.stringify(value)) : paint.red(escapeUnprintable(error))}  ${paint.dim(`# ${notes.join(", ")}`)}\n`;
 }

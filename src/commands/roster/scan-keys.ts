@@ -17,7 +17,9 @@ import type { JsonObject } from "../json/fields.ts";
 /** Returns those of the named nodes that known_hosts does not identify. Call it only for an edit that was accepted. */
 export function nodesWithoutHostKey(files: DesiredFiles, names: readonly string[]): readonly NodeTarget[] {
   const fleet = readFleet(files).value?.value;
-  const [nodes, wanted, known] = [readNodes(files), new Set(names), parseKnownHosts(knownHostsText(files))];
+  const nodes = readNodes(files);
+  const wanted = new Set(names);
+  const known = parseKnownHosts(knownHostsText(files));
   return nodes
     .filter(({ name, address, port }) => wanted.has(name) && !isIdentified(lookUpHostIdentity(known, address, port)))
     .flatMap((node) => (fleet === undefined || node.os === "windows" ? [] : nodeTarget({ fleet, nodes }, node)));
@@ -44,6 +46,7 @@ export function withScannedKeys(
   scans: readonly NodeScan[],
 ): readonly FileWrite[] {
   if (scans.length === 0) return writes;
+
   const before = knownHostsText(overlayWrites(files, writes));
   const known = parseKnownHosts(before);
   const keys = scans.flatMap((scan) =>
@@ -52,6 +55,7 @@ export function withScannedKeys(
       : [],
   );
   if (keys.length === 0) return writes;
+
   const others = writes.filter(({ path }) => path !== KNOWN_HOSTS);
   return [{ path: KNOWN_HOSTS, text: replaceHostKeys(before, new Map(keys)) }, ...others];
 }

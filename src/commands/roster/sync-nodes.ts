@@ -36,8 +36,10 @@ export async function runNodeSync(
     const message = `${JSON.stringify(source)} cannot be the name of a source`;
     return refused({ code: "usage", message, hint: "Use a-z 0-9 . _ and -, as in --source cloud." }, EXIT.usage);
   }
+
   const list = readNodeList(input, readInventory);
   if ("message" in list) return refused({ code: "invalid-node-list", ...list }, EXIT.failed);
+
   const request = { source, nodes: list.nodes, prune };
   const common = { source, prune, check, skipped: list.skipped, ignoredVariables: list.ignoredVariables };
   if (check) {
@@ -48,6 +50,7 @@ export async function runNodeSync(
     const report = { ...common, plan, scans: [], withoutKey: [], remaining: [] };
     return syncResult(report, { generation: current, writes: [] });
   }
+
   const scans = scanner === null ? [] : await scanListedNodes(scanner, await repository.workingTree(), request);
   let done: { readonly plan: SyncPlan; readonly files: DesiredFiles } | undefined;
   const edit = (files: DesiredFiles) => {
@@ -57,6 +60,7 @@ export async function runNodeSync(
     const writes = withScannedKeys(files, plan.writes, scans);
     return writes.length === 0 ? NO_CHANGE : { writes };
   };
+
   return runEdit(editor, { generation, tolerates: isUndefinedVariable }, edit, (outcome) => {
     if (!outcome.ok || done === undefined) return validationResult(outcome.generation, outcome.diagnostics);
     const { plan, files } = done;

@@ -93,9 +93,11 @@ function usageMistake({ command, selection, isAll }: ExecRequest): Refusal | nul
     return usage("no command is given", [
       { ...recommendCommand("exec", "--all", "--", "uptime"), before: "write it after --, as in " },
     ]);
+
   const { unit, ...lists } = selection;
   const isSelected = unit !== null || Object.values(lists).some((list) => list.length > 0);
   if (isSelected !== isAll) return null;
+
   return isAll
     ? usage("--all cannot be combined with a selection", "leave one of them out")
     : usage("no node is selected, so nothing was run", "name nodes, or pass --role ROLE or --all");
@@ -109,10 +111,12 @@ async function runOnNode(
   { input, overflow }: { readonly input: AsyncIterable<Uint8Array> | null; readonly overflow: AbortSignal },
 ): Promise<ExecResult> {
   const target = nodeTarget(state, node);
-  const [stdout, stderr] = [new OutputTail(MAX_OUTPUT_BYTES), new OutputTail(MAX_OUTPUT_BYTES)];
+  const stdout = new OutputTail(MAX_OUTPUT_BYTES);
+  const stderr = new OutputTail(MAX_OUTPUT_BYTES);
   const stop = new AbortController();
   const abort = (): void => stop.abort();
   const timer = request.timeoutMs === null ? undefined : setTimeout(abort, Math.min(request.timeoutMs, MAX_TIMER_MS));
+
   const signal = AbortSignal.any([stop.signal, io.signal, overflow]);
   const ended = await terminal.run(
     target,
@@ -124,10 +128,12 @@ async function runOnNode(
     },
   );
   clearTimeout(timer);
+
   const result =
     typeof ended === "number"
       ? { ...withoutOutput(node.name, ended === 0 ? "succeeded" : "failed", ""), exitCode: ended }
       : unfinishedResult(node.name, ended, signal.aborted && (stop.signal.aborted ? "timed-out" : "interrupted"));
+
   return {
     ...result,
     stdout: stdout.text(),

@@ -31,9 +31,11 @@ export async function runFailedLogs(ports: LogsPorts, request: FailedLogsRequest
   const { repository, clock, io, paint } = ports;
   const state = loadState(await repository.workingTree());
   if ("exitCode" in state) return { ...state, exitCode: EXIT.refused };
+
   const unit = unitOfOwner(request.unit.replace(/^role:/, ""));
   const selected = selectSessionNodes(state, { ...WHOLE_FLEET, nodes: request.nodes }, clock.now());
   if ("code" in selected) return refused(selected, EXIT.usage);
+
   // A named node is asked even if main no longer has the unit, as after the revert of a new role.
   const isAsked = (name: string): boolean => request.nodes.length > 0 || assignmentIn(state, unit, name) !== undefined;
   const nodes = selected.nodes.filter(({ name }) => isAsked(name));
@@ -42,12 +44,14 @@ export async function runFailedLogs(ports: LogsPorts, request: FailedLogsRequest
     const hint = didYouMeanHint(unit, [...state.roles.keys()].map(unitOfOwner), "name the node on which it failed");
     return refused({ code: "unknown-role", message: `no node has ${unit}`, hint }, EXIT.usage);
   }
+
   const values = await secretValues(state, withoutProblems(ports.secrets));
   const answers = await inParallel(nodes, MAX_NODES_AT_ONCE, async (node: Node) => ({
     node: node.name,
     answer: await readFailure(ports, state, node, unit),
   }));
   const problems = answers.flatMap(({ answer }) => (answer !== null && "outcome" in answer ? answer : []));
+
   const failures = answers.flatMap(({ node, answer }) =>
     answer !== null && "entries" in answer ? { node, ...answer } : [],
   );
@@ -63,6 +67,7 @@ export async function runFailedLogs(ports: LogsPorts, request: FailedLogsRequest
           `no node has saved a failure of ${unit}, and a full disk saves none; ${formatCommand("history", unit)} says what happened`,
         ]),
   ];
+
   const entriesOf = ({ node, entries }: (typeof failures)[number]) =>
     entries.map((entry) => ({ ...entry, node })).sort((a, b) => (a.time < b.time ? -1 : Number(a.time > b.time)));
   if (paint !== null) {
@@ -74,6 +79,7 @@ export async function runFailedLogs(ports: LogsPorts, request: FailedLogsRequest
       await io.out(renderLogLines(entriesOf(failure), paint));
     }
   }
+
   const isOk = failures.length > 0 && problems.length === 0;
   const result = { isOk, entries: failures.flatMap(entriesOf), omitted: 0, problems, skipped };
   return {
@@ -98,7 +104,7 @@ function findUnmaskable(
 ): { readonly unmasked: readonly string[]; readonly partlyMasked: readonly string[] } {
   const readable = [...fleetSecretReferences(state)].filter((reference) => values?.valueOf(reference) != null);
   const known = new Set(readable.map(withoutRevision));
-  const held = [...new Set(failures.flatMap((one) => one.secrets))].sort();
+  const held = [...new Set(failures.flatMap((failure) => failure.secrets))].sort();
   return {
     unmasked: held.filter((reference) => !known.has(reference)),
     partlyMasked: held.filter((reference) => known.has(reference) && managedSecret(reference) === null),

@@ -33,6 +33,7 @@ function loggedServices({ resources = [] }: Role): readonly LoggedService[] {
   return resources.flatMap(({ spec }): readonly LoggedService[] => {
     const service = declaredService(spec);
     if (service === null) return [];
+
     const { stack, name: unit } = service;
     if (stack !== undefined)
       return stack.services.flatMap(({ name, replicas }) =>
@@ -41,6 +42,7 @@ function loggedServices({ resources = [] }: Role): readonly LoggedService[] {
           source: { stack: stack.name, service: name, replica: index + 1 },
         })),
       );
+
     // A timer has no output of its own, so the service that it starts stands for it.
     const [, stem] = /^(.+)\.(?:service|timer)$/.exec(unit.name) ?? [];
     const name = `${stem}.service`;

@@ -95,6 +95,7 @@ function findRole({ roles }: DesiredState, written: string): Role | Refusal {
   const parsed = parseUnit(written);
   const role = roles.get(parsed?.kind === "role" ? parsed.name : written);
   if (role !== undefined) return role;
+
   const names = [...roles.keys()].map(unitOfOwner);
   const others = [
     {
@@ -113,6 +114,7 @@ function noServiceRefusal({ name }: Role, unknown: string | undefined, names: re
       before: `read any other log with ${formatCommand("exec")}, as in `,
     },
   ];
+
   return names.length === 0
     ? { code: "unknown-service", message: `${unit} declares no service or stack on these nodes`, hint }
     : { code: "unknown-service", message: `${unit} has no service ${unknown}`, hint: `it has ${names.join(", ")}` };

@@ -25,9 +25,11 @@ export async function readFailure(
       if (line !== null && size <= MAX_CHARACTERS) lines.push(line);
     }
   };
+
   const errors = new LineSplitter(MAX_LINE_LENGTH);
   let lastError = "";
   const target = nodeTarget(state, node);
+
   const command = failureCommand(unit);
   const line = sessionLine(target, { command, asRoot: true, container: null, input: "none", operator: null });
   const ended = await terminal.run(target, line, {
@@ -41,12 +43,13 @@ export async function readFailure(
     onStart: () => {},
   });
   if (ended !== 0) return problemOf(node, ended, "its saved logs", secrets.redact(lastError));
+
   const failure = parseSavedFailure(lines);
   const mask = (text: string): string => maskLogText(text, secrets);
   return (
     failure && {
       ...failure,
-      entries: failure.entries.map((one) => ({ ...one, source: mask(one.source), text: mask(one.text) })),
+      entries: failure.entries.map((entry) => ({ ...entry, source: mask(entry.source), text: mask(entry.text) })),
     }
   );
 }

@@ -53,6 +53,7 @@ export async function readNodeLogs(
       const reading = readLog(ports, read, source, onStart).then((problem) => (problem ? report(problem) : undefined));
       reads.push(reading.finally(done));
     });
+
   for (let start = 0; start < sources.length && (start === 0 || hasAnswered); start += MAX_LOGINS)
     await Promise.all(sources.slice(start, start + MAX_LOGINS).map(logIn));
   await Promise.all(reads);
@@ -79,10 +80,13 @@ async function readLog(
     lastTime = entry.time;
     return [{ ...entry, node: node.name, text: maskLogText(entry.text, secrets) }];
   };
+
   // Docker prints what a container wrote to its standard error on its own.
-  const [stdout, stderr] = [new LineSplitter(MAX_LINE_LENGTH), new LineSplitter(MAX_LINE_LENGTH)];
+  const stdout = new LineSplitter(MAX_LINE_LENGTH);
+  const stderr = new LineSplitter(MAX_LINE_LENGTH);
   const target = nodeTarget(state, node);
   const command = logCommand(source, range);
+
   // Without root, journalctl shows nothing of a system service and still succeeds.
   const asRoot = target.become === "sudo" || ("unit" in source && source.unit.user === null);
   const line = sessionLine(target, { command, asRoot, container: null, input: "none", operator: null });
@@ -94,6 +98,7 @@ async function readLog(
     signal: io.signal,
     onStart,
   });
+
   // The last line of a broken stream may end in the middle of a secret.
   if (typeof ended === "number") await lines.add([...stdout.end(), ...stderr.end()].flatMap(toEntries));
   if (ended === 0 || io.signal.aborted) return null;

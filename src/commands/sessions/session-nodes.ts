@@ -24,6 +24,7 @@ export interface SessionNodes {
 export function selectSessionNodes(state: DesiredState, selection: Selection, now: Date): SessionNodes | Refusal {
   const chosen = chooseNodes(state, selection);
   if ("code" in chosen) return chosen;
+
   const reasonToSkip = (node: Node): string | null => {
     if (node.inactive !== undefined) return `it is ${node.inactive} in its node file`;
     if (node.os === "windows") return "rollcall runs nothing on Windows";
@@ -31,6 +32,7 @@ export function selectSessionNodes(state: DesiredState, selection: Selection, no
     const isDown = downStatus(node.down, undefined, now).standing === "down";
     return isDown && !isNamed ? "it is marked down; name it to try it anyway" : null;
   };
+
   const skipped = chosen.nodes.flatMap((node) => {
     const reason = reasonToSkip(node);
     return reason === null ? [] : { node: node.name, reason };

@@ -10,12 +10,14 @@ import { onStandardError } from "./session-nodes.ts";
 export async function runSshConfig({ repository }: Pick<Ports, "repository">, files: SshFiles): Promise<CommandResult> {
   const state = loadState(await repository.workingTree(), loadRoster);
   if ("exitCode" in state) return onStandardError(state);
+
   const path = findUnquotablePath(files);
   if (path !== null) {
     const message = `OpenSSH would misread the path ${path}`;
     const hint = "move it to a path without control characters, wildcards, % and $";
     return onStandardError(refused({ code: "unusable-path", message, hint }, EXIT.refused));
   }
+
   const jumps = new Set(state.nodes.map(({ jump }) => jump));
   const nodes = state.nodes.filter(({ name, inactive }) => inactive !== "retired" || jumps.has(name));
   const config = renderSshConfig(

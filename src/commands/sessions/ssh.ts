@@ -30,18 +30,23 @@ async function openSession(
     const hint = [{ ...recommendCommand("exec"), before: "for results as JSON, use " }];
     return refused({ code: "usage", message: "ssh prints only the command's own output", hint }, EXIT.usage);
   }
+
   const state = loadState(await repository.workingTree(), loadRoster);
   if ("exitCode" in state) return { ...state, exitCode: EXIT.refused };
+
   const selected = selectSessionNodes(state, { ...WHOLE_FLEET, nodes: [request.node] }, clock.now());
   if ("code" in selected) return refused(selected, EXIT.usage);
+
   const [node] = selected.nodes;
   if (node === undefined) {
     const message = `${request.node} is not contacted: ${selected.skipped[0]?.reason}`;
     return refused({ code: "disabled", message, hint: [{ do: "show-node", node: request.node }] }, EXIT.refused);
   }
+
   const target = nodeTarget(state, node);
   const input = !request.readsInput ? "none" : io.isInteractive ? "terminal" : "framed";
   const line = sessionLine(target, { ...request, input });
+
   const { out, err, signal } = io;
   const ended =
     input === "terminal"
@@ -53,6 +58,7 @@ async function openSession(
         });
   if (typeof ended === "number" || signal.aborted)
     return { exitCode: typeof ended === "number" ? ended : NO_CONNECTION, document: null, text: () => "" };
+
   const refusal = { code: ended.outcome, message: `${node.name}: ${ended.message}` };
   return refused({ ...refusal, hint: [recommendCommand("explain", ended.outcome)] }, NO_CONNECTION);
 }

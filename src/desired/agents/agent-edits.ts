@@ -51,11 +51,14 @@ export function editAgent(node: string, agent: string, verb: AgentEditKind, chan
     const path = nodeFile(node);
     const content = files.read(path);
     if (content === undefined) return refuseEdit(path, unknownNodeProblem(node, files));
+
     const { source, diagnostics } = readYaml(path, content);
     if (source === null) return { diagnostics };
+
     const agents = Array.isArray(source.value.agents) ? (source.value.agents as readonly AgentValue[]) : [];
     const index = agents.findIndex(({ name }) => name === agent);
     if ((verb === "add") !== (index === -1)) return refuseEdit(path, misnamed(node, agent, verb, agents));
+
     const after = changes.reduce(applyNestedChange, agents[index] ?? { name: agent });
     const text = changedText(source.text, agent, verb, changes, after);
     const wanted = verb === "add" ? [...agents, after] : agents.toSpliced(index, 1, ...(verb === "set" ? [after] : []));
@@ -74,7 +77,7 @@ function changedText(
   if (verb === "add") return addRecord(text, LIST.key, toFlowYaml(after), NODE_KEY_ORDER);
   if (verb === "remove") return removeRecord(text, LIST, agent);
   return changes.reduce<EditedYamlText>(
-    (sofar, one) => (sofar === null ? null : setNestedYamlValue(sofar, LIST, agent, one)),
+    (sofar, change) => (sofar === null ? null : setNestedYamlValue(sofar, LIST, agent, change)),
     text,
   );
 }

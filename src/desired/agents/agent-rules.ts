@@ -23,7 +23,7 @@ export const validateAgents: ValidationRule = ({ nodes, fleet }) => {
 };
 
 function checkDuplicateName(node: DraftEntry<NodeFile>, { name }: Agent, index: number): Diagnostic[] {
-  if (node.value.agents.findIndex((one) => one.name === name) === index) return [];
+  if (node.value.agents.findIndex((agent) => agent.name === name) === index) return [];
   const message = `there is already an agent ${name} on this node`;
   return [
     diagnosticAtEntry(node, ["agents", index, "name"], {
@@ -93,9 +93,11 @@ function checkAccount(node: DraftEntry<NodeFile>, { user }: Agent, index: number
  */
 function readableSecrets(node: DraftEntry<NodeFile>, agent: Agent, index: number, shared: string): Diagnostic[] {
   if (Object.values(agent.env).every((value) => typeof value === "string")) return [];
+
   const user = agent.user ?? shared;
-  const others = node.value.agents.filter((one) => one.name !== agent.name && (one.user ?? shared) === user);
+  const others = node.value.agents.filter((other) => other.name !== agent.name && (other.user ?? shared) === user);
   if (others.length === 0) return [];
+
   return [
     diagnosticAtEntry(node, ["agents", index, "env"], {
       code: "shared-secret",

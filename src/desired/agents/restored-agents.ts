@@ -19,10 +19,12 @@ export function filesOfAgent(name: string, files: DesiredFiles): readonly string
  */
 export function restoredAgents(name: string, then: DesiredFiles, now: DesiredFiles): readonly FileWrite[] | null {
   const writes: FileWrite[] = [];
-  for (const path of now.paths.filter((one) => fileKind(one).kind === "node")) {
-    const [old, present] = [agentIn(path, name, then), agentIn(path, name, now)];
+  for (const path of now.paths.filter((candidate) => fileKind(candidate).kind === "node")) {
+    const old = agentIn(path, name, then);
+    const present = agentIn(path, name, now);
     const content = now.read(path);
     if (content === undefined || stableJson(old ?? null) === stableJson(present ?? null)) continue;
+
     const text = readYaml(path, content).source?.text ?? null;
     const without =
       text === null || present === undefined ? text : removeRecord(text, { key: "agents", id: "name" }, name);
@@ -38,5 +40,5 @@ function agentIn(path: string, name: string, files: DesiredFiles): YamlValue | u
   const content = files.read(path);
   const agents = content === undefined ? undefined : readYaml(path, content).source?.value.agents;
   if (!Array.isArray(agents)) return undefined;
-  return agents.find((one: YamlValue) => typeof one === "object" && "name" in one && one.name === name);
+  return agents.find((value: YamlValue) => typeof value === "object" && "name" in value && value.name === name);
 }

@@ -41,12 +41,14 @@ export function setInYamlMap(text: string, map: YAMLMap, { path, value }: Nested
     if (!isLast) return setInYamlMap(text, pair.value, { path: [next, ...further], value });
   }
   if (value === null) return pair === undefined ? text : removeItem(text, map, map.items.indexOf(pair));
+
   const written = rest.reduceRight(
     (inner, step) => `{ ${formatYamlString(step)}: ${inner} }`,
     toFlowYaml(value, path.at(-1)),
   );
   if (pair !== undefined)
     return typeof value === "string" ? replaceValue(text, pair, value, written) : replaceYamlNode(text, pair, written);
+
   const entry = `${formatYamlString(key)}: ${written}`;
   return map.flow ? appendToFlowCollection(text, map, entry) : appendLine(text, map, entry);
 }
@@ -54,9 +56,9 @@ export function setInYamlMap(text: string, map: YAMLMap, { path, value }: Nested
 /** Serializes a value as single-line (flow-style) YAML. */
 export function toFlowYaml(value: YamlValue, key?: string): string {
   if (typeof value === "string") return key === "enabled" ? formatYamlScalar(value) : formatYamlString(value);
-  if (Array.isArray(value)) return `[${value.map((one: YamlValue) => toFlowYaml(one)).join(", ")}]`;
+  if (Array.isArray(value)) return `[${value.map((value: YamlValue) => toFlowYaml(value)).join(", ")}]`;
   const entries = Object.entries(value as Readonly<Record<string, YamlValue>>);
-  return `{ ${entries.map(([name, one]) => `${formatYamlString(name)}: ${toFlowYaml(one, name)}`).join(", ")} }`;
+  return `{ ${entries.map(([name, value]) => `${formatYamlString(name)}: ${toFlowYaml(value, name)}`).join(", ")} }`;
 }
 
 type YamlMapValue = { readonly [key: string]: YamlValue };

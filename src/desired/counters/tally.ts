@@ -20,7 +20,8 @@ export function startTally(files: DesiredFiles | undefined): Tally {
   const tracksBits = readTracksBits(files?.read(FLEET_FILE));
   const tally: Tally = { generation, tracksBits, versions: new Map(), arrivals: new Map() };
   for (const path of files?.paths ?? []) {
-    const [file, parcel] = [fileKind(path), registeredParcelOf(path)];
+    const file = fileKind(path);
+    const parcel = registeredParcelOf(path);
     if (file.kind === "role") tally.versions.set(file.name, readWrittenNumber(files?.read(path), "version"));
     if (parcel !== undefined) tally.arrivals.set(parcel, 0);
   }
@@ -38,13 +39,16 @@ export function countChanges(tally: Tally, all: readonly FileChange[]): void {
   if (fleetFile !== undefined) tally.tracksBits = readTracksBits(fleetFile);
   const changes = all.filter(({ hasSameContent }) => tally.tracksBits || !hasSameContent);
   if (changes.length === 0) return;
+
   tally.generation = Math.max(tally.generation + 1, readWrittenNumber(fleetFile, "generation"));
   const lowerBounds = new Map<string, number>();
   for (const { path, exists, content } of changes) {
-    const [role, parcel] = [roleOfFile(path), registeredParcelOf(path)];
+    const role = roleOfFile(path);
+    const parcel = registeredParcelOf(path);
     if (role !== null) lowerBounds.set(role, lowerBounds.get(role) || readWrittenNumber(content, "version"));
     if (exists && parcel !== undefined && !tally.arrivals.has(parcel)) tally.arrivals.set(parcel, tally.generation);
   }
+
   for (const [role, written] of lowerBounds)
     tally.versions.set(role, Math.max((tally.versions.get(role) ?? 0) + 1, written));
 }

@@ -36,6 +36,7 @@ export function applyNodeChange(value: NodeValue, change: NodeChange): NodeValue
   const with_ = (next: YamlValue | undefined): NodeValue =>
     next === undefined ? others : { ...value, [change.key]: next };
   const list = Array.isArray(old) ? (old as readonly YamlValue[]) : [];
+
   const map = typeof old === "object" && !Array.isArray(old) ? (old as NodeValue) : {};
   switch (change.do) {
     case "set":
@@ -104,11 +105,13 @@ function setList(text: string, key: string, wanted: readonly string[], order: re
   const left = old?.filter((item) => wanted.includes(item)) ?? [];
   const kept = left.length > 0 && left.every((item, index) => wanted[index] === item);
   if (!kept) return replaceList(text, key, wanted, order);
+
   const gone = (old ?? []).filter((item) => !wanted.includes(item));
   const shorter = gone.reduce<EditedYamlText>(
     (sofar, item) => (sofar === null ? null : removeYamlEntry(sofar, key, item)),
     text,
   );
+
   const added = wanted.slice(left.length);
   return added.reduce<EditedYamlText>(
     (sofar, item) => (sofar === null ? null : addYamlListItem(sofar, key, item, order)),

@@ -60,6 +60,7 @@ export function nodeSlots(
     let unused = base;
     for (let count = 2; taken.has(unused) || files.read(secretFile(unused)) !== undefined; count++)
       unused = `${base}-${count}`;
+
     // Nodes whose files were copied share a secret. Each gets its own when they are rotated.
     const secret = own === null || taken.has(own) ? unused : own;
     taken.add(secret);

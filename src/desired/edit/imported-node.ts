@@ -21,6 +21,7 @@ export function importedNodeYaml({ name, class: kind, roles, labels, vars, ...wa
     if (value === null) return [];
     return `${key}: ${key === "port" ? value : formatYamlString(value)}`;
   });
+
   const pairs = (map: ReadonlyMap<string, string>) =>
     [...map].map(([key, value]) => `${formatYamlString(key)}: ${formatYamlString(value)}`);
   return [

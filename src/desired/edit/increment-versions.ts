@@ -17,15 +17,20 @@ const KEY_ORDER = ["role", "version"];
  */
 export function incrementVersions(files: DesiredFiles, writes: readonly FileWrite[]): readonly FileWrite[] {
   if (files.counters !== undefined) return writes;
+
   const after = overlayWrites(files, writes);
   // A referenced file also changes in the other roles that share it.
   const paths = [...writes.map(({ path }) => path), ...changedPaths(files, after)];
   return rolesIn(paths).reduce<readonly FileWrite[]>((sofar, name) => {
-    const [old, now] = [readRoleEntry(files, name).value, readRoleEntry(after, name).value];
+    const old = readRoleEntry(files, name).value;
+    const now = readRoleEntry(after, name).value;
     if (old === null || now === null) return sofar;
+
     const isSame = roleContentDigest(old.value) === roleContentDigest(now.value);
-    const [from, to] = [versionOf(old.value, files), versionOf(now.value, after)];
+    const from = versionOf(old.value, files);
+    const to = versionOf(now.value, after);
     if (isSame && to >= from) return sofar;
+
     const version = Math.max(from, to) + (isSame ? 0 : 1);
     const text = setScalar(now.source.text, "version", String(version), KEY_ORDER);
     const path = roleManifestPath(name);
@@ -42,12 +47,14 @@ export function missingVersionIncrements(bases: readonly DesiredFiles[], files: 
   return [...new Set(bases.flatMap((base) => rolesToCompare(base, files)))].flatMap((name) => {
     const now = readRoleEntry(files, name).value;
     if (now === null) return [];
+
     const required = bases.map((base) => {
       const old = readRoleEntry(base, name).value?.value;
       if (old === undefined) return 1;
       return versionOf(old, base) + (roleContentDigest(old) === roleContentDigest(now.value) ? 0 : 1);
     });
     const version = Math.max(...required);
+
     const current = files.counters === undefined ? (now.value.version ?? 0) : versionOf(now.value, files);
     const text = current >= version ? null : setScalar(now.source.text, "version", String(version), KEY_ORDER);
     return text === null ? [] : [{ path: roleManifestPath(name), text }];
@@ -56,13 +63,14 @@ export function missingVersionIncrements(bases: readonly DesiredFiles[], files: 
 
 /** Returns the writes that set the generation and role versions in `files` to those written in `base`. */
 export function copyCountersFromBase(base: DesiredFiles, files: DesiredFiles): readonly FileWrite[] {
-  const [old, now] = [base, files].map((one) => readGenerationFromFile(one.read(FLEET_FILE)));
+  const [old, now] = [base, files].map((files) => readGenerationFromFile(files.read(FLEET_FILE)));
   const roles = rolesIn(changedPaths(base, files)).map((name) => ({
     path: roleManifestPath(name),
     key: "version",
     number: readRoleEntry(base, name).value?.value.version,
     text: readRoleEntry(files, name).value?.source.text,
   }));
+
   const fleet = { path: FLEET_FILE, key: "generation", number: old?.generation, text: now?.source.text };
   return [fleet, ...roles].flatMap(({ path, key, number, text: before }) => {
     const text = number === undefined || before === undefined ? null : setScalar(before, key, String(number), []);

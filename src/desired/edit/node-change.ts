@@ -81,11 +81,13 @@ function parseWord(word: string): NodeChange | ProblemText {
     const hint = "Write key=value, key= to remove it, list+=item or list-=item.";
     return { code: "invalid-change", message: `${JSON.stringify(word)} is not a change of a node`, hint };
   }
+
   const [, key = "", entry, sign, value = ""] = match;
   const isMap = is(MAPS, key);
   if (isMap && entry !== undefined && sign === "") {
     return value === "" ? { do: "remove-entry", key, entry } : { do: "set-entry", key, entry, value };
   }
+
   if (is(LISTS, key) && entry === undefined) return listChange(key, sign, value);
   if ((is(SCALARS, key) || is(DEPRECATED, key)) && entry === undefined && sign === "") {
     return value === "" ? { do: "remove", key } : { do: "set", key, value };

@@ -30,6 +30,7 @@ export function addNode(name: string, changes: readonly NodeChange[]): (files: D
       });
     }
     if (files.read(path) === undefined) return { writes: [{ path, text: newNodeText(name, changes) }] };
+
     const hint = `Change it: ${formatCommand("node set", name, "KEY=VALUE")}. Or choose another name.`;
     return refuseEdit(path, { code: "node-exists", message: `there is already a node ${name}`, hint });
   };
@@ -41,8 +42,10 @@ export function setNode(name: string, changes: readonly NodeChange[]): (files: D
     const path = nodeFile(name);
     const content = files.read(path);
     if (content === undefined) return refuseEdit(path, unknownNodeProblem(name, files));
+
     const { source, diagnostics } = readYaml(path, content);
     if (source === null) return { diagnostics };
+
     const text = changedNodeText(source.text, changes);
     const wanted = changes.reduce(applyNodeChange, source.value);
     const after = text === null ? null : readYaml(path, textContent(text)).source;
@@ -58,8 +61,10 @@ export function removeNode(name: string): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = nodeFile(name);
     if (files.read(path) === undefined) return refuseEdit(path, unknownNodeProblem(name, files));
+
     const through = readDraft(files).nodes.filter(({ value }) => value.jump === name);
     if (through.length === 0) return { writes: [{ path, text: null }] };
+
     const hint = `Give it another jump host: ${formatCommand("node set", "NODE", "jump=OTHER")}. Or remove it too.`;
     return {
       diagnostics: through.map(({ stem, source }) =>
@@ -81,16 +86,19 @@ export function renameNode(from: string, to: string): (files: DesiredFiles) => E
   return (files) => {
     const added = addNode(to, [])(files);
     if ("diagnostics" in added) return added;
+
     const renamed = setNode(from, [
       { do: "set", key: "name", value: to },
       { do: "remove-item", key: "aliases", item: to },
       { do: "add-item", key: "aliases", item: from },
     ])(files);
     if ("diagnostics" in renamed) return renamed;
+
     const through = readDraft(files).nodes.filter(({ value }) => value.jump === from);
     const requests = through.map(({ stem }) => setNode(stem, [{ do: "set", key: "jump", value: to }])(files));
     const refused = requests.find((request) => "diagnostics" in request);
     if (refused !== undefined) return refused;
+
     const [moved] = renamed.writes;
     const jumps = requests.flatMap((request) => ("writes" in request ? request.writes : []));
     return {
@@ -107,7 +115,9 @@ export function withHostKeys(edit: (files: DesiredFiles) => EditRequest): (files
     const request = edit(files);
     const known = files.read(KNOWN_HOSTS);
     if ("diagnostics" in request || known === undefined) return request;
-    const [before, after] = [hostsOf(files), hostsOf(overlayWrites(files, request.writes))];
+
+    const before = hostsOf(files);
+    const after = hostsOf(overlayWrites(files, request.writes));
     const needed = new Set(after.values());
     const text = new TextDecoder().decode(known.bytes());
     const gone = [...before].filter(([, host]) => !needed.has(host));

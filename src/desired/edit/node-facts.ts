@@ -12,11 +12,13 @@ export function withFacts(text: string, facts: Facts): string {
     );
     return `${text.replace(/\n?$/, "\n")}facts:\n${lines.join("")}`;
   }
+
   const edited = entries.reduce<EditedYamlText>(
     (result, [name, value]) => result && setYamlMapEntry(result, "facts", name, String(value), []),
     text,
   );
   if (edited !== null) return edited;
+
   // A file in flow style has no line to add, so it is laid out again.
   const document = parseDocument(text, { schema: "failsafe" });
   for (const [name, value] of entries) document.setIn(["facts", name], String(value));

@@ -54,6 +54,7 @@ export function claimUnit(
     const digest = state === null ? undefined : digestOf(unit, state);
     if (digest !== undefined)
       return addClaimOrDecline(name, { kind: "claim", unit, digest: digest.slice(0, 12), ...statement })(files);
+
     const problem = unknownUnit(unit, name, files) ?? {
       code: "unit-not-merged",
       message: `main does not declare ${unit} yet, so there is nothing to claim`,
@@ -67,7 +68,7 @@ export function claimUnit(
 export function withdrawStatement(name: string, kind: ClaimOrDecline["kind"], unit: string): Edit {
   return (files) => {
     const node = readDraft(files).nodes.find(({ stem }) => stem === name);
-    const statement = node?.value[LISTS[kind]].some((one) => one.unit === unit) ?? false;
+    const statement = node?.value[LISTS[kind]].some((exception) => exception.unit === unit) ?? false;
     const problem = node === undefined || statement ? null : unknownUnit(unit, name, files);
     if (problem !== null) return refuseEdit(nodeFile(name), problem);
     return setNode(name, [{ do: "remove-record", key: LISTS[kind], unit }])(files);

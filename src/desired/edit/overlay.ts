@@ -14,6 +14,7 @@ export function overlayWrites(files: DesiredFiles, writes: readonly FileWrite[])
   const written = new Map(writes.map((write) => [write.path, cached(contents, write, () => contentOf(write, files))]));
   const paths = new Set([...files.paths, ...written.keys()]);
   for (const { path, text } of writes) if (text === null) paths.delete(path);
+
   const edited: DesiredFiles = {
     origin: files.origin,
     paths: [...paths].sort(),

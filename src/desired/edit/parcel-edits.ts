@@ -27,13 +27,15 @@ export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (
       const hint = "Use 2 to 64 letters, digits, dots, dashes or underscores, such as 2026-11-timeout-30.";
       return refuseEdit(path, { code: "invalid-name", message: `${JSON.stringify(id)} cannot be a parcel's id`, hint });
     }
-    if (files.paths.some((one) => one.startsWith(parcelDirectory(id)))) {
+
+    if (files.paths.some((path) => path.startsWith(parcelDirectory(id)))) {
       const hint = "Choose another id: a parcel happens once.";
       return refuseEdit(path, { code: "parcel-exists", message: `there is already a parcel ${id}`, hint });
     }
     if (draft.kind === "converted") return { writes: draft.writes };
     if (draft.kind === "patch") return { writes: [{ path, text: newPatchManifest(id) }] };
     if (draft.kind === "upgrade") return upgradeDraft(id, draft.profile, files);
+
     const { manifest, payload } = newCommandParcelFiles(id, readDraft(files).nodes[0]?.stem ?? "all");
     const example = { path: `${parcelDirectory(id)}payload/example.conf`, text: payload };
     return { writes: [{ path, text: manifest }, example] };
@@ -48,6 +50,7 @@ function upgradeDraft(id: string, asked: string | null, files: DesiredFiles): Ed
   const found = draft.profiles.find(({ stem }) => stem === profile);
   if (profile !== undefined && found !== undefined)
     return { writes: [{ path, text: newUpgradeManifest(id, profile, found.value) }] };
+
   const message = profile === undefined ? "an upgrade needs a profile" : `there is no profile ${profile}`;
   const hint =
     profiles.length === 0
@@ -72,10 +75,12 @@ export function withdrawParcel(
         hint,
       });
     }
+
     const fleet = new TextDecoder().decode(files.read(FLEET_FILE)?.bytes() ?? new Uint8Array());
     const { reason, by, at } = withdrawal;
     const text = putRecord(fleet, { key: "withdrawn", id: "parcel" }, { parcel: id, reason, by, at }, []);
     if (text !== null) return { writes: [{ path: FLEET_FILE, text }] };
+
     const hint = "Write withdrawn: as a list with one record a line.";
     return refuseEdit(FLEET_FILE, {
       code: "edit-not-possible",

@@ -54,15 +54,18 @@ function isBlockScalar({ value }: Pair): boolean {
 /** Keeps the block style where it can hold the value, so that the diff shows only the edited lines. */
 function replaceBlockScalar(manifest: string, { key, value: old }: Pair, value: string): EditedYamlText {
   if (!isScalar(key) || !isScalar(old) || !key.range || !old.range || old.anchor !== undefined) return null;
+
   const [from, to] = old.range;
   const [header = "", ...body] = manifest.slice(from, to).split("\n");
   const eol = header.endsWith("\r") ? "\r\n" : "\n";
+
   const comment = /\s+#.*/.exec(header)?.[0] ?? "";
   const column = key.range[0] - manifest.lastIndexOf("\n", key.range[0]) - 1;
   const oldIndent = /\d/.test(header.slice(0, 3))
     ? undefined
     : body.find((line) => line.trim() !== "")?.match(/^ +/)?.[0];
   const indent = oldIndent ?? " ".repeat(column + 2);
+
   const fits = /^\n*[^\s]/.test(value) && !/\n\s*\n$|\n[ \t]+$/.test(value) && value.search(UNPRINTABLE) === -1;
   const lines = fits
     ? [

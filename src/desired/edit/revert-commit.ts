@@ -45,11 +45,13 @@ export function planCommitRevert(before: DesiredFiles, after: DesiredFiles, now:
   const changed = [...new Set([...changedPaths(before, after), ...bits])];
   const writes: FileWrite[] = [];
   const merges: ({ path: string } & MergeTexts)[] = [];
+
   const conflicts: RevertConflict[] = [];
   for (const path of changed) {
     const [old, base, ours] = withEqualCounters(path, [before.read(path), after.read(path), now.read(path)]);
     const why = whyNotRevertible(path, old);
     const bit = executableBitOf(before.read(path), after.read(path));
+
     const keepsBit = bits.includes(path) && !now.read(path)?.isExecutable === !after.read(path)?.isExecutable;
     if (why !== null) conflicts.push({ path, why });
     else if (keepsBit && ours !== null && same(old, base)) writes.push({ path, text: ours, ...bit });

@@ -19,7 +19,8 @@ interface Entries {
 
 /** Returns the identities of the entries in which two versions of a role's manifest differ. */
 export function differingEntries(one: string, other: string): readonly string[] {
-  const [own, theirs] = [entriesOf(one).byIdentity, entriesOf(other).byIdentity];
+  const own = entriesOf(one).byIdentity;
+  const theirs = entriesOf(other).byIdentity;
   return [...new Set([...own.keys(), ...theirs.keys()])].filter(
     (key) => contentOf(own.get(key)) !== contentOf(theirs.get(key)),
   );
@@ -35,16 +36,20 @@ export function contentOfEntry(manifest: string, identity: string): string {
  * has gone since, or if the result would differ from the earlier entries.
  */
 export function revertEntries(before: string, after: string, now: string): RevertedValues | null {
-  const [earlier, released, current] = [entriesOf(before), entriesOf(after), entriesOf(now)];
+  const earlier = entriesOf(before);
+  const released = entriesOf(after);
+  const current = entriesOf(now);
   const order = (one: Entries, other: Entries): string =>
     [...one.byIdentity.keys()].filter((key) => other.byIdentity.has(key)).join("\n");
   const changed = differingEntries(before, after);
   const hasGone = changed.some((key) => released.byIdentity.has(key) && !current.byIdentity.has(key));
   if (hasGone || order(earlier, released) !== order(released, earlier)) return null;
+
   let text: EditedYamlText = now;
-  for (const key of differingEntries(before, now).filter((one) => changed.includes(one)))
+  for (const key of differingEntries(before, now).filter((entry) => changed.includes(entry)))
     text = text === null ? null : withEntryOf(text, before, key);
   if (text === null) return null;
+
   const edited = [differingEntries(after, now), differingEntries(before, now)];
   return { text, overwritten: changed.filter((key) => edited.every((keys) => keys.includes(key))) };
 }
@@ -60,17 +65,21 @@ export function withEntryOf(text: string, source: string, identity: string): Edi
 
 /** Returns the ways to write the entry: in its own words, and as JSON, which fits into any layout. */
 function editsOf(text: string, source: string, identity: string): readonly EditedYamlText[] {
-  const [{ list, byIdentity }, theirs] = [entriesOf(text), entriesOf(source).byIdentity];
-  const [own, wanted] = [byIdentity.get(identity)?.[0], theirs.get(identity)?.[0]];
+  const { list, byIdentity } = entriesOf(text);
+  const theirs = entriesOf(source).byIdentity;
+  const own = byIdentity.get(identity)?.[0];
+  const wanted = theirs.get(identity)?.[0];
   if (list === null) return [];
   if (wanted === undefined)
     return own && list.items.length > 1 ? [removeItem(text, list, list.items.indexOf(own))] : [];
+
   const keys = [...theirs.keys()];
   const [next] = keys.slice(keys.indexOf(identity) + 1).flatMap((key) => byIdentity.get(key) ?? []);
   const column = columnOf(text, own ?? next ?? list.items.find(isMap));
   const indent = new RegExp(`\n {${columnOf(source, wanted)}}`, "g");
   const words = wordsOf(source, wanted).replace(indent, `\n${" ".repeat(column)}`);
   const forms = [...(list.flow && !wanted.flow ? [] : [words]), JSON.stringify(wanted.toJSON())];
+
   return forms.map((written) => {
     const start = startOf(own ?? next);
     if (own) return text.slice(0, start) + written + text.slice(start + wordsOf(text, own).length);

@@ -35,6 +35,7 @@ export function createRemovalRole(
 ): readonly FileWrite[] | null {
   const path = roleManifestPath(role);
   if (files.read(path) !== undefined) return null;
+
   const draft = readDraft(files);
   const lines = [
     COMMENT,
@@ -44,6 +45,7 @@ export function createRemovalRole(
     "resources:",
     ...entries.map((entry) => `  - ${formatEntry(entry)}`),
   ];
+
   const writes: FileWrite[] = [{ path, text: `${lines.join("\n")}\n` }];
   for (const { source } of draft.nodes.filter(({ stem }) => nodes.includes(stem))) {
     const text = changedNodeText(source.text, [{ do: "add-item", key: "roles", item: role }]);
@@ -57,9 +59,11 @@ function withFirstResources(manifest: string, entries: readonly string[]): Edite
   const list = findYamlPair(parseYamlRoot(manifest), "resources")?.value;
   if (list === undefined) return insertKey(manifest, "resources", `[${entries.join(", ")}]`, []);
   if (!isSeq(list) || !list.range) return null;
+
   const [start] = list.range;
   if (list.flow)
     return `${manifest.slice(0, start + 1)}${entries.join(", ")}${list.items.length === 0 ? "" : ", "}${manifest.slice(start + 1)}`;
+
   const line = manifest.lastIndexOf("\n", start) + 1;
   // The comments above the first resource stay with it.
   const above = manifest.slice(0, line).split(/(?<=\n)/);

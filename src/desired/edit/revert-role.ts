@@ -48,15 +48,17 @@ export function withRestoredRoles(
   now: DesiredFiles,
 ): readonly FileWrite[] {
   const all = new Map(writes.map((write) => [write.path, write]));
-  const lost = new Map([...replaced.values()].flatMap(({ roles, had }) => roles.map((one) => [one, had] as const)));
+  const lost = new Map([...replaced.values()].flatMap(({ roles, had }) => roles.map((role) => [role, had] as const)));
   for (const [role, had] of lost)
     for (const name of findDeletedRoles(role, had, now))
       for (const write of restoredRole(name, had, now)) all.set(write.path, write);
+
   for (const { stem, source } of readDraft(overlayWrites(now, writes)).nodes) {
     const back = replaced.get(stem)?.roles.map((item) => ({ do: "add-item", key: "roles", item }) as const);
     const text = back === undefined ? null : changedNodeText(source.text, back);
     if (text !== null) all.set(source.file, { path: source.file, text });
   }
+
   const earlier = [...new Set(lost.values())];
   return earlier.reduce<readonly FileWrite[]>((sofar, had) => withRestoredRecords(sofar, had, now), [...all.values()]);
 }

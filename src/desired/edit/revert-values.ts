@@ -30,14 +30,17 @@ export function revertValues(
   const [before = "", after = "", now = ""] = [theirs, base, ours].map((bytes) => new TextDecoder().decode(bytes));
   const roots = [before, after, now].map(parseYamlRoot);
   if (roots.includes(null)) return null;
+
   const overwritten: string[] = [];
   let text: EditedYamlText = now;
+
   // The key `vars` may have come or gone with its only variable.
   const pathsOf = (path: Path): readonly Path[] =>
     path.join() === "vars" ? changedVariables({ theirs, base }).map((name) => [...path, name]) : [path];
-  for (const path of changedKeys(roots, []).filter((one) => pathsOf(one).some(isWanted))) {
+  for (const path of changedKeys(roots, []).filter((candidate) => pathsOf(candidate).some(isWanted))) {
     const [earlier, released, current] = roots.map((root) => pairAt(root, path)?.value);
     if (keyOf(current) === keyOf(earlier)) continue;
+
     const isEdited = keyOf(current) !== keyOf(released);
     if (isEdited && isSeq(released)) text = withoutAddedItems(text, path, itemsOf(earlier), itemsOf(released));
     else {
@@ -65,11 +68,13 @@ export function valueOfKey(file: Uint8Array | undefined, key: string): string {
 function changedKeys(values: readonly unknown[], path: Path): readonly Path[] {
   const [before, after, now] = values;
   if (keyOf(before) === keyOf(after)) return [];
+
   const isNested = isMap(after) && isMap(now) && (isMap(before) || (before === undefined && hasMoreKeys(now, after)));
   if (!isNested) return [path];
+
   return [...new Set([...keysOf(before), ...keysOf(after)])].flatMap((key) =>
     changedKeys(
-      values.map((one) => (isMap(one) ? findYamlPair(one, key)?.value : undefined)),
+      values.map((value) => (isMap(value) ? findYamlPair(value, key)?.value : undefined)),
       [...path, key],
     ),
   );
@@ -79,14 +84,18 @@ function withEarlierValue(text: string, path: Path, before: string): EditedYamlT
   const root = parseYamlRoot(text);
   const parent = path.length === 1 ? root : pairAt(root, path.slice(0, -1))?.value;
   if (!isMap(parent)) return null;
-  const [pair, earlier] = [pairAt(root, path), pairAt(parseYamlRoot(before), path)];
+
+  const pair = pairAt(root, path);
+  const earlier = pairAt(parseYamlRoot(before), path);
   if (earlier === undefined)
     return pair === undefined || parent.items.length === 1
       ? null
       : removeItem(text, parent, parent.items.indexOf(pair));
+
   const value = sourceOf(earlier.value, before);
   if (value.includes("\n")) return null;
   if (pair !== undefined) return replaceYamlNode(text, pair, value);
+
   return (parent.flow ? appendToFlowCollection : appendLine)(
     text,
     parent,

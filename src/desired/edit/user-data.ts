@@ -17,6 +17,7 @@ export function renderCloudInitUserData({ name, user, become, opens, hostKey }: 
   const account = { ...login, primary_group: user, shell: "/bin/sh", lock_passwd: true };
   const users = ["default", user === "root" ? login : become === "none" ? account : { ...account, sudo: SUDO }];
   const part = (why: string, keys: object) => `\n# ${why}\n${stringify(keys, { lineWidth: 0 })}`;
+
   return [
     HEAD.replace("NODE", name),
     part("Who may log in: the controller, by its key.", {

@@ -52,7 +52,7 @@ export function removeRecord(text: string, { key, id }: RecordList, which: strin
 /** Sets one field of a list entry. The text is parsed again on each call, because earlier edits shift the offsets. */
 function setField(text: string, { key, id }: RecordList, which: string, field: string, value: string): EditedYamlText {
   const list = findYamlPair(parseYamlRoot(text), key)?.value;
-  const item = isSeq(list) ? list.items.find((one) => recordId(one, id) === which) : undefined;
+  const item = isSeq(list) ? list.items.find((candidate) => recordId(candidate, id) === which) : undefined;
   const pair = isMap(item) ? findYamlPair(item, field) : undefined;
   return pair === undefined ? null : replaceValue(text, pair, value, formatYamlString(value));
 }

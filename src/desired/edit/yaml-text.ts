@@ -47,6 +47,7 @@ export function setYamlMapEntry(
   if (outer === undefined) return insertKey(text, key, `{ ${written} }`, order);
   if (isShared(outer.value)) return null;
   if (!isMap(outer.value)) return replaceYamlNode(text, outer, `{ ${written} }`);
+
   const pair = findYamlPair(outer.value, entry);
   if (pair !== undefined)
     return typeof value === "string" ? replaceValue(text, pair, value, typed) : replaceYamlNode(text, pair, typed);
@@ -161,11 +162,13 @@ export function replaceValue(text: string, pair: Pair, value: string, written: s
 export function replaceYamlNode(text: string, pair: Pair, written: string): EditedYamlText {
   const range = rangeOf(pair.value);
   if (range === undefined || isShared(pair.value)) return null;
+
   const [from, to] = range;
   const old = text.slice(from, to);
   // A multi-line value may contain comments, and its range includes the final line break.
   if (old.includes("\n")) return null;
   if (from < to) return text.slice(0, from) + written + text.slice(to);
+
   // The old value was empty, so add spaces after the colon and before any comment.
   const before = text[from - 1] === ":" ? " " : "";
   const after = text[to] === "#" ? " " : "";
@@ -194,12 +197,14 @@ export function appendToFlowCollection(text: string, collection: YAMLMap | YAMLS
   const range = rangeOf(collection);
   const last = collection.items.at(-1);
   if (range === undefined) return null;
+
   const [from, to] = range;
   if (last === undefined) {
     if (text.slice(from, to).includes("#")) return null;
     const inner = text[from] === "{" ? `{ ${written} }` : `[${written}]`;
     return text.slice(0, from) + inner + text.slice(to);
   }
+
   const end = endOf(last);
   return end === undefined ? null : `${text.slice(0, end)}, ${written}${text.slice(end)}`;
 }

@@ -47,9 +47,11 @@ export class TextTracer {
       sources: this.#sources(text, template, at).filter(({ form }) => form !== "quoted" || unquoted === "always"),
     }));
     if (unquoted === "all" && traced.some(({ sources }) => sources.length === 0)) return null;
-    const { text = "", sources = [] } = traced.find((one) => one.sources.length > 0) ?? {};
+
+    const { text = "", sources = [] } = traced.find((trace) => trace.sources.length > 0) ?? {};
     const [first] = sources;
     if (first === undefined) return null;
+
     const { source, path } = first.origin;
     const names = abbreviateList([...new Set(sources.map(({ origin }) => nameOf(origin)))]);
     const place = `${source.file}:${source.locate(path, "value").line}`;

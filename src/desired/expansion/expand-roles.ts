@@ -46,6 +46,7 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
   const scopes = new VariableScopeFactory(draft);
   const problems = new NodeDiagnostics();
   const earlier = new EarlierExpansions<ExpandedRole>(draft, expandedRoles);
+
   // An invalid file may define variables, so rendering without it would report every use of them as a further error.
   const isReadable = !draft.diagnostics.some(
     ({ severity, file }) => severity === "error" && ROSTER_KINDS.has(fileKind(file).kind),
@@ -53,6 +54,7 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
   const roles = isReadable
     ? draft.roles.filter(({ stem, value }) => value.syntax === "jinja" && !draft.skipped?.has(stem))
     : [];
+
   const uses = new Map<string, AmbiguousVariableUse>();
   const expand = (role: DraftEntry<RoleFile>): ExpandedRole => {
     const findings = problems.count + uses.size;
@@ -63,6 +65,7 @@ export function expandRoles(draft: FleetDraft): RoleExpansion {
     return expanded;
   };
   const expanded = roles.map((role) => ({ name: role.stem, ...(earlier.find(role) ?? expand(role)) }));
+
   return {
     variants: new Map(expanded.map(({ name, variants }) => [name, variants])),
     usedFiles: expanded.flatMap(({ usedFiles }) => usedFiles),
@@ -95,11 +98,13 @@ function expandRole(
       ...unknownSelectors(role, index, template.only ?? [], draft),
     ]),
   );
+
   const version = versionOf(role.value, draft.files);
   const identities = new ObjectIdRegistry();
   const distinct = new Map<string, RoleVariant>();
   const byNode = new Map<string, RoleVariant>();
   const healthLists = new Map<unknown, RoleFile["health"]>();
+
   const checker = role.value.vars_schema === undefined ? undefined : new VariableChecker(role);
   for (const node of nodesByRole(draft).get(role.stem) ?? []) {
     // The check has its own scope, because only what the templates read decides a node's cohort and facts.
@@ -108,26 +113,31 @@ function expandRole(
       problems.add(checked.diagnostics, node.stem);
       continue;
     }
+
     const access = checked && scopes.renderer.shared(checked.access);
     const scope = scopes.of(node, role);
     const { resources, diagnostics } = expandResources(templates, scope, (only) =>
       only.some((selector) => selectorMatchesNode(selector, node.value, draft.names.roles)),
     );
+
     const health = catchExpansionError(() => expandHealth(role, scope, healthLists));
     if (health instanceof ExpansionError) diagnostics.push(...health.diagnostics);
     problems.add(diagnostics, node.stem);
     for (const [id, { key, warning }] of scope.ambiguousUses)
       cached(uses, `${role.stem} ${id}`, () => ({ key: `${role.stem} ${version} ${key}`, warning }));
     if (hasErrors(diagnostics)) continue;
+
     const blockedBy = diagnostics[0]?.message ?? null;
     const value =
       blockedBy !== null || health instanceof ExpansionError
         ? role.value
         : { ...role.value, resources, health, complete: true };
+
     const cohort = identities.keyOf([
       ...[...scope.usedVariables].flat(),
       ...new Set(resources.map(({ index }) => index)),
     ]);
+
     const key = identities.keyOf([
       ...value.resources,
       value.health,
@@ -136,6 +146,7 @@ function expandRole(
       access,
       JSON.stringify(scope.usedFacts),
     ]);
+
     byNode.set(
       node.stem,
       cached(distinct, key, () => ({
@@ -156,6 +167,7 @@ function expandResources(
   const diagnostics: Diagnostic[] = [];
   const aliases = new Map<string, readonly string[]>();
   const firstById = new Map<string, IndexedResource>();
+
   // Lists from different variables often overlap, so an exact repetition counts once.
   const isNew = (resource: IndexedResource): boolean => {
     const { spec, content } = resource.declared;
@@ -165,6 +177,7 @@ function expandResources(
       first === undefined || first.content?.sha256 !== content?.sha256 || stableJson(first.spec) !== stableJson(spec)
     );
   };
+
   for (const template of templates) {
     const { only, alias } = template;
     const expanded =
@@ -173,6 +186,7 @@ function expandResources(
       diagnostics.push(...expanded.diagnostics);
       continue;
     }
+
     for (const resource of expanded) if (isNew(resource)) resources.push(resource);
     if (resources.length > OWNED_LIMIT)
       return { resources: [], diagnostics: [...diagnostics, ...template.tooManyResources(OWNED_LIMIT).diagnostics] };

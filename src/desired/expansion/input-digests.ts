@@ -18,7 +18,7 @@ export function roleInputDigests(files: DesiredFiles): ReadonlyMap<string, strin
   return cached(digests, files, () => {
     const shared = [BUILD_VERSION];
     const own = new Map<string, string[]>();
-    for (const path of files.paths.filter((one) => !one.startsWith("parcels/"))) {
+    for (const path of files.paths.filter((candidate) => !candidate.startsWith("parcels/"))) {
       const role = roleOfFile(path);
       if (role === null) shared.push(entryOf(path, files));
       else addToGroup(own, role, entryOf(path, files));

@@ -91,6 +91,7 @@ export class TemplateRenderer {
   render(template: Template, values: TemplateGlobals): TemplateValue {
     const runaway = this.#runaways.get(template);
     if (runaway !== undefined) throw runaway;
+
     try {
       return cached(this.#results, this.#identities.keyOf([template, ...Object.values(values)]), () =>
         this.#render(template, values),

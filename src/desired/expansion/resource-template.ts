@@ -70,6 +70,7 @@ export class ResourceTemplate {
     this.#files = files;
     this.#renderer = renderer;
     this.#loop = for_each;
+
     this.#conditions = [when]
       .flat()
       .map((condition) => `{{ true if (${String(condition).replace(/^\s*\{\{(.*)\}\}\s*$/s, "$1")}) else false }}`);
@@ -77,6 +78,7 @@ export class ResourceTemplate {
     this.#isTemplate = template === true;
     this.only = only as readonly string[] | undefined;
     this.alias = String(fields.id ?? `${fields.type}:${fields.path ?? fields.name}`);
+
     const sharesId = for_each !== undefined && isConstantValue(fields.id ?? null);
     this.#fields = sharesId ? { ...fields, id: null } : fields;
   }
@@ -99,12 +101,14 @@ export class ResourceTemplate {
       ),
       this.#compiles(this.#content === undefined ? "source" : "content", () => this.#compileContent()),
     ].flat();
+
     const content = this.#content === undefined ? null : "";
     const { diagnostics } = readResource(
       this.#role.source,
       this.#index,
       toSchemaInput({ ...this.#fields, content }, this.#origin),
     );
+
     return [
       ...problems,
       ...diagnostics.filter(
@@ -149,6 +153,7 @@ export class ResourceTemplate {
       throw items;
     }
     if (this.#runaway !== null) throw this.#runaway;
+
     let size = 0;
     let limitMs = MAX_LOOP_MS;
     const hasUsed = items.length > 1 ? startCpuTimer() : null;
@@ -169,6 +174,7 @@ export class ResourceTemplate {
 
   #items(scope: VariableScope): readonly (TemplateValue | undefined)[] {
     if (this.#loop === undefined) return [undefined];
+
     const origin = childOrigin(this.#origin, "for_each");
     const value = scope.evaluate(this.#loop, origin);
     const items = isMap(value)
@@ -182,6 +188,7 @@ export class ResourceTemplate {
           'Write a list, or "{{ name }}" with the name of one.',
         ),
       );
+
     if (items.length > MAX_ITEMS) throw expansionErrorAt(origin, limitError(`loops over more than ${MAX_ITEMS} items`));
     return items;
   }
@@ -205,15 +212,19 @@ export class ResourceTemplate {
         ? this.#renderer.shared(value.flatMap((id) => aliases.get(String(id)) ?? id))
         : value,
     );
-    const type = RESOURCE_CATALOGUE.find((one) => one.type === fields.type);
+
+    const type = RESOURCE_CATALOGUE.find((candidate) => candidate.type === fields.type);
     if (type?.templating?.typedKeys !== undefined) this.#inheritVariables(fields, scope);
     if (fields.id === null) fields.id = type?.templating?.loopId?.(fields, this.alias) ?? null;
+
     const misread = type?.templating?.misreadInsertion?.(this.#fields, fields) ?? null;
     if (misread !== null) scope.noteAmbiguousUse(childOrigin(this.#origin, misread.key), "inserted", misread);
+
     const content = this.#inlineContent(scope, item);
     const resources = cached(this.#checked, this.#identities.keyOf([...Object.values(fields), content]), () =>
       this.#check({ ...fields, content }),
     );
+
     const parts = resources.map((resource) => {
       // A composite resource marks those of its files that are templates.
       const isMarked = Reflect.get(resource.declared.spec, "template") === true;

@@ -15,6 +15,7 @@ import type { RoleExpansion } from "./expand-roles.ts";
 export function draftsForResourceRules(draft: FleetDraft, { variants }: RoleExpansion): readonly FleetDraft[] {
   const plain = new Map(draft.roles.filter(({ value }) => value.syntax !== "jinja").map((role) => [role.stem, role]));
   if (plain.size === draft.roles.length) return [draft];
+
   const expanded = [...variants.values()].flatMap((byNode) => [...new Set(byNode.values())].map(({ role }) => role));
   const disputed = disputedAssets([...plain.values(), ...expanded]);
   const identities = new ObjectIdRegistry();
@@ -28,6 +29,7 @@ export function draftsForResourceRules(draft: FleetDraft, { variants }: RoleExpa
       return [role, identities.keyOf([role.stem, role.value.health, ...parts])];
     }),
   );
+
   const views = new Map([["", { roles: [...plain.values()], nodes: [] as DraftEntry<NodeFile>[] }]]);
   for (const node of draft.nodes) {
     const names = roleNamesOf(node.value, draft.names.roles).toSorted();

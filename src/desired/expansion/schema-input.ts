@@ -27,6 +27,7 @@ export function toSchemaInput(value: TemplateValue, origin: SourceOrigin, keys: 
         : toSchemaInput(member, childOrigin(origin, key), [...keys, key]),
     );
   }
+
   const text = String(value ?? "");
   const [reference] = secretReferences(text);
   const [key = "this value"] = keys;

@@ -70,6 +70,7 @@ export class VariableScope {
     this.#fleetLayers = fleetLayers;
     this.#renderer = renderer;
     this.#isPeer = isPeer;
+
     this.#tracer = new TextTracer(
       (name) =>
         name === null
@@ -93,6 +94,7 @@ export class VariableScope {
   variable(name: string): TemplateValue | ExpansionError | undefined {
     const layer = this.layersWith(name).at(-1);
     if (layer === undefined) return undefined;
+
     const origin = { source: layer.source, path: ["vars", name] };
     if (this.#chain.includes(name) || this.#chain.length > LONGEST_CHAIN) {
       const cycle = [...this.#chain.slice(this.#chain.indexOf(name)), name].join(" → ");
@@ -102,6 +104,7 @@ export class VariableScope {
         hint: "A value replaces that of an earlier layer and cannot read it. Use a second name.",
       });
     }
+
     return cached(this.#values, name, () => {
       const written = layer.value.vars[name] ?? null;
       this.usedVariables.set(name, written);
@@ -116,6 +119,7 @@ export class VariableScope {
   originOf(name: string, path: YamlPath): SourceOrigin {
     const layer = this.layersWith(name).at(-1);
     if (layer === undefined) throw new Error(`no layer sets the variable ${name}`);
+
     let written = layer.value.vars[name];
     let depth = 0;
     for (const step of path) {
@@ -123,6 +127,7 @@ export class VariableScope {
       written = Reflect.get(written, step);
       depth++;
     }
+
     const other = typeof written === "string" ? /^\{\{\s*(\w+)\s*\}\}$/.exec(written)?.[1] : undefined;
     return other !== undefined && !GLOBAL_NAMES.includes(other) && this.#values.has(other)
       ? this.originOf(other, path.slice(depth))
@@ -133,13 +138,16 @@ export class VariableScope {
   evaluate(value: TemplateValue, origin: SourceOrigin, item?: TemplateValue): TemplateValue {
     if (isConstantValue(value)) return value;
     if (typeof value === "string") return this.render(() => this.#renderer.value(value), origin, item);
+
     const inner = (member: TemplateValue, step: string | number): TemplateValue =>
       this.evaluate(member, childOrigin(origin, step), item);
     const result = isList(value) ? value.map(inner) : mapValues(value as TemplateValueMap, inner);
     if (sizeOf(result) > MAX_TEMPLATE_OUTPUT) throw expansionErrorAt(origin, limitError("produces more than 4 MiB"));
     if (isList(result) || result.secret_ref === undefined) return this.#renderer.shared(result);
+
     const reference = secretRef.safeParse(result.secret_ref);
     if (reference.success && Object.keys(result).length === 1) return secretMark(secretRefText(reference.data));
+
     throw expansionErrorAt(origin, {
       code: "invalid-value",
       message: "this is not a reference to a secret",
@@ -194,11 +202,13 @@ export class VariableScope {
     origin: SourceOrigin,
   ): TemplateError {
     if (error.code !== "template-type") return error;
+
     const [cause] = this.#renderer
       .review(template, values)
       .last.filter(({ place }) => place?.line === error.place?.line)
       .flatMap((misreading) => this.#tracer.explain(misreading, template, origin) ?? []);
     if (cause === undefined) return error;
+
     return new TemplateError(
       { ...cause, code: error.code, message: `${error.message}: ${cause.message}` },
       error.place,
@@ -271,7 +281,7 @@ export class VariableScope {
       1,
       () => NODE_KEYS,
       (written) => {
-        const key = NODE_KEYS.find((one) => one === written);
+        const key = NODE_KEYS.find((candidate) => candidate === written);
         const inner = reads.filter((path) => (path[1] ?? key) === key);
         if (key === "vars") return this.#variables(inner, 2);
         if (key === "facts") return this.#facts(inner, 2);
@@ -284,6 +294,7 @@ export class VariableScope {
   #explained(error: TemplateError, origin: SourceOrigin): ExpansionError {
     const { subject, code, message, place } = error;
     if (subject === undefined) return expansionErrorAt(origin, error, place);
+
     const path: string[] = subject.match(/\w+/g) ?? [];
     const fact = path.includes("facts") ? path[path.indexOf("facts") + 1] : undefined;
     if (FACT_NAMES.some((name) => name === fact))
@@ -297,15 +308,17 @@ export class VariableScope {
         },
         place,
       );
+
     const [name = ""] = path.slice(path.indexOf("vars") + 1);
     const cause = this.#values.get(name);
     if (cause instanceof ExpansionError) return cause;
+
     const hint =
       fact === undefined
         ? (nodeSecretHint(
             name,
             this.#fleetLayers.map(({ value }) => value.vars),
-          ) ?? didYouMean(name, cause === undefined ? this.names.filter((one) => one !== name) : [], error.hint))
+          ) ?? didYouMean(name, cause === undefined ? this.names.filter((other) => other !== name) : [], error.hint))
         : `The facts are ${FACT_NAMES.join(", ")}.`;
     return expansionErrorAt(origin, { code, message, hint }, place);
   }

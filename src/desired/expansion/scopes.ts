@@ -45,6 +45,7 @@ export class VariableScopeFactory {
       const fitting = new Set(fits);
       nodes = nodes.filter((node) => fitting.has(node));
     }
+
     if (nodes.length === 0) this.emptySelections.push(selectors);
     return nodes
       .toSorted((a, b) => compareText(a.stem, b.stem))

@@ -29,6 +29,7 @@ export function convertManifest(
 ): ConvertedManifest {
   const { source, diagnostics: unreadable } = readYaml(manifest.path, manifest.content);
   if (source === null) return { id: "", writes: [], diagnostics: unreadable };
+
   // The node type belongs to the profile, and the parcel's digest replaces the content hash.
   const {
     upgrade_id = "",
@@ -40,6 +41,7 @@ export function convertManifest(
   const keys = { id: wanted.id ?? upgrade_id, kind: "upgrade", profile: wanted.profile ?? chain_profile_id, ...rest };
   const checked = validateAgainstSchema(upgradeSchema, keys, source);
   if (checked.value === null) return { id: "", writes: [], diagnostics: checked.diagnostics };
+
   const { id, config_changes } = checked.value;
   const diagnostics: Diagnostic[] = [];
   const files = new Map([[parcelManifestPath(id), stringify(keys, { lineWidth: 0 })]]);
@@ -54,6 +56,7 @@ export function convertManifest(
       diagnostics.push(problemAt(source, ["config_changes", index, "template"], "value", problem));
       continue;
     }
+
     diagnostics.push(...unsupportedActions(found.path, found.text));
     files.set(`${parcelDirectory(id)}templates/${template}`, convertTemplate(found.text));
   }

@@ -27,6 +27,7 @@ function stepFacts({ shell, apply, verify, rollback, backup }: ParcelSteps): rea
     ...analyzeShellStep({ text, field, shell }),
     ...referencesOf({ text, field: "apply", shell }),
   });
+
   /**
    * Built-in checks and backups are always provable, so only the paths and programs that they refer to are analysed.
    */
@@ -41,6 +42,7 @@ function stepFacts({ shell, apply, verify, rollback, backup }: ParcelSteps): rea
     hint: "",
     ...referencesOf({ text, field: "apply", shell }),
   });
+
   const reader = (): StepFacts => {
     if (typeof verify === "string") return judged("verify", verify);
     if ("check_file" in verify) return given("verify", ["verify", "check_file", "path"], verify.check_file.path);
@@ -49,6 +51,7 @@ function stepFacts({ shell, apply, verify, rollback, backup }: ParcelSteps): rea
     if ("service_active" in verify) return given("verify", ["verify"], "systemctl");
     return given("verify", ["verify"], "package_version" in verify ? "dpkg" : "");
   };
+
   return [
     judged("apply", apply),
     reader(),

@@ -32,7 +32,7 @@ function inAnother({ stem }: DraftEntry<Parcel>, upgrade: string, parcels: Fleet
 }
 
 function isPartOf({ components }: UpgradeGroupChange, upgrade: string): boolean {
-  return components.some((one) => one.upgrade === upgrade);
+  return components.some((component) => component.upgrade === upgrade);
 }
 
 function fitProblem(
@@ -45,6 +45,7 @@ function fitProblem(
       message: `there is no upgrade ${upgrade}`,
       hint: `Create the upgrade first: ${formatCommand("parcel new", upgrade, "--kind", "upgrade")}.`,
     };
+
   if (parcel.registration === null)
     return {
       code: "unregistered-upgrade",
@@ -52,6 +53,7 @@ function fitProblem(
       hint: `Register it first: ${formatCommand("parcel register", upgrade)}.`,
     };
   if (parcel.change.version === version) return null;
+
   const message = `${upgrade} installs ${parcel.change.version}, but desired_versions has ${name} ${version}`;
   return { code: "other-version", message, hint: "Make the two versions match." };
 }

@@ -40,6 +40,7 @@ export function groupProblems(source: YamlSource, keys: GroupKeys): readonly Dia
       ? []
       : [[["component_order", place, "component"], repeated(component)] as const]),
   ]);
+
   const forgotten = Object.keys(versions).filter((component) => !named.includes(component));
   const uncovered = forgotten.map(
     (component): LocatedProblem => [["desired_versions", component], withoutPlace(component)],

@@ -5,6 +5,7 @@ import { endedParcels } from "./ended-parcels.ts";
 /** Rejects a patch parcel with `only_tested` in a fleet without stages, where it would install everything. */
 export const checkOnlyTestedParcels: ValidationRule = ({ fleet, parcels }) => {
   if (fleet === null || fleet.value.stages.length > 1) return [];
+
   const ended = endedParcels({ fleet, parcels });
   return parcels
     .filter(({ stem, value: { change } }) => change.kind === "patch" && change.onlyTested && !ended.has(stem))

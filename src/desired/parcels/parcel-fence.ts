@@ -14,10 +14,12 @@ import { restoreParcelCommand } from "./read-parcel.ts";
 export function checkParcelsImmutable(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
   const changed = changedPaths(base, head, "parcels/");
   if (changed.length === 0) return [];
+
   const registered = base.paths.flatMap((path) => {
     const file = fileKind(path);
     return file.kind === "parcel" && base.read(registrationFile(file.name)) !== undefined ? file.name : [];
   });
+
   return registered.flatMap((id) => {
     const own = changed.filter((path) => path.startsWith(parcelDirectory(id)) && path !== signatureFile(id));
     if (own.length === 0) return [];
@@ -51,7 +53,8 @@ function changedFile(id: string, path: string, base: DesiredFiles, head: Desired
 
 function firstChangedLine(before: FileContent | undefined, now: FileContent | undefined): number {
   if (before === undefined || now === undefined) return 1;
-  const [old, fresh] = [before.bytes(), now.bytes()];
+  const old = before.bytes();
+  const fresh = now.bytes();
   const differs = fresh.findIndex((byte, index) => byte !== old[index]);
   const same = fresh.subarray(0, differs === -1 ? fresh.length : differs);
   return same.filter((byte) => byte === LINE_FEED).length + 1;

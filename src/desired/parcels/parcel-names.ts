@@ -17,6 +17,7 @@ export function checkParcelReferences(entry: DraftEntry<Parcel>, draft: FleetDra
   const targets = TARGET_GATES.flatMap(({ name, check }) =>
     check(facts).map(({ at: path, ...text }) => at(entry, path, { code: name, ...text })),
   );
+
   return [
     ...targets,
     ...unknownUnits(entry, draft),
@@ -43,6 +44,7 @@ function unknownUnits(entry: DraftEntry<Parcel>, { names }: FleetDraft) {
     const hint = shown === undefined ? `Correct the name, or remove it from \`${key}\`.` : `Did you mean ${shown}?`;
     return [at(entry, [key, index], { code: "unknown-unit", message: `there is no other unit named ${unit}`, hint })];
   };
+
   return [
     ...entry.value.after.flatMap((unit, index) => find("after", index, unit as UnitId, unit, units)),
     ...entry.value.supersedes.flatMap((id, index) => find("supersedes", index, unitId("parcel", id), id, parcels)),
@@ -68,10 +70,12 @@ function checkAfterCycle(entry: DraftEntry<Parcel>, { parcels }: FleetDraft) {
     parcels.map(({ stem, value }) => [unitId("parcel", stem), value.after]),
   );
   const own = unitId("parcel", entry.stem);
+
   return entry.value.after.flatMap((first, index) => {
     const reached = new Set([first]);
     for (const unit of reached) for (const next of afterOf.get(unit) ?? []) reached.add(next);
     if (first === own || !reached.has(own)) return [];
+
     const message = `${first} waits for this parcel too`;
     return [
       at(entry, ["after", index], {

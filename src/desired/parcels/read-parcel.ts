@@ -28,10 +28,12 @@ export function readParcel(source: YamlSource, id: string, files: DesiredFiles):
   const diagnostics = [...manifest.diagnostics, ...registration.diagnostics];
   const content = files.read(source.file);
   if (manifest.value === null || content === undefined) return { value: null, diagnostics };
+
   const shipped = listParcelFiles(id, files, source);
   const directory = `${parcelDirectory(id)}${DIRECTORIES[manifest.value.kind]}`;
   diagnostics.push(...ownProblems(source, manifest.value, shipped), ...placeholderProblems(directory, shipped));
   if (registration.value !== null) diagnostics.push(...changedFiles(source, manifest.value, shipped));
+
   const read = { digest: content.sha256, files: shipped, registration: registration.value, refusal: null };
   return { value: parcelOf(manifest.value, read), diagnostics };
 }
@@ -59,10 +61,12 @@ function readManifest(source: YamlSource): ValidationResult<ParcelKeys> {
     };
     return { value: null, diagnostics: [problemAt(source, ["upgrade_id"], "key", problem)] };
   }
+
   if (kind === "upgrade") return validateAgainstSchema(upgradeSchema, value, source);
   if (kind === "patch") return validateAgainstSchema(patchSchema, value, source);
   if (kind === "group") return validateAgainstSchema(groupSchema, value, source);
   if (kind === "command" || typeof kind !== "string") return validateAgainstSchema(commandSchema, value, source);
+
   const message = `there is no kind ${JSON.stringify(kind)} of parcel`;
   const hint = `Write ${PARCEL_KINDS.join(" or ")}.`;
   return { value: null, diagnostics: [problemAt(source, ["kind"], "value", { code: "unknown-kind", message, hint })] };
@@ -119,13 +123,14 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
       reboot: "never",
     };
   }
+
   if (keys.kind === "group") {
     return {
       ...shared,
       title:
         keys.title ??
         Object.entries(keys.desired_versions)
-          .map((one) => one.join(" "))
+          .map((words) => words.join(" "))
           .join(", "),
       selectors: [],
       change: groupFromManifest(keys),
@@ -135,6 +140,7 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
       reboot: "never",
     };
   }
+
   const { title = "Package updates", targets, risk, reboot, waves } = keys;
   const change =
     keys.kind === "patch"
@@ -148,6 +154,7 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
           timeoutMs: keys.timeout,
         }
       : stepsOf(keys);
+
   return {
     ...shared,
     title,
@@ -180,8 +187,10 @@ function readRegistration(id: string, files: DesiredFiles): ValidationResult<Reg
   const path = registrationFile(id);
   const content = files.read(path);
   if (content === undefined) return { value: null, diagnostics: [] };
+
   const { source, diagnostics } = readYaml(path, content);
   if (source === null) return { value: null, diagnostics };
+
   const checked = validateAgainstSchema(registrationSchema, source.value, source);
   // A registration that an edit is about to write comes after all others.
   const arrival = files.counters && (files.counters.arrivals.get(id) ?? files.counters.generation + 1);
@@ -225,7 +234,8 @@ function changedFiles(
   const found = new Map(shipped.map(({ name, content }) => [name, `sha256:${content.sha256}`]));
   const names = new Set([...Object.keys(payload), ...found.keys()]);
   return [...names].sort().flatMap((name) => {
-    const [registered, now] = [payload[name], found.get(name)];
+    const registered = payload[name];
+    const now = found.get(name);
     if (registered === now) return [];
     const what = now === undefined ? "is missing" : registered === undefined ? "was added" : "was changed";
     const message = `${DIRECTORIES[kind]}/${name} ${what} since the parcel was registered`;

@@ -20,6 +20,7 @@ export function resolveParcelTargets(
   const chosen = new Set(
     found.flatMap(({ fits }) => fits).filter(({ value }) => change.kind !== "patch" || value.os === "linux"),
   );
+
   return {
     selectors: found.map(({ written, problem }) => ({ written, problem })),
     targets: roster.nodes.filter((node) => chosen.has(node)).map(({ stem, value }) => ({ name: stem, os: value.os })),
@@ -38,6 +39,7 @@ interface Resolved {
 export function resolveNodeSelector(written: string, { nodes, names }: Roster): Resolved {
   const fits = nodes.filter(({ stem, value }) => selectorMatchesNode(written, { ...value, name: stem }, names.roles));
   if (written === "all") return { fits, problem: null };
+
   const [, kind, value = ""] = /^([a-z]+):(.*)$/.exec(written) ?? [];
   const isKnown = fits.length > 0;
   if (kind === undefined) {
@@ -46,11 +48,13 @@ export function resolveNodeSelector(written: string, { nodes, names }: Roster): 
     // A node with an invalid file still exists, and its errors are reported separately.
     return answer(fits, isKnown || names.nodes.has(written), `there is no node ${written}`, hint);
   }
+
   if (kind === "class") {
     const classes = nodes.map(({ value: node }) => node.class);
     const hint = suggestName(value, classes, "class", "Classes are declared in roster/nodes/.");
     return answer(fits, isKnown, `no node has the class ${value}`, hint);
   }
+
   if (kind === "group") {
     const hint = suggestName(value, [...names.groups], "group", "Groups are the files of roster/groups/.");
     return answer(fits, names.groups.has(value), `there is no group ${value}`, hint);
@@ -59,6 +63,7 @@ export function resolveNodeSelector(written: string, { nodes, names }: Roster): 
     const hint = suggestName(value, [...names.roles], "role", "Roles are the files of host-roles/.");
     return answer(fits, names.roles.has(value), `there is no role ${value}`, hint);
   }
+
   if (kind === "profile" && names.profiles.has(value)) {
     const hint = `Add the profile to a node: \`${formatCommand("node set", "NODE", `profiles+=${value}`)}\`. Install the service itself with a role, using \`create_only: true\`.`;
     return answer(fits, isKnown, `no node runs the profile ${value}`, hint);
@@ -67,6 +72,7 @@ export function resolveNodeSelector(written: string, { nodes, names }: Roster): 
     const hint = suggestName(value, [...names.profiles], null, "Profiles are the files of roster/profiles/.");
     return answer([], false, `there is no profile ${value}`, hint);
   }
+
   if (kind === "label") {
     const labels = nodes.flatMap(({ value: node }) => Object.entries(node.labels).map((entry) => entry.join("=")));
     const hint = suggestName(
@@ -77,6 +83,7 @@ export function resolveNodeSelector(written: string, { nodes, names }: Roster): 
     );
     return answer(fits, isKnown, `no node has the label ${value}`, hint);
   }
+
   const hint =
     "Specify a node's name, `all`, `class:NAME`, `role:NAME`, `group:NAME`, `profile:NAME` or `label:KEY=VALUE`.";
   return { fits: [], problem: { message: `there is no selector ${kind}:`, hint } };

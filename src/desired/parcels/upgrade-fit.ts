@@ -31,6 +31,7 @@ export const checkRegisteredUpgrades: ValidationRule = (draft) => {
     const other = newest.get(change.profile)?.value;
     if (other === undefined || compareRegistrations(entry.value, other) >= 0) newest.set(change.profile, entry);
   }
+
   const upgrades = [...newest].flatMap(([profile, entry]) =>
     draft.names.profiles.has(profile)
       ? checkUpgradeAgainstFleet(entry, draft)
@@ -49,8 +50,10 @@ function unknownProfile(name: string): ProblemText {
 export function checkUpgradeAgainstFleet(entry: DraftEntry<Parcel>, draft: FleetDraft): readonly Diagnostic[] {
   const { change } = entry.value;
   if (change.kind !== "upgrade") return [];
+
   const profile = draft.profiles.find(({ stem }) => stem === change.profile)?.value;
   if (profile === undefined) return [];
+
   const nodes = draft.nodes.filter(({ value }) => value.profiles.includes(change.profile));
   return [
     ...program(change, profile).map((problem) => diagnosticAtEntry(entry, ["binary_name"], problem)),
@@ -89,6 +92,7 @@ function templates(
   const { template, overrides } = configs[index] ?? { template: "", overrides: {} };
   const file = files.find(({ name }) => name === template);
   if (file === undefined) return [];
+
   const found = new Map<string, { readonly problem: Diagnostic; readonly nodes: string[] }>();
   for (const node of nodes) {
     const rendered = renderTemplate(file.content.bytes(), upgradeTemplateScope(node.value, profile, overrides));
@@ -99,6 +103,7 @@ function templates(
       else known.nodes.push(node.stem);
     }
   }
+
   return [...found.values()].map(({ problem, nodes: lacking }) => ({
     ...problem,
     message: `${problem.message} for ${abbreviateList(lacking)}`,
@@ -121,6 +126,7 @@ function owners(
     ...(change.artifacts.length === 0 ? [] : [{ path: ["binary_name"], file: upgradeTargetOf(profile) }]),
     ...change.configs.map(({ path: file }, index) => ({ path: ["config_changes", index, "path"], file })),
   ];
+
   const names = new Set(nodes.map(({ stem }) => stem));
   const having = nodesByRole(draft);
   return draft.roles.flatMap((role) => {
@@ -147,13 +153,16 @@ function ownershipConflict(spec: ResourceSpec, file: string, whose: string, plac
     const hint = `${place}, make the directory writable only by root, and give the service a separate directory for its data.`;
     return { code: "unsafe-path", message, hint };
   }
+
   if (resourceType(spec.type).edits && Reflect.get(spec, "path") === file) {
     const hint = `${place}, remove ${spec.id}, and put its text into the upgrade's template.`;
     const message = `${file} is edited by ${whose}, and each would undo the other`;
     return { code: "two-owners", severity: "warning", isErrorIfNew: true, about: file, message, hint };
   }
+
   const isBroughtOnce = "create_only" in spec && spec.create_only === true;
   if (isBroughtOnce || !resourceType(spec.type).assets(spec).includes(`path:${file}`)) return null;
+
   const hint = `${place}, set \`create_only: true\` so that the role installs only the first version, or remove the resource.`;
   return { code: "two-owners", message: `${file} is declared by ${whose}, too`, hint };
 }

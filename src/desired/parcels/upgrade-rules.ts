@@ -47,18 +47,21 @@ function artifact({ target_url: url, target_checksum: checksum, config_changes }
     return [[["target_version"], withoutUrl("the upgrade installs neither a program nor configuration files")]];
   if (typeof url === "object" && Object.keys(url).length === 0)
     return [[["target_url"], withoutUrl("`target_url` lists no architecture")]];
+
   const images = typeof url === "object" ? Object.values(url) : [{ url: url ?? "", checksum }];
-  const other = images.find((one) => one.checksum !== undefined && isOther(one.url, one.checksum));
+  const other = images.find((image) => image.checksum !== undefined && isOther(image.url, image.checksum));
   if (other !== undefined) {
     const message = `the digest in ${other.url} differs from ${other.checksum}`;
     const hint =
       "Specify the digest only in the URL. An image's ID is not its digest; `docker pull` prints the digest.";
     return [[["target_url"], { code: "two-checksums", message, hint }]];
   }
+
   if (typeof url === "string" && checksum === undefined && parseImageDigest(url) === undefined) {
     const message = "target_checksum is missing: without it any file would be installed";
     return [[["target_url"], { code: "missing-checksum", message, hint: "Add target_checksum: sha256:…" }]];
   }
+
   if (typeof url === "object" && checksum !== undefined) {
     const hint = "Remove `target_checksum`: each architecture has its own checksum.";
     return [
@@ -69,8 +72,8 @@ function artifact({ target_url: url, target_checksum: checksum, config_changes }
 }
 
 function archive({ target_url: url = {}, archive_member }: UpgradeKeys): LocatedProblem[] {
-  const urls = typeof url === "string" ? [url] : Object.values(url).map((one) => one.url);
-  if (archive_member === undefined || urls.some((one) => parseImageDigest(one) === undefined)) return [];
+  const urls = typeof url === "string" ? [url] : Object.values(url).map((artifact) => artifact.url);
+  if (archive_member === undefined || urls.some((url) => parseImageDigest(url) === undefined)) return [];
   return [
     [
       ["archive_member"],
@@ -93,12 +96,14 @@ function breaking(keys: UpgradeKeys): LocatedProblem[] {
   const at = ["state_compatibility", "migration_type"];
   const type = state_compatibility.migration_type;
   const code = "breaking-upgrade";
+
   if (type === "compatible" && strategy.type !== "canary" && strategy.type !== "waves") {
     const message = "the upgrade changes the format of the state, and no canary tests it first";
     const hint = "Consider `strategy: { type: canary }`.";
     return [[at, { code: "canary-recommended", severity: "warning", message, hint }]];
   }
   if (type !== "breaking") return [];
+
   const missed: [boolean, string, string][] = [
     [recovery_plan === undefined, "a recovery_plan", "Describe how to repair a node in `recovery_plan`."],
     [strategy.type !== "canary", "a canary", "Set `strategy: { type: canary }`."],
@@ -122,6 +127,7 @@ function configs({ config_changes }: UpgradeKeys, templates: readonly PayloadFil
       const message = `there is no file templates/${template}`;
       found.push([["config_changes", index, "template"], { code: "missing-template", message, hint: "Add it." }]);
     }
+
     if (paths.indexOf(path) !== index) {
       const message = `${path} is listed twice`;
       found.push([

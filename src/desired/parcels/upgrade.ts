@@ -34,8 +34,8 @@ function artifactsOf({ target_url: url, target_checksum: checksum }: UpgradeKeys
     return sha256 === undefined ? [] : [{ architecture: "any", url, sha256 }];
   }
   return ARCHITECTURES.flatMap((architecture) => {
-    const one = url[architecture];
-    return one === undefined ? [] : [{ architecture, url: one.url, sha256: hexOf(one.checksum) }];
+    const artifact = url[architecture];
+    return artifact === undefined ? [] : [{ architecture, url: artifact.url, sha256: hexOf(artifact.checksum) }];
   });
 }
 

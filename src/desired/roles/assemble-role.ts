@@ -37,6 +37,7 @@ export function assembleRole(
     resources: resourcesOf(file),
     digest: roleDigest(file),
   }));
+
   const revised = new Map<DeclaredResource, DeclaredResource>();
   const revise = (resource: DeclaredResource): DeclaredResource =>
     cached(revised, resource, () => withSecretRevisions(resource, files));
@@ -46,6 +47,7 @@ export function assembleRole(
     return cached(known, `${version} ${secrets}`, () => withVariants(role, variants, revise));
   }
   if (file.syntax === "jinja") return withoutResources(role);
+
   return role.resources.every((resource) => revise(resource) === resource)
     ? role
     : { ...role, resources: role.resources.map(revise) };
@@ -72,7 +74,7 @@ function resourcesOf({ role, resources, health }: RoleFile): readonly DeclaredRe
   const checks = cached(healthCache, health, () =>
     health.map((check) => ({ role, spec: healthSpec(check), content: null })),
   );
-  const declared = resources.map((one) => one.declared);
+  const declared = resources.map((resource) => resource.declared);
   return [...declared, ...declared.flatMap(ordersOf), ...checks];
 }
 
@@ -94,6 +96,7 @@ function withVariants(
   const uses = new Map<DeclaredResource, number>();
   for (const variant of variants.values())
     for (const resource of lists.get(variant) ?? []) uses.set(resource, (uses.get(resource) ?? 0) + 1);
+
   const marked = (resource: DeclaredResource): DeclaredResource =>
     uses.get(resource) === 1 ? { ...resource, isOwn: true } : resource;
   const roles = new Map(
@@ -103,10 +106,12 @@ function withVariants(
       return [variant, rendering.blockedBy === null ? rendered : withoutResources(rendered)];
     }),
   );
+
   const identities = new ObjectIdRegistry();
   const distinct = new Map(
     [...uses.keys()].map((resource) => [identities.keyOf([resource.spec, resource.marked?.join()]), resource]),
   );
+
   return {
     ...role,
     resources: [...distinct.values()],

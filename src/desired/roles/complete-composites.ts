@@ -34,6 +34,7 @@ export function completeComposites(resources: readonly Part[]): readonly Part[] 
  */
 export function placeImpliedDirectories(resources: readonly Part[]): readonly Part[] {
   if (!resources.some(({ declared }) => declared.isImplied)) return resources;
+
   const placed: Part[] = [];
   for (const part of resources) {
     const { isImplied, only } = part.declared;
@@ -44,6 +45,7 @@ export function placeImpliedDirectories(resources: readonly Part[]): readonly Pa
       isDeclaredPresent(declared) &&
       (declared.only === undefined || declared.only.join() === only?.join());
     if (path !== null && placed.some(isDeclared)) continue;
+
     const first = path === null ? -1 : placed.findIndex(({ declared }) => isWithin(declaredPath(declared) ?? "", path));
     placed.splice(first < 0 ? placed.length : first, 0, part);
   }

@@ -35,6 +35,7 @@ export function expandComposites<Placed extends { readonly spec: ResourceSpec }>
     };
     const parts = resourceType(resource.spec.type).expand?.(resource.spec, list) ?? null;
     if (parts === null) return resource;
+
     return parts.flatMap((part) => {
       const spec = parsePart(part, resource.spec);
       if (typeof spec === "string") {
@@ -45,11 +46,13 @@ export function expandComposites<Placed extends { readonly spec: ResourceSpec }>
         });
         return [];
       }
+
       addToGroup(partsOf, resource.spec.id, spec.id);
       return { ...resource, spec };
     });
   });
   if (partsOf.size === 0) return expanded;
+
   return expanded.map((resource) => {
     if (!REFERENCES.some((key) => key in resource.spec)) return resource;
     const references = Object.entries(resource.spec)

@@ -62,6 +62,7 @@ export interface RoleManifest extends Omit<RoleFile, "resources"> {
 
 export function readManifest(source: YamlSource): ValidationResult<RoleManifest> {
   if (source.value.syntax === "jinja") return readJinjaManifest(source);
+
   const top = validateAgainstSchema(roleSchema, source.value, source);
   const diagnostics: Diagnostic[] = [...top.diagnostics];
   if (source.value.vars_schema !== undefined)
@@ -72,6 +73,7 @@ export function readManifest(source: YamlSource): ValidationResult<RoleManifest>
         hint: "Add syntax: jinja to the role.",
       }),
     );
+
   const written = source.value.resources;
   const list: readonly YamlValue[] = Array.isArray(written) ? written : [];
   const resources = list.flatMap((value, index) => {
@@ -80,6 +82,7 @@ export function readManifest(source: YamlSource): ValidationResult<RoleManifest>
     diagnostics.push(...read.diagnostics.map(withJinjaHint));
     return read.value ?? [];
   });
+
   if (top.value === null) return { value: null, diagnostics };
   return { value: { ...top.value, resources, complete: resources.length === list.length }, diagnostics };
 }
@@ -88,12 +91,14 @@ function readJinjaManifest(source: YamlSource): ValidationResult<RoleManifest> {
   const { health = [], ...keys } = source.value;
   const top = withTypedVariables(validateAgainstSchema(roleSchema, keys, source), source);
   if (top.value === null) return { ...top, value: null };
+
   const read = top.value.resources.map((value, index) =>
     validateAgainstSchema(expansionKeysSchema, value as YamlValue, source, ["resources", index]),
   );
   const varsSchema = top.value.vars_schema === undefined ? undefined : readVarsSchema(source);
-  const diagnostics = [...read, varsSchema].flatMap((one) => one?.diagnostics ?? []);
+  const diagnostics = [...read, varsSchema].flatMap((result) => result?.diagnostics ?? []);
   if (diagnostics.length > 0) return { value: null, diagnostics };
+
   const resources = read.map(({ value }, index) =>
     mapValues(value as TemplateValueMap, (field, key) =>
       key === "for_each" || typedKeysOf(value).includes(key)
@@ -139,8 +144,11 @@ export function readResource(
   const path = ["resources", index];
   const type = typeOf(source, path, value);
   if ("code" in type) return { value: null, diagnostics: [type] };
+
   const { value: written, diagnostics } = validateAgainstSchema(type.schema, value, source, path);
-  if (written === null) return { value: null, diagnostics: diagnostics.map((one) => withAnsibleHint(one, type.type)) };
+  if (written === null)
+    return { value: null, diagnostics: diagnostics.map((diagnostic) => withAnsibleHint(diagnostic, type.type)) };
+
   const { only, ...spec } = written as typeof written & Pick<DeclaredResource, "only">;
   return {
     value: { index, spec, ...unstatedAttributes(type.type, value as object), ...(only === undefined ? {} : { only }) },
@@ -162,17 +170,20 @@ export function withShippedFiles(
 ): { readonly value: RoleFile; readonly diagnostics: readonly Diagnostic[] } {
   const known = rolesWithoutFiles.get(manifest);
   if (known !== undefined) return { value: known, diagnostics: [] };
+
   const { resources, diagnostics } = shippedResources(manifest.resources, source, role, files);
   const value = {
     ...manifest,
     resources: preserveMountedAttributes(placeImpliedDirectories(completeComposites(resources))),
     complete: manifest.complete && diagnostics.length === 0,
   };
+
   if (manifest.unexpanded !== undefined) {
     const directory = roleFilesDirectory(role);
     const own = files.paths.filter((path) => path.startsWith(directory)).map((path) => [path, fileDigest(files, path)]);
     return { value: { ...value, unexpanded: { ...manifest.unexpanded, files: Object.fromEntries(own) } }, diagnostics };
   }
+
   if (diagnostics.length === 0 && manifest.resources.every(({ spec }) => !("source" in spec)))
     rolesWithoutFiles.set(manifest, value);
   return { value, diagnostics };
@@ -190,6 +201,7 @@ function shippedResources(
     if (problem !== null) diagnostics.push(problemAt(source, ["resources", entry.index, "source"], "value", problem));
     return problem === null;
   });
+
   const expanded = expandComposites(usable, role, files, ({ index }, problem) =>
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem)),
   );
@@ -221,13 +233,16 @@ function typeOf(source: YamlSource, path: (string | number)[], value: YamlValue)
       `Write - type: and one of ${known.join(", ")}.`,
     );
   }
+
   const name = (value as Record<string, YamlValue>).type;
   if (name === undefined)
     return at("key", ["type"], "missing-key", "type is missing", `Add type: with one of ${known.join(", ")}.`);
   if (typeof name !== "string")
     return at("value", ["type"], "wrong-type", "must be text", `Write one of ${known.join(", ")}.`);
+
   const type = TYPES.get(name);
   if (type !== undefined) return type;
+
   const hint = ansibleTypeHint(name) ?? didYouMean(name, known, `The types are ${known.join(", ")}.`);
   return at("value", ["type"], "unknown-resource-type", `there is no resource type ${JSON.stringify(name)}`, hint);
 }

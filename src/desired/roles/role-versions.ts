@@ -21,14 +21,19 @@ export function checkRoleVersions(
 ): readonly Diagnostic[] {
   // Counting starts from the written numbers, so the merge cannot make up for an edit before the switch.
   if (head.counters?.provisional && base.counters !== undefined) return [];
+
   const checksJinja = stage === "proposed" || (base.counters ?? head.counters) !== undefined;
   const isComparable = (role: RoleFile): boolean => (role.unexpanded === undefined ? role.complete : checksJinja);
   return rolesToCompare(base, head).flatMap((role) => {
-    const [before, now] = [readRoleEntry(base, role).value?.value, readRoleEntry(head, role).value];
+    const before = readRoleEntry(base, role).value?.value;
+    const now = readRoleEntry(head, role).value;
     if (before === undefined || now === null || !isComparable(before) || !isComparable(now.value)) return [];
-    const [from, to] = [versionOf(before, base), versionOf(now.value, head)];
+
+    const from = versionOf(before, base);
+    const to = versionOf(now.value, head);
     const isSame = roleContentDigest(now.value) === roleContentDigest(before);
     if (to > from || (to === from && (isSame || (isMigrated(head) && !isMigrated(base))))) return [];
+
     return problemAt(now.source, ["version"], "value", {
       code: "role-version",
       message: `${isSame ? `the version of the role ${role} fell` : `the role ${role} changed, but its version was not incremented`} (base: ${from}, now: ${to})`,

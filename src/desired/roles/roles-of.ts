@@ -33,6 +33,7 @@ function inOrder(names: readonly string[], roles: DesiredState["roles"]): readon
   const own = new Set(names);
   const found = new Map<string, Role>();
   const visiting = new Set<string>();
+
   const visit = (name: string): void => {
     const role = own.has(name) ? roles.get(name) : undefined;
     if (role === undefined || found.has(name) || visiting.has(name)) return;

@@ -7,16 +7,21 @@ import { secretMark } from "../../templates/jinja/secret-marks.ts";
 /** Adds the revision to each reference to a managed secret. Other resources are returned as they are. */
 export function withSecretRevisions(resource: DeclaredResource, files: DesiredFiles): DeclaredResource {
   if (!secretRefsOf(resource).some(managedSecret)) return resource;
+
   const pinned = (reference: string): string => {
     const name = managedSecret(reference)?.name;
     const content = name === undefined ? undefined : files.read(secretFile(name));
     return content === undefined ? reference : `age:${name}@${revisionOf(content.sha256)}`;
   };
+
   const { marked } = resource;
   const converted = mapResourceStrings(resource, (text, key) =>
     key === "secret_ref"
       ? pinned(text)
-      : (marked ?? []).reduce((result, one) => result.replaceAll(secretMark(one), secretMark(pinned(one))), text),
+      : (marked ?? []).reduce(
+          (result, reference) => result.replaceAll(secretMark(reference), secretMark(pinned(reference))),
+          text,
+        ),
   );
   return marked === undefined ? converted : { ...converted, marked: marked.map(pinned) };
 }

@@ -10,6 +10,7 @@ import { roleContentDigest } from "./role-digest.ts";
 /** Refuses a change of nothing but executable bits in a role that builds an image, if no run would notice it. */
 export function checkUntrackedBits(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
   if (tracksExecutableBits(head)) return [];
+
   const changed = changedBits(base, head);
   return [...new Map(changed.map((path) => [roleOfFile(path) ?? "", path]))].flatMap(([role, path]) => {
     const [before, now] = [base, head].map((files) => readRoleEntry(files, role).value?.value);
@@ -24,5 +25,5 @@ export function checkUntrackedBits(base: DesiredFiles, head: DesiredFiles): read
 
 function buildsImages({ resources, unexpanded }: RoleFile): boolean {
   const all = unexpanded?.resources ?? resources.map(({ declared }) => declared.spec);
-  return all.some((one) => "build" in one);
+  return all.some((spec) => "build" in spec);
 }

@@ -9,6 +9,7 @@ export const checkAliases: ValidationRule = ({ nodes, names }) => {
       owners.set(alias, entry.stem);
       // `checkDuplicateNames` reports an alias that is listed twice on one node.
       if (owner === undefined || (owner === entry.stem && owner !== alias)) return [];
+
       const whose = owner === alias ? "is the name of a node" : `is already an alias of ${owner}`;
       return diagnosticAtEntry(entry, ["aliases", index], {
         code: "alias-clash",

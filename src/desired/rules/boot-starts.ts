@@ -17,17 +17,20 @@ export const checkBootStarts: ValidationRule = (draft) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       const unit = unitOf(declared);
       if (!unit?.isStarted || unit.enabled === true || !/\.(service|socket|timer|path)$/.test(unit.name)) return [];
+
       const nodes = new Set(nodesByRole(draft).get(entry.stem));
       if (nodes.size === 0) return [];
+
       const resources = draft.roles
         .filter(({ stem }) =>
           nodesByRole(draft)
             .get(stem)
             ?.some((node) => nodes.has(node)),
         )
-        .flatMap(({ value }) => value.resources.map((one) => one.declared).filter(isDeclaredPresent));
+        .flatMap(({ value }) => value.resources.map((resource) => resource.declared).filter(isDeclaredPresent));
       const enablesPackages = [...nodes].every(({ value }) => (value.facts.os_family ?? "debian") === "debian");
       if (startsAtBoot(unit.name, { resources, enablesPackages }, new Set())) return [];
+
       return diagnosticAtEntry(entry, ["resources", index, "name"], {
         code: "not-enabled",
         severity: "warning",
@@ -46,13 +49,16 @@ interface Declared {
 
 function startsAtBoot(name: string, declared: Declared, seen: ReadonlySet<string>): boolean {
   if (seen.has(name)) return false;
+
   const { resources, enablesPackages } = declared;
   const states = resources.map(unitOf).flatMap((unit) => (unit?.name === name ? [unit.enabled] : []));
   if (states.includes(true)) return true;
+
   // A unit that no role declares is taken to be the system's own, such as multi-user.target.
   const isShipped = !resources.some((resource) => isFileOf(name, resource));
   if (isShipped && !states.includes(false) && (states.length === 0 || (enablesPackages && !name.includes("@"))))
     return true;
+
   const starters = resources.flatMap((resource) => startersOf(name, resource));
   return (
     resources.some((resource) => isEnabledByScript(name, resource)) ||
@@ -82,12 +88,15 @@ function isFileOf(name: string, resource: DeclaredResource): boolean {
 function startersOf(name: string, resource: DeclaredResource): readonly string[] {
   const other = unitOf(resource)?.name;
   if (other !== undefined) return other.replace(/\.(socket|timer|path)$/, ".service") === name ? [other] : [];
+
   const path = declaredPath(resource) ?? "";
   const [, wanting, linked] = /\/([^/]+)\.(?:wants|requires|upholds)\/([^/]+)$/.exec(path) ?? [];
   if (wanting !== undefined) return linked === name ? [wanting] : [];
+
   const owner = /\/systemd\/(?:system|user)\/([^/]+?)(?:\.d\/[^/]+)?$/.exec(path)?.[1];
   const content = wholeFileContent(resource);
   if (owner === undefined || content === null) return [];
+
   const settings = readUnitSettings(content);
   return STARTS.some((key) => settings.get(key)?.some((value) => value.split(/\s+/).includes(name))) ? [owner] : [];
 }

@@ -12,12 +12,15 @@ export const checkCanaries: ValidationRule = (draft) =>
 function notATarget(draft: FleetDraft, role: DraftEntry<RoleFile>): Diagnostic[] {
   const { canary } = role.value.rollout;
   if (canary === undefined) return [];
+
   const node = draft.nodes.find(({ stem }) => stem === canary);
   // The node's file is invalid, so its roles are unknown.
   if (node === undefined && draft.names.nodes.has(canary)) return [];
-  const targets = (one: typeof node) =>
-    one !== undefined && roleNamesOf(one.value, draft.names.roles).includes(role.stem);
+
+  const targets = (target: typeof node) =>
+    target !== undefined && roleNamesOf(target.value, draft.names.roles).includes(role.stem);
   if (targets(node)) return [];
+
   const why = node === undefined ? `there is no node ${canary}` : `${canary} does not have the role ${role.stem}`;
   const hint = didYouMean(
     canary,
@@ -31,6 +34,7 @@ function withoutWaves(role: DraftEntry<RoleFile>): Diagnostic[] {
   const { risk, rollout } = role.value;
   const key = rollout.canary !== undefined ? "canary" : rollout.concurrent === true ? "concurrent" : null;
   if (risk === "risky" || key === null) return [];
+
   return [
     diagnosticAtEntry(role, ["rollout", key], {
       code: "canary-of-safe",

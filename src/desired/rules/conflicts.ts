@@ -40,12 +40,15 @@ function conflict(first: Asset, second: Asset, draft: FleetDraft): Diagnostic[] 
       both.every(({ only }) => only !== undefined) && nodesWithBothResources(both, having, draft).length === 0;
     return isApart ? [] : sameRole(first, second);
   }
+
   const [{ spec: one }, { spec: other }] = both;
   if (one.type === other.type && resourceType(one.type).agrees?.(one, other) === true) return [];
+
   const others = new Set(nodesWith.get(second.role.stem));
   const shared = having.filter((node) => others.has(node));
   const nodes = nodesWithBothResources(both, shared, draft).map(({ stem }) => stem);
   if (nodes.length === 0) return [];
+
   return [
     diagnosticAtEntry(second.role, ["resources", second.resource.index], {
       code: "conflicting-resources",
@@ -94,10 +97,12 @@ function toCompare(group: readonly Asset[]): readonly (readonly [Asset, Asset])[
   const within = alike.flatMap(([first, ...later]) =>
     first === undefined ? [] : later.map((second) => [first, second] as const),
   );
+
   const firsts = alike.flatMap(([first]) => first ?? []);
   const ofOneRole = [...groupBy(firsts, ({ role }) => role.stem).values()].flatMap(pairs);
   const texts = new Map(firsts.map((asset) => [asset, declaration(asset.resource)]));
   if (new Set(texts.values()).size === 1) return [...within, ...ofOneRole];
+
   const differing = pairs(firsts).filter(
     ([one, other]) => one.role !== other.role && texts.get(one) !== texts.get(other),
   );

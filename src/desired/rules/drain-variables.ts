@@ -11,6 +11,7 @@ export const checkDrainVariables: ValidationRule = (draft) =>
       const isSet = (name: string): boolean => new RegExp(`(^|[^\\w\${])${name}\\b`).test(command);
       const unknown = used.find((name) => !PROVIDED.has(name) && !isSet(name));
       if (unknown === undefined) return [];
+
       return diagnosticAtEntry(role, ["drain", direction], {
         code: "unknown-drain-variable",
         severity: "warning",

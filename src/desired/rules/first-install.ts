@@ -6,8 +6,10 @@ export const checkFirstInstall: ValidationRule = ({ roles }) =>
   roles.flatMap((entry) => {
     const { rollout, reboot, resources } = entry.value;
     if (rollout.firstInstall === undefined) return [];
+
     const guarded = resources.find(({ declared }) => mayLockOut(declared))?.declared.spec.id;
     if (guarded === undefined && reboot !== "if-needed") return [];
+
     const risk = guarded === undefined ? "this role may reboot them" : `${guarded} can lock out SSH`;
     return diagnosticAtEntry(entry, ["rollout", "first_install"], {
       code: "unsafe-first-install",

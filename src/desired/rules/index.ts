@@ -115,6 +115,7 @@ export function checkRules(
     `${file} ${key} ${code} ${hint} ${about}`;
   const further = new Map(expanded.flat().map((diagnostic) => [placeOf(diagnostic), diagnostic]));
   for (const diagnostic of plain) further.delete(placeOf(diagnostic));
+
   return [
     ...RULES.flatMap((rule) => rule(draft)),
     ...expansion.diagnostics,

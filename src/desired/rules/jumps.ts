@@ -27,14 +27,17 @@ function jumpProblem(
     const hint = didYouMean(jump, [...names], "Name a node of roster/nodes/.");
     return { code: "unknown-jump", message: `there is no node ${jump} to jump through`, hint };
   }
+
   const trail = [entry.stem];
   for (let next: string | null = jump; next !== null; next = byName.get(next)?.value.jump ?? null) {
     const seen = trail.includes(next);
     trail.push(next);
+
     const way = trail.join(" → ");
     if (next === entry.stem) {
       return { code: "jump-cycle", message: `the jump hosts form a loop: ${way}`, hint: "Reach one of them directly." };
     }
+
     // The chain leads into a cycle of other nodes, which report it themselves.
     if (seen) return null;
     if (trail.length > MAX_HOPS + 1) {

@@ -17,11 +17,13 @@ export const checkKnownHostsSyntax: ValidationRule = ({ files }) => {
         hint: "Save it as UTF-8. Windows PowerShell 5 writes UTF-16 with > and >>.",
       }),
     ];
+
   const unreadable = fileDiagnostic(KNOWN_HOSTS, {
     ...problem,
     message: "this line is not a host key, and is ignored",
     hint: "Write ADDRESS TYPE KEY on one line, as ssh-keyscan prints it.",
   });
+
   return text
     .split(/\r?\n/)
     .flatMap((line, index) =>

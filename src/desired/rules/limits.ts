@@ -49,6 +49,7 @@ function unstreamed({ spec, content }: DeclaredResource): readonly FileContent[]
 function tooMuchInMemory(entry: DraftEntry<unknown>, contents: readonly FileContent[]): readonly Diagnostic[] {
   const size = [...new Set(contents)].reduce((sum, content) => sum + content.size, 0);
   if (size <= MEMORY_LIMIT) return [];
+
   const message = `its templates, unit files and small files have ${Math.ceil(size / MIB)} MiB, and the limit is ${MEMORY_LIMIT / MIB} MiB`;
   return [
     diagnosticAtEntry(entry, [], {
@@ -65,9 +66,13 @@ function tooMuchInMemory(entry: DraftEntry<unknown>, contents: readonly FileCont
  */
 export function checkResourceCounts(draft: FleetDraft, variants: RoleExpansion["variants"]): readonly Diagnostic[] {
   const largest = (role: string): number =>
-    [...(variants.get(role)?.values() ?? [])].reduce((most, one) => Math.max(most, one.role.value.resources.length), 0);
+    [...(variants.get(role)?.values() ?? [])].reduce(
+      (most, variant) => Math.max(most, variant.role.value.resources.length),
+      0,
+    );
   if (draft.roles.reduce((sum, { stem, value }) => sum + value.resources.length + largest(stem), 0) <= OWNED_LIMIT)
     return [];
+
   const counts = new Map<DraftEntry<unknown>, number>();
   const add = (node: DraftEntry<unknown>, count: number): unknown => counts.set(node, (counts.get(node) ?? 0) + count);
   for (const { stem, value } of draft.roles) {
@@ -80,9 +85,11 @@ export function checkResourceCounts(draft: FleetDraft, variants: RoleExpansion["
           limited.length +
           (variants.get(stem)?.get(node.stem)?.role.value.resources.length ?? 0),
       );
+
     for (const { declared } of limited)
       for (const node of nodesWithBothResources([declared, declared], nodes, draft)) add(node, 1);
   }
+
   return [...counts].flatMap(([node, count]) => {
     if (count <= OWNED_LIMIT) return [];
     const message = `its roles declare ${count} resources, and the limit is ${OWNED_LIMIT} for one node`;

@@ -38,10 +38,12 @@ function disagreements(
       ({ group, value }) => group.value.priority === last?.group.value.priority && value !== last?.value,
     );
     if (last === undefined || other === undefined) return [];
+
     const affected = members
       .filter(({ source }) => !Object.keys(source.value[key] ?? {}).includes(name))
       .map(({ stem }) => stem);
     if (affected.length === 0) return [];
+
     return diagnosticAtEntry(last.group, [key, name], {
       code: "group-conflict",
       message: `the groups ${other.group.stem} and ${last.group.stem} set ${name} differently for ${abbreviateList(affected)}`,

@@ -35,8 +35,10 @@ export const checkRolloutOrder: ValidationRule = ({ roles, names }) => {
           message: `there is no role ${other}`,
           hint: didYouMean(other, [...names.roles], "Remove it from after."),
         });
+
       const circle = findCycleFrom(entry.stem, (name) => (name === entry.stem ? [other] : (earlier.get(name) ?? [])));
       if (circle === null) return [];
+
       return diagnosticAtEntry(entry, path, {
         code: "after-cycle",
         message: `these roles wait for each other: ${circle.join(" → ")}`,
@@ -72,6 +74,7 @@ function wayTo(last: string, start: string, cameFrom: ReadonlyMap<string, string
 export const checkRoleRequirements: ValidationRule = (draft) => {
   const tied = draft.roles.filter(({ value }) => value.requires.length + value.mutually_exclusive.length > 0);
   if (tied.length === 0) return [];
+
   const byName = new Map(tied.map((entry) => [entry.stem, entry.value]));
   return draft.nodes.flatMap((entry) => {
     const names = roleNamesOf(entry.value, draft.names.roles);

@@ -21,6 +21,7 @@ export const checkResourceIds: ValidationRule = (draft) => {
         known.set(id, [resource]);
         return misleading();
       }
+
       const before = others.find(({ declared }) => {
         if (declared.only === undefined || resource.declared.only === undefined) return true;
         nodes ??= nodesByRole(draft);
@@ -28,6 +29,7 @@ export const checkResourceIds: ValidationRule = (draft) => {
       });
       others.push(resource);
       if (before === undefined) return misleading();
+
       return diagnosticAtEntry(entry, ["resources", resource.index, "id"], {
         code: "duplicate-id",
         message: `the id ${id} is already used by resource ${before.index + 1} of this role`,

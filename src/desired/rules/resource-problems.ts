@@ -22,6 +22,7 @@ export const checkResourcesByType: ValidationRule = ({ roles }) =>
   roles.flatMap((entry) => {
     const { resources, complete } = entry.value;
     if (validRoles.has(entry.value)) return [];
+
     const siblings = resources.map(({ declared }) => declared);
     const problems = resources.flatMap(({ index, declared }) =>
       problemsOf(declared, siblings)
@@ -67,6 +68,7 @@ function step(part: string): string | number {
  */
 export const checkSecretsAreListed: ValidationRule = ({ fleet, nodes, roles, files }) => {
   if (fleet === null) return [];
+
   const { env, folder } = fleet.value.secrets;
   const problemOf = (reference: string): ProblemText | null => {
     const { scheme, target } = secretRef.parse(reference);
@@ -78,17 +80,20 @@ export const checkSecretsAreListed: ValidationRule = ({ fleet, nodes, roles, fil
         message: `the secret ${name} has no value yet, so what uses it waits`,
         hint: `Run ${formatCommand("secret set", name)}.`,
       };
+
     if (scheme === "env" && !env.includes(target))
       return notListed(reference, `Add ${target} to secrets.env in roster/fleet.yaml.`);
     if (scheme === "file" && folder === null)
       return notListed(reference, "Set secrets.folder in roster/fleet.yaml to the directory that holds it.");
     return null;
   };
+
   const found = (entry: DraftEntry<unknown>, references: readonly Referred[]) =>
     references.flatMap(({ reference, place }) => {
       const problem = problemOf(reference);
       return problem === null ? [] : diagnosticAtEntry(entry, place, problem);
     });
+
   return [
     ...nodes.flatMap((entry) =>
       entry.value.agents.length === 0 ? [] : found(entry, findSecretReferences(entry.value.agents, ["agents"])),

@@ -16,12 +16,14 @@ export const checkSchedules: ValidationRule = (draft) => {
     ...parcels.flatMap((entry) => {
       const { fields = null, zone = "UTC" } = entry.value.repeat ?? {};
       if (ended.has(entry.stem)) return [];
+
       const replace =
         entry.value.registration === null ? "" : ` Do that in a new parcel with \`supersedes: [${entry.stem}]\`.`;
       const slips = {
         repeat: fields === null ? [] : [...zoneSlips(zone), ...roundSlips(fields)],
         window: windowSlips(entry.value.window, fields === null ? null : zone),
       };
+
       return Object.entries(slips).flatMap(([key, found]) =>
         found.map((slip) => diagnose(entry, [key], { ...slip, hint: slip.hint + replace })),
       );

@@ -13,13 +13,16 @@ type Declaration = ReturnType<typeof declarationsIn>[number];
 /** Warns of names for which several nodes order certificates. Those nodes may be in different views. */
 export function checkSharedCertificates(views: readonly FleetDraft[]): readonly Diagnostic[] {
   const declarations = views.flatMap(declarationsIn);
-  const uses = declarations.flatMap((one) => one.domains.map((domain) => ({ ...one, domain })));
+  const uses = declarations.flatMap((declaration) => declaration.domains.map((domain) => ({ ...declaration, domain })));
   const byDomain = new Map([...groupBy(uses, ({ domain }) => domain)].map(([key, all]) => [key, nodesOf(all)]));
+
   const byOrder = new Map([...groupBy(declarations, orderKey)].map(([key, all]) => [key, nodesOf(all)]));
   const warnings = declarations.flatMap((declaration) => {
     const { entry, index, spec, domains } = declaration;
-    const shared = spec.webroot === undefined ? undefined : domains.find((one) => (byDomain.get(one)?.length ?? 0) > 1);
+    const shared =
+      spec.webroot === undefined ? undefined : domains.find((domain) => (byDomain.get(domain)?.length ?? 0) > 1);
     const ordering = byOrder.get(orderKey(declaration)) ?? [];
+
     if (shared !== undefined)
       return diagnosticAtEntry(entry, ["resources", index, "webroot"], {
         code: "shared-certificate",
@@ -28,6 +31,7 @@ export function checkSharedCertificates(views: readonly FleetDraft[]): readonly 
         hint: "Use dns instead of webroot, or let the nodes forward unknown challenges to each other.",
       });
     if (ordering.length <= MAX_IDENTICAL) return [];
+
     return diagnosticAtEntry(entry, ["resources", index, "domains"], {
       code: "shared-certificate",
       severity: "warning",
@@ -35,7 +39,7 @@ export function checkSharedCertificates(views: readonly FleetDraft[]): readonly 
       hint: "Add each node's own name to domains.",
     });
   });
-  return [...new Map(warnings.map((one) => [`${one.file} ${one.key}`, one])).values()];
+  return [...new Map(warnings.map((diagnostic) => [`${diagnostic.file} ${diagnostic.key}`, diagnostic])).values()];
 }
 
 function declarationsIn(view: FleetDraft) {

@@ -6,6 +6,7 @@ import { diagnosticAtEntry, nodesByRole, type ValidationRule } from "./rule.ts";
 /** Validates the stages. Each must have a node, because an empty stage would let changes through untested. */
 export const checkStageMembers: ValidationRule = ({ fleet, nodes, names }) => {
   if (fleet === null || nodes.length < names.nodes.size) return [];
+
   const { stages } = fleet.value;
   const used = new Set(stages.length === 0 ? [] : nodes.map(({ value }) => stageOf(value, stages, names.roles)));
   return stages.flatMap(({ name, match }, index) => {
@@ -22,10 +23,12 @@ export const checkStageMembers: ValidationRule = ({ fleet, nodes, names }) => {
 export const checkDrainSelectors: ValidationRule = (draft) =>
   draft.roles.flatMap((role) => {
     const resolved = (role.value.drain?.on ?? []).map((selector) => resolveNodeSelector(selector, draft));
-    const problem = resolved.find((one) => one.problem !== null)?.problem;
+    const problem = resolved.find((entry) => entry.problem !== null)?.problem;
     if (problem) return diagnosticAtEntry(role, ["drain", "on"], { code: "unknown-target", ...problem });
+
     const hasHost = resolved[0]?.fits.some((node) => resolved.every(({ fits }) => fits.includes(node))) ?? true;
     if (hasHost || !nodesByRole(draft).has(role.stem)) return [];
+
     return diagnosticAtEntry(role, ["drain", "on"], {
       code: "unknown-target",
       severity: "warning",

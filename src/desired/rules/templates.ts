@@ -42,6 +42,7 @@ function findings(
 ): Diagnostic[] {
   const { spec, content } = resource.declared;
   if (content === null) return [];
+
   const found = new Map<string, Finding>();
   for (const node of nodes) {
     const rendered = renderTemplate(content.bytes(), nodeTemplateScope(node.value));
@@ -52,6 +53,7 @@ function findings(
       else known.nodes.push(node.stem);
     }
   }
+
   const source = "source" in spec && typeof spec.source === "string" ? spec.source : null;
   return [...found.values()].map((finding) => placed(role, resource, source, finding));
 }

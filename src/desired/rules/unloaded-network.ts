@@ -12,10 +12,12 @@ export const checkNetworkReload: ValidationRule = ({ roles }) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       const path = declaredPath(declared) ?? "";
       if (!NETWORK_FILE.test(path) || declared.content === null) return [];
+
       const triggers = entry.value.resources.flatMap((other) =>
         listed(other.declared.spec, "restart_on", "reload_on", "run_on"),
       );
       if (triggers.includes(declared.spec.id) || listed(declared.spec, "restarts", "reloads").length > 0) return [];
+
       return diagnosticAtEntry(entry, ["resources", index, "path"], {
         code: "not-loaded",
         severity: "warning",

@@ -10,6 +10,7 @@ import { diagnosticAtEntry, type ValidationRule } from "./rule.ts";
 export const checkUnrenderedJinja: ValidationRule = ({ roles }) =>
   roles.flatMap((role) => {
     if (role.value.syntax === "jinja") return unmarkedTemplates(role);
+
     const warn = (path: YamlPath, message: string): Diagnostic =>
       diagnosticAtEntry(role, path, {
         code: "jinja-not-enabled",
@@ -17,6 +18,7 @@ export const checkUnrenderedJinja: ValidationRule = ({ roles }) =>
         message,
         hint: "Add syntax: jinja to this role to have it rendered.",
       });
+
     const inResources = role.value.resources.flatMap(({ index, declared: { spec, content } }) =>
       Object.entries(spec).flatMap(([key, value]) => {
         const isLogic =

@@ -22,6 +22,7 @@ export const checkUnusedFiles = (
       referencedPathOf(files, path) === undefined,
   );
   if (shipped.length === 0) return [];
+
   const known = new Map(
     roles.flatMap(({ stem, value }) => {
       const specs = value.unexpanded?.resources ?? value.resources.map(({ declared }) => declared.spec);
@@ -31,14 +32,17 @@ export const checkUnusedFiles = (
       return (value.complete || value.unexpanded) && ![...used].some(hasJinja) ? [[stem, used] as const] : [];
     }),
   );
+
   return shipped.flatMap((path) => {
     const file = fileKind(path);
     if (file.kind !== "role-file" || skipped?.has(file.role)) return [];
+
     const named = known.get(file.role);
     const used =
       (named && (named.has(path) || [...named].some((tree) => path.startsWith(`${tree}/`)))) ??
       names.roles.has(file.role);
     if (used) return [];
+
     const message = names.roles.has(file.role)
       ? `no resource of the role ${file.role} references this file`
       : `there is no role ${file.role}, so nothing ships this file`;

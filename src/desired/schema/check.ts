@@ -44,6 +44,7 @@ function findings(issue: z.core.$ZodIssue, schema: z.ZodType, root: YamlValue): 
     const known = knownKeys(schema, path);
     return issue.keys.map((key) => unknownKey(key, [...path, key], known));
   }
+
   const written = valueAt(root, path);
   const key = String(path.at(-1) ?? "");
   if (written === undefined) return [missingKey(key, path)];
@@ -51,9 +52,11 @@ function findings(issue: z.core.$ZodIssue, schema: z.ZodType, root: YamlValue): 
     const message = `the key ${quote(key)} ${issue.issues[0]?.message ?? "is not allowed here"}`;
     return [{ code: "invalid-key", path, part: "key", message, hint: "Rename it." }];
   }
+
   if (issue.code === "invalid_type") return [wrongType(issue.expected, written, path)];
   if (issue.code === "invalid_union") return [unionFinding(issue, schema, root, path, written)];
   if (issue.code === "invalid_value") return [invalidValue(issue, written, path)];
+
   // Refinements and formats supply their own message. A value that might be a secret is not echoed.
   return [
     {
@@ -123,6 +126,7 @@ function unionFinding(
     const hint = "See the documentation of this key for valid values.";
     return { code: "wrong-type", path, part: "value", message: `must not be ${describe(written)}`, hint };
   }
+
   const deeper = { ...inner, path: [...path, ...inner.path] } as z.core.$ZodIssue;
   const [finding] = findings(deeper, schema, root);
   return finding ?? { code: "invalid-value", path, part: "value", message: inner.message, hint: FIX_VALUE_HINT };

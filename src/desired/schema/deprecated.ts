@@ -42,6 +42,7 @@ export function withNodeDeprecations<Value>(
       "enabled",
       `It still works. To skip a node for a while: ${formatCommand("node down", "NODE", "--reason", "…")}`,
     );
+
   if ("state" in source.value)
     warn(["state"], "state", `It still works. To retire a node: ${formatCommand("node remove", "NODE")}`);
   for (const claim of itemPaths(source, "claims"))
@@ -51,6 +52,7 @@ export function withNodeDeprecations<Value>(
         "a claim without a digest",
         `It covers every version. To claim the current one: ${formatCommand("node claim", "NODE", "UNIT", "--note", "…")}`,
       );
+
   for (const agent of itemPaths(source, "agents")) {
     const path = [...agent, "launch", "restart"];
     if (yamlValueAtPath(source, path) === "no") warn(path, "restart: no", "Write restart: never.");

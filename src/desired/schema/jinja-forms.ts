@@ -17,6 +17,7 @@ export function withJinjaForms(role: JsonSchema, expansion: JsonSchema): JsonSch
     ...type,
     properties: { ...expansion.properties, ...relaxed(type).properties },
   }));
+
   return {
     ...role,
     properties: { ...role.properties, health: relaxed(health), resources: { ...resources, items: { oneOf: types } } },

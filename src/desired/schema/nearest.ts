@@ -42,6 +42,7 @@ export function didYouMean(written: string, candidates: readonly string[], other
  */
 function editDistance(a: string, b: string): number {
   if (Math.abs(a.length - b.length) > 20) return Number.POSITIVE_INFINITY;
+
   let before: number[] = [];
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= a.length; i++) {
@@ -53,6 +54,7 @@ function editDistance(a: string, b: string): number {
       if (swapped) distance = Math.min(distance, (before[j - 2] ?? 0) + 1);
       current.push(distance);
     }
+
     before = previous;
     previous = current;
   }

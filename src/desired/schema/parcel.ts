@@ -203,7 +203,7 @@ export const upgradeSchema = z.strictObject({
   kind: z.literal("upgrade").describe("A new version of a running service, in place."),
   profile: name.describe("The kind of service: `roster/profiles/NAME.yaml`. Its nodes are the targets, now and later."),
   source_version: z
-    .union([text.transform((one) => [one]), z.array(text).min(1)])
+    .union([text.transform((selector) => [selector]), z.array(text).min(1)])
     .optional()
     .describe("The version, or the versions, that it starts from; a node on another one is skipped. Left out: any."),
   binary_name: text.describe("The file name of the profile's install_target, or the name of its container."),

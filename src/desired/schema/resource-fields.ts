@@ -47,12 +47,14 @@ export function fileFields(schema: z.ZodType): readonly ResourceField[] {
   const { properties = {}, required = [] } = z.toJSONSchema(schema, OPTIONS) as Property;
   return Object.entries(properties).flatMap(([key, property]) => {
     if (property.deprecated === true || property.readOnly === true) return [];
+
     const isOptional = !required.includes(key) || property.anyOf !== undefined;
     const inner = mapsIn(property).flatMap((map) =>
       Object.entries(map.properties ?? {}).map(([child, value]) =>
         fieldOf(`${key}.${child}`, value, !isOptional && (map.required ?? []).includes(child)),
       ),
     );
+
     const isMap = property.properties !== undefined;
     const own = isMap && property.description === undefined ? [] : [fieldOf(key, property, required.includes(key))];
     const shown = inner.filter(({ meaning }) => !isMap || meaning !== "");
@@ -94,14 +96,17 @@ function kindOf(property: Property): string {
       .map((value) => `\`${value}\``)
       .join(", ")
       .replace(/, (?=[^,]*$)/, " or ");
+
   if (property.type === "integer" || property.type === "number") return property.type;
   if (property.pattern !== undefined && property.pattern === duration.meta()?.pattern) return "duration";
   if (property.pattern?.startsWith("^\\/")) return "absolute path";
+
   const variants = property.anyOf ?? property.oneOf;
   if (variants !== undefined) {
-    const kinds = variants.map((one) => (mapsIn(one).length > 0 ? "map" : kindOf(one)));
+    const kinds = variants.map((property) => (mapsIn(property).length > 0 ? "map" : kindOf(property)));
     return [...new Set(kinds)].join(" or ");
   }
+
   if (property.properties !== undefined) return `map (${keysOf(property)})`;
   if (property.items?.properties !== undefined) return `list of maps (${keysOf(property.items)})`;
   if (property.type === "array") return `list of ${kindOf(property.items ?? {})}`;

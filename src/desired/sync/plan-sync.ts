@@ -131,6 +131,7 @@ function keyChangeOf({ listed, before, host, port }: MatchedNode, { known, owner
     const isInherited = !staysAtAddress && owners.has(host);
     return { hostKeys: isInherited ? [] : null, isNewMachine: false };
   }
+
   const earlier = before === undefined ? [] : keysAt(before.address, before.port);
   const isNewMachine = earlier.length > 0 && !given.some(isIn(earlier));
   const isKnown = given.every(isIn(keysAt(listed.keys.address, port)));
@@ -157,6 +158,7 @@ function editNode(
     const writes = [{ path: nodeFile(name), text: listedNodeText(source, listed, defaults) }];
     return { host, hostKeys, request: { writes }, change: null };
   }
+
   const changes = [...fileChanges(source, listed, before), ...(isNewMachine ? forgetMachine(before) : [])];
   const keys = [...new Set(changes.map(({ key }) => key)), ...(hostKeys === null ? [] : ["host_key"])];
   return {
@@ -173,6 +175,7 @@ function fileChanges(source: string, { keys, labels }: ListedNode, before: Node)
       value === undefined || value === String(before[key] ?? "") ? [] : [{ do: "set", key, value }],
   );
   if (labels === null) return scalars;
+
   const old = new Map(Object.entries(before.labels));
   return [
     ...scalars,

@@ -48,16 +48,19 @@ const entrySchema = z.strictObject(
 export function readNodeList(input: Uint8Array, readInventory: InventoryReader): NodeList | ListProblem {
   const parsed = parseObject(input);
   if ("message" in parsed) return parsed;
+
   const { value } = parsed;
   // No node can be called `_meta`.
   const read =
     "_meta" in value ? readInventory(value) : { entries: entriesOf(value), skipped: [], ignoredVariables: [] };
   if ("message" in read) return read;
+
   if (read.entries.length === 0)
     return {
       message: "the input lists no nodes",
       hint: `${CHECK_PRODUCER} To remove the last nodes of a source, run: ${formatCommand("node remove", "NAME")}`,
     };
+
   const results = read.entries.map(readEntry);
   const problems = results.flatMap((result) => ("problems" in result ? result.problems : []));
   if (problems.length === 0)
@@ -66,6 +69,7 @@ export function readNodeList(input: Uint8Array, readInventory: InventoryReader):
       skipped: read.skipped,
       ignoredVariables: read.ignoredVariables,
     };
+
   const more = problems.length > MAX_PROBLEMS ? [`and ${problems.length - MAX_PROBLEMS} more`] : [];
   return {
     message: ["the input has errors:", ...problems.slice(0, MAX_PROBLEMS), ...more].join("\n  "),
@@ -78,6 +82,7 @@ function parseObject(input: Uint8Array): { readonly value: Readonly<Record<strin
   if (json === undefined || json.includes("\0"))
     return { message: "the input is not UTF-8 text", hint: "Windows PowerShell 5 writes UTF-16 with >. Use a pipe." };
   if (json.trim() === "") return { message: "the input is empty", hint: CHECK_PRODUCER };
+
   let value: unknown;
   try {
     value = JSON.parse(json);
@@ -85,8 +90,10 @@ function parseObject(input: Uint8Array): { readonly value: Readonly<Record<strin
     return syntaxProblem(json, (error as Error).message);
   }
   if (!isJsonObject(value)) return { message: "the input is not a JSON object", hint: SHAPE };
+
   const outputs = Object.keys(value).filter((key) => isJsonObject(value[key]) && "sensitive" in value[key]);
   if (outputs.length === 0) return { value };
+
   return {
     message: "the input has all outputs of OpenTofu or Terraform",
     hint: `Name the one with the nodes, as in: tofu output -json ${outputs.includes("nodes") ? "nodes" : outputs[0]}`,
@@ -116,6 +123,7 @@ function readEntry(entry: ListEntry): ListedNode | { readonly problems: readonly
     ...(error?.issues ?? []).map((issue) => `${entry.name}: ${describeIssue(issue)}`),
   ];
   if (data === undefined || problems.length > 0) return { problems };
+
   const labels = Object.entries(data.labels ?? {}).filter((label): label is [string, string] => label[1] !== null);
   return {
     name: entry.name,
@@ -140,7 +148,8 @@ function describeIssue(issue: z.core.$ZodIssue): string {
 
 /** A key is at least two fields that each start with their length, so a key that was cut off does not add up. */
 function isCompleteKey(wire: string): boolean {
-  let [at, fields] = [0, 0];
+  let at = 0;
+  let fields = 0;
   for (; at + 4 <= wire.length; fields++)
     at += 4 + [...wire.slice(at, at + 4)].reduce((length, byte) => length * 256 + byte.charCodeAt(0), 0);
   return at === wire.length && fields >= 2;

@@ -106,7 +106,7 @@ function correctionOf({ keyword, schema, value }: Violation): string {
   if (keyword === "type") return typeCorrectionOf(value, typesOf(schema));
   if (typeof value !== "string") return "";
   if (keyword === "enum") {
-    const words = (schema.enum ?? []).filter((one) => typeof one === "string");
+    const words = (schema.enum ?? []).filter((choice) => typeof choice === "string");
     return didYouMean(value, words, "");
   }
   const keys = keyword === "additionalProperties" ? Object.keys(schema.properties ?? {}) : [];

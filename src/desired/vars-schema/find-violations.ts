@@ -56,6 +56,7 @@ function violationsOfKeyword(subject: Subject, keyword: string): readonly Violat
   if (keyword === "if")
     return isSecret ? [] : violationsOf(subject, isValid(value, schema.if ?? true) ? schema.then : schema.else);
   if (isValid(value, { [keyword]: schema[keyword] })) return [];
+
   switch (keyword) {
     case "properties":
     case "patternProperties":
@@ -88,6 +89,7 @@ function violationsOfMembers(subject: Subject, map: TemplateValueMap): readonly 
       ...Object.entries(patternProperties).flatMap(([pattern, schema]) => (isValid(key, { pattern }) ? [schema] : [])),
     ];
     if (declared.length === 0 && additionalProperties === false) return { ...atKey, keyword: "additionalProperties" };
+
     const schemas = declared.length === 0 ? [additionalProperties] : declared;
     return [
       ...violationsOf(atKey, propertyNames),
@@ -101,7 +103,8 @@ function violationsOfAlternatives(subject: Subject, keyword: "anyOf" | "oneOf"):
   const results = (subject.schema[keyword] ?? []).map((schema) => violationsOf(subject, schema));
   if (results.some((found) => found.length === 0))
     return containsSecret(subject.value) ? [] : [{ ...subject, keyword }];
-  const isOtherType = (one: Violation): boolean => one.keyword === "type" && one.path.length === subject.path.length;
+  const isOtherType = (violation: Violation): boolean =>
+    violation.keyword === "type" && violation.path.length === subject.path.length;
   const [meant, ...others] = results.filter((found) => !found.some(isOtherType));
   if (meant !== undefined) return others.length === 0 ? meant : [{ ...subject, keyword: "anyOf" }];
   const type = results.flatMap((found) => found.find(isOtherType)?.schema.type ?? []);

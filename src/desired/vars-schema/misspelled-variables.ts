@@ -14,6 +14,7 @@ export const checkMisspelledVariables: ValidationRule = (draft) => {
     draft.roles.flatMap(({ stem, value }) => Object.keys(value.vars_schema ?? {}).map((name) => [name, stem] as const)),
   );
   if (owners.size === 0) return [];
+
   const layers = [draft.fleet, ...draft.groups, ...draft.nodes].filter((layer) => layer !== null);
   const intendedNames = new Map<string, string | null>();
   let mentioned: ReadonlySet<string> | undefined;
@@ -23,6 +24,7 @@ export const checkMisspelledVariables: ValidationRule = (draft) => {
     mentioned ??= mentionedNames(draft, layers);
     return mentioned.has(name) ? null : closest;
   };
+
   return layers.flatMap(({ source, value }) =>
     Object.keys(value.vars).flatMap((name) => {
       const intended = cached(intendedNames, name, () => findIntended(name));

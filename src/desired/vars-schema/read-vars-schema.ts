@@ -38,16 +38,19 @@ function createMetaSchema(): ValueSchema {
   const allow = (names: readonly string[], form: Subschema): void => {
     for (const name of names) keywords[name] = form;
   };
+
   const refused = (description: string): ValueSchema => ({ not: true, description });
   const type: ValueSchema = {
     type: "string",
     enum: ["string", "integer", "number", "boolean", "array", "object", "null"],
   };
+
   const pattern: ValueSchema = {
     type: "string",
     format: "regex",
     description: "Patterns are JavaScript's, with the flag u",
   };
+
   const keys: ValueSchema = { type: "array", items: { type: "string" } };
   allow(["type"], { anyOf: [type, { type: "array", items: type, minItems: 1 }] });
   allow(["title", "description", "$comment"], { type: "string" });
@@ -56,6 +59,7 @@ function createMetaSchema(): ValueSchema {
   allow(["pattern"], pattern);
   allow(["format"], { enum: Object.keys(format) });
   allow(BOUNDS, { type: "number" });
+
   allow(COUNTS, { type: "integer", minimum: 0 });
   allow(["uniqueItems"], { type: "boolean" });
   allow(SUBSCHEMAS, schema);
@@ -64,6 +68,7 @@ function createMetaSchema(): ValueSchema {
   allow(["patternProperties"], { type: "object", additionalProperties: schema, propertyNames: pattern });
   allow(["required"], keys);
   allow(["dependentRequired"], { type: "object", additionalProperties: keys });
+
   const patternProperties = {
     "^(\\$ref|\\$defs|definitions)$": refused("Share a schema with a YAML anchor: &port, and then *port"),
     "^default$": refused("Write defaults in the role's vars"),

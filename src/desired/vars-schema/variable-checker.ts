@@ -45,6 +45,7 @@ export class VariableChecker {
 
   #checkValue(name: string, value: TemplateValue, schema: ValueSchema, scope: VariableScope): readonly Diagnostic[] {
     if (this.#timeout !== undefined) return [this.#timeout];
+
     const byValue = cached(this.#results, name, () => new Map<TemplateValue, Violation[] | typeof TIMED_OUT>());
     const violations = cached(byValue, value, () => withTimeLimit(() => findViolations(value, schema)));
     if (violations === TIMED_OUT) {
@@ -55,6 +56,7 @@ export class VariableChecker {
       });
       return [this.#timeout];
     }
+
     return violations.slice(0, MAX_ERRORS_PER_VARIABLE).map((violation) => {
       const { source, path } = scope.originOf(name, violation.path);
       return problemAt(source, path, violation.part, {

@@ -61,6 +61,7 @@ export class ActionVisits extends Visits {
     const [check] = await this.checks.check([node], run);
     const before = this.#observed(node);
     if (before === null || check?.outcome !== null) return notVisited(node, check);
+
     const isolated = { unit, digest: target.digest, earlier: attempt.earlier, neighbors: attempt.neighbors };
     // After a boot, every service may be waiting for another.
     const watching = unit.reboot === "never" && { followsStart: false };
@@ -69,6 +70,7 @@ export class ActionVisits extends Visits {
     run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
     this.checks.forget([node]);
     if (after === null || OUTCOMES[outcome.outcome].open) return { outcome, marker: null, newReport: null, drift: [] };
+
     this.checks.keep(after, run);
     this.selfChecks.noteVisit(after, unit.id, null);
     return this.#result(unit, { target, marker: attempt.marker, isolation }, outcome, after, run);
@@ -89,6 +91,7 @@ export class ActionVisits extends Visits {
         return { outcome: { node, outcome: "unknown", message: claimed.message }, after: null };
       current = claimed.after;
     }
+
     const first = marker?.instances ?? this.#task.instancesOf(before);
     const now = this.#task.instancesOf({ ...current, work: before.work });
     const isDue = (key: string): boolean => now[key] === (first[key] ?? now[key]);

@@ -11,7 +11,9 @@ export function endExpiredActions(recorder: RunRecorder, now: Date): void {
 export function endAction({ unit, digest }: ActionLog, why: string, recorder: RunRecorder): void {
   recorder.append(unit, digest, { event: "superseded", by: why });
   for (const { node, markers } of [...recorder.observedState.states.values()]) {
-    const begun = markers.find((one) => one.unit === unit && one.digest === digest && one.result === "begun");
+    const begun = markers.find(
+      (marker) => marker.unit === unit && marker.digest === digest && marker.result === "begun",
+    );
     if (begun !== undefined) recorder.mark(node, { ...begun, result: "released" });
   }
 }

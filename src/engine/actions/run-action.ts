@@ -59,13 +59,16 @@ export async function prepareAction(
   const logs = actionLogs(fleet.observedState).filter(({ unit }) => unit === id);
   const rerun = logs.find(({ comments }) => comment !== null && comments.includes(comment));
   if (rerun?.end) return refuseRepetition(rerun);
+
   const selection = await selectActionNodes(request, fleet);
   if ("code" in selection) return selection;
+
   const logged = { nodes: [...named], ...selection.task.arguments, reason, comment };
   const isSameRequest = ({ first, end, activeAt }: ActionLog): boolean =>
     end === null && !isExpired(activeAt, fleet.now) && requestWords(first).join(" ") === requestWords(logged).join(" ");
   const continued = rerun ?? (request.fromStart ? undefined : logs.find(isSameRequest)) ?? null;
   const nodes = selection.selected.map(({ node }) => node);
+
   const digest = continued?.digest ?? sha256Hex(`${id} ${runId}`);
   const unit = buildActionUnit({ name: action.name, role, interrupts: action.interrupts }, digest, nodes, fleet.state);
   const rollout = { unit, guards: selection.guards, runId, retries: rerun === undefined };
@@ -106,6 +109,7 @@ export async function runAction(
   const { selection, rollout } = prepared;
   const { state, loaded } = selection.deployed;
   logRequest(prepared, recorder, run.clock.now());
+
   const visits = new ActionVisits(
     {
       state,
@@ -115,6 +119,7 @@ export async function runAction(
     },
     selection,
   );
+
   const planner: Planner = (_state, observedState, now, { visited }) => ({
     generation: state.fleet.generation,
     units: [planAction(rollout, { state, observedState, now, visited })],

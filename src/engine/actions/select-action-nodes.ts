@@ -50,12 +50,14 @@ export async function selectActionNodes(
   const plans = currentPlan(state, observedState, now).units;
   const own = role === null ? undefined : plans.find(({ unit }) => unit.id === unitId("role", role));
   const names = new Set(named.length > 0 ? named : own?.unit.targets.map(({ node }) => node));
+
   const installed = plans.map(({ unit, deployed }) => ({
     unit,
-    deployed: deployed.filter((one) => unit.repeats && describesNode(one)),
+    deployed: deployed.filter((version) => unit.repeats && describesNode(version)),
   }));
   const deployed = await loadDeployedFleet(state, installed, new Set(state.nodes.map(({ name }) => name)), commits);
   const declining = new Set(own?.cells.flatMap(({ node, state }) => (state === "not-for-me" ? node : [])));
+
   const work = { purpose: action.name, trigger: "operator", isNamed: named.length > 0 } as const;
   const candidates = state.nodes
     .filter(({ name }) => names.has(name))
@@ -64,21 +66,25 @@ export async function selectActionNodes(
       roles: verifiedRoles(node, deployed, observedState, action).filter(({ name }) => role === null || name === role),
       absent: declining.has(node.name) ? "it declines the role" : whyUnavailable(node, work, fleet),
     }));
+
   const task = action.prepare(
     role,
     candidates.flatMap(({ roles }) => roles),
   );
   if ("code" in task) return task;
+
   const assessed = candidates.map(({ node, roles, absent }) => {
     const unfit = (role === null ? null : whyUnreadable(role, node, deployed)) ?? task.whyUnfit(roles);
     return { node, roles, absent, reason: absent ?? unfit };
   });
+
   const concerned = own ? [own] : plans.filter(({ unit }) => unit.targets.some(({ node }) => names.has(node)));
   const changing = own ? [own, ...plans.filter(({ unit }) => !unit.repeats)] : concerned;
   const [unfinished] = assessed.flatMap(({ node, absent }) =>
     absent === null && action.needsFinishedChanges ? (findUnfinishedChange(node.name, changing, fleet) ?? []) : [],
   );
   if (unfinished !== undefined) return unfinished;
+
   const selected = assessed.filter(({ reason }) => reason === null);
   const leftOut = assessed.flatMap(({ node, reason }) => (reason === null ? [] : { node: node.name, reason }));
   if (selected.length === 0 || (leftOut.length > 0 && named.length > 0)) return refuseLeftOut(leftOut[0]);
@@ -101,7 +107,7 @@ function verifiedRoles(
 ): readonly Assignment[] {
   const { states, reports } = observedState;
   const machine = reports.get(node.name)?.machine_id ?? states.get(node.name)?.machine_id ?? null;
-  const markers = states.get(node.name)?.markers.filter((one) => one.machine_id === machine) ?? [];
+  const markers = states.get(node.name)?.markers.filter((marker) => marker.machine_id === machine) ?? [];
   const verified = markers.filter(({ result, proved }) => result !== "released" && proved !== null);
 
   return assignmentsOf(node, state).filter(
@@ -133,13 +139,14 @@ function findUnfinishedChange(
   const markers = observedState.states.get(node)?.markers ?? [];
   const valid = validMarkers(node, observedState);
   const plan = plans.find(({ unit, deployed, open, rollout }) => {
-    const isBegun = markers.some((one) => one.unit === unit.id && one.result === "begun");
+    const isBegun = markers.some((marker) => marker.unit === unit.id && marker.result === "begun");
     if (!unit.repeats) return isBegun && open.has(node) && rollout?.skipped.has(node) !== true;
-    if (deployed.some((one) => one.node === node && isReturning(one))) return true;
-    const isPartial = deployed.some((one) => one.node === node && one.condition === "partial");
+    if (deployed.some((version) => version.node === node && isReturning(version))) return true;
+    const isPartial = deployed.some((version) => version.node === node && version.condition === "partial");
     return !valid.has(unit.id) && (isBegun || isPartial);
   });
   if (plan === undefined) return null;
+
   return {
     code: "unfinished-change",
     message: `${node} has part of a change of ${plan.unit.id}, which must be finished or reverted first`,

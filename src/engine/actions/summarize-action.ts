@@ -25,6 +25,7 @@ export function summarizeAction(
 ): ActionSummary {
   const { request, selection, rollout, continued } = prepared;
   const { state } = selection.deployed;
+
   // The run puts drained nodes back before its first wave.
   const ignoredHolds = outcomes === null ? (["out-of-service"] as const) : [];
   const plan = planAction(rollout, { state, observedState, now, ignoredHolds });
@@ -38,8 +39,9 @@ export function summarizeAction(
       isDrained: hasDrainRecord(observedState, name),
     };
   });
+
   const { next } = plan;
-  const failed = nodes.find((one) => one.state === "failed");
+  const failed = nodes.find((summary) => summary.state === "failed");
   return {
     action: request.action.name,
     role: request.role,
@@ -60,7 +62,7 @@ function resultOn(
   { unit, proved, rollout }: UnitPlan,
   outcomes: Outcomes,
 ): Pick<ActionNodeSummary, "state" | "outcome" | "message" | "cause"> {
-  const last = outcomes.findLast((one) => one.unit === unit.id && one.node === node);
+  const last = outcomes.findLast((outcome) => outcome.unit === unit.id && outcome.node === node);
   const result = (
     state: ActionNodeSummary["state"],
     outcome: OutcomeCode | null = null,
@@ -74,10 +76,12 @@ function resultOn(
   });
   if (last !== undefined && !OUTCOMES[last.outcome].good)
     return result(stopsAction(last.outcome) ? "failed" : "unreachable", last.outcome, last.message, last.cause);
-  if (proved.some((one) => one.node === node)) {
+
+  if (proved.some((other) => other.node === node)) {
     const notes = [(unit.action?.name !== "reboot" && last?.message) || "", describeStopped(last?.stopped)];
     return result(last === undefined ? "done-earlier" : "done", "converged", notes.filter(Boolean).join("; "));
   }
+
   const earlier = rollout?.failures.get(node);
   return earlier === undefined
     ? result("not-started")
@@ -97,6 +101,7 @@ function hasRepairableDrift(node: string, { reports, states }: ObservedState): b
       .get(node)
       ?.markers.some(({ unit, proved }) => unit === unitOfOwner(role) && proved?.digest === report?.digests[unit]) ===
     true;
+
   return (report?.items ?? []).some(
     ({ role, resource, severity }) =>
       severity === "drift" && !isServiceType(resource.type) && !isHealthCheck(resource) && isApplied(role),

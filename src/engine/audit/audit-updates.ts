@@ -19,10 +19,12 @@ export function observedUpdates(
   const found = new Map<string, PendingUpdates>();
   for (const observation of observations) {
     if (observation.kind === "left") continue;
+
     const { work, facts, finishedAt } = observation.observed;
     const before = known.get(work.node.name);
     const answer = readUpdates(facts, before?.stamp ?? "");
     if (answer === null) continue;
+
     const { updates, listsAt, needsReboot, stamp } = answer;
     const oldCode = describeUnlistedUpdates(answer, MAX_LIST_AGE_DAYS).join("; ");
     const security = (updates ?? []).filter(({ isSecurity }) => isSecurity).map(({ name }) => name);
@@ -34,6 +36,7 @@ export function observedUpdates(
             security: security.length,
             security_names: security.slice(0, MAX_STORED_NAMES),
           };
+
     found.set(work.node.name, {
       ...counts,
       read_at: finishedAt.toISOString(),

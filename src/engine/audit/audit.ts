@@ -106,12 +106,14 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
   const scope = { ...asked, state };
   const newer = newerStateRefusal(observedState, scope.state.fleet.observedBranch);
   if (newer !== null) throw new RefusedError({ ...newer, hint: formatAdvice(newer.hint) });
-  const busy = new Map(findBusyNodes(observedState, holder, run.clock.now()).map((one) => [one.node, one]));
+
+  const busy = new Map(findBusyNodes(observedState, holder, run.clock.now()).map((node) => [node.node, node]));
   // Skip nodes that a run is changing, since they could falsely appear drifted or unreachable.
   const works = worksOnPaths(all, state, scope.secrets, run.clock.now())
     .filter(({ node }) => !busy.has(node.name))
     .map((work) => ({ ...work, markers: observedState.states.get(work.node.name)?.markers ?? [] }));
   run.progress.event({ kind: "begin", task: "check", nodes: works.map((work) => work.node.name) });
+
   const startedAt = run.clock.now().toISOString();
   const knownUpdates = readPendingUpdates(live, scope.state.nodes);
   const leftovers = await listLeftoverCandidates(works, scope.commits);
@@ -119,23 +121,28 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     works.map((work) => withUpdateQueries(withLeftoverQueries(work, leftovers), knownUpdates)),
     run,
   );
+
   const updates = observedUpdates(observations, knownUpdates);
   const outcomes: NodeOutcome[] = [];
   const reports: DriftReport[] = [];
   const newest = new Map<string, NodeReport>();
+
   const proxies = new Map<string, NodeProxies>();
   for (const observation of observations) {
     if (observation.kind === "left") {
       outcomes.push(observation.outcome);
       continue;
     }
+
     const found = proxiesOf(observation.observed.facts);
     if (found !== undefined) proxies.set(observation.observed.work.node.name, found);
+
     const { observed } = observation;
     const outcome = checkOutcome(observed);
     run.progress.event({ kind: "finished", node: outcome.node, outcome: outcome.outcome });
     outcomes.push(outcome);
     reports.push(driftReport(observed, run, { dryRun: true }));
+
     const built = buildNodeReport(observed, run.secrets);
     const newNodeReport = withMarkerIds(
       { ...built, report: withSelfCheckTimes(built.report, observed) },
@@ -144,14 +151,17 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     newest.set(outcome.node, mergedReport(observedState.reports.get(outcome.node), newNodeReport));
   }
   assertSshKeyAccepted(outcomes);
+
   const ignores = driftIgnoreMatcher(state.fleet.drift.ignore, run.clock.now());
   // What an unmerged checkout declares is not verified.
-  await inParallel(scope.main.is ? observations : [], run.parallel, async (one) => {
-    if (one.kind === "observed") await recordSelfCheck(one.observed, ignores, run, null);
+  await inParallel(scope.main.is ? observations : [], run.parallel, async (observation) => {
+    if (observation.kind === "observed") await recordSelfCheck(observation.observed, ignores, run, null);
   });
+
   const only = works[0]?.only ?? null;
   const deployed = await auditDeployedVersions({ ...scope, observedState, only, reports: newest }, run);
   const nodeReports = deployed.reports;
+
   const found = auditFindings(scope.state, observedState, newest, run.clock.now(), deployed);
   const { findings, counts } = delayAlerts(
     found,
@@ -159,9 +169,11 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     [...nodeReports.keys()],
     scope.state.fleet.drift.alertAfter ?? 1,
   );
+
   const verdicts = await recheckDownNodes(works, { observedState, outcomes, main: scope.main, run });
   const heartbeats = heartbeatsOf(outcomes, { observedState, verdicts, startedAt, run, counts });
   const nodes = works.map(({ node }) => node);
+
   const doubts = doubtsOf(nodeReports, observedState, addressesOf(scope.state.nodes));
   const seen = {
     ...observedState,
@@ -169,19 +181,21 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     states: statesAfter(observedState, doubts),
   };
   const { units } = currentPlan(scope.state, seen, run.clock.now());
+
   const compared = withoutExcludedFindings({ reports, outcomes }, scope.state, run.clock.now());
   const drifted = new Set(found.corrective.map(({ node }) => node));
-  const checked = observations.flatMap((one) => (one.kind === "observed" ? one.observed : []));
+  const checked = observations.flatMap((observation) => (observation.kind === "observed" ? observation.observed : []));
   const revoked = [
     ...findRevokedAccess(checked, found.intentional, deployed.outdatedGrants),
     ...findReplacedSecrets(deployed.versions, units, state),
   ];
+
   return {
     ...compared,
-    outcomes: compared.outcomes.map((one) => ({
-      ...one,
-      outcome: drifted.has(one.node) ? "drift" : one.outcome,
-      message: run.secrets.redact(one.message),
+    outcomes: compared.outcomes.map((outcome) => ({
+      ...outcome,
+      outcome: drifted.has(outcome.node) ? "drift" : outcome.outcome,
+      message: run.secrets.redact(outcome.message),
     })),
     revoked,
     revocationSteps: revocationSteps(revoked, units, activeFreeze(observedState, run.clock.now())),
@@ -206,8 +220,10 @@ export async function audit(all: readonly NodeWork[], run: RunContext, asked: Au
     ],
     behind: findNodesBehind(units, newest, state).filter(({ unit }) => only?.has(ownerOf(unit)) !== false),
     differingImages: differingImages(
-      observations.flatMap((one) =>
-        one.kind === "observed" ? { node: one.observed.work.node.name, stacks: one.observed.facts.stacks } : [],
+      observations.flatMap((observation) =>
+        observation.kind === "observed"
+          ? { node: observation.observed.work.node.name, stacks: observation.observed.facts.stacks }
+          : [],
       ),
     ),
     leftoverFiles: await findLeftoverFiles(checked, leftovers),
@@ -269,6 +285,7 @@ async function loadObservedState({ store, state }: Pick<AuditScope, "store" | "s
 }> {
   const none = { observedState: EMPTY_OBSERVED_STATE, observed: NO_FILES, live: NO_FILES, holder: null };
   if (store === null) return { ...none, trouble: null };
+
   try {
     const { observed, live, holder = null } = await store.read();
     return {

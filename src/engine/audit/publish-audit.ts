@@ -41,10 +41,12 @@ export async function publishAudit(
 ): Promise<AuditSaveResult> {
   if (store === null) return { ok: null, why: "this directory has no git history, so there is no record" };
   if (!main.is) return { ok: null, why: `${main.why}; the observed state is of main only` };
+
   const known = new Set(state.nodes.map(({ name }) => name));
   const live = await store.publish((files) =>
     liveWrites(files, { known, heartbeats, seen, reports, updates, proxies, now: run.clock.now() }),
   );
+
   const finder = { at: startedAt, run_id: run.runId, actor: "audit" };
   const drift = (files: ObservedFiles) =>
     new Map([
@@ -52,6 +54,7 @@ export async function publishAudit(
       ...markerInvalidationWrites(files, doubts),
     ]);
   if (live.kind === "failed" || live.kind === "lock-lost" || drift(observed).size === 0) return toSaveResult(live);
+
   const edit = (files: ObservedFiles) => {
     const writes = drift(files);
     const pages =
@@ -88,6 +91,7 @@ function liveWrites(
     const report = reports.get(node);
     if (report !== undefined) writes.set(liveReportPath(node), nodeReportText(report));
   }
+
   writes.set(HEARTBEATS_FILE, heartbeatsText(merged));
   if (updates.size > 0) {
     const stored = readPendingUpdates(
@@ -96,6 +100,7 @@ function liveWrites(
     );
     writes.set(UPDATES_FILE, pendingUpdatesText(new Map([...stored, ...updates])));
   }
+
   for (const path of pathsOfRemovedNodes(live, known)) writes.set(path, null);
   return writes;
 }

@@ -43,12 +43,14 @@ export async function recheckDownNodes(
 async function recheckOne({ node }: NodeWork, context: Context): Promise<RecheckedDownNode> {
   const { down, name } = node;
   if (down === null) throw new Error(`${name} has no verdict`);
+
   const { observedState, run } = context;
   const recheckResult = await runRecheck(node, down.recheck, context);
   const before = observedState.heartbeats.get(name);
   const after = recheckResult.asked === null ? before : withRecheck(before, recheckResult.asked);
   const { standing } = downStatus(down, after, run.clock.now());
   if (standing === "none") throw new Error(`${name} has a verdict`);
+
   const { reason, by, since, recheck } = down;
   return {
     node: name,
@@ -70,7 +72,7 @@ async function runRecheck(
   const at = run.clock.now().toISOString();
   if (recheck === "never") return { asked: null, message: "not tested: its recheck is never" };
   if (recheck === "reachable") {
-    const outcome = outcomes.find((one) => one.node === name);
+    const outcome = outcomes.find((candidate) => candidate.node === name);
     if (outcome === undefined || outcome.outcome === "unsupported-os") {
       return { asked: null, message: "not tested: rollcall cannot read this node" };
     }
@@ -79,6 +81,7 @@ async function runRecheck(
     return { asked: { at, passed, message: message.slice(0, 4000) }, message };
   }
   if (!main.is) return { asked: null, message: `not tested: ${main.why}; rechecks run only as declared on main` };
+
   const { passed, message } = await main.recheck.run(recheck, address);
   const shown = run.secrets.redact(message);
   return { asked: { at, passed, message: shown }, message: shown };

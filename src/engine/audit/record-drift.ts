@@ -45,16 +45,16 @@ export function driftWrites(
   const newDrift: FoundDrift[] = [];
   const isKnown = createLoggedDriftMatcher(files, now);
   for (const report of reports) {
-    const [before, nodeState] = [
-      readStoredReport(files, report.node),
-      readStoredNodeState(files, report.node) ?? states.get(report.node),
-    ];
+    const before = readStoredReport(files, report.node);
+    const nodeState = readStoredNodeState(files, report.node) ?? states.get(report.node);
     const found = findDriftChanges(before, report, nodeState?.markers ?? [], at);
     const late = new Set(found.filter(isKnown).map(({ unit }) => unit));
     const own = found.filter(({ unit }) => !late.has(unit));
+
     // A renewal is recorded too, or the committed board and metrics would keep the old date.
     const isRenewed = stableJson(readAgingLists(before ?? {})) !== stableJson(readAgingLists(report));
     if (own.length === 0 && !isRenewed && wasKnown(before, report, nodeState, state)) continue;
+
     newDrift.push(...own);
     const currentMarkers = new Map(nodeState?.markers.map((marker) => [marker.unit as string, markerId(marker)]));
     const isCompared = (unit: string) => !late.has(unit) && report.against[unit] === currentMarkers.get(unit);
@@ -81,7 +81,7 @@ function wasKnown(
 function driftKey(report: NodeReport | undefined, nodeState: NodeState | undefined, state: DesiredState): string {
   if (report === undefined) return "";
   const applied = new Set<string>(
-    nodeState?.markers.flatMap((one) => (wasComparedWithMarker(report, one) ? [one.unit] : [])),
+    nodeState?.markers.flatMap((marker) => (wasComparedWithMarker(report, marker) ? [marker.unit] : [])),
   );
   const isRelevant = (unit: string) => applied.has(unit) || unitModeOf(unit, state) === "observe";
   return joinedItemKeys(report.items.filter((item) => isDrift(item) && isRelevant(unitOfItem(item))));

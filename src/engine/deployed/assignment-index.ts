@@ -37,6 +37,6 @@ export class AssignmentIndex {
 
   #node(name: string): Node | undefined {
     const names = [name, ...(this.#current.get(name)?.aliases ?? [])];
-    return names.map((one) => this.#earlier.get(one)).find((node) => node !== undefined);
+    return names.map((name) => this.#earlier.get(name)).find((node) => node !== undefined);
   }
 }

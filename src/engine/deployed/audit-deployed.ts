@@ -67,16 +67,20 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
   const plans = plansToCompare(input, run.clock.now());
   const names = new Set(plans.flatMap(({ deployed }) => deployed.map(({ node }) => node)));
   if (names.size === 0) return { drift: [], unchecked: [], reports, outdatedGrants: [], versions: [] };
+
   const fleet = await loadDeployedFleet(state, plans, names, commits);
   const secrets = await withDeployedSecrets(input.secrets, fleet.loaded, state, run.secrets);
+
   const compared = fleet.loaded.filter(({ assignment }) => isWithinRecheckPeriod(assignment, null, run.clock.now()));
   const byNode = groupBy(compared, ({ version }) => version.node);
   const works = state.nodes.flatMap((node) => {
     const markers = observedState.states.get(node.name)?.markers ?? [];
     const own = new Set(byNode.get(node.name)?.map(({ assignment }) => assignment.name));
-    const isAsked = (one: LoadedVersion["assignment"]): boolean => one.registeredAt === null || own.has(one.name);
+    const isAsked = (assignment: LoadedVersion["assignment"]): boolean =>
+      assignment.registeredAt === null || own.has(assignment.name);
     return own.size === 0 ? [] : { ...nodeWork(fleet.state, node, own, secrets, isAsked), markers };
   });
+
   const drift = fleet.unreadable.flatMap((version) => failingHealthChecks(version, reports.get(version.node)));
   const unchecked: UncheckedResource[] = fleet.unreadable.map((version) => ({
     node: version.node,
@@ -84,6 +88,7 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
     resource: null,
     why: describeUnreadable(version),
   }));
+
   const stored = new Map(reports);
   const outdatedGrants: OutdatedGrant[] = [];
   for (const observation of await observeFleet(works, { ...run, progress: NO_PROGRESS })) {
@@ -93,9 +98,11 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
         unchecked.push(uncheckedVersion(version, `was not read: ${outcome}`));
       continue;
     }
+
     const built = withMarkerIds(buildNodeReport(observation.observed, run.secrets), observedState);
     const report = withSelfCheckTimes(built.report, observation.observed);
     const newest = reports.get(report.node);
+
     const recorded = new Set<string>();
     for (const { version, assignment } of byNode.get(report.node) ?? []) {
       const items = report.items.filter((item) => unitOfItem(item) === version.unit);
@@ -106,17 +113,20 @@ export async function auditDeployedVersions(input: DeployedAuditInput, run: RunC
       const isOwn = describesNode(version);
       if (isOwn && (found.length > 0 || hadDrift(version, observedState))) recorded.add(version.unit);
     }
+
     const isCompared = (unit: string): boolean => recorded.has(unit) && report.digests[unit] !== undefined;
     if (newest === undefined || recorded.size === 0) continue;
+
     const before = mergedReport(observedState.reports.get(report.node), {
       report: withSecretChanges(report, newest),
       isCompared: () => true,
     });
     stored.set(report.node, mergedReport(newest, { report: before, isCompared }));
   }
-  const versions = compared.flatMap(({ version, assignment }) =>
-    version.isInstall ? [] : { node: version.node, assignment },
-  );
+
+  const versions = compared
+    .filter(({ version }) => !version.isInstall)
+    .map(({ version, assignment }) => ({ node: version.node, assignment }));
   return { drift, unchecked, reports: stored, outdatedGrants, versions };
 }
 
@@ -135,7 +145,7 @@ export async function recordDeployedDrift(
 ): Promise<readonly UncheckedResource[]> {
   for (const check of checks) if (check.outcome === null) recorder.recordCheck(check);
   const { observedState } = recorder;
-  const names = new Set(checks.flatMap(({ node, outcome }) => (outcome === null ? node : [])));
+  const names = new Set(checks.filter(({ outcome }) => outcome === null).map(({ node }) => node));
   const reports = new Map([...observedState.reports].filter(([node]) => names.has(node)));
   const only = units === null ? null : new Set([...units].map(ownerOf));
   const compared = await auditDeployedVersions({ ...input, observedState, only, reports }, run);
@@ -163,10 +173,14 @@ function countsAsDrift(item: RecordedItem, { condition }: DeployedVersion, newes
   const differences = newest?.items.filter(isDrift) ?? [];
   // No repair restores a withheld resource, so it may have either version.
   if (hasReason(item, WITHHELD))
-    return !lacksSecret(item) && differences.some((one) => itemName(one) === itemName(item));
+    return !lacksSecret(item) && differences.some((difference) => itemName(difference) === itemName(item));
+
   // A change that was left halfway explains every difference, except in resources that both versions declare alike.
   if (condition === "partial")
-    return !isHealthCheck(item.resource) && differences.some((one) => differenceKey(one) === differenceKey(item));
+    return (
+      !isHealthCheck(item.resource) &&
+      differences.some((difference) => differenceKey(difference) === differenceKey(item))
+    );
   return isDrift(item);
 }
 
@@ -175,7 +189,7 @@ function lacksSecret(item: RecordedItem): boolean {
 }
 
 function hadDrift({ node, unit }: DeployedVersion, { reports, states }: ObservedState): boolean {
-  const marker = states.get(node)?.markers.find((one) => one.unit === unit);
+  const marker = states.get(node)?.markers.find((candidate) => candidate.unit === unit);
   return marker !== undefined && (driftFromProof(marker, reports.get(node)) ?? []).length > 0;
 }
 

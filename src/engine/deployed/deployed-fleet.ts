@@ -68,6 +68,7 @@ export async function loadDeployedFleet(
       unreadable.push(...versions.filter((version) => !read.has(version)));
     }
   }
+
   const byNode = [...groupBy(found, ({ version }) => version.node)].flatMap(([name, own]) => {
     const node = nodes.get(name);
     return node === undefined ? [] : { name, ...pinVersions(node, own, main, keepsAdopted) };
@@ -92,21 +93,25 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
   const source = first === undefined ? null : await loadCommit(first, context);
   const declared = source && unitsOf(source, EMPTY_OBSERVED_STATE).find(({ id }) => id === first?.unit);
   if (first === undefined || source === null || !declared || declared.refusal !== null) return [];
+
   const { unit_digest: digest, spec, version: number } = first.proof;
   const then = new AssignmentIndex(source, first.unit, nodes);
   // A rollback also brings a node to a commit that describes it differently, or not at all.
-  const isRenderedAnew = (one: DeployedVersion): boolean =>
-    one.isInstall ||
-    isReturning(one) ||
-    (one.surroundings !== undefined && then.of(one.node)?.digest !== one.proof.digest);
-  const changed = versions.filter((one) => isRenderedAnew(one) && !then.describesSameMachine(one.node));
+  const isRenderedAnew = (version: DeployedVersion): boolean =>
+    version.isInstall ||
+    isReturning(version) ||
+    (version.surroundings !== undefined && then.of(version.node)?.digest !== version.proof.digest);
+
+  const changed = versions.filter((version) => isRenderedAnew(version) && !then.describesSameMachine(version.node));
   const names = new Set(changed.map(({ node }) => node));
   const combined = names.size === 0 ? null : await loadCommit(first, context, names);
   const now = combined && new AssignmentIndex(combined, first.unit, nodes);
+
   const newest = new Map(waiting.targets.map((target) => [target.node, target.digest]));
   const assignmentOf = (version: DeployedVersion): Assignment | undefined => {
     const { node, proof, verifiedOn } = version;
-    if (!names.has(node)) return [then.of(node)].find((one) => isRenderedAnew(version) || one?.digest === proof.digest);
+    if (!names.has(node))
+      return [then.of(node)].find((assignment) => isRenderedAnew(version) || assignment?.digest === proof.digest);
     const own = now?.of(node);
     // If the waiting change is in the node's own file, only another node that main declares alike shows what came before.
     const hasWaitingChange = own?.digest === newest.get(node) && own?.digest !== proof.digest;
@@ -114,34 +119,47 @@ async function loadVersions(versions: readonly DeployedVersion[], context: LoadC
     if (hasWaitingChange && isPeerAlike) return then.of(verifiedOn);
     return own?.unitDigest === declared.digest ? own : undefined;
   };
+
   const hasOtherPeers = first.surroundings?.peers !== undefined;
   const original = hasOtherPeers ? await context.commits.load(first.proof.commit, first.unit) : null;
   const found = versions.flatMap((version) => {
-    const [rendered, node] = [assignmentOf(version), nodes.get(version.node)];
+    const rendered = assignmentOf(version);
+    const node = nodes.get(version.node);
     if (rendered?.mode !== "enforce" || node === undefined) return [];
     const spared = hasOtherPeers ? findSparedResources(rendered, node, original) : [];
     if (spared === null) return [];
     const assignment = spared.length === 0 ? rendered : { ...rendered, spared };
     return { version, assignment, target: unitTarget(node, "converge", assignment.digest) };
   });
+
   const replaced = new Set(found.map(({ version }) => version.node));
   const targets = [...declared.targets.filter(({ node }) => !replaced.has(node)), ...found.map(({ target }) => target)];
   const unit = { ...declared, digest, spec, version: number, targets, startsByHand: false, mustFailFirst: false };
   const read = found.map(({ version, assignment }) => ({ version, waiting: waiting.id, unit, assignment, source }));
   if (first.returnsFrom === undefined) return read;
+
   const release = await context.commits.load(first.returnsFrom, first.unit, first.surroundings);
   const later = release && new AssignmentIndex(release, first.unit, nodes);
-  return read.flatMap((one) => (later === null ? [] : returningFrom(later.of(one.version.node) ?? later.any(), one)));
+  return read.flatMap((loaded) =>
+    later === null ? [] : returningFrom(later.of(loaded.version.node) ?? later.any(), loaded),
+  );
 }
 
 function returningFrom(later: Assignment | undefined, read: ReadVersion): ReadVersion {
   const { assignment, unit } = read;
   const changed = new Set(
-    pairResources(assignment, later ?? assignment).flatMap((one) => (one.isChanged ? one.id : [])),
+    pairResources(assignment, later ?? assignment)
+      .filter((pair) => pair.isChanged)
+      .map((pair) => pair.id),
   );
+
   const resources = assignment.resources.map(
-    (one): DeclaredResource => ({ ...one, returning: changed.has(one.spec.id) ? "changed" : "unchanged" }),
+    (resource): DeclaredResource => ({
+      ...resource,
+      returning: changed.has(resource.spec.id) ? "changed" : "unchanged",
+    }),
   );
+
   return {
     ...read,
     later,
@@ -183,25 +201,33 @@ function pinVersions(
   keepsAdopted: boolean,
 ): { readonly assignments: readonly Assignment[]; readonly loaded: readonly LoadedVersion[] } {
   const current = assignmentsOf(node, main);
-  const resources = indexResources(current.flatMap((one) => one.resources));
+  const resources = indexResources(current.flatMap((assignment) => assignment.resources));
   const others = current.filter(({ unit }) => !loaded.some(({ waiting }) => waiting === unit));
-  const enforced = others.flatMap((one) => (one.registeredAt === null && one.mode === "enforce" ? one.resources : []));
+  const enforced = others.flatMap((assignment) =>
+    assignment.registeredAt === null && assignment.mode === "enforce" ? assignment.resources : [],
+  );
+
   const pinned = loaded.map((read) => {
     const { assignment, source, version } = read;
     const takenAssets = assetsTakenFrom(assignment, enforced);
     const declarations = { resources, takenAssets, ...secretsInUse(read, main) };
+
     const isKept = ({ spec }: DeclaredResource): boolean => keepsAdopted && version.adopted.includes(spec.id);
-    const kept = assignment.resources.map((one) =>
-      isKept(one) ? { ...one, isWithheld: true as const } : withoutRevokedAccess(one, declarations, version.isInstall),
+    const kept = assignment.resources.map((resource) =>
+      isKept(resource)
+        ? { ...resource, isWithheld: true as const }
+        : withoutRevokedAccess(resource, declarations, version.isInstall),
     );
+
     const drains = source.roles.get(assignment.name)?.drain !== undefined;
     const lacks = version.isInstall ? filesThatServicesLack(kept, takenAssets, drains) : [];
     const { keptPaths } = version;
     return { ...read, assignment: { ...assignment, resources: kept, ...(keptPaths && { keptPaths }) }, lacks };
   });
+
   const leaving = pinned.filter(({ waiting }) => !current.some(({ unit }) => unit === waiting));
   const assignments = [
-    ...current.map((one) => pinned.find(({ waiting }) => waiting === one.unit)?.assignment ?? one),
+    ...current.map((assignment) => pinned.find(({ waiting }) => waiting === assignment.unit)?.assignment ?? assignment),
     ...leaving.map(({ assignment }) => assignment),
   ];
   return { assignments, loaded: pinned };

@@ -29,6 +29,7 @@ export async function withEarlierRoles<State extends DesiredState>(
   commits: EarlierCommits,
 ): Promise<State> {
   if (known.rulesBaseline === undefined && ![...state.roles.values()].some(hasRules)) return state;
+
   const baseline = known.rulesBaseline ?? known.reconciled?.commit ?? "";
   const earlierRoles = new Map<string, Role | null>();
   for (const version of [
@@ -68,12 +69,14 @@ function versionsInUse({ nodes, roles }: DesiredState, observedState: ObservedSt
       const main = roles.get(role);
       const isOver = marker.result === "released" && !hasDrainRecord(observedState, node.name);
       if (parseUnit(marker.unit)?.kind !== "role" || main?.mode === "observe" || isOver) continue;
+
       const add = (digest: string, commit: string | null): VersionInUse | null =>
         commit === null || digest === main?.digest
           ? null
           : cached(versions, digest, () => ({ role, digest, commit, verified: new Map() }));
       const { proved } = marker;
       if (proved !== null) add(proved.unit_digest, proved.commit)?.verified.set(node, proved.digest);
+
       const running = wholeReleaseOn(node.name, marker, observedState);
       if (running !== null) add(running.unit_digest, running.commit);
       const attempt = marker.drained && attemptedVersion(node.name, marker, observedState);
@@ -90,7 +93,8 @@ function versionsInUse({ nodes, roles }: DesiredState, observedState: ObservedSt
 async function commitOfRules(version: VersionInUse, baseline: string, commits: EarlierCommits): Promise<string> {
   const { role, commit } = version;
   if (baseline === "" || baseline === commit) return commit;
-  const [own, later] = [await commits.rulesOf(commit, role), await commits.rulesOf(baseline, role)];
+  const own = await commits.rulesOf(commit, role);
+  const later = await commits.rulesOf(baseline, role);
   if (own === null || later === null || haveSameRules(own, later)) return commit;
   const then = (await commits.isAncestor(commit, baseline)) ? await commits.load(baseline, unitOfOwner(role)) : null;
   return then !== null && isVerifiedAnywhere(version, then) ? baseline : commit;

@@ -16,14 +16,18 @@ export async function findOutdatedVariables(
 ): Promise<readonly string[]> {
   const node = nodeIn(main, name);
   if (!isInstall || surroundings?.peers === undefined || node === undefined) return [];
+
   const varsIn = (state: DesiredState | null) =>
-    state && [name, ...node.aliases].map((one) => nodeIn(state, one)).find(Boolean)?.vars;
-  const [requested, installed] = [varsIn(await commits.load(surroundings.peers, unit)), varsIn(source)];
+    state && [name, ...node.aliases].map((alias) => nodeIn(state, alias)).find(Boolean)?.vars;
+  const requested = varsIn(await commits.load(surroundings.peers, unit));
+  const installed = varsIn(source);
   if (!requested || !installed) return [];
+
   const changed = Object.keys({ ...requested, ...node.vars }).filter((key) =>
     [requested, installed].every((vars) => stableJson(vars[key] ?? null) !== stableJson(node.vars[key] ?? null)),
   );
   if (changed.length === 0) return [];
+
   const isUnread = renderAlike([await commits.load(surroundings.peers, unit, TODAY), main], unit, [node]);
   return isUnread ? [] : changed.map((key) => `vars.${key}`);
 }

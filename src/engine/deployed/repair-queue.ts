@@ -29,23 +29,26 @@ export class RepairQueue {
   /** Returns the first unit with repairs to run now. Rollbacks come first. On each node, units keep their order. */
   next(plans: readonly UnitPlan[]): UnitPlan | undefined {
     if (plans.every(({ repairs }) => repairs.length === 0)) return undefined;
+
     for (const plan of plans.toReversed()) {
       const repairs = plan.repairs.filter(
-        (one) => isReturning(one) && !this.#finished.has(rollbackKey(plan, one.node)),
+        (version) => isReturning(version) && !this.#finished.has(rollbackKey(plan, version.node)),
       );
       if (repairs.length > 0) return { ...plan, repairs };
     }
+
     const busy = new Set<string>();
     const coming = new Set<string>();
     for (const plan of withBackupsFirst(plans)) {
       const follows = plan.unit.policy.after?.some((unit) => coming.has(unit)) === true;
       const repairs = plan.repairs.filter(
-        (one) =>
-          !isReturning(one) &&
-          !this.#finished.has(visitKey(plan.unit.id, one.node)) &&
-          !(one.isInstall && (follows || busy.has(one.node))),
+        (version) =>
+          !isReturning(version) &&
+          !this.#finished.has(visitKey(plan.unit.id, version.node)) &&
+          !(version.isInstall && (follows || busy.has(version.node))),
       );
       if (repairs.length > 0) return { ...plan, repairs };
+
       const waves = attemptedWaves(plan);
       if (waves.length > 0) coming.add(plan.unit.id);
       for (const node of waves.length === 0 ? [] : (plan.asked?.attempt ?? waves.flat())) busy.add(node);
@@ -58,7 +61,7 @@ export class RepairQueue {
     return plans.some(
       (plan) =>
         !this.#finished.has(visitKey(plan.unit.id, node)) &&
-        plan.repairs.some((one) => one.isInstall && one.node === node && one.unit !== unit),
+        plan.repairs.some((version) => version.isInstall && version.node === node && version.unit !== unit),
     );
   }
 

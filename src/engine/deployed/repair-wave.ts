@@ -51,19 +51,22 @@ export async function runRepairWave(
   const fleet = await loadDeployedFleet(context.state, plans, names, commits, !options?.isExplicit);
   const own = fleet.loaded.filter(({ version }) => versions.includes(version));
   const refused = [
-    ...fleet.unreadable.flatMap((version) => (versions.includes(version) ? skippedVisit(waiting, version) : [])),
-    ...own.flatMap((one) => (one.lacks.length > 0 ? incompleteInstall(waiting, one) : [])),
+    ...fleet.unreadable
+      .filter((version) => versions.includes(version))
+      .map((version) => skippedVisit(waiting, version)),
+    ...own.filter((version) => version.lacks.length > 0).map((version) => incompleteInstall(waiting, version)),
   ];
-  for (const one of own.filter(({ lacks }) => lacks.length === 0)) {
-    const outdated = await findOutdatedVariables(one, context.state, commits);
-    if (outdated.length > 0) refused.push(outdatedInstall(waiting, one, outdated));
+  for (const version of own.filter(({ lacks }) => lacks.length === 0)) {
+    const outdated = await findOutdatedVariables(version, context.state, commits);
+    if (outdated.length > 0) refused.push(outdatedInstall(waiting, version, outdated));
   }
   for (const visit of refused) context.onNode(visit);
   const [first] = own;
   if (first === undefined || refused.length > 0) return refused.map(({ outcome }) => outcome.node);
 
   const { unit, version, source } = first;
-  const [{ observedState }, now] = [recorder, run.clock.now()];
+  const { observedState } = recorder;
+  const now = run.clock.now();
   const { next, ...planned } = planRepair(unit, names, due, {
     state: context.state,
     holds: new Holds(context.state, observedState, now),
@@ -73,7 +76,9 @@ export async function runRepairWave(
   const plan = { ...planned, next };
   const state = { ...fleet.state, fleet: { ...fleet.state.fleet, generation: source.fleet.generation } };
   const visits = await visitsForDeployedFleet({ state, loaded: fleet.loaded }, context);
-  const lacking = unit.isReturning ? own.flatMap((one) => incompleteReturn(one, visits.checks.secrets) ?? []) : [];
+  const lacking = unit.isReturning
+    ? own.flatMap((version) => incompleteReturn(version, visits.checks.secrets) ?? [])
+    : [];
   for (const visit of lacking) context.onNode(visit);
   if (lacking.length > 0) return lacking.map(({ outcome }) => outcome.node);
   const outcomes: OutcomeCode[] = [];
@@ -112,9 +117,10 @@ async function findMovedNodes(
   state: DesiredState,
 ): Promise<readonly string[]> {
   const moved: string[] = [];
-  for (const { node: name, unit, proof } of versions.filter((one) => one.isInstall || isReturning(one))) {
-    const [node, then] = [nodeIn(state, name), await commits.stagesAt(proof.commit)];
-    const former = node && [name, ...node.aliases].find((one) => then?.hasNode(one));
+  for (const { node: name, unit, proof } of versions.filter((version) => version.isInstall || isReturning(version))) {
+    const node = nodeIn(state, name);
+    const then = await commits.stagesAt(proof.commit);
+    const former = node && [name, ...node.aliases].find((alias) => then?.hasNode(alias));
     if (!then || !former || parseUnit(unit)?.kind !== "role") continue;
     if (!then.includes(stageNameOf(node, state), former)) moved.push(name);
   }
@@ -150,14 +156,18 @@ function outdatedInstall({ id }: Unit, { version }: LoadedVersion, names: readon
 /** The node stays untouched and due, because it would keep a part of the release. */
 function incompleteReturn({ version, assignment }: LoadedVersion, secrets: SecretValues): FinishedVisit | null {
   const changed = assignment.resources.filter(({ returning }) => returning === "changed");
-  const withheld = changed.flatMap((one) => (one.isWithheld && !concernsAccess(one) ? one.spec.id : []));
-  const needed = changed.flatMap((one) => (one.isWithheld ? [] : secretRefsOf(one)));
-  const missing = [...new Set(needed)].filter((one) => secrets.valueOf(one) === null);
+  const withheld = changed
+    .filter((resource) => resource.isWithheld && !concernsAccess(resource))
+    .map((resource) => resource.spec.id);
+  const needed = changed.flatMap((resource) => (resource.isWithheld ? [] : secretRefsOf(resource)));
+  const missing = [...new Set(needed)].filter((reference) => secrets.valueOf(reference) === null);
   if (withheld.length + missing.length === 0) return null;
+
   const message =
     withheld.length > 0
       ? `nothing was changed, because main has removed a secret of ${abbreviateList(withheld)}, or given it to another role`
       : `nothing was changed, because this run lacks ${abbreviateList(missing)}; a run that has it continues`;
+
   return {
     unit: version.unit,
     outcome: { node: version.node, outcome: "not-converged", message },

@@ -21,6 +21,7 @@ export function findSparedResources(
   const own = [node.name, ...node.aliases].map((name) => assignmentIn(original, assignment.unit, name)).find(Boolean);
   const assets = declaredAssets([assignment]);
   return (own?.mode === "enforce" ? own.resources : role.resources).filter(
-    (one) => isDeclaredPresent(one) && assetsOf(one).length > 0 && assets.declaredBy(one) === undefined,
+    (resource) =>
+      isDeclaredPresent(resource) && assetsOf(resource).length > 0 && assets.declaredBy(resource) === undefined,
   );
 }

@@ -45,27 +45,32 @@ export async function confirmDamage(
   const known = inheritedWait?.known ?? runningInvocations(isolation.before.facts);
   const watching = crashWatch && { known, watch: watchOf(crashWatch) };
   const startedMs = run.clock.now().getTime();
+
   const readAfter = async (waitMs: number, { after }: Damage): Promise<Damage | null> => {
     const waited = await applySteps(withoutChanges(after), [], run, waitFor(waitMs, watching));
     if (waited.kind === "failure") return null;
     const { facts, startedAt, finishedAt } = waited.after;
     return findDamage(isolation, compareWithFacts(first.work, facts, startedAt, finishedAt), counts);
   };
+
   let damage = findDamage(isolation, first, counts);
   let waitedMs = 0;
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
     const { after, broken, closed } = damage;
     if (after.facts.endedWait !== undefined && broken.some((entry) => isDown(entry, after.facts))) return damage;
+
     const rolesOf = (entries: readonly DriftEntry[]): Isolation["guarded"] =>
       isolation.guarded.filter((role) => entries.some((entry) => entry.role === role));
     const concerned = closed.length > 0 ? isolation.guarded : rolesOf(broken);
     const timeoutMs = Math.max(0, ...concerned.map(({ healthTimeoutMs }) => healthTimeoutMs ?? FIRST_PAUSE_MS));
     const leftMs = timeoutMs - Math.max(waitedMs, run.clock.now().getTime() - startedMs);
     if (leftMs <= 0) return awaitRecovery(damage, first, readAfter);
+
     const down = rolesOf(broken.filter((entry) => isDown(entry, after.facts)));
     const waitMs = Math.max(Math.min(pauseMs, leftMs), ...down.map(({ healthWaitMs }) => healthWaitMs));
     const next = await readAfter(waitMs, damage);
     if (next === null) return damage;
+
     damage = next;
     waitedMs += waitMs;
   }

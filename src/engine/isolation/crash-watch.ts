@@ -19,13 +19,15 @@ export function planCrashWatch(
   const others = neighbors
     .flatMap((service) => watched(service, before, false))
     .filter(({ restarts }) => restarts !== null);
+
   // The first role's list says how a service was before that role changed it.
   const all = [...others, ...(inherited?.services ?? []), ...own];
   const times = work.roles.map(({ hasOwnTimeout, healthTimeoutMs = 0, healthWaitMs }) =>
     hasOwnTimeout ? healthTimeoutMs : healthWaitMs,
   );
+
   return {
-    services: [...new Map(all.map((one) => [one.name, one])).values()],
+    services: [...new Map(all.map((service) => [service.name, service])).values()],
     isPatient: followsStart || inherited?.isPatient === true || work.roles.some(({ hasOwnTimeout }) => hasOwnTimeout),
     startMs: healthCheckIds(work.roles).length > 0 ? 0 : Math.max(0, ...times),
   };
@@ -35,12 +37,14 @@ export function planCrashWatch(
 function watched(service: DeclaredService, { work, facts }: ObservedNode, isOwn: boolean): readonly WatchedService[] {
   const state = service.state(facts);
   if (state?.isJob) return [];
+
   // An interrupted attempt has noted what ran before it.
   const noted = work.health?.running?.has(service.key) ? 0 : null;
   const restarts = state !== null && isSteady(state) ? state.restarts : noted;
   const { id, parts = [] } = facts.units.get(service.key) ?? {};
   const keyOf = (name: string): string => unitKey({ ...service.name, name });
   const running = parts.map(keyOf).filter((key) => facts.units.get(key)?.subState === "running");
+
   return [
     { name: id ? keyOf(id) : service.key, isOwn, restarts },
     ...running.map((name) => ({

@@ -28,8 +28,12 @@ export function withDamage(
   if (unit.action?.name === "reboot" && broken.length > 0) return withUndoneByReboot(outcome, broken);
   if (outcome.outcome !== "converged") return outcome;
   if (broken.length > 0) return { ...outcome, ...failureOf(unit, broken, first, run) };
-  const lost = closed.flatMap((one) => (one.isAssigned ? `${one.unit} no longer listens on ${one.address}` : []));
+
+  const lost = closed.flatMap((address) =>
+    address.isAssigned ? `${address.unit} no longer listens on ${address.address}` : [],
+  );
   if (lost.length === 0) return outcome;
+
   const advice =
     "see its log; if it started before the address existed, restart it and order it after the network, or retry to go on without that address";
   return { ...outcome, outcome: "not-converged", message: `${abbreviateList(lost)}: ${advice}` };

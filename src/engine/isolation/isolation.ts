@@ -66,7 +66,9 @@ export class Isolation {
     const changed = [...[unit, ...others].map(({ id }) => id), ...(before.work.followed ?? [])];
     const own = new Set(changesUnit ? changed.map(ownerOf) : []);
     const { roles, queries } = await findDeployedRoles(before, whole, own, neighbors);
-    const isGuarded = (one: Assignment): boolean => parseUnit(one.unit)?.kind !== "role" && !own.has(one.name);
+
+    const isGuarded = (assignment: Assignment): boolean =>
+      parseUnit(assignment.unit)?.kind !== "role" && !own.has(assignment.name);
     const rest = guardsParcels ? whole.roles.filter(isGuarded) : [];
     const again =
       queries === null ? null : await observeNode({ ...before.work, queries }, run, before.facts.repository);
@@ -80,18 +82,22 @@ export class Isolation {
     this.#policy = isolationPolicyOf(unit);
     this.#visit = visit;
     this.#guarded = guarded;
+
     const found = this.compare(before);
     this.#rotating = new Set(found.flatMap(({ role, item }) => (isSecretChange(item) ? role.name : [])));
+
     const faults = found.map((entry) => ({ entry, faults: earlierFaultsOf(entry, facts) }));
     const { baselineName: name, answersForBoot, changesUnit } = this.#policy;
     const { bootId } = facts.identity;
     const attempt = { digest, earlier, runId: run.runId, bootId, startedAt, answersForBoot };
+
     const revokes = changesUnit && before.entries.some(revokesAccess);
     const unrelated = found.flatMap((entry) => (this.#isVerifiedSince(entry) ? earlierFaultsOf(entry, facts) : []));
     const notes = planBaseline(faults, readStoredBaseline(name, facts), { ...attempt, revokes, unrelated });
     this.revokesAccess = notes.notes.includes(REVOKES_ACCESS);
     this.baseline = { ...notes, name, listsAddresses: answersForBoot };
     this.#tolerated = faultsNotedAs("tolerated", notes);
+
     const queries = mergeQueries([work.queries, { ...NO_QUERIES, probes: [baselineLossesQuery(name)] }]);
     const { followsStart } = visit;
     const watch = followsStart !== undefined && planCrashWatch(before, this.#servicesAtStake(), followsStart);
@@ -119,7 +125,7 @@ export class Isolation {
   get guarded(): readonly Assignment[] {
     const markers = this.#visit.neighbors?.markers() ?? [];
     const isReplaced = ({ unit, digest }: Assignment): boolean =>
-      markers.some((one) => one.unit === unit && (one.proved?.digest ?? digest) !== digest);
+      markers.some((marker) => marker.unit === unit && (marker.proved?.digest ?? digest) !== digest);
     return this.#guarded.filter((role) => !isReplaced(role));
   }
 
@@ -137,6 +143,7 @@ export class Isolation {
       everyRole: [...work.everyRole, ...earlier],
       appliedRoles: new Set(guarded.map(({ name }) => name)),
     };
+
     const observing = guarded.map((role) => ({ ...role, mode: "observe", isPinned: true }) as const);
     const byName = new Map(guarded.map((role) => [role.name, role]));
     return compareNode(observing, compared)
@@ -171,19 +178,21 @@ export class Isolation {
 
   /** Returns whether the resource moves to the visited role, or is removed by it, as the plan has shown. */
   #isPlanned({ role, resource }: DriftEntry): boolean {
-    if (!this.#policy.appliesRole || this.#visit.whole.roles.some((one) => one === role)) return false;
+    if (!this.#policy.appliesRole || this.#visit.whole.roles.some((assignment) => assignment === role)) return false;
     const assets = assetsOf(resource);
     const declares = ({ resources }: Assignment): boolean =>
-      resources.some((one) => assetsOf(one).some((asset) => assets.includes(asset)));
+      resources.some((resource) => assetsOf(resource).some((asset) => assets.includes(asset)));
     const { roles, everyRole } = this.before.work;
-    return roles.some(declares) && !everyRole.some((one) => one.name === role.name && declares(one));
+    return (
+      roles.some(declares) && !everyRole.some((assignment) => assignment.name === role.name && declares(assignment))
+    );
   }
 
   /** Returns whether this run still applies a change of the resource's role. Without a planner, any waiting change may be due. */
   isDue({ role }: Pick<DriftEntry, "role">): boolean {
     const { neighbors, whole } = this.#visit;
     if (!this.#policy.appliesRole) return false;
-    const waits = !whole.roles.some((one) => one === role) || this.#rotating.has(role.name);
+    const waits = !whole.roles.some((assignment) => assignment === role) || this.#rotating.has(role.name);
     return waits && (neighbors?.isDue(unitOfOwner(role.name)) ?? true);
   }
 
@@ -208,18 +217,20 @@ export class Isolation {
   findStopped({ work, facts }: ObservedNode): readonly string[] {
     const { name } = this.baseline;
     if (!this.#isStored(facts)) return [];
+
     const removed = this.before.entries.flatMap(({ resource, finding }) => (finding.verb === "noop" ? [] : resource));
     const services = [...work.roles, ...this.#guarded, { resources: removed }].flatMap(declaredServices);
     const keys = services.map(({ key }) => key);
     const units = new Set([...unitNames(keys, this.before.facts), ...unitNames(keys, facts)]);
+
     const processes = readStoppedProcesses(name, facts);
     const stopped = (this.#policy.hasOwnRules ? [] : processes).filter(
-      (one) => !units.has(one.name) && !services.some(({ stack }) => stack?.name === one.stack),
+      (process) => !units.has(process.name) && !services.some(({ stack }) => stack?.name === process.stack),
     );
     const closed = readClosedAddresses(name, facts).filter(
-      ({ unit, isAssigned }) => !(units.has(unit) && isAssigned) && !processes.some((one) => one.name === unit),
+      ({ unit, isAssigned }) => !(units.has(unit) && isAssigned) && !processes.some((process) => process.name === unit),
     );
-    return [...stopped.map((one) => one.name), ...closed.map(({ unit, address }) => `${unit} on ${address}`)];
+    return [...stopped.map((process) => process.name), ...closed.map(({ unit, address }) => `${unit} on ${address}`)];
   }
 
   /** The node still has an older baseline if no request of this visit has run. */

@@ -43,6 +43,7 @@ export async function findDeployedRoles(
     const main = whole.roles.find((role) => role.unit === unit);
     return whole.manifests.get(ownerOf(unit))?.mode === "observe" ? [] : { unit, proved, main };
   });
+
   const waits = verified.some(({ proved, main }) => main?.digest !== proved.digest);
   const deployed = waits ? await neighbors?.loadDeployed(work.node) : null;
   const roles = verified.flatMap(({ unit, proved, main }) => {
@@ -54,6 +55,7 @@ export async function findDeployedRoles(
     if (earlier !== undefined || main === undefined) return earlier ?? [];
     return standInFor(proved, main, before);
   });
+
   const placeOf = ({ unit }: Assignment): number => whole.roles.findIndex((role) => role.unit === unit);
   roles.sort((a, b) => placeOf(a) - placeOf(b));
   return { roles, queries: deployed ? widenQueries(work.queries, deployed.queries) : null };

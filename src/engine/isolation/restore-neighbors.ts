@@ -53,10 +53,12 @@ async function restoreAfterFailure<Result extends Ended>(
     const message = `${outcome.message}; still broken: ${describeBroken(broken)}`;
     return { ...ended, outcome: withCause({ ...outcome, message }, { kind: "damage" }) };
   }
+
   const repaired = await repair(after, (now) => isolation.findBroken(now), isolation, run);
   const left = await confirmDamage(isolation, repaired.after, run, isOfRole, watchAfterRollback);
   const restored = { ...ended, after: left.after, saved: [...(ended.saved ?? []), ...repaired.saved] };
   if (left.broken.length === 0) return restored;
+
   const message = `restored, still broken: ${describeBroken(left.broken)}; the change had failed with: ${outcome.message}`;
   return { ...restored, outcome: withCause({ ...outcome, outcome: "failed-rollback", message }, { kind: "damage" }) };
 }
@@ -80,18 +82,21 @@ async function repair(
     const { work, facts } = after;
     const broken = find(after).filter((entry) => isRestorable(entry) && !tried.has(entry.resource));
     if (broken.length + tried.size === 0) break;
+
     const triggered = isolation
       .compare(after)
       .filter((entry) => hasPendingRestart(entry, facts) && !hasPendingRestart(entry, isolation.before.facts))
       .filter(
-        (entry) => !isDown(entry, isolation.before.facts) && !broken.some((one) => one.resource === entry.resource),
+        (entry) => !isDown(entry, isolation.before.facts) && !broken.some((other) => other.resource === entry.resource),
       );
     const due = [...broken, ...triggered];
     const steps = planSteps(due, isolation.guarded, facts).steps.map((step) => ({ ...step, phase: "rollback" }));
     if (steps.length === 0) break;
+
     for (const { resource } of broken) tried.add(resource);
     const roles = isolation.guarded.filter((role) => due.some((entry) => entry.role === role));
     const wait = waitAfterRollback({ ...after, work: { ...work, roles, dependentRoles: [] } });
+
     // The steps of other roles may handle secrets.
     const done = await applySteps(
       withoutChanges({ ...after, work: { ...work, confidential: true } }),
@@ -100,6 +105,7 @@ async function repair(
       wait,
     );
     if (done.kind === "failure") break;
+
     for (const copy of savedCopiesOfRun(done.after.facts, run.runId)) saved.set(copy.path, copy);
     after = compareWithFacts(work, done.after.facts, done.after.startedAt, done.after.finishedAt);
   }

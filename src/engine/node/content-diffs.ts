@@ -23,7 +23,9 @@ export async function contentDiffs(
   run: RunContext,
   labels?: SideLabels,
 ): Promise<readonly ContentDiff[]> {
-  const observed = observations.flatMap((one) => (one.kind === "observed" ? [one.observed] : []));
+  const observed = observations.flatMap((observation) =>
+    observation.kind === "observed" ? [observation.observed] : [],
+  );
   const diffs = await inParallel(observed, run.parallel, (node) => diffsOf(node, run, labels));
   return diffs.flat();
 }
@@ -36,6 +38,7 @@ async function diffsOf(observed: ObservedNode, run: RunContext, labels?: SideLab
     labels?.isSimulated ? wanted : [...wanted, ...wanted.map(secretHistoryPath)],
     run,
   );
+
   return contents.map((content) => {
     const { role, resource } = content;
     const hidden = whyHidden(content, reading, observed);
@@ -112,6 +115,7 @@ function compare(content: ComparableContent, { texts, whyNot }: Reading, labels?
   if (isTooLarge(content)) {
     return { status: "too-large", from_bytes: onNode?.size ?? null, to_bytes: declared?.size ?? null };
   }
+
   const text = texts.get(path) ?? null;
   // The file may have changed between the two reads. The diff must match the hash of the reported drift item.
   const isTheOne = text !== null && (onNode?.sha256 ?? sha256Hex(text)) === sha256Hex(text);

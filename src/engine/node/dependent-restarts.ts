@@ -26,6 +26,7 @@ export function dependentRestarts(
   );
   if (concerned.length === 0) return [];
   const ours = [...work.roles.flatMap((role) => role.resources), ...released.map(({ resource }) => resource)];
+
   // Several roles may declare the same service, but it restarts only once.
   const restarted = new Set(changes.changing);
   const isFirst = ({ resource }: DriftEntry): boolean =>
@@ -52,7 +53,9 @@ function isUp(resource: DeclaredResource, { facts }: NodeComparison): boolean {
 
 /** Returns the keys of the services in other roles that applying these entries restarts. */
 export function servicesRestartedInOtherRoles(work: NodeWork, entries: readonly DriftEntry[]): ReadonlySet<string> {
-  return new Set(entries.filter(({ role }) => work.dependentRoles.some((one) => one === role)).map(keyOf));
+  return new Set(
+    entries.filter(({ role }) => work.dependentRoles.some((assignment) => assignment === role)).map(keyOf),
+  );
 }
 
 function isService({ resource }: Pick<DriftEntry, "resource">): boolean {

@@ -71,8 +71,11 @@ function healthExpectation(
   // After an interrupted or failed attempt at the same change, that attempt may be why a check fails.
   const isRetry = earlier?.result !== "converged" && (earlier?.digest === digest || hasLeftUnverified(earlier, digest));
   const known = isRetry || earlier?.result === "released" ? [] : (earlier?.proved?.resources ?? []);
+
   return {
     passed,
-    tolerated: new Set(known.flatMap((one) => (isHealthCheck(one) && !passed.has(one.id) ? one.id : []))),
+    tolerated: new Set(
+      known.flatMap((resource) => (isHealthCheck(resource) && !passed.has(resource.id) ? resource.id : [])),
+    ),
   };
 }

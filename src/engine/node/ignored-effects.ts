@@ -15,6 +15,7 @@ export function withIgnoredCauses(
   // A secret's new value is a change that the node still lacks.
   const accepted = entries.filter(({ item }) => ignored.has(item.resource.id) && !isSecretChange(item));
   if (accepted.length === 0) return entries;
+
   const faults = compareUnrepaired().filter(({ finding }) => finding.severity !== "warn" || finding.params.fails_audit);
   const remaining = new Map(faults.map((fault) => [itemKey(fault.item), fault]));
   const causesOf = new Map(accepted.flatMap((entry) => namesOf(entry).map((name) => [name, [entry.item.resource.id]])));

@@ -52,10 +52,11 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
   const { node, everyRole, roles, only } = work;
   const unchecked = uncheckedRoles(observed);
   const entries = reportedEntries(observed).filter(({ role }) => !unchecked.has(role.name));
-  const differing = new Set(entries.flatMap(({ item }) => (item.severity === "warn" ? [] : [unitOfItem(item)])));
+  const differing = new Set(entries.filter(({ item }) => item.severity !== "warn").map(({ item }) => unitOfItem(item)));
   const lacking = new Set<string>(
-    roles.flatMap((role) => (lacksSecret(role) && !differing.has(role.unit) ? [role.unit] : [])),
+    roles.filter((role) => lacksSecret(role) && !differing.has(role.unit)).map((role) => role.unit),
   );
+
   const isCompared = (unit: string) =>
     !lacking.has(unit) && !unchecked.has(ownerOf(unit)) && (only === null || only.has(ownerOf(unit)));
   const compared = everyRole.filter(({ unit }) => isCompared(unit));
@@ -63,11 +64,13 @@ export function buildNodeReport(observed: ObservedNode, secrets: Pick<Secrets, "
     const version = extractVersion(readReportedVersion({ profile }, facts)?.output ?? "");
     return version === null ? [] : [[profile, secrets.redact(version)] as const];
   });
+
   const aging = everyRole.flatMap(({ unit, resources }) =>
     resources
       .flatMap((resource) => resourceType(resource.spec.type).agingFacts?.(resource, facts) ?? [])
       .map((fact) => ({ ...fact, unit })),
   );
+
   const report: NodeReport = {
     v: 1,
     node: node.name,
@@ -104,18 +107,22 @@ export function withRecordedDrift(
   const { report } = newReport;
   const before = observedState.reports.get(report.node);
   if (before === undefined || before.items.length === 0 || before.machine_id !== report.machine_id) return newReport;
+
   const awaitsData = ({ action_to_apply }: RecordedItem): boolean => isAwaiting(action_to_apply.params);
   let { digests, items } = report;
   for (const marker of observedState.states.get(report.node)?.markers ?? []) {
     const { unit, proved } = marker;
     if (proved === null || (digests[unit] ?? proved.digest) === proved.digest) continue;
+
     const drift = (driftFromProof(marker, before) ?? []).filter(
       (item) => !isHealthCheck(item.resource) && !awaitsData(item),
     );
     if (drift.length === 0) continue;
+
     const isVerifiedCheck = ({ resource }: RecordedItem): boolean =>
       isHealthCheck(resource) && proved.resources.some(({ id }) => id === resource.id);
     digests = { ...digests, [unit]: proved.digest };
+
     items = [
       ...items.filter(
         (item) => unitOfItem(item) !== unit || isVerifiedCheck(item) || isSecretChange(item) || awaitsData(item),

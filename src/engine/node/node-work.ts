@@ -129,11 +129,14 @@ export function nodeWork(
   node: Node,
   only: ReadonlySet<string> | null,
   secrets: SecretValues,
-  isAsked: (one: Assignment) => boolean = () => true,
+  isAsked: (assignment: Assignment) => boolean = () => true,
 ): NodeWork {
-  const assigned = assignmentsOf(node, state).filter((one) => !one.isRefused && isAsked(one) && runsOn(one, node));
+  const assigned = assignmentsOf(node, state).filter(
+    (assignment) => !assignment.isRefused && isAsked(assignment) && runsOn(assignment, node),
+  );
   const everyRole = withDataContext(assigned, node, state);
   const roles = everyRole.map((role) => bind(role, { secrets, scope: role.scope ?? nodeTemplateScope(node) }));
+
   // Query the resources of all roles, because a single round trip then serves every rollout at no extra cost.
   const slowChecks = new Map<string, string>();
   const queries = roles.flatMap((role) =>
@@ -143,6 +146,7 @@ export function nodeWork(
       return own;
     }),
   );
+
   const whole = {
     node,
     target: nodeTarget(state, node),
@@ -175,7 +179,7 @@ function runsOn({ unit, resources }: Assignment, { os, claims, declines }: Node)
   if (os !== "macos") return true;
   return (
     resources.some(({ spec }) => resourceType(spec.type).parcel?.runsOnMacos) &&
-    ![...claims, ...declines].some((one) => one.unit === unit)
+    ![...claims, ...declines].some((exception) => exception.unit === unit)
   );
 }
 
@@ -201,6 +205,7 @@ export function secretQueries(roles: readonly ApplicableUnit[], isReadOnly: bool
   const pathOf = ({ spec }: DeclaredResource): string => resourceType(spec.type).shownPath?.(spec) ?? spec.id;
   const paths = new Set(all.filter((resource) => secretRefsOf(resource).length > 0).map(pathOf));
   if (paths.size === 0) return NO_QUERIES;
+
   const resources = all.filter((resource) => paths.has(pathOf(resource)));
   const secretTexts = resources.flatMap((resource) => {
     const { edits, secretText } = resourceType(resource.spec.type);

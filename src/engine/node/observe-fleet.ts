@@ -15,10 +15,12 @@ export async function observeFleet(works: readonly NodeWork[], run: RunContext):
   const machines = byMachine(observations);
   return observations.map((observation): NodeObservation => {
     if (observation.kind === "left") return observation;
+
     const { facts, work } = observation.observed;
     const alike = (machines.get(facts.identity.machineId) ?? []).filter(({ name }) => name !== work.node.name);
     const others = alike.filter((other) => run.transport.isSameHost(work.node, other));
     if (others.length === 0) return observation;
+
     const outcome = duplicateMachineOutcome(
       work.node.name,
       others.map(({ name }) => name),

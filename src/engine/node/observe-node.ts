@@ -57,8 +57,10 @@ export async function observeNode(work: NodeWork, run: RunContext, known?: Repos
   };
   const reason = reasonToSkip(work);
   if (reason !== null) return left(reason.outcome, reason.message);
+
   run.progress.event({ kind: "observing", node: work.node.name });
   const startedAt = run.clock.now();
+
   const queries = mergeQueries([
     work.queries,
     run.lock ? NO_QUERIES : secretQueries(work.roles, true),
@@ -66,6 +68,7 @@ export async function observeNode(work: NodeWork, run: RunContext, known?: Repos
   ]);
   const observation = await observeAll({ ...work, queries }, run);
   if (observation.kind === "failure") return left(observation.outcome, observation.message);
+
   const facts = await withRepositoryAnswer(work, withKnownAnswer(observation.facts, known), run);
   const compare = (): ObservedNode => compareWithFacts(work, facts, startedAt, run.clock.now());
   const first = compare();
@@ -90,6 +93,7 @@ async function observeAll(work: NodeWork, run: RunContext): Promise<Observation>
  */
 export function validateObservation(work: NodeWork, observation: Observation): Observation {
   if (observation.kind === "failure") return observation;
+
   const { node, fleet } = work;
   const { identity, authority, newerState } = observation.facts;
   const refused = (outcome: OutcomeCode, message: string): Observation => ({ kind: "failure", outcome, message });
@@ -100,6 +104,7 @@ export function validateObservation(work: NodeWork, observation: Observation): O
     );
   }
   if (newerState !== undefined) return newerStateFailure(newerState);
+
   const status = authorityStatus(node, fleet, authority);
   if (authority === null || status === "own") return observation;
   if (status === "foreign") {
@@ -153,6 +158,7 @@ export function compareWithFacts(
     answered.owned,
     (role) => manifests.get(role)?.onRelease ?? (work.removeOnRelease?.includes(role) ? "remove" : "keep"),
   );
+
   const owned = withAdditionsRemoved(resolved, work.roles, answered);
   const facts = withShowableOutput(work, owned === answered.owned ? answered : { ...answered, owned });
   const reading = classify(work, work.roles, facts.owned, facts);
@@ -184,7 +190,9 @@ function compareRoles(
 /** Returns a node's differences as reports show them, which includes the effects of `drift.ignore`. */
 export function reportedEntries(observed: ObservedNode): readonly DriftEntry[] {
   const { work, entries, finishedAt } = observed;
-  const ignored = new Set(work.ignoredDrift.flatMap((one) => (isExpiredIgnore(one, finishedAt) ? [] : one.resource)));
+  const ignored = new Set(
+    work.ignoredDrift.filter((drift) => !isExpiredIgnore(drift, finishedAt)).map((drift) => drift.resource),
+  );
   return withIgnoredCauses(entries, ignored, () => compareRoles(observed, new Set(), ignored));
 }
 
@@ -217,6 +225,7 @@ function reasonToSkip(work: NodeWork): { outcome: OutcomeCode; message: string }
   if (node.os === "windows") {
     return { outcome: "unsupported-os", message: `${node.os} nodes can be registered, but not observed or changed` };
   }
+
   // A node without any role is still read, because resources of a removed role may remain on it.
   if (work.roles.length === 0 && work.only !== null && work.releasesDroppedRoles !== true)
     return { outcome: "skipped", message: "it has none of the selected roles" };

@@ -60,6 +60,7 @@ export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts 
   const { lacksSecret, confidential, earlierSecrets, node } = work;
   const hasEarlier = Boolean(earlierSecrets?.known.length) || earlierSecrets?.unknown.has(node.name) === true;
   if (!lacksSecret && !confidential && !hasEarlier) return facts;
+
   const checks = new Map(facts.checks);
   for (const { spec } of work.everyRole.flatMap(({ resources }) => resources)) {
     const check =
@@ -67,12 +68,14 @@ export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts 
     if (check?.kind === "ran")
       checks.set(spec.id, { ...check, output: showableOutput(work, withoutCutWord(check.output)) });
   }
+
   for (const query of work.queries.checks) {
     const check = query.isMessage ? checks.get(query.key) : undefined;
     if (check?.kind !== "ran") continue;
     const output = showableOutput(work, withoutCutWord(check.output, maxOutputBytes(query)));
     checks.set(query.key, { ...check, output });
   }
+
   const undone = Array.from(
     facts.undone,
     ([unit, record]) => [unit, { ...record, why: showableOutput(work, record.why) }] as const,

@@ -34,12 +34,16 @@ export async function readEditedFile(
     return answer.kind === "observed" ? answer.facts : null;
   };
   if (mayHoldSecrets(resource, path, facts)) return secret("it holds a secret, or has held one");
+
   const above = directoriesFromRoot(path);
   const history = secretHistoryPath(path);
-  const around = await query({ paths: [...above, history].map((one) => ({ path: one, hash: false, entries: false })) });
+  const around = await query({
+    paths: [...above, history].map((parent) => ({ path: parent, hash: false, entries: false })),
+  });
   if (around === null || !found) return UNREAD;
   if (around.paths.get(history)?.found) return secret("it has held a secret");
-  const directories = new Map(above.map((one) => [one, around.paths.get(one)?.found ?? null]));
+
+  const directories = new Map(above.map((parent) => [parent, around.paths.get(parent)?.found ?? null]));
   const refusal = refuseFile({
     path,
     found,
@@ -48,8 +52,10 @@ export async function readEditedFile(
     directories,
   });
   if (refusal !== null || !change.has("content")) return refusal ?? { text: null };
+
   const bytes = (await query({ texts: [path] }))?.texts.get(path);
   if (!bytes || sha256Hex(bytes) !== change.get("content")) return UNREAD;
+
   const text = bytes.includes(0) ? undefined : decodeUtf8(bytes);
   if (text === undefined) return { code: "keep-unsupported", why: "it is not text, so nobody could review it" };
   return refuseSecretText(text, observed, run) ?? { text };

@@ -17,6 +17,7 @@ export function assertSshKeyAccepted(outcomes: readonly NodeOutcome[]): void {
   const shown = outcomes.filter(({ outcome }) => !BEFORE_LOGIN.has(outcome));
   const [first] = shown;
   if (first === undefined || shown.length < 2 || shown.some(({ outcome }) => outcome !== "auth-failed")) return;
+
   throw new ExpectedError(
     `${shown.length} nodes refuse the SSH key of this run, and none accepts it. ${first.message}`,
     {
@@ -49,12 +50,14 @@ export class LoginTracker {
     const outcomes = [...this.#outcomes.values()];
     const refusals = outcomes.filter(({ outcome }) => outcome === "auth-failed").length;
     if (this.#hasLoggedIn || refusals === 0) return [];
+
     // A node that was unreachable last time is unlikely to help test the key.
     const isUnreachable = (name: string) => (heartbeats.get(name)?.failing_since ?? null) !== null;
     const left = [...nodes.values()].filter(
       ({ name, down }) => down === null && !this.#outcomes.has(name) && !isUnreachable(name),
     );
     if (left.length > 0 && refusals < MAX_REFUSALS) return left.slice(0, max).map(({ name }) => name);
+
     assertSshKeyAccepted(outcomes);
     return [];
   }

@@ -41,6 +41,7 @@ done`,
 export function secretHistories(facts: NodeFacts, subjects: () => readonly string[]): readonly SecretHistory[] {
   const lines = probeAnswerLines(SECRET_HISTORIES, facts);
   if (lines.length === 0) return [];
+
   const byFile = new Map(subjects().map((subject) => [secretHistoryPath(subject), subject]));
   return lines.flatMap((line) => {
     const [, file = "", json = ""] = /^([\w/-]{1,100}) (.*)$/s.exec(line) ?? [];
@@ -48,7 +49,8 @@ export function secretHistories(facts: NodeFacts, subjects: () => readonly strin
     return Object.entries(Object(values)).flatMap(([key, hashes]) => {
       const [, resource, reference] = /^(.+) ((?:env|file|age):.+)$/s.exec(key.slice(0, 5000)) ?? [];
       if (resource === undefined || reference === undefined || !Array.isArray(hashes)) return [];
-      const subject = byFile.get(file) ?? subjectsIn(resource).find((one) => secretHistoryPath(one) === file) ?? null;
+      const subject =
+        byFile.get(file) ?? subjectsIn(resource).find((candidate) => secretHistoryPath(candidate) === file) ?? null;
       return { file, resource, reference, subject, hashes: hashes.map(String) };
     });
   });

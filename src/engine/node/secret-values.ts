@@ -22,6 +22,7 @@ export async function secretValues(state: DesiredState, secrets: Secrets): Promi
     if (resolution.kind === "problem") return resolution;
     if (resolution.kind === "value") values.set(reference, resolution.value);
   }
+
   const earlier = [...(await unusedValues(state, secrets)), ...((await secrets.recallEarlier?.()) ?? [])];
   const known = [...new Set([...values.values(), ...earlier])];
   return {
@@ -42,6 +43,7 @@ async function unusedValues(state: DesiredState, secrets: Secrets): Promise<read
     [...fleetSecretReferences(state)].map((reference) => secretFile(managedSecret(reference)?.name ?? "")),
   );
   const unused = [...state.secretFiles].filter(([path]) => path.endsWith(".age") && !used.has(path));
+
   const values: string[] = [];
   for (const [path, content] of unused.slice(0, MAX_UNUSED)) {
     const reference = `age:${path.slice(SECRETS_DIRECTORY.length, -".age".length)}`;

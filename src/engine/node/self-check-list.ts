@@ -15,6 +15,7 @@ export function selfCheckEntries(unit: string, resources: readonly DeclaredResou
     ({ resource, lines }) =>
       lines.length === 0 && !isHealthCheck(resource.spec) && !resourceType(resource.spec.type).isSelfCheck,
   );
+
   return [
     ...new Set(described.flatMap(({ lines }) => lines)),
     ...[...groupBy(left, ({ resource }) => resource.spec.type)].map(
@@ -28,6 +29,7 @@ function describeResource(unit: string, resource: DeclaredResource, facts: NodeF
   const type = resourceType(spec.type);
   // Others change these files: the service itself, an upgrade, or a renewal.
   if (Reflect.get(spec, "create_only") === true || type.issued !== undefined) return [];
+
   const service = type.service?.(spec);
   const units = service?.unit && service.isStarted ? [service.name] : (type.parcel?.presupposes?.(spec).units ?? []);
   const running = units.filter(({ name, user }) => user === null && facts.units.get(name)?.activeState === "active");
@@ -43,6 +45,7 @@ function describePath(unit: string, write: PathWrite, facts: NodeFacts): readonl
   const ownsContent = effect.kind === "content" || (effect.kind === "fetched" && !effect.isTree);
   if (!ownsContent && effect.kind !== "directory" && effect.kind !== "attributes") return [];
   if (found?.type !== "file" && found?.type !== "directory") return [];
+
   const isManaged = (key: "mode" | "owner" | "group"): boolean => write[key] !== undefined && !preserve.includes(key);
   const mode = isManaged("mode") ? found.mode : "-";
   const hasOwner = isManaged("owner") && isManaged("group") && found.uid !== undefined;

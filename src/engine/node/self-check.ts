@@ -44,11 +44,13 @@ export async function recordSelfCheck(
     await run.transport.observe(work.target, { ...NO_QUERIES, probes: [FORGET_SELF_CHECK] });
     return;
   }
+
   const unmanaged = new Set<string>(
     work.everyRole.filter((role) => isUnmanaged(role, work.node)).map(({ unit }) => unit),
   );
   const isIgnored = ({ spec }: DeclaredResource): boolean =>
     ignores(work.node.name, { resource: { type: spec.type, id: spec.id } }) !== undefined;
+
   // A warning about a secret may mean that this run lacks it, and has compared nothing.
   const differing = reportedEntries(observed)
     .filter(({ item, resource }) => item.severity !== "warn" || secretRefsOf(resource).length > 0)
@@ -59,6 +61,7 @@ export async function recordSelfCheck(
       !unmanaged.has(unit) &&
       (changes?.get(unit) === "restored" || !differing.some(({ role }) => role.name === name)),
   );
+
   const entries = verified.flatMap((role) => {
     const group = groupOf(role);
     // The upgrade that a role installs on a new machine is listed once it is verified as a unit.
@@ -66,12 +69,14 @@ export async function recordSelfCheck(
     const resources = role.resources.filter((resource) => isOwn(resource) && !isIgnored(resource));
     return group === null ? [] : selfCheckEntries(group, resources, facts);
   });
+
   const replaced = new Set(verified.map(groupOf));
   const groups = [
     ...work.everyRole.map(({ unit }) => unit),
-    ...(work.markers ?? []).flatMap(({ unit, result }) => (result === "released" ? [] : unit)),
+    ...(work.markers ?? []).filter(({ result }) => result !== "released").map(({ unit }) => unit),
     ...work.node.profiles.map(profileGroup),
   ];
+
   const kept = [...new Set(groups)].filter(
     (group) => !replaced.has(group) && !unmanaged.has(group) && changes?.get(group) !== "released",
   );
@@ -88,8 +93,8 @@ function isAbandoned({ work, facts }: ObservedNode): boolean {
 
 /** Returns whether rollcall leaves a role or agent to someone else, so that what it once verified no longer counts. */
 function isUnmanaged({ unit, mode, unitDigest }: Assignment, { declines, claims }: Node): boolean {
-  const isDeclined = declines.some((one) => one.unit === unit);
-  const isClaimed = claims.some((one) => one.unit === unit && unitDigest.startsWith(one.digest));
+  const isDeclined = declines.some((decline) => decline.unit === unit);
+  const isClaimed = claims.some((claim) => claim.unit === unit && unitDigest.startsWith(claim.digest));
   return isContinuousUnit(unit) && (mode !== "enforce" || isDeclined || isClaimed);
 }
 
@@ -108,18 +113,21 @@ function profileGroup(profile: string): string {
 export function withSelfCheckTimes(report: NodeReport, { work, facts, entries }: ObservedNode): NodeReport {
   const noted = notedDifferences(facts);
   if (noted.size === 0) return report;
+
   const earliest = ({ role: name, resource: { id }, discovered_at: found }: RecordedItem): string | undefined => {
     const entry = entries.find(({ role, resource }) => role.name === name && resource.spec.id === id);
     const marker = work.markers?.find(({ unit }) => ownerOf(unit) === name);
     if (entry === undefined || marker === undefined || marker.digest !== report.digests[marker.unit]) return found;
+
     const { spec } = entry.resource;
     const names = resourceType(spec.type)
       .assets(spec)
       .map((asset) => asset.slice(asset.indexOf(":") + 1));
-    const times = names.flatMap((one) => noted.get(one)?.getTime() ?? []);
+    const times = names.flatMap((name) => noted.get(name)?.getTime() ?? []);
     const since = Math.max(Math.min(...times), Date.parse(marker.at));
     return found !== undefined && since < Date.parse(found) ? new Date(since).toISOString() : found;
   };
+
   const items = report.items.map((item) => {
     const since = earliest(item);
     return since === undefined ? item : { ...item, discovered_at: since };

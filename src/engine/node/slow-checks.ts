@@ -15,7 +15,7 @@ export function withSlowChecksOf(work: NodeWork, roles: ReadonlySet<string> | nu
 
 /** Returns the roles whose state an observation does not show, because it left out one of their slow checks. */
 export function uncheckedRoles({ work, facts }: Pick<ObservedNode, "work" | "facts">): ReadonlySet<string> {
-  return new Set([...work.slowChecks].flatMap(([key, role]) => (facts.checks.has(key) ? [] : role)));
+  return new Set([...work.slowChecks].filter(([key]) => !facts.checks.has(key)).map(([, role]) => role));
 }
 
 /**

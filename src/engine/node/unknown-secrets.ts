@@ -25,14 +25,17 @@ export async function noteUnknownSecrets(observed: ComparedNode, run: RunContext
   const { work, facts } = observed;
   const earlier = work.earlierSecrets;
   if (earlier === undefined) return false;
+
   const histories = secretHistories(facts, () => [
     ...work.everyRole.flatMap(({ resources }) => resources.map(historySubjectOf)),
     ...facts.owned.resources.flatMap(({ removal }) => removal?.path ?? []),
   ]);
+
   const noted = earlier.unknown.get(work.node.name);
   const hashes = new Map<string, string[]>();
   let whyHeld = noted?.whyHeld ?? unrecordedChange(observed, histories);
   const references = new Set(noted?.references);
+
   let isInUse = noted?.isInUse ?? false;
   for (const history of histories) {
     const salt = historySalt(history.subject ?? "", facts);
@@ -45,6 +48,7 @@ export async function noteUnknownSecrets(observed: ComparedNode, run: RunContext
     isInUse ||= isLastUnknown && why !== null;
   }
   if (whyHeld === null && hashes.size === 0) return false;
+
   earlier.unknown.set(work.node.name, {
     whyHeld,
     isInUse,
@@ -66,13 +70,16 @@ async function whyStillHeld(
 ): Promise<string | null> {
   const { resource, reference, subject, file } = history;
   const { everyRole, markers } = observed.work;
-  const isUser = (one: DeclaredResource): boolean =>
-    one.spec.id === resource && heldSecretRefsOf(one).map(withoutRevision).includes(reference);
+
+  const isUser = (declaredResource: DeclaredResource): boolean =>
+    declaredResource.spec.id === resource &&
+    heldSecretRefsOf(declaredResource).map(withoutRevision).includes(reference);
   const role = everyRole.find(({ resources }) => resources.some(isUser));
   if (role === undefined) {
     if (!isLastUnknown || (await isRemoved(history, observed, run))) return null;
     return `${holding(reference)} (once it is gone from ${subject ?? resource}, delete ${file} on the node)`;
   }
+
   // After a rotation that failed or was interrupted, a service may still run with the value before the last.
   const isFinished = markers?.find(({ unit }) => unit === role.unit)?.result === "converged";
   return isLastUnknown || !isFinished ? holding(reference) : null;
@@ -87,12 +94,16 @@ async function isRemoved(
   if (subject === null) return false;
   // A subject that is not a path is a command, which had the secret only in its environment.
   if (!subject.startsWith("/")) return true;
-  const replacesIt = (one: DeclaredResource): boolean =>
-    historySubjectOf(one) === subject &&
-    !isCreateOnly(one) &&
-    (ownsFile(one) || !isDeclaredPresent(one) || (one.spec.id === resource && one.content !== null));
+
+  const replacesIt = (declaredResource: DeclaredResource): boolean =>
+    historySubjectOf(declaredResource) === subject &&
+    !isCreateOnly(declaredResource) &&
+    (ownsFile(declaredResource) ||
+      !isDeclaredPresent(declaredResource) ||
+      (declaredResource.spec.id === resource && declaredResource.content !== null));
   if (work.roles.some(({ resources }) => resources.some(replacesIt)))
     return !entries.some((entry) => entry.finding.severity !== "warn" && historySubjectOf(entry.resource) === subject);
+
   const paths = [{ path: subject, hash: false, entries: false }];
   const answer = await run.transport.observe(work.target, { ...NO_QUERIES, paths });
   return answer.kind === "observed" && answer.facts.paths.get(subject)?.found === null;
@@ -110,22 +121,25 @@ function unrecordedChange({ work, facts, entries }: ComparedNode, histories: rea
   for (const { role, resource, finding } of entries) {
     const { id, type } = resource.spec;
     const [reference] = heldSecretRefsOf(resource);
-    if (reference === undefined || finding.verb === "noop" || histories.some((one) => one.resource === id)) continue;
+    if (reference === undefined || finding.verb === "noop" || histories.some((history) => history.resource === id))
+      continue;
+
     const assignment = work.roles.find(({ name }) => name === role.name);
     const marker = work.markers?.find(({ unit }) => unit === assignment?.unit);
     const proved = marker?.machine_id === facts.identity.machineId ? marker.proved : null;
     // 0.1.0 had no secrets in templates, so a commit that changes such a role usually adds the secret.
     const wasApplied =
       resource.marked === undefined
-        ? proved?.resources.some((one) => one.id === id)
+        ? proved?.resources.some((resource) => resource.id === id)
         : proved?.digest === assignment?.digest;
+
     // A command leaves nothing to look at, and a failed attempt keeps what was verified on the node's earlier machine.
     const exists =
       declaredPath(resource) !== null || isServiceType(type)
         ? resourceType(type).stands(resource, facts)
         : marker === undefined ||
           marker.result === "converged" ||
-          facts.owned.resources.some((one) => one.role === role.name);
+          facts.owned.resources.some((resource) => resource.role === role.name);
     if (exists && (wasApplied || work.markers === undefined)) return holding(withoutRevision(reference));
   }
   return null;

@@ -12,6 +12,6 @@ export function worksOnPaths(
 ): readonly NodeWork[] {
   if (state.upgradePaths === undefined && state.expectedData === undefined) return works;
   return works.map(({ node, only }) =>
-    nodeWork(state, node, only, secrets, (one) => isWithinRecheckPeriod(one, null, now)),
+    nodeWork(state, node, only, secrets, (assignment) => isWithinRecheckPeriod(assignment, null, now)),
   );
 }

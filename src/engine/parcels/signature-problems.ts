@@ -46,6 +46,7 @@ export async function signatureProblems(
     (parcel) =>
       parcel.registration !== null && !withdrawn.has(parcel.id) && needsSignature(parcel, fleets) && only(parcel),
   );
+
   const signers = trusted.read(ALLOWED_SIGNERS)?.bytes() ?? new Uint8Array();
   const faults = await inParallel(parcels, PARALLEL, async (parcel) => {
     const signature = files.read(signatureFile(parcel.id));

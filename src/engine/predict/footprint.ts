@@ -51,6 +51,7 @@ function declarationFootprint(resource: DeclaredResource): Footprint {
     const type = resourceType(spec.type);
     const queries = type.queries(spec);
     const needs = lazyResourceNeeds([resource], NO_FACTS)();
+
     const isAccount = resourceProvides(spec, "account") || resourceProvides(spec, "group");
     const paths = [
       ...needs.flatMap(({ kind, name }) => (kind === "path" ? name : [])),
@@ -59,6 +60,7 @@ function declarationFootprint(resource: DeclaredResource): Footprint {
       ...mountedPaths(spec),
       ...(isAccount ? ACCOUNT_FILES : []),
     ];
+
     const units = [
       ...queries.units.map(({ name }) => name),
       ...(type.parcel?.presupposes?.(spec).units ?? []).map(({ name }) => name),
@@ -66,11 +68,13 @@ function declarationFootprint(resource: DeclaredResource): Footprint {
       ...(spec.restarts ?? []),
       ...(spec.reloads ?? []),
     ];
+
     // A plan shows a script once, and a simulated check passes for every resource that has it.
     const texts = [...(type.runs?.(spec) ?? []).map(({ text }) => text), ...queries.checks.map(({ step }) => step.run)];
     const scripts = texts.map((text) => `script:${text}`);
     // Many roles install the same package, which relates them only if one of them changes it.
     const isPackage = resourceProvides(spec, "package");
+
     // A resource that has moved to another role is recognized by its id.
     const ids = type.removal(spec) === null ? [] : [`id:${spec.type} ${spec.id}`];
     const hasOwner = needs.some(({ kind, name }) => kind !== "path" && name !== "root");
@@ -114,12 +118,14 @@ function isSystemdFile(path: string): boolean {
 function unitFileFootprint({ content }: DeclaredResource): Footprint {
   if (content === null) return combined([]);
   if (content.size > MAX_TEXT_BYTES) return { changes: [ANY_UNIT, pathKey("/")], uses: [], isUnbounded: true };
+
   const text = contentText(content);
   // A name with a wildcard or a specifier stands for anything in its directory.
   const environment = [...text.matchAll(/^\s*EnvironmentFile\s*=\s*-?(.*?)\s*$/gm)].map(([, path = ""]) =>
     /[*?[%]/.test(path) ? path.replace(/\/?[^/]*[*?[%].*/, "") || "/" : path,
   );
   const named = [...(text.match(/\/[^\s"';:=]+/g) ?? []), ...(/^\s*(User|Group)\s*=/m.test(text) ? ACCOUNT_FILES : [])];
+
   return {
     changes: [...environment.map(pathKey), ...(text.match(UNIT_NAME) ?? []).map(unitStem)],
     uses: [...named, ...environment].flatMap((path) => [path, ...ancestorsOf(path)]).map(pathKey),

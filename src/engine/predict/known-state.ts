@@ -47,6 +47,7 @@ export function roleBaselines(
   const report = observedState.reports.get(node);
   const markers = validMarkers(node, observedState);
   if (report === undefined && markers.size === 0) return [];
+
   const left = leftHalfway(node, observedState);
   const baselines = new Map<string, RoleBaseline>();
   for (const [source, { state, nodes }] of sources.entries()) {
@@ -56,6 +57,7 @@ export function roleBaselines(
       const marker = markers.get(unit);
       const read = report?.digests[unit] === digest;
       if (baselines.has(name) || (marker === undefined ? !read : marker.digest !== digest)) continue;
+
       const drift = driftOf(assignment, report);
       const halfway = marker === undefined && left.has(unit);
       baselines.set(name, {
@@ -93,7 +95,10 @@ function leftHalfway(node: string, observedState: ObservedState): ReadonlyMap<st
   return new Map(
     markers
       .filter(({ result }) => result === "begun" || result === "differs")
-      .map((one) => [one.unit, hasWriterInBetween(node, one, observedState) ? undefined : one.proved?.digest]),
+      .map((marker) => [
+        marker.unit,
+        hasWriterInBetween(node, marker, observedState) ? undefined : marker.proved?.digest,
+      ]),
   );
 }
 

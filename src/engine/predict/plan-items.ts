@@ -84,6 +84,7 @@ export async function planItems(
     input.head.state.upgradePaths?.nodes.get(node)?.some(({ steps }) => steps.length > 0) === true;
   const rollsBack = (node: string): boolean =>
     visits.get(node)?.some(({ unit, action }) => action === "release" && !isContinuousUnit(unit)) === true;
+
   const readable = new Map([...visits].filter(([node]) => !hasSteps(node)));
   const read = live === null ? new Map<string, Reading>() : await readAll(readable, input, live);
   const unread = new Map([...visits].filter(([node]) => rollsBack(node) || read.get(node)?.withheld.length !== 0));
@@ -94,6 +95,7 @@ export async function planItems(
     else if (rollsBack(node)) predictions.set(node, withObservedCauses(predicted, prediction));
     else predictions.set(node, withPredictedWithheldItems(prediction, predicted, withheld));
   }
+
   const items = new Map<string, Map<string, readonly PlannedItem[]>>();
   for (const [node, prediction] of predictions) {
     for (const [unit, list] of prediction) {
@@ -119,12 +121,14 @@ async function readAll(
   const read = await inParallel([...visits], run.parallel, async ([name, expected]) => {
     const node = head.nodes.get(name);
     if (node === undefined) return [];
+
     const workFor = (only: ReadonlySet<string> | null) => ({
       ...nodeWork(head.state, node, only, secrets),
       releasesDroppedRoles: true,
     });
     const observation = await observeNode(workFor(null), run);
     if (observation.kind === "left") return [];
+
     const { observed } = observation;
     const { facts, startedAt, finishedAt } = observed;
     const alone = (role: string) => compareWithFacts(workFor(new Set([role])), facts, startedAt, finishedAt).entries;
@@ -133,6 +137,7 @@ async function readAll(
     const settled = baselines.filter(({ wasApplied, halfway }) => wasApplied && !halfway);
     const edited = findManualChanges(observed, baselineAssignments(name, settled, sources));
     const found = byUnit(observed, alone, expected, { applied, edited }, await readContents(observation, run));
+
     const masked = ({ params, why, ...item }: PlannedItem): PlannedItem => ({
       ...item,
       ...redactSecretsDeep({ params, why }, run.secrets.redact),
@@ -140,8 +145,9 @@ async function readAll(
     const prediction = new Map([...found].map(([unit, items]) => [unit, items.map(masked)]));
     const outcome = observed.entries.length === 0 ? "converged" : "drift";
     run.progress.event({ kind: "finished", node: name, outcome });
+
     const withheld = observed.work.everyRole.flatMap(({ resources }) =>
-      resources.filter((one) => run.withholds?.(name, one)),
+      resources.filter((resource) => run.withholds?.(name, resource)),
     );
     return [[name, { at: finishedAt.toISOString(), prediction, withheld }] as const];
   });
@@ -159,9 +165,9 @@ function findManualChanges(
   const queriesOf = ({ spec }: DeclaredResource): string => stableJson(resourceType(spec.type).queries(spec));
   const differing = new Map(entries.map((entry) => [keyOf(entry), entry.resource]));
   const roles = applied.map((role) => {
-    const resources = role.resources.filter((one) => {
-      const now = differing.get(contentKey(role.name, one.spec.id));
-      return now !== undefined && secretRefsOf(one).length === 0 && queriesOf(now) === queriesOf(one);
+    const resources = role.resources.filter((resource) => {
+      const now = differing.get(contentKey(role.name, resource.spec.id));
+      return now !== undefined && secretRefsOf(resource).length === 0 && queriesOf(now) === queriesOf(resource);
     });
     return { ...role, resources, mode: "observe" } as const;
   });
@@ -192,6 +198,7 @@ function byUnit(
       .filter((entry) => entry.role.name === role && restarted.has(keyOf(entry)))
       .flatMap(asRepeatedRestart);
     for (const entry of beside) restarted.add(keyOf(entry));
+
     const items = [...own, ...again, ...beside]
       .filter(({ resource }) => !isHealthCheck(resource.spec))
       .map((entry): PlannedItem => {

@@ -25,11 +25,12 @@ export async function withWorstCaseItems(
   const items = new Map([...expected].map(([unit, byNode]) => [unit, new Map(byNode)]));
   const add = (unit: string, node: string, possible: readonly PlannedItem[]): void => {
     const certain = items.get(unit)?.get(node) ?? [];
-    const others = possible.filter((one) => !certain.some(({ resource }) => resource === one.resource));
+    const others = possible.filter((item) => !certain.some(({ resource }) => resource === item.resource));
     if (others.length > 0) items.get(unit)?.set(node, [...certain, ...others]);
   };
   for (const [node, prediction] of await predictNodes(doubtful, { ...input, observedState: EMPTY_OBSERVED_STATE }))
     for (const [unit, possible] of prediction) if (isInDoubt(node, unit, input)) add(unit, node, possible);
+
   for (const [node, own] of visits) {
     for (const { unit } of own.filter(({ action }) => action === "release")) {
       add(unit, node, reportedRemovals(node, unit, input));
@@ -61,21 +62,22 @@ function recordedRemovals(
   const node = head.nodes.get(name);
   const address = node === undefined ? null : addressOf(node);
   const owned = [...observedState.states]
-    .flatMap(([other, { markers }]) => markers.filter((one) => other === name || one.address === address))
+    .flatMap(([other, { markers }]) => markers.filter((marker) => other === name || marker.address === address))
     .flatMap((marker) => (marker.unit === unit ? (marker.proved?.resources ?? []) : []))
     .filter(({ on_release }) => on_release === "remove")
-    .map((one): OwnedResource => ({ ...one, role: ownerOf(unit), on_release: "remove" }));
+    .map((resource): OwnedResource => ({ ...resource, role: ownerOf(unit), on_release: "remove" }));
+
   // Another role may declare the resource now, as after a rename.
   const { declared } = classifyOwnedResources(owned, node === undefined ? [] : assignmentsOf(node, head.state));
   const kept = new Set(declared.map(({ entry }) => entry.owned));
   const items = owned
-    .filter((one) => !kept.has(one))
+    .filter((resource) => !kept.has(resource))
     .map(
-      (one): PlannedItem => ({
+      (resource): PlannedItem => ({
         ...REMOVAL,
         role: ownerOf(unit),
-        resource: resourceName(one, one.removal),
-        type: one.type,
+        resource: resourceName(resource, resource.removal),
+        type: resource.type,
         verb: "remove",
         params: {},
         severity: "drift",
@@ -93,6 +95,7 @@ function reportedRemovals(node: string, unit: string, { observedState }: Predict
   return (observedState.reports.get(node)?.items ?? []).flatMap((item): PlannedItem[] => {
     const { verb, params } = item.action_to_apply;
     if (unitOfItem(item) !== unit || verb === "noop" || params?.on_release !== "remove") return [];
+
     return [
       {
         ...REMOVAL,
@@ -111,7 +114,7 @@ function reportedRemovals(node: string, unit: string, { observedState }: Predict
 function isInDoubt(name: string, unit: string, { head, observedState }: PredictionInput): boolean {
   const node = head.nodes.get(name);
   const report = observedState.reports.get(name);
-  const marker = observedState.states.get(name)?.markers.find((one) => one.unit === unit);
+  const marker = observedState.states.get(name)?.markers.find((candidate) => candidate.unit === unit);
   if (marker?.result === "begun") return true;
   const last = report ?? marker;
   if (node === undefined || last === undefined || last.address === addressOf(node)) return false;

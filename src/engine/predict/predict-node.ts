@@ -85,12 +85,14 @@ export async function simulateNode(
 ): Promise<SimulatedNode | undefined> {
   const node = input.head.nodes.get(simulated.node);
   if (node === undefined) return undefined;
+
   const before = baselineAssignments(simulated.node, simulated.grounds, input.sources);
   const owned = simulated.left.flatMap(resourcesLeftBehind);
   const gone = classifyOwnedResources(owned, []).released.flatMap((entry) => entry.gone ?? []);
   const after = [...assignmentsOf(node, input.head.state).filter(isSimulated(simulated)), { resources: gone }];
   const machine = input.simulator.assume(simulatedPrerequisites({ name: node.name, machineId }, before, after));
   seedSimulation(machine.node, before, after);
+
   // An older desired state may list the node under a former name.
   const names = [...input.sources, input.head].flatMap(({ nodes }) => nodes.get(node.name)?.name ?? []);
   const run = simulatedRun(input.simulator.transport(new Map(names.map((name) => [name, machine])), []), input.now);
@@ -98,6 +100,7 @@ export async function simulateNode(
   machine.node.engine.proxies = new Map(Object.entries(simulated.proxies));
   machine.owns(owned, simulated.adopted);
   forgetPreservedAttributes(machine.node, before, after);
+
   for (const { resource, declared, observed, action_to_apply } of simulated.grounds.flatMap(({ drift }) => drift))
     resourceType(resource.type).replay?.(
       machine.node,
@@ -105,6 +108,7 @@ export async function simulateNode(
       observed === null ? null : asReportedFields(observed),
       asReportedFields(action_to_apply.params),
     );
+
   const proved = [...before.flatMap((role) => role.resources), ...gone];
   const unapplied = new Set(simulated.grounds.flatMap(({ role, wasApplied }) => (wasApplied ? [] : role)));
   const known = {
@@ -122,9 +126,11 @@ export async function predictNode(simulated: NodeSimulationInput, input: Predict
   const prediction = new Map<string, readonly PlannedItem[]>();
   const made = await simulateNode(simulated, input, null);
   if (made === undefined) return prediction;
+
   const { node, run, known } = made;
   const exposedSecrets = [input.head, ...input.sources].flatMap(({ state }) => state.exposedSecrets);
   const whole = { ...simulatedWork(input.head.state, node, null, isSimulated(simulated)), exposedSecrets };
+
   /** The node's facts after the previous visit. */
   let facts: NodeFacts | null = null;
   for (const [index, visit] of simulated.visits.entries()) {
@@ -136,9 +142,11 @@ export async function predictNode(simulated: NodeSimulationInput, input: Predict
         ? await observeNode(work, run)
         : { kind: "observed", observed: compareWithFacts(work, facts, input.now, input.now) };
     if (observation.kind === "left") continue;
+
     const contents = await simulatedContents(observation, run);
     prediction.set(unit, itemsOf(observation.observed, role, known, contents));
     if (index === simulated.visits.length - 1) break;
+
     const { after } = await convergeNode(observation.observed, run);
     facts = after?.facts ?? null;
   }
@@ -171,12 +179,14 @@ async function applyKnownVersions(
 ): Promise<ReadonlyMap<string, DriftEntry>> {
   const { node, grounds } = simulated;
   const beyond = new Map<string, DriftEntry>();
+
   // Apply older states first, so that the most likely state wins where several declare the same resource.
   for (const index of [...sources.keys()].reverse()) {
     const source = sources[index];
     const declared = source?.nodes.get(node);
     const only = new Set(grounds.filter((baseline) => baseline.source === index).map(({ role }) => role));
     if (source === undefined || declared === undefined || only.size === 0) continue;
+
     const work = enforced(simulatedWork(source.state, declared, only, isSimulated(simulated)));
     const applied = await applyAndObserve(await observeNode(work, run), run);
     // The roles were applied together, so a later one may have made a restart due in an earlier one.
@@ -221,6 +231,7 @@ function itemsOf(
     baseline?.wasApplied === false && work.roles.some(({ unitDigest }) => unitDigest === baseline.digests[0]);
   const found = { halfway: baseline?.halfway === true, isFirst, drift: baseline?.drift ?? [] };
   const drift = new Map(found.drift.map((item) => [itemKey(item), item]));
+
   const isRevert = baseline?.halfway === true && work.roles.some(({ digest }) => digest === baseline.verified);
   const isUntouched = (item: RecordedItem): boolean => isRevert && wasNeverDeployed(item, drift.get(itemKey(item)));
   const items = entries
@@ -232,7 +243,8 @@ function itemsOf(
       const isManual = seen !== undefined && whyNotManual(seen, found) === null;
       const isOther = entry.role.name !== role;
       const basis = isManual ? "audit" : baseline === undefined && !isOther ? "unknown" : "desired";
-      const declaredBefore = identitiesOf(entry.resource).some((one) => known.managed.has(one));
+      const declaredBefore = identitiesOf(entry.resource).some((identity) => known.managed.has(identity));
+
       const content = contents.get(contentKey(entry.role.name, entry.resource.spec.id)) ?? null;
       const { exposedSecrets } = work;
       const item = plannedItem(entry, { basis, declaredBefore, hasNewSecret, facts, entries, exposedSecrets }, content);
@@ -240,9 +252,10 @@ function itemsOf(
       const reasons = seen !== undefined && item.reasons.includes("malformed") ? recordedReasons(seen) : item.reasons;
       return withExample({ ...item, reasons }, entry.resource, work.node);
     });
+
   const shown = new Set(entries.map(({ item }) => itemKey(item)));
   const recorded = new Map(
-    [...known.grounds.values()].flatMap((one) => one.drift).map((item) => [itemKey(item), item]),
+    [...known.grounds.values()].flatMap((baseline) => baseline.drift).map((item) => [itemKey(item), item]),
   );
   const adopted = [...work.roles, ...work.dependentRoles].flatMap(({ name, resources }) =>
     resources.flatMap((resource) => {
@@ -250,6 +263,7 @@ function itemsOf(
       return item !== undefined && adoptsManualChange(resource, item) ? resource.spec.id : [];
     }),
   );
+
   const unseen = work.roles.flatMap((own) =>
     own.resources.flatMap((resource) => {
       const key = declaredKey(own.name, resource);
@@ -277,7 +291,7 @@ function isFirstApply(
   { written }: Known,
 ): boolean {
   if (baseline?.wasApplied !== false || resourceType(resource.spec.type).appliesOnce) return false;
-  if (identitiesOf(resource).some((one) => written.has(one))) return true;
+  if (identitiesOf(resource).some((identity) => written.has(identity))) return true;
   return finding.verb === "run" || itemKind(finding, resource.spec.type, false) === "create";
 }
 

@@ -20,6 +20,7 @@ export async function predictRepairs(
 ): Promise<ReadonlyMap<string, readonly PredictedRepair[]>> {
   const due = new Set(units.flatMap(({ repairs }) => repairs));
   if (due.size === 0) return new Map();
+
   const { state } = input.head;
   const fleet = await loadDeployedFleet(state, units, new Set([...due].map(({ node }) => node)), commits, true);
   const head = indexDesiredState(fleet.state);
@@ -30,23 +31,30 @@ export async function predictRepairs(
       formerNames(state.nodes, (name) => known.has(name)),
     );
   });
+
   // What is on a new machine, or on one whose repair did not finish, is unknown.
   const isKnown = ({ version }: LoadedVersion): boolean => version.condition === "drifted";
   const alike = groupBy(
     fleet.loaded.filter(({ version, lacks }) => due.has(version) && lacks.length === 0),
-    (one) => `${versionKey(one.version)} ${isKnown(one)}`,
+    (version) => `${versionKey(version.version)} ${isKnown(version)}`,
   );
+
   const predicted: (PredictedRepair & { readonly waiting: string })[] = fleet.loaded
     .filter(({ version, lacks }) => due.has(version) && lacks.length > 0)
     .map(({ waiting, unit, version, lacks }) => {
       const refusal = `while this change waits, ${version.node} gets nothing of ${unit.id}, because its services need the earlier ${abbreviateList(lacks)}`;
       return { waiting, unit, version, items: new Map(), refusal };
     });
+
   for (const versions of alike.values()) {
     const [first] = versions;
     if (first === undefined) continue;
+
     const { unit, version, waiting } = first;
-    const visits = new Map(versions.map((one) => [one.version.node, [{ unit: unit.id, action: "converge" } as const]]));
+    const visits = new Map(
+      versions.map((version) => [version.version.node, [{ unit: unit.id, action: "converge" } as const]]),
+    );
+
     const observedState = isKnown(first) ? input.observedState : EMPTY_OBSERVED_STATE;
     const nodes = await predictNodes(visits, {
       ...input,

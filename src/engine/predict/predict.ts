@@ -22,7 +22,9 @@ export async function predictNodes(
   input: PredictionInput,
 ): Promise<ReadonlyMap<string, NodePrediction>> {
   // Keep the input of only the first node of each kind, because inputs are large and fleets have many nodes.
-  const [whole, narrow] = [new Map<string, NodeKind>(), new Map<string, NodeKind>()];
+  const whole = new Map<string, NodeKind>();
+  const narrow = new Map<string, NodeKind>();
+
   const kindOf = (kinds: Map<string, NodeKind>, first: NodeSimulationInput): NodeKind =>
     cached(kinds, simulationKey(first, input), () => ({ first, nodes: [] }));
   for (const [node, expected] of visits) kindOf(whole, wholeNodeInput(node, expected, input)).nodes.push(node);
@@ -30,6 +32,7 @@ export async function predictNodes(
     const kind = kindOf(narrow, withRelatedRoles(first, input));
     for (const node of nodes) kind.nodes.push(node);
   }
+
   const predictions = new Map<string, NodePrediction>();
   for (const { first, nodes } of narrow.values()) {
     const prediction = await predictNode(first, input);
@@ -48,11 +51,13 @@ export function wholeNodeInput(
   const known = new Set(grounds.map(({ role }) => role));
   const markers = [...validMarkers(node, observedState).values()];
   const left = markers.filter(({ unit }) => !known.has(ownerOf(unit)));
+
   const adopted = markers.flatMap(({ unit, proved }) =>
     (proved?.resources ?? []).flatMap(({ type, id, on_release }) =>
       on_release === null ? [{ role: ownerOf(unit), type, id }] : [],
     ),
   );
+
   // What a failed change did not create cannot be removed later.
   for (const { role, resource, action_to_apply: action } of grounds.flatMap(({ halfway, drift }) =>
     halfway ? drift : [],
@@ -67,6 +72,7 @@ function withRelatedRoles(whole: NodeSimulationInput, { head, sources }: Predict
   const declared = head.nodes.get(node);
   // What an unknown version left on the node may concern any role.
   if (declared === undefined || left.some((marker) => resourcesLeftBehind(marker).length > 0)) return whole;
+
   const roles = relatedRoles({
     before: baselineAssignments(node, grounds, sources),
     after: assignmentsOf(declared, head.state),
@@ -74,6 +80,7 @@ function withRelatedRoles(whole: NodeSimulationInput, { head, sources }: Predict
     drifted: new Set(grounds.flatMap(({ role, drift }) => (drift.length > 0 ? role : []))),
   });
   if (roles === null) return whole;
+
   const isKept = ({ role }: { readonly role: string }): boolean => roles.has(role);
   return { ...whole, grounds: grounds.filter(isKept), left: [], adopted: adopted.filter(isKept), roles };
 }
@@ -83,11 +90,13 @@ function simulationKey(simulated: NodeSimulationInput, { head, sources }: Predic
   const declared = head.nodes.get(node);
   const roles = declared === undefined ? [] : assignmentsOf(declared, head.state).filter(isSimulated(simulated));
   const wanted = roles.map(({ unitDigest, digest, anonymousDigest }) => [unitDigest, anonymousDigest ?? digest]);
+
   // Nodes that differ by name and address alone share one simulation, unless the change is to their name or address.
   const moves = sources.map(({ nodes }) =>
     nodes.get(node)?.address === declared?.address && nodes.get(node)?.name === node ? "" : nodes.get(node)?.address,
   );
   const resources = left.map(({ unit, proved }) => [unit, proved?.resources]);
+
   // Plain JSON.stringify is stable here because each object is built in one place. Sorting keys for 10,000 nodes would
   // cost more than the plan itself.
   return JSON.stringify([

@@ -34,21 +34,25 @@ export function relatedRoles(node: NodeRoles): ReadonlySet<string> | null {
   const isRelated = ({ name }: Assignment): boolean => related.has(name);
   if (versions.every(isRelated) || versions.some((role) => isRelated(role) && roleFootprint(role).isUnbounded))
     return null;
+
   const packages = changingPackages(node);
   const sharesPackage = (role: Assignment): boolean => intersects(packages, roleFootprint(role).involves);
   for (const role of versions.filter(sharesPackage)) related.add(role.name);
+
   // The loop also reaches the names that it adds.
   for (const name of related) {
-    for (const role of versions.filter((one) => one.name === name))
+    for (const role of versions.filter((assignment) => assignment.name === name))
       for (const other of versions) if (!isRelated(other) && interact(role, other)) related.add(other.name);
   }
+
   const resources = versions.filter(isRelated).flatMap((role) => role.resources);
   // Whether such a directory is assumed to exist depends on the commands and accounts of all earlier roles.
   return hasUndeclaredDirectories(resources) ? null : related;
 }
 
 function interact(role: Assignment, other: Assignment): boolean {
-  const [own, others] = [roleFootprint(role), roleFootprint(other)];
+  const own = roleFootprint(role);
+  const others = roleFootprint(other);
   return intersects(own.changes, others.involves) || intersects(others.changes, own.involves);
 }
 
@@ -63,7 +67,8 @@ function changingPackages({ before, after, visited, drifted }: NodeRoles): Reado
   const packagesOf = (roles: readonly Assignment[], name: string): readonly DeclaredResource[] =>
     (roles.find((role) => role.name === name)?.resources ?? []).filter(({ spec }) => resourceProvides(spec, "package"));
   const changing = [...visited].flatMap((name) => {
-    const [known, wanted] = [packagesOf(before, name), packagesOf(after, name)];
+    const known = packagesOf(before, name);
+    const wanted = packagesOf(after, name);
     const isSame = stableJson(known.map(({ spec }) => spec)) === stableJson(wanted.map(({ spec }) => spec));
     return isSame && drifted.size === 0 ? [] : [...known, ...wanted];
   });
@@ -75,7 +80,7 @@ const footprints = new WeakMap<Assignment["resources"], RoleFootprint>();
 function roleFootprint({ resources }: Assignment): RoleFootprint {
   return cached(footprints, resources, () => {
     const all = resources.map(footprintOf);
-    const changes = new Set(all.flatMap((one) => one.changes));
+    const changes = new Set(all.flatMap((footprint) => footprint.changes));
     return {
       changes,
       involves: new Set([...changes, ...all.flatMap(({ uses }) => uses)]),

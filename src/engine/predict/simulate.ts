@@ -49,12 +49,14 @@ export async function simulateReconcile(input: SimulationInput): Promise<Simulat
   const machines = await simulatedFleet(input);
   const clock = { now: () => input.now };
   const store = input.simulator.store(input.observed, input.live, clock);
+
   const { killedAfterWave } = input.faults;
   const runs: SimulatedRun[] = [];
   if (killedAfterWave !== null)
     runs.push(await oneRun("run-1", killedAfter(store, killedAfterWave, "run-1"), machines, input));
   if (runs.every(({ result }) => result === null))
     runs.push(await oneRun(`run-${runs.length + 1}`, store, machines, input));
+
   const { observed, live } = await store.read();
   return { runs, observedState: readObservedState(observed, live) };
 }
@@ -84,6 +86,7 @@ async function oneRun(
   const takeOver = runId === "run-1" ? null : "the simulated controller was killed";
   const lock = await store.lock({ holder: "simulation", runId, leaseMs: 600_000, takeOver });
   if (lock.kind === "refused") throw new Error(lock.message);
+
   const alone = simulatedRun(simulator.transport(machines, faults.faults), now);
   const run = { ...alone, runId, lock: lock.lock, parallel: input.state.fleet.rollout.parallel };
   const recorder = await RunRecorder.open(store, {
@@ -95,6 +98,7 @@ async function oneRun(
     nodes: input.state.nodes,
     isMain: true,
   });
+
   const state = startDueRounds(input.state, recorder, now);
   const visits = new Visits({
     state,
@@ -102,6 +106,7 @@ async function oneRun(
     observedState: recorder.observedState,
     now: run.clock.now(),
   });
+
   const rest = { budgetMs: null, marksReconciled: true, missingSecrets: new Set<string>() };
   const request = { state, commit, commits, actor: "simulation", recorder, visits, ...rest };
   try {

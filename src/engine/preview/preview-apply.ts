@@ -43,35 +43,42 @@ export async function previewApply(
     log,
   );
   run.progress.event({ kind: "begin", task: "check", nodes });
+
   const result = await applyRecorded(request, { ...run, progress: NO_PROGRESS }, visits);
   const isRefused = result.kind === "refused";
-  const applied = new Map((result.kind === "applied" ? result.outcomes : []).map((one) => [one.node, one]));
+  const applied = new Map((result.kind === "applied" ? result.outcomes : []).map((outcome) => [outcome.node, outcome]));
   const visited = groupBy(log.visits, ({ observed }) => observed.work.node.name);
   const waiting = groupBy(result.held, ({ node }) => node);
   const read = nodes.filter((node) => applied.get(node)?.outcome !== "skipped");
   const checks = new Map((await visits.checks.check(read, run)).map((check) => [check.node, check]));
+
   const observations: ObservedNode[] = [];
   const outcomes = nodes.map((node): NodeOutcome => {
     const whole = visits.checks.observation(node);
     const left = checks.has(node) ? checks.get(node)?.outcome : applied.get(node);
     if (left || whole?.kind !== "observed") return left ?? uncontactedNodeCheck(node).outcome;
-    const [own, held] = [visited.get(node) ?? [], waiting.get(node) ?? []];
+
+    const own = visited.get(node) ?? [];
+    const held = waiting.get(node) ?? [];
     const decided = new Set([...own, ...held].map(({ unit }) => unit));
     const others = whole.observed.entries.filter(
       ({ item }) => !isRefused && !decided.has(unitOfItem(item)) && units?.has(unitOfItem(item)) !== false,
     );
+
     const entries = [...others, ...own.flatMap(({ observed }) => observed.entries)];
     const observed = {
       ...whole.observed,
-      entries: [...new Map(entries.map((one) => [`${one.item.role} ${one.item.resource.id}`, one])).values()],
+      entries: [...new Map(entries.map((entry) => [`${entry.item.role} ${entry.item.resource.id}`, entry])).values()],
     };
     observations.push(observed);
+
     const found = checkOutcome(observed);
     const waits = held.map(({ unit, why }) => `${unit} waits: ${why}`);
     const message = [found.message, applied.get(node)?.message ?? waits.join("; ")].filter(Boolean).join("; ");
     return { node, outcome: held.length > 0 ? "not-converged" : found.outcome, message };
   });
   for (const { node, outcome } of outcomes) run.progress.event({ kind: "finished", node, outcome });
+
   return {
     reports: observations.map((observed) => driftReport(observed, run, { dryRun: true })),
     outcomes,
@@ -98,6 +105,7 @@ export function unwrittenStore(stored: Awaited<ReturnType<ObservedStore["read"]>
     files[branch] = filesWithWrites(files[branch], edit(files[branch]));
     return { kind: "recorded", files: files[branch] };
   };
+
   return {
     read: async () => files,
     record: (edit) => write("observed", edit),

@@ -43,6 +43,7 @@ export class PreviewVisits extends Visits {
     const observed = this.checks.observedFor(unit, node, { ...visitKind(unit, target, isCanary), earlierResults });
     if (observed === null || check?.outcome !== null) return notVisited(node, check);
     this.#log.visits.push({ unit: unit.id, observed });
+
     const outcome = { node, outcome: "converged", message: "" } as const;
     const grade = verificationGradeOfVisit(observed, target, attempt);
     const marker = finishedVisitMarker({

@@ -29,6 +29,7 @@ export async function checkHold(history: readonly LoggedRollback[], fleet: Fleet
   const { state, observedState, commits } = fleet;
   const [last, ...before] = history;
   if (last === undefined || last.endedBy !== null || state.roles.get(ownerOf(last.unit))?.nodeDigests) return null;
+
   const { unit, span, request } = last;
   const nodes = nodesWith(unit, state);
   // A role that has lost its last node may get another one.
@@ -36,10 +37,12 @@ export async function checkHold(history: readonly LoggedRollback[], fleet: Fleet
     const heirs = findHeirs(unit, [], fleet);
     return { number: request.number, isCorrected: false, remains: ["the nodes that have the role"], heirs };
   }
+
   const today = await compareWith(state, TODAY, [last, ...before], commits);
   const compared = today?.compared ?? null;
   const heirs = findHeirs(unit, compared ?? [], fleet);
   const remains = [...(today?.remains ?? request.changed)];
+
   const unseen = compared === null || nodes.length === 0 ? [] : withoutTrace(request.changed, compared);
   if (unseen.length > 0) {
     // Today's nodes cannot show whether these are corrected, so the nodes of the request have to.
@@ -52,6 +55,7 @@ export async function checkHold(history: readonly LoggedRollback[], fleet: Fleet
     );
     remains.push(...unseen.filter((id) => !remains.includes(id) && (!isVisible || then?.remains.includes(id))));
   }
+
   // Upgrading rollcall alone must not end a hold that the earlier version has kept.
   const isJudged = request.span === undefined && state.fleet.generation <= (observedState.reconciled?.generation ?? 0);
   const isCorrected = compared !== null && remains.length + heirs.length === 0 && !isJudged;
@@ -74,10 +78,11 @@ async function compareWith(
   const compared = compareNodes(unit, nodesWith(unit, main), { main, earlier, releases });
   if (compared === null) return null;
   if (remainsOn(compared, undefined).length === 0) return { compared, remains: [] };
+
   // What main had at the request was merged before anybody knew of the fault, and is no answer to it.
-  const older = [request.span?.main ?? [], ...before.map((one) => one.span.releases)].flat();
+  const older = [request.span?.main ?? [], ...before.map((rollback) => rollback.span.releases)].flat();
   const rejected = await loadAll([...new Set(older)].slice(0, MAX_RELEASES));
-  const rejectedOn = (node: Node) => rejected.flatMap((one) => (one && renderingOf(one, unit, node)) ?? []);
+  const rejectedOn = (node: Node) => rejected.flatMap((state) => (state && renderingOf(state, unit, node)) ?? []);
   return { compared, remains: remainsOn(compared, rejectedOn) };
 }
 
@@ -102,7 +107,8 @@ function compareNodes(unit: string, nodes: readonly Node[], states: States): rea
   for (const node of nodes) {
     const on = (state: DesiredState | null): Rendering | undefined =>
       state ? renderingOf(state, unit, node) : undefined;
-    const [main, earlier] = [on(states.main), on(states.earlier)];
+    const main = on(states.main);
+    const earlier = on(states.earlier);
     if (main === undefined || states.releases.includes(null)) return null;
     const releases = states.releases.flatMap((state) => on(state) ?? []);
     if (earlier !== undefined)
@@ -119,9 +125,10 @@ function staysTest(earlier: Rendering, releases: readonly Rendering[]): (id: str
       const added = releases.flatMap(({ resources }) => resources.get(id)?.resource ?? []);
       return added.length > 0 && !added.some(isRemovedByRollback);
     }
+
     const newest = releases.at(-1) ?? earlier;
     const index = cached(indexes, newest, () =>
-      indexResources([...newest.resources.values()].map((one) => one.resource)),
+      indexResources([...newest.resources.values()].map((resource) => resource.resource)),
     );
     return restoresAccess(before, index);
   };
@@ -137,9 +144,12 @@ function remainsOn(
   const found = new Map<string, readonly string[]>();
   for (const { node, main, versions } of compared) {
     const rejected = rejectedOn?.(node);
-    const key = [main, versions.earlier, ...versions.releases, ...(rejected ?? [])].map((one) => one.key).join();
+    const key = [main, versions.earlier, ...versions.releases, ...(rejected ?? [])]
+      .map((rendering) => rendering.key)
+      .join();
     cached(found, key, () => findRemains(main, { ...versions, ...(rejected && { rejected }) }));
   }
+
   const remains = [...new Set([...found.values()].flat())];
   const isRelease = ({ main, versions: { earlier, releases } }: Compared): boolean =>
     main.key !== earlier.key && releases.some(({ key }) => key === main.key);
@@ -152,7 +162,7 @@ function remainsOn(
  * new on a node that loses the role.
  */
 function findHeirs(unit: string, compared: readonly Compared[], { state, observedState }: FleetHistory): string[] {
-  const byNode = new Map(compared.map((one) => [one.node, one]));
+  const byNode = new Map(compared.map((comparison) => [comparison.node, comparison]));
   const heirs = state.nodes.flatMap((node) => {
     const markers = observedState.states.get(node.name)?.markers ?? [];
     const own = byNode.get(node);
@@ -161,10 +171,11 @@ function findHeirs(unit: string, compared: readonly Compared[], { state, observe
       markers.some((marker) => marker.unit === unit && marker.result !== "released");
     const assets = new Set(own ? movedAssets(own) : []);
     if (!isLeaving && assets.size === 0) return [];
+
     return assignmentsOf(node, state).flatMap(({ unit: other, resources }) => {
-      const verified = new Set(markers.find((one) => one.unit === other)?.proved?.resources.map(({ id }) => id));
+      const verified = new Set(markers.find((marker) => marker.unit === other)?.proved?.resources.map(({ id }) => id));
       const added = resources.filter(({ spec }) => !verified.has(spec.id));
-      const takesOver = added.some((one) => isLeaving || assetsOf(one).some((asset) => assets.has(asset)));
+      const takesOver = added.some((resource) => isLeaving || assetsOf(resource).some((asset) => assets.has(asset)));
       return other !== unit && parseUnit(other)?.kind === "role" && takesOver ? other : [];
     });
   });

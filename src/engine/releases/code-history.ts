@@ -99,6 +99,7 @@ async function readWritersOf(
   const writers = new Map<string, CommitCode | null>();
   const read = async (commit: string | null): Promise<CommitCode | null> => {
     if (commit === null) return null;
+
     if (!writers.has(commit))
       writers.set(
         commit,

@@ -53,13 +53,14 @@ export async function listReleases(
   const record = await StageRecord.read(unit, all, fleet);
   const members = state.nodes.filter(({ name }) => assignmentIn(state, unit, name) !== undefined);
   const byStage = groupBy(members, (node) => stageOf(node, state.fleet.stages, state.roles));
+
   const stages: StageReleases[] = [];
   for (const [index, nodes] of [...byStage].sort(([a], [b]) => a - b)) {
     const own = new Set(nodes);
     const stage = {
       name: state.fleet.stages[index]?.name ?? null,
       nodes,
-      running: all.filter((one) => own.has(one.node)),
+      running: all.filter((version) => own.has(version.node)),
     };
     stages.push({ ...stage, releases: await new ReleaseReader(unit, stage, record, fleet).read(depth) });
   }
@@ -127,20 +128,22 @@ class ReleaseReader {
   async read(depth: number): Promise<readonly Release[]> {
     const stage = this.#stage;
     const read: RecordedCommit[] = [];
+
     let joined: readonly Commits[] = [];
-    const verified = () => joined.filter((one) => this.#stateOf(one) === "verified");
+    const verified = () => joined.filter((release) => this.#stateOf(release) === "verified");
     for await (const commit of this.#record.commitsOf(stage.name, stage.running)) {
       if (read.unshift(commit) % (depth + 1) !== 0) continue;
       joined = await this.#join(read, stage.nodes);
       // The oldest one may have begun at a commit that has not been read.
       if (verified().length > depth) break;
     }
+
     joined = await this.#join(read, stage.nodes);
     const last = verified().at(-depth);
     const listed = joined.slice(last === undefined ? 0 : joined.indexOf(last)).toReversed();
     const places = await this.#placeNodes(listed);
-    const nodesOf = (commits: Commits) => stage.running.filter((one) => places.get(one) === commits);
-    return (await Promise.all(listed.map((one) => this.#describe(one, nodesOf(one))))).flat();
+    const nodesOf = (commits: Commits) => stage.running.filter((version) => places.get(version) === commits);
+    return (await Promise.all(listed.map((release) => this.#describe(release, nodesOf(release))))).flat();
   }
 
   /** Finds each node's release. No rollback visits a node for which the release changed nothing, so that has the one before. */
@@ -148,7 +151,8 @@ class ReleaseReader {
     const places = new Map<RunningVersion, Commits | undefined>();
     for (const running of this.#stage.running) {
       const index = listed.findIndex((commits) => commits.some(({ commit }) => commit === running.commit));
-      const before = rollbackOf(listed[index]) && listed.slice(index).find((one) => this.#stateOf(one) === "verified");
+      const before =
+        rollbackOf(listed[index]) && listed.slice(index).find((release) => this.#stateOf(release) === "verified");
       const isBack =
         before && (await declareAlike(this.#unit, [running.node], [running.commit, before[0].commit], this.#commits));
       places.set(running, isBack ? before : listed[index]);
@@ -161,11 +165,19 @@ class ReleaseReader {
     const joined: Commits[] = [];
     for (const next of commits) {
       // After `start`, a release runs again, whether with its own commit or with a later one.
-      const last = [joined.at(-1)].find((one) => !rollbackOf(one) === !next.rolledBackBy || one?.at(-1)?.wasStarted);
+      const last = [joined.at(-1)].find(
+        (release) => !rollbackOf(release) === !next.rolledBackBy || release?.at(-1)?.wasStarted,
+      );
+
       let same: Commits | undefined;
-      for (const one of [last, joined.findLast((other) => this.#stateOf(other) === "verified")])
-        if (one && !same && (await declareAlike(this.#unit, nodes, [one[0].commit, next.commit], this.#commits)))
-          same = one;
+      for (const release of [last, joined.findLast((other) => this.#stateOf(other) === "verified")])
+        if (
+          release &&
+          !same &&
+          (await declareAlike(this.#unit, nodes, [release[0].commit, next.commit], this.#commits))
+        )
+          same = release;
+
       if (same === undefined) joined.push([next]);
       else joined[joined.indexOf(same)] = [...same, next];
     }
@@ -178,16 +190,18 @@ class ReleaseReader {
 
   /** A new machine that fails says nothing about a release that others have verified, nor a departed one if all have. */
   #resultOf(commits: Commits): "verified" | "failed" | "unfinished" {
-    const attempts = commits.flatMap((one) => one.attempts);
+    const attempts = commits.flatMap((commit) => commit.attempts);
     const nodesWith = (result: Attempt["result"]): readonly string[] =>
-      attempts.flatMap((one) => (one.result === result ? this.#record.nameOf(one.node) : []));
+      attempts.filter((attempt) => attempt.result === result).map((attempt) => this.#record.nameOf(attempt.node));
     const verified = new Set(nodesWith("verified"));
     const failed = nodesWith("failed").filter((node) => !verified.has(node));
     if (verified.size === 0) return failed.length > 0 ? "failed" : "unfinished";
+
     const [{ generation }] = commits;
     const wasInstalled = (node: string): boolean => (this.#installs.get(node) ?? generation) < generation;
     const blamed = failed.filter(wasInstalled);
     if (blamed.length === 0) return "verified";
+
     // A node may have verified it in the stage that it was in before.
     const successes = commits
       .flatMap(({ commit }) => this.#record.attemptsAt(commit))
@@ -197,17 +211,19 @@ class ReleaseReader {
   }
 
   async #describe(commits: Commits, nodes: readonly RunningVersion[]): Promise<readonly Release[]> {
-    const own = commits.flatMap((one) => one.attempts);
+    const own = commits.flatMap((commit) => commit.attempts);
     const attempts = own.length > 0 ? own : this.#record.attemptsAt(commits[0].commit);
     const [first] = attempts;
-    const latest = attempts.findLast((one) => one.result === "verified") ?? attempts.at(-1);
+    const latest = attempts.findLast((attempt) => attempt.result === "verified") ?? attempts.at(-1);
     const result = this.#resultOf(commits);
     if (first === undefined || latest === undefined || (result === "unfinished" && nodes.length === 0)) return [];
+
     const { commit, generation, at } = first;
     const byNode = groupBy(
-      own.filter((one) => one.result === "verified"),
+      own.filter((attempt) => attempt.result === "verified"),
       ({ node }) => this.#record.nameOf(node),
     );
+
     const declared = await this.#commits.load(commit, this.#unit, TODAY);
     return [
       {
@@ -217,7 +233,7 @@ class ReleaseReader {
         version: declared?.roles.get(ownerOf(this.#unit))?.version ?? null,
         latest,
         isVerified: result === "verified",
-        isDoubtful: commits.every((one) => one.isDoubtful || one.attempts.length === 0) && own.length > 0,
+        isDoubtful: commits.every((commit) => commit.isDoubtful || commit.attempts.length === 0) && own.length > 0,
         state: this.#stateOf(commits),
         rolledBackBy: rollbackOf(commits),
         hasChangedSince: [...byNode.values()].some((all) => all[0]?.digest !== all.at(-1)?.digest),

@@ -113,7 +113,7 @@ export class MergeHistory {
   async hasReached(commit: string, end: string): Promise<boolean> {
     if (commit === end) return true;
     const files = [await this.#ports.repository.at(commit), await this.#ports.repository.at(end)];
-    const [own, last] = files.map((one) => one && generationOf(one)?.generation);
+    const [own, last] = files.map((files) => files && generationOf(files)?.generation);
     return own !== undefined && last !== undefined && own < last;
   }
 
@@ -126,9 +126,11 @@ export class MergeHistory {
   async #mayChange(units: readonly string[], { id, firstParent }: FleetCommit): Promise<boolean> {
     const { repository } = this.#ports;
     if (firstParent === null || units.some((unit) => parseUnit(unit)?.kind !== "role")) return true;
-    const [before, after] = [await repository.at(firstParent), await repository.at(id)];
+    const before = await repository.at(firstParent);
+    const after = await repository.at(id);
     if (before === undefined || after === undefined) return true;
-    const [old, now] = [roleInputDigests(before), roleInputDigests(after)];
+    const old = roleInputDigests(before);
+    const now = roleInputDigests(after);
     return units.map(ownerOf).some((role) => old.get(role) !== now.get(role));
   }
 

@@ -43,6 +43,7 @@ export async function changesOf(
     found.unshift(id);
     if (firstParent === null || before === undefined || (await isAlike(firstParent, before.commit))) break;
   }
+
   const changes: RoleChange[] = [];
   for (const commit of found.length === 0 ? [release.commit] : found)
     changes.push({ commit, pull_request: await main.pullRequestOf(commit) });
@@ -56,17 +57,19 @@ async function predecessorOf(
   release: Release,
   commits: EarlierCommits,
 ): Promise<Release | undefined> {
-  for (const one of stage.releases.slice(stage.releases.indexOf(release) + 1)) {
-    const base = one.rolledBackBy && one.rolledBackBy !== release.rolledBackBy ? releaseBefore(stage, one) : undefined;
-    if (base === undefined) return one;
+  for (const entry of stage.releases.slice(stage.releases.indexOf(release) + 1)) {
+    const base =
+      entry.rolledBackBy && entry.rolledBackBy !== release.rolledBackBy ? releaseBefore(stage, entry) : undefined;
+    if (base === undefined) return entry;
     // The stage has verified its revert since.
-    if (one.generation < base.latest.generation && base.latest.generation < release.generation) return base;
-    const states = await Promise.all([release, base, one].map(({ commit }) => commits.load(commit, unit, TODAY)));
+    if (entry.generation < base.latest.generation && base.latest.generation < release.generation) return base;
+
+    const states = await Promise.all([release, base, entry].map(({ commit }) => commits.load(commit, unit, TODAY)));
     const isContained = stage.nodes.some((node) => {
       const [later, earlier, own] = states.map((state) => state && renderingOf(state, unit, node));
       return later && earlier && own && containsRelease(later, earlier, own);
     });
-    if (!isContained) return one;
+    if (!isContained) return entry;
   }
   return undefined;
 }

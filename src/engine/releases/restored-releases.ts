@@ -26,8 +26,8 @@ export async function findRestoredReleases(
     const isRendered = changed.nodes.some((node) => renderingOf(changed, unit, node));
     if (!isRendered || renderAlike([main, changed], unit, changed.nodes)) continue;
     for (const stage of await listReleases(unit, fleet))
-      for (const one of await findInStage(unit, stage, [main, changed], fleet))
-        found.set(`${unit} ${one.release.commit}`, one);
+      for (const release of await findInStage(unit, stage, [main, changed], fleet))
+        found.set(`${unit} ${release.release.commit}`, release);
   }
   return [...found.values()];
 }
@@ -40,16 +40,22 @@ async function findInStage(
 ): Promise<readonly RestoredRelease[]> {
   const found: RestoredRelease[] = [];
   for (const [index, release] of stage.releases.entries()) {
-    const [rollback, before] = [release.rolledBackBy, releaseBefore(stage, release)];
+    const rollback = release.rolledBackBy;
+    const before = releaseBefore(stage, release);
     if (rollback === undefined || before === undefined) continue;
+
     // A release that has been verified again since is as good as any other.
-    const since = stage.releases.slice(0, index).filter((one) => one.state === "verified");
-    const loaded = await Promise.all([before, release, ...since].map((one) => commits.load(one.commit, unit, TODAY)));
+    const since = stage.releases.slice(0, index).filter((release) => release.state === "verified");
+    const loaded = await Promise.all(
+      [before, release, ...since].map((release) => commits.load(release.commit, unit, TODAY)),
+    );
+
     const isRestored = stage.nodes.some((node) => {
       const [main, result, earlier, own, ...later] = [...states, ...loaded].map(
-        (one) => one && renderingOf(one, unit, node),
+        (state) => state && renderingOf(state, unit, node),
       );
-      const has = (one: typeof result): boolean => Boolean(one && earlier && own && containsRelease(one, earlier, own));
+      const has = (rendering: typeof result): boolean =>
+        Boolean(rendering && earlier && own && containsRelease(rendering, earlier, own));
       return has(result) && ![main, ...later].some(has);
     });
     if (isRestored) found.push({ unit, stage, release, before, rollback });

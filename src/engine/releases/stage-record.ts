@@ -33,7 +33,10 @@ export class StageRecord {
     this.#fleet = fleet;
     this.#attempts = new Map(groupBy(attemptsOf(fleet.observedState.rollouts, unit), ({ commit }) => commit));
     this.#rollbacks = rollbacksByUnit(fleet.observedState).get(unit) ?? [];
-    this.#nodes = new Map(fleet.state.nodes.flatMap((node) => [...node.aliases, node.name].map((one) => [one, node])));
+    this.#nodes = new Map(
+      fleet.state.nodes.flatMap((node) => [...node.aliases, node.name].map((alias) => [alias, node])),
+    );
+
     const verified = new Map<string, Attempt>();
     for (const attempt of [...this.#attempts.values()].flat()) {
       const last = verified.get(this.nameOf(attempt.node));
@@ -45,7 +48,10 @@ export class StageRecord {
   /** A marker can name a commit that no log has, because that was compacted, or its round began at an earlier one. */
   static async read(unit: string, running: readonly RunningVersion[], fleet: FleetHistory): Promise<StageRecord> {
     const record = new StageRecord(unit, fleet);
-    const logged = new Set([...record.#attempts.values()].flat().map((one) => record.#visitOf(one.node, one.commit)));
+    const logged = new Set(
+      [...record.#attempts.values()].flat().map((attempt) => record.#visitOf(attempt.node, attempt.commit)),
+    );
+
     for (const { node, marker } of running) {
       if (!marker.proved?.commit || logged.has(record.#visitOf(node.name, marker.proved.commit))) continue;
       const { commit, unit_digest: unitDigest, digest, run_id: runId, at } = marker.proved;
@@ -77,8 +83,9 @@ export class StageRecord {
     const inUse = new Set(running.map(({ commit }) => commit));
     for await (const commit of this.#newestFirst()) {
       const attempts: Attempt[] = [];
-      for (const one of this.attemptsAt(commit)) if (await this.#countsFor(stage, one)) attempts.push(one);
+      for (const attempt of this.attemptsAt(commit)) if (await this.#countsFor(stage, attempt)) attempts.push(attempt);
       if (attempts.length === 0 && !inUse.has(commit)) continue;
+
       yield {
         commit,
         generation: await this.#generationOf(commit),
@@ -145,7 +152,7 @@ export class StageRecord {
 
   /** Each pin names the node's last visit before its request, so a later one in the same log has followed `start`. */
   #hasRunAgain(attempts: readonly Attempt[], end: LoggedRollback): boolean {
-    const pins = this.#rollbacks.flatMap((one) => (this.#endOf(one) === end ? one.request.pins : []));
+    const pins = this.#rollbacks.flatMap((rollback) => (this.#endOf(rollback) === end ? rollback.request.pins : []));
     const visits = new Set(pins.map(({ node, visit }) => this.#visitOf(node, visit)));
     const last = attempts.findLastIndex(({ node, runId }) => visits.has(this.#visitOf(node, runId)));
     return last !== -1 && attempts.slice(last + 1).some(({ runId }) => runId !== attempts[last]?.runId);
@@ -153,8 +160,13 @@ export class StageRecord {
 
   /** Up to format 6, a rollback did not record that its node had come from this stage. */
   async #isDoubtful(stage: string | null, commit: string, attempts: readonly Attempt[]): Promise<boolean> {
-    const pins = this.#rollbacks.flatMap(({ request }) => request.pins.filter((one) => one.to.commit === commit));
-    const known = new Set(this.attemptsAt(commit).flatMap(({ node, hasMoved }) => (hasMoved ? this.nameOf(node) : [])));
+    const pins = this.#rollbacks.flatMap(({ request }) => request.pins.filter((pin) => pin.to.commit === commit));
+    const known = new Set(
+      this.attemptsAt(commit)
+        .filter(({ hasMoved }) => hasMoved)
+        .map(({ node }) => this.nameOf(node)),
+    );
+
     for (const name of attempts.map(({ node }) => this.nameOf(node))) {
       const pin = pins.find(({ node, from }) => from !== null && this.nameOf(node) === name);
       if (pin === undefined || known.has(name) || (await this.#wasIn(stage, pin.node, rosterOf(pin)))) return false;
@@ -166,7 +178,7 @@ export class StageRecord {
   async #wasIn(stage: string | null, logged: string, commit: string): Promise<boolean> {
     const then = await this.#fleet.commits.stagesAt(commit);
     const node = this.#nodes.get(logged);
-    const name = [logged, ...(node ? [node.name, ...node.aliases] : [])].find((one) => then?.hasNode(one));
+    const name = [logged, ...(node ? [node.name, ...node.aliases] : [])].find((alias) => then?.hasNode(alias));
     return then === null || (name !== undefined && then.includes(stage, name));
   }
 

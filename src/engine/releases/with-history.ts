@@ -26,8 +26,10 @@ export async function withHistory<State extends DesiredState>(
     const check = await checkHold(history, fleet);
     if (check !== null) holdChecks.set(unit, check);
   }
+
   const reverts = new Map<string, ReadonlySet<string>>();
   for (const unit of rolesThatMayWait(fleet)) reverts.set(unit, await findRevertedNodes(unit, fleet));
+
   const holders = listDataHolders(state, fleet.observedState);
   const withCode = await withCodeHistories(fleet, depth);
   const withData = holders.length === 0 ? withCode : { ...withCode, expectedData: expectedDataOf(holders) };
@@ -43,7 +45,7 @@ function rolesThatMayWait({ state, observedState }: FleetHistory): readonly stri
     .map(({ name }) => unitOfOwner(name))
     .filter((unit) =>
       state.nodes.some(({ name }) => {
-        const digest = observedState.states.get(name)?.markers.find((one) => one.unit === unit)?.proved?.digest;
+        const digest = observedState.states.get(name)?.markers.find((marker) => marker.unit === unit)?.proved?.digest;
         return digest !== undefined && digest !== (assignmentIn(state, unit, name)?.digest ?? digest);
       }),
     );

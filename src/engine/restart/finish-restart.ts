@@ -31,9 +31,11 @@ export async function finishRestart(
   const done = await applySteps(current, steps, run, healthWaitOf(before, steps.length === 0 ? null : current.facts));
   if (done.kind === "failure")
     return { outcome: { node: before.work.node.name, outcome: "unknown", message: done.message }, after: null };
+
   const first = compareWithFacts(before.work, done.after.facts, done.after.startedAt, done.after.finishedAt);
   const sent = { before, steps, results: done.results, ...(booted && { booted }) };
   const judged = judgeRestartedNode(first, booted ? "reboot" : "restart", run, sent);
+
   // Health checks have been judged by their own rules.
   const counts = ({ resource }: DriftEntry): boolean => !isHealthCheck(resource.spec);
   const damage =

@@ -36,6 +36,7 @@ export function judgeRestartedNode(
     redact,
   });
   if (results.some(({ state }) => state !== "done")) return outcome;
+
   const [message] = after.work.roles
     .flatMap(action === "reboot" ? startedServices : restartedServices)
     .flatMap(
@@ -58,6 +59,7 @@ function describeStoppedService(
     return `${state.crashed.name} did not stay up after the ${action}${log === "" ? "" : `: ${log}`}`;
   }
   if (state?.isUp) return null;
+
   const advice = action === "reboot" && state?.bootAdvice ? `; ${state.bootAdvice}` : "";
   return `${service.name.name} is not running after the ${action}${advice}`;
 }

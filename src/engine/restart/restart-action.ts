@@ -30,7 +30,7 @@ function restartTask(role: string, services: readonly string[]): NodeTask {
     arguments: services.length === 0 ? {} : { services: [...services] },
     whyUnfit: (roles) => whyNoServices(role, roles, services),
     targets: (roles) => {
-      const targets = roles.flatMap((one) => restartTargets(one, services));
+      const targets = roles.flatMap((assignment) => restartTargets(assignment, services));
       return {
         services: targets.map(({ service }) => service.name.name),
         stops: targets.flatMap(({ stops }) => stops),
@@ -48,18 +48,21 @@ function restartTask(role: string, services: readonly string[]): NodeTask {
 /** Returns the full names of the typed services. Without an applied role, each node is left out with its own reason. */
 function resolveServices(typed: readonly string[], roles: readonly Assignment[]): readonly string[] | ActionRefusal {
   if (roles.length === 0) return typed;
+
   const names = new Set<string>();
-  for (const one of typed) {
-    const matches = fullServiceNames(one, roles);
+  for (const entry of typed) {
+    const matches = fullServiceNames(entry, roles);
     const [name, other] = matches;
     if (name === undefined) {
       const hint = `these can be restarted: ${restartableNames(roles).join(", ") || "none"}`;
-      return { code: "unknown-service", message: `the role runs no service ${one} on these nodes`, hint };
+      return { code: "unknown-service", message: `the role runs no service ${entry} on these nodes`, hint };
     }
+
     if (other !== undefined) {
       const hint = `write ${matches.map((match) => `--service ${match}`).join(" or ")}`;
-      return { code: "usage", message: `the role has several services named ${one}`, hint };
+      return { code: "usage", message: `the role has several services named ${entry}`, hint };
     }
+
     names.add(name);
   }
   return [...names].sort();
@@ -83,6 +86,7 @@ async function restartServices(
       const state = service.state(facts);
       return (isDue(service.key) || state?.isHalfStarted === true) && !state?.isJob;
     });
+
   const { outcome, after } = await finishRestart(isolation, { current, steps: restartSteps(before, dueTargets) }, run);
   if (after === null) return { outcome, after };
   return { outcome: withDependents(outcome, before.work.roles.flatMap(dueTargets), facts, after.facts), after };
@@ -99,6 +103,7 @@ function restartSteps(
       id: service.id,
       ...service.restart(resources, parts, facts),
     }));
+
     const step = (resource: string, action: string, operations: Step["operations"]): readonly Step[] =>
       operations.length === 0 ? [] : [{ role: role.name, resource, action, needs: [role.name], operations }];
     return [
@@ -116,6 +121,7 @@ function withDependents(
   after: NodeFacts,
 ): NodeOutcome {
   if (outcome.outcome !== "converged") return outcome;
+
   const own = new Set(targets.map(({ service }) => service.key));
   const isRestarted = (key: string): boolean => before.units.get(key)?.invocation !== after.units.get(key)?.invocation;
   const dependents = targets

@@ -81,8 +81,8 @@ export async function describeNewSecrets(
     const state = references.size === 0 ? null : await commits.load(commit, unit);
     const earlier = (state && assignmentIn(state, unit, node)?.resources.flatMap(secretRefsOf)) ?? [];
     const used = new Set([...references].map(withoutRevision));
-    for (const one of earlier)
-      if (!references.has(one) && used.has(withoutRevision(one))) names.add(withoutRevision(one));
+    for (const reference of earlier)
+      if (!references.has(reference) && used.has(withoutRevision(reference))) names.add(withoutRevision(reference));
   }
   return [...names].map((name) => `the secret ${name} keeps its newer value; if that is wrong, revert it`);
 }

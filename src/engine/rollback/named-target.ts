@@ -50,11 +50,13 @@ async function refuseMissing(
   commit: string,
   written: string,
 ): Promise<RollbackRefusal> {
-  const [release, place] = [await findAlike(role, stage, stage.releases, commit), describeStage(stage)];
+  const release = await findAlike(role, stage, stage.releases, commit);
+  const place = describeStage(stage);
   if (release?.isVerified) {
     const refusal = unknown(`${describeRelease(release)} of ${role.unit} is newer than what ${place} runs`);
     return role.last?.endedBy === null ? { ...refusal, hint: await adviseForward(role, stage, release) } : refusal;
   }
+
   const generation = (await role.fleet.commits.load(commit, role.unit, TODAY))?.fleet.generation ?? 0;
   const isOld = release === undefined && generation < (stage.releases.at(-1)?.generation ?? 0);
   return unknown(
@@ -65,7 +67,7 @@ async function refuseMissing(
 /** A hold that went too far back ends with `start`, once main has lost what followed the wanted release. */
 async function adviseForward({ unit, fleet }: RoleReleases, stage: StageReleases, wanted: Release): Promise<Advice> {
   const later = stage.releases.slice(0, stage.releases.indexOf(wanted)).toReversed();
-  const changes = (await Promise.all(later.map((one) => changesOf(unit, stage, one, fleet)))).flat();
+  const changes = (await Promise.all(later.map((release) => changesOf(unit, stage, release, fleet)))).flat();
   const lead = changes.length === 0 ? "" : `once main has lost ${nameChanges(changes)}: `;
   return [
     ...(await offerReverts(changes, fleet)),
@@ -82,6 +84,7 @@ async function commitOfVersion(version: number, role: RoleReleases): Promise<str
       if (![release.version, latest?.roles.get(ownerOf(role.unit))?.version].includes(version)) continue;
       if (!(await findAlike(role, stage, found, release.commit))) found.push(release);
     }
+
   const [first, other] = found;
   if (other === undefined) return first?.commit ?? unknown(notListed(`v${version}`, role.unit));
   return ambiguous(`${found.length} releases of ${role.unit} have version ${version}`);
@@ -95,7 +98,9 @@ async function commitOfPull(
   for (const { unit, stages } of roles)
     for (const stage of stages)
       for (const release of stage.releases) {
-        const change = (await changesOf(unit, stage, release, fleet)).findLast((one) => one.pull_request === number);
+        const change = (await changesOf(unit, stage, release, fleet)).findLast(
+          (candidate) => candidate.pull_request === number,
+        );
         if (change !== undefined) return change.commit;
       }
   return null;

@@ -45,6 +45,7 @@ async function findChoices(roles: readonly RoleReleases[], asked: RollbackAsked,
   if (steps.length > 0 && (pull === null || roles.length > 1)) return steps;
   if (roles.length > 1) return (await Promise.all(roles.map((role) => findChoices([role], asked, trial)))).flat();
   if (tooFar.length === 0) return steps;
+
   // Only a stage that needs several steps is offered the first, so that no other goes back for nothing.
   const stage = tooFar.length === 1 ? (tooFar[0] ?? null) : asked.stage;
   const nearest = await candidateCommits(
@@ -79,23 +80,29 @@ async function tryChoices(
   ];
   const single = names.length > 1 ? names : [asked.stage];
   const steps = new Map<string, NextStep>();
-  const [served, refused] = [new Set<string | null>(), new Set<string | null>()];
+  const served = new Set<string | null>();
+
+  const refused = new Set<string | null>();
   for (const commit of commits)
     for (const stage of new Set([asked.stage, ...single])) {
       const changes = await changesOfChoice(roles, commit, stage);
-      const key = [...new Set(changes.map((one) => one.commit))].sort().join();
+      const key = [...new Set(changes.map((change) => change.commit))].sort().join();
       // A single stage is another reading only if it undoes less.
-      const isOffered = [asked.stage, stage].some((one) => steps.has(`${one} ${key}`));
-      if (key === "" || isOffered || (pull && !changes.some((one) => one.pull_request === pull))) continue;
+      const isOffered = [asked.stage, stage].some((name) => steps.has(`${name} ${key}`));
+      if (key === "" || isOffered || (pull && !changes.some((change) => change.pull_request === pull))) continue;
+
       const choice = { ...asked, to: await nameRelease(roles, commit), stage };
       const refusal = await trial(choice);
       if (refusal?.code === "comment-not-allowed") refused.add(stage);
+
       const step = stepOf(choice, changes, refusal);
       if (step === null) continue;
+
       steps.set(`${stage} ${key}`, step);
       served.add(stage);
     }
-  const tooFar = served.has(asked.stage) ? [] : single.filter((one) => refused.has(one) && !served.has(one));
+
+  const tooFar = served.has(asked.stage) ? [] : single.filter((name) => refused.has(name) && !served.has(name));
   return { steps: [...steps.values()], tooFar };
 }
 
@@ -127,6 +134,7 @@ async function candidateCommits(
       found.push(...fitting.slice(0, count));
     }
   found.sort((a, b) => b.generation - a.generation);
+
   // Only the commit before the merge has the earlier releases of all its roles.
   const beforeMerge = roles.length > 1 && pull?.before ? [pull.before] : [];
   return [...new Set([...beforeMerge, ...found.map(({ commit }) => commit)])];
@@ -150,7 +158,7 @@ async function changesOfChoice(
 /** Returns a name such as `v3` if `--to` reads that as this commit. */
 async function nameRelease([role, ...others]: readonly RoleReleases[], commit: string): Promise<string> {
   const releases = role?.stages.flatMap((stage) => stage.releases) ?? [];
-  const name = `v${releases.find((one) => one.commit === commit)?.version}`;
+  const name = `v${releases.find((release) => release.commit === commit)?.version}`;
   const named = role && others.length === 0 ? await resolveRelease(name, [role], role.fleet) : null;
   const isSame =
     role &&

@@ -73,15 +73,19 @@ export interface Handover extends RoleChange {
 
 /** Returns the handover that gave a role its newest version, or deleted it. No rollback crosses one. */
 export async function findHandover(unit: string, fleet: MergedFleet): Promise<Handover | undefined> {
-  const edits = (role: string) => (one: LoadedChange) =>
-    one.before.roles.get(role)?.digest !== one.after.roles.get(role)?.digest;
+  const edits = (role: string) => (change: LoadedChange) =>
+    change.before.roles.get(role)?.digest !== change.after.roles.get(role)?.digest;
   const change = await findChange(unit, [fleet.main.head], edits(ownerOf(unit)), fleet);
-  const move = change && findMoves([change.before, change.after]).find((one) => rolesOf(one).includes(ownerOf(unit)));
+  const move =
+    change && findMoves([change.before, change.after]).find((candidate) => rolesOf(candidate).includes(ownerOf(unit)));
   if (change === undefined || move === undefined) return undefined;
-  const [from, to] = [unitOfOwner(move.from), unitOfOwner(move.to)];
-  const isEarlier = (one: LoadedChange): boolean =>
-    one.commit !== change.commit && one.before.roles.has(move.from) && edits(move.from)(one);
+
+  const from = unitOfOwner(move.from);
+  const to = unitOfOwner(move.to);
+  const isEarlier = (loadedChange: LoadedChange): boolean =>
+    loadedChange.commit !== change.commit && loadedChange.before.roles.has(move.from) && edits(move.from)(loadedChange);
   const earlier = await findChange(from, [change.commit], isEarlier, fleet);
+
   return {
     commit: change.commit,
     pull_request: change.pull_request,
@@ -132,8 +136,11 @@ function rolesOf({ from, to }: AssetMove): readonly string[] {
 async function findRunBefore(release: Release, { observedState, commits }: MergedFleet): Promise<string | undefined> {
   const earlier = [...observedState.rollouts.values()]
     .flat()
-    .flatMap((one) => (one.event === "created" && one.commit ? { commit: one.commit, generation: one.generation } : []))
+    .flatMap((event) =>
+      event.event === "created" && event.commit ? { commit: event.commit, generation: event.generation } : [],
+    )
     .filter(({ commit, generation }) => commit !== release.commit && generation <= release.generation);
+
   let found: (typeof earlier)[number] | undefined;
   for (const run of earlier.sort((a, b) => b.generation - a.generation)) {
     if (found !== undefined && run.generation < found.generation) break;
@@ -151,7 +158,8 @@ async function findChange(
   { main, commits }: MergedFleet,
 ): Promise<LoadedChange | undefined> {
   for await (const { id, firstParent } of main.changes(unit, head, until)) {
-    const [before, after] = [firstParent && (await commits.load(firstParent, unit)), await commits.load(id, unit)];
+    const before = firstParent && (await commits.load(firstParent, unit));
+    const after = await commits.load(id, unit);
     if (before && after && isWanted({ commit: id, pull_request: null, before, after }))
       return { commit: id, pull_request: await main.pullRequestOf(id), before, after };
   }

@@ -31,8 +31,10 @@ export async function prepareRequest(
       fleet,
     );
     if (!("code" in prepared)) return prepared;
+
     const { code, message, hint, alternative = [] } = prepared;
     if (hint !== undefined) return { code, message, hint };
+
     const choices = [...alternative, ...(await listChoices(asked, fleet))];
     return choices.length > 0 ? { code, message, hint: choices } : await adviseRevert(prepared, asked, fleet);
   } catch (error) {
@@ -84,7 +86,10 @@ export async function adviseRevert(
 /** Returns the roles in run order. */
 function readRoles({ units }: RollbackAsked, fleet: MergedFleet, depth: number): Promise<readonly RoleReleases[]> {
   const rollbacks = roleRollbacks(fleet.state, fleet.observedState);
-  const ids = unitsOf(fleet.state, fleet.observedState).flatMap(({ id }) => (units.includes(id) ? id : []));
+  const ids = unitsOf(fleet.state, fleet.observedState)
+    .filter(({ id }) => units.includes(id))
+    .map(({ id }) => id);
+
   return Promise.all(
     ids.map(async (unit) => ({
       unit,

@@ -39,24 +39,29 @@ export async function prepareRollback(
   const reviewed = await reviewMoves(unit, moves, fleet);
   const pins = [...new Map([...kept, ...reviewed.pins.map((pin) => [pin.node, pin] as const)]).values()];
   pins.sort((a, b) => compareText(a.node, b.node));
+
   const log = pins.find(({ from }) => from !== null)?.from?.unit_digest;
   if (log === undefined || targets.size === 0) return nothingToRollBack(unit.id, asked);
   // During the hold, a script may repeat its command until that succeeds. Afterwards it can only be a new request.
   if (last?.endedBy !== null && isFinished(role, moves, kept)) return alreadyReturned(unit.id, targets);
+
   const undone = [...targets].map(([stage, target]) => releasesAfter(stage, target));
   const isNew = undone.flat().some(({ state }) => state !== "rolled-back");
   const earlier = kept.size > 0 && (last?.endedBy === null || !isNew) ? last : undefined;
   const isContinued = earlier !== undefined && !isNew;
   const span = joinSpans(earlier?.span, await spanOf(unit.id, targets, fleet), role.stages);
   if (await goesTooFar(unit, targets, asked, fleet)) return refuseSeveral(span);
+
   const refusal = refuseUnsafe(unit.id, asked, reviewed, isContinued);
   if (refusal !== null) return refusal;
+
   const steps = [...targets].flatMap(([stage, to]) => releasesAfter(stage, to).map((from) => ({ from, to })));
   if (isNew && reviewed.hasOtherResources && (await crossesHandover(unit.id, steps, asked.units, fleet)))
     return {
       code: "not-restorable",
       message: `resources have moved between ${unit.id} and another role since its earlier version`,
     };
+
   const withEarlier = (key: "changed" | "stays" | "kept" | "irreversible" | "without", more: readonly string[]) => [
     ...new Set([...(kept.size > 0 ? (last?.request[key] ?? []) : []), ...more]),
   ];
@@ -98,14 +103,19 @@ export async function undoneChanges(
 ): Promise<readonly RoleChange[]> {
   const changes = new Map<string, RoleChange>();
   for (const [stage, target] of targets)
-    for (const release of releasesAfter(stage, target).filter((one) => one.state !== "rolled-back" || one.nodes[0]))
+    for (const release of releasesAfter(stage, target).filter(
+      (candidate) => candidate.state !== "rolled-back" || candidate.nodes[0],
+    ))
       for (const change of await changesOf(unit, stage, release, fleet)) changes.set(change.commit, change);
   return [...changes.values()].sort((a, b) => (a.pull_request ?? 0) - (b.pull_request ?? 0));
 }
 
 function isFinished({ stages }: RoleReleases, moves: readonly Move[], kept: ReadonlyMap<string, RollbackPin>): boolean {
   const running = stages.flatMap((stage) => stage.running);
-  return moves.every(({ step }) => step === null) && running.every((one) => hasReturned(one, kept.get(one.node.name)));
+  return (
+    moves.every(({ step }) => step === null) &&
+    running.every((version) => hasReturned(version, kept.get(version.node.name)))
+  );
 }
 
 /** Returns whether a node has nothing left to do for its pin. One that has been replaced gets the release like any new machine. */
@@ -139,7 +149,7 @@ async function selectMoves(
   const moves: Move[] = [];
   for (const [stage, target] of targets) {
     const undone = releasesAfter(stage, target);
-    const releaseOf = new Map(undone.flatMap((release) => release.nodes.map((one) => [one, release] as const)));
+    const releaseOf = new Map(undone.flatMap((release) => release.nodes.map((version) => [version, release] as const)));
     for (const running of stage.running) {
       const from = releaseOf.get(running);
       if (from && !(await declareAlike(unit, [running.node], [running.commit, target.commit], commits)))
@@ -166,11 +176,16 @@ async function spanOf(unit: string, targets: Targets, fleet: MergedFleet): Promi
 
 function joinSpans(earlier: Span | undefined, added: Span, stages: readonly StageReleases[]): Span {
   if (earlier === undefined) return added;
-  const attempts = stages.flatMap(({ releases }) => releases.flatMap((one) => [one, one.latest]));
-  const generationOf = (commit: string): number => attempts.find((one) => one.commit === commit)?.generation ?? 0;
+
+  const attempts = stages.flatMap(({ releases }) => releases.flatMap((release) => [release, release.latest]));
+  const generationOf = (commit: string): number =>
+    attempts.find((attempt) => attempt.commit === commit)?.generation ?? 0;
   const isFurther = added.target !== "" && generationOf(added.target) < generationOf(earlier.target);
   const [first, second] = isFurther ? [added, earlier] : [earlier, added];
-  const changes = new Map([...first.changes, ...second.changes].map((one) => [one.pull_request ?? one.commit, one]));
+  const changes = new Map(
+    [...first.changes, ...second.changes].map((change) => [change.pull_request ?? change.commit, change]),
+  );
+
   return {
     target: first.target,
     releases: [...new Set([...first.releases, ...second.releases])],
@@ -181,7 +196,9 @@ function joinSpans(earlier: Span | undefined, added: Span, stages: readonly Stag
 /** Names the stages that keep a later release than the one to which the others return. */
 async function describeLeftStages({ unit, stages, last, fleet }: RoleReleases, targets: Targets): Promise<string[]> {
   const left: string[] = [];
-  for (const stage of stages.filter((one) => !targets.has(one) && returnedTo(one, last) === undefined)) {
+  for (const stage of stages.filter(
+    (candidate) => !targets.has(candidate) && returnedTo(candidate, last) === undefined,
+  )) {
     const release = runningRelease(stage);
     const [target] = targets.values();
     if (release === undefined || target === undefined || release.generation <= target.generation) continue;
@@ -248,11 +265,13 @@ function refuseUnsafe(
       code: "not-restorable",
       message: `the earlier version of ${unit} cannot be restored: ${unrestorable.join("; ")}`,
     };
+
   // The first request has passed the remaining checks.
   if (isContinued) return null;
   if (leavesEverything(reviewed))
     return { code: NOTHING_TO_ROLL_BACK, message: `nothing of ${unit} can go back: ${stays.join("; ")}` };
   if (irreversible.length === 0 || asked.allowsIrreversible) return null;
+
   const override = commandOf({ ...asked, allowsIrreversible: true });
   const withData = { ...commandOf({ ...asked, withData: true }), effect: DISCARDS_WRITES };
   return {

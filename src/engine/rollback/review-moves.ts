@@ -65,29 +65,34 @@ export async function reviewMoves(unit: Unit, moves: readonly Move[], fleet: Mer
     names,
     fleet.commits,
   );
+
   const unfit = unreadable[0] ?? (await findUnfitVersion(deployed, fleet));
   if (unfit !== undefined) {
     const { commit } = unfit.proof;
     throw ((await fleet.commits.load(commit, unit.id)) ? unfitVersion : unreadableVersion)(unit.id, commit);
   }
-  const byNode = new Map(loaded.map((one) => [one.version.node, one]));
+
+  const byNode = new Map(loaded.map((version) => [version.version.node, version]));
   const pairs = loaded.flatMap(({ assignment, later = assignment }) =>
     pairResources(assignment, later).filter(({ id }) => !assignment.spared?.some(({ spec }) => spec.id === id)),
   );
   const changed = pairs.filter(({ isChanged }) => isChanged);
   const distinct = (texts: readonly (string | null)[]): string[] => [...new Set(texts.flatMap((text) => text ?? []))];
   const pins = moves.flatMap((move) => pinOf(move, byNode.get(move.running.node.name)));
+
   const purged = purgedDirectories([...(state.pinned?.values() ?? [])].flat());
   const remarks = changed.map((pair) => {
     const remark = whatStays(pair) ?? describePreexisting(pair, moves);
     return { remark, kept: pathsToKeep(pair, remark !== null, purged) };
   });
+
   const returning = moves.flatMap(({ running: { node }, step }) => (step === null ? [] : { node, target: step.to }));
   const returned = loaded.map(({ version: { node, proof }, assignment }) => ({
     node,
     commit: proof.commit,
     assignment,
   }));
+
   const crossed = [...pairs, ...(await pairsInBetween(moves, byNode, fleet))];
   const restoresRules = changed.length === 0 && loaded.length > 0;
   return {
@@ -113,9 +118,11 @@ async function findUnfitVersion(
   versions: readonly DeployedVersion[],
   { commits }: MergedFleet,
 ): Promise<DeployedVersion | undefined> {
-  for (const one of versions)
-    if ((await commits.load(one.proof.commit, one.unit, { ...one.surroundings, needsPeers: true })) === null)
-      return one;
+  for (const version of versions)
+    if (
+      (await commits.load(version.proof.commit, version.unit, { ...version.surroundings, needsPeers: true })) === null
+    )
+      return version;
   return undefined;
 }
 
@@ -134,6 +141,7 @@ function provisionalVersion(
   { main }: MergedFleet,
 ): DeployedVersion | null {
   if (step === null) return null;
+
   const { commit, unitDigest: unit_digest, digest, at, runId: run_id } = step.to.latest;
   const visit = { at, run_id, grade: "transition", evidence: "" } as const;
   return {
@@ -161,10 +169,12 @@ function pinOf({ running, step }: Move, loaded: LoadedVersion | undefined): read
     const { commit, version, unit_digest, digest, spec } = marker.proved;
     return [{ ...shared, ...surroundings, from: null, to: { commit, version, unit_digest, digest, spec } }];
   }
+
   const { source, assignment, unit, version } = loaded;
   const units = cached(unitsBySource, source, () => unitsOf(source, EMPTY_OBSERVED_STATE));
   const earlier = units.find(({ id }) => id === unit.id) ?? unit;
   const { commit, unit_digest } = version.proof;
+
   return [
     {
       ...shared,
@@ -205,7 +215,9 @@ async function pairsInBetween(
 function whyUnrestorable({ id, earlier, later }: ResourcePair, { state }: MergedFleet): string | null {
   if (!earlier?.isWithheld || concernsAccess(earlier)) return null;
   const deployed = later ? secretRefsOf(later) : [];
-  const gone = secretRefsOf(earlier).filter((one) => !deployed.includes(one) && !hasSecret(state, one));
+  const gone = secretRefsOf(earlier).filter(
+    (reference) => !deployed.includes(reference) && !hasSecret(state, reference),
+  );
   return gone.length > 0
     ? `${id} needs ${gone.map(withoutRevision).join(", ")}, which main no longer has`
     : `${id} belongs to another role now, or has a password that was replaced`;
@@ -231,7 +243,9 @@ function describeSpared({ marker }: RunningVersion, loaded: LoadedVersion | unde
 function describePreexisting({ id, earlier, later }: ResourcePair, moves: readonly Move[]): string | null {
   if (earlier !== undefined || later === undefined || isHealthCheck(later.spec)) return null;
   const nodes = moves.flatMap(({ step, running: { node, marker } }) =>
-    step !== null && marker.proved?.resources.some((one) => one.id === id && one.on_release === null) ? node.name : [],
+    step !== null && marker.proved?.resources.some((resource) => resource.id === id && resource.on_release === null)
+      ? node.name
+      : [],
   );
   return nodes.length === 0 ? null : `${id} existed on ${abbreviateList(nodes)} before the release, and is not undone`;
 }
@@ -258,6 +272,8 @@ async function judgeReturns(
 }
 
 function savesData({ earlier, later }: ResourcePair): boolean {
-  const [before, after] = [earlier, later].map((one) => one && resourceType(one.spec.type).data?.setOf(one));
+  const [before, after] = [earlier, later].map(
+    (resource) => resource && resourceType(resource.spec.type).data?.setOf(resource),
+  );
   return after != null && isSavedBefore(before, after);
 }

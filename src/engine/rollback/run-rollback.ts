@@ -38,7 +38,7 @@ function onlyRollback(plan: UnitPlan): UnitPlan {
   const isAwaited = (node: string): boolean => plan.rollback?.request.without.includes(node) !== true;
   return {
     ...plan,
-    repairs: plan.repairs.filter((one) => isReturning(one) && isAwaited(one.node)),
+    repairs: plan.repairs.filter((version) => isReturning(version) && isAwaited(version.node)),
     unread: plan.unread.filter(isAwaited),
   };
 }

@@ -24,8 +24,10 @@ export async function selectTargets(role: RoleReleases, pull: PullRequest | null
     return release === undefined ? [] : [[stage, release] as const];
   });
   const targets = await (pull === null ? undoLastChange(role, running) : undoPullRequest(role, running, pull));
-  const [stage, target] = ("code" in targets ? undefined : [...targets].find(([, one]) => one.isDoubtful)) ?? [];
+  const [stage, target] =
+    ("code" in targets ? undefined : [...targets].find(([, release]) => release.isDoubtful)) ?? [];
   if (stage === undefined || target === undefined) return targets;
+
   return ambiguous(
     `the record cannot tell whether ${describeStage(stage)} verified ${describeRelease(target)} of ${role.unit}`,
   );
@@ -48,8 +50,9 @@ async function followReturned(
   returned: Targets,
 ): Promise<Targets | RollbackRefusal> {
   const targets = new Map(returned);
-  const isOver = role.last?.endedBy !== null && [...returned].every(([stage, one]) => runningRelease(stage) === one);
-  for (const [stage, release] of running.filter(([one]) => !returned.has(one)))
+  const isOver =
+    role.last?.endedBy !== null && [...returned].every(([stage, release]) => runningRelease(stage) === release);
+  for (const [stage, release] of running.filter(([stage]) => !returned.has(stage)))
     for (const [leader, target] of returned) {
       if (await isAlike(role, stage, release.commit, target.commit)) continue;
       if (await findAlike(role, stage, leader.releases.slice(0, leader.releases.indexOf(target)), release.commit)) {
@@ -64,6 +67,7 @@ async function followReturned(
 async function undoNewest(role: RoleReleases, running: readonly Running[]): Promise<Targets | RollbackRefusal> {
   const [lead, ...others] = running.toSorted(([, a], [, b]) => b.generation - a.generation);
   if (lead === undefined) return new Map();
+
   const before = releaseBefore(...lead);
   const targets = new Map(before === undefined ? [] : [[lead[0], before]]);
   for (const [stage, release] of others) {
@@ -76,10 +80,12 @@ async function undoNewest(role: RoleReleases, running: readonly Running[]): Prom
       if (!isOther) targets.set(stage, own);
       continue;
     }
+
     // A stage that runs the revert has already returned.
     const hasReturned = own && (await reverts(role, stage, [own.commit, release.commit, lead[1].commit]));
     return hasReturned ? undoNewest(role, others) : ambiguousStage(role, running);
   }
+
   const changed = running.find(([stage, { hasChangedSince }]) => hasChangedSince && targets.has(stage));
   return changed === undefined ? targets : refuseOtherChange(role, ...changed);
 }
@@ -95,10 +101,12 @@ async function undoPullRequest(
     const [newest = release] = stage.releases;
     if (!(await contains(role, newest, pull)) || (await isAlike(role, stage, pull.before ?? pull.after, pull.after)))
       continue;
+
     if (hasFailedSince([stage, release])) {
       if (!(await isAlike(role, stage, newest.commit, pull.after))) return refuseAfterFailure(role, [stage, release]);
       failed.push([stage, release]);
     }
+
     const target = await releaseWithout(role, [stage, release], pull);
     if (target !== undefined && "code" in target) return target;
     if (target !== undefined) targets.set(stage, target);
@@ -113,7 +121,8 @@ async function releaseWithout(
   pull: PullRequest,
 ): Promise<Release | RollbackRefusal | undefined> {
   const { number, before, after } = pull;
-  const [returned, target] = [returnedTo(stage, role.last), releaseBefore(stage, release)];
+  const returned = returnedTo(stage, role.last);
+  const target = releaseBefore(stage, release);
   if (returned !== undefined && !(await contains(role, returned, pull))) return returned;
   if (target === undefined || !(await contains(role, release, pull))) return undefined;
   if (await reverts(role, stage, [before ?? after, after, release.commit])) return undefined;

@@ -14,6 +14,7 @@ export async function deleteAbandonedRollbacks(
 ): Promise<void> {
   const killed = run.lock?.takenFrom;
   if (killed === undefined) return;
+
   const { states, heartbeats } = recorder.observedState;
   await inParallel(state.nodes, run.parallel, async ({ name, inactive, down }) => {
     const verified = states
@@ -21,6 +22,7 @@ export async function deleteAbandonedRollbacks(
       ?.markers.filter(({ run_id, result }) => run_id === killed && result === "converged");
     const isDown = downStatus(down, heartbeats.get(name), run.clock.now()).standing === "down";
     if (!verified?.length || inactive !== undefined || isDown) return;
+
     await forgetRollbacks(
       visits.checks.targetOf(name),
       verified.map(({ unit }) => unit),

@@ -40,6 +40,7 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
   const id = rolloutId(unit.id, unit.digest);
   const nodes = nextWaveNodes(plan);
   for (const node of nodes) visited.add(visitKey(unit.id, node));
+
   const number = logPlannedWaves(plan, context);
   const isStarted = (): boolean =>
     recorder.observedState.rollouts.get(id)?.some(({ event }) => event === "start-requested") === true;
@@ -49,9 +50,11 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
     stopCheck.recorded(await recorder.flush(`chore(rollout): ${id}: waits for somebody to start it`));
     return null;
   }
+
   recorder.append(unit.id, unit.digest, { event: "wave-started", wave: number });
   const of = foldRollout(recorder.observedState.rollouts.get(id) ?? [])?.waves.length;
   if (of === undefined) throw new Error(`${id} was never created`);
+
   run.progress.event({ kind: "wave", unit: id, wave: number, of, nodes });
   return { number, nodes };
 }
@@ -86,6 +89,7 @@ function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
     left_out: [...leftOut],
     ...(moved.length > 0 && { moved: [...moved] }),
   });
+
   if (reviews.length > 0) recorder.append(unit.id, unit.digest, { event: "reviewed", pull_requests: reviews });
   const bypass = overrides.get(unit.id);
   if (bypass !== undefined) recorder.append(unit.id, unit.digest, { event: "escape", ...bypass });

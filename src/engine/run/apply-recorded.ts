@@ -81,42 +81,50 @@ export async function applyRecorded(
   const asked = new Set(request.nodes);
   const planWith = (wanted: PlanOptions): FleetPlan =>
     planFleet(state, recorder.observedState, run.clock.now(), { ...wanted, missingSecrets: missing });
+
   const namedDown = new Set(
-    request.state.nodes.flatMap(({ name, down }) => (down !== null && request.named.has(name) ? name : [])),
+    request.state.nodes.filter(({ name, down }) => down !== null && request.named.has(name)).map(({ name }) => name),
   );
   const all: PlanOptions = { heal: true, isExplicit: true, atOnce: commit === null, namedDown };
   const everywhere = units === null ? all : { ...all, units };
   const options = asked.size === state.nodes.length ? everywhere : { ...everywhere, nodes: asked };
   const failed = commit === null ? [] : failedUnits(planWith(all), { nodes: asked, units });
+
   // Unreachable nodes are not retried, so they stay failed.
   const met = await visits.checks.check([...new Set(failed.flatMap(({ nodes }) => nodes))], run);
   const retried = retryFailed(
     failed,
-    new Set(met.flatMap(({ node, outcome }) => (outcome === null ? node : []))),
+    new Set(met.filter(({ outcome }) => outcome === null).map(({ node }) => node)),
     recorder,
   );
+
   const refusal = refusedApply(request.nodes, planWith(options), planWith(everywhere));
   if (refusal !== null) {
     if (commit !== null) await publishChecks(met, recorder);
     return refusal;
   }
+
   const isDown = (node: Node): boolean =>
     asked.has(node.name) && isMarkedDown(node, recorder.observedState, run.clock.now());
   const down = state.nodes.filter(isDown).map(({ name }) => name);
   const checkFirst = request.nodes.filter((name) => !down.includes(name));
   const before = await visits.checks.check(checkFirst, run);
+
   const isReplaced = ({ node, machineId }: NodeCheckResult): boolean =>
-    recorder.observedState.states.get(node)?.markers.some((one) => (one.machine_id ?? machineId) !== machineId) ===
-    true;
+    recorder.observedState.states
+      .get(node)
+      ?.markers.some((marker) => (marker.machine_id ?? machineId) !== machineId) === true;
   const replaced = new Set(before.filter(isReplaced).map(({ node }) => node));
   const unchecked =
     commit === null ? [] : await recordDeployedDrift(before, { state, secrets, commits, units }, recorder, run);
+
   const turns = { commits, visits, checkFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
   const result = await reconcile({ state, commit, actor, recorder, options, ...turns }, run);
   const final = planWith(options);
   const held = deferredUnits(asked, final);
   const lacking = unappliedUpgrades(final, units, state);
   await visits.checks.completeChecks(checkFirst, run);
+
   const after = checkFirst.map((name) => visits.checks.latest(name, run));
   return {
     kind: "applied",
@@ -130,9 +138,9 @@ export async function applyRecorded(
     held,
     units: result.units,
     retried,
-    despiteVerdict: request.state.nodes.flatMap(({ name, down: verdict }) =>
-      request.named.has(name) && verdict !== null ? name : [],
-    ),
+    despiteVerdict: request.state.nodes
+      .filter(({ name, down: verdict }) => request.named.has(name) && verdict !== null)
+      .map(({ name }) => name),
     down,
     stopped: result.stopped,
     unrecorded: result.unrecorded,
@@ -185,41 +193,49 @@ function outcomeOf(name: string, summary: ApplySummary): NodeOutcome {
     const reason = state.nodes.find((node) => node.name === name)?.down?.reason ?? "";
     return { node: name, outcome: "skipped", message: `marked down: "${reason}"; to try it anyway, name it` };
   }
+
   const left = before.find(({ node }) => node === name)?.outcome ?? null;
   if (left !== null) return left;
+
   const failed = result.outcomes.find(({ node, outcome }) => node === name && !OUTCOMES[outcome].good);
   const behind = held.filter(({ node, unit }) => node === name && unit !== failed?.unit);
   const own = result.outcomes.filter(({ node }) => node === name);
   const waits = [
     ...behind.map(({ unit, why }) => `${unit} waits: ${why}`),
     ...lacking(name)
-      .filter(({ unit }) => ![...own, ...behind].some((one) => one.unit === unit))
+      .filter(({ unit }) => ![...own, ...behind].some((outcome) => outcome.unit === unit))
       .map(({ unit, why }) => `${unit} was not applied: ${why}`),
-    ...unchecked.flatMap(({ node, why }) => (node === name ? `not repaired: ${why}` : [])),
+    ...unchecked.filter(({ node }) => node === name).map(({ why }) => `not repaired: ${why}`),
   ];
-  const saved = own.flatMap((one) => one.saved ?? []);
+
+  const saved = own.flatMap((outcome) => outcome.saved ?? []);
   if (failed === undefined) {
     const repairs = result.repairs.filter(({ node }) => node === name);
     // On a new machine, a role says which data it lacks.
-    const isTold = ({ message }: NodeOutcome): boolean => repairs.some((one) => one.message === message);
+    const isTold = ({ message }: NodeOutcome): boolean => repairs.some((outcome) => outcome.message === message);
     const installs = replaced.has(name)
-      ? own.filter((one) => !isTold(one) && parseUnit(one.unit)?.kind !== "parcel")
+      ? own.filter((outcome) => !isTold(outcome) && parseUnit(outcome.unit)?.kind !== "parcel")
       : [];
+
     // These messages already describe their own copies.
-    const described = new Set([...repairs, ...installs].flatMap((one) => one.saved ?? []));
+    const described = new Set([...repairs, ...installs].flatMap((outcome) => outcome.saved ?? []));
     const copies = describeCopies(saved.filter((copy) => !described.has(copy)));
+
     // A patch names the services that it restarted, and the old code that still runs.
     const parcels = own.filter(({ unit }) => parseUnit(unit)?.kind === "parcel");
     const told = [...repairs, ...installs, ...parcels];
-    const stopped = describeStopped(stoppedOn(own).filter((one) => !stoppedOn(told).includes(one)));
-    const message = [...new Set(told.map((one) => one.message)), ...waits, stopped, copies].filter(Boolean).join("; ");
+    const stopped = describeStopped(stoppedOn(own).filter((stop) => !stoppedOn(told).includes(stop)));
+    const message = [...new Set(told.map((outcome) => outcome.message)), ...waits, stopped, copies]
+      .filter(Boolean)
+      .join("; ");
     const outcome = waits.length > 0 ? "not-converged" : "converged";
     return { node: name, outcome, message, ...(saved.length === 0 ? {} : { saved }) };
   }
+
   // The message of the failed unit already describes its own copies.
-  const others = describeCopies(own.flatMap((one) => (one === failed ? [] : (one.saved ?? []))));
+  const others = describeCopies(own.flatMap((outcome) => (outcome === failed ? [] : (outcome.saved ?? []))));
   const cause = failed.message.startsWith(`${failed.unit} `) ? failed.message : `${failed.unit}: ${failed.message}`;
-  const stopped = describeStopped(stoppedOn(own.filter((one) => one !== failed)));
+  const stopped = describeStopped(stoppedOn(own.filter((outcome) => outcome !== failed)));
   const message = [cause, ...waits, stopped, others].filter(Boolean).join("; ");
   return { node: name, outcome: failed.outcome, message, ...(saved.length === 0 ? {} : { saved }) };
 }

@@ -27,13 +27,15 @@ export interface RefusedApply {
  */
 export function refusedApply(nodes: readonly string[], plan: FleetPlan, whole: FleetPlan): RefusedApply | null {
   if (nodes.length === 0 || plan.units.some(({ asked }) => (asked?.attempt.length ?? 0) > 0)) return null;
+
   const early = plan.units.flatMap(({ asked, unit }) =>
-    (asked?.refused ?? []).flatMap(({ node, wave, why }) =>
-      wave === null ? [] : [{ node, unit: unit.id, why, advice: [] }],
-    ),
+    (asked?.refused ?? [])
+      .filter(({ wave }) => wave !== null)
+      .map(({ node, why }) => ({ node, unit: unit.id, why, advice: [] })),
   );
   const names = new Set(early.map(({ node }) => node));
   if (!nodes.every((node) => names.has(node))) return null;
+
   const next = whole.units.find(({ unit }) => unit.id === early[0]?.unit)?.next;
   return { kind: "refused", held: early, first: next?.kind === "start" ? (next.waves[0] ?? []) : [] };
 }

@@ -29,6 +29,7 @@ export async function checkNodes(
   const outcomes: NodeOutcome[] = [];
   const observations = await observeFleet(works, run);
   const diffs = options.diff === true ? { diffs: await contentDiffs(observations, run) } : {};
+
   for (const observation of observations) {
     if (observation.kind === "left") {
       outcomes.push(observation.outcome);

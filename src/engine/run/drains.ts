@@ -64,9 +64,10 @@ export async function drainNode(
     // A command that failed is undone too, because it may have had an effect.
     if (failure?.wasSent !== false) sent.push(command);
     if (failure === null) continue;
-    const results = await Promise.all(sent.map((one) => runDrainCommand(one, "in", context)));
+
+    const results = await Promise.all(sent.map((command) => runDrainCommand(command, "in", context)));
     const left = sent.filter((_one, index) => results[index] !== null).map(({ host }) => host);
-    const undo = results.find((one) => one !== null);
+    const undo = results.find((drain) => drain !== null);
     const rest = undo
       ? `, but ${command.node.name} may still be drained on ${[...new Set(left)].join(", ")}: ${undo.message}`
       : "";

@@ -28,8 +28,9 @@ export interface PutBack {
  */
 export async function putBackNode(name: string, context: DrainContext): Promise<readonly PutBack[]> {
   const { recorder, run, state } = context;
-  const node = state.nodes.find((one) => one.name === name);
+  const node = state.nodes.find((candidate) => candidate.name === name);
   if (node === undefined) return [];
+
   const availability = new Availability(state, recorder.observedState, run.clock.now());
   const attempts: PutBack[] = [];
   const remaining = new Map<string, readonly string[]>();
@@ -38,13 +39,16 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
     const versions = versionsToTry(drained, availability.versions, context);
     if (versions.length === 0) remaining.set(role, []);
     if (versions.length === 0 || !(await isHealthy(node, drained.servedRole, context))) continue;
+
     const { failed, failure, hasRun } = await runFirstThatWorks(versions, { node, drained, availability }, context);
     const isLast = !canBeCorrected(drained, availability.versions);
     if (hasRun) attempts.push({ drained, failure, isLast });
+
     const hosts = [...failed, ...idleHosts].filter((host) => host !== name);
     const record = { role, hosts, isOut: failure !== null, hasFailed: failure !== null };
     remaining.set(role, isLast ? [] : drainEntries(record));
   }
+
   for (const { drained = [], ...marker } of recorder.observedState.states.get(name)?.markers ?? []) {
     const left = [...new Set(drained.flatMap((entry) => remaining.get(roleOfDrainEntry(entry)) ?? entry))];
     if (left.join() !== drained.join()) recorder.mark(name, left.length === 0 ? marker : { ...marker, drained: left });
@@ -63,6 +67,7 @@ function versionsToTry(
 ): readonly Role[] {
   const isReleased = servedRole === role && versions.markerOf(role, node)?.result === "released";
   if (isReleased && !versions.isOnlyForgotten(role, node)) return [];
+
   const candidates = [
     markers.some(({ unit }) => unit === unitOfOwner(role)) ? versions.attempted(role, node) : undefined,
     versions.running(role, node),
@@ -111,7 +116,7 @@ async function runFirstThatWorks(
     const results = await Promise.all(hosts.map((host) => runDrainCommand({ role, host, node }, "in", context)));
     // A host that `drain.on` no longer selects is still told, but it must not keep the node out for good.
     const failures = results.map((result, index) => (index < declared.length ? result : null));
-    const failure = failures.find((one) => one !== null) ?? null;
+    const failure = failures.find((drain) => drain !== null) ?? null;
     const attempt = { failed: hosts.filter((_, index) => failures[index] !== null), failure, hasRun: drained.isOut };
     if (failure === null) return attempt;
     first ??= { ...attempt, hasRun: true };
@@ -137,11 +142,11 @@ async function visitsOfDeployedVersion(
 ): Promise<Visits | null> {
   const { state, commits, allPlans } = context;
   const plans = commits === undefined ? [] : allPlans();
-  const version = plans.find((plan) => plan.unit.id === unit)?.deployed.find((one) => one.node === node);
+  const version = plans.find((plan) => plan.unit.id === unit)?.deployed.find((candidate) => candidate.node === node);
   if (commits === undefined || version?.proof.digest !== proved?.digest || version?.condition === "partial")
     return null;
   const fleet = await loadDeployedFleet(state, plans, new Set([node]), commits);
-  return fleet.loaded.some((one) => one.version === version) ? visitsForDeployedFleet(fleet, context) : null;
+  return fleet.loaded.some((other) => other.version === version) ? visitsForDeployedFleet(fleet, context) : null;
 }
 
 /**
@@ -155,9 +160,10 @@ export async function putBackReturnedNode(
 ): Promise<readonly FinishedVisit[]> {
   const { state, recorder, run } = context;
   const availability = new Availability(state, recorder.observedState, run.clock.now());
-  const node = state.nodes.find((one) => one.name === name);
+  const node = state.nodes.find((candidate) => candidate.name === name);
   const role = availability.versions.running(ownerOf(unit), name);
   if (node === undefined || role?.drain === undefined) return [];
+
   const hosts = availability.hosts(role, name);
   const results = await Promise.all(hosts.map((host) => runDrainCommand({ role, host, node }, "in", context)));
   return results.flatMap((failure) => {
@@ -180,9 +186,11 @@ export function putBackVisit(
       reports: [],
       isRepair: true,
     };
-  const unit = blame(markers.map((one) => one.unit)) ?? role;
+
+  const unit = blame(markers.map((marker) => marker.unit)) ?? role;
   if (!isLast)
     return { unit, outcome: { node, outcome: "failed", message: failure.message, cause: failure.cause }, reports: [] };
+
   const message = `${failure.message}; ${role} no longer drains ${node}, so no run tries again: put it back by hand`;
   return {
     unit,

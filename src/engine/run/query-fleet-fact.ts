@@ -43,12 +43,14 @@ export async function readFleetFacts(
 ): Promise<FleetFacts> {
   const works = selected.filter(isActive);
   run.progress.event({ kind: "begin", task: "ask", nodes: works.map(({ node }) => node.name) });
+
   const responses = await inParallel(works, run.parallel, async ({ node, target }) => {
     const answer = await run.transport.observe(target, queries);
     const outcome = answer.kind === "failure" ? answer.outcome : "converged";
     run.progress.event({ kind: "finished", node: node.name, outcome });
     return { node: node.name, answer };
   });
+
   return {
     answered: responses.flatMap(({ node, answer }) =>
       answer.kind === "failure" ? [] : [{ node, facts: answer.facts }],

@@ -50,7 +50,10 @@ export function reconcileResult(
 ): ReconcileResult {
   const { runId, stopped, published } = end;
   const plan = plans.next();
-  const unobserved = visits.flatMap(({ outcome }) => (OUTCOMES[outcome.outcome].observed ? [] : outcome.node));
+  const unobserved = visits
+    .filter(({ outcome }) => !OUTCOMES[outcome.outcome].observed)
+    .map(({ outcome }) => outcome.node);
+
   return {
     run_id: runId,
     generation: state.fleet.generation,
@@ -60,7 +63,7 @@ export function reconcileResult(
       rollout !== null && startedUnits.has(unit.id) ? [summarizeRollout(rollout)] : [],
     ),
     outcomes: visits.map(({ unit, outcome }) => ({ unit, ...outcome })),
-    repairs: visits.flatMap(({ isRepair, outcome }) => (isRepair ? outcome : [])),
+    repairs: visits.filter(({ isRepair }) => isRepair).map(({ outcome }) => outcome),
     reports: visits.flatMap(({ reports }) => reports),
     stopped,
     unfinished: plan.units.flatMap(unfinishedNodes),

@@ -57,9 +57,11 @@ class Reconciliation {
     this.#request = { ...this.#request, state: withUpgradePaths(this.#request.state, recorder.observedState) };
     visits.checks.followUpgradePaths(recorder.observedState);
     await deleteAbandonedRollbacks(this.#request, this.#run);
+
     const isRecorded = await this.#recordStart();
     if (isRecorded && done === undefined) await this.#applyEverythingDue();
     else await this.#recordEnd(false);
+
     const published = await recorder.publish(!this.#isLockNeeded);
     const end = { runId: this.#run.runId, stopped: this.#stopCheck.stop, published };
     return reconcileResult(this.#request, this.#history, this.#plans, end);
@@ -72,6 +74,7 @@ class Reconciliation {
     const hasChecked = done === undefined ? await this.#checkNodes(checkFirst) : checkFirst.length === 0;
     if (!hasChecked) this.#request = { ...this.#request, marksReconciled: false };
     this.#plans.noteFinishedParcels();
+
     const before = recorder.revision;
     logRunStart(this.#request, this.#plans);
     // Every wave pushes before it changes a node, and so does the end of the run. Only a remark needs its own commit.
@@ -91,6 +94,7 @@ class Reconciliation {
       checkNode: (node) => this.#checkNodes([node]),
       onNode: (visit) => void this.#history.visits.push(visit),
     });
+
     await this.#checkNodes([...new Set(this.#plans.current().units.flatMap(({ unread }) => unread))]);
     for (;;) {
       await drains.putBackFinished();
@@ -132,6 +136,7 @@ class Reconciliation {
     if (names.length === 0) return true;
     if (!(await this.#stopCheck.mayContinue())) return false;
     this.#run.progress.event({ kind: "begin", task: "check", nodes: names });
+
     const { recorder, visits } = this.#request;
     const checks = await visits.checks.check(names, this.#run);
     for (const check of checks) {
@@ -160,11 +165,13 @@ class Reconciliation {
       run: this.#run,
       onNode: (visit: FinishedVisit): void => void this.#history.visits.push(visit),
     };
+
     this.#announceNodes();
     for (;;) {
       await this.#followUpgradePaths();
       const { units } = this.#plans.current();
       if (this.#rollBackGroups(units)) continue;
+
       const rolloutRun = {
         ...context,
         state: this.#request.state,
@@ -174,9 +181,11 @@ class Reconciliation {
       const hasRepaired = await this.#repairNext(repairs, units, rolloutRun);
       if (hasRepaired && this.#stopCheck.stop !== null) return false;
       if (hasRepaired) continue;
+
       const plans = this.#selectNextPlans(units);
       // A node that comes back lets the others of its role continue.
       if (plans.length === 0 && !(await drains.putBackRemaining())) return true;
+
       const end = await this.#applyPlans(plans, rolloutRun);
       if (end === "handed-out" || this.#stopCheck.stop !== null) return false;
       if (end === "unreachable") for (const plan of plans) await this.#skipUnreachableCandidates(plan);
@@ -226,11 +235,13 @@ class Reconciliation {
     const { shards } = this.#request;
     const [first] = plans;
     if (first === undefined) return "ended";
+
     const units = this.#plans.onAllNodes().units;
     const companions = companionsOf(units.find(({ unit }) => unit.id === first.unit.id) ?? first, units, {
       state: context.state,
       observedState: context.recorder.observedState,
     });
+
     // The jobs of a sharded wave apply one unit, so they cannot bring a related role along.
     const isSharded =
       shards !== undefined &&
@@ -241,8 +252,10 @@ class Reconciliation {
       const withCompanions = { ...context, ...own.hooks() };
       return (await runPlans(plans, withCompanions)) ? "ended" : "unreachable";
     }
+
     const wave = await startShardedWave(first, shards.size, context);
     if (wave === null) return "ended";
+
     shards.take(wave);
     return "handed-out";
   }
@@ -268,6 +281,7 @@ class Reconciliation {
     const checks = await this.#request.visits.checks.check(names, this.#run);
     // The reports also count for the other units on those nodes.
     for (const { node, newReport } of checks) if (newReport !== null) this.#request.recorder.report(node, newReport);
+
     for (const check of checks.filter(isUnreachable)) {
       this.#plans.visited.add(visitKey(unit.id, check.node));
       this.#request.recorder.heartbeat(check.outcome);

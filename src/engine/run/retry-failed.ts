@@ -27,13 +27,15 @@ export function failedUnits(plan: FleetPlan, { nodes, units }: RetryScope): read
   return plan.units.flatMap(({ unit, next, rollout, open }) => {
     const isStopped = next.kind === "stopped" && next.hold === undefined;
     if ((!isStopped && next.kind !== "start") || rollout === null || units?.has(unit.id) === false) return [];
-    const asked = unit.targets.flatMap(({ node }) =>
-      nodes.has(node) && (units !== null || isHarmlessToRetry(unit, rollout.failures.get(node))) ? [node] : [],
-    );
+
+    const asked = unit.targets
+      .filter(({ node }) => nodes.has(node) && (units !== null || isHarmlessToRetry(unit, rollout.failures.get(node))))
+      .map(({ node }) => node);
     const loggedAs = (node: string) => [
       ...[rollout.failures.get(node)?.node, open.get(node)].filter((name) => name !== undefined),
       ...(rollout.skipped.has(node) ? [node] : []),
     ];
+
     const logged = new Map(asked.map((node) => [node, loggedAs(node)]));
     const failed = asked.filter((node) =>
       isStopped ? (logged.get(node) ?? []).length > 0 : rollout.failures.has(node),

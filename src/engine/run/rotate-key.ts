@@ -60,8 +60,10 @@ async function withNewKey(work: NodeWork, rotation: KeyRotation, runs: KeyRotati
     runs.new.progress.event({ kind: "finished", node: name, outcome: isOpen ? "converged" : answer.outcome });
     return { node: name, state: isOpen ? "both" : "failed", message: isOpen ? "" : answer.message };
   };
+
   const before = await opens();
   if (before.kind === "observed") return finished(before);
+
   const problem = await editAuthorizedKeys(work, runs.old, (lines, file, login) => {
     const old = [...login.own, ...login.shared].flatMap(({ keys }) => keys ?? []);
     const added = file === login.own[0] ? newLines(old, rotation) : [];
@@ -104,8 +106,10 @@ async function editAuthorizedKeys(
   const name = target.user;
   const accounts = await run.transport.observe(target, { ...NO_QUERIES, texts: [...ACCOUNT_FILES] });
   if (accounts.kind === "failure") return accounts.message;
+
   const account = accountOf(name, accounts.facts);
   if (account === undefined || account === null) return `${name} is no account of the machine itself`;
+
   const holder = { name, home: account.home };
   const path = defaultKeyFile(holder);
   const seen = await run.transport.observe(target, {
@@ -115,11 +119,14 @@ async function editAuthorizedKeys(
     probes: [loginQuery(holder)],
   });
   if (seen.kind === "failure") return seen.message;
+
   const login = readSshLoginSettings(holder, seen.facts);
   if (login.own.length === 0) return `sshd reads no key file that belongs to ${name} alone; see AuthorizedKeysFile`;
+
   // Never overwrite a file that could not be read, such as a symlink or an oversized file.
   const unread = login.own.find(({ keys }) => keys === null);
   if (unread !== undefined) return `${unread.path} is no small regular file`;
+
   const operations = login.own.flatMap((file) => {
     const text = new TextDecoder().decode(seen.facts.texts.get(file.path) ?? new Uint8Array());
     const lines = text.split("\n").filter((line) => line !== "");
@@ -129,9 +136,11 @@ async function editAuthorizedKeys(
       : writeKeyFile(holder, account.group, file.path, wanted.join(""), seen.facts);
   });
   if (operations.length === 0) return null;
+
   const step: Step = { role: "key", resource: `user:${name}`, needs: [], operations };
   const result = await applyUnrecordedSteps(target, seen.facts, { steps: [step] }, run);
   if ("kind" in result) return result.message;
+
   const [done] = result;
   return done?.state === "done" ? null : run.secrets.redact(done?.detail || "the file was not written");
 }

@@ -66,12 +66,13 @@ export class RunDrains implements DrainOwner {
   async #putBack(isDue: (node: string, drains: readonly DrainedNode[]) => boolean): Promise<boolean> {
     const { stopCheck, checkNode, plans, onNode } = this.#run;
     const attempts: PutBack[] = [];
-    for (const [node, drains] of groupBy(this.#availability().drainedNodes, (one) => one.node)) {
+    for (const [node, drains] of groupBy(this.#availability().drainedNodes, (node) => node.node)) {
       if (!isDue(node, drains) || !(await stopCheck.mayContinue())) continue;
       this.#leftDrained.delete(node);
       await checkNode(node);
       attempts.push(...(await putBackNode(node, this.context())));
     }
+
     const blame = (units: readonly string[]): string | undefined =>
       plans.current().units.find(({ unit }) => units.includes(unit.id))?.unit.id;
     for (const attempt of attempts) onNode(putBackVisit(attempt, blame));
@@ -83,11 +84,15 @@ export class RunDrains implements DrainOwner {
       unitOfOwner(servedRole),
       ...markers.map(({ unit }) => unit),
     ]);
+
     // A change of the load balancer may be what `in` needs.
-    const hosts = drains.flatMap((one) => (one.hasFailed ? one.hosts : []));
+    const hosts = drains.flatMap((node) => (node.hasFailed ? node.hosts : []));
     return this.#run.plans.current().units.some((plan) => {
-      const visited = [...attemptedWaves(plan).flat(), ...plan.repairs.filter(isReturning).map((one) => one.node)];
-      return visited.some((one) => hosts.includes(one) || (one === node && units.includes(plan.unit.id)));
+      const visited = [
+        ...attemptedWaves(plan).flat(),
+        ...plan.repairs.filter(isReturning).map((version) => version.node),
+      ];
+      return visited.some((name) => hosts.includes(name) || (name === node && units.includes(plan.unit.id)));
     });
   }
 

@@ -21,6 +21,7 @@ const YET_TO_BEGIN: ReadonlySet<NextUnitAction["kind"]> = new Set(["start", "wai
 export function logRunStart(request: ReconcileRequest, plans: RunPlans): void {
   const { recorder, state, commit, marksReconciled, reviews = [] } = request;
   if (commit === null) return;
+
   if (marksReconciled) {
     const { reconciled, rulesBaseline, upgradeBaseline } = recorder.observedState;
     if (rulesBaseline === undefined && reconciled?.commit !== commit && [...state.roles.values()].some(hasRules))
@@ -30,8 +31,10 @@ export function logRunStart(request: ReconcileRequest, plans: RunPlans): void {
     markReconciled(request, reviews);
     if (plans.isNewGeneration) recorder.raiseRepairLevel();
   }
+
   logDataHolders(request);
   logRollbackHolds(request, commit);
+
   const { units, ownerless } = plans.current();
   for (const plan of units) endSupersededRollouts(plan, recorder);
   endUndeclaredRollouts(ownerless, recorder);
@@ -84,14 +87,17 @@ export function logRunEnd(
     if (started.has(unit.id) && next.kind === "nothing" && rollout?.state === "completed" && !isLogged)
       recorder.append(unit.id, unit.digest, { event: "completed" });
   }
+
   logDataHolders(request);
   if (!marksReconciled) return;
+
   const isOpenRound = ({ unit, cells }: UnitPlan): boolean =>
     unit.recurrence !== undefined &&
     cells.some(({ state }) => state === "pending") &&
     !isRoundOver(unit, recorder.observedState);
   const hasOpenRound = !isCutShort && units.some(isOpenRound);
   if (!hasOpenRound && reviews.length === 0) return;
+
   const status = plans.status().units;
   for (const plan of hasOpenRound ? status.filter(isOpenRound) : [])
     if (plan.nextRound?.isAfterFinishedRound) recorder.append(plan.unit.id, plan.unit.digest, { event: "completed" });
@@ -111,9 +117,11 @@ function markReconciled(
   reviews: RolloutRun["reviews"],
 ): void {
   if (commit === null) return;
+
   const { generation } = state.fleet;
   const merged = reviews.length === 0 ? {} : { pull_requests: [...reviews] };
   const unreviewed = recorder.observedState.reconciled?.unreviewed;
+
   const missing = [...missingSecrets].sort();
   recorder.reconciled({
     v: 1,

@@ -120,7 +120,7 @@ export class RunRecorder {
     this.#liveFiles = live;
     this.#known = workingCopy(readObservedState(observed, live, this.#before));
     this.#flushedAt = context.clock.now();
-    if (context.isMain) for (const one of renamedNodes(this.#known, context.nodes)) this.#rename(one);
+    if (context.isMain) for (const node of renamedNodes(this.#known, context.nodes)) this.#rename(node);
   }
 
   #rename(renamed: RenamedNode): void {
@@ -162,8 +162,11 @@ export class RunRecorder {
       run_id: runId,
       actor,
     };
+
     // An earlier process of this run may have begun the log.
-    const own = this.#logs.has(id) ? [] : (this.#known.rollouts.get(id) ?? []).filter((one) => one.run_id === runId);
+    const own = this.#logs.has(id)
+      ? []
+      : (this.#known.rollouts.get(id) ?? []).filter((event) => event.run_id === runId);
     const log = this.#logs.get(id) ?? { unit, digest, events: own, told: own.length };
     this.#logs.set(id, log);
     log.events.push(event);
@@ -202,7 +205,9 @@ export class RunRecorder {
     const held = withMarkerIds(withRecordedDrift(newReport, this.#known), this.#known);
     const { reports, states } = this.#known;
     const at = this.#context.clock.now().toISOString();
-    const [before, markers] = [reports.get(node), states.get(node)?.markers ?? []];
+    const before = reports.get(node);
+    const markers = states.get(node)?.markers ?? [];
+
     const seen = mergedReport(before, held);
     if (before !== undefined && isImpliedByMarkers(before, seen, markers, this.#context.runId))
       this.#postpone(seen, held.isCompared);
@@ -212,6 +217,7 @@ export class RunRecorder {
       this.#change({ kind: "looked", node, newReport: held });
       this.#live.report(node, held);
     }
+
     const address = this.#addresses.get(node) ?? "";
     for (const unit of new Set(newReport.report.items.map(unitOfItem))) this.#castDoubt(node, { unit, address });
   }
@@ -327,6 +333,7 @@ export class RunRecorder {
     const nowMs = this.#context.clock.now().getTime();
     const hasPages = place !== "interim" || nowMs - this.#pagesAtMs >= PAGES_EVERY_MS;
     if (hasPages) this.#queuePostponed();
+
     let taken = { changes: 0, found: 0 };
     let isKnown = false;
     const ending = { after: this.#known.commit, edit: (live: ObservedFiles) => this.#liveWrites(live) };
@@ -339,12 +346,14 @@ export class RunRecorder {
       },
       { message, lock: this.#context.lock, ...(place === "last" && { ending }) },
     );
+
     if (answer.kind === "recorded" || answer.kind === "unchanged") {
       this.#arePagesOutdated = !hasPages;
       if (hasPages) this.#pagesAtMs = nowMs;
       this.#refresh(answer.files, taken, isKnown);
       this.#notify();
     }
+
     if (answer.kind === "recorded" && answer.live !== undefined) this.#ended = { kind: "recorded", files: answer.live };
     return answer;
   }
@@ -405,6 +414,7 @@ export class RunRecorder {
       for (const [path, text] of appendEvents(files, unit, digest, this.#context.runId, missing))
         writes.set(path, text);
     }
+
     if (this.#found.length > 0) {
       const { runId: run_id, actor, clock } = this.#context;
       for (const [path, text] of driftEventWrites(
@@ -415,6 +425,7 @@ export class RunRecorder {
       ))
         writes.set(path, text);
     }
+
     for (const path of pathsOfRemovedNodes(files, this.#context.isMain ? this.#addresses : ALL_NODES))
       writes.set(path, null);
     for (const directory of this.#deletedLogs)
@@ -438,13 +449,16 @@ export class RunRecorder {
     this.#found = this.#found.slice(taken.found);
     this.#flushedAt = this.#context.clock.now();
     if (isKnown) this.#known = { ...this.#known, commit: files.commit };
+
     const own = this.#known;
     // The commit is unchanged, so reloading would give the same state.
     if (files.commit !== null && files.commit === own.commit) return;
+
     this.#revision += 1;
     this.#known = workingCopy(readObservedState(files, this.#liveFiles, this.#before));
     for (const [node, heartbeat] of own.heartbeats) this.#known.heartbeats.set(node, heartbeat);
     this.#restoreOwnReports(own);
+
     for (const change of this.#changes) applyChange(this.#known, change);
     for (const [node, newReport] of this.#postponed) applyChange(this.#known, { kind: "looked", node, newReport });
     for (const [id, { unit, digest, events }] of this.#logs) {

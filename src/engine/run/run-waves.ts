@@ -30,6 +30,7 @@ export async function runWaves(waves: readonly RunningWave[], context: WaveConte
     if (targets === null && waves.length === 1) return true;
     for (const target of targets ?? []) parts.push({ wave, target });
   }
+
   const byNode = [...groupBy(parts, ({ target }) => target.node)].map(([node, own]) => ({ node, own }));
   const progress = new WaveProgress(waves, byNode.length, context);
   const begun = new Set<Part>();
@@ -47,12 +48,14 @@ export async function runWaves(waves: readonly RunningWave[], context: WaveConte
         begun.add(part);
       await progress.afterNode();
     });
+
     const read = new Set<string>();
     for (const wave of waves) await wave.recheckCanaries(read);
     await visits.selfChecks.record(run);
   }
+
   for (const wave of waves)
-    wave.close(parts.flatMap((part) => (part.wave === wave && !begun.has(part) ? part.target : [])));
+    wave.close(parts.filter((part) => part.wave === wave && !begun.has(part)).map((part) => part.target));
   // Successes need no push of their own, because the run pushes again before it changes another node.
   if (waves.some(({ hasFailed }) => hasFailed)) await progress.record("ends");
   return parts.length > 0;
@@ -63,9 +66,9 @@ async function visitTogether(node: string, parts: readonly Part[], context: Wave
   const visit = parts.map(({ wave, target }) => ({ wave, target, unit: wave.unit, attempt: wave.attemptOn(target) }));
   const ended = await context.visits.applyTogether(visit, node, context.run);
   if (ended === null) return visitInTurn(parts, context);
-  for (const one of visit) {
-    const done = ended.get(one);
-    if (done !== undefined) one.wave.recordVisit(one.target, one.attempt, done);
+  for (const result of visit) {
+    const done = ended.get(result);
+    if (done !== undefined) result.wave.recordVisit(result.target, result.attempt, done);
   }
   return parts;
 }

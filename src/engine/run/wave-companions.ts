@@ -41,7 +41,7 @@ export class WaveCompanions {
 
   #find(node: string, begun: readonly string[]): readonly CompanionVisit[] {
     return this.#companions.flatMap(({ plan, nodes }) => {
-      const target = plan.next.targets.find((one) => one.node === node);
+      const target = plan.next.targets.find((candidate) => candidate.node === node);
       if (target === undefined || !nodes.has(node) || !this.#isAble(plan, node, begun)) return [];
       return { unit: plan.unit, target, earlier: this.#context.recorder.markerOn(node, plan.unit.id) };
     });
@@ -50,18 +50,20 @@ export class WaveCompanions {
   async #apply(node: string, request: CompanionRequest, applied: readonly string[]): Promise<CompanionResult | null> {
     const companion = this.#select(node, request, [this.#unit, ...applied]);
     if (companion === undefined) return null;
+
     const { id } = companion.unit;
     const canary = this.#canaries.get(id);
     if (canary !== undefined && !(await canary)) {
       this.#failed.add(id);
       return null;
     }
+
     const result = this.#visit(companion, node, request, [...applied, id]);
     if (canary === undefined)
       this.#canaries.set(
         id,
         result.then(
-          (one) => one?.result === "applied",
+          (result) => result?.result === "applied",
           () => false,
         ),
       );
@@ -98,7 +100,7 @@ export class WaveCompanions {
     applied: readonly string[],
   ): Promise<CompanionResult | null> {
     const context = this.#context;
-    const target = plan.next.targets.find((one) => one.node === node);
+    const target = plan.next.targets.find((candidate) => candidate.node === node);
     if (target === undefined || !(await context.stopCheck.mayContinue())) return null;
     const unit = request.staysOnFailure ? { ...plan.unit, onFailure: "print" as const } : plan.unit;
     const number = cached(this.#rounds, unit.id, () => logPlannedWaves(plan, context));

@@ -64,10 +64,12 @@ export class WaveDrains {
       for (const visit of await putBackReturnedNode(id, node, this.#context)) this.#onNode(visit);
     // A companion or an earlier run may have drained the node too, and this version may correct the command.
     if (!hasDrainRecord(recorder.observedState, node) || owner.keepsOut(node, id)) return;
+
     const attempts = wasVisited ? await putBackNode(node, this.#context) : [];
     // Only a failure is reported for a node that this run took out itself.
-    const reported = attempts.filter((one) => one.failure !== null || owner.versionsAtStart.has(node));
-    for (const one of reported) this.#onNode(putBackVisit(one, () => id));
+    const reported = attempts.filter((result) => result.failure !== null || owner.versionsAtStart.has(node));
+    for (const result of reported) this.#onNode(putBackVisit(result, () => id));
+
     const records = readDrainRecords(recorder.observedState.states.get(node)?.markers ?? []);
     this.#hasNodeLeftOut ||= this.markerEntries(node).length > 0 && records.some(({ isOut }) => isOut);
   }
@@ -76,8 +78,10 @@ export class WaveDrains {
     for (const command of this.#stayingOut ?? []) {
       const { name: node } = command.node;
       if (command.host !== host || !hasDrainRecord(this.#context.recorder.observedState, node)) continue;
+
       const failure = await runDrainCommand(command, "out", this.#context);
       if (failure === null) continue;
+
       const message = `${failure.message}; it may get requests again, although it is not healthy`;
       this.#onNode({
         unit: unitOfOwner(command.role.name),

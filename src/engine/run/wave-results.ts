@@ -80,6 +80,7 @@ export class WaveResults {
     else if (!OUTCOMES[outcome.outcome].open) this.unmarkBegun(node);
     if (newReport !== null) recorder.report(node, newReport);
     recorder.heartbeat(outcome);
+
     const isApplied = marker?.result === "converged" || marker?.result === "released";
     const rotated = isApplied ? rotatedSecrets(drift.flatMap(({ items }) => items)).slice(0, 5) : [];
     // A new kind of event would increase the stored format on fleets that use no new feature.
@@ -87,17 +88,20 @@ export class WaveResults {
       this.append({
         event: "drift-found",
         node,
-        items: rotated.map((one) => describeSecretChange(one).slice(0, 200)),
+        items: rotated.map((secret) => describeSecretChange(secret).slice(0, 200)),
         more: 0,
       });
+
     const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
     if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));
+
     const stopped = names.map((name) => run.secrets.redact(name));
     if (stopped.length > 0) this.append(remarkEvent(node, describeStopped(stopped)));
     if (isApplied) this.append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
     else this.append(nodeFailedEvent(outcome));
     this.hasFailed ||= !isApplied;
     this.#countResult(node, isApplied, outcome.outcome);
+
     const exceptions = isApplied ? describePatchExceptions(marker.proved?.patch) : [];
     const message = [outcome.message, ...exceptions, describeStopped(stopped)].filter(Boolean).join("; ");
     onNode({
@@ -125,11 +129,14 @@ export class WaveResults {
     const { unit, proved, processes = 1 } = this.#plan;
     const kin = unit.targets.find((target) => target.node === node);
     if (kin === undefined || this.#plan.rollout?.forced === true) return;
+
     if (isApplied) this.#succeeded.push(kin);
     else if (isFinalOutcome(outcome)) this.#failed.push(kin);
+
     const { holds, byShare = false } = strategy(unit.strategy);
-    const isRemaining = (one: NodeTraits) =>
-      this.#plan.next.waves[0]?.includes(one.node) === true && !this.#failed.includes(one);
+    const isRemaining = (node: NodeTraits) =>
+      this.#plan.next.waves[0]?.includes(node.node) === true && !this.#failed.includes(node);
+
     const everywhere = (own: readonly NodeTraits[]) => Array.from({ length: processes }, () => own).flat();
     const others = () => [...proved, ...everywhere(byShare ? unit.targets.filter(isRemaining) : this.#succeeded)];
     this.stopsWave ||=
@@ -147,6 +154,7 @@ export class WaveResults {
       earlier?.result === "begun" && earlier.proved && !hasStayed
         ? { ...earlier, result: "converged" as const, digest: earlier.proved.digest }
         : earlier;
+
     if (restored !== undefined)
       recorder.mark(node, {
         ...restored,
@@ -154,6 +162,7 @@ export class WaveResults {
         ...(marker?.drained && { drained: marker.drained }),
       });
     if (newReport !== null) recorder.report(node, newReport);
+
     const copies = redactSecretsDeep(saved, (text) => run.secrets.redact(text));
     if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));
     this.append({ event: "node-postponed", node });

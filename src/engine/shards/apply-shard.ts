@@ -38,6 +38,7 @@ export async function applyShard(
     observedState: { ...observedState, heartbeats: new Map() },
     now: run.clock.now(),
   });
+
   const stopCheck = new StopCheck({ clock: run.clock, deadline, lock: run.lock, interrupted });
   const submissions = new Submissions(shard, run.secrets);
   const recorder: WaveRecorder = {
@@ -52,12 +53,14 @@ export async function applyShard(
     flushedAt: run.clock.now(),
     observedState: { states: observedState.states, reconciled: null, rollouts: new Map() },
   };
+
   const onNode = (visit: FinishedVisit): void => void done.push(visit);
   const alone = { visited: new Set<string>(), signalCount: 0, appliedVisits: new Map() };
   const context = { state, commit, visits, stopCheck, run, recorder, onNode, ...alone };
   run.progress.event({ kind: "begin", task: "reconcile", nodes });
   await runWaves([new RunningWave(plan, { number: 1, nodes }, context)], context);
   await visits.forgetRollbacks(run);
+
   const { id: unit, digest } = plan.unit;
   const submission: ShardSubmission = {
     v: 1,

@@ -36,16 +36,18 @@ export function collectShards(
   const isNext = epoch === assignment.epoch + 1;
   const visits: FinishedVisit[] = [];
   const unknown: string[] = [];
+
   const refused: string[] = [];
   for (const [index, nodes] of assignment.shards.entries()) {
     const submission = submissions[index] ?? null;
     const why = isNext ? reasonToReject(submission, nodes, assignment) : "another run had the fleet's lock meanwhile";
     const acceptedSubmissions = submission === null || why !== null ? [] : submission.nodes;
-    for (const one of acceptedSubmissions) {
-      replay(one, assignment, recorder);
-      if (one.outcome !== null)
-        visits.push({ unit: assignment.unit, outcome: withRemarks(one.outcome, one), reports: [] });
+    for (const submission of acceptedSubmissions) {
+      replay(submission, assignment, recorder);
+      if (submission.outcome !== null)
+        visits.push({ unit: assignment.unit, outcome: withRemarks(submission.outcome, submission), reports: [] });
     }
+
     const known = new Set(acceptedSubmissions.map(({ node }) => node));
     const missing = nodes.filter((node) => !known.has(node));
     unknown.push(...missing);
@@ -70,7 +72,7 @@ function reasonToReject(
   if (submission.unit !== assignment.unit || submission.digest !== assignment.digest)
     return "its result is of another unit";
   const own = new Set(nodes);
-  const foreign = submission.nodes.filter((one) => !own.delete(one.node) || !isAboutItself(one, assignment));
+  const foreign = submission.nodes.filter((node) => !own.delete(node.node) || !isAboutItself(node, assignment));
   if (foreign.length === 0) return null;
   return `its result is about what it was not given: ${abbreviateList(foreign.map(({ node }) => node))}`;
 }
@@ -90,8 +92,9 @@ function replay(
   else if (begun !== undefined) recorder.mark(node, { ...begun, result: "released" });
   if (look !== null) {
     const unreachable = new Set<string>(look.not_compared);
-    recorder.report(node, { report: look.report, isCompared: (one) => !unreachable.has(one) });
+    recorder.report(node, { report: look.report, isCompared: (unit) => !unreachable.has(unit) });
   }
+
   if (outcome !== null) recorder.heartbeat(outcome);
   for (const end of ends) recorder.append(unit, digest, end);
   // The shard was interrupted before it read this node.

@@ -58,9 +58,11 @@ export function shouldShardWave(
   if (next.finishes !== undefined && next.finishes.onlyIfBegun.length > 0) return false;
   // Only that job reads the log, which has an operator's overrides.
   if (next.waves[0]?.some((node) => isReturnAccepted(node, unit, recorder.observedState))) return false;
+
   // Drains are run and recorded by the job that holds the lock.
   const availability = new Availability(state, recorder.observedState, run.clock.now());
   if (next.waves[0]?.some((node) => availability.drained(unit, node).length > 0)) return false;
+
   return (
     collectFileContents([state.roles, state.parcels]).reduce((sum, content) => sum + content.size, 0) <=
     SHARD_CONTENT_LIMIT

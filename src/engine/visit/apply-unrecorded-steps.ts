@@ -17,8 +17,10 @@ export async function applyUnrecordedSteps(
   run: RunContext,
 ): Promise<readonly StepResult[] | NodeFailure> {
   if (newerState !== undefined) return newerStateFailure(newerState);
+
   const epoch = await new FencingToken(run).above(fence);
   if (epoch === null) return busy(target, "another run took over the fleet lock and this node");
+
   const request = {
     runId: run.runId,
     fence: { epoch, seen: fence, lastRun },

@@ -129,10 +129,12 @@ export class NodeChange {
     const { unit, attempt, before, run } = this.#visit;
     const { applyCompanion } = attempt;
     if (applyCompanion === undefined || ended.after === null) return ended;
+
     const { work, facts } = ended.after;
     // An inherited wait finds out by itself what has started.
     if (request.wait === undefined) this.#started.note(unit, work.node.name, before.facts, facts);
     this.#checks.keep(await this.#checks.withRemainingChecks(ended.after, run), run);
+
     const applying: Promise<CompanionResult | null> = applyCompanion({
       ...request,
       followed: [unit.id, ...(work.followed ?? [])],
@@ -140,6 +142,7 @@ export class NodeChange {
     });
     const result = await applying;
     if (result === null) return ended;
+
     await this.#checks.check([work.node.name], run, work.only);
     const now = this.#checks.observed(work.node.name, new Set());
     const after = now && compareWithFacts(work, now.facts, now.startedAt, now.finishedAt);

@@ -90,17 +90,21 @@ export class CheckCache {
    * another one, and has been discarded.
    */
   followUpgradePaths(observedState: ObservedState): readonly string[] {
-    const [before, state] = [this.#state, withUpgradePaths(this.#state, observedState)];
+    const before = this.#state;
+    const state = withUpgradePaths(this.#state, observedState);
     if (state === before) return [];
+
     this.#state = state;
     this.#assignments.clear();
     this.#works.clear();
+
     const keyOf = ({ upgradePaths }: DesiredState, name: string): string =>
       JSON.stringify(
         (upgradePaths?.nodes.get(name) ?? []).flatMap(({ steps, previous, install }) =>
           [steps[0], previous, install].filter(Boolean),
         ),
       );
+
     const moved = [...this.#checks].flatMap(([name, { observation }]) =>
       observation.kind === "observed" && keyOf(before, name) !== keyOf(state, name) ? name : [],
     );
@@ -129,6 +133,7 @@ export class CheckCache {
       const read = await observeNode(work, run, this.#repositories.get(name));
       this.store(name, read.kind === "left" ? read : { ...read, observed: { ...read.observed, work: whole } }, run);
     });
+
     const others = this.#loginTracker.others(this.#nodes, this.#observedState, run.parallel);
     if (others.length > 0) await this.check(others, run);
     return names.map((name) => this.latest(name, run));
@@ -141,7 +146,7 @@ export class CheckCache {
       for (const name of names) {
         const check = this.#checks.get(name)?.observation;
         const wasAsked =
-          check?.kind !== "observed" || check.observed.work.everyRole.some((one) => one.unit === unit.id);
+          check?.kind !== "observed" || check.observed.work.everyRole.some((assignment) => assignment.unit === unit.id);
         if (!wasAsked) this.#checks.delete(name);
       }
     }
@@ -215,6 +220,7 @@ export class CheckCache {
     const observation = this.#checks.get(name)?.observation;
     if (observation === undefined) return uncontactedNodeCheck(name);
     if (observation.kind === "left") return { ...uncontactedNodeCheck(name), outcome: observation.outcome };
+
     const { observed } = observation;
     const { machineId } = observed.facts.identity;
     const others = this.#machines.othersOf(name, run.transport);
@@ -256,14 +262,17 @@ export class CheckCache {
   #work(name: string, only: ReadonlySet<string> | null): NodeWork {
     const node = this.#nodes.get(name);
     if (node === undefined) throw new Error(`${name} is not a node of this fleet`);
+
     const proofs = new Map(this.#observedState.states.get(name)?.markers.map(({ unit, proved }) => [unit, proved]));
-    const isAsked = (one: Assignment) => {
-      if (this.#visited.get(one.unit)?.has(name)) return true;
-      const proved = proofs.get(one.unit) ?? null;
-      return proved?.digest !== one.digest || isWithinRecheckPeriod(one, proved.at, this.now);
+    const isAsked = (assignment: Assignment) => {
+      if (this.#visited.get(assignment.unit)?.has(name)) return true;
+      const proved = proofs.get(assignment.unit) ?? null;
+      return proved?.digest !== assignment.digest || isWithinRecheckPeriod(assignment, proved.at, this.now);
     };
+
     const assignments = this.#assignments.get(name) ?? assignmentsOf(node, this.#state);
     this.#assignments.set(name, assignments);
+
     const asked = assignments.map(isAsked).join();
     const last = this.#works.get(name);
     const whole = last?.asked === asked ? last.work : this.#wholeWork(node, isAsked);
@@ -271,7 +280,7 @@ export class CheckCache {
     return only === null ? whole : narrowToRoles(whole, only);
   }
 
-  #wholeWork(node: Node, isAsked: (one: Assignment) => boolean): NodeWork {
+  #wholeWork(node: Node, isAsked: (assignment: Assignment) => boolean): NodeWork {
     const work = nodeWork(this.#state, node, null, this.secrets, isAsked);
     const queries = mergeQueries([
       work.queries,

@@ -50,6 +50,7 @@ export type ApplyCompanion = (request: CompanionRequest) => Promise<CompanionRes
 export function asCompanion(observed: ObservedNode, request: CompanionRequest | undefined): ObservedNode {
   const { work } = observed;
   if (request === undefined || work.health === undefined) return observed;
+
   const { required, wait, followed = [] } = request;
   const services = work.everyRole.filter(({ unit }) => followed.includes(unit)).flatMap(declaredServices);
   const others = (ids: Iterable<string> = []): ReadonlySet<string> =>
@@ -79,6 +80,7 @@ export function companionRequest(ended: ConvergeResult, run: RunContext): Compan
   const { outcome, after, rollbacks, done } = ended;
   if (outcome.outcome !== "not-converged" || after === null || ended.undo !== null) return null;
   if (done?.results.some(({ state }) => state !== "done")) return null;
+
   const { work, facts } = after;
   const own = healthCheckIds(work.roles);
   const required = requiredChecksOf(after);
@@ -105,12 +107,14 @@ export function withCompanionResult(
   const { node } = ended.outcome;
   if (after === null || result === "unknown")
     return { ...ended, after: null, outcome: { node, outcome: "unknown", message: `${unit}: ${message}` } };
+
   const judged = result === "applied" ? outcomeWithoutSteps(after, run) : ended.outcome;
   const note = result === "applied" ? `applied together with ${unit}` : didNotHelp(unit);
   // A change that has left out its wait has no failure of its own to report.
   const cause = judged.message === "" && result !== "applied" ? message : judged.message;
   const outcome: NodeOutcome = { ...judged, message: [cause, note].filter(Boolean).join("; ") };
   if (result === "undone") return { ...ended, after, outcome, companion: { unit, isUndone: true } };
+
   // The companion's change is on the node, so rolling this one back alone would separate them again.
   const withheld = ended.withheld ?? `the change of ${unit} stays on the node`;
   return {
@@ -119,6 +123,6 @@ export function withCompanionResult(
     outcome,
     companion: { unit, isUndone: false },
     withheld,
-    rollbacks: ended.rollbacks.map((one) => ({ ...one, onFailure: false })),
+    rollbacks: ended.rollbacks.map((rollback) => ({ ...rollback, onFailure: false })),
   };
 }

@@ -98,6 +98,7 @@ export async function convergeNode(
       planRollbacks: () => [],
       records: new Map(),
     });
+
     round = {
       ...next,
       acted: true,
@@ -148,12 +149,15 @@ async function convergeOnce(
     if (earlier === null && needsNoRequest(current, steps, owned)) {
       return { outcome: outcomeWithoutSteps(current, run), after: current, ...NOTHING_DONE };
     }
+
     const startedAt = run.clock.now();
     const epoch = await token.above(current.facts.fence);
     if (epoch === null) return { outcome: fencedOutcome(current), after: null, ...untouched };
+
     const watched = servicesRestartedInOtherRoles(current.work, due);
     const rollbacks = planPassRollbacks({ ...pass, steps }, current.facts, earlier, safeguards.planRollbacks);
     const records = planPassRecords({ ...pass, steps }, current, earlier, safeguards.records);
+
     const passes = appendPass(earlier, { facts: current.facts, steps, rollbacks });
     const sent = { acted: passes.steps.length > 0, rollbacks, undo: null };
     const wait = waitAfterPass(current.work, pass, passes);
@@ -162,6 +166,7 @@ async function convergeOnce(
       roleAndReleasedResourceQueries(current.work, current.facts),
       changedSettingsQueries(current.work, passes.steps),
     ]);
+
     const result = await sendSteps(
       current,
       { steps, owned, epoch, rollbacks, records, overwrites, queries, ...wait },
@@ -169,11 +174,13 @@ async function convergeOnce(
       earlier?.steps.length,
     );
     if (result.kind === "failure") return { outcome: outcomeOf(before.work, result), after: null, ...sent };
+
     // A stale request ran no step. Another fleet may have adopted the node meanwhile, so the new facts are checked
     // first.
     const answer =
       result.kind === "stale" ? validateObservation(before.work, { kind: "observed", facts: result.facts }) : result;
     if (answer.kind === "failure") return { outcome: outcomeOf(before.work, answer), after: null, ...untouched };
+
     const after = compareWithFacts(
       before.work,
       keepRestartFlags(before.facts, answer.facts),
@@ -185,6 +192,7 @@ async function convergeOnce(
       current = after;
       continue;
     }
+
     const saved = savedCopiesOfRun(result.facts, run.runId);
     const ran = result.steps.flatMap(({ index, state, wasNotNeeded }) =>
       state === "skipped" || wasNotNeeded ? [] : (steps[index]?.resource ?? []),
@@ -200,6 +208,7 @@ async function convergeOnce(
       );
       return { ...rest, ...combinedEffects({ ran, saved }, rest) };
     }
+
     const recorded = isRecorded(owned, result.steps, after);
     const outcome = determineNodeOutcome({
       before: current,
@@ -210,6 +219,7 @@ async function convergeOnce(
       recorded,
       redact,
     });
+
     return {
       outcome,
       after,
@@ -247,10 +257,12 @@ export async function applySteps(
 ): Promise<StepsResult> {
   const epoch = await new FencingToken(run).above(current.facts.fence);
   if (epoch === null) return { kind: "failure", message: fencedOutcome(current).message };
+
   const startedAt = run.clock.now();
   const wait = more.rollBack === undefined ? {} : waitAfterRollback(current);
   const result = await sendSteps(current, { steps, owned: ownedOf(current, new Map()), epoch, ...wait, ...more }, run);
   if (result.kind === "failure") return result;
+
   const after = compareWithFacts(current.work, result.facts, startedAt, run.clock.now());
   if (result.kind === "stale") {
     // A stale request ran nothing, and these steps do not depend on the node's state, so it can be sent again.
@@ -295,15 +307,18 @@ function listsAllOwned({ after }: OwnedChange, { facts }: ObservedNode): boolean
 
 function isRecorded(owned: OwnedChange, results: readonly StepResult[], { facts }: ObservedNode): boolean {
   const done = new Set(results.filter(({ state }) => state === "done").map(({ index }) => index));
-  const listed = owned.after.flatMap(({ resource, only }) =>
-    only === null || done.has(only.step) === only.done ? resource : [],
-  );
+  const listed = owned.after
+    .filter(({ only }) => only === null || done.has(only.step) === only.done)
+    .map(({ resource }) => resource);
   const { resources } = facts.owned;
+
   // A role that newly declares another's resource repeats that entry until its own visit, and the node's list has it once.
   const expected =
-    listed.length > resources.length ? [...new Map(listed.map((one) => [stableJson(one), one])).values()] : listed;
-  const isSame = (one: OwnedResource, index: number) =>
-    one === resources[index] || stableJson(one) === stableJson(resources[index]);
+    listed.length > resources.length
+      ? [...new Map(listed.map((resource) => [stableJson(resource), resource])).values()]
+      : listed;
+  const isSame = (resource: OwnedResource, index: number) =>
+    resource === resources[index] || stableJson(resource) === stableJson(resources[index]);
   return expected.length === resources.length && expected.every(isSame);
 }
 
@@ -338,6 +353,7 @@ function sendSteps(
     queries: queries ?? roleAndReleasedResourceQueries(work, facts),
     stepTimeoutMs: work.target.stepTimeoutMs,
   };
+
   return run.transport.change(work.target, request, (index) => {
     const step = steps[index];
     const of = {
@@ -346,6 +362,7 @@ function sendSteps(
       step: earlierSteps + index + 1,
       of: earlierSteps + steps.length,
     } as const;
+
     const watchMs = index === steps.length - 1 ? (more.healthWait?.ms ?? 0) : 0;
     run.progress.event({
       ...of,
@@ -361,7 +378,9 @@ function sendSteps(
  * directories does not watch them.
  */
 function keepRestartFlags(before: NodeFacts, after: NodeFacts): NodeFacts {
-  const dying = watchedProcesses(before).flatMap(({ key, replaced }) => (replaced ? key : []));
+  const dying = watchedProcesses(before)
+    .filter(({ replaced }) => replaced)
+    .map(({ key }) => key);
   return dying.length === 0
     ? after
     : withReplacedProcesses(after, ({ key, replaced }) => replaced || dying.includes(key));

@@ -22,12 +22,18 @@ export function decideRollback(ended: ConvergeResult, policy: UndoPolicy): Conve
   const { after, rollbacks, ran = [] } = ended;
   const [rollback] = rollbacks;
   if (after === null) return ended;
+
   const attempts = attemptsAtChange(after, policy);
   if (attempts.some((notes) => notes.includes(OPENED_NOTE)))
-    return { ...ended, withheld: HAS_OPENED, rollbacks: rollbacks.map((one) => ({ ...one, onFailure: false })) };
+    return {
+      ...ended,
+      withheld: HAS_OPENED,
+      rollbacks: rollbacks.map((rollback) => ({ ...rollback, onFailure: false })),
+    };
   if (rollback?.notes === undefined) return ended;
+
   const irreversible = after.work.roles
-    .flatMap(({ resources }) => resources.flatMap(({ spec }) => (resourceType(spec.type).runs ? spec.id : [])))
+    .flatMap(({ resources }) => resources.filter(({ spec }) => resourceType(spec.type).runs).map(({ spec }) => spec.id))
     .filter(
       (id) =>
         (ran.includes(id) && rollback.commands?.includes(id)) || attempts.some((notes) => hasRunCommand(notes, id)),

@@ -70,6 +70,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
   const done = { ...given, redact: outputFilter(given.after, given.redact) };
   const { after, steps, results } = done;
   const blocked = blockedText([...notBegun(done.before), ...leftOut(steps, results)]);
+
   const failed = results.find((result) => result.state === "failed" || result.state === "cut-off");
   if (failed !== undefined) {
     const code = SOFT.get(failed.code ?? "failed") ?? "failed";
@@ -77,6 +78,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
     const nodeFault = nodeFaultOf(failed);
     return nodeFault === undefined ? failure : withCause(failure, { nodeFault });
   }
+
   const enforced = after.entries.filter(
     (entry) => entry.role.mode === "enforce" && !isHealthCheck(entry.resource.spec),
   );
@@ -87,6 +89,7 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
       enforced.find((entry) => entry.finding.severity !== "warn" && !blocked.roles.has(entry.role.name));
     return outcome(after, "not-converged", first === undefined ? "" : stillDiffers(first, done), blocked);
   }
+
   const { earlier, before, redact } = done;
   const ran = [...(earlier?.steps ?? []), ...results.flatMap(({ index }) => steps[index] ?? [])];
   const unhealthy = describeFailedHealthCheck(after, redact);
@@ -95,15 +98,17 @@ export function determineNodeOutcome(given: AppliedStepResults): NodeOutcome {
     describeBrokenDependent(ran, (earlier ?? before).facts, after, redact) ??
     (unhealthy && [describeEndedWait(after, redact) ?? [], unhealthy].flat().join("; "));
   if (broken !== null) return outcome(after, "not-converged", broken, blocked);
+
   if (!done.recorded) {
     const message = `${STATE_DIRECTORY}/owned could not be written; is its disk full or read-only?`;
     return withCause(outcome(after, "failed", message), { nodeFault: "disk-full" });
   }
+
   return outcome(
     after,
     "converged",
     [
-      ...rotatedSecrets(before.entries.flatMap(({ item }) => (hasReason(item, WITHHELD) ? [] : item))).map(
+      ...rotatedSecrets(before.entries.filter(({ item }) => !hasReason(item, WITHHELD)).map(({ item }) => item)).map(
         describeSecretChange,
       ),
       describeClaim(after),
@@ -170,12 +175,12 @@ function describeClaim(observed: ObservedNode): string {
 }
 
 function describeWithheld({ entries }: ObservedNode): string {
-  const names = entries.flatMap(({ finding, item }) => (finding.reasons.includes(WITHHELD) ? itemName(item) : []));
+  const names = entries.filter(({ finding }) => finding.reasons.includes(WITHHELD)).map(({ item }) => itemName(item));
   return names.length === 0 ? "" : `not restored, because the waiting change replaces it: ${abbreviateList(names)}`;
 }
 
 function stillUnhealthy({ entries, work }: ObservedNode): string {
-  const id = entries.map(({ resource }) => resource.spec.id).find((one) => work.health?.tolerated.has(one));
+  const id = entries.map(({ resource }) => resource.spec.id).find((candidate) => work.health?.tolerated.has(candidate));
   return id === undefined ? "" : `still unhealthy: ${id} already failed before this change`;
 }
 
@@ -252,6 +257,7 @@ function failedStep(done: AppliedStepResults, failed: StepResult): string {
     ({ resource, role: own }) => own.name === role && resource.spec.id === step?.resource,
   );
   const logged = failed.code === "unit-failed" && entry !== undefined ? serviceLogSummary(entry, done) : "";
+
   const printed = describeOutput(failed, done.redact);
   const detail = logged === "" ? printed : logged;
   const rest = skipped === 0 ? "" : `; ${skipped} later ${skipped === 1 ? "step" : "steps"} not run`;
@@ -270,11 +276,13 @@ function describeOutput({ code, detail }: StepResult, redact: AppliedStepResults
 
 function stillDiffers(entry: DriftEntry, done: AppliedStepResults): string {
   if (entry.finding.reasons.includes(STALE_SECRET)) return staleSecretAdvice(rotatedSecrets([entry.item]));
+
   const logged = serviceLogSummary(entry, done);
   const { id } = entry.item.resource;
   const unchanged =
     logged === "" ? `${id} still differs after apply` : `${id.replace(/^\w+:/, "")} did not start or stay up`;
   const what = done.steps.length === 0 ? `${id} differs` : unchanged;
+
   const exit = declaredService(entry.resource.spec)?.state(done.after.facts)?.exit;
   const explained: typeof AFTER_STEPS = { ...AFTER_STEPS, ...(exit && { stopped: exit }) };
   const why = entry.finding.reasons.map((reason) => (done.steps.length === 0 ? reason : (explained[reason] ?? reason)));
@@ -301,7 +309,8 @@ function laterCause({ resource, finding }: DriftEntry, { steps, earlier, before 
   const later = new Set(ran.slice(own + 1));
   const causes = before.work.everyRole
     .flatMap(({ resources }) => resources)
-    .flatMap(({ spec }) => (later.has(spec.id) && resourceType(spec.type).hasSideEffects ? spec.id : []));
+    .filter(({ spec }) => later.has(spec.id) && resourceType(spec.type).hasSideEffects)
+    .map(({ spec }) => spec.id);
   return causes.length === 0 ? "" : `; it was written, and then changed by ${abbreviateList(causes)}`;
 }
 

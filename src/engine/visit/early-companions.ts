@@ -34,6 +34,7 @@ export function findEarlyCompanions(visit: StartedVisit, cache: CheckCache): rea
   const { unit, target, attempt, before } = visit;
   const due = unit.reboot === "never" ? (attempt.findCompanions?.() ?? []) : [];
   if (due.length === 0) return [];
+
   // After a killed run, the first role may already have the new value.
   const own = unit.secrets.map(withoutRevision);
   const required = requiredChecksOf(before);
@@ -76,12 +77,14 @@ export async function followEarly(
 ): Promise<ConvergeResult> {
   const { after, wait } = ended;
   if (after === null || wait === undefined || after.facts.isWaitDeferred !== true) return ended;
+
   const sharing = companions.filter(({ sharesSecret }) => sharesSecret);
   const fails = (id: string): boolean => !healthCheckPasses(id, after.facts);
   const due = sharing.length > 0 ? sharing : companions.filter(({ checks }) => checks.some(fails));
   const { deferral: _, ...whole } = wait;
   const named = due.map(({ unit }) => unit);
   if (named.length === 0 || hasOtherFaults(after, visit, named)) return waitAndJudge(ended, whole, visit);
+
   const required = requiredChecksOf(after);
   const unproved = { ...ended, outcome: { ...ended.outcome, outcome: "not-converged", message: "" } as const };
   const followed = await withCompanion(unproved, {
@@ -91,12 +94,15 @@ export async function followEarly(
     staysOnFailure: ended.rollbacks[0]?.onFailure !== true && [...required].some(fails),
     wait: whole,
   });
+
   const { companion } = followed;
   if (followed === unproved) return waitAndJudge(ended, whole, visit);
   if (sharing.length > 0 || !companion?.isUndone) return followed;
+
   // A role that only a failed check called for may have failed by itself, which says nothing against the first.
   const alone = await waitAndJudge({ ...ended, after: followed.after, companion }, whole, visit);
   if (alone.outcome.outcome !== "not-converged") return alone;
+
   return {
     ...alone,
     outcome: { ...alone.outcome, message: `${alone.outcome.message}; ${didNotHelp(companion.unit)}` },

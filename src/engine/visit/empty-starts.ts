@@ -16,8 +16,10 @@ export function describeEmptyStarts(work: NodeWork, before: NodeFacts): string {
 function describeDataLeftBehind({ roles, markers = [] }: NodeWork, { identity, stacks }: NodeFacts): readonly string[] {
   const moved = roles.filter(({ unit }) =>
     markers.some(
-      (one) =>
-        one.unit === unit && one.result !== "released" && (one.machine_id ?? identity.machineId) !== identity.machineId,
+      (marker) =>
+        marker.unit === unit &&
+        marker.result !== "released" &&
+        (marker.machine_id ?? identity.machineId) !== identity.machineId,
     ),
   );
   return dataOf(moved).flatMap(({ resource, set }) => {
@@ -31,10 +33,13 @@ function describeDataLeftBehind({ roles, markers = [] }: NodeWork, { identity, s
 /** Names the services that have started without data, on a machine that has no record of their stack although the node had their role. */
 function describeEmptyHolders({ roles, markers = [] }: NodeWork, { stacks }: NodeFacts): readonly string[] {
   const isEmpty = (source: string): boolean => /^(missing|empty)$/.test(stacks?.storage?.get(source)?.state ?? "");
-  const visited = roles.filter(({ unit }) => markers.some((one) => one.unit === unit && one.result !== "released"));
+  const visited = roles.filter(({ unit }) =>
+    markers.some((marker) => marker.unit === unit && marker.result !== "released"),
+  );
   const fresh = visited
     .flatMap(({ resources }) => resources.flatMap((resource) => presentStack(resource) ?? []))
     .filter(({ name }) => (stacks?.records.get(name) ?? null) === null);
+
   return fresh.flatMap((stack) =>
     modelOf(stack).services.flatMap(({ name, holdsData, isJob, storage }) => {
       const sources = storage.map(({ source }) => source);

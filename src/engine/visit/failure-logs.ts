@@ -13,23 +13,26 @@ export function planFailureLogs({ work, facts }: ObservedNode): FailureLogs | un
   const { roles, everyRole, followed = [], health, earlierSecrets, node } = work;
   const units = [...roles.map(({ unit }) => unit), ...followed];
   if (units.length === 0 || node.os !== "linux") return undefined;
+
   const isInTrouble = (role: Assignment): boolean =>
     healthCheckIds([role]).some((id) => health?.passed.has(id) && !healthCheckPasses(id, facts)) ||
     declaredServices(role).some(({ key, state }) => {
       const now = state(facts);
       return health?.running?.has(key) && now !== null && !isSteady(now);
     });
+
   const involved = everyRole.filter((role) => units.includes(role.unit) || isInTrouble(role));
   const queries = involved.flatMap(({ resources }) =>
     resources.flatMap(({ spec }) => (isLogged(spec) ? resourceType(spec.type).queries(spec) : NO_QUERIES)),
   );
   const services = queries
-    .flatMap((one) => one.units)
+    .flatMap((queries) => queries.units)
     .flatMap((unit) => {
       const { id, dependents = [], triggers = [] } = facts.units.get(unitKey(unit)) ?? {};
       return [id || unit.name, ...dependents, ...triggers].map((name) => ({ ...unit, name }));
     })
     .filter(({ name }) => /\.(service|mount)$/.test(name));
+
   const declared = everyRole.flatMap(({ resources }) => resources.flatMap(secretRefsOf)).map(withoutRevision);
   return {
     units,

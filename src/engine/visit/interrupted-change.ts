@@ -34,10 +34,12 @@ export async function resumeInterruptedChange(
   const notes = interruptedAttempt(before, policy);
   const isJudged = outcome.outcome === "converged" || outcome.outcome === "not-converged";
   if (notes === undefined || acted || after === null || !isJudged) return ended;
+
   const { work } = after;
   const own = healthCheckIds(work.roles).filter((id) => !work.health?.tolerated.has(id));
   const ids = [...own, ...(work.health?.passed ?? []), ...(work.health?.required ?? [])];
   const { crashWatch: watch, deferral } = work;
+
   const wait = {
     ms: 0,
     ...waitForHealth(work, ids).healthWait,
@@ -48,6 +50,7 @@ export async function resumeInterruptedChange(
   const waited = await applySteps(after, [], run, { healthWait: wait });
   if (waited.kind === "failure")
     return { ...ended, outcome: { ...outcome, outcome: "unknown", message: waited.message }, after: null };
+
   const { id: unit, onFailure } = policy.unit;
   const stored = { unit, operations: [], keep: [], notes, afresh: false, onFailure: false, guard: null };
   const final = outcomeWithoutSteps(waited.after, run);

@@ -93,6 +93,7 @@ export async function runJointVisit(
     (steps, facts) => parts.map((part) => rollback(part, steps, facts, before.work.health)),
     new Map(parts.map(({ unit, attempt }) => [unit.id, attempt.record])),
   );
+
   const joint = { id: parts[0]?.unit.id ?? "", onFailure: "print", recovery: null } as const;
   const othersFollow = parts.some(({ attempt }) => attempt.othersFollow);
   const ended = await settleChange(before, { ...made, rollbacks: [] }, joint, othersFollow, run);
@@ -102,16 +103,18 @@ export async function runJointVisit(
       after: null,
       ends: parts.map((part) => ({ ...ended, ...NO_EFFECTS, part, saved: copiesFor(part.unit, made) })),
     };
+
   const ends: UnitEnd[] = [];
   const damage = await confirmDamage(isolation, met, run, (entry) => !isolation.isDue(entry));
   let latest = damage.after;
   for (const part of parts) {
     const { unit } = part;
-    const rollbacks = made.rollbacks.flatMap((one) =>
-      one.unit === unit.id ? { ...one, onFailure: unit.onFailure === "rollback" } : [],
+    const rollbacks = made.rollbacks.flatMap((rollback) =>
+      rollback.unit === unit.id ? { ...rollback, onFailure: unit.onFailure === "rollback" } : [],
     );
     const after = ofUnit(latest, unit);
     const own = outcomeFor(unit, before, { ...ended, after: met }, run);
+
     // Nothing tells which of the units did the damage, so each one that had steps answers for it.
     const hasSteps = made.done?.steps.some(({ role }) => role === ownerOf(unit.id)) === true;
     const outcome = hasSteps ? withDamage(own, damage, { unit, first: met }, run) : own;
@@ -121,6 +124,7 @@ export async function runJointVisit(
     if (end.after !== null && end.after !== after)
       latest = compareWithFacts(before.work, end.after.facts, end.after.startedAt, end.after.finishedAt);
   }
+
   // Health is judged last, because a unit that was not rolled back yet may have been why a check failed.
   const judged: UnitEnd[] = [];
   for (const end of ends) {
@@ -130,6 +134,7 @@ export async function runJointVisit(
     if (facts !== latest.facts) latest = compareWithFacts(before.work, facts, startedAt, finishedAt);
     judged.push({ ...last, after: end.after });
   }
+
   const stopped = isolation.findStopped(latest);
   const lost = findLostResources(isolation, latest);
   return { after: latest, ends: judged.map((end) => ({ ...end, stopped, lost })) };
@@ -151,10 +156,12 @@ function rollback(
   health: HealthExpectation | undefined,
 ): UnitRollback | null {
   if (unit.independent === true) return null;
+
   const isReload = (operation: NodeOperation) => operation.do === "reload-daemon";
   const own = steps.map((step) =>
     step.role === ownerOf(unit.id) ? step : { ...step, operations: step.operations.filter(isReload) },
   );
+
   const planned = planRollback(own, facts, {
     unit,
     digest: target.digest,

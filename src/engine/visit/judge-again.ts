@@ -41,6 +41,7 @@ export async function awaitRestartedNeighbors(ended: ConvergeResult, visit: Star
   const { before, run } = visit;
   const request = companionRequest(ended, run);
   if (after === null || request === null || after.facts.endedWait !== undefined) return ended;
+
   const unhealthy = after.work.everyRole.filter(({ unit }) => request.unhealthy.includes(unit));
   const isRestarting = (role: (typeof unhealthy)[number]): boolean =>
     !after.work.roles.some(({ name }) => name === role.name) &&
@@ -49,13 +50,16 @@ export async function awaitRestartedNeighbors(ended: ConvergeResult, visit: Star
       return now !== null && (!now.isUp || now.crashed !== null || now.instance !== state(before.facts)?.instance);
     });
   if (!unhealthy.every(isRestarting)) return ended;
+
   const failing = healthCheckIds(unhealthy).filter(
     (id) => request.required.has(id) && !healthCheckPasses(id, after.facts),
   );
   const { healthWait } = waitForHealth(after.work, failing);
   if (healthWait?.checks === undefined) return ended;
+
   const timeoutMs = healthWait.checks.timeoutMs - (after.finishedAt.getTime() - after.startedAt.getTime());
   if (timeoutMs <= 0) return ended;
+
   const { known = [], watch } = ended.wait ?? {};
   const checks = { ...healthWait.checks, timeoutMs };
   return waitAndJudge(ended, { ms: 0, known, checks, ...(watch && { watch }) }, visit);

@@ -25,6 +25,7 @@ import type { RunContext } from "../node/run-context.ts";
 export function withKeptValidations(steps: readonly Step[], observed: ObservedNode): readonly Step[] {
   const edits = dueEdits(observed);
   if (edits.length === 0) return steps;
+
   const ofRoles = steps.filter(({ role, operations }) => parseUnit(role) === undefined && operations.length > 0);
   const isReading = ({ operations }: Step): boolean => operations.some(runsKeptValidations);
   const stepOf = ({ file }: ValidationEdit): Step | undefined => {
@@ -32,6 +33,7 @@ export function withKeptValidations(steps: readonly Step[], observed: ObservedNo
     const candidates = own.length > 0 ? own : ofRoles;
     return candidates.find(isReading) ?? candidates.at(-1);
   };
+
   return steps.map((step) => {
     const added = edits.filter((edit) => stepOf(edit) === step).map(keepValidation);
     if (added.length === 0) return step;
@@ -49,11 +51,13 @@ export async function keepValidations(observed: ObservedNode, run: RunContext): 
 function dueEdits({ work, facts }: ObservedNode): readonly ValidationEdit[] {
   const kept = keptValidations(facts);
   if (kept === null) return [];
+
   const keeping = new Set([...kept.keys()].map(roleOfValidationFile));
   const applied = appliedRoles(work);
   const unkept = work.everyRole.filter(({ name }) => applied?.has(name) && !keeping.has(name));
   const wanted = new Map([...unkept, ...work.roles].flatMap(validationsOf));
   const services = new Set([...wanted.keys()].map(serviceOfValidationFile));
+
   const isOutdated = (file: string): boolean => {
     const role = roleOfValidationFile(file);
     if (work.only?.has(role)) return true;
@@ -61,16 +65,17 @@ function dueEdits({ work, facts }: ObservedNode): readonly ValidationEdit[] {
     const isOnNode = work.markers?.some(({ unit, result }) => ownerOf(unit) === role && result !== "released");
     return isOnNode === false || services.has(serviceOfValidationFile(file));
   };
+
   return [
-    ...[...wanted].flatMap(([file, command]) =>
-      kept.get(file) === validationChecksum(command) ? [] : { file, command },
-    ),
+    ...[...wanted]
+      .filter(([file, command]) => kept.get(file) !== validationChecksum(command))
+      .map(([file, command]) => ({ file, command })),
     ...[...kept.keys()].flatMap((file) => (wanted.has(file) || !isOutdated(file) ? [] : { file, command: null })),
   ];
 }
 
 function validationsOf({ name, resources }: Assignment): readonly (readonly [file: string, command: string])[] {
   return resources
-    .flatMap((one) => declaredService((one.shown ?? one).spec)?.validations(name) ?? [])
+    .flatMap((resource) => declaredService((resource.shown ?? resource).spec)?.validations(name) ?? [])
     .filter(([, command]) => isFreeOfSecrets(command));
 }

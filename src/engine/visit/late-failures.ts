@@ -83,11 +83,14 @@ export async function rollBackLateFailures(
   const ageOf = ({ verifiedAt }: AppliedVisit): number => run.clock.now().getTime() - verifiedAt.getTime();
   cache.forget(nodesOf(canaries).filter((node) => !alreadyRead.has(node)));
   for (const node of nodesOf(canaries)) alreadyRead.add(node);
+
   const broken = await findFailures(canaries, context);
   if (broken.length === 0) return [];
+
   const watchMs = Math.min(MAX_WATCH_MS, Math.max(...broken.map(({ visit }) => ageOf(visit))));
   const results = await inParallel(broken, run.parallel, (failure) => rollBack(failure, context));
   let watched = applied.filter((visit) => !broken.some((failure) => failure.visit.target === visit.target));
+
   // The first pass does not wait, so that no node that has already failed waits for the others.
   const remainingMs = new Map<AppliedVisit, number>();
   while (watched.length > 0 && (await mayContinue())) {
@@ -151,6 +154,7 @@ async function judgeOtherRoles(own: LateFailure, run: RunContext): Promise<LateF
   const { visit, found } = own;
   const isolation = isolationOf(visit);
   if (isolation === null || own.outcome.outcome !== "converged") return own;
+
   const { unit, before } = isolation;
   const counts = (entry: DriftEntry): boolean =>
     (isHealthCheck(entry.resource.spec) || declaredService(entry.resource.spec) !== null) && !isolation.isDue(entry);
@@ -174,6 +178,7 @@ async function rollBack(
   const { target, attempt, rollback, withheld } = visit;
   const isolation = isolationOf(visit);
   const work = { ...found.work, queries: (isolation?.before ?? found).work.queries };
+
   const failure = withOpening(died, found, { unit, digest: target.digest, earlier: attempt.earlier });
   const ended = await rollBackAfterLateFailure(failure, { ...found, work }, { unit, rollback, withheld }, run);
   const { outcome, after } = await judgeRollback(
@@ -181,6 +186,7 @@ async function rollBack(
     { unit, isolation: ended.after?.facts === found.facts ? null : isolation },
     run,
   );
+
   const last = after ?? found;
   const marker = finishedVisitMarker({
     unit,
@@ -193,6 +199,7 @@ async function rollBack(
     lost: findLostResources(isolation, last),
     run,
   });
+
   const whole = cache.forAllUnits(await cache.withRemainingChecks(last, run));
   cache.store(target.node, whole, run);
   const drift = [driftReport(last, run, { dryRun: false, stage: "after" })];

@@ -25,11 +25,14 @@ export async function withLostUnits(
   run: RunContext,
 ): Promise<NodeOutcome> {
   if (outcome.outcome !== "converged") return outcome;
+
   const answer = await run.transport.observe(after.work.target, { ...NO_QUERIES, probes: [lostUnitsQuery(digest)] });
   if (answer.kind === "failure")
     return { node: outcome.node, outcome: "unknown", message: `no answer after the reboot: ${answer.message}` };
+
   const lost = readLostUnits(digest, answer.facts).filter(({ isManual }) => !(isManual && wasReported));
   if (lost.length === 0) return outcome;
+
   const filter = outputFilter(after, (text) => run.secrets.redact(text));
   const units = lost.filter(({ name }) => name !== FIREWALL && name !== NETWORK);
   const messages = [

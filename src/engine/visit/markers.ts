@@ -142,6 +142,7 @@ function provedMarker(
     ...patchResultOf(observed),
     resources: resourcesOf(observed),
   };
+
   const known = provedBefore(before);
   const proved = known !== null && isSameProof(known, proof) ? known : proof;
   return { ...marker(before, "converged", visited, 0), proved };

@@ -62,6 +62,7 @@ export async function rebootNode(
   const begun = await applySteps(current, [step], run, { queries: NO_QUERIES });
   if (begun.kind === "failure")
     return { node, outcome: "unknown", message: `the reboot got no answer: ${begun.message}` };
+
   const failed = begun.results.find(({ state }) => state !== "done");
   if (failed !== undefined) {
     const cause = errorSummary([failed.detail], outputFilter(current, run.secrets.redact));
@@ -69,6 +70,7 @@ export async function rebootNode(
     const isBusy = failed.code === "reboot-inhibited" || failed.code === "dpkg-busy";
     return { node, outcome: "failed", message, ...(isBusy && { cause: { kind: "reboot-postponed" } }) };
   }
+
   const startedAt = run.clock.now();
   const queries = [roleAndReleasedResourceQueries(work, facts), { ...NO_QUERIES, probes: [RUNNING_CODE_QUERY] }];
   const answer = await run.transport.observe(work.target, mergeQueries(queries), {

@@ -27,15 +27,18 @@ export async function runNodeCommand(
   const observed = cache.observed(name, NO_ROLES);
   if (observed === null || check?.outcome)
     return { message: check?.outcome?.message ?? "it could not be read", wasSent: false };
+
   const done = await applySteps(
     { ...observed, work: withSlowChecksOf(observed.work, NO_ROLES) },
     [{ role: what, resource: what, needs: [], operations: [{ do: "run-command", run: text, creates: null }] }],
     run,
   );
   if (done.kind === "failure") return { message: done.message, wasSent: true };
+
   cache.keep(done.after, run);
   const failed = done.results.find(({ state }) => state !== "done");
   if (failed === undefined) return null;
+
   const message = errorSummary([failed.detail], outputFilter(observed, run.secrets.redact)) || "it failed";
   return { message, wasSent: true };
 }
@@ -61,6 +64,7 @@ export async function isServing(
   const observed = cache.observed(name, new Set([role]));
   if (observed === null || observed.facts.busy) return false;
   if (marker !== undefined && marker.machine_id !== observed.facts.identity.machineId) return false;
+
   // After a rollback the node lacks what only the new version has, checks included.
   const applied = marker?.proved?.resources ?? [];
   return !observed.entries.some(

@@ -51,8 +51,10 @@ export function nextPass(
   const whole = planSteps(due, roles, facts);
   const deferred = resourcesAfterCheckpoint(due, work.roles);
   if (deferred.length === 0) return { ...whole, entries: due, deferred, expected: whole.steps };
+
   const entries = due.filter((entry) => !isDeferred(entry, deferred, work));
   const { steps, lastOf } = planSteps(entries, roles, facts);
+
   // A service that a package has just started must still be restarted for the files that follow, but the next pass
   // will find it running. So the restarts that are known now are noted now.
   const notes = whole.steps
@@ -87,6 +89,7 @@ export function planPassRollbacks(
   const original = earlier?.facts ?? facts;
   const planned = plan([...done, ...pass.steps], original);
   const expected = pass.deferred.length === 0 ? planned : plan([...done, ...pass.expected], original);
+
   // A package may overwrite a file that a later pass writes, so the original is saved before the package runs.
   const later = pass.deferred
     .flatMap((resource) => declaredPath(resource) ?? [])
@@ -94,6 +97,7 @@ export function planPassRollbacks(
   return planned.flatMap((rollback, index): UnitRollback[] => {
     const whole = expected[index] ?? null;
     if (rollback === null || whole === null) return [];
+
     const previous = earlier?.rollbacks.find(({ unit }) => unit === rollback.unit);
     const { notes: _notes, ...partial } = rollback;
     return [
@@ -118,7 +122,9 @@ export function planPassRollbacks(
  */
 export function overwritesOfPass({ steps, expected }: ApplyPass, earlier: EarlierPasses | null): readonly Overwrite[] {
   if (earlier === null) return overwritesOf(expected);
-  return overwritesOf(steps).map((one) => (one.saves === "preserved" ? one : { ...one, saves: "never" }));
+  return overwritesOf(steps).map((overwrite) =>
+    overwrite.saves === "preserved" ? overwrite : { ...overwrite, saves: "never" },
+  );
 }
 
 /** The record from which each unit of a visit starts. */

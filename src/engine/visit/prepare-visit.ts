@@ -18,14 +18,17 @@ export async function prepareVisit(before: ObservedNode, run: RunContext): Promi
   const { work, entries, facts } = before;
   const steps = planSteps(entries, affectedRoles(work), facts).steps.filter(({ isPreparation }) => isPreparation);
   if (steps.length === 0) return { failure: null, after: null };
+
   // The request selects no role, but a failure is theirs.
   const followed = work.roles.map(({ unit }) => unit);
   const done = await applySteps(withoutChanges({ ...before, work: { ...work, followed } }), steps, run);
   const node = work.node.name;
   if (done.kind === "failure") return { failure: { node, outcome: "unknown", message: done.message }, after: null };
+
   const { results, after } = done;
   const failed = results.filter(({ state }) => state === "failed" || state === "cut-off");
   if (failed.length === 0) return { failure: null, after };
+
   const redact = (text: string): string => run.secrets.redact(text);
   const outcome = determineNodeOutcome({ before, after, steps, results: failed, recorded: true, redact });
   return { failure: { ...outcome, message: `${outcome.message}; nothing was changed` }, after };

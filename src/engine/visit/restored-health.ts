@@ -18,6 +18,7 @@ export function describeLostHealth(after: ObservedNode, { secrets }: RunContext)
     const log = errorSummary(state.crashed?.log ?? state.log, redact);
     return `${state.crashed?.name ?? service.name.name} did not stay up${log === "" ? "" : `: ${log}`}`;
   }
+
   // No role has changed any more, so only the checks that passed before have to pass.
   return describeFailedHealthCheck(
     { ...after, work: { ...work, roles: [], health: { passed, tolerated: new Set() } } },
@@ -36,6 +37,7 @@ export function withVerifiedHealth(observed: ObservedNode, earlier: Marker | und
     ...(earlier ? [earlier] : []),
   ];
   const passed = markers.flatMap(({ proved }) => proved?.resources.filter(isHealthCheck).map(({ id }) => id) ?? []);
+
   const verified = new Set(earlier?.proved?.resources.map(({ id }) => id));
   const roles = work.roles.map((role) => ({
     ...role,

@@ -52,6 +52,7 @@ export async function settleChange(
   const { outcome, after, undo } = ended;
   const { id, onFailure } = unit;
   const [rollback = null] = ended.rollbacks;
+
   if (undo !== null) return { ...ended, outcome: withRollbackResult(outcome, undo, unit, run) };
   if (after === null) {
     const isLinkLost = outcome.outcome === "unknown" || outcome.outcome === "timed-out";
@@ -59,6 +60,7 @@ export async function settleChange(
       ? awaitSelfRollback(ended, before, unit, run, ROLLBACK_TIME_MS)
       : ended;
   }
+
   const isArmed = after.facts.undone.get(id)?.state === "armed";
   if (outcome.outcome !== "converged") {
     if (rollback?.onFailure === true && outcome.outcome !== "health-unknown")
@@ -69,6 +71,7 @@ export async function settleChange(
     // Keep the failed change, provided that an operator can still log in to fix it.
     return isArmed ? confirmChange(stays, after, unit, run) : stays;
   }
+
   // Continue to other nodes only after confirming that this one still accepts new connections.
   return isArmed || (othersFollow && ended.acted) ? confirmChange(ended, after, unit, run) : ended;
 }
@@ -116,6 +119,7 @@ async function confirmChange(
     const outcome = isCovered ? ended.outcome : withMessage(ended.outcome, WITHOUT_SYSTEMD);
     return { ...ended, outcome };
   }
+
   if (answer.kind === "late") {
     const outcome = withMessage(
       ended.outcome,
@@ -123,12 +127,15 @@ async function confirmChange(
     );
     return awaitSelfRollback({ ...ended, outcome }, after, unit, run, 0);
   }
+
   const message = `since the change, new connections to the node fail: ${answer.message}`;
   const cutOff: ConvergeResult = { ...ended, outcome: { ...ended.outcome, outcome: "locked-out", message } };
   if (ended.rollbacks.length === 0 && !isArmed) return { ...cutOff, after: null };
+
   // The existing SSH connection survives a closed port, so it can still run the rollback.
   const back = await runRollback(cutOff, after, unit, run);
   if (back.isUnreachable) return awaitSelfRollback(cutOff, after, unit, run, ROLLBACK_TIME_MS);
+
   const again = await run.transport.confirm(after.work.target, visit);
   return again.kind === "failure" ? { ...cutOff, after: null } : back;
 }
@@ -167,6 +174,7 @@ async function runRollback(
     const outcome = withMessage(ended.outcome, `its rollback was not reported: ${taken.message}`);
     return { ...ended, outcome, isUnreachable: true };
   }
+
   const undo = taken.undo ?? { result: "undo-failed", why: "the node did not say what became of it" };
   return { ...ended, outcome: withRollbackResult(ended.outcome, undo, unit, run), after: taken.after, undo };
 }
@@ -186,9 +194,11 @@ async function awaitSelfRollback(
     withinMs,
   });
   if (answer.kind === "failure") return { ...ended, after: null };
+
   const after = compareWithFacts(work, answer.facts, startedAt, run.clock.now());
   const undo = resultOf(after.facts.undone.get(unit.id));
   if (undo === null) return { ...ended, after: null };
+
   // The node answers before its services have recovered.
   const wait = waitForHealth(work, [...(work.health?.passed ?? [])]);
   const waited = describeLostHealth(after, run) === null ? null : await applySteps(after, [], run, wait);
@@ -212,6 +222,7 @@ export function unattendedRollbackOutcome(
   const isOfThis = earlier?.result === "begun" && earlier.digest === digest && earlier.run_id === record?.runId;
   if (record === undefined || !isOfThis || record.state === "stays") return null;
   if (unit.reversible && record.state !== "undo-failed") return null;
+
   const node = work.node.name;
   if (record.state === "undoing")
     return {
@@ -219,6 +230,7 @@ export function unattendedRollbackOutcome(
       outcome: "busy",
       message: "it is rolling back a change that was not confirmed; try again in a minute",
     };
+
   const undo = resultOf(record);
   const message = "the run that changed it ended or lost its connection, and the change was not confirmed";
   if (undo === null) return null;

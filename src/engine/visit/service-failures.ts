@@ -33,6 +33,7 @@ export function errorSummary(output: readonly string[], redact: Redact): string 
         .map((line) => line.trim()),
     ),
   ].filter((line) => line !== "" && line !== PYTHON_HEADING);
+
   const result = all.filter((line) => line.startsWith(UNIT_RESULT_PREFIX)).slice(-1);
   const lines = all.filter((line) => !result.includes(line));
   const cause = lines.findIndex((line) => CAUSE_LINE.test(line));
@@ -40,6 +41,7 @@ export function errorSummary(output: readonly string[], redact: Redact): string 
   const lastStart = Math.max(0, lines.length - LINES);
   const start = cause === -1 || lastStart === 0 ? Math.min(error === -1 ? lastStart : error, lastStart) : cause;
   const chosen = lines.slice(start, start + LINES);
+
   // The stack trace may be the old process's, so the last error or line follows it.
   const later = cause === -1 ? [] : lines.slice(start + LINES);
   if (later.length > 0) chosen.splice(-1, 1, later.findLast(isError) ?? later.at(-1) ?? "");
@@ -69,12 +71,14 @@ export function describeFailedHealthCheck({ work, facts }: ObservedNode, redact:
   for (const role of work.everyRole) {
     const isChanged = work.roles.some(({ name }) => name === role.name);
     if (!isChanged && haltedPartsOf(role.resources, halted, facts).length > 0) continue;
+
     const mustPass = (id: string): boolean =>
       isChanged
         ? work.health?.tolerated.has(id) !== true
         : work.health?.passed.has(id) === true || work.health?.required?.has(id) === true;
-    const id = healthCheckIds([role]).find((one) => mustPass(one) && !healthCheckPasses(one, facts));
+    const id = healthCheckIds([role]).find((candidate) => mustPass(candidate) && !healthCheckPasses(candidate, facts));
     if (id === undefined) continue;
+
     const result = facts.checks.get(id);
     const cause =
       result?.kind === "ran" ? errorSummary([result.output], redact) || `exit status ${result.exit}` : "it was not run";
@@ -134,6 +138,7 @@ export function describeBrokenDependent(
   const stopped = new Set(
     operations.flatMap((operation) => (operation.do === "stop-unit" ? unitKey(operation.unit) : [])),
   );
+
   for (const operation of operations) {
     if (operation.do !== "start-unit" && operation.do !== "restart-unit" && operation.do !== "reload-unit") continue;
     const names = [before, after.facts].flatMap(({ units }) => units.get(unitKey(operation.unit))?.dependents ?? []);

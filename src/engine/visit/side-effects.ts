@@ -34,15 +34,18 @@ export async function judgeSideEffects(
 ): Promise<ConvergeResult> {
   const { unit, isolation, run } = visit;
   if (isolation === null) return changed;
+
   const ended = await applyDueRoles(changed, isolation, withCompanion);
   const { outcome, after: first } = ended;
   if (first === null || outcome.outcome !== "converged") return ended;
+
   const damage = await confirmDamage(isolation, first, run, (entry) => !isolation.isDue(entry));
   const judged = { ...ended, after: damage.after, outcome: withDamage(outcome, damage, { unit, first }, run) };
   if (judged.outcome === outcome) return { ...judged, outcome: await judgePatchReboot(judged, visit) };
+
   const withheld = whyNeverReversed(visit, isolation);
   if (withheld === null) return judged;
-  return { ...judged, withheld, rollbacks: judged.rollbacks.map((one) => ({ ...one, onFailure: false })) };
+  return { ...judged, withheld, rollbacks: judged.rollbacks.map((rollback) => ({ ...rollback, onFailure: false })) };
 }
 
 /** Applies the due roles that the change has broken. They would otherwise be broken on every node until their turn, which may fail. */
@@ -53,8 +56,12 @@ async function applyDueRoles(
 ): Promise<ConvergeResult> {
   const { after, outcome, rollbacks } = changed;
   if (after === null || outcome.outcome !== "converged") return changed;
-  const broken = isolation.findBroken(after).filter((one) => isolation.isStillDeclared(one) && isolation.isDue(one));
+
+  const broken = isolation
+    .findBroken(after)
+    .filter((entry) => isolation.isStillDeclared(entry) && isolation.isDue(entry));
   if (broken.length === 0) return changed;
+
   const ended = await withCompanion(changed, {
     unhealthy: [],
     named: broken.map(({ role }) => unitOfOwner(role.name)),

@@ -10,7 +10,8 @@ export class StartedServices {
 
   note(unit: Unit, node: string, before: NodeFacts, after: NodeFacts): void {
     const known = new Set(runningInvocations(before));
-    if (runningInvocations(after).some((one) => !known.has(one))) addToGroup(this.#unitsByNode, node, unit.id);
+    if (runningInvocations(after).some((invocation) => !known.has(invocation)))
+      addToGroup(this.#unitsByNode, node, unit.id);
   }
 
   /** Returns whether the run has started something on this node, or anywhere in a role that the unit follows. */

@@ -28,12 +28,14 @@ export function buildVisitResult(
   // The first role's message quotes that of its companion.
   const outcome = attempt.asCompanion ? ended.outcome : withWayToOutput(ended.outcome, unit.id, before.work);
   const isOpen = OUTCOMES[outcome.outcome].open;
+
   const first = driftReport(before, run, { dryRun: false, stage: "before" });
   if (after === null) {
     const holdsOthers = attempt.othersFollow && isOpen;
     const end = holdsOthers ? failAfterUnfinishedVisits(outcome, attempt.marker, before, { unit, target, run }) : null;
     return { outcome, marker: null, newReport, saved, drift: [first], ...end };
   }
+
   const grade = verificationGradeOfVisit(before, target, attempt);
   return {
     outcome,

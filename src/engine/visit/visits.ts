@@ -107,12 +107,15 @@ export class Visits {
   /** Does what can fail before the node is drained or changed. Returns the failed result, or null if the visit can go on. */
   async prepare(unit: Unit, { node }: RolloutTarget, run: RunContext): Promise<VisitResult | null> {
     if (!unit.repeats) return null;
+
     const [check] = await this.checks.check([node], run, rolesToCheck(unit));
     const observed = check?.outcome === null ? this.checks.observedFor(unit, node) : null;
     if (observed === null) return null;
+
     const { failure, after } = await prepareVisit(observed, run);
     if (after !== null) this.checks.keep(after, run);
     if (failure === null) return null;
+
     if (after === null) this.checks.forget([node]);
     run.progress.event({ kind: "finished", node, outcome: failure.outcome });
     return { outcome: withWayToOutput(failure, unit.id, observed.work), marker: null, newReport: null, drift: [] };
@@ -127,6 +130,7 @@ export class Visits {
     const wholeBefore = this.checks.observation(target.node);
     const found = this.checks.observedFor(unit, target.node, visitOptions(unit, target, attempt, wholeBefore));
     if (check === undefined || found === null || check.outcome !== null) return notVisited(target.node, check);
+
     const { earlier, neighbors } = attempt;
     const { digest } = target;
     const expected = withHealthBeforeInterruption(withHealthExpectation(found, earlier, digest), {
@@ -134,11 +138,13 @@ export class Visits {
       digest,
       earlier,
     });
+
     const checked = asCompanion(expected, attempt.asCompanion);
     const mayBreak =
       checked.entries.some(({ finding }) => finding.verb !== "noop") ||
       earlier?.result === "begun" ||
       isUnfinishedAttempt(earlier, digest);
+
     const isolated = {
       unit,
       digest,
@@ -146,12 +152,14 @@ export class Visits {
       neighbors,
       ...(unit.repeats && { followsStart: this.#started.precede(unit, target.node) }),
     };
+
     const isolation = mayBreak ? await this.checks.isolate(checked, isolated, run) : null;
     const before = isolation?.before ?? checked;
     const visit = { unit, target, attempt, before, isolation, check, run };
     const changed = await new NodeChange(visit, this.checks, this.#started).run();
     const { after, isUnreachable } = changed;
     if (after !== null && unit.repeats && changed.outcome.outcome === "converged") await keepValidations(after, run);
+
     // The slow checks of other roles run last, so that they never delay a confirmation or rollback.
     if (after === null || after === before || isUnreachable) return this.#finishVisit(visit, changed);
     return this.#finishVisit(visit, { ...changed, after: await this.checks.withRemainingChecks(after, run) });
@@ -163,6 +171,7 @@ export class Visits {
     const { unit, target, before, isolation, check, run } = visit;
     run.progress.event({ kind: "finished", node: target.node, outcome: outcome.outcome });
     this.skippedCommands.noteVisit(before, changed);
+
     const newReport = this.#keepCheck(check, after, isUnreachable === true, run);
     const effects =
       after === null
@@ -171,6 +180,7 @@ export class Visits {
     const result = buildVisitResult(visit, { ...changed, ...effects }, newReport);
     const drift = result.drift.map((report) => this.skippedCommands.removeFrom(report));
     if (after === null) return { ...result, drift };
+
     this.#noteVisit({ unit, target }, before, after, result);
     return { ...result, drift, isHealthFailure, isolation };
   }
@@ -218,12 +228,15 @@ export class Visits {
     const found = this.checks.observed(name, new Set(parts.map(({ unit }) => ownerOf(unit.id))));
     if (check === undefined || found === null || check.outcome !== null)
       return new Map(parts.map((part) => [part, notVisited(name, check)]));
+
     const isInterrupted = ({ unit, attempt }: JointVisitPart): boolean =>
       attempt.earlier?.result === "begun" && storedAttempts(found.facts, unit.id).length > 0;
     if (parts.some(isInterrupted)) return null;
+
     const before = asIndependentUnits(withHealthExpectation(found));
     const [first, ...rest] = parts;
     if (before === null || first === undefined) return null;
+
     const { earlier, neighbors } = first.attempt;
     const others = rest.map(({ unit }) => unit);
     const isolated = { unit: first.unit, others, digest: first.target.digest, earlier, neighbors };
@@ -232,6 +245,7 @@ export class Visits {
       run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
     if (after !== null && ends.every(({ outcome }) => outcome.outcome === "converged"))
       await keepValidations(after, run);
+
     const isUnreachable = ends.some((end) => end.isUnreachable);
     const newReport = this.#keepCheck(check, after, isUnreachable, run);
     const done = new Map<JointVisitPart, VisitResult>();

@@ -17,11 +17,13 @@ type Wait = Pick<ChangeRequest, "healthWait">;
  */
 export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }: EarlierPasses): Wait {
   if (pass.deferred.length > 0) return {};
+
   const roles = affectedRoles(work).filter(({ name }) => steps.some(({ role }) => role === name));
   const own = [...new Set([...healthCheckIds(roles), ...(work.health?.required ?? [])])];
   const passed = [...(work.health?.passed ?? [])];
-  const reloads = steps.flatMap((step) => step.operations).flatMap((one) => reloadsOf(one, facts));
+  const reloads = steps.flatMap((step) => step.operations).flatMap((operation) => reloadsOf(operation, facts));
   const timeoutMs = healthTimeout(work, own.length > 0 ? own : passed);
+
   const slower = { keys: passed.filter((id) => !own.includes(id)), timeoutMs: healthTimeout(work, passed) };
   const checks = {
     onSuccess: [...own, ...passed],
@@ -30,12 +32,13 @@ export function waitAfterPass(work: NodeWork, pass: ApplyPass, { facts, steps }:
     ...(slower.timeoutMs > timeoutMs && { slower }),
     alwaysWaits: own.length > 0,
   };
+
   const { crashWatch: watch, deferral, inheritedWait } = work;
-  const reloaded = reloads.flatMap((one) => (one === null || one.isProven ? [] : one.invocations));
+  const reloaded = reloads.flatMap((reload) => (reload === null || reload.isProven ? [] : reload.invocations));
   return {
     healthWait: {
       ms: Math.max(inheritedWait?.ms ?? 0, ...roles.map(({ healthWaitMs }) => healthWaitMs)),
-      known: (inheritedWait?.known ?? runningInvocations(facts)).filter((one) => !reloaded.includes(one)),
+      known: (inheritedWait?.known ?? runningInvocations(facts)).filter((invocation) => !reloaded.includes(invocation)),
       ...(steps.length > pass.steps.length || inheritedWait ? { continues: true } : {}),
       ...(checks.onSuccess.length === 0 ? {} : { checks }),
       ...(watch && { watch }),
@@ -49,7 +52,7 @@ function isInForceAtOnce(work: NodeWork, own: readonly string[], reloads: readon
   const { crashWatch, health, inheritedWait, everyRole } = work;
   if (crashWatch?.isPatient !== false || inheritedWait || everyRole.some((role) => role.hasOwnTimeout)) return false;
   const hasPassed = own.every((id) => health?.passed.has(id));
-  return hasPassed && reloads.length > 0 && reloads.every((one) => one?.isProven);
+  return hasPassed && reloads.length > 0 && reloads.every((reload) => reload?.isProven);
 }
 
 /** Returns the wait that follows a rollback. The services that it restarts are watched as long as after a change. */

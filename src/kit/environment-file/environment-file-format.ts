@@ -56,6 +56,7 @@ function problemOf(name: string, value: string): EnvironmentProblem | undefined 
       hint: "Rename it. A container can get such a name from `environment` in its Compose file.",
     };
   }
+
   if (value.includes("\0")) {
     return { code: "nul", name, message: "no environment variable can hold a NUL character", hint: FILE_HINT };
   }
@@ -63,8 +64,10 @@ function problemOf(name: string, value: string): EnvironmentProblem | undefined 
     const message = "the value holds code points that are no characters, which systemd refuses as broken UTF-8";
     return { code: "not-text", name, message, hint: "Encode it, for example as base64." };
   }
+
   const size = assignmentSize(name, value);
   if (size <= ASSIGNMENT_LIMIT) return undefined;
+
   const message = `name and value have ${size} bytes; Linux starts no process with more than ${ASSIGNMENT_LIMIT} in one variable`;
   return { code: "too-long", name, message, hint: FILE_HINT };
 }

@@ -45,11 +45,13 @@ export function readAssignments(latin1: string): RawEnvironmentFile {
     assignments: [],
     oddities: [],
   };
+
   let state: State = "before-name";
   for (const character of latin1) {
     state = STATES[state](scan, character);
     if (character === "\n") scan.line += 1;
   }
+
   if (state === "name") note(scan, "no-assignment", NO_ASSIGNMENT);
   if (UNCLOSED.has(state)) note(scan, "unclosed-quote", "a quote is not closed, and reaches to the end of the file");
   if (IN_VALUE.has(state)) push(scan, state === "value");
@@ -112,6 +114,7 @@ const STATES: Readonly<Record<State, (scan: Scan, character: string) => State>> 
       Object.assign(scan, { value: "", valueEnd: null, quoted: false, apart: false });
       return "before-value";
     }
+
     if (!isBlank(character)) scan.nameEnd = null;
     else scan.nameEnd ??= scan.name.length;
     scan.name += character;
@@ -124,11 +127,13 @@ const STATES: Readonly<Record<State, (scan: Scan, character: string) => State>> 
       scan.apart = scan.quoted;
       return "before-value";
     }
+
     const quote = character === "'" ? "single-quoted" : character === '"' ? "double-quoted" : null;
     if (scan.apart || (scan.quoted && quote === null)) note(scan, "text-beside-quote", TEXT_BESIDE);
     scan.apart = false;
     if (quote !== null) return quote;
     if (character === "\\") return "value-escape";
+
     scan.value += character;
     return "value";
   },
@@ -139,6 +144,7 @@ const STATES: Readonly<Record<State, (scan: Scan, character: string) => State>> 
       scan.valueEnd = null;
       return "value-escape";
     }
+
     if (!isBlank(character)) scan.valueEnd = null;
     else scan.valueEnd ??= scan.value.length;
     if (character === '"' || character === "'") note(scan, "text-beside-quote", TEXT_BESIDE);

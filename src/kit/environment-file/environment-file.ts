@@ -29,6 +29,7 @@ export function parseEnvironmentFile(content: Uint8Array | string): EnvironmentR
     const line = bytes.subarray(0, nul).filter((byte) => byte === 10).length + 1;
     return { kind: "refused", code: "nul", line, message: "the file holds a NUL byte" };
   }
+
   const { assignments, oddities } = readAssignments(toLatin1(bytes));
   const found = [...oddities];
   const entries = new Map<string, EnvironmentEntry>();
@@ -42,6 +43,7 @@ export function parseEnvironmentFile(content: Uint8Array | string): EnvironmentR
     // A duplicate name keeps its original position, as it does in systemd.
     entries.set(name, { name, value, line });
   }
+
   for (const { name, line } of [...entries.values()]) {
     if (ENVIRONMENT_NAME.test(name)) continue;
     entries.delete(name);

@@ -20,6 +20,7 @@ const DECODINGS: readonly Decoding[] = [...ESCAPES, ...NOISES.map((pattern) => (
 export function redactor(secrets: Iterable<string>): Redactor {
   const known = [...secrets];
   if (known.length === 0) return (text) => text;
+
   const search = multiSearch(searchedForms(known));
   const mask = maskFor(known);
   return (text, names = NO_NAMES) => {
@@ -47,7 +48,8 @@ const NAME_LIMIT = 128;
 /** Returns true if the match is inside a word listed in `names`. Text after `=` is always treated as a value. */
 function isInName(text: string, { start, end }: Span, names: ReadonlySet<string>): boolean {
   const isPart = (index: number) => /[\w.-]/.test(text[index] ?? "");
-  let [from, to] = [start, end];
+  let from = start;
+  let to = end;
   while (start - from < NAME_LIMIT && isPart(from - 1)) from--;
   while (to - end < NAME_LIMIT && isPart(to)) to++;
   while (to > end && !/\w/.test(text[to - 1] ?? "")) to--;

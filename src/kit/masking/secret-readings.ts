@@ -56,9 +56,11 @@ export function spansBeforeDecoding(
   decodedLength: number,
 ): Span[] {
   if (spans.length === 0) return [];
+
   const starts = new Int32Array(decodedLength);
   const ends = new Int32Array(decodedLength);
   let read = 0;
+
   let written = 0;
   const consume = (length: number, decodedBytes: number): void => {
     for (const limit = written + decodedBytes; written < limit; written++) {
@@ -67,6 +69,7 @@ export function spansBeforeDecoding(
     }
     read += length;
   };
+
   for (const { 0: match, index } of text.matchAll(pattern)) {
     while (read < index) consume(1, 1);
     consume(match.length, replacement(match).length);

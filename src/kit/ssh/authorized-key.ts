@@ -32,6 +32,7 @@ export function isCompleteKey(line: string): boolean {
   const key = parseAuthorizedKey(line);
   let rest = key === null ? undefined : decodeBase64(key.base64);
   if (key === null || rest === undefined) return false;
+
   const fields: string[] = [];
   while (rest.length >= 4) {
     const end: number = 4 + new DataView(rest.buffer, rest.byteOffset).getUint32(0);
@@ -39,6 +40,7 @@ export function isCompleteKey(line: string): boolean {
     fields.push(toBinaryString(rest.subarray(4, end)));
     rest = rest.subarray(end);
   }
+
   const expected = FIELD_COUNTS.find(([type]) => type.test(key.type))?.[1] ?? 2;
   return rest.length === 0 && fields[0] === key.type && fields.length === expected;
 }

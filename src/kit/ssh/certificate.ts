@@ -25,28 +25,35 @@ export function readCertificate(line: string): Certificate | undefined {
   const [type = "", base64 = ""] = line.trim().split(/\s+/);
   const fields = KEY_FIELDS.find(([name]) => name.test(type))?.[1];
   if (fields === undefined) return undefined;
+
   const decoded = decodeBase64(base64);
   if (decoded === undefined) return undefined;
+
   try {
     const wire = reader(decoded);
     if (wire.text() !== type) return undefined;
+
     wire.bytes();
     const before = wire.left();
     for (let field = 0; field < fields; field++) wire.bytes();
+
     const key = plainKey(type, decoded.subarray(decoded.length - before, decoded.length - wire.left()));
     // Skip the serial number and the certificate type.
     wire.number(8);
     wire.number(4);
+
     const keyId = wire.text();
     const names = reader(wire.bytes());
     const principals: string[] = [];
     while (names.left() > 0) principals.push(names.text());
     // Skip the start of validity, which the node checks against its own clock.
     wire.number(8);
+
     const end = wire.number(8);
     const validBefore = end === 2n ** 64n - 1n ? Number.POSITIVE_INFINITY : Number(end);
     // Skip the critical options, the extensions and the reserved field.
     for (let field = 0; field < 3; field++) wire.bytes();
+
     const authority = parseWirePublicKey(wire.bytes());
     return key && authority && { keyId, principals, validBefore, key, authority };
   } catch (error) {
@@ -76,6 +83,7 @@ function reader(wire: Uint8Array) {
     if (at > wire.byteLength) throw new RangeError("a field is longer than the certificate");
     return wire.subarray(from, at);
   };
+
   return {
     bytes,
     text: () => new TextDecoder().decode(bytes()),

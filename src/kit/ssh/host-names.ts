@@ -38,10 +38,12 @@ export function renameKnownHosts(text: string, newNames: ReadonlyMap<string, str
   const kept = text.split("\n").flatMap((line) => {
     const [read] = knownHostsLines(line.trimEnd());
     if (read === undefined || read.marker !== null) return [line];
+
     const names = read.names.startsWith("|")
       ? [...newNames.keys()].filter((name) => isHashOf(read.names, name))
       : read.names.split(",");
     if (!names.some((name) => newNames.has(name.toLowerCase()))) return [line];
+
     const others = names.flatMap((name) =>
       newNames.has(name.toLowerCase()) ? (newNames.get(name.toLowerCase()) ?? []) : name,
     );

@@ -36,6 +36,7 @@ export function parseKnownHosts(text: string): KnownHosts {
   const named = new Map<string, KnownHostsLine[]>();
   const patterns: KnownHostsLine[] = [];
   const hashed: KnownHostsLine[] = [];
+
   const lines = knownHostsLines(text);
   for (const line of lines) {
     if (line.names.startsWith("|1|")) hashed.push(line);
@@ -50,12 +51,14 @@ export function lookUpHostIdentity(hosts: KnownHosts, address: string, port: num
   const plain = address.toLowerCase();
   const exact = knownHostName(address, port);
   const found = matching(hosts, exact);
+
   // A `@revoked` line does not count as an entry for the host.
   const isListed = found.some(({ marker }) => marker !== "revoked");
   const other = isListed || port === 22 ? [] : matching(hosts, plain);
   const lines = [...found, ...other];
   const keys = (marker: KnownHostsLine["marker"]) =>
     lines.filter((line) => line.marker === marker).map((line) => line.key);
+
   return {
     keys: keys(null),
     revoked: keys("revoked"),
@@ -112,6 +115,7 @@ function matchesPattern(pattern: string, name: string): boolean {
   let star = -1;
   let resume = 0;
   let at = 0;
+
   let position = 0;
   while (position < name.length) {
     if (pattern[at] === "*") {
@@ -125,6 +129,7 @@ function matchesPattern(pattern: string, name: string): boolean {
       position = ++resume;
     } else return false;
   }
+
   while (pattern[at] === "*") at++;
   return at === pattern.length;
 }

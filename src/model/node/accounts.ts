@@ -19,8 +19,10 @@ export interface Account {
 export function accountOf(name: string, { texts }: Pick<NodeFacts, "texts">): Account | null | undefined {
   const [users, groups] = ACCOUNT_FILES.map((path) => rowsOf(texts.get(path) ?? null));
   if (users === undefined || groups === undefined || users === null || groups === null) return undefined;
+
   const row = users.find(([login]) => login === name);
   if (row === undefined) return null;
+
   const [, , uid = "", gid = "", comment = "", home = "", shell = ""] = row;
   return {
     uid: Number(uid),

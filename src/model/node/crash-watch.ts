@@ -39,7 +39,7 @@ export interface WatchedService {
 
 /** Returns the watch for a wait in which no service has just started, so that a single crash decides nothing. */
 export function withoutOwnServices(watch: CrashWatch): CrashWatch {
-  const services = watch.services.flatMap((one) => (one.restarts === null ? [] : { ...one, isOwn: false }));
+  const services = watch.services.flatMap((service) => (service.restarts === null ? [] : { ...service, isOwn: false }));
   return { ...watch, services, startMs: 0 };
 }
 

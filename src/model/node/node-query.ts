@@ -112,8 +112,9 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
       entries: query.entries || (known?.entries ?? false),
     });
   }
+
   const units = new Map(parts.flatMap((part) => part.units).map((unit) => [unitKey(unit), unit]));
-  const probes = new Map(parts.flatMap((part) => part.probes ?? []).map((one) => [probeKey(one), one]));
+  const probes = new Map(parts.flatMap((part) => part.probes ?? []).map((query) => [probeKey(query), query]));
   const stacks = [...new Set(parts.flatMap((part) => part.stacks ?? []))];
   const secretTexts = [
     ...groupBy(
@@ -126,6 +127,7 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
     expected: all.flatMap(({ expected }) => expected),
     whole: all[0]?.whole,
   }));
+
   return {
     ...(secretTexts.length === 0 ? {} : { secretTexts }),
     ...(probes.size === 0 ? {} : { probes: [...probes.values()] }),
@@ -144,7 +146,7 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
     texts: [...new Set(parts.flatMap((part) => part.texts))],
     checks: [...new Map(parts.flatMap((part) => part.checks).map((check) => [check.key, check])).values()],
     terminals: parts.some((part) => part.terminals),
-    payloads: [...new Map(parts.flatMap((part) => part.payloads).map((one) => [one.digest, one])).values()],
+    payloads: [...new Map(parts.flatMap((part) => part.payloads).map((payload) => [payload.digest, payload])).values()],
   };
 }
 

@@ -39,7 +39,7 @@ interface Change {
 
 /** Returns the containers that a finding or a planned item changes. */
 export function plannedContainers({ params: { containers } }: Pick<Change, "params">): readonly PlannedContainer[] {
-  return Array.isArray(containers) ? containers.filter((one) => typeof one?.service === "string") : [];
+  return Array.isArray(containers) ? containers.filter((container) => typeof container?.service === "string") : [];
 }
 
 /** Returns the services whose containers a change removes from a stack that stays. */
@@ -71,8 +71,12 @@ export function containerCommands(
       ...(validate === undefined ? [] : [{ step: "validate", text: validate, as } as const]),
       ...(run === undefined ? [] : [{ step: "apply", text: run, as } as const]),
       ...(callers?.reloads ?? reloads).map(
-        (one) =>
-          ({ step: "apply", text: commandText(one.run), as: `the container ${one.stack}/${one.service}` }) as const,
+        (reload) =>
+          ({
+            step: "apply",
+            text: commandText(reload.run),
+            as: `the container ${reload.stack}/${reload.service}`,
+          }) as const,
       ),
     ];
   });
@@ -130,7 +134,9 @@ function describeAction({ action, reason, from, to, replicas }: PlannedContainer
   if (buildHashOf(to) !== null) return `${PAST_TENSE[action]} from the build ${buildHashOf(to)}`;
   if (from === undefined) return `${PAST_TENSE[action]} from ${to}`;
   if (from === to) return `${PAST_TENSE[action]} with the newest ${to}`;
-  const [[oldName, oldVersion], [name, version]] = [splitImage(from), splitImage(to)];
+
+  const [oldName, oldVersion] = splitImage(from);
+  const [name, version] = splitImage(to);
   const versions = oldName === name ? `${oldVersion} → ${version}` : `${from} → ${to}`;
   return action === "run" ? `${versions} runs` : versions;
 }

@@ -19,12 +19,14 @@ export function resourceName({ type, id }: ResourceKey, declared: unknown): stri
     typeof declared === "object" && declared !== null ? (declared as Readonly<Record<string, unknown>>) : {};
   const text = (key: string): string | null => (typeof record[key] === "string" ? (record[key] as string) : null);
   const user = "restart_on" in record ? text("user") : null;
+
   const part = text("name") ?? text("match") ?? text("line");
   if (text("path") !== null && part !== null)
     return `${type}:${text("path")} ${part
       .replace(/[\s\p{Cc}]+/gu, " ")
       .trim()
       .slice(0, 1000)}`.trim();
+
   const name =
     text("path") ?? text("name") ?? text("creates") ?? text("run")?.trim().split("\n")[0]?.slice(0, 60).trim();
   return name === undefined ? id : `${type}:${name}${user === null ? "" : ` of ${user}`}`;

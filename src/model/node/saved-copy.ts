@@ -35,11 +35,12 @@ export function describeCopies(copies: readonly SavedCopy[]): string {
   const sorted = copies.toSorted((one, other) => Number(other.isEdit) - Number(one.isEdit));
   const saved = sorted.filter(({ copy }) => copy !== null);
   const skipped = sorted.filter(({ copy }) => copy === null);
+
   const directory = /^.*?\/saved\/[^/]+/.exec(saved.at(-1)?.copy ?? "")?.[0];
   const parts = [
-    ...saved.slice(0, MAX_NAMED).map((one) => `saved ${contentName(one)} as ${one.copy}`),
+    ...saved.slice(0, MAX_NAMED).map((copy) => `saved ${contentName(copy)} as ${copy.copy}`),
     ...(saved.length > MAX_NAMED ? [`saved ${saved.length - MAX_NAMED} more in ${directory}`] : []),
-    ...skipped.slice(0, MAX_NAMED).map((one) => `did not save ${contentName(one)} (${whySkipped(one)})`),
+    ...skipped.slice(0, MAX_NAMED).map((copy) => `did not save ${contentName(copy)} (${whySkipped(copy)})`),
     ...(skipped.length > MAX_NAMED ? [`did not save ${skipped.length - MAX_NAMED} more`] : []),
   ];
   return parts.length === 0 ? "" : `${SAVED_COPIES_MESSAGE_PREFIX}${parts.join(", ")}`;

@@ -80,13 +80,13 @@ export interface RunningServer {
 }
 
 export function serverNamed(name: string | undefined): Server | undefined {
-  return SERVERS.find((one) => one.name === name);
+  return SERVERS.find((server) => server.name === name);
 }
 
 /** Returns the server that a unit, an image or a command suggests. It stands in for the node's answer in a simulation. */
 export function guessServer(text: string): RunningServer | null {
   const words = text.split(/[^a-z0-9]+/);
-  const server = SERVERS.find(({ name, programs }) => [name, ...programs].some((one) => words.includes(one)));
+  const server = SERVERS.find(({ name, programs }) => [name, ...programs].some((program) => words.includes(program)));
   return server === undefined ? null : { name: server.name, hasWorkers: true, isProxy: true };
 }
 

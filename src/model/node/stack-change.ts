@@ -222,7 +222,7 @@ export interface ServiceReload {
 
 /** Returns the last fields of a service's line in the record. */
 export function recordedDigests({ digest, releaseDigest, base, routing }: ServiceChange): string {
-  return [digest, releaseDigest, ...[base?.digest, base?.secrets, routing].map((one) => one ?? "-")].join(" ");
+  return [digest, releaseDigest, ...[base?.digest, base?.secrets, routing].map((part) => part ?? "-")].join(" ");
 }
 
 /** The state of a changed service before the change. */

@@ -199,6 +199,7 @@ export function parseStackRecord(lines: readonly string[]): StackRecord | null {
     lines.flatMap((line) => (line.startsWith(`${kind} `) ? line.slice(kind.length + 1) : []));
   const [, version, role] = /^(\d+) (\S+)/.exec(valuesOf("stack")[0] ?? "") ?? [];
   if (version === undefined || role === undefined) return null;
+
   const services = valuesOf("service").map((line) => {
     const [name = "", firstDigest = "", secrets = "", image = "", imageId = "", imageDigest = "-", ...later] =
       line.split(" ");
@@ -207,6 +208,7 @@ export function parseStackRecord(lines: readonly string[]): StackRecord | null {
     const base = baseDigest === "-" ? null : { digest: baseDigest, secrets: baseSecrets };
     return [name, { digest, firstDigest, releaseDigest, secrets, image, imageId, imageDigest, base, routing }] as const;
   });
+
   const [directory = ""] = valuesOf("path");
   const reread = lines.includes("compared") ? valuesOf("reread") : null;
   return {

@@ -36,10 +36,13 @@ export function withReplacedProcesses<Facts extends Watched>(
   const mark = <Fact extends { readonly replaced: boolean }>(key: string, fact: Fact): Fact =>
     fact.replaced === keys.has(key) ? fact : { ...fact, replaced: keys.has(key) };
   const { units, stacks } = facts;
+
   return {
     ...facts,
     units: new Map(Array.from(units, ([key, fact]) => [key, mark(key, fact)])),
-    ...(stacks && { stacks: { ...stacks, containers: stacks.containers.map((one) => mark(one.id, one)) } }),
+    ...(stacks && {
+      stacks: { ...stacks, containers: stacks.containers.map((container) => mark(container.id, container)) },
+    }),
   };
 }
 

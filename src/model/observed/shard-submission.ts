@@ -39,6 +39,8 @@ export const shardSubmissionSchema = z.strictObject({
   unit: unitIdSchema,
   digest,
   /** The results per node. An invalid entry, such as an oversized one, is dropped without affecting the others. */
-  nodes: z.array(z.unknown()).transform((all) => all.flatMap((one) => nodeSubmissionSchema.safeParse(one).data ?? [])),
+  nodes: z
+    .array(z.unknown())
+    .transform((all) => all.flatMap((submission) => nodeSubmissionSchema.safeParse(submission).data ?? [])),
 });
 export type ShardSubmission = z.output<typeof shardSubmissionSchema>;

@@ -24,11 +24,13 @@ export function secretInText(text: string): SecretLine | null {
 function secretInLine(line: string): string | null {
   const whole = secretReason("", line);
   if (whole !== null) return whole;
+
   const words = line.split(/[\s"'=,;<>()[\]{}]+/);
   for (const word of words) {
     const reason = secretFormReason(word);
     if (reason !== null) return reason;
   }
+
   return (
     pairs(line)
       .map(({ name, value }) => secretReason(name, value))

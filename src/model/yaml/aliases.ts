@@ -39,6 +39,7 @@ export function expandAliases(root: unknown): AliasFindings {
 
   function expand(node: unknown, level: number): Expanded {
     if (isAlias(node)) return resolve(node, node.source, level);
+
     const result = { node, size: VALUE_SIZE + (isScalar(node) ? String(node.value).length : 0), depth: 0 };
     const child = (item: unknown): unknown => {
       const inner = expand(item, level + 1);
@@ -47,6 +48,7 @@ export function expandAliases(root: unknown): AliasFindings {
       return inner.node;
     };
     if (isSeq(node)) node.items = node.items.map(child);
+
     if (isMap(node)) merge(node, child);
     if (isNode(node) && node.anchor !== undefined) {
       anchors.set(node.anchor, result);
@@ -72,6 +74,7 @@ function merge(map: YAMLMap, expand: (node: unknown) => unknown): void {
     pair.key = expand(pair.key);
     pair.value = expand(pair.value);
   }
+
   const keyOf = ({ key }: Pair): unknown => (isScalar(key) ? key.value : key);
   const seen = new Set(map.items.map(keyOf));
   map.items = map.items.flatMap((pair) => {

@@ -18,6 +18,7 @@ export function decodeText(
     const hint = "Split it, or move large content under files/ and name it with source.";
     return { text: null, diagnostics: [{ ...whole, code: "file-too-large", message, hint }] };
   }
+
   const bytes = content.bytes();
   const marked = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
   const text = decodeUtf8(marked ? bytes.subarray(3) : bytes);
@@ -28,6 +29,7 @@ export function decodeText(
       diagnostics: [{ ...whole, code: "invalid-utf8", message: "the file is not UTF-8 text", hint }],
     };
   }
+
   return { text, diagnostics: carriageReturn(file, text) };
 }
 

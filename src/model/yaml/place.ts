@@ -46,6 +46,7 @@ export function createOffsetFinder(text: string): (path: YamlPath, part: "key" |
       root = parseDocument(text, COMPOSE_OPTIONS).contents;
       expandAliases(root);
     }
+
     let node: unknown = root;
     let offset = startOf(node) ?? 0;
     for (const [index, step] of path.entries()) {

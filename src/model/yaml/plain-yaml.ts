@@ -92,6 +92,7 @@ class Lines {
       if (this.#indent > indent) notPlain();
       line = this.#line(indent);
     } while (this.#indent === indent);
+
     this.#levels--;
     return value;
   }
@@ -106,6 +107,7 @@ class Lines {
       items.push(KEY.test(rest) ? this.#map(indent + 2, rest) : this.#after(rest || notPlain(), indent, ""));
       if (this.#indent > indent) notPlain();
     } while (this.#indent === indent);
+
     this.#levels--;
     return items;
   }
@@ -117,6 +119,7 @@ class Lines {
   /** Parses the value after `key:` or `- ` on the current line, and advances to the line after the value. */
   #after(rest: string, indent: number, key: string): YamlValue {
     if (rest === "|") return this.#text(indent);
+
     this.#next();
     if (rest === "") {
       if (this.#indent > indent) return this.#block(this.#indent);
@@ -125,6 +128,7 @@ class Lines {
       return isLeft ? notPlain() : "";
     }
     if (rest[0] === "[" || rest[0] === "{") return new Flow(rest).whole();
+
     const [, double, single, plain, comment] = VALUE.exec(rest) ?? notPlain();
     if (plain !== undefined && key === "mode") notPlain();
     // The `yaml` package attaches a following indented comment to the scalar, which leads to a warning for shell
@@ -142,12 +146,14 @@ class Lines {
     const from = ++this.#at;
     const own = indentOf(this.#lines[from] ?? "");
     if (own <= indent || own === this.#lines[from]?.length) notPlain();
+
     const found: string[] = [];
     for (; this.#at < this.#lines.length; this.#at++) {
       const line = this.#lines[this.#at] ?? "";
       if (line !== "" && indentOf(line) < own) break;
       found.push(line.slice(own));
     }
+
     // Whitespace-only lines and partly indented lines have special rules, so leave them to the full parser.
     const after = this.#lines[this.#at];
     if (after !== undefined && (indentOf(after) === after.length || indentOf(after) > indent)) notPlain();

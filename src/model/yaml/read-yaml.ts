@@ -96,6 +96,7 @@ export function readYamlUncached(file: string, content: FileContent): YamlParseR
   const decoded = decodeText(file, content, MAX_YAML_SIZE);
   diagnostics.push(...decoded.diagnostics);
   if (decoded.text === null) return { source: null, diagnostics };
+
   const text = decoded.text;
   const place = createPositionFinder(text);
   let left = 0;
@@ -104,9 +105,11 @@ export function readYamlUncached(file: string, content: FileContent): YamlParseR
       diagnostics.push({ severity: "error", ...problem, file, ...place(offset), key: path().join(".") });
     else left++;
   };
+
   const value = parseSimpleYaml(text) ?? compose(text, place, tokenizeYaml(text), report);
   if (left > 0) diagnostics.push(moreFindings(file, left));
   if (value === null) return { source: null, diagnostics };
+
   const offset = createOffsetFinder(text);
   return { source: { file, text, value, locate: (path, part) => place(offset(path, part)) }, diagnostics };
 }
@@ -130,6 +133,7 @@ function compose(
     report({ code: "too-deep", message, hint: "Flatten the file." }, tokens.tooDeepAt, ROOT);
     return null;
   }
+
   const { excessive } = tokens;
   if (excessive?.kind === "anchor" || excessive?.kind === "alias") {
     const what = excessive.kind === "anchor" ? "anchors" : "aliases";
@@ -137,25 +141,30 @@ function compose(
     report({ code: "yaml-alias", message, hint: "Use variables and for_each instead." }, excessive.offset, ROOT);
     return null;
   }
+
   const [document, second] = new Composer(COMPOSE_OPTIONS).compose(tokens.tokens, true, text.length);
   if (document === undefined) throw new Error("the composer gave no document although it was told to");
+
   const conflictAt = document.errors.length === 0 ? -1 : text.search(/^<{7} /m);
   if (conflictAt !== -1) {
     const hint = "Keep the lines that you want, and delete the conflict markers.";
     report({ code: "yaml-syntax", message: "the file has an unresolved merge conflict", hint }, conflictAt, ROOT);
     return null;
   }
+
   const broken = reportSyntax(text, place, document, report);
   const { unresolved, intended, excessAt } = expandAliases(document.contents);
   const lexical = tokens.findings.filter(({ kind, source, offset }) =>
     kind === "alias" ? unresolved.has(offset) : kind !== "anchor" || !intended.has(source.slice(1)),
   );
+
   const excess = tokens.whole || broken.size > 0 ? excessAt : (tokens.findings.at(-1)?.offset ?? 0);
   if (excess !== null && (tokens.whole || lexical.length === 0)) {
     const message = "aliases make this file too large or too deep";
     report({ code: "yaml-alias", message, hint: "Use variables and for_each instead." }, excess, ROOT);
     return null;
   }
+
   reportLexical(document, lexical, broken, report);
   if (second !== undefined) {
     const hint = "Keep one document a file; put the other into a file of its own.";
@@ -165,6 +174,7 @@ function compose(
       ROOT,
     );
   }
+
   if (broken.size > 0 || !tokens.whole) return null;
   return rootValue(document, lexical, report);
 }
@@ -176,10 +186,12 @@ function rootValue(document: Document, lexical: readonly LexicalFinding[], repor
     report({ code: "empty-document", message: "the file is empty", hint }, 0, ROOT);
     return null;
   }
+
   for (const { code, path, offset } of findings) {
     const { message, ...advice } = VALUE_ADVICE[code];
     report({ ...advice, message: message(String(path.at(-1) ?? "it")) }, offset, () => path);
   }
+
   if (typeof value === "string" || Array.isArray(value)) {
     const what = typeof value === "string" ? "a single text" : "a list";
     const problem = {
@@ -190,6 +202,7 @@ function rootValue(document: Document, lexical: readonly LexicalFinding[], repor
     report(problem, document.contents?.range?.[0] ?? 0, ROOT);
     return null;
   }
+
   // An unresolved alias or a dropped key leaves the value incomplete, so schema errors would be misleading.
   if (lexical.some(({ kind }) => kind === "alias") || findings.some(({ code }) => code === "complex-key")) return null;
   return value as YamlSource["value"];
@@ -207,15 +220,19 @@ function reportSyntax(
   for (const { code, message, pos } of document.errors) {
     // The token scan reports these problems with more exact positions.
     if (["BAD_ALIAS", "TAG_RESOLVE_FAILED", "MULTIPLE_TAGS"].includes(code)) continue;
+
     broken.add(pos[0]);
     if (lines.size >= MAX_SYNTAX_ERRORS) continue;
+
     const { line, column } = place(pos[0]);
     if (lines.has(line)) continue;
+
     lines.add(line);
     const [words = ""] = text.slice(pos[0] - column + 1, pos[0] + 1000).split("\n", 1);
     const problem = { code: "yaml-syntax", message: `not YAML: ${message}`, hint: syntaxHint(code, words) };
     report(problem, pos[0], () => yamlPathAtOffset(document.contents, pos[0], "outside"));
   }
+
   for (const { code, message, pos } of document.warnings) {
     if (code === "TAG_RESOLVE_FAILED" || code === "BAD_ALIAS" || code === "BAD_DIRECTIVE") continue;
     const hint = "Fix the syntax or quote the value.";

@@ -40,6 +40,7 @@ export function tokenizeYaml(text: string): YamlTokens {
   const parser = new Parser();
   const tokens: CST.Token[] = [];
   const findings: LexicalFinding[] = [];
+
   // The lexer emits a `SCALAR` marker before each scalar, so the next lexeme is content regardless of its first
   // character.
   let content = false;
@@ -53,14 +54,17 @@ export function tokenizeYaml(text: string): YamlTokens {
       if (++counts[kind] > MAX_OCCURRENCES[kind])
         return { tokens, findings, whole: false, tooDeepAt: null, excessive: finding };
     }
+
     content = !content && lexeme === SCALAR;
     for (const token of parser.next(lexeme)) {
       if (token.type === "error") errors++;
       tokens.push(token);
     }
+
     if (errors > MAX_ERROR_TOKENS) return { tokens, findings, whole: false, tooDeepAt: null };
     if (parser.stack.length > MAX_DEPTH) return { tokens, findings, whole: false, tooDeepAt: parser.offset };
   }
+
   for (const token of parser.end()) tokens.push(token);
   return { tokens, findings, whole: true, tooDeepAt: null };
 }

@@ -44,6 +44,7 @@ function convertScalar(scalar: Scalar, path: YamlPath, findings: ValueFinding[])
   const offset = scalar.range?.[0] ?? 0;
   if (plain && key === "mode" && /^(0o[0-7]|[1-7])[0-7]{2,3}$/.test(value))
     findings.push({ code: "unquoted-mode", path, offset });
+
   if (plain && scalar.comment && typeof key === "string" && SHELL_KEYS.has(key)) {
     findings.push({ code: "cut-by-comment", path, offset });
   }
@@ -58,6 +59,7 @@ function convertMap(map: YAMLMap, path: YamlPath, findings: ValueFinding[]): Yam
       findings.push({ code: "complex-key", path, offset });
       continue;
     }
+
     const key = String(pair.key.value);
     const at = [...path, key];
     if (key === "__proto__") findings.push({ code: "reserved-key", path: at, offset });

@@ -34,9 +34,11 @@ export function actionLogs({ rollouts }: Pick<ObservedState, "rollouts">): reado
 function readLog(id: string, events: readonly RolloutEvent[]): ActionLog | null {
   const action = actionNameOf(id);
   if (action === null) return null;
+
   const requests = events.filter((event): event is LoggedRequest => event.event === "restart-requested");
   const [first] = requests;
   if (first === undefined) return null;
+
   const active = events.findLast(({ event }) => event === "node-started" || event === "node-succeeded") ?? first;
   const ends = events.flatMap(({ event }) => (event === "completed" || event === "superseded" ? event : []));
   return {

@@ -54,6 +54,7 @@ export function planAction(action: ActionRollout, fleet: Fleet): UnitPlan {
   const rollout = foldRollout(observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? []);
   const proved = unit.targets.filter(({ node }) => isDone(node, rollout));
   const due = unit.targets.filter(({ node }) => !isDone(node, rollout));
+
   const work = actionWork(action);
   const hold = holds.find(work);
   const request = { ...work, rollout, proved, due: dueTargetsOf(due, unsettledNodes(rollout), unit, fleet) };
@@ -65,6 +66,7 @@ export function planAction(action: ActionRollout, fleet: Fleet): UnitPlan {
       : hold === null
         ? formWavesByStage(request, { state, holds, availability })
         : heldBy(hold, []));
+
   return {
     unit,
     rollout,
@@ -104,6 +106,7 @@ function findFailure(
   const events = rollouts.get(rolloutId(unit.id, unit.digest)) ?? [];
   const own = events.flatMap((event) => (event.event === "node-failed" && event.run_id === runId ? event : []));
   const unsettled = unsettledNodes(rollout);
+
   const failures = [
     // A node that an earlier attempt may have cut off must answer before another one is tried.
     ...own.filter(({ node, outcome }) => stopsAction(outcome) || unsettled.has(node)),
@@ -123,7 +126,7 @@ function unsettledNodes(rollout: Rollout | null): ReadonlySet<string> {
 function findDrainedNode({ id }: Unit, done: readonly UnitTarget[], { drainedNodes }: Availability): Stopped | null {
   const drained = drainedNodes.find(
     ({ node, isOut, markers }) =>
-      isOut && markers.some(({ unit }) => unit === id) && done.some((one) => one.node === node),
+      isOut && markers.some(({ unit }) => unit === id) && done.some((target) => target.node === node),
   );
   if (drained === undefined) return null;
   return { kind: "stopped", state: "failed", detail: `${drained.node} is still out of service`, advice: [] };

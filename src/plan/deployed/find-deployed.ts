@@ -44,18 +44,21 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
   if (!unit.enforced || context.observedState.states.size === 0) return [];
   // An earlier round is over, so there is nothing to compare or restore.
   if (unit.recurrence !== undefined) return [];
+
   const withdrawn = new Set<string>(context.withdrawn.map(({ parcel }) => unitId("parcel", parcel)));
   const line = new Set([unit.id, ...(unit.kin ?? []), ...(unit.supersedes ?? [])].filter((id) => !withdrawn.has(id)));
   const lastOn = (node: string) => lastVerifiedMarker(context.seen.get(node)?.state?.markers ?? [], line);
   const pinnedOn = (node: string) => pinnedVersion(context.rollback, context.seen.get(node), context.observedState);
   const versionOn = (node: string) => pinnedOn(node) ?? verifiedVersion(node, lastOn(node), context);
   const stages = new StageVersions<VerifiedVersion>({ unit, cells }, versionOn, context);
+
   const versions = unit.targets.flatMap((target, index) => {
     const seen = context.seen.get(target.node);
     const cell = cells[index];
     const state = cell?.state;
     if (seen === undefined || seen.node.inactive !== undefined || state === "claimed" || state === "not-for-me")
       return [];
+
     const pinned = pinnedOn(target.node);
     const isRestored = target.node === context.restored && unit.repeats && target.action === "converge";
     const own = pinned ?? (isRestored ? lastRunVersion(lastOn(target.node), seen, context) : null);
@@ -63,6 +66,7 @@ export function deployedVersions({ unit, cells, proofs }: UnitState, context: De
     // A restore passes a freeze only with what its node has run. The stage's version would be a change there.
     if (isRestored && context.isInstallHeld) return [];
     if ((target.action === "release" && !unit.repeats) || target.after !== undefined) return [];
+
     const last = lastOn(target.node);
     const facts = { unit, target, seen, line, context };
     return stageInstallOf(last, stages, facts) ?? waitingVersionOf(last, proofs[index], facts) ?? [];
@@ -139,12 +143,14 @@ function ownVersionOf(marker: Marker, facts: TargetFacts): DeployedVersion | nul
   // Until the node is read at its new address, it may be another machine.
   const isSameMachine = marker.visited_as === null && [marker.address, report?.address].includes(addressOf(node));
   if (version === null || !isSameMachine) return null;
+
   const drift = (driftFromProof(marker, report) ?? []).filter(
     (item) => facts.context.ignores(node.name, item) === undefined,
   );
-  const isRepair = (one: Marker): boolean => one === marker && one.digest === version.proof.digest;
+
+  const isRepair = (entry: Marker): boolean => entry === marker && entry.digest === version.proof.digest;
   const condition = unfinishedCondition(isRepair, facts) ?? (drift.length > 0 ? "drifted" : "intact");
-  const adopted = drift.flatMap((item) => (isAdoptedBy(facts.context.state, node, item) ? item.resource.id : []));
+  const adopted = drift.filter((item) => isAdoptedBy(facts.context.state, node, item)).map((item) => item.resource.id);
   const isAdopted = condition === "drifted" && adoptsAllDrift(facts.context.state, node, drift);
   const own = { ...version, node: node.name, isInstall: false, condition, drift, isAdopted, adopted };
   return drift.length === 0 ? own : { ...own, ignored: listIgnoredResources(own, report, facts.context.ignores) };
@@ -158,11 +164,13 @@ function stageInstallOf(
 ): DeployedVersion | null {
   const { unit: waiting, target, seen } = facts;
   const isNewMachine = last === undefined || last.machine_id !== seen.machine;
+
   // The targets of a parcel are fixed, so a new node never gets an earlier one.
   const isTarget = target.action === "converge" && (waiting.repeats || waiting.reversible || last !== undefined);
   const version = isTarget && (isNewMachine || last.result !== "converged") ? stages.of(target, last) : null;
   if (version === null || !(isNewMachine || wasInstallBegun(version, facts))) return null;
   if (waiting.reversible && !mayInstallUpgrade(version.unit, last?.unit, facts.context)) return null;
+
   const isRepair = ({ unit }: Marker): boolean => unit === version.unit && wasInstallBegun(version, facts);
   const condition = unfinishedCondition(isRepair, facts) ?? "missing";
   const { unit, proof, verifiedOn, surroundings } = version;
@@ -182,7 +190,7 @@ function stageInstallOf(
 
 /** Returns whether the node's unfinished marker belongs to an attempt at this version, according to its log. */
 function wasInstallBegun({ unit, proof }: VerifiedVersion, { target, seen, context }: TargetFacts): boolean {
-  const marker = seen.state?.markers.find((one) => one.unit === unit);
+  const marker = seen.state?.markers.find((candidate) => candidate.unit === unit);
   const events = context.observedState.rollouts.get(rolloutId(unit, proof.unit_digest)) ?? [];
   if (marker === undefined || marker.result === "converged" || marker.digest === target.digest) return false;
   const isStart = events.some(
@@ -200,8 +208,11 @@ function unfinishedCondition(
     ({ unit, result, machine_id }) =>
       line.has(unit) && (result === "begun" || result === "differs") && (machine_id ?? seen.machine) === seen.machine,
   );
-  if (unfinished.some((one) => !isRepair(one) && !isBackAtVerified(seen.node.name, one, context.observedState)))
+  if (
+    unfinished.some((marker) => !isRepair(marker) && !isBackAtVerified(seen.node.name, marker, context.observedState))
+  )
     return "partial";
+
   const repair = unfinished.find(isRepair);
   return repair === undefined ? null : repair.result === "begun" ? "interrupted" : "failed";
 }

@@ -33,6 +33,7 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
   const { unit, deployed, options, isAutomatic } = rules;
   const failures = deployed.filter(({ condition }) => condition === "failed").length;
   const isUnasked = isAutomatic && failures <= unit.policy.failureThreshold;
+
   const isExplicit = options.isExplicit === true;
   const isDue = (version: DeployedVersion): boolean => {
     const { condition, drift, isInstall, ignored = [] } = version;
@@ -45,12 +46,15 @@ export function dueRepairs(candidates: readonly DeployedVersion[], rules: Repair
     if (!isRepairable(version) || !(isSelected || rules.isHealable(drift))) return false;
     return isExplicit || (isUnasked && options.heal && mayHeal({ items: drift, ignored }) && !version.isAdopted);
   };
+
   const selected = options.atOnce === true ? [] : candidates.filter(({ node }) => options.nodes?.has(node) !== false);
   const isRestored = ({ isInstall }: DeployedVersion): boolean =>
     unit.repeats &&
     !options.restores?.later.has(unit.id) &&
     (isInstall || options.restores?.units.has(unit.id) === true);
-  return selected.filter(options.restores === undefined ? isDue : isRestored).filter((one) => !isHeld(one, rules));
+  return selected
+    .filter(options.restores === undefined ? isDue : isRestored)
+    .filter((version) => !isHeld(version, rules));
 }
 
 function isHeld(version: DeployedVersion, rules: RepairRules): boolean {
@@ -99,9 +103,12 @@ export function withVersionConditions(
   deployed: readonly DeployedVersion[],
 ): readonly BoardCell[] {
   const drifted = new Map(
-    deployed.flatMap((one) => (one.condition === "drifted" || isReturning(one) ? [[one.node, one] as const] : [])),
+    deployed.flatMap((version) =>
+      version.condition === "drifted" || isReturning(version) ? [[version.node, version] as const] : [],
+    ),
   );
   if (drifted.size === 0) return cells;
+
   return cells.map((cell) => {
     const version = drifted.get(cell.node);
     if (version === undefined || cell.state !== "pending") return cell;
@@ -129,17 +136,21 @@ export function repairAdvice({
 }: Pick<UnitPlan, "unit" | "next" | "deployed" | "repairs" | "repairsOnRequest">): RepairAdvice | null {
   const coming = new Set(next.kind === "start" ? next.waves.flat() : []);
   // A repair would undo an edit that the waiting version keeps.
-  const differing = deployed.filter((one) => !coming.has(one.node) && !one.isAdopted && describeCondition(one) !== "");
+  const differing = deployed.filter(
+    (version) => !coming.has(version.node) && !version.isAdopted && describeCondition(version) !== "",
+  );
   const [first, ...others] = differing;
   if (first === undefined) return null;
+
   const more = others.length === 0 ? "" : `; also ${abbreviateList(others.map(({ node }) => node))}`;
-  const manual = repairsOnRequest.find((one) => differing.includes(one) && !isReturning(one));
+  const manual = repairsOnRequest.find((version) => differing.includes(version) && !isReturning(version));
   const apply: Advice = manual
     ? [{ do: "apply", ...(!unit.repeats && { unit: manual.unit }), nodes: [manual.node] }]
     : [];
+
   return {
     detail: `${first.node} ${describeCondition(first)}${more}`,
-    advice: repairs.some((one) => deployed.includes(one)) ? [RECONCILE] : apply,
+    advice: repairs.some((version) => deployed.includes(version)) ? [RECONCILE] : apply,
     hasFailed: differing.some(({ condition }) => condition === "failed"),
   };
 }

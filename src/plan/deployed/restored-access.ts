@@ -14,13 +14,17 @@ export function findRestoredAccess(current: DesiredState, reverted: DesiredState
   const ids = reverted.nodes.flatMap((node) => {
     const before = nodeIn(current, node.name);
     if (before === undefined) return [];
-    const [now, then] = [assignmentsOf(before, current), assignmentsOf(node, reverted)];
+
+    const now = assignmentsOf(before, current);
+    const then = assignmentsOf(node, reverted);
     const key = [...now, ...then].map(({ digest }) => digest).join();
     if (seen.has(key)) return [];
+
     seen.add(key);
-    const [index, kept] = [indexResources(resourcesOf(now)), new Set(resourcesOf(then).map(({ spec }) => spec.id))];
-    const granted = resourcesOf(then).filter((one) => restoresAccess(one, index));
-    const dropped = resourcesOf(now).filter((one) => isRevocation(one) && !kept.has(one.spec.id));
+    const index = indexResources(resourcesOf(now));
+    const kept = new Set(resourcesOf(then).map(({ spec }) => spec.id));
+    const granted = resourcesOf(then).filter((resource) => restoresAccess(resource, index));
+    const dropped = resourcesOf(now).filter((resource) => isRevocation(resource) && !kept.has(resource.spec.id));
     return [...granted, ...dropped].map(({ spec }) => spec.id);
   });
   return [...new Set(ids)];

@@ -40,18 +40,23 @@ export function withoutRevokedAccess(
   const assets = assetsOf(resource);
   const successors = keysOf(resource).flatMap((key) => current.resources.get(key) ?? []);
   if (successors.some((other) => isSameDeclaration(other, resource))) return resource;
+
   const withheld = { ...resource, isWithheld: true } as const;
   if (assets.some((asset) => current.takenAssets.has(asset)) || hasFormerSecret(resource, successors, current))
     return withheld;
   if (isSetuid(resource) && !successors.some(isSetuid)) return withheld;
+
   const type = resourceType(resource.spec.type);
   if (type.provides !== "account" && type.provides !== "group")
     return grantsAccess(resource) && !successors.some((other) => hasEveryLine(other, resource)) ? withheld : resource;
   if (type.removal(resource.spec) === null) return resource;
+
   const present = successors.filter(({ spec }) => spec.type === type.type && type.removal(spec) !== null);
   if (present.length === 0) return withheld;
+
   const granted = new Set(present.flatMap(({ spec }) => type.access?.grants(spec) ?? []));
   if ((type.access?.grants(resource.spec) ?? []).every((grant) => granted.has(grant))) return resource;
+
   const spec = isInstall ? type.access?.withGrants(resource.spec, granted) : undefined;
   return spec === undefined ? withheld : { ...resource, spec };
 }
@@ -146,6 +151,7 @@ function grantsAccess(resource: DeclaredResource): boolean {
   const paths = [...writes, ...scriptWrites(scriptsOf(resource))].flatMap(({ path, effect }) =>
     effect.kind === "link" ? [path, effect.target] : [path],
   );
+
   return (
     paths.some((path) => trustCodeOf(path) !== null) ||
     KEY_TEXT.test(isRemoval ? scriptsOf(resource) : textOf(resource))

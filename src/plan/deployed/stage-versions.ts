@@ -66,12 +66,14 @@ export class StageVersions<Verified extends Version> {
       const version = this.#verifiedOn(target.node);
       return version === null ? [] : { target, version };
     });
+
     const generations = new Map<string, number>();
     const generationOf = ({ unit, proof }: Version): number =>
       cached(generations, `${unit} ${proof.unit_digest} ${proof.commit}`, () =>
         proofGeneration(unit, proof, this.#logs),
       );
     having.sort((a, b) => generationOf(a.version) - generationOf(b.version));
+
     const isOutdated = ({ target, version }: (typeof having)[number]): boolean =>
       version.unit !== this.#unit.id ||
       version.proof.digest !== target.digest ||
@@ -79,8 +81,10 @@ export class StageVersions<Verified extends Version> {
     // The oldest version that waits for replacement has reached every node. One that a rollback has left is not listed.
     const first = having.find(isOutdated)?.version;
     if (first === undefined) return null;
+
     const log = this.#logs.get(rolloutId(first.unit, first.proof.unit_digest)) ?? [];
     if (!reachedEveryTarget(log, new Set(members.map(({ node }) => node)))) return null;
+
     const cohorts = groupBy(having, ({ target }) => target.cohort);
     const byCohort = new Map(
       [...cohorts].map(([cohort, own]) => [

@@ -69,6 +69,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
   const units = withOrigins(unitsOf(shown, source, nodes), source);
   const schedules = plannedSchedules(source);
   const { causes = [] } = source;
+
   const unseen = units.length === 0 ? unseenSecrets(plan) : [];
   const freeze = activeFreeze(observedState, source.now);
   return {
@@ -115,6 +116,7 @@ function loginWarnings({ observedState, state }: PlanSource): readonly PlanFindi
   const removed = reports.map(({ items }) => ({
     items: items.filter(({ declared }) => (declared as { readonly state?: unknown } | null)?.state === "absent"),
   }));
+
   return unmanagedLogins(removed).map(({ account, text, nodes }) => ({
     code: "login-stays",
     message: `${account} on ${abbreviateList(nodes)}, as last observed: ${text}`,
@@ -161,6 +163,7 @@ function leavingNodes({ state, baseState, observedState }: PlanSource): readonly
     ...observedState.states.keys(),
     ...base.map(({ name }) => name).filter((name) => !renamedBack.has(name)),
   ];
+
   return [...new Set(known)]
     .filter((name) => !staying.has(name))
     .sort()
@@ -213,12 +216,13 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
   const due = new Set(starting.map(({ unit }) => unit.id));
   const markerOn = (node: string, id: string) =>
     source.observedState.states.get(node)?.markers.find(({ unit }) => unit === id);
-  const position = ({ unit }: UnitPlan): number => starting.findIndex((one) => one.unit.id === unit.id);
+
+  const position = ({ unit }: UnitPlan): number => starting.findIndex((plan) => plan.unit.id === unit.id);
   const context: UnitContext = {
     order: plans.map(({ unit }) => unit.id),
     before,
     companionsOf: (plan) =>
-      companionsOf(plan, source.plan.units, source).filter((one) => position(one.plan) > position(plan)),
+      companionsOf(plan, source.plan.units, source).filter((companion) => position(companion.plan) > position(plan)),
     shared: new Map(starting.map((plan) => [plan.unit.id, sharedVisitKey(plan, due, markerOn)])),
     state: source.state,
     baseState: source.baseState,
@@ -231,6 +235,7 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
     nodeDurations: nodeDurations(source.observedState),
     scheduleMs: source.scheduleMs,
   };
+
   const planned = new Map<string, PlannedUnit>();
   // Process the units in run order, which differs from declared order for units that are being removed.
   for (const plan of [...starting, ...plans.filter(({ unit }) => !due.has(unit.id))]) {
@@ -267,6 +272,7 @@ function nodeFacts(node: Node, { observedState, now, state, asked }: PlanSource)
   const answeredAt = asked?.get(node.name) ?? null;
   const unreachability = unreachabilityOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
   const observedAt = heartbeat?.observed_at ?? null;
+
   return {
     node: node.name,
     class: node.class,

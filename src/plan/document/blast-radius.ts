@@ -34,6 +34,7 @@ function restartsIn(nodes: ReadonlySet<string>, groups: readonly PlannedGroup[])
   for (const group of groups) {
     const here = group.nodes.filter((node) => nodes.has(node));
     if (here.length === 0) continue;
+
     for (const item of group.items) {
       const how = restartKindOf(item);
       if (how === null) continue;
@@ -59,6 +60,7 @@ function lastHealthy(
     const here = group.nodes.filter((node) => own.has(node));
     if (here.length > 0) interrupted.set(group.class, [...(interrupted.get(group.class) ?? []), ...here]);
   }
+
   return [...interrupted].flatMap(([name, nodes]) => {
     const all = healthy.get(name) ?? new Set<string>();
     const unavailable = new Set(nodes);

@@ -18,6 +18,7 @@ export function healthCheckItems(
   return role.resources.flatMap((resource): PlannedItem[] => {
     const runs = checksOf(resource).filter(({ text }) => !shown.has(text));
     if (runs.length === 0) return [];
+
     const { spec } = resource;
     return [
       {

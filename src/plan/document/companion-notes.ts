@@ -14,8 +14,8 @@ interface Context {
 
 /** Says when companions follow a change at once, and how long a check can fail otherwise. */
 export function companionNotes(first: UnitPlan, companions: readonly Companion[], context: Context): readonly string[] {
-  const notes = companions.flatMap((one) =>
-    notesOn(first, one, context).map((note) => ({ ...note, unit: one.plan.unit.id })),
+  const notes = companions.flatMap((companion) =>
+    notesOn(first, companion, context).map((note) => ({ ...note, unit: companion.plan.unit.id })),
   );
   return [...groupBy(notes, ({ before, after }) => `${before}\n${after}`)].map(([words, same]) => {
     const units = same.map(({ unit }) => unit);
@@ -41,10 +41,12 @@ function notesOn(first: UnitPlan, companion: Companion, context: Context): reado
     ...(mayFollow && sharesSecret ? ["a secret of both changes"] : []),
     ...(followsOwnCheck ? ["this breaks its health check"] : []),
   ];
+
   const early = {
     before: `on ${where},`,
     after: `follows at once if ${reasons.join(" or ")}, and both are judged and rolled back together`,
   };
+
   const late = {
     before: `if this breaks ${followsOwnCheck ? "another" : "a"} health check on ${where},`,
     after: `follows after up to ${gapSeconds([first, plan], context)} s, during which that check fails`,

@@ -15,6 +15,7 @@ export function describeFailurePolicy(
   const guarded = [...new Set(items.filter((item) => item.guarded).map(({ resource }) => resource))];
   const seconds = unit.confirmWaitMs / 1000;
   const wait = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+
   const more = guarded.length > 1 ? ` and ${guarded.length - 1} more` : "";
   const guard =
     guarded.length === 0
@@ -33,6 +34,7 @@ function describeOutcome(unit: FailurePolicy, next: NextUnitAction, items: reado
   if (lasting !== null) return `the node stays as it is, because ${lasting}`;
   if (unit.onFailure === "print") return "the node stays as it is, and the rollback steps are printed";
   if (command === undefined) return "the node is rolled back";
+
   const others = new Set(items.flatMap((item) => (item.irreversible === RUNS_COMMAND ? item.resource : []))).size > 1;
   return `the node is rolled back unless ${command.id ?? command.resource}${others ? " or another command" : ""} has run, because it has no undo`;
 }

@@ -12,10 +12,12 @@ export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Av
     group.nodes.flatMap((node) => availability.drained(unit, node).map((role) => ({ role, node }))),
     ({ role }) => role,
   );
+
   const items = [...drains].flatMap(([role, drained]): PlannedItem[] => {
     const { name, drain } = role;
     const hosts = [...new Set(drained.flatMap(({ node }) => availability.hosts(role, node)))];
     if (drain === undefined || hosts.length === 0) return [];
+
     // After a rollback, the new command may lack what the change would have brought.
     const fallbacks = drained.flatMap(({ node }) => availability.versions.running(name, node)?.drain?.in ?? []);
     const as = drain.on.length === 0 ? "root" : `root on ${abbreviateList(hosts)}`;

@@ -36,17 +36,19 @@ export function expectedDuration(
   const { unit } = plan;
   const waves = attemptedWaves(plan);
   const first = state.nodes.find(({ name }) => name === waves[0]?.[0]);
-  const assignment = first && assignmentsOf(first, state).find((one) => one.unit === unit.id);
+  const assignment = first && assignmentsOf(first, state).find((candidate) => candidate.unit === unit.id);
   const hasChecks = assignment?.resources.some(({ spec }) => isHealthCheck(spec));
   const waits = groups.some(({ items }) => hasChecks || items.some(isWatched));
   const waitMs = waits ? (assignment?.healthWaitMs ?? 0) : 0;
   const isOpaque = assignment?.resources.some(({ spec }) => resourceType(spec.type).hasUnknownEffects);
   if (perNode === undefined && (waitMs === 0 || isOpaque)) return null;
+
   const fresh = new Set(
     groups.flatMap(({ nodes, items }) =>
       items.some(({ verb, basis }) => verb === "start" && basis === "unknown") ? nodes : [],
     ),
   );
+
   const { limit, groupOf, max } = waveConcurrency([unit], state.fleet.rollout.parallel, (node) => !fresh.has(node));
   const turns = waves.map((wave) =>
     Math.max(

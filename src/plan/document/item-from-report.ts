@@ -53,6 +53,7 @@ export function itemFromReport(
   const otherCause = whyNotManual(item, recorded);
   const cause = otherCause ?? describeRecordedDrift(resource.type);
   const finding: ResourceFinding = { verb: action_to_apply.verb, severity, reasons, params };
+
   return {
     role,
     resource: resourceName(resource, declared),
@@ -90,7 +91,9 @@ export function recordedReasons({ action_to_apply: { params } }: RecordedItem): 
 export function wasNeverDeployed(item: RecordedItem, recorded: RecordedItem | undefined): boolean {
   const waiting = containersOf(recorded).filter(({ reason }) => reason === "image" || reason === "definition");
   const planned = containersOf(item);
-  return planned.length > 0 && planned.every(({ service }) => waiting.some((one) => one.service === service));
+  return (
+    planned.length > 0 && planned.every(({ service }) => waiting.some((container) => container.service === service))
+  );
 }
 
 function containersOf(item: RecordedItem | undefined): readonly PlannedContainer[] {

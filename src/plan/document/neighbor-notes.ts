@@ -21,6 +21,7 @@ interface Fleet {
 /** Names the running stacks that a restart of their engine would interrupt. */
 export function engineRestartNotes(plan: UnitPlan, { state, observedState }: Fleet): readonly string[] {
   if (!plan.unit.repeats || !mayRestartEngine(plan.unit, state)) return [];
+
   const names = new Set(reviewedNodes(plan));
   const nodesByStack = new Map<string, string[]>();
   for (const node of state.nodes) {
@@ -28,11 +29,12 @@ export function engineRestartNotes(plan: UnitPlan, { state, observedState }: Fle
     const isLiveRestored = hasLiveRestore(node, state, observedState);
     const markers = observedState.states.get(node.name)?.markers ?? [];
     const running = assignmentsOf(node, state).filter(({ unit }) =>
-      markers.some((one) => one.unit === unit && one.proved),
+      markers.some((marker) => marker.unit === unit && marker.proved),
     );
     for (const stack of running.flatMap((role) => interruptedStacks(role, isLiveRestored)))
       addToGroup(nodesByStack, stack, node.name);
   }
+
   return [...nodesByStack].map(
     ([stack, nodes]) =>
       `a restart of Docker also restarts ${stack} on ${abbreviateList(nodes)}; with live restore, only its published ports pause`,
@@ -44,17 +46,24 @@ export function exclusiveRoleWarnings(plans: readonly UnitPlan[], fleet: Fleet):
   const { state, baseState, observedState } = fleet;
   const excludes = (one: string, other: string): boolean =>
     (state.roles.get(ownerOf(one)) ?? baseState?.roles.get(ownerOf(one)))?.excludes?.includes(ownerOf(other)) === true;
+
   const nodesByMessage = new Map<string, string[]>();
   for (const plan of plans.filter(({ unit }) => unit.kind === "role")) {
     const { id } = plan.unit;
     const declared = new Set(state.roles.get(ownerOf(id))?.resources?.map(({ spec }) => spec.id));
     for (const node of reviewedNodes(plan)) {
       const markers = observedState.states.get(node)?.markers ?? [];
-      if (markers.some((one) => one.unit === id && one.proved && one.result !== "released")) continue;
-      for (const { unit, proved } of markers.filter((one) => excludes(id, one.unit) || excludes(one.unit, id))) {
+      if (markers.some((marker) => marker.unit === id && marker.proved && marker.result !== "released")) continue;
+
+      for (const { unit, proved } of markers.filter(
+        (marker) => excludes(id, marker.unit) || excludes(marker.unit, id),
+      )) {
         const kept = (proved?.resources ?? [])
-          .filter((one) => isServiceType(one.type) && one.on_release !== "remove" && !declared.has(one.id))
-          .map((one) => one.id);
+          .filter(
+            (resource) =>
+              isServiceType(resource.type) && resource.on_release !== "remove" && !declared.has(resource.id),
+          )
+          .map((resource) => resource.id);
         if (kept.length > 0)
           addToGroup(
             nodesByMessage,
@@ -64,6 +73,7 @@ export function exclusiveRoleWarnings(plans: readonly UnitPlan[], fleet: Fleet):
       }
     }
   }
+
   return [...nodesByMessage].map(([message, nodes]) => ({
     code: "mutually-exclusive",
     message: `${message} on ${abbreviateList(nodes)}`,

@@ -19,6 +19,7 @@ export function planCauses(base: TrustSource, head: TrustSource): readonly PlanC
   const exposed = drafts.flatMap(findPlaintextSecrets).flatMap(({ value }) => (value === "" ? [] : value));
   const mask = (text: string | null): string | null =>
     text === null ? null : exposed.reduce((masked, value) => masked.replaceAll(value, "<hidden>"), text);
+
   const found = [
     ...changedVariables(...drafts),
     ...rotatedSecrets(base.state, head.state),
@@ -26,6 +27,7 @@ export function planCauses(base: TrustSource, head: TrustSource): readonly PlanC
     ...newUpgrades(base.state, head.state),
   ];
   const alike = groupBy(found, ({ kind, name, from, to }) => JSON.stringify([kind, name, from, to]));
+
   return [...alike.values()].flatMap((those) =>
     those.slice(0, 1).map(({ kind, name, from, to }) => ({
       kind,
@@ -42,7 +44,7 @@ function changedVariables(base: FleetDraft, head: FleetDraft): readonly PlanCaus
   const before = variablesByFile(base);
   return [...variablesByFile(head)].flatMap(([file, variables]) => {
     const old = before.get(file);
-    return old === undefined ? [] : changedMembers(old, variables, "").map((one) => ({ ...one, places: [file] }));
+    return old === undefined ? [] : changedMembers(old, variables, "").map((member) => ({ ...member, places: [file] }));
   });
 }
 
@@ -69,11 +71,14 @@ function changedMembers(
 
 /** Replaces the members with which both lists begin and end by an ellipsis. */
 function differingParts(old: readonly TemplateValue[], now: readonly TemplateValue[]): readonly [string, string] {
-  const [before, after] = [old.map(textOf), now.map(textOf)];
+  const before = old.map(textOf);
+  const after = now.map(textOf);
   const shared = Math.min(before.length, after.length);
-  let [start, end] = [0, 0];
+  let start = 0;
+  let end = 0;
   while (start < shared && before[start] === after[start]) start++;
   while (start + end < shared && before.at(-1 - end) === after.at(-1 - end)) end++;
+
   const format = (members: readonly (string | null)[]): string =>
     `[${[...(start > 0 ? ["…"] : []), ...members.slice(start, members.length - end), ...(end > 0 ? ["…"] : [])].join(", ")}]`;
   return [format(before), format(after)];
@@ -125,8 +130,10 @@ function changedFields(base: DesiredState, head: DesiredState): readonly PlanCau
     const old = before.get(key) ?? [];
     const places = resources.slice(0, 1).map(({ spec }) => resourceName(spec, spec));
     return FIELDS.flatMap((name) => {
-      const [was, is] = [valuesOf(old, name), valuesOf(resources, name)];
-      const [from, to] = [was.filter((one) => !is.includes(one)), is.filter((one) => !was.includes(one))];
+      const was = valuesOf(old, name);
+      const is = valuesOf(resources, name);
+      const from = was.filter((value) => !is.includes(value));
+      const to = is.filter((value) => !was.includes(value));
       // Nodes can have different values, and then it is not known which new value replaces which old one.
       if (from.length !== 1 || to.length !== 1) return [];
       return { kind: "field" as const, name, places, from: from[0] ?? null, to: to[0] ?? null };

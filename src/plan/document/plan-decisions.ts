@@ -33,6 +33,7 @@ export function planDecisions(
     ),
     ...stoppedDecisions(unit),
   ]);
+
   return [...ofUnits, ...ofData, ...leaving.map(nodeLeaves)]
     .map((decision, place) => ({ decision, place }))
     .sort(byWeight)
@@ -75,6 +76,7 @@ function items(
       found.set(key, { nodes, item });
     }
   }
+
   return [...found.values()].map(({ nodes, item }) => ({
     code,
     unit,

@@ -19,7 +19,8 @@ export function diffPlans(reviewed: PlanDocument, fresh: PlanDocument): readonly
   const after = byPlace(fresh);
   const places = [...new Set([...before.keys(), ...after.keys()])].sort();
   return places.flatMap((place): PlanDifference[] => {
-    const [was, is] = [before.get(place), after.get(place)];
+    const was = before.get(place);
+    const is = after.get(place);
     const at = was ?? is;
     if (at === undefined || (was !== undefined && is !== undefined && actionKey(was.item) === actionKey(is.item)))
       return [];
@@ -50,8 +51,12 @@ export function diffTrust(reviewed: PlanDocument, fresh: PlanDocument): readonly
       nodes,
     })),
   ];
-  const [before, after] = [entriesOf(reviewed), entriesOf(fresh)];
-  const [old, now] = [new Set(before.map(({ key }) => key)), new Set(after.map(({ key }) => key))];
+  const before = entriesOf(reviewed);
+
+  const after = entriesOf(fresh);
+  const old = new Set(before.map(({ key }) => key));
+  const now = new Set(after.map(({ key }) => key));
+
   const added = after.filter(({ key }) => !old.has(key));
   const replaced = new Set(added.map(({ subject, nodes }) => stableJson([subject, nodes])));
   const gone = before.filter(({ key, subject, nodes }) => !now.has(key) && !replaced.has(stableJson([subject, nodes])));
@@ -77,7 +82,8 @@ function actionKey({ basis: _basis, why: _why, content: _content, ...done }: Pla
 
 /** Names what differs if both plans have the same action, because `write → write` would say nothing. */
 function describeChange(was: PlannedItem | undefined, is: PlannedItem | undefined): string {
-  const [from, to] = [describeAction(was), describeAction(is)];
+  const from = describeAction(was);
+  const to = describeAction(is);
   if (from !== to || was === undefined || is === undefined) return `${from} → ${to}`;
   const keys = Object.keys({ ...was.params, ...is.params }).filter(
     (key) => stableJson(was.params[key] ?? null) !== stableJson(is.params[key] ?? null),

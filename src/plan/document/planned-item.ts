@@ -48,6 +48,7 @@ export function plannedItem(
   const guess = whyUncertain(entry, context);
   const basis = guess === null ? context.basis : "unknown";
   const kind = itemKind(finding, resource.spec.type, entry.release !== undefined);
+
   return {
     role: role.name,
     resource: resourceName(resource.spec, resource.spec),
@@ -89,7 +90,7 @@ function unchangedAfter(
   const differing = new Set(entries.map((entry) => entry.resource));
   return role.resources
     .slice(role.resources.indexOf(resource) + 1)
-    .filter((one) => !differing.has(one) && !isHealthCheck(one.spec));
+    .filter((resource) => !differing.has(resource) && !isHealthCheck(resource.spec));
 }
 
 /** Returns the id of a command if its author chose one. Other resources are best named by what they manage. */
@@ -126,7 +127,7 @@ export function detailField({ spec }: DeclaredResource, finding: ResourceFinding
 function describeReapplied({ role, resource, finding }: DriftEntry, entries: readonly DriftEntry[]): string {
   if (finding.verb !== "write" || !resourceType(resource.spec.type).fillsPath?.(resource.spec)) return "";
   const names = unchangedAfter({ role, resource }, entries)
-    .filter((one) => declaredPath(one)?.startsWith(`${declaredPath(resource)}/`) && !ownsFile(one))
+    .filter((other) => declaredPath(other)?.startsWith(`${declaredPath(resource)}/`) && !ownsFile(other))
     .map(shownName);
   return names.length === 0 ? "" : `; then reapplies what this overwrites of ${abbreviateList(names)}`;
 }
@@ -232,9 +233,11 @@ function whyOf(
   if (release !== undefined && finding.verb !== "start") return releasedWhy(finding);
   if (resourceType(resource.spec.type).appliesOnce && typeof params.reason === "string") return params.reason;
   if (verb === "noop") return isAwaiting(params) ? "waits for its data" : "cannot be applied as declared";
+
   const triggers = describeTriggers(finding);
   if (triggers !== null) return triggers;
   if (hasNewSecret) return NEW_SECRET_VALUE;
+
   switch (basis) {
     case "live":
       return "read now";

@@ -23,11 +23,13 @@ export function plannedSchedules({ state, baseState, now }: ScheduleSource): Pla
   return recurringUnits(state).flatMap((unit): PlannedSchedule[] => {
     const parcel = state.parcels.get(parseUnit(unit.id)?.name ?? "");
     if (parcel?.repeat === undefined) return [];
+
     const { repeat, change } = parcel;
     const known = new Set(before.get(unit.id)?.flatMap(namesOf));
     const targets = targetsOf(unit, state);
     const added = targets.filter((node) => !namesOf(node).some((name) => known.has(name)));
     if (before.has(unit.id) && added.length === 0) return [];
+
     const specs = declarationOf(unit.id, state)?.resources.map(({ spec }) => spec) ?? [];
     return [
       {

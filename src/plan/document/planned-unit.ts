@@ -79,12 +79,14 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
   const hours = rolloutHoursOf(unit);
   const attempts = attemptedWaves(plan);
   const attempted = new Set(attempts.flat());
+
   const groups = groupsOf(plan, new Set(reviewedNodes(plan)), context.items.get(unit.id) ?? new Map()).map((group) =>
     withDrainItems(group, unit, context.availability),
   );
   const waves = wavesWithRestarts(attempts, groups);
   const before = new Set([...attempted].flatMap((node) => context.before.get(node) ?? []));
   const rechecked = plan.uncompared.filter((node) => attempted.has(node));
+
   const shared = context.shared.get(unit.id) ?? null;
   const isBeside = (id: string) => shared !== null && context.shared.get(id) === shared;
   const predicted = context.repairs.get(unit.id) ?? [];
@@ -96,6 +98,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
         withDrainItems(group, repair.unit, context.availability),
       ),
     }));
+
   const routineNotes = [
     ...companionNotes(plan, context.companionsOf(plan), context),
     ...recheckNotes(groups),
@@ -103,6 +106,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     ...(hours === null ? [] : [`scheduled runs continue only ${hours.text}`]),
     ...(unit.window === undefined ? [] : [`nodes start only ${unit.window.text}`]),
   ];
+
   const doubt = unit.verifiability?.doubt ?? null;
   return {
     unit: unit.id,
@@ -123,12 +127,12 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     left_out: next.kind === "start" ? [...next.leftOut] : [],
     pending: pendingOf(plan, new Set(plan.heldBy ? [] : reviewedNodes(plan))),
     ...rollbackFields(plan),
-    after: context.order.filter((one) => before.has(one) && !isBeside(one)),
+    after: context.order.filter((id) => before.has(id) && !isBeside(id)),
     ...(awaited.length > 0 && {
-      awaited: awaited.map((one) => ({
-        unit: one.unit,
-        nodes: [...one.nodes],
-        ...(one.isRolledBack && { held: true as const }),
+      awaited: awaited.map((unit) => ({
+        unit: unit.unit,
+        nodes: [...unit.nodes],
+        ...(unit.isRolledBack && { held: true as const }),
       })),
     }),
     blast_radius: { ...blastRadius(waves, groups, context.healthy), reboots: unit.reboot !== "never" },
@@ -242,12 +246,14 @@ function groupsOf(
   const firsts = new Map<string, readonly PlannedItem[]>();
   const kindOf = (items: readonly PlannedItem[]): string =>
     cached(digests, items, () => sha256Hex(stableJson(items.map(comparable))));
+
   const targets = unit.targets.filter(({ node }) => attempted.has(node) && itemsOf.has(node));
   const alike = groupBy(targets, (target) => `${kindOf(itemsOf.get(target.node) ?? [])} ${target.class}`);
   const groups = [...alike.values()].flatMap((nodes): PlannedGroup[] => {
     const [first] = nodes;
     const items = itemsOf.get(first?.node ?? "") ?? [];
     if (first === undefined || items.length === 0) return [];
+
     return [
       {
         same: kindOf(items),

@@ -15,7 +15,10 @@ export function forgetPreservedAttributes(node: MemoryNode, before: Units, after
     resources.filter(({ spec }) => unmanagedAttributes(spec).length > 0),
   );
   if (preserving.length === 0) return;
-  const wanted = new Map(after.flatMap(({ resources }) => resources.map((one) => [declaredPath(one), one.spec])));
+
+  const wanted = new Map(
+    after.flatMap(({ resources }) => resources.map((resource) => [declaredPath(resource), resource.spec])),
+  );
   for (const resource of preserving) {
     const path = declaredPath(resource) ?? "";
     const spec = wanted.get(path);

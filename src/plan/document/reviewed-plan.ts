@@ -8,11 +8,13 @@ import { isAccessChange } from "../../model/document/trust-change.ts";
 export function mergeReviewedPlans(documents: readonly PlanDocument[]): PlanDocument | null {
   const [first, ...others] = documents;
   if (first === undefined) return null;
+
   const units = new Map<string, PlannedUnit>();
   for (const unit of [first, ...others].flatMap((document) => document.units)) {
     const known = units.get(unit.unit);
     units.set(unit.unit, known === undefined ? unit : mergeUnits(known, unit));
   }
+
   const schedules = documents.flatMap((document) => document.schedules ?? []);
   return {
     ...first,

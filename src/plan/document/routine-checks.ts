@@ -21,6 +21,7 @@ export function routineChecks(
     drain === undefined || drain.on.join() !== state.roles.get(name)?.drain?.on.join() ? [] : [drain.out, drain.in],
   );
   const known = new Set([...declared.map(({ text }) => text), ...drains]);
+
   const guards = groups.flatMap(({ items }) => items.flatMap(({ runs }) => runs.filter(isGuardCommand)));
   return {
     commands: [...new Set(guards.map(({ text }) => text))].filter((text) => known.has(text)),

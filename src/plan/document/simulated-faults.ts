@@ -18,12 +18,14 @@ export function parseFaults(text: string, nodes: ReadonlySet<string>): Simulated
   let killedAfterWave: number | null = null;
   for (const phrase of text.split(",").map((part) => part.trim().replace(/\s+/g, " "))) {
     if (phrase === "") continue;
+
     const killed = /^controller killed after wave ([1-9]\d{0,3})$/.exec(phrase);
     if (killed !== null) {
       // Users number waves from 1.
       killedAfterWave = Number(killed[1]) - 1;
       continue;
     }
+
     const fault = nodeFault(phrase);
     if (fault === undefined) return { problem: `unknown fault "${phrase}"` };
     if (!nodes.has(fault.node)) return { problem: `there is no node ${fault.node}` };

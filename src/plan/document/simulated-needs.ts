@@ -27,22 +27,31 @@ export function simulatedPrerequisites(
   const known = before.flatMap((role) => role.resources);
   const wanted = after.flatMap((role) => role.resources);
   const all = [...known, ...wanted];
+
   const managed = new Set(known.flatMap(assetsOf));
   /** The resources that are now declared absent and were not declared before. */
-  const leaving = wanted.filter((resource) => isToGo(resource) && !assetsOf(resource).some((one) => managed.has(one)));
+  const leaving = wanted.filter(
+    (resource) => isToGo(resource) && !assetsOf(resource).some((asset) => managed.has(asset)),
+  );
   const units = unitSources(before, after);
+
   /** The accounts and groups that the roles create, which must not exist in advance. */
   const made = new Set(
     all
-      .filter((one) => (resourceProvides(one.spec, "account") || resourceProvides(one.spec, "group")) && !isToGo(one))
+      .filter(
+        (resource) =>
+          (resourceProvides(resource.spec, "account") || resourceProvides(resource.spec, "group")) && !isToGo(resource),
+      )
       .map(nameOf),
   );
+
   const named = all.map(({ spec }) => field(spec, "owner") ?? field(spec, "user")).filter(isText);
   const going = leaving.filter(({ spec }) => resourceProvides(spec, "account")).map(nameOf);
   const accounts = [...named, ...going].filter((account) => !made.has(account));
   const groups = [...all.map(({ spec }) => field(spec, "group")).filter(isText), ...all.flatMap(groupsOf)];
+
   const presupposed = all.flatMap(({ spec }) => resourceType(spec.type).parcel?.presupposes?.(spec) ?? []);
-  const services = presupposed.flatMap((one) => one.units);
+  const services = presupposed.flatMap((need) => need.units);
   return {
     name,
     machineId,
@@ -50,12 +59,12 @@ export function simulatedPrerequisites(
     directories: directoriesOf(known, wanted, leaving),
     files: [
       ...leaving.filter(({ spec }) => resourceProvides(spec, "file")).map(pathOf),
-      ...presupposed.flatMap((one) => one.files),
+      ...presupposed.flatMap((need) => need.files),
     ],
     units: [...units.own, ...services],
-    running: [...leaving.flatMap((one) => unitOf(one) ?? []), ...services],
+    running: [...leaving.flatMap((resource) => unitOf(resource) ?? []), ...services],
     users: sorted(accounts.filter(isName)),
-    managers: sorted(all.flatMap((one) => unitOf(one)?.user ?? [])),
+    managers: sorted(all.flatMap((resource) => unitOf(resource)?.user ?? [])),
     groups: sorted([...groups.filter((group) => !made.has(group)), ...accounts].filter(isName)),
   };
 }
@@ -73,9 +82,11 @@ export function seedSimulation(
     const isLeaving = isToGo(resource) && !assetsOf(resource).some((asset) => managed.has(asset));
     resourceType(resource.spec.type).seed?.(node, resource.spec, isLeaving);
   }
+
   // Files that a role ships itself must not be assumed to exist already.
-  for (const one of wanted)
-    if (resourceProvides(one.spec, "file") && one.content !== null) node.assumed.delete(pathOf(one));
+  for (const resource of wanted)
+    if (resourceProvides(resource.spec, "file") && resource.content !== null) node.assumed.delete(pathOf(resource));
+
   const creator = wanted.findIndex(
     ({ spec }) => resourceType(spec.type).hasSideEffects || resourceProvides(spec, "account"),
   );
@@ -101,7 +112,7 @@ function directoryPaths(resources: readonly DeclaredResource[]): readonly string
 function assumeCreatedDirectories(node: MemoryNode, resources: readonly DeclaredResource[]): void {
   const created = createdPaths(resources);
   if (created.length === 0) return;
-  const paths = [...created, ...resources.flatMap((one) => declaredPath(one) ?? [])];
+  const paths = [...created, ...resources.flatMap((resource) => declaredPath(resource) ?? [])];
   const directories = new Set([...directoryPaths(resources), ...paths.flatMap(directoriesAbove)]);
   for (const path of created) if (directories.has(path)) node.assumedDirectories.set(path, []);
 }
@@ -130,9 +141,10 @@ function undeclaredDirectories(
   among: readonly DeclaredResource[],
 ): readonly { readonly nearest: string; readonly parent: string }[] {
   const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
-  const paths = resources.filter((one) => !isToGo(one)).flatMap((one) => declaredPath(one) ?? []);
+  const paths = resources.filter((resource) => !isToGo(resource)).flatMap((resource) => declaredPath(resource) ?? []);
   return paths.flatMap((path) => {
-    const [nearest, parent] = [directoriesAbove(path).findLast((above) => declared.has(above)), directoryOf(path)];
+    const nearest = directoriesAbove(path).findLast((above) => declared.has(above));
+    const parent = directoryOf(path);
     return nearest === undefined || nearest === parent ? [] : { nearest, parent };
   });
 }
@@ -203,8 +215,10 @@ function unitSources(before: readonly Declarations[], after: readonly Declaratio
   const filesOf = (roles: readonly Declarations[]) =>
     new Set(roles.flatMap((role) => role.resources.map(pathOf)).map(baseName));
   // A unit that was applied without a declared unit file must have had one already.
-  const [proved, all] = [filesOf(before), filesOf([...before, ...after])];
+  const proved = filesOf(before);
+  const all = filesOf([...before, ...after]);
   const packages = new Map<string, UnitName[]>();
+
   const own = new Map<string, UnitName>();
   for (const role of [...before, ...after]) {
     const { resources } = role;

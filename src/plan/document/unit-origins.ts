@@ -19,16 +19,19 @@ interface OriginSource {
 export function withOrigins(units: readonly PlannedUnit[], source: OriginSource): PlannedUnit[] {
   const { state, baseState, observedState, now } = source;
   if (baseState === null || units.length === 0) return [...units];
+
   const own = new Set(changedUnits(unitDigestsOf(baseState), unitDigestsOf(state)));
   const isStaged = units.some(({ unit, stages }) => own.has(unit) && stages !== undefined);
   const waiting = isStaged ? stagesWaitingAt(baseState, observedState, now) : null;
   return units.map((planned): PlannedUnit => {
     if (!own.has(planned.unit)) return { ...planned, unrelated: true };
+
     const stage = planned.held ? undefined : waiting?.get(planned.unit);
     const nodes = stage === undefined ? [] : nodesLackingEarlierChange(planned, stage, source);
     if (stage === undefined || nodes.length === 0) return planned;
+
     const later = planned.stages?.slice(planned.stages.findIndex(({ name }) => name === stage.name)) ?? [];
-    const mixed = new Set(later.flatMap((one) => one.nodes));
+    const mixed = new Set(later.flatMap((origin) => origin.nodes));
     return {
       ...planned,
       carries: { stage: stage.name, nodes },
@@ -47,11 +50,13 @@ function nodesLackingEarlierChange(
   const rolledBack = new Map(last?.request.pins.map(({ node, from }) => [node, from?.digest]));
   return stage.nodes.flatMap((node) => {
     if (!due.has(node)) return [];
+
     // This change corrects the release that was rolled back, which is no other change that it brings along.
     const digest = baseState && assignmentIn(baseState, unit, node)?.digest;
     if (last?.endedBy === null && digest && digest === rolledBack.get(node)) return [];
+
     const proof = verifiedProof(observedState, unit, node);
-    const applied = proof && earlierStates.find((one) => assignmentIn(one, unit, node)?.digest === proof.digest);
+    const applied = proof && earlierStates.find((state) => assignmentIn(state, unit, node)?.digest === proof.digest);
     // If the node's version cannot be read, it is safer to warn.
     const isCarried =
       applied === undefined ||

@@ -23,15 +23,17 @@ export function resourcesAfterCheckpoint(
     .filter(({ mode, independent }) => mode === "enforce" && independent !== true)
     .flatMap((role) => role.resources.filter(({ spec }) => !isHealthCheck(spec)));
   const resources = withOrdersLast(declared, (resource) => resource);
+
   const awaitingFiles = new Set(
-    entries.flatMap(({ resource, finding }) => (finding.params.awaits_files ? resource : [])),
+    entries.filter(({ finding }) => finding.params.awaits_files).map(({ resource }) => resource),
   );
   const checkpoints = [
     afterSideEffects(resources, acted),
     afterPathChange(resources, acted),
     afterAttributeChange(resources, acted),
-    resources.findIndex((one) => awaitingFiles.has(one)),
+    resources.findIndex((resource) => awaitingFiles.has(resource)),
   ].filter((at) => at !== -1);
+
   // Independent units come last, and may require what is deferred.
   const independents = roles.flatMap((role) => (role.independent === true ? role.resources : []));
   return checkpoints.length === 0 ? [] : [...resources.slice(Math.min(...checkpoints)), ...independents];
@@ -86,12 +88,14 @@ function maySetAttributes(earlier: DeclaredResource, path: string): boolean {
 
 function afterSideEffects(resources: readonly DeclaredResource[], acted: ReadonlySet<DeclaredResource>): number {
   const first = resources.findIndex(
-    (one) => acted.has(one) && (resourceType(one.spec.type).hasSideEffects === true || movesKeyFiles(one)),
+    (resource) =>
+      acted.has(resource) && (resourceType(resource.spec.type).hasSideEffects === true || movesKeyFiles(resource)),
   );
   if (first === -1) return -1;
+
   // Keep adjacent resources of one type together, so that adjacent packages remain one transaction.
   const isInBatch = (index: number): boolean => {
-    const end = resources.findIndex((one, at) => at > index && acted.has(one));
+    const end = resources.findIndex((resource, at) => at > index && acted.has(resource));
     return (
       end !== -1 &&
       resources
@@ -99,10 +103,12 @@ function afterSideEffects(resources: readonly DeclaredResource[], acted: Readonl
         .every(({ spec }) => spec.type === resources[first]?.spec.type && resourceType(spec.type).runs === undefined)
     );
   };
+
   return resources.findIndex(
-    (one, index) =>
+    (resource, index) =>
       index > first &&
-      (resourceType(one.spec.type).readsEarlier?.(one.spec) === true || (!acted.has(one) && !isInBatch(index))),
+      (resourceType(resource.spec.type).readsEarlier?.(resource.spec) === true ||
+        (!acted.has(resource) && !isInBatch(index))),
   );
 }
 

@@ -41,11 +41,14 @@ export function comparableContents(
     const type = resourceType(resource.spec.type);
     const path = type.shownPath?.(resource.spec);
     if (path === undefined || !changesContent(resource, finding)) return [];
+
     const found = facts.paths.get(path)?.found ?? null;
     if (found !== null && found.type !== "file") return [];
+
     const declared = type.shownContent?.(resource, facts) ?? (finding.verb === "write" ? asInGit(resource) : null);
     // The rest of an edited file belongs to the node and may be secret, so it is shown only for a simulated node.
     if (type.edits !== undefined && !isSimulated) return editedPart(role.name, resource, path);
+
     const hidden = isSimulated || found === null ? null : whyHidden(before.has(path), found.mode, resource);
     return {
       role: role.name,

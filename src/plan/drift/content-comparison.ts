@@ -37,8 +37,10 @@ export function compareContents(
   if (before === BINARY || after === BINARY) {
     return { status: "binary", from_bytes: onNode?.length ?? null, to_bytes: declared?.length ?? null };
   }
+
   const secret = hidden ?? (labels.isSimulated ? null : secretOnNode(before, after));
   if (secret !== null && after === null) return { status: "withheld", message: secret };
+
   const side =
     secret === null
       ? { text: before && withoutPrivateKeys(before), label: labels.before }

@@ -26,6 +26,7 @@ export function withDaemonReloads(steps: readonly Step[], facts: NodeFacts): Ste
   const writesDefinition = (operation: NodeOperation): boolean => writtenPaths(operation).some(definesUnit);
   let isDue = facts.pending.size > 0 || [...facts.units.values()].some((unit) => unit.needDaemonReload);
   const managers = new Set<string | null>([null]);
+
   /** The managers that have been reloaded since a reload last became due. */
   const reloaded = new Set<string | null>();
   const takeReloads = (): NodeOperation[] => {
@@ -33,22 +34,26 @@ export function withDaemonReloads(steps: readonly Step[], facts: NodeFacts): Ste
     for (const user of stale) reloaded.add(user);
     return stale.map((user) => ({ do: "reload-daemon", user }));
   };
+
   const result = steps.map((step): Step => {
     // Keep a step that only reloads the daemon in place, so that a failure is reported under its name.
     if (step.operations.length > 0 && step.operations.every((operation) => operation.do === "reload-daemon")) {
       for (const operation of step.operations) if (operation.do === "reload-daemon") reloaded.add(operation.user);
       return step;
     }
+
     const operations = step.operations.flatMap((operation): NodeOperation[] => {
       if (operation.do === "reload-daemon" || writesDefinition(operation)) {
         isDue = true;
         reloaded.clear();
       }
+
       if (operation.do === "reload-daemon") {
         managers.add(operation.user);
         return [];
       }
       if (!isUnitVerb(operation)) return [operation];
+
       managers.add(operation.unit.user);
       return [...takeReloads(), operation];
     });

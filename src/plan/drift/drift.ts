@@ -86,10 +86,12 @@ export function compareNode(
     );
     return declaredPaths(canonicalPath(directory));
   };
+
   const needs = lazyResourceNeeds(everyResource, facts);
   const entries: DriftEntry[] = [];
   const discovered = at.toISOString();
   const changing = new Set(before.changing);
+
   let { earlierDrift } = before;
   for (const role of roles) {
     const changingIds = new Set<string>();
@@ -107,6 +109,7 @@ export function compareNode(
         needs,
         siblings: role.resources,
       };
+
       const found =
         missingSecretFinding(resource) ??
         withSecretHistory(
@@ -116,6 +119,7 @@ export function compareNode(
         );
       const finding = withheldFromRepair(found, resource, role, facts, context);
       if (finding === null) continue;
+
       const observed = type.observe(resource, facts);
       entries.push({
         role,
@@ -124,6 +128,7 @@ export function compareNode(
         item: driftItem({ host, role: role.name, resource, finding, observed, at: discovered }),
       });
       if (finding.verb === "noop" || role.mode === "observe" || unrepaired?.has(resource.spec.id)) continue;
+
       changingIds.add(resource.spec.id);
       for (const asset of changedAssets(resource)) changing.add(asset);
       earlierDrift ||= type.hasSideEffects === true || type.assets(resource.spec).length > 0;

@@ -16,10 +16,14 @@ export function withFormerParts(
 ): OwnedClassification {
   const parts = changing
     .flatMap(({ resources }) => resources)
-    .flatMap((one) =>
-      (resourceType(one.spec.type).formerParts?.(one, facts) ?? []).map((part) => ({ ...part, role: one.role })),
+    .flatMap((resource) =>
+      (resourceType(resource.spec.type).formerParts?.(resource, facts) ?? []).map((part) => ({
+        ...part,
+        role: resource.role,
+      })),
     );
   if (parts.length === 0) return reading;
+
   const listed = new Set(facts.owned.resources.map(({ removal }) => removal?.path));
   const unlisted = parts
     .filter(({ path }) => !listed.has(path))
@@ -32,6 +36,7 @@ export function withFormerParts(
         on_release: "keep",
       }),
     );
+
   const found = classifyOwnedResources(unlisted, everyRole).released.map(
     (entry): OwnedEntry => ({ ...entry, isUnlisted: true }),
   );

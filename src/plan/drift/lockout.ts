@@ -11,7 +11,7 @@ const CHECKED = [
 export function configCheckOperations(operations: readonly NodeOperation[]): readonly NodeOperation[] {
   const written = operations.flatMap((operation) => (operation.do === "remove-file" ? [] : writtenPaths(operation)));
   return written.flatMap((path) =>
-    CHECKED.flatMap(([program, own]) => (own.test(path) ? [{ do: "check-config", program, path } as const] : [])),
+    CHECKED.filter(([, own]) => own.test(path)).map(([program]) => ({ do: "check-config", program, path }) as const),
   );
 }
 
@@ -42,6 +42,7 @@ export function withAccessConfigReloads(steps: readonly Step[]): readonly Step[]
     for (const operation of operations) {
       const service = unloadedBy(operation);
       if (service !== undefined) due.set(service, index);
+
       // Restarting sshd's service is not enough, because its socket may have to move.
       if (
         "unit" in operation &&
@@ -52,6 +53,7 @@ export function withAccessConfigReloads(steps: readonly Step[]): readonly Step[]
         due.delete(operation.unit.name.replace(/\.service$/, ""));
     }
   }
+
   return steps.map((step, index) => {
     const loads = [...due]
       .filter(([, last]) => last === index)

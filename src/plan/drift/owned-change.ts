@@ -37,6 +37,7 @@ export function ownedChange(plan: OwnershipPlan): OwnedChange {
   const leaving: After = reading.released
     .filter(({ owned, isUnlisted }) => !settled.has(owned) && !isUnlisted)
     .map(({ owned }) => ({ resource: owned, only: until(stepOf.get(owned)) }));
+
   const needed: After = reading.needed.map(({ owned }) => ({ resource: owned, only: null }));
   const after = [...leaving, ...needed, ...declaredEntries(plan, stepOf)];
   return {

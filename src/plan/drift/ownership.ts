@@ -29,14 +29,17 @@ export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets
     if (path === null) continue;
     needed.add(normalizeAsset(`path:${path}`));
   }
+
   for (const resource of roles.flatMap(({ spared = [] }) => spared))
     for (const asset of [...assetsOf(resource), ...unitFileOf(resource)]) needed.add(asset);
+
   const kept = new Set(roles.flatMap(({ keptPaths = [] }) => keptPaths));
   let neededWithin: PathIndex<string> | undefined;
   const holdsSome = (directory: string): boolean => {
     neededWithin ??= indexByPath(needed, (asset) => asset);
     return neededWithin(directory).length > 0;
   };
+
   return {
     declaredBy: (resource) => assetsOf(resource).flatMap((asset) => byAsset.get(asset) ?? [])[0],
     purges: (resource) => {
@@ -53,9 +56,11 @@ export function declaredAssets(roles: readonly ApplicableUnit[]): DeclaredAssets
 /** Returns the directories from which these roles remove everything undeclared. */
 export function purgedDirectories(roles: readonly ApplicableUnit[]): ReadonlySet<string> {
   const purging = roles.flatMap(({ resources }) =>
-    resources.filter((one) => "purge" in one.spec && one.spec.purge === true && isDeclaredPresent(one)),
+    resources.filter(
+      (resource) => "purge" in resource.spec && resource.spec.purge === true && isDeclaredPresent(resource),
+    ),
   );
-  return new Set(purging.flatMap((one) => declaredPath(one) ?? []));
+  return new Set(purging.flatMap((resource) => declaredPath(resource) ?? []));
 }
 
 function unitFileOf({ spec }: DeclaredResource): readonly string[] {

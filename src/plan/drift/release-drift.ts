@@ -52,12 +52,14 @@ export function compareReleasedResources(
   at: Date,
 ): ReleasedResourceComparison {
   if (released.length === 0) return { entries: [], settled: [] };
+
   const everyResource = context.roles.flatMap(({ resources }) => resources);
   const scope: Scope = { ...context, everyResource, needs: lazyResourceNeeds(everyResource, facts) };
   const entries: DriftEntry[] = [];
   const settled: OwnedResource[] = [];
   /** The assets being removed, tracked per role because another role may keep its resources or be released later. */
   const changingOf = new Map<string, Set<string>>();
+
   /** What is being removed, or was removed by a run that ended before it could tell the services. */
   const removals = new Map<DeclaredResource, OwnedResource>();
   const kept = keptAssets(released, scope);
@@ -67,13 +69,16 @@ export function compareReleasedResources(
     const fated = fateOf(entry, scope, kept);
     const changing = changingOf.get(owned.role) ?? new Set<string>();
     changingOf.set(owned.role, changing);
+
     const finding = gone === null ? left([], fated) : judge(gone, fated, scope, facts, changing);
     if (isSettled(finding, gone, fated) && !entry.isUnlisted) settled.push(owned);
     if (gone !== null && fated === "remove" && finding?.verb !== "noop") removals.set(gone, owned);
     if (finding === null) continue;
+
     entries.push(entryOf(entry, withLeftSource(finding, entry), scope, facts, at));
     if (finding.verb !== "noop" && gone !== null) for (const asset of assetsOf(gone)) changing.add(asset);
   }
+
   const triggered = triggeredEntries(removals, scope, facts, at);
   return {
     entries: [...entries, ...triggered],
@@ -151,8 +156,8 @@ function entryOf(
  * removal.
  */
 function isReworded(gone: DeclaredResource, { roles }: Scope): boolean {
-  const editsFile = (one: DeclaredResource): boolean =>
-    resourceType(one.spec.type).edits !== undefined && declaredPath(one) === declaredPath(gone);
+  const editsFile = (resource: DeclaredResource): boolean =>
+    resourceType(resource.spec.type).edits !== undefined && declaredPath(resource) === declaredPath(gone);
   return editsFile(gone) && roles.some(({ name, resources }) => name === gone.role && resources.some(editsFile));
 }
 
@@ -192,6 +197,7 @@ function difference(
   changing: ReadonlySet<string>,
 ): ResourceFinding | null {
   if (isDeclaredUnderOtherName(gone, roles, facts)) return null;
+
   const context: CompareContext = {
     changing,
     changingIds: new Set(),

@@ -72,9 +72,10 @@ function readOwned(owned: readonly OwnedResource[], { assets, byId }: Names): Ow
   const released: OwnedEntry[] = [];
   const declared: { entry: OwnedEntry; by: DeclaredResource }[] = [];
   const needed: OwnedEntry[] = [];
+
   let rejected = 0;
-  for (const one of owned) {
-    const entry = validateEntry(one);
+  for (const resource of owned) {
+    const entry = validateEntry(resource);
     const by = entry === null ? undefined : declaredNow(entry, assets, byId);
     if (entry === null) rejected += 1;
     else if (by !== undefined) declared.push({ entry, by });
@@ -188,6 +189,7 @@ function validateEntry(owned: OwnedResource): OwnedEntry | null {
 function read(owned: OwnedResource): OwnedEntry | null {
   const removal = isPreexistingLogin(owned) ? { name: owned.id.slice(WATCHED.length), state: "absent" } : owned.removal;
   if (removal === null) return { owned, gone: null };
+
   const type = resourceType(owned.type);
   const spec = type.schema.safeParse({
     ...removal,
@@ -196,6 +198,7 @@ function read(owned: OwnedResource): OwnedEntry | null {
     id: owned.id,
   }).data;
   if (spec === undefined || type.removal(spec) !== null) return null;
+
   const gone = { role: owned.role, spec, content: null };
   return type.problems(gone, []).some(({ severity }) => severity === "error") ? null : { owned, gone };
 }

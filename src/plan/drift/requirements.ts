@@ -63,6 +63,7 @@ export function blockedRoles(roles: readonly ApplicableUnit[], entries: readonly
     else if (role.mode === "observe" && finding.severity === "drift" && !unmet.has(role.name))
       unmet.set(role.name, "observed");
   }
+
   return roles.flatMap((role) => {
     const because = requirementsOf(role, roles).find((name) => name !== role.name && unmet.has(name));
     const why = because === undefined ? undefined : unmet.get(because);

@@ -36,12 +36,14 @@ function ownNeeds(by: DeclaredResource, facts: NodeFacts): readonly ResourceDepe
   const { spec } = by;
   const type = resourceType(spec.type);
   const { paths = [], accounts = [], groups = [] } = type.needs?.(spec, facts) ?? {};
+
   const named = (kind: ResourceDependency["kind"], names: readonly unknown[]): readonly ResourceDependency[] =>
     names.flatMap((name) => (typeof name === "string" ? { kind, name, by } : []));
   const managed = type.assets(spec).flatMap((asset) => {
     const kind = NEED_BY_ASSET_KIND[asset.slice(0, asset.indexOf(":"))];
     return kind === undefined ? [] : named(kind, [asset.slice(asset.indexOf(":") + 1)]);
   });
+
   return [
     ...managed,
     ...named("path", [declaredPath(by), ...paths]),
@@ -58,6 +60,7 @@ export function refuseRemovalIfInUse(
   context: Pick<CompareContext, "needs" | "isApplied">,
 ): ResourceFinding | null {
   if (finding?.verb !== "remove") return finding;
+
   const path = declaredPath(resource);
   const candidates = path === null ? (context.needs?.() ?? []) : neededPathsWithin(path, context);
   const users = new Set(
@@ -66,6 +69,7 @@ export function refuseRemovalIfInUse(
       .map(({ by }) => `${(by.shown ?? by).spec.id} of ${by.role}`),
   );
   if (users.size === 0) return finding;
+
   const named = [...users].slice(0, 3);
   return context.isApplied === true
     ? warningFinding("in-use", `it is not removed, because ${named.join(", ")} needs it`)
@@ -75,8 +79,10 @@ export function refuseRemovalIfInUse(
 function isTaken({ kind, name, by }: ResourceDependency, removed: DeclaredResource, facts: NodeFacts): boolean {
   const { spec } = removed;
   if (kind !== "path") return resourceProvides(spec, kind) && Reflect.get(spec, "name") === name;
+
   const path = declaredPath(removed);
   if (path === null) return generatedPaths(removed, facts).includes(name) && pointsTo(name, by);
+
   const inside = pathInside(path, name);
   if (inside === null || resourceType(spec.type).edits) return false;
   // A file may be removed so that a command or an edit creates it again.
@@ -88,7 +94,9 @@ function isTaken({ kind, name, by }: ResourceDependency, removed: DeclaredResour
 /** Returns the files of a resource whose type decides their paths, such as a cron job. A removed account leaves its files. */
 function generatedPaths(resource: DeclaredResource, facts: NodeFacts): readonly string[] {
   if (resourceProvides(resource.spec, "account")) return [];
-  return ownNeeds(resource, facts).flatMap(({ kind, name }) => (kind === "path" ? name : []));
+  return ownNeeds(resource, facts)
+    .filter(({ kind }) => kind === "path")
+    .map(({ name }) => name);
 }
 
 /** Returns whether the path is the target of a link or the shell of an account. */

@@ -37,15 +37,17 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
       const back = rollbackOfOperation(operation, facts);
       if (back === RUNS_COMMAND) commands.add(resource);
       else if (typeof back === "string") lasting.set(resource, back);
-      else found.push(...back.map((one) => ({ ...one, step })));
+      else found.push(...back.map((rollbackStep) => ({ ...rollbackStep, step })));
     }
   }
+
   const ordered = ROLLBACK_PHASES.flatMap((phase) => {
-    const latestFirst = found.filter((one) => one.phase === phase);
+    const latestFirst = found.filter((step) => step.phase === phase);
     // A service may need those declared above it, so services come back in declared order.
     return phase === "service" ? latestFirst.toReversed() : latestFirst;
   });
   const once = groupBy(ordered, ({ operation }) => JSON.stringify(operation));
+
   return {
     operations: [...once.values()].flatMap((same) =>
       same.slice(0, 1).map(({ operation }) => ({ operation, steps: same.map(({ step }) => step) })),

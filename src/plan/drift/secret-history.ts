@@ -84,15 +84,20 @@ export function withSecretHistory(
   facts: NodeFacts,
 ): ResourceFinding | null {
   if (finding === null || finding.verb === "noop" || resource.secrets === undefined) return finding;
+
   const current = currentValues(resource, facts);
   const history = readHistory(resource, facts) ?? EMPTY;
   if (current.length === 0 || history === "newer") return finding;
+
   const known = current.filter(({ key }) => history.values[key]?.length);
   const changed = known.filter(({ key, hash }) => history.values[key]?.at(-1) !== hash);
   if (changed.length === 0) {
-    const unrecorded = heldSecretRefsOf(resource).filter((one) => !known.some(({ reference }) => reference === one));
+    const unrecorded = heldSecretRefsOf(resource).filter(
+      (other) => !known.some(({ reference }) => reference === other),
+    );
     return resourceType(resource.spec.type).confirmRotation?.(resource.spec, finding, unrecorded) ?? finding;
   }
+
   const isOriginal = history.before === shortHash(resource.content?.sha256 ?? "", resource, facts);
   const stale = changed
     .filter(({ key, hash }) => isOriginal || history.values[key]?.includes(hash))
@@ -102,6 +107,7 @@ export function withSecretHistory(
       (reference) => reference === withoutRevision(reference) && resource.secrets?.mayRestore?.(reference) !== true,
     );
   if (stale.length > 0) return { verb: "noop", severity: "error", reasons: [STALE_SECRET], params: { rotated: stale } };
+
   const rotated = changed.map(({ reference }) => withoutRevision(reference));
   return {
     ...finding,
@@ -121,15 +127,18 @@ export function historyOperations(
 ): readonly NodeOperation[] {
   const history = currentValues(resource, facts).length === 0 ? "newer" : readHistory(resource, facts);
   if (history === "newer") return [];
+
   const subject = historySubjectOf(resource);
   const values = { ...history?.values };
   for (const { key, hash } of siblings
-    .filter((one) => historySubjectOf(one) === subject)
-    .flatMap((one) => currentValues(one, facts)))
+    .filter((resource) => historySubjectOf(resource) === subject)
+    .flatMap((resource) => currentValues(resource, facts)))
     values[key] = [...(values[key] ?? []).filter((earlier) => earlier !== hash), hash].slice(-KEPT);
+
   const found = facts.paths.get(subject)?.found?.sha256;
   const text = stableJson({ v: 1, before: found ? shortHash(found, resource, facts) : null, ...history, values });
   if (text === stableJson(history)) return [];
+
   return [
     {
       do: "write-file",

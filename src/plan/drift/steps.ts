@@ -38,6 +38,7 @@ export function planSteps(
   const lastOf = new Map<DriftEntry, number>();
   const steps: Step[] = [];
   let current = facts;
+
   const interleaved = interleaveIndependent(actionableEntries(entries, roles));
   for (const entry of withOrdersLast(interleaved, ({ resource }) => resource)) {
     const notes = pending.before(entry);
@@ -53,6 +54,7 @@ export function planSteps(
 function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
   if (operation.do !== "write-file" || !facts.texts.has(operation.path) || operation.content.size > MAX_TEXT_BYTES)
     return facts;
+
   const { path, content, mode, owner, group } = operation;
   const acl = operation.keepsAcl ? { acl: facts.paths.get(path)?.found?.acl ?? [] } : {};
   const found = {
@@ -66,6 +68,7 @@ function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
     empty: null,
     ...acl,
   } as const;
+
   return {
     ...facts,
     texts: new Map(facts.texts).set(path, content.bytes()),
@@ -94,7 +97,7 @@ function interleaveIndependent(entries: readonly DriftEntry[]): readonly DriftEn
  */
 function turnOf({ role, resource }: DriftEntry): number {
   const until = role.resources.slice(0, role.resources.indexOf(resource) + 1);
-  const kinds = until.map((one) => (declaredPath(one) === null ? one.spec.type : "path"));
+  const kinds = until.map((resource) => (declaredPath(resource) === null ? resource.spec.type : "path"));
   return kinds.filter((kind, index) => index > 0 && kind !== kinds[index - 1]).length;
 }
 
@@ -109,6 +112,7 @@ function stepsOf(
   const name = release?.isFinal ? leaving : role.name;
   const needs = release?.isFinal ? [leaving] : requirementsOf(role, roles);
   const firstChange = actions.findIndex(({ isPreparation }) => !isPreparation);
+
   return actions.map((action, index) => ({
     role: name,
     resource: resource.spec.id,
@@ -182,6 +186,7 @@ class PendingNotes {
     const because = this.#because.get(key) ?? new Set();
     this.#because.set(key, because.add(id));
     if (how === "restart") this.#restart.add(key);
+
     return {
       do: "note-pending",
       unit,

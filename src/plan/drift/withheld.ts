@@ -23,6 +23,7 @@ export function withheldFromRepair(
   context: CompareContext,
 ): ResourceFinding | null {
   if (finding === null || role.isPinned !== true) return finding;
+
   // A restore creates every container again, and no run has the earlier value of a secret from the environment.
   const absent = absentSecrets(resource);
   const isComplete = resource.isWithheld !== true && absent.length === 0;
@@ -30,7 +31,8 @@ export function withheldFromRepair(
     const needed = absent.length === 0 ? "a secret that main has removed; merge it back" : abbreviateList(absent);
     return isComplete ? finding : unsatisfiableFinding("secret-absent", `the restore needs ${needed}`);
   }
-  const isRestored = isComplete && context.siblings.some((one) => awaitsRestore(one, facts));
+
+  const isRestored = isComplete && context.siblings.some((resource) => awaitsRestore(resource, facts));
   return isRestored ? finding : withholdAccess(finding, resource, role, facts, context);
 }
 
@@ -48,19 +50,24 @@ function withholdAccess(
   const absent = absentSecrets(resource);
   // A resource with only a warning is as declared, so there is nothing to withhold.
   if (finding.verb === "noop" && finding.severity === "warn" && absent.length === 0) return finding;
+
   const isRotated = finding.params.new_secret === true || finding.reasons.includes("secret-rotated");
   if (resource.isWithheld !== true && !isRotated && absent.length === 0) return finding;
   if (resource.returning === "changed" && resource.isWithheld !== true) {
     // A secret that the release has dropped waits for no stage, and an encrypted one was chosen by its revision.
     const deployed = new Set(returnsFrom.flatMap(secretRefsOf));
-    const mayBeEarly = secretRefsOf(resource).some((one) => deployed.has(one) && managedSecret(one) === null);
+    const mayBeEarly = secretRefsOf(resource).some(
+      (reference) => deployed.has(reference) && managedSecret(reference) === null,
+    );
     return absent.length === 0 && !mayBeEarly
       ? finding
       : unsatisfiableFinding("secret-absent", "going back needs the values of its secrets that the node has");
   }
+
   const inPlace =
     finding.severity === "error" ? null : resourceType(resource.spec.type).compareInPlace?.(resource, facts, context);
   if (inPlace) return inPlace;
+
   return {
     verb: "noop",
     severity: "warn",

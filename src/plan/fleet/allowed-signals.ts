@@ -20,6 +20,7 @@ export function allowedSignals(
   status: Pick<UnitStatus, "standing" | "advice">,
 ): readonly AllowedSignal[] {
   if (isSettledStatus(status)) return [];
+
   const { unit } = rollout;
   const failed = [...rollout.failures.keys()];
   const mayRollBack = rollout.reason?.code === "health-unknown";
@@ -32,6 +33,7 @@ export function allowedSignals(
     { step: { do: "pause", unit }, effect: "starts no further wave" },
     { step: { do: "cancel", unit }, effect: "stops it; applied changes stay" },
   ];
+
   return known.filter(({ step }) => {
     const signal = { signal: step.do, nodes: step.do === "skip" ? failed : [], acceptAlreadyTrue: false };
     return !status.advice.some((named) => isSameAdvice([named], [step])) && checkSignal(rollout, signal).allowed;

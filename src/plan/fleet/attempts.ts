@@ -16,7 +16,7 @@ export function attemptedWaves({ next }: UnitPlan): readonly (readonly string[])
  * another review. The hold of a rollback can end without one too.
  */
 export function reviewedNodes(plan: UnitPlan): readonly string[] {
-  if (plan.heldBy !== undefined) return plan.cells.flatMap(({ node, state }) => (state === "pending" ? node : []));
+  if (plan.heldBy !== undefined) return plan.cells.filter(({ state }) => state === "pending").map(({ node }) => node);
   const later =
     plan.next.kind === "stopped" ? [] : plan.stages.flatMap(({ state, nodes }) => (state === "open" ? [] : nodes));
   return [...new Set([...attemptedWaves(plan).flat(), ...later])];
@@ -40,6 +40,7 @@ export function readyUnitPlans(plans: readonly UnitPlan[]): readonly ReadyUnitPl
 /** Orders removals so that dependents go first, using the requirements recorded when they were applied. */
 function requiringFirst(leaving: readonly ReadyUnitPlan[]): readonly ReadyUnitPlan[] {
   if (leaving.every(({ after }) => after.size === 0)) return leaving;
+
   const left = new Map(leaving.map((plan) => [plan.unit.id, plan]));
   const inOrder: ReadyUnitPlan[] = [];
   while (left.size > 0) {

@@ -38,11 +38,13 @@ export function delayRemovals(
   again: (unit: Unit, earlier: BlockersByNode) => UnitPlan,
 ): readonly UnitPlan[] {
   if (!plans.some(isLeaving)) return plans;
+
   const now = [...plans];
   const pending = pendingByNode(plans);
   const coming = new Map(plans.map((plan) => [plan.unit.id, nodesOf(plan)]));
   const isComing = (unit: string, node: string) => coming.get(unit)?.has(node) === true;
   const waiting = new Map<UnitPlan, number>();
+
   // Repeat until stable, because delaying one unit may delay others.
   for (let hasChanged = true; hasChanged; ) {
     hasChanged = false;
@@ -93,13 +95,16 @@ function earlierOn(
   const moving = movingTo(plan, observedState)
     .filter((node) => !isComing(unit.id, node))
     .map((node) => blocker("unit-elsewhere", unit.id, `${unit.id} on ${node}`));
+
   // The old node serves until its data is handed over, and its release would take it out of its load balancer.
   const isAwaited = plan.cells.some((cell) => cell.state === "pending" && cell.reason === "data-missing");
   for (const { node, action } of unit.targets) {
     if (action !== "release") continue;
+
     const markers = new Map(observedState.states.get(node)?.markers.map((marker) => [marker.unit as string, marker]));
     const own = markers.get(unit.id)?.proved;
-    const isServing = own?.resources.some((one) => one.on_release === "remove") === true;
+    const isServing = own?.resources.some((resource) => resource.on_release === "remove") === true;
+
     const others = (pending.get(node) ?? []).filter((other) => {
       const marker = markers.get(other.unit.id);
       const isNew = isServing && other.target.action === "converge" && !wasThere(marker);
@@ -119,7 +124,8 @@ function movingTo({ unit, cells }: UnitPlan, { states }: Pick<ObservedState, "st
   const staying = unit.targets.flatMap(({ node, action }, index) =>
     action === "converge" ? [{ node, state: cells[index]?.state }] : [],
   );
-  const hasSome = (node: string) => states.get(node)?.markers.some((one) => one.unit === unit.id && isThere(one));
+  const hasSome = (node: string) =>
+    states.get(node)?.markers.some((marker) => marker.unit === unit.id && isThere(marker));
   const isKept = staying.some(({ node, state }) => state === "claimed" || hasSome(node));
   const coming = isKept ? [] : staying.filter(({ state }) => state === "pending");
   return coming.slice(0, 3).map(({ node }) => node);
@@ -151,5 +157,5 @@ function nodesOf({ next, asked }: UnitPlan): ReadonlySet<string> {
 /** Returns the units on a node that required the given unit when they were applied. */
 export function unitsRequiring(unit: string, node: string, states: ObservedState["states"]): readonly string[] {
   const markers = states.get(node)?.markers ?? [];
-  return markers.flatMap((one) => (one.requires?.includes(unit) === true ? [one.unit] : []));
+  return markers.filter((marker) => marker.requires?.includes(unit) === true).map((marker) => marker.unit);
 }

@@ -31,6 +31,7 @@ export function boardOf(
     ({ name, inactive }) => (inactive === undefined && observedState.reports.get(name)) || [],
   );
   const aging = groupBy(agingStatuses(reports, now), ({ unit }) => unit);
+
   return {
     generation: plan.generation,
     desired,
@@ -39,10 +40,10 @@ export function boardOf(
     ...(freeze !== null && { freeze }),
     units: plan.units
       .filter(({ unit }) => unit.targets.length > 0 || unit.recurrence !== undefined)
-      .map((one) => unitOf(one, aging.get(one.unit.id) ?? [])),
-    silent: unreachableNodes(state.nodes, observedState.heartbeats, state, plan.units, now).map((one) => ({
-      ...one,
-      behind: [...one.behind],
+      .map((plan) => unitOf(plan, aging.get(plan.unit.id) ?? [])),
+    silent: unreachableNodes(state.nodes, observedState.heartbeats, state, plan.units, now).map((node) => ({
+      ...node,
+      behind: [...node.behind],
     })),
     damaged: observedState.damaged.map(({ path, message }) => ({ path, message })),
   };
@@ -71,11 +72,13 @@ function unitOf(plan: UnitPlan, aging: readonly AgingStatus[]): BoardUnit {
   const claimed = only(cells, "claimed");
   const pending = only(cells, "pending");
   const grade = (wanted: string): number => applied.filter((cell) => cell.grade === wanted).length;
+
   const { standing, detail, advice } = unitStatus(plan);
   const why = plan.deployed.length === 0 ? detail : rolloutStatus(plan).detail;
   const waves = new Map(
     next.kind === "start" ? next.waves.flatMap((names, at) => names.map((name) => [name, at])) : [],
   );
+
   return {
     unit: unit.id,
     kind: unit.kind,
@@ -111,6 +114,7 @@ function unitOf(plan: UnitPlan, aging: readonly AgingStatus[]): BoardUnit {
 function scheduleOf(plan: UnitPlan): Pick<BoardUnit, "schedule"> {
   const { unit, nextRound } = plan;
   if (unit.recurrence === undefined || nextRound === undefined) return {};
+
   const { schedule, round } = unit.recurrence;
   const current = round === null || round.number === 0 ? null : round;
   return {
@@ -153,6 +157,7 @@ function pendingOf(
     return { node, reason: shownReason, since, detail: words.join("; "), advice: [RECONCILE] };
   }
   if (next.kind !== "stopped" || rollout === null) return { node, reason, since, detail, advice };
+
   const own = detail.replace(describeStoppedRollout(rollout), "").replace(/^; |; $/, "");
   // Without an operator's hold, a paused node is only waiting for other nodes to be verified.
   const isLater = reason === "paused" && rollout.hold === null;

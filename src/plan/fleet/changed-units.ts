@@ -12,10 +12,10 @@ export const NO_UNITS: UnitDigests = { nodes: [], units: new Map() };
 export function unitDigestsOf(state: DesiredState): UnitDigests {
   const units = unitsOf(state, { states: new Map(), reports: new Map() }).map(
     ({ id, digest, targets }) =>
-      [id, { digest, targets: new Map(targets.map((one) => [one.node, one.digest])) }] as const,
+      [id, { digest, targets: new Map(targets.map((target) => [target.node, target.digest])) }] as const,
   );
   return {
-    nodes: state.nodes.flatMap(({ name, inactive }) => (inactive === "retired" ? [] : name)),
+    nodes: state.nodes.filter(({ inactive }) => inactive !== "retired").map(({ name }) => name),
     units: new Map(units),
   };
 }
@@ -24,7 +24,8 @@ export function unitDigestsOf(state: DesiredState): UnitDigests {
 export function changedUnits(before: UnitDigests, after: UnitDigests): readonly string[] {
   const staying = new Set(after.nodes);
   return [...new Set([...after.units.keys(), ...before.units.keys()])].filter((unit) => {
-    const [old, now] = [before.units.get(unit), after.units.get(unit)];
+    const old = before.units.get(unit);
+    const now = after.units.get(unit);
     const differs = (node: string): boolean => staying.has(node) && old?.targets.get(node) !== now?.targets.get(node);
     return old?.digest !== now?.digest || [old, now].some((side) => [...(side?.targets.keys() ?? [])].some(differs));
   });
@@ -35,7 +36,8 @@ export function changedUnits(before: UnitDigests, after: UnitDigests): readonly 
  * it revises the unit, so that a node which keeps the unit would get something else.
  */
 export function retargetedNodes(unit: string, before: UnitDigests, after: UnitDigests): readonly string[] | null {
-  const [old, now] = [before.units.get(unit), after.units.get(unit)];
+  const old = before.units.get(unit);
+  const now = after.units.get(unit);
   if (old === undefined || now === undefined || old.digest !== now.digest) return null;
   if ([...now.targets].some(([node, digest]) => (old.targets.get(node) ?? digest) !== digest)) return null;
   return [...old.targets.keys(), ...now.targets.keys()].filter(

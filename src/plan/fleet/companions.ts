@@ -34,8 +34,10 @@ interface Fleet {
 export function companionsOf(plan: UnitPlan, plans: readonly UnitPlan[], fleet: Fleet): readonly Companion[] {
   const mayBreakChecks = plans.some(({ unit }) => hasHealthChecks(unit, fleet));
   if (plan.unit.kind !== "role" || (!mayBreakChecks && plan.unit.secrets.length === 0)) return [];
+
   const own = new Set(changedNodes(plan, fleet));
   if (own.size === 0) return [];
+
   return readyUnitPlans(plans).flatMap((other) => {
     if (other.unit.id === plan.unit.id || other.unit.kind !== "role" || other.unit.reboot !== "never") return [];
     const isRelated = mayBreakChecks && areRelated(plan.unit, other.unit);
@@ -50,7 +52,7 @@ export function companionsOf(plan: UnitPlan, plans: readonly UnitPlan[], fleet: 
 /** Returns the nodes on which the run replaces a version of the unit. A first install breaks no check that passed. */
 function changedNodes({ unit, next }: UnitPlan, { observedState }: Fleet): readonly string[] {
   return (next.kind === "start" ? next.targets : []).flatMap(({ node, action }) => {
-    const marker = observedState.states.get(node)?.markers.find((one) => one.unit === unit.id);
+    const marker = observedState.states.get(node)?.markers.find((candidate) => candidate.unit === unit.id);
     return action === "converge" && marker?.proved && marker.result !== "released" ? node : [];
   });
 }
@@ -93,18 +95,23 @@ export function findHeldRotations(
     const isInHeldStage = matchHeldStages(plan.unit, roles, fleet.staging);
     return roles.map((other) => ({ plan, other, isInHeldStage }));
   });
+
   for (const { plan, other, isInHeldStage } of pairs) {
-    const [{ unit }, { unit: held }] = [plan, other];
-    if (plan === other || !shareSecret(unit, held) || ![unit, held].some((one) => hasHealthChecks(one, fleet)))
+    const { unit } = plan;
+    const { unit: held } = other;
+    if (plan === other || !shareSecret(unit, held) || ![unit, held].some((unit) => hasHealthChecks(unit, fleet)))
       continue;
+
     const stopped = stoppedNodes(other);
     // A visit that a run left unfinished has to be judged, whatever else waits.
     const nodes = changedNodes(plan, fleet).filter(
       (node) => (stopped.has(node) || isInHeldStage(node)) && !plan.open.has(node),
     );
     unread.set(unit.id, [...(unread.get(unit.id) ?? []), ...nodes]);
+
     for (const node of nodes) {
-      const [own, others] = [rotatedOn(node, unit, fleet), rotatedOn(node, held, fleet)];
+      const own = rotatedOn(node, unit, fleet);
+      const others = rotatedOn(node, held, fleet);
       const secret = own.find((reference) => others.includes(reference));
       if (secret === undefined) continue;
       const byNode = blockers.get(unit.id) ?? new Map<string, readonly Blocker[]>();
@@ -119,7 +126,7 @@ function stoppedNodes(plan: UnitPlan): ReadonlySet<string> {
   const { next, cells, stages, ignoredRotations = [] } = plan;
   const closed = stages.flatMap(({ state, nodes }) => (state === "open" ? [] : nodes));
   const isStopped = next.kind === "stopped" || (next.kind === "start" && next.finishes !== undefined);
-  const stopped = isStopped ? cells.flatMap(({ state, node }) => (state === "pending" ? node : [])) : [];
+  const stopped = isStopped ? cells.filter(({ state }) => state === "pending").map(({ node }) => node) : [];
   const attempted = new Set(attemptedWaves(plan).flat());
   return new Set([...closed, ...stopped, ...ignoredRotations].filter((node) => !attempted.has(node)));
 }

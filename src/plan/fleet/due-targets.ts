@@ -71,6 +71,7 @@ export function dueTargets(
 ): readonly DueTarget[] {
   const { options } = context;
   if (cells.every(({ state }) => state !== "pending")) return [];
+
   // Drift from a parcel is repaired only if the operator selected that parcel explicitly, except for an upgrade's configs.
   const isAsked = unit.repeats || options.units?.has(unit.id) === true;
   const provenDigests = verifiedDigests(unit, context.observedState);
@@ -81,15 +82,19 @@ export function dueTargets(
     provenDigests,
     isNamed: false,
   };
+
   const due = unit.targets.flatMap((target, index) => {
     const cell = cells[index];
     if (cell?.state !== "pending") return [];
+
     const proof = proofs[index] ?? { kind: "none" };
     const heals = options.heal && proof.kind === "lost" && isHealable(unit, proof.items, context);
     if (isLeftToNextRun(unit, target, isAsked || heals, context)) return [];
+
     const isNamed = options.nodes?.has(target.node) === true;
     // Unmerged changes go only to the selected nodes, ignoring the usual wave order.
     if (options.atOnce === true && options.nodes !== undefined && !isNamed) return [];
+
     const usual = heals ? { ...known, heal: true } : known;
     const own = options.nodes === undefined ? usual : { ...usual, heal: usual.heal && isNamed, isNamed };
     const found = dueTarget(unit, target, cell, targetFacts(unit, target, proof, context), own);
@@ -98,7 +103,10 @@ export function dueTargets(
   });
   // Nodes that this change may have cut off take priority over nodes that an earlier change left unfinished.
   if (!due.some(({ isOpen }) => isOpen)) return due;
-  return due.map((one) => (one.isOpen ? one : { ...one, candidate: { ...one.candidate, halfway: false } }));
+
+  return due.map((target) =>
+    target.isOpen ? target : { ...target, candidate: { ...target.candidate, halfway: false } },
+  );
 }
 
 /** Another `drain` or a secret's new value is a change, even where the node's resources only need a repair. */
@@ -145,6 +153,7 @@ function dueTarget(
   if (target.action === "converge" && (rollout?.rolledBack ?? null) !== null) return undefined;
   if (NOT_DUE.has(proof.kind) && !mayRepair(proof, { heal, isExplicit }) && target.action === "converge")
     return undefined;
+
   const { node, action, digest, class: ofClass, os } = target;
   const marker = proof.kind === "unfinished" ? proof.marker : null;
   const isSame = marker?.digest === digest;
@@ -153,6 +162,7 @@ function dueTarget(
   const isOpen = open.has(node) || (isUnfinishedPatch && marker?.result === "begun");
   const hasFailedOften = "marker" in proof && proof.marker.failures > 1;
   const isFirst = isOpen || isUnfinishedPatch || unseen || (isNamed && marker !== null);
+
   // The change that failed here works elsewhere, so this machine is at fault and other nodes must not wait for it
   // again.
   const isOdd = marker !== null && provenDigests.has(marker.digest);
@@ -170,6 +180,7 @@ function dueTarget(
     observedAt,
     missedLastContact,
   };
+
   const ignored = proof.kind === "secret-changed" ? proof.ignored : [];
   return { because: becauseOf(target, proof), candidate, isOpen, isOwn: hadSameSpec(unit, target, proof), ignored };
 }

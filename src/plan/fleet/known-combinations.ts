@@ -17,6 +17,7 @@ export function knownCombinations({ id }: Unit, context: PlanContext): RanBeside
       const proofs = nodes.flatMap(({ node }) => markerOf(other, node, context)?.proved ?? []);
       return Math.max(0, ...proofs.map(({ at }) => Date.parse(at)));
     });
+
   return (node, other) => {
     const current = markerOf(id, node, context)?.proved;
     if (!current || !context.state.reverts?.get(id)?.has(node)) return false;

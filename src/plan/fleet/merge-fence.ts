@@ -65,6 +65,7 @@ export function staleMergeRefusal(
       message: `this clone lacks the history between ${short(head.commit)} and the last reconciled commit`,
       hint: "Run: git fetch --unshallow   (in a workflow: fetch-depth: 0)",
     };
+
   if (recorded !== null && !lineage.descends)
     return {
       code: "not-descending",
@@ -96,6 +97,7 @@ function staleness({ newest, recordedFleetFile }: Lineage, head: { readonly gene
   const before = readGenerationFromFile(newest?.parentFleetFile)?.generation ?? 0;
   // The newest change has the same generation as head, unless its fleet.yaml was unreadable.
   const after = readGenerationFromFile(newest?.fleetFile)?.generation ?? head.generation;
+
   const above = Math.max(before, last);
   const stale = (message: string): MergeRefusal => ({
     code: STALE_GENERATION,
@@ -104,6 +106,7 @@ function staleness({ newest, recordedFleetFile }: Lineage, head: { readonly gene
   });
   if (newest !== null && after < before)
     return stale(`${short(newest.commit)} lowered the generation: ${before} before, ${after} after`);
+
   if (head.generation <= last)
     return stale(`generation ${head.generation} is not above ${last}, the last reconciled generation`);
   return null;

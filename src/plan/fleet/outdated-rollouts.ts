@@ -13,7 +13,7 @@ export function supersededRollouts(
   own: readonly Rollout[],
   current: Rollout | null,
 ): UnitPlan["supersedes"] {
-  const others = unit.enforced ? own.filter((one) => one.id !== current?.id && isOpen(one)) : [];
+  const others = unit.enforced ? own.filter((rollout) => rollout.id !== current?.id && isOpen(rollout)) : [];
   return others.map(({ id, state }) => ({ id, state }));
 }
 
@@ -44,15 +44,17 @@ export function currentRollouts(
   nodes: ReadonlyMap<string, Node>,
   state: DesiredState,
 ): ReadonlyMap<string, Rollout> {
-  const wanted = new Set(units.flatMap(({ id, targets }) => (targets.some(isConverging) ? [id] : [])));
+  const wanted = new Set(units.filter(({ targets }) => targets.some(isConverging)).map(({ id }) => id));
   return new Map(
     units.flatMap(({ id, digest, targets }) => {
-      const rollout = rollouts.get(id)?.find((one) => one.id === rolloutId(id, digest));
+      const rollout = rollouts.get(id)?.find((candidate) => candidate.id === rolloutId(id, digest));
       if (rollout === undefined) return [];
+
       const dependsOnName = (node: string): boolean => {
         const { digest: own, anonymousDigest } = assignmentIn(state, id, node) ?? {};
         return own === undefined || own !== anonymousDigest;
       };
+
       return [
         [
           id,

@@ -65,12 +65,14 @@ export function planContext(desired: DesiredState, known: ObservedState, now: Da
   const units = unitsOf(state, observedState);
   const holds = new Holds(state, observedState, now, options.ignoredHolds);
   const availability = new Availability(state, observedState, now);
+
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const current = currentRollouts(units, holds.rollouts, nodes, state);
   const staging = stageContext(state, units, observedState, options.startedAt ?? now);
   const isNewGeneration =
     options.isNewGeneration === true || observedState.reconciled?.generation !== state.fleet.generation;
   const level = isNewGeneration ? NEWEST_REPAIR_LEVEL : (observedState.repairLevel ?? 0);
+
   return {
     state,
     observedState,
@@ -108,7 +110,7 @@ export function markerOf(
   node: string,
   { observedState }: Pick<PlanContext, "observedState">,
 ): Marker | undefined {
-  return observedState.states.get(node)?.markers.find((one) => one.unit === unit);
+  return observedState.states.get(node)?.markers.find((marker) => marker.unit === unit);
 }
 
 export function isNamedByOperator({ id }: Unit, { options }: Pick<PlanContext, "options">): boolean {

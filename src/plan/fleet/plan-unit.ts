@@ -50,6 +50,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     unit,
     isUnitNamed: isNamedByOperator(unit, context),
   };
+
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   const hold = withFreezeAdvice(holds.find(work), unit, context);
   const rollback = holds.rollbacks.get(unit.id);
@@ -58,6 +59,7 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
   const all = dueTargets(unit, targets, { rollout, open }, context);
   const blockers = blockersOf(unit, all, holds.obeys("missing-secret", work) ? missing : [], earlier, context);
   const proved = provedOn(unit, targets);
+
   const deployed = deployedVersions(
     { unit, cells, proofs },
     {
@@ -72,14 +74,16 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
   );
   const returning = nodesThatReturnFirst({ unit, deployed }, rollback);
   const isFree = (node: string): boolean => !options.onlyRollsBack && !blockers.has(node) && !returning.has(node);
+
   const isWanted = ({ candidate: { node }, because }: DueTarget): boolean =>
     options.restores === undefined ||
     (node === options.restores.node &&
       unit.repeats &&
       !options.restores.later.has(unit.id) &&
       (because === "joined" || (options.restores.units.has(unit.id) && !hasOwnRelease(node, unit, context))) &&
-      !deployed.some((one) => one.node === node));
-  const due = all.filter((one) => isFree(one.candidate.node) && isWanted(one));
+      !deployed.some((version) => version.node === node));
+  const due = all.filter((target) => isFree(target.candidate.node) && isWanted(target));
+
   const firstInstalls = findFirstInstalls({ unit, cells, due: all }, context);
   const change: ChangeInput = {
     ...work,
@@ -100,16 +104,19 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     restoresParcels: context.repairsByItself || options.isExplicit === true,
     remedies: (failed) => suggestRemedies(unit, failed, rollout, { ...context, isSomewhere: proved.length > 0 }),
   };
+
   const { next: alone, stages, witnesses } = planStages(change, all, context);
   const next = applyGroupOrder(
     unit,
     afterWaiting(unit, blockers, afterUpgradeOfRollcall(unit, alone, context)),
     context,
   );
+
   const isRunFutile =
     hold?.kind === "freeze" ||
     hold?.kind === "unreviewed-plan" ||
     (hold?.kind === "window" && next.kind === "out-of-hours");
+
   const plan = {
     unit: withPathNotes(withFirstInstallNote(unit, firstInstalls), cells, context),
     ...(firstInstalls.length > 0 && { firstInstalls }),
@@ -134,8 +141,8 @@ export function planUnit(declared: Unit, context: UnitPlanContext, earlier: Bloc
     ignoredRotations: all.filter(({ ignored }) => ignored?.length).map(({ candidate }) => candidate.node),
     after: requiringOf(unit, all, context),
     ...(blockers.size > 0 && {
-      awaited: listAwaitedUnits(unit.id, blockers).map((one) =>
-        holds.rollbackHolding(one.unit) ? { ...one, isRolledBack: true } : one,
+      awaited: listAwaitedUnits(unit.id, blockers).map((unit) =>
+        holds.rollbackHolding(unit.unit) ? { ...unit, isRolledBack: true } : unit,
       ),
     }),
     stages,
@@ -154,7 +161,7 @@ function hasOwnRelease(node: string, { id, targets }: Unit, context: PlanContext
   const marker = markerOf(id, node, context);
   if (!marker?.proved || marker.machine_id !== context.seen.get(node)?.machine) return false;
   // An unfinished visit with main's release may be an earlier attempt of this restore.
-  return marker.result === "converged" || marker.digest !== targets.find((one) => one.node === node)?.digest;
+  return marker.result === "converged" || marker.digest !== targets.find((target) => target.node === node)?.digest;
 }
 
 function readStatus(
@@ -167,13 +174,15 @@ function readStatus(
   const open = openVisitsOf(rollout, context);
   const held = holds.pausedRollout(unit.id);
   const proofs = targetProofs(unit, rollout, context);
+
   const isCorrected = ({ servedRole, node }: DrainedNode): boolean => {
     const declared = state.roles.get(servedRole)?.drain?.in;
     const running = context.availability.versions.running(servedRole, node)?.drain?.in;
     return declared !== undefined && declared !== running && rollout?.nodes.has(node) !== true;
   };
-  const drained = (context.drained.get(unit.id) ?? []).map((one) =>
-    drainCause(one, observedState, { isCorrected: isCorrected(one), unblock: hold?.advice }),
+
+  const drained = (context.drained.get(unit.id) ?? []).map((node) =>
+    drainCause(node, observedState, { isCorrected: isCorrected(node), unblock: hold?.advice }),
   );
   const status = {
     ...context,
@@ -187,6 +196,7 @@ function readStatus(
     heal: options.heal,
     generation: state.fleet.generation,
   };
+
   return {
     open,
     held,
@@ -209,10 +219,12 @@ function repairsOf(
   context: UnitPlanContext,
 ): Pick<UnitPlan, "repairs" | "repairsOnRequest"> {
   if (deployed.length === 0) return { repairs: [], repairsOnRequest: [] };
+
   const { holds, options, trigger } = context;
   const attempted = new Set(next.kind === "start" ? next.waves.flat() : []);
   const waiting = deployed.filter(({ node }) => !attempted.has(node));
   const reachable = waiting.filter((version) => mayRepair(unit, version, context));
+
   const rules = {
     unit,
     holds,
@@ -220,6 +232,7 @@ function repairsOf(
     isAutomatic: context.repairsByItself || holds.rollbacks.has(unit.id),
     isHealable: (drift: DeployedVersion["drift"]) => isHealable(unit, drift, context),
   };
+
   const requested = { heal: true, isExplicit: true, units: new Set([unit.id]) } as const;
   return {
     repairs: dueRepairs(reachable, { ...rules, options, trigger, lacksSecret }),
@@ -236,6 +249,7 @@ function mayRepair(unit: Unit, version: DeployedVersion, context: UnitPlanContex
   if (facts.get(node)?.unreachable === true && options.assumesStillUnreachable === true) return false;
   if (findAwaitingItem(unit.id, context.observedState.reports.get(node))) return false;
   if (isReturning(version)) return true;
+
   // An earlier role may have to admit a new node first, as a database does its clients.
   if (markerOf(unit.id, node, context) === undefined && context.order.blockers(unit, node).length > 0) return false;
   return blocked.before(node, unit.requires).length === 0 && current.get(unit.id)?.skipped.has(node) !== true;

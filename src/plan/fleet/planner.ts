@@ -30,6 +30,7 @@ export function planFleet(
   const heldRotations = findHeldRotations(first, context);
   const planned =
     heldRotations.blockers.size === 0 ? first : planUnits(units, { ...context, heldRotations: heldRotations.blockers });
+
   const plans = inReverseOrder(
     planned
       // A stopped role may follow the one that now waits for it, and must still say what stopped it.
@@ -38,6 +39,7 @@ export function planFleet(
       .map((plan) => narrowed(withNextRound(plan, context))),
     context,
   );
+
   const wanted = options.units;
   return {
     generation: desired.fleet.generation,

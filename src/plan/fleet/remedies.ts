@@ -41,7 +41,7 @@ export function suggestRemedies(
   const steps = usualRemedies(unit, failed, rollout, surroundings);
   const retry = steps.find((step) => step.do === "retry");
   if (retry === undefined || failures.length === 0 || !failures.every(({ cause }) => cause.nodeFault)) return steps;
-  const full = failures.flatMap(({ node, cause }) => (cause.nodeFault === "disk-full" ? node : []));
+  const full = failures.filter(({ cause }) => cause.nodeFault === "disk-full").map(({ node }) => node);
   if (full.length === 0) return [retry];
   // The change itself may be what does not fit.
   const before = `free disk space on ${abbreviateList(full)}, then `;
@@ -106,9 +106,11 @@ function isRepair(failed: readonly DueTarget[]): boolean {
 
 /** Returns whether all other verified versions required the same of their nodes, or null if there are none. */
 function isUnchanged({ id, digest, targets }: Unit, { rollouts }: ObservedState): boolean | null {
-  const others = attemptsOf(rollouts, id).filter((one) => one.result === "verified" && one.unitDigest !== digest);
+  const others = attemptsOf(rollouts, id).filter(
+    (attempt) => attempt.result === "verified" && attempt.unitDigest !== digest,
+  );
   const asked = new Map(targets.map((target) => [target.node, target.digest]));
-  return others.length === 0 ? null : others.every((one) => asked.get(one.node) === one.digest);
+  return others.length === 0 ? null : others.every((attempt) => asked.get(attempt.node) === attempt.digest);
 }
 
 /** Returns the commands for a patch that has broken a role or cut a node off, or null if it failed in another way. */

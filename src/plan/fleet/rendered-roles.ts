@@ -16,6 +16,7 @@ export function describeRenderedRoles(
   warnings: readonly Diagnostic[],
 ): RenderedRoles | null {
   if (![...state.roles.values()].some(({ byNode }) => byNode !== undefined)) return null;
+
   const { units } = unitDigestsOf(state);
   const warned = new Set(warnings.flatMap(({ file }) => findListedPaths(files, file)).map(roleOfFile));
   const roles = [...roleInputDigests(files)].flatMap(([name, inputs]) => {

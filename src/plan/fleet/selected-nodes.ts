@@ -9,27 +9,31 @@ export function planSelectedNodes(
   due: readonly DueTarget[],
 ): SelectedNodesPlan {
   if (next.kind !== "start") return { attempt: [], refused: [] };
+
   const [first = [], ...later] = next.waves;
   if (next.together && !first.every((node) => nodes.has(node))) {
     const why = `the first install starts on ${abbreviateList(first)} together`;
     const selected = next.waves.flatMap((wave, index) =>
-      wave.flatMap((node) => (nodes.has(node) ? { node, wave: index + 1, why } : [])),
+      wave.filter((node) => nodes.has(node)).map((node) => ({ node, wave: index + 1, why })),
     );
     return { attempt: [], refused: selected };
   }
-  const unavailableNames = due.flatMap(({ candidate }) =>
-    candidate.unavailable && nodes.has(candidate.node) ? [candidate.node] : [],
-  );
+
+  const unavailableNames = due
+    .filter(({ candidate }) => candidate.unavailable && nodes.has(candidate.node))
+    .map(({ candidate }) => candidate.node);
   const refused = later.flatMap((members, index): RefusedNode[] =>
-    members.flatMap((node) =>
-      nodes.has(node) ? [{ node, wave: index + 2, why: notYet(index + 2, first, next.waves.length) }] : [],
-    ),
+    members
+      .filter((node) => nodes.has(node))
+      .map((node) => ({ node, wave: index + 2, why: notYet(index + 2, first, next.waves.length) })),
   );
+
   const unavailable = unavailableNames.map((node) => ({
     node,
     wave: null,
     why: "it is marked down, or did not answer",
   }));
+
   return {
     attempt: first.filter((node) => nodes.has(node)).sort(),
     refused: [...refused, ...unavailable].sort((a, b) => (a.node < b.node ? -1 : 1)),

@@ -28,10 +28,12 @@ interface SkipSource {
  * have the results, and none of those nodes has a changed role or anything pending.
  */
 export function findSkippedRoles({ draft, base, stored, observedState, now }: SkipSource): SkippedRoles {
-  const [inputs, baseInputs] = [roleInputDigests(draft.files), roleInputDigests(base)];
+  const inputs = roleInputDigests(draft.files);
+  const baseInputs = roleInputDigests(base);
   const isUnchanged = (role: string): boolean =>
     stored.roles[role]?.inputs === inputs.get(role) && inputs.get(role) === baseInputs.get(role);
   const nodesOf = (role: string): readonly string[] => (nodesByRole(draft).get(role) ?? []).map(({ stem }) => stem);
+
   const applied = draft.roles.flatMap(({ stem, value }) => {
     if (value.syntax !== "jinja" || !isUnchanged(stem)) return [];
     const digests = appliedDigests(stem, draft, observedState);
@@ -39,6 +41,7 @@ export function findSkippedRoles({ draft, base, stored, observedState, now }: Sk
   });
   const awayFrom = (roles: SkippedRoles, nodes: ReadonlySet<string>): SkippedRoles =>
     new Map([...roles].filter(([role]) => !nodesOf(role).some((node) => nodes.has(node))));
+
   // Roles of one node are validated together, so a changed role needs the others.
   const changed = [...draft.names.roles].filter((role) => !isUnchanged(role));
   const skipped = awayFrom(new Map(applied), new Set(changed.flatMap(nodesOf)));
@@ -66,7 +69,7 @@ function appliedDigests(role: string, draft: FleetDraft, { states }: ObservedSta
   const unit = unitId("role", role);
   const nodes = (nodesByRole(draft).get(role) ?? []).filter(({ value }) => value.inactive !== "retired");
   return new Map(
-    nodes.map(({ stem }) => [stem, states.get(stem)?.markers.find((one) => one.unit === unit)?.digest ?? ""]),
+    nodes.map(({ stem }) => [stem, states.get(stem)?.markers.find((marker) => marker.unit === unit)?.digest ?? ""]),
   );
 }
 

@@ -56,8 +56,9 @@ function withSkippedMacs(
     observedState.reconciled?.generation !== state.fleet.generation
   )
     return proofs;
-  const [first] = (observedState.rollouts.get(rollout?.id ?? "") ?? []).filter((one) => one.event === "created");
-  const skipped = new Set(first?.left_out.flatMap(({ node, reason }) => (reason === "unsupported-os" ? node : [])));
+
+  const [first] = (observedState.rollouts.get(rollout?.id ?? "") ?? []).filter((event) => event.event === "created");
+  const skipped = new Set(first?.left_out.filter(({ reason }) => reason === "unsupported-os").map(({ node }) => node));
   return unit.targets.map(({ node, os }, index) => {
     const proof = proofs[index] ?? { kind: "none" };
     const isLeftOut = rollout === null || (skipped.has(node) && !rollout.nodes.has(node));

@@ -38,10 +38,12 @@ function rolloutAdvice(plan: UnitPlan): UnitAdvice {
     const needsPerson = out.length === 0 ? advice.needsPerson : [advice.needsPerson ?? "", ...out].join(" ");
     return { steps: joinAdvice(all), needsPerson };
   }
+
   const obstacle = standing === "paused" ? (plan.nextRound?.obstacle ?? null) : null;
   if (obstacle !== null)
     return { steps, needsPerson: isAnnouncedHold(obstacle.kind) ? null : `round ${obstacle.detail}` };
   if (standing === "silent") return { steps: joinAdvice(steps, markDown(plan.cells)), needsPerson: null };
+
   const isStopped =
     (next.kind === "stopped" && !isAnnouncedHold(next.hold) && !rollout?.rolledBack) || standing === "failed";
   const failures = [...(rollout?.failures.values() ?? [])].map(({ node, at }) => `${node} ${at}`);

@@ -36,11 +36,13 @@ export function blockersOf(
   const causes =
     missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size + heldRotations.size;
   if (causes + steps.size + brokenBy.size === 0 && !due.some(({ ignored }) => ignored?.length)) return new Map();
+
   const ranBeside = knownCombinations(unit, context);
   return new Map(
     due.flatMap(({ candidate: { node, action, unavailable }, because, isOwn, ignored = [] }) => {
       // An unavailable node waits only for its own recovery, not for other units.
       if (unavailable) return [];
+
       const damaging = findDamagingUpgrade(unit, node, context);
       const on =
         action === "release"
@@ -85,12 +87,14 @@ export function noteMissingNodes(
   const coming = new Set(asked?.attempt ?? (next.kind === "start" ? next.waves.flat() : []));
   const isExpected = context.options.visited === undefined && context.options.units?.has(unit.id) !== false;
   if (unit.isStep && isExpected) for (const node of coming) context.comingSteps.add(visitKey(unit.id, node));
+
   const awaitedHosts = [
     ...[...(rollout?.failures.values() ?? [])].flatMap(({ cause }) => (cause.kind === "drain" ? cause.host : [])),
     ...(context.drained.get(unit.id) ?? []).flatMap(({ hasFailed, hosts }) => (hasFailed ? hosts : [])),
   ];
   context.order.add(unit.id, leftBehind(unit, due, coming, context), awaitedHosts);
   if (!context.required.has(unit.id)) return;
+
   const served = new Set([...coming, ...repairs.map(({ node }) => node)]);
   context.blocked.add(
     unit.id,
@@ -109,7 +113,8 @@ function leftBehind(
   const isInRun = context.options.units?.has(id) ?? true;
   const skipped = context.current.get(id)?.skipped;
   return due
-    .flatMap(({ candidate }) => (candidate.action === "converge" ? candidate.node : []))
+    .filter(({ candidate }) => candidate.action === "converge")
+    .map(({ candidate }) => candidate.node)
     .filter(
       (node) => !(isInRun && coming.has(node)) && context.facts.get(node)?.down !== true && skipped?.has(node) !== true,
     );

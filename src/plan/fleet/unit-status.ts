@@ -65,6 +65,7 @@ export function unitStatus(
 function withDrainedNodes(status: UnitStatus, { next, drained }: Pick<UnitPlan, "next" | "drained">): UnitStatus {
   const [first] = drained;
   if (first === undefined || next.kind === "start") return status;
+
   const detail = status.detail.includes(first.detail)
     ? ""
     : `${abbreviateList(drained.map(({ node }) => node))}: ${first.detail}`;
@@ -80,11 +81,13 @@ function withDrainedNodes(status: UnitStatus, { next, drained }: Pick<UnitPlan, 
 function withScheduleStatus(status: UnitStatus, plan: Pick<UnitPlan, "unit" | "held" | "nextRound">): UnitStatus {
   const { unit, held, nextRound } = plan;
   if (nextRound === undefined) return status;
+
   const { isDue, starts, obstacle, isAfterFinishedRound } = nextRound;
   const schedule = describeSchedule(plan);
   if (starts) return { standing: "scheduled", detail: schedule, advice: [RECONCILE] };
   if (isDue && obstacle !== null && isAfterFinishedRound)
     return { standing: "paused", detail: schedule, advice: obstacle.advice };
+
   if (held !== null && status.advice.length === 0) {
     const isPause = held.hold.signal === "pause";
     const advice: Advice = [{ do: isPause ? "resume" : "start", unit: unit.id }];
@@ -92,6 +95,7 @@ function withScheduleStatus(status: UnitStatus, plan: Pick<UnitPlan, "unit" | "h
     if (isDue) return { standing: isPause ? "paused" : "canceled", detail: `${held.hold.detail}; ${schedule}`, advice };
     return { standing: "scheduled", detail: `${held.hold.detail}; ${schedule}`, advice };
   }
+
   const hasRound = (unit.recurrence?.round?.number ?? 0) > 0 && unit.targets.length > 0;
   if (!hasRound) return { standing: "scheduled", detail: schedule, advice: [] };
   return isDue ? { ...status, detail: [status.detail, schedule].filter(Boolean).join("; ") } : status;
@@ -159,7 +163,7 @@ export function stageStatus(unit: string, { name, state, detail, blockers = [] }
   if (state !== "blocked")
     return { standing: "staged", detail: `${name} ${detail}`, advice: state === "approval" ? [promote] : [] };
   // The old node of a move blocks the stage too, but only until the new one has the data.
-  const first = blockers.find((one) => one.advice !== undefined) ?? blockers[0];
+  const first = blockers.find((blocker) => blocker.advice !== undefined) ?? blockers[0];
   // Marking a node down does not open the stage, so it is no step here.
   const advice: Advice = [...(first ? unblock(first) : []), { ...promote, needsReason: true }];
   return { standing: "waiting", detail: `${name} ${detail}`, advice };
@@ -224,7 +228,7 @@ function waitsFor(on: readonly Blocker[]): string {
   return [
     ...(units.length === 0 ? [] : [`${units.join(", ")} must come first`]),
     ...(secrets.length === 0 ? [] : [missingSecretsText(secrets)]),
-    ...others.map((one) => `waits for ${one}`),
+    ...others.map((other) => `waits for ${other}`),
   ].join("; ");
 }
 
@@ -240,6 +244,7 @@ function settled(unit: string, cells: readonly BoardCell[]): UnitStatus {
     const detail = [detailOf(first), ...more].join("; ");
     return { standing: first.standing, detail, advice: sharedAdvice(unit, first.own) };
   }
+
   const claimed = cells.filter(({ state }) => state === "claimed").map(({ node }) => node);
   if (claimed.length > 0)
     return { standing: "claimed", detail: `${abbreviateList(claimed)}: not verified`, advice: [] };

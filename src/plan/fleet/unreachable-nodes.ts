@@ -36,13 +36,15 @@ export function unreachableNodes(
 ): readonly UnreachableNode[] {
   const staleMs = fleet.rollout.heartbeatStaleMs;
   const pending = new Set(
-    units.flatMap(({ cells }) => cells.flatMap(({ node, state }) => (state === "pending" ? node : []))),
+    units.flatMap(({ cells }) => cells.filter(({ state }) => state === "pending").map(({ node }) => node)),
   );
+
   const unreachable = nodes.flatMap((node): UnreachableNode[] => {
     const heartbeat = heartbeats.get(node.name);
     const unreachability = unreachabilityOf(heartbeat, now, staleMs);
     if (heartbeat === undefined || unreachability === null || node.inactive !== undefined) return [];
     if (downStatus(node.down, heartbeat, now).standing === "down") return [];
+
     const { observed_at: since } = heartbeat;
     const isStale = since !== null && Math.abs(now.getTime() - Date.parse(since)) > staleMs;
     return [
@@ -67,14 +69,17 @@ function withoutThoseBehind(
   nodes: readonly Node[],
   heartbeats: ReadonlyMap<string, Heartbeat>,
 ): readonly UnreachableNode[] {
-  const failing = new Set(unreachable.flatMap(({ node }) => (heartbeats.get(node)?.failing_since ? [node] : [])));
+  const failing = new Set(
+    unreachable.filter(({ node }) => heartbeats.get(node)?.failing_since).map(({ node }) => node),
+  );
   const named = new Map(nodes.map((node) => [node.name, node]));
   const groups = groupBy(unreachable, ({ node }) => unreachableCause(node, named, (name) => failing.has(name)));
-  return unreachable.flatMap((one) => {
-    const group = groups.get(one.node);
+
+  return unreachable.flatMap((unreachableNode) => {
+    const group = groups.get(unreachableNode.node);
     if (group === undefined) return [];
     const gravity = Math.max(...group.map(({ reason }) => GRAVITY.indexOf(reason)));
-    const behind = group.flatMap(({ node }) => (node === one.node ? [] : [node]));
-    return { ...one, reason: GRAVITY[gravity] ?? one.reason, behind };
+    const behind = group.filter(({ node }) => node !== unreachableNode.node).map(({ node }) => node);
+    return { ...unreachableNode, reason: GRAVITY[gravity] ?? unreachableNode.reason, behind };
   });
 }

@@ -20,6 +20,7 @@ export function unreadNodes(
   const isLimited = next.kind === "waiting" && next.stage === undefined;
   const due = next.kind === "start" ? next.waves.flat() : isLimited ? next.nodes : [];
   const moved = unit.repeats ? [] : unit.targets.filter((_, index) => needsCheck(proofs[index]));
+
   // Only a read shows whether the members of a first install already run its service.
   const isInstalling = unit.policy.firstInstall !== undefined && next.kind === "start";
   const unread = new Set([
@@ -50,6 +51,7 @@ function unreadOn(unit: Unit, cells: readonly BoardCell[], context: PlanContext)
     return unit.targets.flatMap((target, index) =>
       isUnjudged(unit, target, cells[index], context) ? [target.node] : [],
     );
+
   if (unit.enforced)
     return cells
       .filter((cell) =>
@@ -57,9 +59,10 @@ function unreadOn(unit: Unit, cells: readonly BoardCell[], context: PlanContext)
       )
       .map(({ node }) => node);
   if (!context.required.has(unit.id)) return [];
-  return unit.targets.flatMap(({ node, digest }) =>
-    lastComparedItems(unit, node, digest, context) === null ? [node] : [],
-  );
+
+  return unit.targets
+    .filter(({ node, digest }) => lastComparedItems(unit, node, digest, context) === null)
+    .map(({ node }) => node);
 }
 
 /** A secret can get or lose a new value at any time, so every selected node that has received this version is read. */

@@ -30,13 +30,14 @@ export function groupStatuses(plans: readonly UnitPlan[]): ReadonlyMap<string, G
 
 function statusOf({ id, policy, components }: UpgradeGroupPosition, plans: readonly UnitPlan[]): GroupStatus {
   const all = components.map(({ name, version, unit }, index) => {
-    const plan = plans.find((one) => one.unit.id === unit);
+    const plan = plans.find((candidate) => candidate.unit.id === unit);
     const applied = plan?.cells.filter(({ state }) => state === "applied").length ?? 0;
     const status = plan === undefined ? null : unitStatus(plan);
     return { component: name, version, unit, index, targets: plan?.cells.length ?? 0, applied, status };
   });
   const open = all.filter(({ unit }) => !plans.some((plan) => plan.unit.id === unit && isSkipped(plan)));
   const isPartial = open.length < all.length || components.some(({ isWithdrawn }) => isWithdrawn);
+
   const rest = stateOf(open, policy);
   const state = rest === "completed" && isPartial ? "partial" : rest;
   const failed = open.find(({ status }) => status?.standing === "failed");
@@ -73,6 +74,7 @@ function stateOf(all: GroupStatus["components"], policy: UpgradeGroupPosition["p
   if (has("failed")) return policy === "manual" ? "paused" : policy === "partial_ok" && isBegun ? "partial" : "failed";
   if (has("paused")) return "paused";
   if (has("canceled")) return "canceled";
+
   // A component whose nodes are all down was applied nowhere, so it is not done.
   const isDone = all.every(
     ({ applied, status }) =>

@@ -23,12 +23,14 @@ interface Surroundings {
 export function applyGroupOrder(unit: Unit, next: NextUnitAction, context: Surroundings): NextUnitAction {
   const { id, group } = unit;
   if (group === undefined) return next;
-  const isBack = (one: string) => (context.current.get(one)?.rolledBack ?? null) !== null;
+
+  const isBack = (unit: string) => (context.current.get(unit)?.rolledBack ?? null) !== null;
   const first = isBack(id)
     ? group.components
         .slice(group.index + 1)
-        .find((one) => isBack(one.unit) && isThere(one.unit, context.observedState))?.unit
+        .find((component) => isBack(component.unit) && isThere(component.unit, context.observedState))?.unit
     : context.unfinished.get(group.id);
+
   // Earlier releases waited for a component that was skipped everywhere, so going on needs a commit.
   const isSkipped =
     next.kind === "no-node" &&
@@ -38,8 +40,10 @@ export function applyGroupOrder(unit: Unit, next: NextUnitAction, context: Surro
   if (next.kind !== "start") return next;
   if (first !== undefined)
     return { kind: "waiting", on: [unitBlocker(first)], nodes: next.targets.map(({ node }) => node) };
+
   const later = group.components.slice(group.index + 1).map(({ name }) => name);
   if (isBack(id) || later.length === 0) return next;
+
   const mixed = `its nodes run it with the old ${later.join(", ")} until ${group.id} is through`;
   return { ...next, reasons: { ...next.reasons, warnings: [...next.reasons.warnings, mixed] } };
 }
@@ -49,7 +53,7 @@ function isThere(unit: string, { states, heartbeats }: Surroundings["observedSta
   return [...states].some(
     ([node, { markers }]) =>
       (heartbeats.get(node)?.failing_since ?? null) === null &&
-      markers.some((one) => one.unit === unit && one.result !== "released"),
+      markers.some((marker) => marker.unit === unit && marker.result !== "released"),
   );
 }
 
@@ -67,6 +71,7 @@ export function groupRollbackSignals(plans: readonly UnitPlan[]): readonly Group
     // Other nodes have long gone past this upgrade, and one that catches up must not roll them back.
     if (isStep) return [];
     if (group?.policy !== "rollback_all" || next.kind !== "stopped" || next.state !== "failed") return [];
+
     const reason = `${group.id}: ${id} failed`;
     return plans
       .filter(

@@ -47,6 +47,7 @@ export function planBaseline(found: readonly FaultyResource[], stored: Notes | n
   const continued = isRetry && stored !== null && wasInterrupted(stored, attempt) ? stored : null;
   const tolerated = continued ? [...new Set([...faultsNotedAs("tolerated", continued), ...unrelated])] : faults;
   const orphaned = findOrphanedFaults(faults, stored, attempt);
+
   return {
     id: continued?.id ?? hashOf(`${runId} ${digest} ${startedAt.toISOString()}`),
     notes: [
@@ -70,7 +71,8 @@ function findOrphanedFaults(
   const { earlier, digest } = attempt;
   if (stored === null || !wasInterrupted(stored, attempt)) return [];
   if (!stored.notes.includes(changeNote(earlier?.digest ?? "", earlier))) return [];
-  const [tolerated, orphaned] = [faultsNotedAs("tolerated", stored), faultsNotedAs("orphaned", stored)];
+  const tolerated = faultsNotedAs("tolerated", stored);
+  const orphaned = faultsNotedAs("orphaned", stored);
   return faults.filter((fault) => orphaned.has(fault) || (earlier?.digest !== digest && !tolerated.has(fault)));
 }
 

@@ -58,7 +58,8 @@ export function isInCrashLoop({ finding }: DriftEntry): boolean {
 /** Returns whether a service runs again after a crash, and is not stable yet, but has not crashed a second time since `first`. */
 export function isRecovering(entry: DriftEntry, first: NodeFacts, now: NodeFacts): boolean {
   const service = declaredService(entry.resource.spec);
-  const [before, state] = [service?.state(first), service?.state(now)];
+  const before = service?.state(first);
+  const state = service?.state(now);
   if (!before || !state || !isInCrashLoop(entry) || isDown(entry, now)) return false;
   // The restart that follows the first crash may still have been to come.
   const hadRestarted = before.isCrashLooping && before.isUp;

@@ -29,7 +29,7 @@ export function withoutLostResources(
 ): { readonly faults: readonly string[]; readonly keptNotes: readonly string[] } {
   const { instances = {} } = noteLostResources([], earlier, digest);
   const keptNotes = nodeNotes.filter((note) => note.startsWith(`${LOST}:`));
-  const faults = found.flatMap((one) => (resourceNoteKey(one.entry) in instances ? [] : one.faults));
+  const faults = found.flatMap((resource) => (resourceNoteKey(resource.entry) in instances ? [] : resource.faults));
   return { faults: faults.filter((fault) => !keptNotes.includes(`${LOST}:${fault}`)), keptNotes };
 }
 

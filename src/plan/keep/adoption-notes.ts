@@ -16,11 +16,12 @@ export function adoptionNotes(
   for (const node of state.nodes) {
     const report = reports.get(node.name);
     const items = report?.items.filter((item) => unitOfItem(item) === unit) ?? [];
-    const marker = states.get(node.name)?.markers.find((one) => one.unit === unit);
+    const marker = states.get(node.name)?.markers.find((candidate) => candidate.unit === unit);
     // A difference from any other version than the applied one is no manual change.
     if (items.length === 0 || marker?.result !== "converged" || marker.digest !== report?.digests[unit]) continue;
     for (const item of items) if (isAdoptedBy(state, node, item)) addToGroup(adopted, itemName(item), node.name);
   }
+
   return [...adopted].map(
     ([name, nodes]) => `adopts the manual change of ${name} on ${abbreviateList(nodes)}, where it changes nothing`,
   );

@@ -25,6 +25,7 @@ export function editTemplate({ template, rendered, wanted, isJinja }: TemplateEd
   const origins = findOrigins(template, output);
   const changes = diffArrays(output, splitLines(wanted), { maxEditLength: MAX_CHANGES });
   if (origins === null || changes === undefined) return null;
+
   const removed = new Set<number>();
   const inserted = new Map<number, readonly string[]>();
   let at = 0;
@@ -35,11 +36,14 @@ export function editTemplate({ template, rendered, wanted, isJinja }: TemplateEd
       inserted.set(place, [...(inserted.get(place) ?? []), ...value.map(asLiteral)]);
       continue;
     }
+
     const own = origins.slice(at, at + value.length);
     if (isRemoved && own.some((origin) => origin?.isLiteral !== true)) return null;
+
     for (const origin of isRemoved ? own : []) removed.add(origin?.line ?? -1);
     at += value.length;
   }
+
   return [...lines, ""]
     .flatMap((line, index) => [...(inserted.get(index) ?? []), removed.has(index) ? "" : line])
     .join("");
@@ -56,6 +60,7 @@ function findOrigins(template: string, output: readonly string[]): readonly (Ori
   const masked = splitLines(template.replace(TAGS, (tag) => tag.replace(/[^\n]+|(?<=\n)(?=\n)/g, "\0")));
   const changes = diffArrays(masked, [...output], { maxEditLength: MAX_CHANGES });
   if (changes === undefined) return null;
+
   const origins: (Origin | undefined)[] = [];
   let line = 0;
   for (const [index, { added, removed, value }] of changes.entries()) {
@@ -76,7 +81,8 @@ function findOrigins(template: string, output: readonly string[]): readonly (Ori
 
 /** Returns the index of the template line before which new lines go, for the rendered position `at`. */
 function insertionPoint(origins: readonly (Origin | undefined)[], at: number, length: number): number | undefined {
-  const [previous, next] = [origins[at - 1], origins[at]];
+  const previous = origins[at - 1];
+  const next = origins[at];
   if (previous?.isLiteral) return previous.line + 1;
   if (next?.isLiteral) return next.line;
   if (at === origins.length) return length;

@@ -45,6 +45,7 @@ export function refuseFile(file: KeptFile): KeepRefusal | null {
     return { code: "keep-untrusted", why: `it configures ${subject}, which a node must not decide` };
   if ((bits(found.mode) & SPECIAL_BITS & ~bits(declaredMode)) !== 0)
     return { code: "keep-untrusted", why: `its mode ${found.mode} adds a setuid or setgid bit` };
+
   const writable = whyWritable(file);
   if (writable !== null) return { code: "keep-untrusted", why: writable };
   if (!isPublic(file)) return { code: "keep-secret", why: "other accounts cannot read it, so it may hold a secret" };
@@ -60,6 +61,7 @@ export function refuseRecordedFile(
 ): KeepRefusal | null {
   const declared = asReportedFields(item.declared);
   if (typeof declared.path !== "string") return null;
+
   const { mode, owner, group, acl } = asReportedFields(item.observed);
   const found: Found = {
     type: "file",
@@ -78,6 +80,7 @@ function whyWritable({ found, change, directories }: KeptFile): string | null {
   const isOnlyOwnership = !change.has("content") && !change.has("mode") && (bits(found.mode) & 0o200) === 0;
   if ((!isRoot(found.uid, found.owner) && !isOnlyOwnership) || isSharedForWriting(found))
     return "an account other than root can write it";
+
   for (const [path, directory] of directories) {
     if (directory?.type !== "directory") return `${path} is a link, or could not be read`;
     // In a sticky directory, others could have created the file, but then it would not belong to root.

@@ -43,12 +43,14 @@ export function keptWrites(request: KeepRequest): KeptWrites {
   const { files, item } = request;
   const manifest = textOf(files, roleManifestPath(item.role)) ?? "";
   const entries = readResourceEntries(manifest);
+
   const nameKey = "path" in item.declared ? "path" : "name";
   const ofType = [...entries.entries()].filter(([, entry]) => entry.get("type") === item.resource.type);
   const candidates = [
     ...ofType.filter(([, entry]) => entry.get(nameKey) === item.declared[nameKey]),
     ...ofType.filter(([, entry]) => isComputed(entry.get(nameKey))),
   ];
+
   const edits = isOfStack(request)
     ? [() => editStackFile(request)]
     : candidates.map(
@@ -56,6 +58,7 @@ export function keptWrites(request: KeepRequest): KeptWrites {
           () =>
             editEntry(request, manifest, index, entry),
       );
+
   let first: KeptWrites | null = null;
   for (const edit of edits) {
     const writes = edit();
@@ -110,8 +113,10 @@ function editEntry(
   const keys = new Map<string, string>([...change].filter(([property]) => property !== "content"));
   const computed = [...keys.keys()].find((key) => isComputed(entry.get(key)));
   if (computed !== undefined) return `its ${computed} comes from a variable`;
+
   const content = editContent(request, entry);
   if (typeof content === "string") return content;
+
   let text: string | null = manifest;
   for (const [key, value] of [...keys, ...content.keys])
     text = text === null ? null : setResourceKey(text, index, key, value);
@@ -129,15 +134,18 @@ function editContent(
   entry: ReadonlyMap<string, string>,
 ): ContentEdit | string {
   if (texts === null) return { keys: [], writes: [] };
+
   const { source } = item.declared;
   const path = entry.has("source") && typeof source === "string" ? roleFilesDirectory(item.role) + source : null;
   const template = (path === null ? entry.get("content") : textOf(files, path)) ?? "";
+
   const isTemplate = entry.has("template") && !/^(false|no|off)$/i.test(entry.get("template") ?? "");
   const isJinja = state.roles.get(item.role)?.byNode !== undefined;
   const text = isTemplate
     ? editTemplate({ template, rendered: texts.rendered, wanted: texts.onNode, isJinja })
     : texts.onNode;
   if (text === null) return "the edit touches lines that its template computes";
+
   // Without this key, text that looks like a template would cause a warning.
   const keys = !entry.has("template") && isComputed(text) ? [["template", "false"] as const] : [];
   return path === null ? { keys: [["content", text], ...keys], writes: [] } : { keys, writes: [{ path, text }] };
@@ -146,12 +154,15 @@ function editContent(
 function verify({ files, state, node, item }: KeepRequest, writes: readonly FileWrite[]): KeptWrites {
   const { state: after, diagnostics } = loadDesired(overlayWrites(files, writes));
   if (after === null) return refusal(`the role would be invalid: ${describeError(diagnostics)}`);
+
   const kept = findResource(after, node.name, item);
   if (kept === undefined || !adoptsManualChange(renderedFor(node, kept), item))
     return refusal("the edited role would not give exactly what the node has");
+
   const others: string[] = [];
   for (const { name } of state.nodes) {
-    const [old, now] = [declarationsOn(state, name), declarationsOn(after, name)];
+    const old = declarationsOn(state, name);
+    const now = declarationsOn(after, name);
     const changed = [...new Set([...old.keys(), ...now.keys()])].filter((key) => old.get(key) !== now.get(key));
     const foreign = changed.find((key) => key !== keyOf(item.role, item.resource));
     if (foreign !== undefined) return refusal(`the edit would also change ${foreign} on ${name}`);
@@ -192,7 +203,7 @@ export function findResource(
     cached(resourceIndexes, resources, () => groupBy(resources, ({ spec }) => spec.id));
   return assignmentsOn(state, node)
     .flatMap(({ resources }) => byId(resources).get(resource.id) ?? [])
-    .find((one) => one.role === role);
+    .find((resource) => resource.role === role);
 }
 
 const resourceIndexes = new WeakMap<readonly DeclaredResource[], ReadonlyMap<string, readonly DeclaredResource[]>>();
@@ -202,7 +213,7 @@ function resourcesOn(state: DesiredState, name: string): readonly DeclaredResour
 }
 
 function assignmentsOn(state: DesiredState, name: string): readonly Assignment[] {
-  const nodes = cached(nodeIndexes, state, () => new Map(state.nodes.map((one) => [one.name, one])));
+  const nodes = cached(nodeIndexes, state, () => new Map(state.nodes.map((node) => [node.name, node])));
   const node = nodes.get(name);
   return node === undefined ? [] : assignmentsOf(node, state);
 }

@@ -32,9 +32,12 @@ export function describeManualChange(change: ManualChange): string {
 export function adoptsManualChange(resource: DeclaredResource, item: Item): boolean {
   const change = manualChangeOf(item);
   if (change === null || secretRefsOf(resource).length > 0) return false;
+
   const declared = asReportedFields(resource.spec);
-  const [before, found] = [asReportedFields(item.declared), asReportedFields(item.observed)];
+  const before = asReportedFields(item.declared);
+  const found = asReportedFields(item.observed);
   if (declared.state !== "present" || declared.path !== before.path || declared.name !== before.name) return false;
+
   return (resourceType(resource.spec.type).keeps ?? []).every((property) => {
     if (property === "content")
       return resource.content === null ? !change.has(property) : resource.content.sha256 === found.sha256;

@@ -36,9 +36,11 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
   const planned = new Map<string, Planned>();
   let waiting = new Set<string>();
   const found = new Map<string, Attempt>();
+
   const machines = new Map<string, string | undefined>();
   const note = (node: string, result: Attempt["result"], event: RolloutEvent): void => {
-    const [{ run_id: runId, at }, version] = [event, planned.get(node)];
+    const { run_id: runId, at } = event;
+    const version = planned.get(node);
     // A version can still fail on a node after its wave, so the last event of a visit decides.
     if (version !== undefined)
       found.set(`${node} ${runId} ${version.commit}`, {
@@ -49,6 +51,7 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
         machine: machines.get(node),
       });
   };
+
   for (const event of events) {
     if (event.event === "created") {
       const targets = plannedTargets(event);
@@ -57,6 +60,7 @@ function attemptsIn(events: readonly RolloutEvent[]): readonly Attempt[] {
       waiting = new Set(targets.map(({ node }) => node));
     }
     if (event.event === "node-started") machines.set(event.node, event.machine ?? undefined);
+
     const { nodes, result } = meaningOf(event, waiting);
     for (const node of nodes) note(node, result, event);
     if (event.event === "node-succeeded") waiting.delete(event.node);
@@ -91,10 +95,16 @@ function meaningOf(
 function plannedTargets(created: Extract<RolloutEvent, { event: "created" }>): readonly Planned[] {
   const { commit, generation, digest: unitDigest } = created;
   if (commit === null) return [];
+
   const moved = new Set(created.moved);
-  return created.targets.flatMap(({ node, action, digest }) =>
-    action === "converge"
-      ? { node, commit, generation, unitDigest, digest, ...(moved.has(node) && { hasMoved: true as const }) }
-      : [],
-  );
+  return created.targets
+    .filter(({ action }) => action === "converge")
+    .map(({ node, digest }) => ({
+      node,
+      commit,
+      generation,
+      unitDigest,
+      digest,
+      ...(moved.has(node) && { hasMoved: true as const }),
+    }));
 }

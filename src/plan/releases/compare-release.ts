@@ -20,24 +20,29 @@ export function changedBy({ earlier, releases, stays = () => false }: ReleaseVer
   const all = new Map([earlier, ...releases].flatMap(({ resources }) => [...resources]));
   // A health check has no id of its own, and changes nothing on a node.
   const judged = [...all].flatMap(([id, { resource }]) => (isHealthCheck(resource.spec) || stays(id) ? [] : id));
-  return [...judged, RULES].filter((id) => releases.some((one) => !isSame(textOf(id, earlier), textOf(id, one))));
+  return [...judged, RULES].filter((id) =>
+    releases.some((rendering) => !isSame(textOf(id, earlier), textOf(id, rendering))),
+  );
 }
 
 /** Returns the ids of the resources in which a later version may still have a part of the releases. */
 export function findRemains(later: Rendering, versions: ReleaseVersions): readonly string[] {
   const { earlier, releases, rejected } = versions;
   if (later.key === earlier.key) return [];
+
   const textsOf = (id: string, all: readonly Rendering[]): readonly ResourceText[] =>
-    all.flatMap((one) => textOf(id, one) ?? []);
+    all.flatMap((rendering) => textOf(id, rendering) ?? []);
   const remains = changedBy(versions).flatMap((id) => {
-    const [before, now] = [textOf(id, earlier), textOf(id, later)];
+    const before = textOf(id, earlier);
+    const now = textOf(id, later);
     if (before === undefined) return findAddition(id, later, versions);
     if (isSame(before, now)) return [];
     if (now === undefined || rejected === undefined) return id;
     const texts = { earlier: before, releases: textsOf(id, releases), rejected: textsOf(id, rejected) };
     return hasOnlyOtherValues(now, texts) ? [] : id;
   });
-  const hasOrder = releases.some((one) => isReordered(earlier, one)) && isReordered(earlier, later);
+
+  const hasOrder = releases.some((rendering) => isReordered(earlier, rendering)) && isReordered(earlier, later);
   return [...new Set([...remains, ...(hasOrder ? [ORDER] : [])])];
 }
 
@@ -62,8 +67,11 @@ export function isPlainRevert(later: Rendering, earlier: Rendering, release: Ren
 /** Returns whether a later version has a line that a release added, or a resource exactly as the release left it. */
 export function containsRelease(later: Rendering, earlier: Rendering, release: Rendering): boolean {
   return changedBy({ earlier, releases: [release] }).some((id) => {
-    const [before, own, now] = [textOf(id, earlier), textOf(id, release), textOf(id, later)];
-    const [old, present] = [linesOf(before), linesOf(now)];
+    const before = textOf(id, earlier);
+    const own = textOf(id, release);
+    const now = textOf(id, later);
+    const old = linesOf(before);
+    const present = linesOf(now);
     return isSame(own, now) || [...linesOf(own)].some((line) => !old.has(line) && present.has(line));
   });
 }
@@ -72,8 +80,11 @@ export function containsRelease(later: Rendering, earlier: Rendering, release: R
 export function revertsLines(later: Rendering, earlier: Rendering, release: Rendering): boolean {
   const ids = changedBy({ earlier, releases: [release] });
   const isBack = (id: string): boolean => {
-    const [before, own, now] = [textOf(id, earlier), textOf(id, release), textOf(id, later)];
-    const [kept, present] = [linesOf(own), linesOf(now)];
+    const before = textOf(id, earlier);
+    const own = textOf(id, release);
+    const now = textOf(id, later);
+    const kept = linesOf(own);
+    const present = linesOf(now);
     return before?.binary === now?.binary && [...linesOf(before)].every((line) => kept.has(line) || present.has(line));
   };
   return ids.length > 0 && ids.every(isBack) && !containsRelease(later, earlier, release);
@@ -86,13 +97,16 @@ function linesOf(text: ResourceText | undefined): ReadonlySet<string> {
 /** An addition may have been renamed and edited, so every new resource of its type may be what is left of it. */
 function findAddition(id: string, later: Rendering, { earlier, releases, stays }: ReleaseVersions): readonly string[] {
   const added = releases.flatMap(({ resources }) => resources.get(id) ?? []);
-  const mayBeAddition = (other: string, one: RenderedResource): boolean =>
+  const mayBeAddition = (other: string, resource: RenderedResource): boolean =>
     added.some((addition) =>
-      isRemoval(one.resource) ? isSame(addition, one) : one.resource.spec.type === addition.resource.spec.type,
+      isRemoval(resource.resource)
+        ? isSame(addition, resource)
+        : resource.resource.spec.type === addition.resource.spec.type,
     ) && stays?.(other) !== true;
-  return [...later.resources].flatMap(([other, one]) =>
-    !earlier.resources.has(other) && mayBeAddition(other, one) ? other : [],
-  );
+
+  return [...later.resources]
+    .filter(([other, resource]) => !earlier.resources.has(other) && mayBeAddition(other, resource))
+    .map(([other]) => other);
 }
 
 /** Returns whether a resource has a state with which `revert` undoes an addition. */

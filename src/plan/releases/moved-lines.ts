@@ -24,6 +24,7 @@ export function revertMovedLines(
     const place = locate(hunk, lines, files);
     const own = place && files.get(place.path);
     if (!place || !own) return null;
+
     // The context of the next hunk may reach into this one.
     for (const [all, start] of [
       [own, place.start],

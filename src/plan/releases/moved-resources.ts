@@ -15,7 +15,8 @@ export interface AssetMove {
 
 export function findMoves([earlier, later]: States): readonly AssetMove[] {
   const moves = later.nodes.flatMap((node) => {
-    const [old, now] = [ownersOn(earlier, node), ownersOn(later, node)];
+    const old = ownersOn(earlier, node);
+    const now = ownersOn(later, node);
     return [...old].flatMap(([asset, had]) => {
       const has = now.get(asset) ?? [];
       const gainers = has.filter((role) => !had.includes(role));
@@ -58,7 +59,8 @@ export function findChangedAssets(states: States, roles: readonly string[]): Rea
 
 function differingAssets(earlier: Rendering, later: Rendering): readonly string[] {
   return [...earlier.resources, ...later.resources].flatMap(([id, { resource }]) => {
-    const [one, other] = [earlier.resources.get(id), later.resources.get(id)];
+    const one = earlier.resources.get(id);
+    const other = later.resources.get(id);
     if (one?.text === other?.text && one?.binary === other?.binary) return [];
     const assets = assetsOf(resource);
     return assets.length > 0 ? assets : [id];

@@ -16,11 +16,13 @@ export function hasOnlyOtherValues(main: ResourceText, { earlier, releases, reje
   const before = earlier.text.split(WORD);
   const now = main.text.split(WORD);
   if (main.binary !== earlier.binary || !haveSameShape(before, now)) return false;
+
   const released = releases.map(({ text }) => text.split(WORD));
   const shaped = released.filter((parts) => haveSameShape(before, parts));
   const isRejected = [...released, ...rejected.map(({ text }) => text.split(WORD))].map((parts) =>
     valueTest(before, parts),
   );
+
   return now.every(
     (word, index) =>
       word === before[index] ||

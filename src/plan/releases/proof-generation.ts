@@ -7,6 +7,6 @@ import type { ObservedState } from "../../observed/observed-state.ts";
  * commit than the one that a node verified. A deleted log is older than all others.
  */
 export function proofGeneration(unit: string, { unit_digest, commit }: Proof, logs: ObservedState["rollouts"]): number {
-  const rounds = (logs.get(rolloutId(unit, unit_digest)) ?? []).filter((one) => one.event === "created");
-  return (rounds.find((one) => one.commit === commit) ?? rounds.at(-1))?.generation ?? 0;
+  const rounds = (logs.get(rolloutId(unit, unit_digest)) ?? []).filter((event) => event.event === "created");
+  return (rounds.find((round) => round.commit === commit) ?? rounds.at(-1))?.generation ?? 0;
 }

@@ -32,15 +32,17 @@ export function renderingOf(state: DesiredState, unit: string, current: Node): R
   const assignment = node && assignmentIn(state, unit, node.name);
   const role = assignment && state.roles.get(assignment.name);
   if (!node || !assignment || !role || !isRendered(roleOnNode(role, node, state))) return undefined;
+
   return cached(renderings, assignment, () => {
     const scope = nodeTemplateScope(node);
     const resources = assignment.resources.map((resource) => ({
       resource,
       ...textWithoutSecretRevisions(resource, scope),
     }));
+
     const rules = `${rulesKey(role)} ${assignment.onRelease}`;
     return {
-      resources: new Map(resources.map((one) => [one.resource.spec.id, one])),
+      resources: new Map(resources.map((resource) => [resource.resource.spec.id, resource])),
       rules,
       key: sha256Hex([rules, ...resources.flatMap(({ text, binary }) => [text, binary])].join("\0")),
     };

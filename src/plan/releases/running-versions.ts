@@ -25,7 +25,7 @@ export function runningVersions(
 ): readonly RunningVersion[] {
   const rollbacks = rollbacksByUnit(observedState).get(unit) ?? [];
   return nodes.flatMap((node) => {
-    const marker = observedState.states.get(node.name)?.markers.find((one) => one.unit === unit);
+    const marker = observedState.states.get(node.name)?.markers.find((candidate) => candidate.unit === unit);
     if (marker === undefined || marker.result === "released") return [];
 
     const { present, extent } = releaseOn(node.name, unit, observedState);

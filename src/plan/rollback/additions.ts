@@ -21,7 +21,8 @@ export function isRemovedByRollback(resource: DeclaredResource): boolean {
 
 /** Returns whether an id names another thing in the later version, such as another path or line, which is then an addition. */
 export function hasMoved(earlier: DeclaredResource, later: DeclaredResource): boolean {
-  const [before, after] = [assetsOf(earlier), assetsOf(later)];
+  const before = assetsOf(earlier);
+  const after = assetsOf(later);
   const isRemovable = typeof (resourceType(later.spec.type).removal(later.spec) ?? "stays") !== "string";
   return isRemovable && after.length > 0 && !after.some((asset) => before.includes(asset));
 }
@@ -34,6 +35,7 @@ function isEntryOf({ spec }: DeclaredResource, { removal }: OwnedResource): bool
 /** Marks what the rolled-back version has created on a node for removal. The usual rules for released resources do the rest. */
 export function withAdditionsRemoved(owned: OwnedFact, roles: readonly ApplicableUnit[], facts: NodeFacts): OwnedFact {
   if (roles.every(({ returnsFrom }) => returnsFrom === undefined)) return owned;
+
   const resources = owned.resources.map((entry): OwnedResource => {
     const { resources: earlier = [], returnsFrom: later = [] } = roles.find(({ name }) => name === entry.role) ?? {};
     const added = later.find(({ spec }) => spec.id === entry.id);
@@ -52,13 +54,16 @@ function triggersOf(
   siblings: readonly DeclaredResource[],
   facts: NodeFacts,
 ): Readonly<Record<string, string>> {
-  const triggers = siblings.flatMap((one) =>
-    resourceType(one.spec.type).containers
+  const triggers = siblings.flatMap((resource) =>
+    resourceType(resource.spec.type).containers
       ? []
-      : (resourceType(one.spec.type).trigger?.(one, added, facts, siblings) ?? []),
+      : (resourceType(resource.spec.type).trigger?.(resource, added, facts, siblings) ?? []),
   );
+
   const entries = (["restart", "reload"] as const).flatMap((how) => {
-    const watching = triggers.flatMap((one) => (one.how === how && one.unit.user === null ? one.unit.name : []));
+    const watching = triggers
+      .filter((trigger) => trigger.how === how && trigger.unit.user === null)
+      .map((trigger) => trigger.unit.name);
     const names = new Set([...(added.spec[`${how}s`] ?? []), ...watching]);
     return names.size === 0 ? [] : [[`${how}s`, [...names].join(" ")]];
   });

@@ -14,10 +14,12 @@ export interface ResourcePair {
 /** Pairs the resources of two versions, each of which has the variables of its own commit. A stack changes with its files. */
 export function pairResources(earlier: Assignment, later: Assignment): readonly ResourcePair[] {
   const byId = ({ resources }: Assignment): ReadonlyMap<string, DeclaredResource> =>
-    new Map(resources.map((one) => [one.spec.id, one]));
+    new Map(resources.map((resource) => [resource.spec.id, resource]));
   const textIn = ({ scope = new Map() }: Assignment, resource: DeclaredResource | undefined): string | undefined =>
     resource && stableJson([textWithoutSecretRevisions(resource, scope), resource.spec.derived ?? null]);
-  const [before, after] = [byId(earlier), byId(later)];
+  const before = byId(earlier);
+  const after = byId(later);
+
   return [...new Set([...before.keys(), ...after.keys()])].map((id) => ({
     id,
     earlier: before.get(id),

@@ -15,18 +15,22 @@ export function pinnedVersion(
   const pin = seen && rollback?.pins.get(seen.node.name);
   const marker = pin && seen?.state?.markers.find(({ unit }) => unit === rollback?.unit);
   if (!rollback || !seen || !pin || !marker || marker.result === "released") return null;
+
   const node = seen.node.name;
   const isAttempt = marker.digest === pin.to.digest && marker.result !== "converged";
   // After the hold, a node still goes back unless a newer version has reached it first.
   if (!rollback.isHolding && !isAttempt && marker.run_id !== pin.visit) return null;
+
   const isInstall = (marker.machine_id ?? seen.machine) !== seen.machine;
   // After the hold, a later visit that fails on a node with the version is an ordinary repair.
   const isRepair = !rollback.isHolding && marker.result === "differs" && marker.run_id !== pin.visit;
   const isFinished = marker.result === "converged" || isRepair || isBackAtVerified(node, marker, observedState);
   if (!isInstall && isFinished && isVerified(pin, marker)) return null;
+
   const version = { ...versionOf(pin, node, rollback), node, isInstall, drift: [], isAdopted: false, adopted: [] };
   if (isInstall) return { ...version, condition: "missing" };
-  const from = pin.from ?? rollback.request.pins.find((one) => one.from !== null)?.from ?? pin.to;
+
+  const from = pin.from ?? rollback.request.pins.find((pin) => pin.from !== null)?.from ?? pin.to;
   return { ...version, condition: isAttempt ? conditionOfAttempt(marker, pin) : "newer", returnsFrom: from.commit };
 }
 

@@ -20,14 +20,14 @@ export function roleRollbacks(state: DesiredState, observedState: ObservedState)
   const found = [...rollbacksByUnit(observedState).values()].flatMap((history) =>
     history[0] === undefined ? [] : { ...evaluate(history[0], state), history },
   );
-  return new Map(found.map((one) => [one.unit, one]));
+  return new Map(found.map((rollback) => [rollback.unit, rollback]));
 }
 
 function evaluate(logged: LoggedRollback, state: DesiredState): Omit<RoleRollback, "history"> {
   const { unit, request, endedBy } = logged;
   const pins = byCurrentName(endedBy === "operator" ? [] : request.pins, state.nodes);
   // A request that arrives during a run has not been compared with main, and holds.
-  const check = [state.holdChecks?.get(unit)].find((one) => one?.number === request.number);
+  const check = [state.holdChecks?.get(unit)].find((candidate) => candidate?.number === request.number);
   const { remains = [], heirs = [], isUncompared = false } = check ?? {};
   return { ...logged, pins, remains, heirs, isUncompared, isHolding: endedBy === null && check?.isCorrected !== true };
 }
@@ -36,7 +36,7 @@ function byCurrentName(pins: readonly RollbackPin[], nodes: readonly Node[]): Re
   const byName = new Map(pins.map((pin) => [pin.node, pin]));
   return new Map(
     nodes.flatMap(({ name, aliases }) => {
-      const [pin] = [name, ...aliases].flatMap((one) => byName.get(one) ?? []);
+      const [pin] = [name, ...aliases].flatMap((alias) => byName.get(alias) ?? []);
       return pin === undefined ? [] : [[name, pin] as const];
     }),
   );
@@ -44,7 +44,7 @@ function byCurrentName(pins: readonly RollbackPin[], nodes: readonly Node[]): Re
 
 /** Returns the changes that the last request has undone, and the requests before it that returned to the same release. */
 export function rolledBackChanges({ span, history }: RoleRollback): readonly RoleChange[] {
-  return history.flatMap((one) => (one.span.target === span.target ? one.span.changes : []));
+  return history.flatMap((rollback) => (rollback.span.target === span.target ? rollback.span.changes : []));
 }
 
 /** Names changes for people, as in `#5, #6`, `commit 0123456789ab` or `5 commits up to 0123456789ab`. The newest is last. */
@@ -76,6 +76,7 @@ export function rollbackHold(rollback: RoleRollback): Hold {
   const name = nameChanges(span.changes);
   const difference = isUncompared ? UNCOMPARED : `main differs from the earlier release in ${abbreviateList(remains)}`;
   const cause = remains.length === 0 ? "" : `; ${difference}`;
+
   return {
     kind: "rolled-back",
     state: "rolled_back",

@@ -15,6 +15,7 @@ export function rollbackNotification(
   const progress =
     phase === "completed" ? { state: "rolled_back", succeeded: nodes } : { state: "running", succeeded: 0 };
   const { run_id, actor, seq } = request;
+
   return {
     id: `${rollout}/${seq}/${type}`,
     type,

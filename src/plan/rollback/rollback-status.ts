@@ -56,9 +56,10 @@ export function continueRollbackAdvice(
 ): Advice {
   const isSilent = (node: string): boolean => facts.get(node)?.missedLastContact === true;
   const waiting = deployed.filter(
-    (one) => isReturning(one) && !isSilent(one.node) && facts.get(one.node)?.down === false,
+    (version) => isReturning(version) && !isSilent(version.node) && facts.get(version.node)?.down === false,
   );
   if (waiting.length === 0) return [];
+
   const peers = availability.peers(
     unit,
     waiting.map(({ node }) => node),
@@ -100,14 +101,17 @@ export function rollbackNotes({ rollback, unit }: Pick<UnitPlan, "rollback" | "u
 /** Lets the roles of one request go back in the reverse of their order, each after the nodes of the later ones. */
 export function inReverseOrder(plans: readonly UnitPlan[], { facts, holds }: PlanContext): readonly UnitPlan[] {
   if (holds.rollbacks.size < 2) return plans;
+
   const answers = (node: string): boolean => facts.get(node)?.down === false && !facts.get(node)?.missedLastContact;
   const isUnfinished = ({ deployed }: UnitPlan): boolean =>
-    deployed.some((one) => isReturning(one) && answers(one.node));
+    deployed.some((version) => isReturning(version) && answers(version.node));
   return plans.map((plan, index) => {
     if (!plan.repairs.some(isReturning)) return plan;
     const later = plans
       .slice(index + 1)
-      .filter((one) => one.rollback?.request.run_id === plan.rollback?.request.run_id);
-    return later.some(isUnfinished) ? { ...plan, repairs: plan.repairs.filter((one) => !isReturning(one)) } : plan;
+      .filter((other) => other.rollback?.request.run_id === plan.rollback?.request.run_id);
+    return later.some(isUnfinished)
+      ? { ...plan, repairs: plan.repairs.filter((version) => !isReturning(version)) }
+      : plan;
   });
 }

@@ -61,12 +61,14 @@ function withWaves(event: Created, before: RolloutDraft | null): RolloutDraft | 
   const isWhole = listed.length === targets.length && inWaves.size === listed.length;
   const isOther = before !== null && (before.unit !== unit || before.digest !== digest);
   if (isOther || !isWhole || targets.length === 0 || targets.some(({ node }) => !inWaves.has(node))) return before;
+
   const digests = before?.digests ?? new Map<string, string>();
   for (const target of targets) {
     // New values of a role's variables arrive in the same rollout, and are another change.
     if (digests.get(target.node) !== target.digest) before?.stopped.delete(target.node);
     digests.set(target.node, target.digest);
   }
+
   return {
     id: rolloutId(unit, digest),
     unit,
@@ -145,6 +147,7 @@ function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | { e
         mayBeClaimed: true,
       };
       const answer = checkSignal({ ...draft, ...rolloutState(draft, draft.supersededBy) }, wanted);
+
       const isMute = needsReason(wanted) && (event.reason ?? "").trim() === "";
       const why = answer.allowed ? (isMute ? "it needs a reason" : null) : answer.message;
       if (why === null) applySignal(draft, event);
@@ -189,10 +192,12 @@ function moveNode(draft: RolloutDraft, event: NodeEvent): void {
   const digest = draft.digests.get(event.node);
   // A node from an earlier round can still fail later, so its failures are recorded too.
   if (digest === undefined || (node === undefined && event.event !== "node-failed")) return;
+
   if (event.event === "node-started") begin(draft, event);
   const address = draft.begun.get(event.node)?.address ?? null;
   if (event.event !== "node-started" && address !== null && isEnd(draft, event)) draft.openVisits.delete(address);
   if (event.event === "node-succeeded") markSucceeded(draft, event.node, address);
+
   if (event.event === "node-failed" && isFinalOutcome(event.outcome)) {
     const { outcome, message, at } = event;
     const cause = event.cause ?? decodeFailureCause(outcome, message);
@@ -264,10 +269,12 @@ export function rolloutState(draft: RolloutDraft, supersededBy: string | null): 
   if (draft.rolledBack !== null)
     return { state: backState(draft), reason: { code: "signal", detail: describeRollback(draft.rolledBack) } };
   if (supersededBy !== null) return { state: "superseded", reason: { code: "superseded", detail: supersededBy } };
+
   const failure = [...failures.values()].find(({ node }) => !skipped.has(node));
   if (failure?.outcome === "inconclusive" || failure?.outcome === "health-unknown")
     return { state: "paused", reason: { code: failure.outcome, detail: describeFailure(failure) } };
   if (failure !== undefined) return { state: "failed", reason: { code: "failed", detail: describeFailure(failure) } };
+
   const open = [...openVisits.values()].find(({ node }) => nodes.get(node)?.state === "failed");
   if (open !== undefined)
     return {

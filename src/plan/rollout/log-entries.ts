@@ -48,6 +48,7 @@ function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<stri
       isLeaving ? (isContinuousUnit(rollout.slice(0, rollout.lastIndexOf("@"))) ? "unassigned" : "rolled back") : null,
     );
   if (description === null) return null;
+
   const { at, actor } = event;
   return { at, rollout, actor, node, event: event.event, what: description };
 }
@@ -106,6 +107,7 @@ function describeEvent(event: RolloutEvent, left: "unassigned" | "rolled back" |
 function describeActionEvent(rollout: string, event: RolloutEvent): string | null {
   const action = actionNameOf(rollout);
   if (action === null) return null;
+
   switch (event.event) {
     case "restart-requested":
       return `${action}${event.services ? ` of ${event.services.join(", ")}` : ""}${event.words ? ` ${event.words.join(" ")}` : ""} requested${event.reason === null ? "" : `: ${event.reason}`}`;

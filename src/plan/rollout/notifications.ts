@@ -70,6 +70,7 @@ function notificationsForEvent(
     time: event.at,
     data: { rollout: draft.id, unit: draft.unit, run_id: event.run_id, actor: event.actor, ...data },
   });
+
   const { isFirst, before, state } = change;
   const ofRollout = (type: CloudEvent["type"]) => {
     const current = rolloutState(draft, draft.supersededBy);
@@ -77,6 +78,7 @@ function notificationsForEvent(
     const why = current.reason === null ? {} : { reason: current.reason.detail };
     return notification(type, draft.id, { state, ...why, ...(next === "" ? {} : { next }), ...rolloutProgress(draft) });
   };
+
   const changed = EVENT_TYPE_BY_STATE[state];
   const stopped = changed === undefined || state === before ? [] : [ofRollout(changed)];
   switch (event.event) {

@@ -27,6 +27,7 @@ export function expiredRollouts(logs: Logs, before: Date): readonly string[] {
   );
   const units = new Set(over.map(({ rollout }) => rollout.unit));
   const kept = new Set([...units].flatMap((unit) => keptOf(unit, aged, logs)));
+
   // Runs delete the logs of old rounds themselves. Without its log, a round would be due again.
   const isRound = (id: string): boolean => logs.get(id)?.some(({ event }) => event === "round-started") === true;
   return over
@@ -43,6 +44,7 @@ function keptOf(unit: string, aged: readonly Aged[], logs: Logs): readonly strin
   const byGeneration = own.toSorted((a, b) => a.rollout.generation - b.rollout.generation || a.lastMs - b.lastMs);
   const byClock = byGeneration.toSorted((a, b) => a.lastMs - b.lastMs);
   const newest = [...byGeneration.slice(-1), ...byClock.slice(-1)];
+
   const verified = attemptsOf(logs, unit).filter(({ result }) => result === "verified");
   const releases = [...groupBy(verified.toReversed(), ({ node }) => node).values()].flatMap((attempts) =>
     // Only a role can return to more than the version before.
@@ -51,6 +53,7 @@ function keptOf(unit: string, aged: readonly Aged[], logs: Logs): readonly strin
       parseUnit(unit)?.kind === "role" ? MAX_RELEASES : 2,
     ),
   );
+
   const requested = own.filter(({ rollout }) =>
     logs.get(rollout.id)?.some(({ event }) => event === "rollback-requested"),
   );

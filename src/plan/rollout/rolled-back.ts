@@ -11,12 +11,14 @@ import type { Rollout } from "./rollout.ts";
  */
 export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: Pick<ObservedState, "states">): Unit {
   if (rollout === null || rollout.rolledBack === null) return unit;
+
   const targets = unit.targets.map((target) => {
-    const marker = states.get(target.node)?.markers.find((one) => one.unit === unit.id);
+    const marker = states.get(target.node)?.markers.find((candidate) => candidate.unit === unit.id);
     if (marker === undefined || marker.result === "released") return target;
     const digest = sha256Hex(`release ${unit.id} ${target.digest}`);
     return { ...target, action: "release" as const, digest };
   });
+
   const policy = { ...unit.policy, batch: { ...DEFAULT_BATCH_POLICY, force: true } };
   return {
     ...unit,

@@ -42,9 +42,9 @@ export function rolloutDocument(
         ? []
         : [{ ...target, ...node, skipped: rollout.skipped.has(node.node) ? ("signal" as const) : null }];
     }),
-    left_out: rollout.leftOut.map((one) => ({ ...one })),
-    escapes: rollout.escapes.map((one) => ({ ...one })),
-    ignored: rollout.ignored.map((one) => ({ ...one })),
+    left_out: rollout.leftOut.map((skipped) => ({ ...skipped })),
+    escapes: rollout.escapes.map((override) => ({ ...override })),
+    ignored: rollout.ignored.map((signal) => ({ ...signal })),
     last_seq: rollout.lastSeq,
     last_at: rollout.lastAt,
   };

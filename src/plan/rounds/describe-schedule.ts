@@ -4,8 +4,10 @@ import type { UnitPlan } from "../fleet/fleet-plan.ts";
 /** Says when a recurring parcel's next round begins, or why it has not. */
 export function describeSchedule({ unit, nextRound }: Pick<UnitPlan, "unit" | "nextRound">): string {
   if (nextRound === undefined || unit.recurrence === undefined) return "";
+
   const { schedule, round } = unit.recurrence;
   const { at, isDue, starts, obstacle } = nextRound;
+
   const current = round?.number ?? 0;
   const name = `round ${current + 1}`;
   if (isDue) {
@@ -13,6 +15,7 @@ export function describeSchedule({ unit, nextRound }: Pick<UnitPlan, "unit" | "n
     if (starts) return `${name} is due ${since}`;
     return `${name} is overdue ${since}: ${obstacle?.detail ?? `it waits for round ${current}`}`;
   }
+
   if (obstacle !== null) return `${name} cannot begin: ${obstacle.detail}`;
   if (schedule.fields === null) return `${name} waits for ${formatStep({ do: "start", unit: unit.id })}`;
   return at === null ? "the schedule takes effect with the next run" : `${name} is due at ${withoutFraction(at)}`;

@@ -39,6 +39,7 @@ function roundStart(parcel: Parcel, { unit, held }: UnitPlan, dueAt: string, { r
     digest: roundDigest(parcel, number, dueAt),
     body: { event: "round-started", number, due_at: dueAt, nodes },
   } as const;
+
   // A cancellation blocks every round of the parcel until its own log lifts it.
   const release =
     held === null ? [] : [{ digest: held.digest, body: { event: "start-requested", reason: null } } as const];
@@ -50,6 +51,7 @@ function roundStart(parcel: Parcel, { unit, held }: UnitPlan, dueAt: string, { r
 export function withDueRounds(state: DesiredState, observedState: ObservedState, now: Date): ObservedState {
   const starts = dueRounds(state, observedState, now);
   if (starts.length === 0) return observedState;
+
   const rollouts = new Map(observedState.rollouts);
   for (const { unit, events } of starts) {
     for (const { digest, body } of events) {

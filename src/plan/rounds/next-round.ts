@@ -20,15 +20,18 @@ export function isRoundOver({ id, digest }: Unit, { rollouts }: Pick<ObservedSta
 export function withNextRound(plan: UnitPlan, { observedState, holds, now }: RoundContext): UnitPlan {
   const { unit, next, held } = plan;
   if (unit.recurrence === undefined) return plan;
+
   const { schedule, round } = unit.recurrence;
   const log = observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? [];
   const request = log.findLast(({ event }) => event === "round-requested");
+
   // Counting from the start of the last round makes any number of missed times one round.
   const [scheduled] = round === null ? [] : nextTimes(schedule, new Date(round.startedAt), 1);
   const isDue = request !== undefined || (scheduled !== undefined && scheduled <= now);
   const isAfterFinishedRound = held === null && (next.kind === "nothing" || next.kind === "no-node");
   const cancellation = log.findLast((event) => event.event === "signal" && event.signal === "cancel");
   const isAbandoned = held?.hold.signal === "cancel" && request !== undefined && request.seq > (cancellation?.seq ?? 0);
+
   // A round begins at any hour, and a pause belongs to the current round, which it keeps from finishing.
   const hold = holds.find({ purpose: "round", trigger: "reconcile", unit }, "pause", "window");
   const obstacle = hold ?? unit.refusal ?? unit.recurrence.obstacle;

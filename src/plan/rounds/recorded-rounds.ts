@@ -43,10 +43,12 @@ export function withRecordedRounds(state: DesiredState, observedState: ObservedS
   const rounds = new Map(recurring.map((parcel) => [parcel.id, currentRound(parcel, state, observedState)]));
   const key = JSON.stringify([...rounds.values()]);
   if (key === JSON.stringify(recurring.map(({ recurrence }) => recurrence?.round))) return state;
+
   const withRound = (parcel: Parcel, recurrence: Recurrence | undefined): Parcel =>
     recurrence === undefined
       ? parcel
       : { ...parcel, recurrence: { ...recurrence, round: rounds.get(parcel.id) ?? null } };
+
   const known = cached(statesWithRounds, state, () => new Map<string, DesiredState>());
   return cached(known, key, () => ({
     ...state,
@@ -61,9 +63,11 @@ export function withRecordedRounds(state: DesiredState, observedState: ObservedS
 function currentRound(parcel: Parcel, state: DesiredState, observedState: ObservedState): Round | null {
   const round = recordedRounds(parcel, observedState.rollouts).at(-1);
   if (round === undefined) return null;
+
   const currentNames = currentNamesByAlias(state.nodes);
   const started = new Set(round.nodes.map((name) => currentNames.get(name) ?? name));
   const selected = new Set(parcel.recurrence?.targets);
+
   const unit = { id: unitId("parcel", parcel.id), repeats: false };
   const mayBeReplaced = (node: Node): boolean => {
     const proof = proofStatus(unit, round.digest, node, { observedState, ignores: () => undefined });

@@ -25,8 +25,10 @@ export interface StateChange {
  * compared line by line, so that a change that was reverted since does not count.
  */
 export function carriesChange(unit: string, node: string, release: StateChange, earlier: StateChange): boolean {
-  const [applied, released] = [linesOf(unit, node, release.before), linesOf(unit, node, release.after)];
-  const [before, after] = [linesOf(unit, node, earlier.before), linesOf(unit, node, earlier.after)];
+  const applied = linesOf(unit, node, release.before);
+  const released = linesOf(unit, node, release.after);
+  const before = linesOf(unit, node, earlier.before);
+  const after = linesOf(unit, node, earlier.after);
   return [...before.keys(), ...after.keys()].some((line) => {
     const direction = (from: LineCounts, to: LineCounts): number => (to.get(line) ?? 0) - (from.get(line) ?? 0);
     return direction(before, after) * direction(applied, released) > 0;
@@ -48,7 +50,7 @@ export function stagesWaitingAt(
 
 /** Returns what a node last verified, from which a promotion is counted. `releaseOn` says what it runs. */
 export function verifiedProof({ states }: ObservedState, unit: string, node: string): Proof | null {
-  const marker = states.get(node)?.markers.find((one) => one.unit === unit);
+  const marker = states.get(node)?.markers.find((candidate) => candidate.unit === unit);
   return marker?.result === "released" ? null : (marker?.proved ?? null);
 }
 
@@ -59,6 +61,7 @@ const counted = new WeakMap<Assignment, LineCounts>();
 function linesOf(unit: string, node: string, state: DesiredState | null): LineCounts {
   const assignment = state === null ? undefined : assignmentIn(state, unit, node);
   if (state === null || assignment === undefined) return new Map();
+
   return cached(counted, assignment, () => {
     const variables = Object.entries(nodeIn(state, node)?.vars ?? {});
     const counts = new Map<string, number>();
@@ -67,6 +70,7 @@ function linesOf(unit: string, node: string, state: DesiredState | null): LineCo
         const key = `${resource.spec.id}\n${line}`;
         counts.set(key, (counts.get(key) ?? 0) + 1);
       }
+
     const role = state.roles.get(assignment.name);
     if (hasRules(role)) counts.set(stableJson([role?.drain, role?.rollout.maxUnavailable]), 1);
     return counts;
@@ -78,6 +82,7 @@ function declaredLines({ spec, content }: DeclaredResource, variables: readonly 
   const text = content === null || content.size > MAX_TEXT_BYTES ? undefined : decodeUtf8(content.bytes());
   const read = variables.filter(([name]) => text?.includes(`vars.${name}`));
   const keys = Object.entries(spec).filter(([key]) => key !== "content" || content === null);
+
   const lines = [
     ...[...keys, ...read].flatMap(([key, value]) =>
       (Array.isArray(value) ? value : [value]).map((member) => JSON.stringify([key, member])),

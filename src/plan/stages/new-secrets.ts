@@ -25,24 +25,27 @@ export function findNewSecrets(
 ): readonly NewSecret[] {
   const references = outsideSecretsOf(unit);
   if (references.length === 0) return [];
+
   const { states, reports, rollouts } = observedState;
   const appliedAt = (node: string): number =>
-    Date.parse(states.get(node)?.markers.find((one) => one.unit === unit.id)?.proved?.at ?? "") || 0;
+    Date.parse(states.get(node)?.markers.find((marker) => marker.unit === unit.id)?.proved?.at ?? "") || 0;
   const since = waiting.reduce((oldest, node) => Math.min(oldest, appliedAt(node)), Infinity);
   const findings = [...rollouts]
     .flatMap(([id, log]) => (id.startsWith(`${unit.id}@`) ? log : []))
     .flatMap((event) => (event.event === "drift-found" && Date.parse(event.at) > since ? event : []));
+
   const items = waiting
     .flatMap((node) => reports.get(node)?.items ?? [])
     .filter((item) => unitOfItem(item) === unit.id && isSecretChange(item));
   const inOrder = (times: readonly string[]): string[] => times.toSorted((a, b) => Date.parse(a) - Date.parse(b));
+
   return references.flatMap((reference) => {
-    const deliveries = findings.filter((one) => one.items.includes(describeSecretChange(reference)));
+    const deliveries = findings.filter((finding) => finding.items.includes(describeSecretChange(reference)));
     const earlier = deliveries.filter(({ node }) => (stageOf.get(node) ?? index) < index);
     const sightings = items.flatMap((item) => (rotatedSecrets([item]).includes(reference) && item.discovered_at) || []);
     // A node that was unreachable is only late if the rest of its stage has the value already.
     const isLate = deliveries.some(({ node }) => stageOf.get(node) === index);
-    const at = inOrder(earlier.map((one) => one.at)).at(-1) ?? (isLate ? undefined : inOrder(sightings)[0]);
+    const at = inOrder(earlier.map((event) => event.at)).at(-1) ?? (isLate ? undefined : inOrder(sightings)[0]);
     return at === undefined ? [] : { reference, at };
   });
 }

@@ -31,18 +31,22 @@ export function findLapsedApprovals(units: readonly Unit[], fleet: StagedFleet):
   for (const [id, log] of stages.length === 0 ? [] : observedState.rollouts)
     for (const promotion of log)
       if (promotion.event === "promoted") addToGroup(commands, promotion.run_id, { id, promotion, log });
+
   const byId = new Map(units.map((unit) => [unit.id as string, unit]));
   const indexOf = ({ stage }: Promotion): number => stages.findIndex(({ name }) => name === stage);
   const lapsed = [...commands].filter(([, own]) => {
     if (own.length < 2) return false;
+
     const hasBegun = own.some(({ promotion, log }) => {
       const next = log.find(
-        (one) =>
-          one.seq > promotion.seq &&
-          (one.event === "promoted" || (one.event === "node-started" && stageOf.get(one.node) === indexOf(promotion))),
+        (event) =>
+          event.seq > promotion.seq &&
+          (event.event === "promoted" ||
+            (event.event === "node-started" && stageOf.get(event.node) === indexOf(promotion))),
       );
       return next?.event === "node-started";
     });
+
     const hasChanged = ({ id, promotion }: (typeof own)[number]): boolean => {
       const unit = byId.get(id.slice(0, id.lastIndexOf("@")));
       if (unit === undefined) return false;
@@ -78,11 +82,15 @@ export function findPromotion(
   );
   if (last === undefined || lapsedApprovals.has(last.run_id)) return undefined;
   if (newSecrets.some(({ at }) => Date.parse(at) > Date.parse(last.at))) return undefined;
+
   // The log shows which nodes have used the promotion, even if its clock was ahead of theirs.
-  const used = new Set(events.flatMap((one) => (one.event === "node-succeeded" && one.seq > last.seq ? one.node : [])));
+  const used = new Set(
+    events.flatMap((event) => (event.event === "node-succeeded" && event.seq > last.seq ? event.node : [])),
+  );
+
   const isAfter = (at = ""): boolean => Date.parse(at) > Date.parse(last.at);
   const hasChanged = (node: string): boolean => {
-    const marker = observedState.states.get(node)?.markers.find((one) => one.unit === unit.id);
+    const marker = observedState.states.get(node)?.markers.find((candidate) => candidate.unit === unit.id);
     if (marker?.result !== "converged") return false;
     // A repair of an earlier version leaves the approved change as it was.
     const isChange = marker.proved?.unit_digest === unit.digest || isAfter(marker.proved?.at);
@@ -90,9 +98,11 @@ export function findPromotion(
   };
   if (waiting.some(hasChanged)) return undefined;
   if (last.version === version) return last;
+
   // A node that has released the unit is no target any more, which must not void the promotion of the others.
   return waiting.every(
-    (node) => last.leaving.includes(node) && unit.targets.some((one) => one.node === node && one.action === "release"),
+    (node) =>
+      last.leaving.includes(node) && unit.targets.some((target) => target.node === node && target.action === "release"),
   )
     ? last
     : undefined;

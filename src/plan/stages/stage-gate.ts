@@ -43,6 +43,7 @@ export function stageContext(
   const { stages } = state.fleet;
   const isDown = (node: Node): boolean => isMarkedDown(node, observedState, soakedBy);
   const indexes = new Map(stages.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, stages, roles)]));
+
   return {
     state,
     stages,
@@ -75,14 +76,17 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
   const version = stageVersion(unit, index, context);
   const newSecrets = findNewSecrets(input, context);
   const promotion = findPromotion({ ...input, version, newSecrets }, context);
+
   // Only a read shows that a value has changed since the promotion, if no earlier stage uses the secret.
   const promoted = promotion !== undefined && outsideSecretsOf(unit).length > 0 ? input.waiting : [];
   if (promotion?.overrides)
     return { state: "open", detail: `promoted early by ${promotion.actor}`, version, witnesses: promoted };
+
   const earlier = changedEarlier(input, context);
   // A node that has drifted is read again too, because it may have recovered.
   const witnesses = earlier.filter(({ isDone, problem }) => isDone || problem === DRIFTED).map(({ node }) => node);
   const gate = { version, witnesses, ...(newSecrets.length > 0 && { newSecrets }) };
+
   const missing = earlier.filter(({ node, isDone, problem }) => problem !== null && (isDone || !coming.has(node)));
   if (missing[0] !== undefined)
     return {
@@ -91,14 +95,17 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
       blockers: missing.map(({ node, problem, advice }) => ({ node, problem, ...(advice && { advice }) })),
       detail: `waits for ${missing[0].stage.name}: ${abbreviateList(missing.map(({ node, problem }) => `${node} (${problem})`))}`,
     };
+
   const gone = lostTesters(input, context);
   if (gone.length > 0) {
     const detail = `would install untested versions, because ${abbreviateList(gone)} tested them and has left the fleet`;
     return { ...gate, state: "blocked", blockers: [], detail };
   }
+
   const approval = stages[index]?.needsApproval === true && promotion === undefined;
   const values = newSecrets.map(({ reference }) => describeSecretChange(reference));
   const subject = values.length === 0 ? "" : `, which includes the ${values.join(" and the ")}`;
+
   const soak = soakOf(earlier, context.soakedBy);
   if (soak !== null)
     return {
@@ -109,6 +116,7 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
       ...(approval && { awaitsApproval: true }),
     };
   if (approval) return { ...gate, state: "approval", detail: `waits for approval${subject}`, awaitsApproval: true };
+
   const detail = promotion === undefined ? "" : `approved by ${promotion.actor}`;
   return { ...gate, witnesses: [...witnesses, ...promoted], state: "open", detail };
 }
@@ -120,7 +128,7 @@ function lostTesters({ unit, index }: GateInput, { stageOf: indexes, observedSta
     own < index && markerOf(unit, node, observedState)?.proved?.unit_digest === unit.digest;
   if ([...indexes].some(hasList)) return [];
   const events = observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? [];
-  return events.flatMap((one) => (one.event === "node-succeeded" && !indexes.has(one.node) ? one.node : []));
+  return events.flatMap((event) => (event.event === "node-succeeded" && !indexes.has(event.node) ? event.node : []));
 }
 
 interface EarlierNode extends StageBlocker {
@@ -140,22 +148,26 @@ function changedEarlier({ unit, cells, index, waiting }: GateInput, context: Sta
   const lastApplied = (node: string): number =>
     isRotation(targets.get(node)?.cell) ? 0 : Date.parse(markerOf(unit, node, observedState)?.proved?.at ?? "") || 0;
   const since = waiting.reduce((oldest, node) => Math.min(oldest, lastApplied(node)), Infinity);
+
   const generationOn = createGenerationReader(unit, observedState);
   const generation = waiting.reduce((oldest, node) => Math.min(oldest, generationOn(node)), Infinity);
   const isLeaving = waiting.some((node) => targets.get(node)?.action === "release");
   return [...indexes].flatMap(([node, own]) => {
     const stage = stages[own];
     if (own >= index || stage === undefined) return [];
+
     const marker = markerOf(unit, node, observedState);
     const { cell, digest } = targets.get(node) ?? {};
     const changedAt = Date.parse(marker?.at ?? "");
     const lacksChange = marker?.proved?.digest !== digest || hasOtherRules(context.state, marker?.proved);
+
     const isNewer = changedAt >= since || generationOn(node) > generation;
     const isTarget =
       cell === undefined
         ? isLeaving && marker?.result === "released" && isNewer
         : cell.state !== "not-for-me" && (lacksChange || isNewer);
     if (!isTarget) return [];
+
     const isDone = cell === undefined || cell.state === "applied";
     if (cell?.state === "pending" && cell.reason === "data-missing")
       return { node, stage, changedAt, isDone, problem: "data missing", advice: cell.advice };
@@ -170,6 +182,7 @@ function createGenerationReader(unit: Unit, observedState: ObservedState): (node
   for (const event of rollouts.get(rolloutId(unit.id, unit.digest)) ?? [])
     if (event.event === "created")
       for (const { node, action } of event.targets) if (action === "release") released.set(node, event.generation);
+
   const known = new Map<string, number>();
   return (node) => {
     const { result, proved } = markerOf(unit, node, observedState) ?? {};

@@ -34,7 +34,7 @@ export function stageResults(
     const result = resultOn(unit, node.name, markerOn);
     return result?.packages === undefined ? [] : [{ stage: stageOf(node, fleet.stages, roles), result }];
   });
-  return [...new Map(results.map((one) => [JSON.stringify(one), one])).values()];
+  return [...new Map(results.map((result) => [JSON.stringify(result), result])).values()];
 }
 
 /** Selects the results of the stages before a node's own. */
@@ -43,7 +43,7 @@ export function resultsBefore(
   results: readonly StageResult[],
   { fleet, nodes, roles }: DesiredState,
 ): readonly PatchResult[] {
-  const node = results.length === 0 ? undefined : nodes.find((one) => one.name === name);
+  const node = results.length === 0 ? undefined : nodes.find((candidate) => candidate.name === name);
   const own = node === undefined ? 0 : stageOf(node, fleet.stages, roles);
   return results.flatMap(({ stage, result }) => (stage < own ? result : []));
 }
@@ -53,6 +53,7 @@ const SHOWN_FOR_MS = 30 * 24 * 3_600_000;
 /** Lists what earlier stages installed while an approval is awaited, and what later stages skipped or did not test. */
 export function packageLists(unit: Unit, stages: readonly UnitStage[], context: StageContext): readonly PackageList[] {
   if (unit.onlyTested !== true) return [];
+
   const markerOn: MarkerLookup = (node, id) =>
     context.observedState.states.get(node)?.markers.find((marker) => marker.unit === id);
   const results = unit.targets.flatMap(({ node }) => {
@@ -60,6 +61,7 @@ export function packageLists(unit: Unit, stages: readonly UnitStage[], context: 
     const ageMs = context.soakedBy.getTime() - Date.parse(markerOn(node, unit.id)?.at ?? "");
     return result === undefined ? [] : [{ node, result, isRecent: ageMs <= SHOWN_FOR_MS }];
   });
+
   const approving = stages.findIndex(({ awaitsApproval }) => awaitsApproval);
   const installed = context.stages.slice(0, Math.max(0, approving)).flatMap(({ name }, index): PackageList[] => {
     const own = results.filter(({ node }) => context.stageOf.get(node) === index);
@@ -67,6 +69,7 @@ export function packageLists(unit: Unit, stages: readonly UnitStage[], context: 
     const title = `${name} installed ${entries.length === 0 ? "nothing" : plural(entries.length, "package")}`;
     return own.length === 0 ? [] : [{ title, entries: entries.map((word) => word.replace("=", " ")) }];
   });
+
   const exceptions = EXCEPTIONS.flatMap(([key, words]): PackageList[] => {
     const nodesByEntry = new Map<string, string[]>();
     for (const { node, result, isRecent } of results)

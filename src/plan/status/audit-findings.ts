@@ -66,10 +66,12 @@ export function auditFindings(
   const intentional: NodeFinding[] = [];
   const aside: ExcludedFinding[] = [];
   const driftByNode = groupBy(deployed.drift, ({ node }) => node);
+
   let compared = 0;
   for (const node of state.nodes) {
     const report = reports.get(node.name);
     if (report === undefined) continue;
+
     compared += Object.keys(report.digests).filter((unit) => isAsked(unit, node, state)).length;
     const drifted = driftByNode.get(node.name) ?? [];
     const known = new Set(drifted.map(({ item }) => differenceKey(item)));
@@ -77,6 +79,7 @@ export function auditFindings(
       .filter((item) => item.severity !== "warn" && !isOver(unitOfItem(item), node, state))
       .filter((item) => known.size === 0 || !known.has(differenceKey(item)))
       .map((item) => ({ node: node.name, unit: unitOfItem(item), item }));
+
     for (const [index, finding] of [...drifted, ...others].entries()) {
       const set = findExclusion(finding, node, rules);
       if (set !== null) aside.push({ ...finding, ...set });
@@ -84,12 +87,14 @@ export function auditFindings(
       else intentional.push(finding);
     }
   }
-  const driftedUnits = new Map(corrective.map((one) => [`${one.node} ${one.unit}`, one]));
+
+  const driftedUnits = new Map(corrective.map((finding) => [`${finding.node} ${finding.unit}`, finding]));
   const ignoredBesideDrift = [...driftedUnits.values()].flatMap(({ node, unit }) => {
-    const proof = observedState.states.get(node)?.markers.find((one) => one.unit === unit)?.proved ?? null;
+    const proof = observedState.states.get(node)?.markers.find((marker) => marker.unit === unit)?.proved ?? null;
     const ids = listIgnoredResources({ node, unit, proof }, reports.get(node), rules.ignores);
     return ids.map((resource) => ({ node, unit, resource }));
   });
+
   return {
     corrective,
     intentional,
@@ -108,7 +113,7 @@ export function differenceKey({ role, resource, declared, action_to_apply: { ver
 
 /** Returns whether a parcel no longer applies to a node because it was withdrawn or superseded. */
 function isOver(unit: UnitId, node: Node, state: DesiredState): boolean {
-  return !isContinuousUnit(unit) && !assignmentsOf(node, state).some((one) => one.unit === unit);
+  return !isContinuousUnit(unit) && !assignmentsOf(node, state).some((assignment) => assignment.unit === unit);
 }
 
 function isAsked(unit: string, node: Node, state: DesiredState): boolean {
@@ -118,7 +123,7 @@ function isAsked(unit: string, node: Node, state: DesiredState): boolean {
 function isProvedLost(finding: NodeFinding, observedState: ObservedState, report: NodeReport): boolean {
   const { node, unit } = finding;
   if (isCausedBySecretChange(finding.item, report.items)) return false;
-  const marker = observedState.states.get(node)?.markers.find((one) => one.unit === unit);
+  const marker = observedState.states.get(node)?.markers.find((candidate) => candidate.unit === unit);
   if (marker === undefined || marker.result === "released") return false;
   const isHere = marker.digest === report.digests[unit] && marker.machine_id === report.machine_id;
   // After a repair that failed or was interrupted, the difference is still drift.

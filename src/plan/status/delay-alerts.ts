@@ -14,6 +14,7 @@ export function delayAlerts(
 ): { readonly findings: AuditFindings; readonly counts: DriftCounts } {
   const counts: DriftCounts = new Map(read.map((node) => [node, {}]));
   if (alertAfter === 1) return { findings, counts };
+
   const corrective: NodeFinding[] = [];
   const aside: ExcludedFinding[] = [...findings.aside];
   for (const finding of findings.corrective) {

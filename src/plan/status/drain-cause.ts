@@ -37,11 +37,13 @@ export function drainCause(
   const { node, role, servedRole, hosts, idleHosts, isOut, hasFailed, markers } = drained;
   const [{ unit, run_id: runId, at: since }] = markers;
   const cause = { node, runId, since };
+
   const start = `out of service since ${isActionUnit(unit) ? "" : "a change of "}${unit}`;
   const isUnreachable = (name: string): boolean => (heartbeats.get(name)?.failing_since ?? null) !== null;
   const isBroken = ({ role: own, resource, observed }: RecordedItem): boolean =>
     own === servedRole && (isHealthCheck(resource) || asReportedFields(observed).active === false);
   const needsRepair = isUnreachable(node) || reports.get(node)?.items.some(isBroken) === true;
+
   // A run can put the node back only through a load balancer that answers.
   const silent = hosts.find((host) => !idleHosts.includes(host) && isUnreachable(host));
   if (hasFailed && isOut && silent === undefined) {
@@ -51,10 +53,12 @@ export function drainCause(
     const advice = withLead(`${correctDrainStep({ direction: "in", role: servedRole })}, then `, [RECONCILE]);
     return { ...cause, detail: `${failed}, and every run tries it again`, advice };
   }
+
   const idle = idleHosts.length === 0 ? "" : ` and ${idleHosts.join(", ")} is no longer marked down`;
   const hasLost =
-    hasFailedReboot(observedState, node) && reports.get(node)?.items.some((one) => one.role === servedRole);
-  const own = states.get(node)?.markers.find((one) => one.unit === unitOfOwner(servedRole));
+    hasFailedReboot(observedState, node) && reports.get(node)?.items.some((item) => item.role === servedRole);
+
+  const own = states.get(node)?.markers.find((marker) => marker.unit === unitOfOwner(servedRole));
   const isReplaced = own !== undefined && own.machine_id !== states.get(node)?.machine_id;
   const command: Advice = [hasLost ? { do: "apply", nodes: [node] } : RECONCILE];
   const resume = hasLost || isReplaced ? (unblock ?? command) : command;

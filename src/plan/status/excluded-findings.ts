@@ -48,10 +48,10 @@ export function declineOrClaimOf(
   { declines, claims }: Node,
   state: DesiredState,
 ): Pick<ExcludedFinding, "why" | "detail"> | null {
-  const declined = declines.find((one) => one.unit === unit);
+  const declined = declines.find((decline) => decline.unit === unit);
   if (declined !== undefined) return { why: "declined", detail: `"${declined.reason}" (${declined.by})` };
   const digest = declarationOf(unit, state)?.digest;
-  const claimed = claims.find((one) => one.unit === unit && digest?.startsWith(one.digest) === true);
+  const claimed = claims.find((claim) => claim.unit === unit && digest?.startsWith(claim.digest) === true);
   if (claimed === undefined) return null;
   return { why: "claimed", detail: `"${claimed.note}" (${claimed.by}), but the node differs` };
 }
@@ -82,8 +82,8 @@ export function withoutExcludedFindings<Result extends ComparedNodes>(
     const node = nodes.get(report.host);
     const kept = state.fleet.drift.ignore.filter((entry) => !isResetByVisit(entry, report, result));
     const rules = { state, ignores: driftIgnoreMatcher(kept, now) };
-    const items = report.items.filter((one) => {
-      const [item] = one.severity === "warn" ? [] : recordedItems([one]);
+    const items = report.items.filter((other) => {
+      const [item] = other.severity === "warn" ? [] : recordedItems([other]);
       if (node === undefined || item === undefined) return true;
       const finding = { node: report.host, unit: unitOfItem(item), item };
       const why = findExclusion(finding, node, rules);
@@ -92,9 +92,10 @@ export function withoutExcludedFindings<Result extends ComparedNodes>(
     });
     return items.length === report.items.length ? report : { ...report, items, stats: driftStats(items) };
   });
+
   const clean = new Set(reports.filter(({ items }) => isConverged(items)).map(({ host }) => host));
-  const outcomes = result.outcomes.map((one) =>
-    one.outcome === "drift" && clean.has(one.node) ? { ...one, outcome: "converged" as const } : one,
+  const outcomes = result.outcomes.map((outcome) =>
+    outcome.outcome === "drift" && clean.has(outcome.node) ? { ...outcome, outcome: "converged" as const } : outcome,
   );
   return { ...result, reports, outcomes, aside: [...aside.values()] };
 }

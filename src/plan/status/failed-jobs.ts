@@ -19,7 +19,8 @@ export function findFailedJobs(reports: readonly DriftReport[], state: DesiredSt
   return reports.flatMap(({ host, items }) =>
     recordedItems(items.filter(({ action_to_apply }) => action_to_apply.params?.fails_audit === true)).flatMap(
       (item) => {
-        const [unit, node] = [unitOfItem(item), state.nodes.find(({ name }) => name === host)];
+        const unit = unitOfItem(item);
+        const node = state.nodes.find(({ name }) => name === host);
         if (node === undefined || findExclusion({ node: host, unit, item }, node, rules) !== null) return [];
         return { node: host, unit, detail: String(item.action_to_apply.params?.warning) };
       },
@@ -31,8 +32,8 @@ export function findFailedJobs(reports: readonly DriftReport[], state: DesiredSt
 export function findFailedAgents(plans: readonly UnitPlan[], pending: readonly NodeFinding[]): readonly FailedJob[] {
   return plans.flatMap(({ unit, rollout, deployed }) =>
     [...(unit.kind === "agent" ? (rollout?.failures.values() ?? []) : [])].flatMap(({ node, message }) => {
-      const differs = pending.some((one) => one.node === node && one.unit === unit.id);
-      const runsEarlier = deployed.some((one) => one.node === node && one.condition === "intact");
+      const differs = pending.some((finding) => finding.node === node && finding.unit === unit.id);
+      const runsEarlier = deployed.some((version) => version.node === node && version.condition === "intact");
       return differs && !runsEarlier ? { node, unit: unit.id, detail: `the agent has failed: ${message}` } : [];
     }),
   );

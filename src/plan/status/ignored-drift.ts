@@ -23,7 +23,7 @@ export function driftIgnoreMatcher(
   return (node, item) => {
     if ("action_to_apply" in item && isSecretChange(item)) return undefined;
     const entryOf = (id: string): IgnoredDrift | undefined =>
-      live.find((one) => one.host === node && one.resource === id);
+      live.find((drift) => drift.host === node && drift.resource === id);
     const causes = coversEffects && "action_to_apply" in item ? ignoredCausesOf(item).map(entryOf) : [];
     // An entry may have expired or been removed since the item was stored.
     return entryOf(item.resource.id) ?? (causes.includes(undefined) ? undefined : causes[0]);

@@ -16,12 +16,13 @@ export function differingImages(nodes: readonly NodeStacks[]): readonly NodeWarn
     ),
   );
   const byTag = groupBy(deployed, ({ stack, service, image }) => `${stack} ${service} ${image}`);
+
   return [...byTag.values()].flatMap(([first, ...others]) =>
-    others.flatMap((one) => {
+    others.flatMap((other) => {
       // Each node builds an image of its own.
-      if (first === undefined || isSameImage(first, one) || buildHashOf(one.image) !== null) return [];
-      const detail = `${one.service} runs another image than on ${first.node}, although both are ${one.image}; use a tag that does not move, or a digest`;
-      return { node: one.node, resource: `compose:${one.stack}`, detail };
+      if (first === undefined || isSameImage(first, other) || buildHashOf(other.image) !== null) return [];
+      const detail = `${other.service} runs another image than on ${first.node}, although both are ${other.image}; use a tag that does not move, or a digest`;
+      return { node: other.node, resource: `compose:${other.stack}`, detail };
     }),
   );
 }

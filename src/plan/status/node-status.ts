@@ -61,6 +61,7 @@ export function nodeStatuses(
       unitsByNode
         .get(node)
         ?.push({ unit: unit.unit, ...rest, last_applied: lastApplied(observedState, node, unit.unit, actors) });
+
   return state.nodes.map((node) => {
     const { name, class: kind, os, address, port, user, jump, aliases, labels } = node;
     const listed = { node: name, class: kind, os, address, port, user, jump, aliases, labels };

@@ -21,6 +21,7 @@ interface Known {
  */
 export function openVisitsOf(rollout: Rollout | null, known: Known): OpenVisits {
   if (rollout === null || rollout.openVisits.size === 0) return NONE;
+
   const at = namesByAddress(known.nodes);
   const now = currentNamesByAlias(known.nodes.values());
   const open = [...rollout.openVisits].flatMap(([address, visit]) => {
@@ -73,13 +74,14 @@ export function withFailuresByCurrentName(
   dependsOnName: (node: string) => boolean,
 ): Rollout {
   if (rollout.failures.size === 0) return rollout;
+
   const at = namesByAddress(nodes);
   const now = currentNamesByAlias(nodes.values());
-  const failures = [...rollout.failures].map(([name, one]) => {
-    const here = at.get(one.address ?? "") ?? now.get(name) ?? name;
+  const failures = [...rollout.failures].map(([name, failure]) => {
+    const here = at.get(failure.address ?? "") ?? now.get(name) ?? name;
     // If the new name alone changes the node's digest, another digest does not show that the fault was corrected.
     const asked = here === name || !dependsOnName(here) ? undefined : targets.find(({ node }) => node === here);
-    return [here, asked === undefined ? one : { ...one, digest: asked.digest }] as const;
+    return [here, asked === undefined ? failure : { ...failure, digest: asked.digest }] as const;
   });
   return { ...rollout, failures: new Map(failures) };
 }

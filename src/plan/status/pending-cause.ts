@@ -34,11 +34,10 @@ export function pendingCause(pendingTarget: PendingTargetContext): PendingCause 
     secretless(pendingTarget) ??
     unproved(pendingTarget) ??
     rolloutCause(pendingTarget);
-  const [before, claim, verdict] = [
-    unreadableStateNote(pendingTarget),
-    claimNote(pendingTarget),
-    downMarkNote(pendingTarget),
-  ];
+
+  const before = unreadableStateNote(pendingTarget);
+  const claim = claimNote(pendingTarget);
+  const verdict = downMarkNote(pendingTarget);
   const isAlone = before === "" && claim === "" && verdict === "";
   return isAlone ? cause : { ...cause, detail: joined(before, cause.detail, claim, verdict) };
 }
@@ -53,6 +52,7 @@ function excluded({ node, unit, generation }: PendingTargetContext): PendingCaus
     return { reason: "disabled", since: null, detail: "the roster says enabled: false", advice };
   }
   if (node.os === "linux" || (node.os === "macos" && unit.portable === true)) return null;
+
   const advice: Advice = [{ do: "decline", node: node.name, unit: unit.id, generation }];
   return {
     reason: "unsupported-os",
@@ -70,8 +70,10 @@ function refused({ unit }: PendingTargetContext): PendingCause | null {
 function unqualified({ unit, target, node, compared }: PendingTargetContext): PendingCause | null {
   if (target.blocked !== undefined) return { reason: "not-qualified", since: null, ...target.blocked };
   if (!unit.reversible || target.action === "release" || target.after !== undefined) return null;
+
   const item = compared?.find(({ action_to_apply: { params } }) => WHY_NOT.has(reasonOf(params)));
   if (item === undefined) return null;
+
   const { params } = item.action_to_apply;
   const runs = typeof params?.version === "string" ? ` (it runs ${params.version})` : "";
   const detail = `${WHY_NOT.get(reasonOf(params))}${runs}`;
@@ -122,12 +124,14 @@ function byHand({ node, unit, target, generation }: PendingTargetContext): Pendi
 function failed({ unit, target, node, rollout, damage, proof }: PendingTargetContext): PendingCause | null {
   const failure = rollout?.failures.get(node.name);
   if (failure === undefined || failure.digest !== target.digest || damage !== null) return null;
+
   const { outcome, message, at } = failure;
   const detail = message === "" ? outcome : `${outcome}: ${message}`;
   if (outcome === "inconclusive")
     return { reason: "inconclusive", since: at, detail: message, advice: [acceptAlreadyTrueStep(unit.id)] };
   if (outcome === "conflict" || (unit.yieldsToRoles && proof.kind === "unfinished" && hasLostResources(proof.marker)))
     return { reason: "failed", since: at, detail, advice: conflictRemedy(unit, [node.name]) };
+
   const reason = outcome === "health-unknown" ? outcome : "failed";
   return { reason, since: at, detail, advice: [{ do: "retry", unit: unit.id, nodes: [failure.node] }] };
 }
@@ -157,6 +161,7 @@ function unreachable({
 }: PendingTargetContext): PendingCause | null {
   const unreachability = unreachabilityOf(heartbeat, now, staleMs);
   if (unreachability === null) return null;
+
   const { reason, since, detail } = unreachability;
   const named = open.get(node.name);
   // No run contacts the node before the next round, so it may long be back.
@@ -164,11 +169,13 @@ function unreachable({
     const apply = `missed the round; once it is back: ${formatAdvice(applyByName(unit, node))}`;
     return { reason, since, detail: joined(detail, apply), advice: auditAdvice(unreachableVia) };
   }
+
   if (named === undefined || reason !== "unreachable") {
     const advice =
       unreachableVia === node.name ? unreachableAdvice(node, heartbeat, { now, staleMs }) : auditAdvice(unreachableVia);
     return { reason, since, detail, advice };
   }
+
   const advice: Advice = [{ do: "retry", unit: unit.id, nodes: [named] }];
   return { reason: "cut-off", since, detail: `no answer since the change started: ${detail}`, advice };
 }
@@ -183,6 +190,7 @@ function secretless({ missing }: PendingTargetContext): PendingCause | null {
 function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
   const { unit, proof, rollout } = pendingTarget;
   if (!unit.enforced || proof.kind === "none") return null;
+
   const next = rolloutCause(pendingTarget);
   const of = (reason: PendingReason, since: string | null, what: string): PendingCause => ({
     reason,
@@ -190,6 +198,7 @@ function unproved(pendingTarget: PendingTargetContext): PendingCause | null {
     detail: joined(what, next.detail),
     advice: next.advice,
   });
+
   switch (proof.kind) {
     case "lost":
       return lost(pendingTarget, proof, next.advice, of);
@@ -249,15 +258,18 @@ function lost(
   of: (reason: PendingReason, since: string | null, what: string) => PendingCause,
 ): PendingCause {
   const { items, ignored } = drift;
-  const [since, what] = [earliestDiscovery(items), summarizeDriftItems(items)];
+  const since = earliestDiscovery(items);
+  const what = summarizeDriftItems(items);
   if (contested && !unit.repeats) {
     const cause = of("proof-lost", since, joined("a later change undid it", what));
     return { ...cause, advice: [{ do: "withdraw", unit: unit.id }] };
   }
+
   const isSkipped = rollout?.skipped.has(node.name) === true;
   const isFixable = !items.every(isUnfixableByApply);
   const apply: Advice = unit.repeats ? [{ do: "apply", nodes: [node.name] }] : applyByName(unit, node);
   const own: Advice = isFixable ? apply : [{ do: "check", nodes: [node.name] }];
+
   // Do not suggest an apply while the unit is paused or canceled, because it would do nothing.
   const isHeld = held !== null && isFixable;
   const advice = (heal && unit.repeats && mayHeal(drift)) || isSkipped || isHeld ? next : own;
@@ -290,7 +302,7 @@ function otherMachine(
 
 /** Notes a claim for an earlier version. A node that claims the current version is not pending at all. */
 function claimNote({ unit, target, node }: PendingTargetContext): string {
-  const claim = target.action === "release" ? undefined : node.claims.find((one) => one.unit === unit.id);
+  const claim = target.action === "release" ? undefined : node.claims.find((candidate) => candidate.unit === unit.id);
   return claim === undefined ? "" : `claimed for an earlier version (${claim.by}, ${day(claim.at)})`;
 }
 

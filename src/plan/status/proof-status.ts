@@ -96,15 +96,18 @@ export interface NodeObservedSummary {
 }
 
 export function summarizeObservedNode(node: Node, { states, reports, heartbeats }: ObservedState): NodeObservedSummary {
-  const [state, report] = [states.get(node.name), reports.get(node.name)];
+  const state = states.get(node.name);
+  const report = reports.get(node.name);
   const observedAt = heartbeats.get(node.name)?.observed_at ?? null;
+
   const markers = state?.markers ?? [];
-  const held = report === undefined ? [] : markers.filter((one) => report.against[one.unit] === markerId(one));
+  const held = report === undefined ? [] : markers.filter((marker) => report.against[marker.unit] === markerId(marker));
   const isClean =
     report !== undefined &&
     report.items.length === 0 &&
     held.length === markers.length &&
     markers.every(({ unit, digest }) => report.digests[unit] === digest);
+
   // Take the machine id from the last report if that is newer than the last visit, and otherwise from the visit.
   const isNewest = report !== undefined && (state === undefined || held.length > 0);
   const machine = isNewest ? report.machine_id : (state?.machine_id ?? null);
@@ -118,13 +121,15 @@ export function evaluateMarker(
   context: ProofContext,
 ): ProofStatus {
   const { node } = seen;
-  const marker = seen.state?.markers.find((one) => one.unit === id);
+  const marker = seen.state?.markers.find((candidate) => candidate.unit === id);
   if (marker === undefined || marker.result === "released") return { kind: "none" };
+
   const { result, proved: proof } = marker;
   if (result !== "converged" || proof === null) return { kind: "unfinished", marker };
   if (marker.digest !== digest) return { kind: "other-digest", marker, proof };
   // A finished round stays finished, whatever happens to the node afterwards.
   if (recurrence !== undefined) return { kind: "valid", marker, proof, lastRead: marker.at };
+
   // A parcel stays applied on a machine that changes its address, but only a read shows whether it is the same machine.
   const hasMoved = marker.address !== addressOf(node);
   if (hasMoved && (repeats || seen.report?.address !== addressOf(node))) {
@@ -133,8 +138,10 @@ export function evaluateMarker(
   }
   if (repeats && node.adopt !== null && Date.parse(marker.at) < Date.parse(node.adopt.at))
     return { kind: "unread", marker, why: "another fleet managed the node since" };
-  const by = seen.state?.markers.find((one) => kin.includes(one.unit) && isAfter(one, marker));
+
+  const by = seen.state?.markers.find((other) => kin.includes(other.unit) && isAfter(other, marker));
   if (by !== undefined) return { kind: "overtaken", marker, by };
+
   const known = seen.machine;
   if (marker.machine_id !== known || marker.machine_id !== (node.machineId ?? known))
     return { kind: "other-machine", marker, known };
@@ -157,6 +164,7 @@ function evaluateAgainstReport(
   const { unit, digest } = marker;
   if (!isClean && report?.against[unit] !== markerId(marker))
     return { kind: "valid", marker, proof, lastRead: marker.at };
+
   const items = isClean ? [] : comparedItems(unit, digest, node, context);
   if (items === null) return { kind: "unread", marker, why: "it was last compared with another version" };
   if (items.some(isSecretChange) && !items.some(isStaleSecret)) {
@@ -167,6 +175,7 @@ function evaluateAgainstReport(
   }
   if (items.length === 0)
     return { kind: "valid", marker, proof, lastRead: laterOf(observedAt ?? marker.at, marker.at) };
+
   const ignored = listIgnoredResources({ unit, node: node.name, proof }, report, context.ignores);
   return { kind: "lost", marker, items, ignored };
 }

@@ -23,23 +23,29 @@ export function withRunsOnOtherMachines(
   { nodes, observedState }: Known,
 ): readonly ProofStatus[] {
   if (unit.repeats || unit.reversible || proofs.every(({ kind }) => kind === "valid")) return proofs;
+
   const addressByName = new Map(rollout?.succeeded);
   const nameByAddress = new Map<string, string>();
   const isOfThisRound = ({ digest }: Marker): boolean => unit.recurrence === undefined || digest === unit.digest;
   for (const { node, markers, formerly = [] } of observedState.states.values()) {
-    const marker = markers.find((one) => one.unit === unit.id && one.result === "converged" && isOfThisRound(one));
+    const marker = markers.find(
+      (candidate) => candidate.unit === unit.id && candidate.result === "converged" && isOfThisRound(candidate),
+    );
     if (marker === undefined) continue;
     nameByAddress.set(marker.address, node);
     for (const name of [node, ...formerly]) addressByName.set(name, marker.address);
   }
+
   return proofs.map((proof, index): ProofStatus => {
     const node = nodes.get(unit.targets[index]?.node ?? "");
     if (node === undefined || (proof.kind !== "none" && proof.kind !== "unread" && proof.kind !== "other-machine"))
       return proof;
+
     const address = addressOf(node);
     const before = proof.kind === "none" ? (addressByName.get(node.name) ?? address) : proof.marker.address;
     if (before !== address)
       return { kind: "elsewhere", why: `it already ran for this name at ${before}`, isUnread: proof.kind === "unread" };
+
     const other = proof.kind === "none" ? nameByAddress.get(address) : undefined;
     return other === undefined
       ? proof

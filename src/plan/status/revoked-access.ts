@@ -57,11 +57,12 @@ export function findRevokedAccess(
   const keyOf = (node: string, { role, resource }: Omit<OutdatedGrant, "node">): string =>
     `${node} ${role} ${resource.id}`;
   const revoking = new Set([
-    ...outdated.map((one) => keyOf(one.node, one)),
+    ...outdated.map((grant) => keyOf(grant.node, grant)),
     ...nodes.flatMap(({ entries, facts }) =>
       entries.filter((entry) => isCertainRevocation(entry, facts)).map(({ item }) => keyOf(item.host, item)),
     ),
   ]);
+
   return pending
     .filter(({ node, item }) => revoking.has(keyOf(node, item)))
     .map(({ node, unit, item }) => ({ node, unit, detail: `${itemName(item)} still grants revoked access` }));
@@ -75,8 +76,12 @@ export function findReplacedSecrets(
 ): readonly RevokedAccess[] {
   return deployed.flatMap(({ node, assignment: { unit, resources } }) => {
     if (plans.find((plan) => plan.unit.id === unit)?.heldBy === undefined) return [];
-    const replaced = resources.flatMap(heldSecretRefsOf).filter((one) => managedSecret(one) && !hasSecret(main, one));
-    const rotated = replaced.filter((one) => main.secretFiles.has(secretFile(managedSecret(one)?.name ?? "")));
+    const replaced = resources
+      .flatMap(heldSecretRefsOf)
+      .filter((reference) => managedSecret(reference) && !hasSecret(main, reference));
+    const rotated = replaced.filter((reference) =>
+      main.secretFiles.has(secretFile(managedSecret(reference)?.name ?? "")),
+    );
     const names = new Set(rotated.map(withoutRevision));
     return [...names].map((name) => ({ node, unit, detail: `${name} still has the value from before its rotation` }));
   });
@@ -85,6 +90,7 @@ export function findReplacedSecrets(
 /** An edited file or another login shell may take nothing away, and an alarm must not be a guess. */
 function isCertainRevocation(entry: DriftEntry, facts: NodeFacts): boolean {
   if (!revokesAccess(entry)) return false;
+
   const {
     resource: { spec },
     finding,
@@ -93,6 +99,7 @@ function isCertainRevocation(entry: DriftEntry, facts: NodeFacts): boolean {
   if (removal(spec) === null) return access?.admitsLogin(spec, facts) ?? true;
   if (access === undefined) return false;
   if ("shell" in spec && /\/(nologin|false)$/.test(String(spec.shell))) return access.admitsLogin(spec, facts);
+
   const reasons = finding.reasons.filter((reason) => reason !== "shell");
   return revokesAccess({ ...entry, finding: { ...finding, reasons } });
 }
@@ -103,8 +110,8 @@ export function revocationSteps(
   plans: readonly UnitPlan[],
   freeze: Freeze | null,
 ): Advice {
-  const own = plans.filter(({ unit }) => revoked.some((one) => one.unit === unit.id));
-  const needed = own.flatMap(({ unit, awaited = [] }) => [unit.id, ...awaited.map((one) => one.unit)]);
+  const own = plans.filter(({ unit }) => revoked.some((access) => access.unit === unit.id));
+  const needed = own.flatMap(({ unit, awaited = [] }) => [unit.id, ...awaited.map((unit) => unit.unit)]);
   if (freeze !== null && !needed.every((unit) => isExceptedFromFreeze(freeze, unit)))
     return [exceptionStep(freeze, needed)];
   return own.flatMap((plan) => unitAdvice(plan).steps.slice(0, plan.heldBy ? 2 : 1));

@@ -16,11 +16,13 @@ export function rolloutCause(behind: PendingTargetContext): PendingCause {
     const reason = held.hold.signal === "cancel" ? "canceled" : "paused";
     return { reason, since: held.lastAt, detail: describeStoppedRollout(held), advice: unblockAdvice(held) };
   }
+
   const begin: PendingCause = { reason: idle, since: null, detail: "", advice: [RECONCILE] };
   if (rollout === null) return begin;
   if (rollout.skipped.has(node.name))
     return { ...begin, detail: "skipped by an operator", advice: [{ do: "retry", unit: unit.id, nodes: [node.name] }] };
   if (rollout.state !== "failed") return begin;
+
   return {
     reason: "paused",
     since: rollout.lastAt,

@@ -17,5 +17,5 @@ export function staleFacts(
         : [],
     ),
   );
-  return [...new Map(found.map((one) => [`${one.node} ${one.detail}`, one])).values()];
+  return [...new Map(found.map((fact) => [`${fact.node} ${fact.detail}`, fact])).values()];
 }

@@ -48,7 +48,7 @@ export function boardCellsOf(unit: Unit, context: StatusContext, proofs = proofS
 /** Marks a role as pending while its node is drained, whichever unit's change drained it. */
 function orDrained(cell: BoardCell, { drained }: StatusContext): BoardCell {
   const { node, unit } = cell;
-  const cause = drained.find((one) => one.node === node);
+  const cause = drained.find((candidate) => candidate.node === node);
   if (cause === undefined) return cell;
   const { since, detail, advice } = cause;
   if (cell.state === "pending") return { ...cell, detail: `${cell.detail}; drained: ${detail}` };
@@ -82,14 +82,17 @@ function cellOf(unit: Unit, target: UnitTarget, proof: ProofStatus, context: Sta
     const { grade, at } = proof.proof;
     return { node: target.node, unit: unit.id, state: "applied", grade, at, lastRead: proof.lastRead };
   }
+
   const node = context.nodes.get(target.node);
   if (node === undefined) throw new Error(`${target.node} is a target of ${unit.id} and no node`);
   if (target.action === "release") return pendingCell(unit, target, node, NO_PROOF, context);
+
   const of = { node: target.node, unit: unit.id };
-  const decline = node.declines.find((one) => one.unit === unit.id);
+  const decline = node.declines.find((candidate) => candidate.unit === unit.id);
   if (decline !== undefined) return { ...of, state: "not-for-me", reason: decline.reason, by: decline.by };
+
   // A claim covers one digest only, and not later versions.
-  const claim = node.claims.find((one) => one.unit === unit.id && unit.digest.startsWith(one.digest));
+  const claim = node.claims.find((candidate) => candidate.unit === unit.id && unit.digest.startsWith(candidate.digest));
   if (claim !== undefined) return { ...of, state: "claimed", note: claim.note, by: claim.by, at: claim.at };
   // A successful run of an unverifiable parcel or role counts only as a claim.
   if (proof.kind === "valid") {
@@ -114,6 +117,7 @@ function pendingCell(
     context;
   const heartbeat = observedState.heartbeats.get(node.name);
   const down = downStatus(node.down, heartbeat, now);
+
   const illegible = isStateDamaged(node.name, observedState);
   const known = {
     unit,
@@ -139,6 +143,7 @@ function pendingCell(
     heal,
     generation,
   };
+
   // Avoid object spread here, because this runs for every node of every unit and spreading would dominate the cost.
   const awaiting = target.action === "converge" && findAwaitingItem(unit.id, observedState.reports.get(node.name));
   const { reason, since, detail, advice } = awaiting

@@ -9,6 +9,7 @@ import type { ProofStatus } from "./proof-status.ts";
 /** Reclassifies drift that is only a failing health check or a stale secret, since no apply repairs those. */
 export function withUnrepairableCause(cause: PendingCause, proof: ProofStatus, node: string): PendingCause {
   if (cause.reason !== "proof-lost" || proof.kind !== "lost") return cause;
+
   const stale = proof.items.filter(isStaleSecret);
   if (stale.length > 0)
     return {
@@ -17,8 +18,10 @@ export function withUnrepairableCause(cause: PendingCause, proof: ProofStatus, n
       detail: staleSecretAdvice(rotatedSecrets(stale)),
       advice: [RECONCILE],
     };
+
   const resources = proof.items.map(({ resource }) => resource);
   if (!resources.every(isHealthCheck)) return cause;
+
   return {
     ...cause,
     reason: "unhealthy",

@@ -43,6 +43,7 @@ export function accessFileChanges(
     const was = earlier.get(node.name);
     return [{ node, before: sideOf(was, base), after: sideOf(node, head) }];
   });
+
   const filesOf = cachedAccessFiles();
   const cohorts = [...groupBy(sides, ({ before, after }) => `${before.key}\n${after.key}`).values()].flatMap(
     (alike): Cohort[] => {
@@ -51,6 +52,7 @@ export function accessFileChanges(
       return [{ nodes: alike.map(({ node }) => node), before: filesOf(first.before), after: filesOf(first.after) }];
     },
   );
+
   let holders: ReadonlyMap<string, string> | undefined;
   const holderOf = (path: string, { digest }: AccessFile): string | undefined => {
     holders ??= new Map(
@@ -63,6 +65,7 @@ export function accessFileChanges(
     return holders.get(`${digest} ${path}`);
   };
   const changes = cohorts.flatMap((cohort) => changesOf(cohort, holderOf));
+
   const exposed = [...(base?.exposedSecrets ?? []), ...head.exposedSecrets];
   return [...groupBy(changes, ({ code, path }) => `${code} ${path}`).values()].flatMap((alike) =>
     mergeFileChanges(alike, exposed),
@@ -129,6 +132,7 @@ function differingLines(was: AccessFile | undefined, is: AccessFile | undefined)
 function undeclaredNotes(was: AccessFile | undefined, is: AccessFile | undefined): readonly string[] {
   const now = is?.writes ?? [];
   if (now.some(({ effect }) => effect.kind === "content" || effect.kind === "absent")) return [];
+
   const notes = (was?.writes ?? []).flatMap(({ resource: { spec }, unit, effect }) => {
     if (effect.kind === "home" || now.some(({ resource }) => resource.spec.id === spec.id)) return [];
     if (effect.kind === "absent" || effect.kind === "script") return "+(no longer declared)";
@@ -143,6 +147,7 @@ function undeclaredNotes(was: AccessFile | undefined, is: AccessFile | undefined
 function mergeFileChanges(changes: readonly FileChange[], exposed: readonly string[]): readonly TrustChange[] {
   const [first] = changes;
   if (first === undefined) return [];
+
   const byLine = new Map<string, FileChange[]>();
   for (const change of withNodePlaceholders(changes)) {
     const seen = new Map<string, number>();
@@ -151,6 +156,7 @@ function mergeFileChanges(changes: readonly FileChange[], exposed: readonly stri
       addToGroup(byLine, `${seen.get(line)} ${line}`, change);
     }
   }
+
   const namesOf = (those: readonly FileChange[]): string[] =>
     those.flatMap(({ nodes }) => nodes.map(({ name }) => name)).sort();
   return [...groupBy([...byLine], ([, those]) => namesOf(those).join(" ")).values()].map((entries) => {
@@ -159,6 +165,7 @@ function mergeFileChanges(changes: readonly FileChange[], exposed: readonly stri
     const side = (sign: string): string | null =>
       lines.flatMap((line) => (line[0] === sign ? maskPasswords(line.slice(1), exposed, first.code) : [])).join("\n") ||
       null;
+
     const versions = [...groupBy(those, ({ before, after }) => `${before} ${after}`).values()].map((alike) => ({
       nodes: namesOf(alike),
       from: alike[0]?.before ?? null,
@@ -174,14 +181,17 @@ function withNodePlaceholders(changes: readonly FileChange[]): readonly FileChan
     node === undefined || other !== undefined
       ? line
       : anonymize(line, node).replaceAll("\u0001", "<node address>").replaceAll("\u0002", "<node name>");
+
   const literal = groupBy(
     changes.flatMap(({ lines }) => [...new Set(lines)]),
     (line) => line,
   );
+
   const shared = groupBy(
     changes.flatMap((change) => [...new Set(change.lines.map((line) => general(line, change)))]),
     (line) => line,
   );
+
   return changes.map((change) => ({
     ...change,
     lines: change.lines.map((line) => {

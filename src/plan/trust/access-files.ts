@@ -49,6 +49,7 @@ export function findAccessFiles(node: Node, units: readonly Assignment[]): Reado
   const byPath = groupBy(declared, resolverOf(declared));
   const files = new Map<string, AccessFile>();
   const references: Reference[] = [];
+
   // Each file that is found may refer to others, such as the target of a link, so the search repeats until none does.
   for (let known = -1; known < references.length; ) {
     known = references.length;
@@ -96,6 +97,7 @@ function codeOf(path: string, writes: readonly PathWrite[], references: readonly
   if (own === "system-trust" && writes.every(({ effect }) => effect.kind === "script")) return null;
   if (own !== null) return own;
   if (writes.some(setsIdBits)) return "setuid";
+
   const account = writes.flatMap(({ effect }) => (effect.kind === "home" ? effect.account : []))[0];
   const owner = account ?? conventionalHomeOwner(path);
   if (owner !== null && writes.some((write) => controlsContent(write, owner))) return "ssh-keys";
@@ -132,6 +134,7 @@ function accessFile(code: FileTrustCode, writes: readonly UnitWrite[], node: Nod
     const by = unit.registeredAt === null ? rendered.spec.id : unit.unit;
     return writeStatements(writesOf(rendered)[index] ?? write, code, by);
   });
+
   // Several roles may declare the same thing.
   const distinct = new Map(parts.map((part) => [JSON.stringify(part.map(({ exact }) => exact)), part]));
   const statements = [...distinct.values()].flat();
@@ -144,5 +147,5 @@ function referencesOf(path: string, { code, statements, writes }: AccessFile): r
   const targets = writes.flatMap(({ effect }) => (effect.kind === "link" ? linkTarget(path, effect.target) : []));
   // A setuid file refers to itself, so that an archive which supplies its content is found.
   const paths = code === "setuid" ? [path] : targets;
-  return [...paths.map((one) => referenceTo(one, code)), ...includedFilesOf(path, statements, code)];
+  return [...paths.map((path) => referenceTo(path, code)), ...includedFilesOf(path, statements, code)];
 }

@@ -39,9 +39,11 @@ type Mount = ContainerSettings["mounts"][number];
 
 export function mountGrantsAccess({ source, isWritable }: Mount): boolean {
   if (!source.startsWith("/")) return false;
+
   const path = realPathOf(source);
   if (PUBLIC_PATH.test(path) && (!isWritable || path.startsWith("/dev/"))) return false;
   if (isWritable && (PROGRAM_PATH.test(path) || isCronPath(path))) return true;
+
   return (
     CONTROL_PATH.test(path) ||
     trustCodeOf(path) !== null ||

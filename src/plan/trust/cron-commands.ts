@@ -10,6 +10,7 @@ export function scriptsWithCronFiles(resource: DeclaredResource, exposed: readon
   const type = resourceType(resource.spec.type);
   const own = type.runs?.(resource.spec) ?? [];
   if (own.some(({ step }) => step === "apply")) return [...own];
+
   const scheduled = type.writes(resource).flatMap(({ path, effect }): ReviewableScript[] => {
     const isTree = effect.kind === "link" || (effect.kind === "fetched" && effect.isTree);
     const text = isCronPath(path) || (isTree && isCronPath(`${path}/`)) ? textOf(effect) : "";

@@ -25,9 +25,11 @@ const MAX_READ_BYTES = 4 * 1024 * 1024;
 export function contentStatements(content: FileContent, code: FileTrustCode): readonly Statement[] {
   const opaque = [statement(`${content.size} bytes with sha256:${content.sha256}`)];
   if (code === "setuid" || content.size > MAX_READ_BYTES) return opaque;
+
   const bytes = content.bytes();
   const keys = readOpenPgpKeys(bytes);
   if (keys !== null) return keyStatements(keys, content.sha256);
+
   // The programs that read rules also accept a file with a stray zero byte, so only a program's header hides the lines.
   const text = new TextDecoder().decode(bytes);
   const isProgram = text.startsWith("\x7fELF") && code === "pam";
@@ -75,12 +77,16 @@ function readArmor(lines: readonly string[]): { readonly statements: Statement[]
   const end = lines.indexOf(`-----END ${label}-----`);
   const body = lines.slice(1, end).filter((line) => !ARMOR_HEADER.test(line));
   if (label === undefined || end < 0 || !body.every((line) => BASE64_LINE.test(line))) return null;
+
   const exact = sha256Hex(lines.slice(0, end).join("\n"));
   if (label.includes("PRIVATE")) return { statements: [statement("a private key", exact)], length: end + 1 };
+
   const bytes = decodeBase64(body.join(""));
   if (bytes === undefined) return null;
+
   const keys = readOpenPgpKeys(bytes);
   if (keys !== null) return { statements: keyStatements(keys, exact), length: end + 1 };
+
   const text = `${label.startsWith("PGP") ? "unreadable " : ""}${label.toLowerCase()} sha256:${sha256Hex(bytes)}`;
   return { statements: [statement(text, exact)], length: end + 1 };
 }

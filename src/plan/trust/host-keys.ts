@@ -38,11 +38,14 @@ export function hostKeyFacts(knownHosts: string, nodes: NodesByHost): readonly T
 /** Returns the nodes whose host key was replaced by another of the same type, which suggests a different machine. */
 export function nodesWithReplacedHostKey(before: string, after: string, nodes: Iterable<Node>): readonly string[] {
   if (before === after) return [];
+
   const hosts = nodesByHost(nodes);
   const keysIn = (text: string) =>
     groupBy(hostKeyFacts(text, hosts), ({ node, subject }) => (node === null ? "" : `${node} ${subject}`));
-  const [old, now] = [keysIn(before), keysIn(after)];
-  const isKnown = (key: string, value: string) => old.get(key)?.some((one) => one.value === value) !== false;
+  const old = keysIn(before);
+
+  const now = keysIn(after);
+  const isKnown = (key: string, value: string) => old.get(key)?.some((fact) => fact.value === value) !== false;
   return [...now].flatMap(([key, facts]) => {
     const replaced = facts.find(({ value }) => !isKnown(key, value));
     return replaced?.node ?? [];

@@ -40,23 +40,28 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
   const same = sameOf(base, head);
   // Index both the old and new addresses, so that moving a node does not look like a key change.
   const hosts = same.hostKeys ? new Map() : nodesByHost([...(base?.state.nodes ?? []), ...head.state.nodes]);
+
   const known = new Set(base?.state.nodes.map(({ name }) => name));
   const renamed = new Map(
     [...formerNames(head.state.nodes, (name) => known.has(name))].map(([now, then]) => [then, now]),
   );
   const before = trustedIn(base === null ? fleetFacts(NO_FLEET) : factsOf(base, hosts, same), renamed);
+
   const kept = base === null ? [] : unrevokedGrantFacts(base.state, head.state);
   const after = trustedIn([...factsOf(head, hosts, same), ...kept], renamed);
   const places = new Set([...before.keys(), ...after.keys()]);
   const changes = [...places].flatMap((place): Changed[] => {
-    const [was, is] = [before.get(place), after.get(place)];
+    const was = before.get(place);
+    const is = after.get(place);
     const at = (is ?? was)?.fact;
-    const [from, to] = [trustedValue(was), trustedValue(is)];
+    const from = trustedValue(was);
+    const to = trustedValue(is);
     if (at === undefined || from === to) return [];
     // Do not report trust that ends because its node was removed or its secret is no longer used.
     if (to === null && (at.code === "secret" || (at.node !== null && !staying.has(at.node)))) return [];
     return [{ code: at.code, node: at.node, subject: at.subject, from, to }];
   });
+
   const files = accessFileChanges(base?.state ?? null, head.state, renamed).toSorted((a, b) =>
     compareText(a.subject, b.subject),
   );
@@ -154,14 +159,17 @@ function weight({ code }: Pick<TrustChange, "code">): number {
 /** Warns about nodes that a change adds without a host key, because no run will connect to them. */
 export function missingHostKeyWarnings(base: TrustSource | null, head: TrustSource): readonly PlanFinding[] {
   if (base === null || head.files.read(KNOWN_HOSTS) === undefined) return [];
+
   const known = new Set(base.state.nodes.map(({ name }) => name));
   const added = head.state.nodes.filter(({ name }) => !known.has(name));
   if (added.length === 0) return [];
+
   const hosts = parseKnownHosts(textOf(head.files, KNOWN_HOSTS));
   const names = added.flatMap(({ name, address, port }) =>
     isIdentified(lookUpHostIdentity(hosts, address, port)) ? [] : name,
   );
   if (names.length === 0) return [];
+
   const message = `there is no host key for ${abbreviateList(names)}, so no run can connect`;
   return [{ code: "no-host-key", message, hint: `Add the key to ${KNOWN_HOSTS}.`, file: KNOWN_HOSTS, line: null }];
 }

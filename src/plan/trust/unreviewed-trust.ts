@@ -12,6 +12,7 @@ export function findUnreviewedTrust(reviewed: readonly TrustChange[], fresh: rea
   const steps = new Map<string, Version[]>();
   for (const { subject, versions = [] } of reviewed)
     for (const version of versions) for (const node of version.nodes) addToGroup(steps, `${node} ${subject}`, version);
+
   return fresh.flatMap((change) => {
     const unseen =
       change.versions?.flatMap((version) =>

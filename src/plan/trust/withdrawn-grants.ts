@@ -14,6 +14,7 @@ export function findWithdrawnGrants(
 ): readonly DeclaredResource[] {
   const earlier = [...findAccessFiles(node, [deployed])];
   if (earlier.length === 0) return [];
+
   const present = new Set([...findAccessFiles(node, main)].flatMap(([path, file]) => grantsOf(path, file).map(String)));
   const remains = ([holder, right]: Grant): boolean =>
     present.has(`${holder},${right}`) || present.has(`${holder},ALL`);
@@ -35,10 +36,13 @@ function sudoGrants(line: string): readonly Grant[] {
   const [left = "", ...right] = line.replace(/\([^()]*\)|\b[A-Z_]+:| #\D.*/g, " ").split("=");
   const [first = "", second = ""] = left.replace(/ ?, ?/g, ",").trim().split(/ +/);
   if (right.length === 0 || first.startsWith("Defaults")) return [];
+
   const holders = first.endsWith("_Alias") ? [`${first} ${second}`] : first.split(",");
   const rights = right
     .join("=")
     .split(",")
-    .map((one) => one.trim().replace(/ +/g, " "));
-  return holders.flatMap((holder) => rights.flatMap((one): Grant[] => (one.startsWith("!") ? [] : [[holder, one]])));
+    .map((right) => right.trim().replace(/ +/g, " "));
+  return holders.flatMap((holder) =>
+    rights.flatMap((right): Grant[] => (right.startsWith("!") ? [] : [[holder, right]])),
+  );
 }

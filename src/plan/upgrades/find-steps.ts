@@ -18,6 +18,7 @@ export function findSteps(
   let routes: readonly Route[] = [[]];
   const routesTo = (upgrade: RecordedUpgrade): readonly Route[] =>
     routes.filter((route) => mayStartFrom(route.at(-1)?.parcel.change.version ?? from.version, upgrade, between));
+
   for (const upgrade of between) {
     const route = shortest(routesTo(upgrade));
     if (isRequired(upgrade)) routes = [[...(route ?? shortest(routes) ?? []), upgrade]];
@@ -34,7 +35,9 @@ function shortest(routes: readonly Route[]): Route | undefined {
 function mayStartFrom(running: string | null, { parcel, index }: RecordedUpgrade, between: Route): boolean {
   const { artifacts, sources, version } = parcel.change;
   if (artifacts.length > 0)
-    return running === null || sources === null || [...sources, version].some((one) => outputHasVersion(running, one));
+    return (
+      running === null || sources === null || [...sources, version].some((source) => outputHasVersion(running, source))
+    );
   if (running !== null) return outputHasVersion(running, version);
-  return !between.some((one) => one.index < index && one.parcel.change.artifacts.length > 0);
+  return !between.some((upgrade) => upgrade.index < index && upgrade.parcel.change.artifacts.length > 0);
 }

@@ -38,6 +38,7 @@ export function nodePath(
   const coming = previous?.upgrade ?? install?.upgrade;
   const reported = undone === undefined ? seen.report?.versions?.[context.profile.profile] : undefined;
   const forward = forwardSteps(seen, remaining, reported ?? coming?.parcel.change.version, context);
+
   // The newest upgrade is rolled back as itself, and what follows is known only afterwards.
   const steps = undone === undefined ? forward : undone.upgrade === context.newest ? [] : [undone.upgrade, ...forward];
   return {
@@ -74,8 +75,10 @@ function forwardSteps(
   // While the newest upgrade is rolled back, a node that is behind catches up with the others.
   const goal = newest?.isRolledBack ? released.at(-1) : newest;
   if (goal === undefined || isExcused(goal)) return [];
+
   const from = nodePosition(history, visits, reported);
   const verified = visits.findLast((visit) => visit.isOnThisMachine && isVerified(visit))?.upgrade.index ?? -1;
+
   // A node of unknown version may already be newer, so only a missing approval sends it through an old upgrade.
   const isRequired = (upgrade: RecordedUpgrade): boolean =>
     upgrade.isBreaking &&
@@ -98,6 +101,7 @@ function previousUpgrade(
   const own = earlier.findLast(({ isOnThisMachine }) => isOnThisMachine)?.upgrade;
   if (own !== undefined)
     return own.isRolledBack || isWithdrawn(own.parcel, state) ? undefined : { upgrade: own, isInBackup: true };
+
   const wasInstalled = undone.marker.proved?.grade === "already-true";
   const upgrade =
     earlier.findLast((visit) => !visit.upgrade.isSkipped)?.upgrade ??
@@ -112,13 +116,15 @@ function installOn(
   { state, profile, history, released }: ProfileContext,
 ): { readonly upgrade: RecordedUpgrade; readonly role: string; readonly isRebuilt: boolean } | undefined {
   if (visits.some(({ isOnThisMachine }) => isOnThisMachine)) return undefined;
+
   const own = visits.findLast((visit) => isVerified(visit) && !visit.upgrade.isSkipped)?.upgrade;
   const ahead = history.slice((own?.index ?? -1) + 1);
   const limit = ahead.find(lacksApproval)?.index ?? history.length;
-  const upgrade = ahead.findLast((one) => one.index < limit && released.includes(one)) ?? own;
+  const upgrade = ahead.findLast((candidate) => candidate.index < limit && released.includes(candidate)) ?? own;
   const role = upgrade && roleThatStarts(profile, seen.node, state)?.unit;
   if (upgrade === undefined || role === undefined || seen.node.declines.some(({ unit }) => unit === upgrade.unit))
     return undefined;
+
   const marker = seen.state?.markers.find(({ unit }) => unit === role);
   const isRebuilt = visits.length > 0;
   const isNew =

@@ -43,20 +43,24 @@ export function nodePosition(
   reported: string | undefined,
 ): NodePosition {
   const own = visits.filter(({ isOnThisMachine }) => isOnThisMachine);
-  const [last, verified] = [own.at(-1), own.findLast(isVerified)?.upgrade];
+  const last = own.at(-1);
+  const verified = own.findLast(isVerified)?.upgrade;
   const marked = { index: verified?.index ?? -1, version: verified?.parcel.change.version ?? null };
   // An upgrade that runs but was never verified is not behind the node yet.
-  if (reported === undefined || [last?.upgrade, verified].some((one) => one && hasVersion(one, reported)))
+  if (reported === undefined || [last?.upgrade, verified].some((upgrade) => upgrade && hasVersion(upgrade, reported)))
     return marked;
+
   const isKnown = history.some(
-    (one) => hasVersion(one, reported) || one.parcel.change.sources?.some((from) => outputHasVersion(reported, from)),
+    (upgrade) =>
+      hasVersion(upgrade, reported) || upgrade.parcel.change.sources?.some((from) => outputHasVersion(reported, from)),
   );
   // The first number that a program prints need not be its own version.
   if (verified !== undefined && !isKnown) return marked;
+
   const programs = history.filter(({ parcel }) => parcel.change.artifacts.length > 0);
   const isOlder = ({ parcel }: RecordedUpgrade): boolean => (compareVersions(parcel.change.version, reported) ?? 0) < 0;
-  const reached = programs.findLast((one) => hasVersion(one, reported) && !one.isSkipped);
-  const firstAhead = programs.find((one) => !isOlder(one))?.index ?? history.length;
+  const reached = programs.findLast((upgrade) => hasVersion(upgrade, reported) && !upgrade.isSkipped);
+  const firstAhead = programs.find((upgrade) => !isOlder(upgrade))?.index ?? history.length;
   return { index: reached?.index ?? firstAhead - 1, version: reported };
 }
 

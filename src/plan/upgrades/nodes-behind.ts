@@ -26,15 +26,18 @@ export function findNodesBehind(
 ): readonly NodeBehind[] {
   const upgrades = plans.filter(({ unit }) => unit.reversible);
   const stages = new Map(
-    upgrades.length === 0 ? [] : nodes.map((one) => [one.name, stageOf(one, fleet.stages, roles)]),
+    upgrades.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, fleet.stages, roles)]),
   );
+
   return upgrades.flatMap(({ unit, cells, rollout }) => {
     const reached = new Set(cells.flatMap(({ node, state }) => (state === "applied" ? [stages.get(node)] : [])));
     const hasRollbackRun = rollout?.targets.some(({ action }) => action === "release") === true;
     return unit.targets.flatMap(({ node, action, after }, index) => {
-      const [cell, report] = [cells[index], reports.get(node)];
+      const cell = cells[index];
+      const report = reports.get(node);
       if (report === undefined || after !== undefined || cell?.state !== "pending" || NOT_BEHIND.has(cell.reason))
         return [];
+
       const isQueued = rollout?.nodes.get(node)?.state === "pending";
       const isBehind =
         action === "release"

@@ -13,13 +13,15 @@ export function withPathNotes(unit: Unit, cells: readonly BoardCell[], context: 
   const { state, observedState, seen } = context;
   const change = unit.reversible ? state.parcels.get(parseUnit(unit.id)?.name ?? "")?.change : undefined;
   if (change?.kind !== "upgrade") return unit;
+
   const history = upgradeHistory(change.profile, state, observedState);
-  const find = (id: string | undefined) => history.find((one) => one.unit === id || one.parcel.id === id);
+  const find = (id: string | undefined) => history.find((upgrade) => upgrade.unit === id || upgrade.parcel.id === id);
   const isRollback = find(unit.id)?.isRolledBack === true;
   const describe = ({ node, action, after = [] }: UnitTarget): string => {
     const path = upgradePathOf(node, change.profile, state);
     if (action === "release")
       return `${change.version} → ${find(path?.previous?.upgrade)?.parcel.change.version ?? "the version in its backup"}`;
+
     const own = seen.get(node);
     const reported = own?.report?.versions?.[change.profile];
     const running = reported ?? (own && nodePosition(history, upgradeVisits(history, own), undefined).version);
@@ -29,12 +31,14 @@ export function withPathNotes(unit: Unit, cells: readonly BoardCell[], context: 
     const from = start === undefined ? (running ?? "an unknown version") : `starts on ${start}`;
     return [from, ...versions, ...(start === change.version ? [] : [change.version])].join(" → ");
   };
+
   const pending = unit.targets.filter(
     ({ action }, index) => cells[index]?.state === "pending" && (action === "release") === isRollback,
   );
   const lines = [...groupBy(pending, describe)].map(
     ([versions, targets]) => `${abbreviateList(targets.map(({ node }) => node))}: ${versions}`,
   );
+
   const own = isRollback
     ? [`profile ${change.profile}, ${change.program} ${change.version} is rolled back`]
     : unit.notes;

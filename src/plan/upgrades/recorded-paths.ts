@@ -18,7 +18,9 @@ export function withUpgradePaths<State extends DesiredState>(state: State, known
   if (upgradesByProfile(state).size === 0) return state;
   const paths = recordedPaths(state, withCurrentNodeNames(known, state.nodes));
   const key = keyOf(paths);
-  const same = [state, lastResults.get(state)].find((one) => one !== undefined && keyOf(one.upgradePaths) === key);
+  const same = [state, lastResults.get(state)].find(
+    (state) => state !== undefined && keyOf(state.upgradePaths) === key,
+  );
   const result = same ?? { ...state, upgradePaths: paths };
   lastResults.set(state, result);
   return result as State;
@@ -39,6 +41,7 @@ function recordedPaths(state: DesiredState, observedState: ObservedState): Upgra
   const rolledBack = all.flatMap(({ parcel, isRolledBack }) => (isRolledBack ? parcel.id : []));
   const crossings = new Map(all.flatMap(({ parcel, crosses }) => (crosses ? [[parcel.id, crosses.id] as const] : [])));
   if (nodes.size + rolledBack.length + crossings.size === 0) return undefined;
+
   const inheritingAll = all.flatMap(({ parcel, isLegacy }) => (isLegacy ? parcel.id : []));
   return { rolledBack, inheritingAll, crossings, nodes };
 }
@@ -52,6 +55,7 @@ function pathsOfProfile(
   const newestParcel = newestUpgrade(profile.profile, state);
   const newest = history.find(({ parcel }) => parcel === newestParcel);
   const releasedSomewhere = history.filter((upgrade) => isReleased(upgrade, observedState));
+
   const isMember = ({ profiles, inactive }: Node): boolean =>
     profiles.includes(profile.profile) && inactive === undefined;
   const stages = groupBy(state.nodes.filter(isMember), (node) => stageOf(node, state.fleet.stages, state.roles));
@@ -65,6 +69,7 @@ function pathsOfProfile(
     const context = { state, observedState, profile, history, newest, released };
     return read.map(({ seen, visits, verified }) => ({ seen, verified, path: nodePath(seen, visits, context) }));
   });
+
   const needed = new Set(members.flatMap(({ path }) => path.steps));
   return members.flatMap(({ seen, verified, path }) => {
     const passed = verified.flatMap(({ parcel: { id }, isRolledBack }) =>

@@ -24,12 +24,14 @@ export function unappliedUpgrades(
   const cells = new Map<UnitPlan, ReadonlyMap<string, BoardCell>>();
   const cellOf = (plan: UnitPlan, node: string): BoardCell | undefined =>
     cached(cells, plan, () => new Map(plan.cells.map((cell) => [cell.node, cell]))).get(node);
+
   const isOnPath = (id: string, node: string): boolean =>
     upgrades.some(
       (plan) =>
-        (plan.unit.id === id && plan.unit.targets.some((one) => one.node === node && !one.isPassed)) ||
-        plan.deployed.some((one) => one.unit === id && one.node === node),
+        (plan.unit.id === id && plan.unit.targets.some((target) => target.node === node && !target.isPassed)) ||
+        plan.deployed.some((version) => version.unit === id && version.node === node),
     );
+
   return (node) => [
     ...upgrades.flatMap((plan) => {
       const cell = cellOf(plan, node);

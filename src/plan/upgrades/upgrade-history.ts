@@ -38,13 +38,15 @@ export function upgradeHistory(
     const rollout = foldRollout(rollouts.get(rolloutId(unit, parcel.digest)) ?? []);
     const isRolledBack = (rollout?.rolledBack ?? null) !== null;
     const isSkipped = isRolledBack || !declared.has(parcel);
+
     const { arrival = 0, generation = 0 } = parcel.registration ?? {};
     const isLegacy = Math.max(arrival, generation) <= upgradeBaseline;
     const isDeclaredBreaking = parcel.change.migration === "breaking";
-    const crossed = uncrossed.filter((one) => includesMigration(parcel, one));
-    if (!isSkipped) uncrossed = uncrossed.filter((one) => !crossed.includes(one));
+    const crossed = uncrossed.filter((other) => includesMigration(parcel, other));
+    if (!isSkipped) uncrossed = uncrossed.filter((parcel) => !crossed.includes(parcel));
     // A rollback revokes an approval.
     else if (isDeclaredBreaking && (isRolledBack || rollout?.approved !== true)) uncrossed = [...uncrossed, parcel];
+
     const crosses = isLegacy || isDeclaredBreaking ? undefined : crossed.at(-1);
     const isBreaking = isDeclaredBreaking || crosses !== undefined;
     return { parcel, unit, index, rollout, isRolledBack, isSkipped, isLegacy, crosses, isBreaking };
@@ -54,7 +56,7 @@ export function upgradeHistory(
 /** A program migrates the data unless it is known to be older. A config migrates it only if it is written again. */
 function includesMigration({ change }: UpgradeParcel, { change: breaking }: UpgradeParcel): boolean {
   if (breaking.artifacts.length === 0)
-    return change.configs.some(({ path }) => breaking.configs.some((one) => one.path === path));
+    return change.configs.some(({ path }) => breaking.configs.some((change) => change.path === path));
   return change.artifacts.length > 0 && (compareVersions(change.version, breaking.version) ?? 0) >= 0;
 }
 
@@ -74,7 +76,7 @@ export function mayInstallUpgrade(
   const change = state.parcels.get(parseUnit(unit)?.name ?? "")?.change;
   if (change?.kind !== "upgrade") return true;
   const history = upgradeHistory(change.profile, state, observedState);
-  const indexOf = (id: string | undefined): number => history.findIndex((one) => one.unit === id);
+  const indexOf = (id: string | undefined): number => history.findIndex((upgrade) => upgrade.unit === id);
   const goal = history[indexOf(unit)];
   if (goal === undefined) return true;
   // The goal may have been superseded before it was approved.
@@ -85,6 +87,7 @@ export function mayInstallUpgrade(
 /** Returns whether an upgrade has at some time reached every node that answered, and nothing holds it now. */
 export function isReleased({ isSkipped, rollout }: RecordedUpgrade, { rollouts }: ObservedState): boolean {
   if (isSkipped || rollout === null || rollout.hold !== null) return false;
+
   const open = new Set<string>();
   let hasSucceeded = false;
   for (const event of rollouts.get(rollout.id) ?? []) {

@@ -17,9 +17,11 @@ export function proofOnPath(unit: Unit, target: UnitTarget, status: ProofStatus,
   if (status.kind === "valid" && unit.isStep && target.action === "converge")
     return { kind: "elsewhere", why: "it was applied there before the version went back", isUnread: false };
   if (status.kind !== "overtaken" || !mayFollowPaths(context)) return status;
+
   const known = context.seen.get(target.node)?.machine ?? null;
   const isByEarlier = unit.earlierUpgrades?.includes(status.by.unit) === true;
   if (!isByEarlier && status.by.machine_id === known) return status;
+
   return status.marker.machine_id === known
     ? { kind: "none" }
     : { kind: "other-machine", marker: status.marker, known };

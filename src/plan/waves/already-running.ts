@@ -17,16 +17,19 @@ export function isAlreadyRunning(
 ): boolean {
   const role = state.roles.get(name);
   if (role?.rollout.firstInstall === undefined || !node.roles.includes(name)) return false;
+
   const unit = unitOfOwner(name);
-  const marker = states.get(node.name)?.markers.find((one) => one.unit === unit);
+  const marker = states.get(node.name)?.markers.find((candidate) => candidate.unit === unit);
   // A service that an unfinished first install has started may still lack its quorum.
   if (marker !== undefined && marker.result !== "released") return false;
+
   const report = reports.get(node.name);
   if (report?.digests[unit] === undefined) {
     const left = marker?.proved?.resources.filter(({ on_release }) => on_release !== "remove") ?? [];
     return left.some(({ type }) => isServiceType(type));
   }
+
   const inactive = report.items.filter((item) => item.role === name && asReportedFields(item.observed).active !== true);
   const own = roleOnNode(role, node, state);
-  return isRendered(own) && startedServices(own).some(({ id }) => !inactive.some((one) => one.resource.id === id));
+  return isRendered(own) && startedServices(own).some(({ id }) => !inactive.some((item) => item.resource.id === id));
 }

@@ -49,6 +49,7 @@ export class Availability {
   disturbed(unit: Unit, name: string): readonly Role[] {
     const node = this.#nodes.get(name);
     if (node === undefined) return [];
+
     return this.versions.names.flatMap((roleName) => {
       const role = this.#serves(roleName, node) ? this.#versionInForce(unit, roleName, node) : undefined;
       if (role?.mode !== "enforce" || !hasRules(role)) return [];
@@ -80,7 +81,7 @@ export class Availability {
     if ((role.drain?.on ?? []).length === 0) return [node];
     return cached(this.#hosts, `${role.name} ${role.digest} ${this.#stageOf(node)}`, () => {
       // Main may have renamed what the selectors of an earlier version refer to.
-      const candidates = [role, this.#state.roles.get(role.name)].map((one) => one?.drain?.on ?? []);
+      const candidates = [role, this.#state.roles.get(role.name)].map((role) => role?.drain?.on ?? []);
       const on = candidates.find((selectors) => this.#select(selectors).length > 0) ?? [];
       const fitting = this.#select(on);
       const near = fitting.filter((host) => this.#stageOf(host.name) === this.#stageOf(node));
@@ -140,8 +141,9 @@ export class Availability {
    */
   outOfService(role: string, node: string): readonly string[] {
     return this.drainedNodes
-      .filter((one) => one.isOut && (one.role === role || one.servedRole === role))
-      .flatMap((one) => (this.#stageOf(one.node) <= this.#stageOf(node) ? one.node : []));
+      .filter((node) => node.isOut && (node.role === role || node.servedRole === role))
+      .filter((drainedNode) => this.#stageOf(drainedNode.node) <= this.#stageOf(node))
+      .map((drainedNode) => drainedNode.node);
   }
 
   #versionInForce({ id, digest }: Unit, name: string, node: Node): Role | undefined {
@@ -164,7 +166,9 @@ export class Availability {
       (parseUnit(selector)?.kind === "role" &&
         !this.#state.roles.has(ownerOf(selector)) &&
         this.versions.markerOf(ownerOf(selector), host.name) !== undefined);
-    return selectors.length === 0 ? [] : this.#state.nodes.filter((host) => selectors.every((one) => fits(one, host)));
+    return selectors.length === 0
+      ? []
+      : this.#state.nodes.filter((host) => selectors.every((selector) => fits(selector, host)));
   }
 
   #awaitsInstall(selector: string, host: Node): boolean {

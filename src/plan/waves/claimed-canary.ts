@@ -40,7 +40,7 @@ export function listAcceptedCanaries({ unit, rollout, proved, unverified = [] }:
   const claims = unit.provable
     ? unverified.filter(({ node }) => accepted.has(node))
     : targetsByName(unit, [...accepted]);
-  return [...(unit.provable ? proved : []), ...claims.map((one) => ({ ...one, isClaimed: true as const }))];
+  return [...(unit.provable ? proved : []), ...claims.map((node) => ({ ...node, isClaimed: true as const }))];
 }
 
 /**
@@ -58,12 +58,15 @@ function targetsByName({ targets }: Unit, names: readonly string[]): readonly No
 export function claimedCanary(input: CanaryInput): NextUnitAction | null {
   const { unit, rollout, proved, due, atOnce, unverified = [] } = input;
   if (rollout === null || rollout.forced || atOnce || (unit.provable && unverified.length === 0)) return null;
+
   const isRepeat = ({ isOwn, because, candidate }: DueTarget): boolean =>
     unit.provable ? isOwn || because === "leaving" : rollout.succeeded.has(candidate.node);
   if (due.every(isRepeat)) return null;
+
   const all = unit.provable ? unverified.map(({ node }) => node) : [...rollout.succeeded.keys()];
   const claimed = all.filter((node) => rollout.succeeded.has(node) && !rollout.approvedNodes.has(node));
   if (strategy(unit.strategy).holds(targetsByName(unit, claimed), proved, unit.policy) !== "unproved") return null;
+
   const why = unit.provable
     ? `of ${unverified.find(({ node }) => claimed.includes(node))?.why}`
     : "the parcel cannot be verified";

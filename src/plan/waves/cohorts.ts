@@ -12,7 +12,7 @@ export function unprovenCohorts(
 ): ReadonlyMap<string, string> {
   if (strategy === "safe") return new Map();
   const provenNodes = new Set(proved.map(({ node }) => node));
-  const proven = new Set(targets.flatMap(({ node, cohort }) => (provenNodes.has(node) ? [cohort] : [])));
+  const proven = new Set(targets.filter(({ node }) => provenNodes.has(node)).map(({ cohort }) => cohort));
   return new Map(
     targets.flatMap(({ node, cohort }) => (cohort === undefined || proven.has(cohort) ? [] : [[node, cohort]])),
   );
@@ -28,6 +28,7 @@ export function withCohortCanaries(
   canaries: number,
 ): readonly (readonly string[])[] {
   if (cohorts.size === 0) return waves;
+
   const tried = new Set<string | undefined>([undefined]);
   let postponed = new Set<string>();
   const result = [...waves, []].map((wave) => {

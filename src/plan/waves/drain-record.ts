@@ -35,7 +35,7 @@ export function roleOfDrainEntry(entry: string): string {
 export function readDrainRecords(all: readonly Marker[]): readonly StoredDrainRecord[] {
   const entries = [...new Set(all.flatMap(({ drained = [] }) => drained))];
   return [...new Set(entries.map(roleOfDrainEntry))].map((role) => {
-    const hosts = entries.flatMap((entry) => (entry.startsWith(`${role}@`) ? entry.slice(role.length + 1) : []));
+    const hosts = entries.filter((entry) => entry.startsWith(`${role}@`)).map((entry) => entry.slice(role.length + 1));
     const markers = all.filter(({ drained }) => drained?.some((entry) => roleOfDrainEntry(entry) === role));
     return {
       role,

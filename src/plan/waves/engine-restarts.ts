@@ -57,7 +57,7 @@ export function hasLiveRestore(node: Node, state: DesiredState, { states }: Pick
   const markers = states.get(node.name)?.markers ?? [];
   return assignmentsOf(node, state).some(
     ({ unit, digest, resources }) =>
-      markers.some((one) => one.unit === unit && one.result === "converged" && one.digest === digest) &&
+      markers.some((marker) => marker.unit === unit && marker.result === "converged" && marker.digest === digest) &&
       resources.some(setsLiveRestore),
   );
 }

@@ -35,9 +35,10 @@ interface FleetState {
 export function findFirstInstalls({ unit, cells, due }: UnitState, fleet: FleetState): FirstInstalls {
   if (unit.policy.firstInstall === undefined) return [];
   const stageOf = (node: string): string => String(fleet.staging.stageOf.get(node) ?? 0);
-  const running = new Set(cells.flatMap((cell) => (hasUnit(unit, cell, fleet) ? stageOf(cell.node) : [])));
+  const running = new Set(cells.filter((cell) => hasUnit(unit, cell, fleet)).map((cell) => stageOf(cell.node)));
   const members = due
-    .flatMap(({ candidate }) => (candidate.action === "converge" ? candidate.node : []))
+    .filter(({ candidate }) => candidate.action === "converge")
+    .map(({ candidate }) => candidate.node)
     .filter((node) => !running.has(stageOf(node)) && fleet.facts.get(node)?.down !== true);
   return [...groupBy(members, stageOf).values()];
 }
@@ -47,6 +48,7 @@ function hasUnit({ id }: Unit, cell: BoardCell, fleet: FleetState): boolean {
   const seen = fleet.seen.get(cell.node);
   if (cell.state === "claimed" || (seen && isAlreadyRunning(ownerOf(id), seen.node, fleet.state, fleet.observedState)))
     return true;
+
   const marker = seen?.state?.markers.find(({ unit }) => unit === id);
   return (
     marker !== undefined &&
@@ -74,6 +76,7 @@ export function startTogether(
 ): NextUnitAction | null {
   const members = firstInstalls.find((nodes) => nodes.includes(next.waves[0]?.[0] ?? ""));
   if (members === undefined) return null;
+
   const ready = new Set(next.waves.flat());
   const missing = members.filter((node) => !ready.has(node));
   if (missing.length > 0) {
@@ -83,6 +86,7 @@ export function startTogether(
     );
     return { kind: "waiting", on: distinctBlockers(on), nodes: members };
   }
+
   const interrupted = members
     .flatMap((node) => availability.disturbed(unit, node).map(({ name }) => unitOfOwner(name)))
     .find((id) => id !== unit.id);
@@ -90,6 +94,7 @@ export function startTogether(
     const detail = `first_install: together would interrupt ${interrupted} on all nodes at once, although it has drain or max_unavailable; move what restarts its services to another role`;
     return { kind: "stopped", state: "paused", detail, advice: [] };
   }
+
   const later = next.waves.map((wave) => wave.filter((node) => !members.includes(node)));
   return {
     ...next,

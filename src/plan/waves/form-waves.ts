@@ -61,6 +61,7 @@ export function formWavesByStage(request: WaveRequest, fleet: WaveFleet): NextUn
   const { nodes, roles, fleet: settings } = fleet.state;
   const stages = new Map(nodes.map((node) => [node.name, stageOf(node, settings.stages, roles)]));
   const stageOfTarget = ({ candidate }: DueTarget): number => stages.get(candidate.node) ?? 0;
+
   // A bad release does the most harm in the last stage.
   const direction = request.purpose === "role-rollback" ? -1 : 1;
   const due = request.due.toSorted(
@@ -70,6 +71,7 @@ export function formWavesByStage(request: WaveRequest, fleet: WaveFleet): NextUn
   const nexts = [...groupBy(due, stageOfTarget)].map(([stage, own]) =>
     formWaves({ ...request, due: own, proved: request.proved.filter(({ node }) => stages.get(node) === stage) }, fleet),
   );
+
   // A stage that cannot be repaired says nothing about the next one.
   const blocked = restoresVersion(request.purpose) ? -1 : nexts.findIndex(({ kind }) => kind !== "start");
   const ready = (blocked === -1 ? nexts : nexts.slice(0, blocked)).filter((next) => next.kind === "start");
@@ -116,12 +118,14 @@ function orderNodes(request: WaveRequest): StartAction {
   const now = isLeaving ? leaving : coming;
   const name = rollout?.forced === true || request.atOnce || restoresVersion(purpose) ? "safe" : unit.strategy;
   const { waves: first, reasons, concurrent } = wavesOf(request, now, { name, isLeaving });
+
   const last = isLeaving || leaving.length === 0 ? [] : wavesOf(request, leaving, { name, isLeaving: true }).waves;
   const waves = [...openFirst(first, now, request), ...last].filter((wave) => wave.length > 0);
   const inWaves = new Set(waves.flat());
   const targets = [...now, ...(isLeaving ? [] : leaving)].flatMap(({ candidate: { node, action, digest } }) =>
     inWaves.has(node) ? { node, action, digest } : [],
   );
+
   return {
     kind: "start",
     round: (rollout?.round ?? 0) + 1,
@@ -143,7 +147,8 @@ function wavesOf(
 ): WaveList {
   const goesFirst = ({ isOwn, candidate }: DueTarget): boolean => !isLeaving && isOwn && !candidate.unavailable;
   const own = now.filter(goesFirst);
-  const others = now.filter((one) => !goesFirst(one)).map(({ candidate }) => candidate);
+  const others = now.filter((target) => !goesFirst(target)).map(({ candidate }) => candidate);
+
   const input = { policy: unit.policy, others: unit.action ? [] : othersOf(unit, now, proved) };
   if (others.every(({ unavailable }) => unavailable)) {
     const alone = strategy("safe").waves({ ...input, candidates: now.map(({ candidate }) => candidate), proved: [] });
@@ -151,6 +156,7 @@ function wavesOf(
       purpose === "repair" ? "this version is deployed to these nodes" : "these nodes had this version before";
     return { ...alone, reasons: { ...alone.reasons, canary: `none needed, ${why}` } };
   }
+
   const proofs = isLeaving ? released : [...proved, ...own.map(({ candidate }) => candidate)];
   const formed = strategy(name).waves({ ...input, candidates: others, proved: proofs });
   const waves =
@@ -161,6 +167,7 @@ function wavesOf(
     const canary = "none, a rollback takes a quarter of each class at a time";
     return { waves, reasons: { ...formed.reasons, canary, warnings: [] } };
   }
+
   const first = own.map(({ candidate: { node } }) => node).sort();
   const canary = name === unit.strategy ? formed.reasons.canary : "none, an operator applies it everywhere at once";
   return { ...formed, waves: first.length === 0 ? waves : [first, ...waves], reasons: { ...formed.reasons, canary } };

@@ -106,6 +106,7 @@ export class Holds {
     const held = this.#unreviewedHold;
     const isHeld = [work.unit, ...(work.guards ?? [])].some(({ id }) => held?.units.includes(id));
     if (held === undefined || !isHeld || !this.obeys("unreviewed-plan", work)) return null;
+
     const places = held.pull_requests.map((number) => `#${number}`);
     const origin = places.length === 0 ? "" : ` from ${abbreviateList(places)}`;
     return {

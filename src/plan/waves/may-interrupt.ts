@@ -13,16 +13,21 @@ import { declarationsOf } from "../../units/index.ts";
  */
 export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
   if (unit.action !== undefined && !unit.pace.interrupts) return false;
+
   const owner = unit.action?.role ?? ownerOf(unit.id);
   if (owner === role.name || unit.action?.role === null || !unit.repeats || unit.reboot !== "never") return true;
   if (!isRendered(role)) return false;
+
   const services = role.resources.flatMap(({ spec }) => serviceNames(spec));
   const isUnitFile = (path: string | null): boolean => services.some((name) => path?.includes(`/${name}`));
   const unitFiles = role.resources
-    .flatMap((one) =>
-      one.content !== null && isUnitFile(declaredPath(one)) ? new TextDecoder().decode(one.content.bytes()) : [],
+    .flatMap((resource) =>
+      resource.content !== null && isUnitFile(declaredPath(resource))
+        ? new TextDecoder().decode(resource.content.bytes())
+        : [],
     )
     .join("\n");
+
   const mounted = role.resources.flatMap(({ spec }) => mountedPaths(spec));
   const isMounted = (path: string): boolean => mounted.some((source) => source !== "/" && isWithin(path, source));
   return (declarationsOf(state).get(owner)?.resources ?? []).some((resource) => {

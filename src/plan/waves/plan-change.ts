@@ -38,10 +38,12 @@ export function planChange(given: ChangeInput, fleet: WaveFleet): NextUnitAction
   const situation = { ...given, proved: listAcceptedCanaries(given) };
   const { unit, rollout } = situation;
   if (!unit.enforced) return { kind: "observe" };
+
   const due = situation.due.filter(({ candidate: { node } }) => rollout?.skipped.has(node) !== true);
   if (due.length === 0) return afterRollback(rollout) ?? settled(situation);
   if (unit.refusal !== null) return { kind: "stopped", state: "paused", ...unit.refusal };
   if (given.hold === null || given.hold.postpones) return planDueTargets(situation, due, fleet);
+
   // A damaged log does not say reliably which visits are unfinished.
   const next = given.hold.kind === "damaged-log" ? null : planDueTargets(situation, due, fleet);
   return next?.kind === "start" ? next : heldBy(given.hold, []);
@@ -52,29 +54,34 @@ function planDueTargets(situation: ChangeInput, due: readonly DueTarget[], fleet
   const failures = failuresOf(due, rollout);
   const { byShare = false } = strategy(unit.strategy);
   const unreachable = due.filter(
-    (one) => isCutOff(one, visited) || (byShare && visited.has(one.candidate.node) && !failures.has(one)),
+    (target) => isCutOff(target, visited) || (byShare && visited.has(target.candidate.node) && !failures.has(target)),
   );
+
   const isUnclear = [...failures.values()].some(({ outcome }) => stopsWholeRollout(outcome, unit));
   const isForced = rollout?.forced === true;
   const hold = isForced ? null : isUnclear ? "unproved" : failureHold([...failures.keys(), ...unreachable], situation);
+
   // A node that had this spec before needs no canary, and is stopped only by the failure threshold.
   const cohorts = unprovenCohorts(unit, situation.proved);
   const failedCohorts = new Set(
     [...failures.keys(), ...unreachable].flatMap(({ candidate }) => cohorts.get(candidate.node) ?? []),
   );
+
   const able = due
     .filter(
       ({ isOwn, candidate }) => isOwn || situation.atOnce || !failedCohorts.has(cohorts.get(candidate.node) ?? ""),
     )
-    .filter((one) => !failures.has(one) && !one.candidate.unavailable && !visited.has(one.candidate.node))
+    .filter((target) => !failures.has(target) && !target.candidate.unavailable && !visited.has(target.candidate.node))
     .filter(({ isOwn, because }) => hold === null || (hold === "unproved" && isOwn && because !== "leaving"));
   if (able.length > 0) return claimedCanary(situation) ?? start(situation, due, able, fleet);
+
   if (rollout !== null && failures.size > 0) {
     const words = [...failures.values()].slice(0, 3).map(describeFailure).join("; ");
     const detail =
       hold === "threshold" ? `${failures.size} nodes failed, more than failure_threshold: ${words}` : words;
     return stopped(rollout, detail, situation.remedies([...failures.keys()]));
   }
+
   if (rollout !== null && hold !== null) {
     const cutOff = unreachable.filter(({ isOpen }) => isOpen);
     // Nodes that were unreachable before anything was sent to them say nothing about the change.
@@ -121,13 +128,19 @@ function start(
   fleet: WaveFleet,
 ): NextUnitAction {
   const { hold } = situation;
-  const approved = able.filter((one) => !needsApproval(one, situation));
+  const approved = able.filter((target) => !needsApproval(target, situation));
   if (approved.length === 0) return unapproved(situation);
-  const now = new Set(approved.filter((one) => hold === null || isUnfinished(one, situation)));
+
+  const now = new Set(approved.filter((target) => hold === null || isUnfinished(target, situation)));
   if (hold !== null && now.size === 0) return heldBy(hold, nodesOf(approved));
-  const next = formWaves({ ...situation, due: due.filter((one) => one.candidate.unavailable || now.has(one)) }, fleet);
+
+  const next = formWaves(
+    { ...situation, due: due.filter((target) => target.candidate.unavailable || now.has(target)) },
+    fleet,
+  );
   if (hold === null || next.kind !== "start") return next;
-  const onlyIfBegun = nodesOf([...now].filter((one) => !isCompletedAtAnyHour(one, situation)));
+
+  const onlyIfBegun = nodesOf([...now].filter((target) => !isCompletedAtAnyHour(target, situation)));
   return { ...next, finishes: { hold, onlyIfBegun } };
 }
 
@@ -165,9 +178,9 @@ function unapproved({ unit, upgraded = [] }: ChangeInput): NextUnitAction {
 /** Returns the failures since the last `retry` that concern exactly the version now due. */
 function failuresOf(due: readonly DueTarget[], rollout: Rollout | null): ReadonlyMap<DueTarget, RolloutFailure> {
   return new Map(
-    due.flatMap((one) => {
-      const failure = rollout?.failures.get(one.candidate.node);
-      return failure?.digest === one.candidate.digest ? [[one, failure] as const] : [];
+    due.flatMap((target) => {
+      const failure = rollout?.failures.get(target.candidate.node);
+      return failure?.digest === target.candidate.digest ? [[target, failure] as const] : [];
     }),
   );
 }
@@ -186,11 +199,13 @@ function isCutOff({ candidate: { node, unavailable }, isOpen }: DueTarget, visit
  */
 function settled({ unit, cells }: ChangeInput): NextUnitAction {
   if (unit.targets.length === 0 || cells.some(({ state }) => state === "applied")) return { kind: "nothing" };
+
   const counts = new Map<string, number>();
   for (const cell of cells) {
     const word = cell.state === "pending" ? cell.reason : cell.state === "claimed" ? "claimed" : "declined";
     counts.set(word, (counts.get(word) ?? 0) + 1);
   }
+
   const words = [...counts]
     .map(([word, count]) => `${count} ${word === "proof-lost" ? "changed since it was applied" : word}`)
     .sort();

@@ -34,6 +34,7 @@ export function planStages(
   }
   if (context.stages.length === 0 || situation.atOnce || !unit.enforced || all.length === 0)
     return { next: planChange(situation, fleet), stages: [], witnesses: [] };
+
   const coming = new Set<string>();
   const witnesses = new Set<string>();
   const nexts: NextUnitAction[] = [];
@@ -42,14 +43,17 @@ export function planStages(
     const own = all.filter(({ candidate }) => isOwn(candidate));
     const nodes = own.map(({ candidate }) => candidate.node);
     if (own.length === 0) return { name, nodes, state: "skipped", detail: "nothing to change", version: "" };
+
     const exempt = fleet.holds.obeys("stage-gate", situation) ? exemptions(situation, own, isOwn) : new Set(nodes);
     const waiting = nodes.filter((node) => !exempt.has(node));
     const { witnesses: relied, ...gate } =
       waiting.length === 0 ? OPEN : stageGate({ unit, cells, index, waiting, coming }, context);
     for (const node of relied) witnesses.add(node);
+
     const due = situation.due.filter(
       ({ candidate }) => isOwn(candidate) && (gate.state === "open" || exempt.has(candidate.node)),
     );
+
     const next = planChange(
       {
         ...situation,
@@ -67,6 +71,7 @@ export function planStages(
     if (next.kind === "start") for (const node of next.waves.flat()) coming.add(node);
     return { name, nodes, ...gate };
   });
+
   const starts = nexts.filter((next) => next.kind === "start");
   const next =
     joinStages(starts) ??
@@ -95,13 +100,14 @@ function exemptions(
   );
   const isRunning = ({ because, candidate }: DueTarget): boolean =>
     because === "heal" || (because === "joined" && running.has(cohorts.get(candidate.node)));
+
   const outdated = new Set(deployed.map(({ node }) => node));
   const isCompleted = due.every(({ candidate }) => !outdated.has(candidate.node));
   // Only upgrades gain targets after their registration, and a node that the rollout has listed is not one of those.
   const isNew = ({ because, candidate }: DueTarget): boolean =>
     because === "heal" || (unit.reversible && isCompleted && rollout?.nodes.has(candidate.node) !== true);
-  const isExempt = (one: DueTarget): boolean =>
-    isRunning(one) && (unit.repeats || (restoresParcels === true && isNew(one)));
+  const isExempt = (target: DueTarget): boolean =>
+    isRunning(target) && (unit.repeats || (restoresParcels === true && isNew(target)));
   return new Set(due.filter(isExempt).map(({ candidate }) => candidate.node));
 }
 
@@ -123,6 +129,7 @@ function waitingAt(stages: readonly UnitStage[], situation: ChangeInput, fleet: 
   if (stage === undefined) return undefined;
   // Report an operator's pause in preference to the closed gate.
   if (situation.hold !== null && !situation.hold.postpones) return planChange(situation, fleet);
+
   return {
     kind: "waiting",
     on: [blocker("stage", stage.name, `stage ${stage.name}`)],

@@ -37,8 +37,8 @@ export function attemptedVersion(
   if (result !== "begun" && result !== "differs") return null;
   for (const [id, events] of rollouts) {
     if (!id.startsWith(`${unit}@`)) continue;
-    if (events.some((one) => one.event === "node-started" && one.node === node && one.run_id === run_id))
-      return events.findLast((one) => one.event === "created") ?? null;
+    if (events.some((event) => event.event === "node-started" && event.node === node && event.run_id === run_id))
+      return events.findLast((event) => event.event === "created") ?? null;
   }
   return null;
 }
@@ -127,6 +127,6 @@ export class RoleVersions {
 
   #servicesOf(name: string, node: string): readonly string[] {
     const resources = this.markerOf(name, node)?.proved?.resources ?? [];
-    return resources.flatMap(({ type, id }) => (!isServiceType(type) ? [] : id));
+    return resources.filter(({ type }) => isServiceType(type)).map(({ id }) => id);
   }
 }

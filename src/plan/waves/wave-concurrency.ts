@@ -15,6 +15,7 @@ export function waveConcurrency(
   const paced = units.filter(({ pace }) => pace.interrupts);
   const groups = new Map<string, string>();
   const limits = new Map([[UNLIMITED, Infinity]]);
+
   return {
     limit: Math.min(...units.map(({ pace }) => pace.parallel), parallel),
     groupOf: ({ node }) =>
@@ -23,7 +24,9 @@ export function waveConcurrency(
       ),
     max: (name) =>
       cached(limits, name, () =>
-        Math.min(...paced.map(({ targets }) => classTurnSize(targets.filter((one) => one.class === name).length))),
+        Math.min(
+          ...paced.map(({ targets }) => classTurnSize(targets.filter((target) => target.class === name).length)),
+        ),
       ),
   };
 }

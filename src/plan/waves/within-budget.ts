@@ -37,9 +37,11 @@ export function splitWavesByAvailability(
 ): NextUnitAction {
   const nodes = next.waves.flat();
   if (nodes.every((node) => availability.disturbed(unit, node).length === 0)) return next;
+
   const budget = new Budget(next, unit, availability, assumed);
   const refusal = budget.refuseConcurrentCanaries();
   if (refusal !== null) return refusal;
+
   let queue = [...nodes].sort((a, b) => budget.rank(a) - budget.rank(b));
   const waves: string[][] = [];
   let limit = 0;
@@ -51,6 +53,7 @@ export function splitWavesByAvailability(
       queue = queue.filter((node) => !wave.has(node));
     }
   }
+
   if (waves.length === 0) return { kind: "waiting", on: budget.obstacles(nodes), nodes };
   const left = new Set(queue);
   return { ...next, waves, targets: next.targets.filter(({ node }) => !left.has(node)) };
@@ -72,6 +75,7 @@ class Budget {
     this.#unit = unit;
     this.#availability = availability;
     this.#pair = concurrent;
+
     const counts = (node: string): boolean => !without.includes(node);
     for (const node of waves.flat()) {
       this.#roles.set(node, availability.disturbed(unit, node));
@@ -79,7 +83,7 @@ class Budget {
         cached(this.#pools, name, () => {
           const members = availability.pool(name, node).filter(counts);
           const drained = new Set(assumesPutBack ? [] : availability.outOfService(name, node).filter(counts));
-          const unavailable = members.filter((one) => drained.has(one) || availability.isFailing(name, one));
+          const unavailable = members.filter((member) => drained.has(member) || availability.isFailing(name, member));
           return { size: members.length, unavailable: new Set(unavailable), drained };
         });
     }
@@ -87,7 +91,7 @@ class Budget {
 
   /** Nodes that are out of service go first, and then the other unavailable ones, since changing them costs nothing. */
   rank(node: string): number {
-    if (this.#availability.drainedNodes.some((one) => one.isOut && one.node === node)) return 0;
+    if (this.#availability.drainedNodes.some((other) => other.isOut && other.node === node)) return 0;
     return [...this.#pools.values()].some(({ unavailable }) => unavailable.has(node)) ? 1 : 2;
   }
 
@@ -106,6 +110,7 @@ class Budget {
       for (const { name } of roles) cached(taken, name, () => []).push(node);
       for (const host of hosts) balancers.add(host);
     }
+
     for (const { unavailable, drained } of this.#pools.values())
       for (const node of wave) {
         unavailable.delete(node);
@@ -125,6 +130,7 @@ class Budget {
             [node],
             `get the waiting ${id}, because the drain of its own version is not in main's history`,
           );
+
         if (role.rollout.maxUnavailable !== undefined && unavailable.size >= role.rollout.maxUnavailable)
           return nodesBlocker([...unavailable], `recover (max_unavailable of ${id})`);
         return drained.size === 0 ? [] : nodesBlocker([...drained], `be back in service (drain of ${id})`);
@@ -137,6 +143,7 @@ class Budget {
   refuseConcurrentCanaries(): NextUnitAction | null {
     const [one, other] = this.#pair;
     if (one === undefined || other === undefined) return null;
+
     const shared = this.#rolesOf(one).filter(({ name }) => this.#rolesOf(other).some((role) => role.name === name));
     const [reason] = [
       ...shared.flatMap((role) => {
@@ -148,6 +155,7 @@ class Budget {
       ...(this.#hostsOf(one).includes(other) || this.#hostsOf(other).includes(one) ? ["one drains the other"] : []),
     ];
     if (reason === undefined) return null;
+
     const detail = `concurrent: true starts ${one} and ${other} at the same time, but ${reason}; change one of the two settings`;
     return {
       kind: "stopped",
@@ -165,7 +173,7 @@ class Budget {
     const { maxUnavailable } = role.rollout;
     if (maxUnavailable === undefined) return taken.length < Math.max(turnSize(size), this.#pair.includes(node) ? 2 : 1);
     return (
-      unavailable.has(node) || unavailable.size + taken.filter((one) => !unavailable.has(one)).length < maxUnavailable
+      unavailable.has(node) || unavailable.size + taken.filter((name) => !unavailable.has(name)).length < maxUnavailable
     );
   }
 

@@ -23,6 +23,7 @@ export function renderAction(view: ActionView, paint: Paint): string {
   const isShown = nodes.some(
     ({ node, message }) => message !== "" && detail.startsWith(`${node} `) && detail.endsWith(message),
   );
+
   const lines = [
     paint.bold(role === null ? action : `${action} ${unitOfOwner(role)}`),
     ...(continues === null
@@ -62,6 +63,7 @@ function describeNode(node: ActionNodeSummary, action: ActionName, isDryRun: boo
   const what = stops.length === 0 ? "" : ` ${stops.join(", ")}`;
   if (isDryRun && !isNodeDone(node))
     return `would ${OPERATOR_ACTIONS[action].verb}${what}${drains.length === 0 ? "" : `, drained for ${drains.map(unitOfOwner).join(", ")}`}`;
+
   const out = isDrained ? "; it stays out of service until a run finds it healthy" : "";
   switch (state) {
     case "done":

@@ -25,11 +25,13 @@ export function renderAgents({ agents, unread, explains }: AgentsView, paint: Pa
     paint.red(outcome),
     escapeUnprintable(message),
   ]);
+
   const codes = [...new Set(agents.flatMap(({ findings }) => findings.map(({ code }) => code)))];
   const advice = codes.flatMap((code) => ["", paint.bold(code), ...AGENT_ADVICE[code].map((line) => `  ${line}`)]);
   const declared = agents.filter(({ agent }) => agent !== null);
   const good = declared.filter(({ findings }) => findings.length === 0).length;
   if (rows.length + unreachable.length === 0) return NO_AGENTS;
+
   return [
     ...alignColumns([...rows, ...unreachable]),
     ...(explains ? advice : []),

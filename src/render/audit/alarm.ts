@@ -22,6 +22,7 @@ export function renderAlarm(
     "",
     `<sub>Found by ${run === null ? "a run" : `[this run](${run})`}.</sub>`,
   ].join("\n");
+
   const rest = earlier.split(/\r?\n/).filter((line, index) => index > 1 || !line.startsWith("<!-- rollcall:"));
   const body = [AUDIT_ISSUE_MARKER, ...unhealthyMarkLines(findings), text, "", ...rest].join("\n");
   return {

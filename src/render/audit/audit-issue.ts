@@ -70,10 +70,11 @@ export function needsAuditIssue(view: AuditView): boolean {
 }
 
 export function auditTitle(view: AuditView, suspects: readonly Suspect[] = []): string {
-  const drifted = new Set(view.corrective.filter((one) => !isUnhealthy(one)).map(({ node }) => node)).size;
+  const drifted = new Set(view.corrective.filter((finding) => !isUnhealthy(finding)).map(({ node }) => node)).size;
   const drained = new Set(view.drained.map(({ node }) => node)).size;
   const behind = new Set(view.behind?.map(({ node }) => node)).size;
   const revoked = new Set(view.revoked?.map(({ node }) => node)).size;
+
   const unreachable = countUnreachable(view.unreachable);
   const parts = [
     ...unhealthyTitle(view.corrective, suspects),
@@ -129,17 +130,20 @@ function withDetail(
   const linesOf = ({ kind, causes }: AuditSection): readonly string[] =>
     limited(causes, detail, (cause) => causeLine(cause, kind, at, detail));
   const notes = sections.filter(({ kind }) => kind === "note");
+
   // Each fold follows the section whose findings it concerns.
   const folds = new Map([
     [UNREACHABLE_TITLE, fold("To let runs skip a node that stays down", downLines(view, detail))],
     [DRIFT_TITLE, fold("To read an edit first, or to keep it", keepLines(frame, detail))],
   ]);
+
   const facts = [
     `Audit of ${plural(view.outcomes.length, "node")} at ${formatTimestamp(at.toISOString())}`,
     `generation ${view.generation}`,
     ...(run === null ? [] : [`[full reports](${run})`]),
     "Each audit updates this issue, and closes it when all is in order.",
   ];
+
   return [
     AUDIT_ISSUE_MARKER,
     ...unhealthyMarkLines(view.corrective),
@@ -213,6 +217,7 @@ function keepLines({ keepOffers }: AuditIssueContext, detail: Detail): readonly 
   const readable = offers.find(([, offer]) => offer.kind === "offered" && offer.change.has("content"));
   const check =
     readable && `To read the edits on a node, comment ${markdownCode(`/rollcall check ${readable[0].node}`)}.`;
+
   const alike = groupBy(offers, ([{ node, item }, offer]) =>
     JSON.stringify([itemName(item), offer.kind === "offered" ? node : offer]),
   );

@@ -42,6 +42,7 @@ export function auditSections(view: AuditView, suspects: readonly Suspect[] = []
         section.causes,
         ({ advice, pullRequest }) => `${formatAdvice(advice)} ${pullRequest ?? ""}`,
       );
+
       const causes = [...byStep].flatMap(([step, those]) => {
         const last = named.has(step) ? null : those.at(-1);
         named.add(step);
@@ -57,10 +58,12 @@ function problemSections(view: AuditView, suspects: readonly Suspect[], adviceOn
     const agent = view.plans.find((plan) => plan.unit.id === unit && plan.unit.kind === "agent");
     return agent ? rolloutStatus(agent).advice : [recommendCommand("logs", unit, node)];
   };
+
   const lapses = overdueByKind(view.aging).map(
     ({ kind, overdue }) =>
       [`${kind.noun}s ${kind.lapse}`, agingLines(overdue).map(({ text }) => remark(phrase`${text}`))] as const,
   );
+
   return sectionsOf("problem", {
     "revoked access that still works": unitCauses(revoked, () => revocationSteps),
     "failing health checks": unhealthyCauses(corrective, suspects, adviceOn),
@@ -70,7 +73,7 @@ function problemSections(view: AuditView, suspects: readonly Suspect[], adviceOn
     "behind on upgrades": unitCauses(behind, ({ unit, node }) => adviceOn(unit, node)),
     [UNREACHABLE_TITLE]: unreachableCauses(view, adviceOn),
     [DRIFT_TITLE]: driftCauses(
-      corrective.filter((one) => !isUnhealthy(one)),
+      corrective.filter((finding) => !isUnhealthy(finding)),
       adviceOn,
     ),
     "marked down, but outdated": downCauses(view.verdicts.filter(({ standing }) => standing !== "down")),
@@ -88,27 +91,33 @@ function changeSections(view: AuditView): readonly AuditSection[] {
   const lineOf = (plan: UnitPlan): AuditCause | readonly AuditCause[] => {
     const { standing, advice } = rolloutStatus(plan);
     const findings = pending.get(plan.unit.id) ?? [];
-    const [unit, nodes] = [code(plan.unit.id), nodesOf(findings)];
+    const unit = code(plan.unit.id);
+    const nodes = nodesOf(findings);
+
     const secrets = rotatedSecrets(findings.map(({ item }) => item)).map(describeSecretChange);
     const why = [describeStatus(plan), ...secrets].join("; ");
     const isRepetition = standing === "silent" || (troubled.has(plan.unit.id) && plan.next.kind !== "stopped");
     if (nodes.length === 0)
       return advice.length === 0 || isRepetition ? [] : { words: phrase`${unit}: ${why}`, nodes, advice };
+
     const [failure] = standing === "failed" ? (plan.rollout?.failures.values() ?? []) : [];
     if (hadObservedState && failure !== undefined) {
       const cause = [describeOutcome(failure.node, failure.outcome, failure.message), ...secrets].join("; ");
       return { words: phrase`${nameChange(plan, nodes)}. ${cause}`, nodes, advice };
     }
     if (hadObservedState) return { words: phrase`${nameChange(plan, nodes)}: ${why}`, nodes, advice };
+
     const names = new Map(findings.map(({ item }) => [item.resource.id, nameResource(item)]));
     return { words: phrase`${unit} differs on ${nodeNames(nodes)}: ${list([...names.values()])}`, nodes, advice };
   };
+
   const byTitle = groupBy(plans, (plan) => {
     const { standing } = rolloutStatus(plan);
     if (!hadObservedState) return "differs from the repository (no earlier run to compare with)";
     if (standing === "failed") return awaitsData(plan) ? AWAITING : FAILED;
     return ["rolled-back", "paused", "canceled"].includes(standing) ? "held" : "not rolled out yet";
   });
+
   const isProblem = (title: string): boolean => title === FAILED || title === AWAITING;
   return [...byTitle]
     .sort(([a], [b]) => Number(isProblem(b)) - Number(isProblem(a)))
@@ -146,12 +155,14 @@ function noteSections(view: AuditView): readonly AuditSection[] {
   const warnings = [...nodeWarnings(reports), ...differingImages, ...leftoverFiles, ...agingRemarks(view)].filter(
     ({ node, detail }) => !jobs.has(`${node} ${detail}`),
   );
+
   const secretless = reports.flatMap(({ host: node, items }) =>
     items.flatMap((item) => {
       const { secrets } = item.action_to_apply.params ?? {};
       return hasReason(item, "secret-absent") && Array.isArray(secrets) ? { node, item, secrets } : [];
     }),
   );
+
   return sectionsOf("note", {
     "ignored, but reset by a repair": grouped(
       view.ignoredBesideDrift,
@@ -206,7 +217,8 @@ function grouped<Row extends { readonly node: string }>(
   wordsOf: (row: Row) => Phrase,
 ): readonly AuditCause[] {
   return [...groupBy(rows, (row) => phraseText(wordsOf(row))).values()].flatMap((those) => {
-    const [[first], nodes] = [those, nodesOf(those)];
+    const [first] = those;
+    const nodes = nodesOf(those);
     return first === undefined ? [] : remark(phrase`${nodeNames(nodes)}: ${wordsOf(first)}`, nodes);
   });
 }
@@ -216,7 +228,8 @@ function unitCauses<Row extends { readonly node: string; readonly unit: string; 
   adviceOf: (row: Row) => Advice,
 ): readonly AuditCause[] {
   return [...groupBy(rows, ({ unit, detail }) => `${unit} ${detail}`).values()].flatMap((those) => {
-    const [[first], nodes] = [those, nodesOf(those)];
+    const [first] = those;
+    const nodes = nodesOf(those);
     if (first === undefined) return [];
     const words = phrase`${code(first.unit)} on ${nodeNames(nodes)}: ${first.detail}`;
     return { words, nodes, advice: adviceForNodes(adviceOf(first), nodes, first.unit) };
@@ -234,19 +247,26 @@ function unreachableCauses({ unreachable, plans, outcomes }: AuditView, adviceOn
     cutOff.has(node)
       ? advice
       : firstAdvice(advice, ...plans.map(({ unit }) => adviceOn(unit.id, node)), auditAdvice(node));
+
   const codes = new Map(outcomes.map(({ node, outcome }) => [node, outcome]));
-  const groups = groupBy(unreachable, (one) =>
-    one.behind.length > 0 ? one.node : `${one.reason} ${codes.get(one.node)} ${adviceKey(adviceOf(one), one.node)}`,
+  const groups = groupBy(unreachable, (node) =>
+    node.behind.length > 0
+      ? node.node
+      : `${node.reason} ${codes.get(node.node)} ${adviceKey(adviceOf(node), node.node)}`,
   );
+
   return [...groups.values()].flatMap((those) => {
-    const [[first], nodes] = [those, nodesOf(those)];
+    const [first] = those;
+    const nodes = nodesOf(those);
     if (first === undefined) return [];
+
     const isAlike = those.every(({ detail }) => detail === first.detail);
     const { outcome = "", message = "" } = outcomes.find(({ node }) => node === first.node) ?? {};
     // The code `unreachable` would only repeat "no answer".
     const error = [outcome === "unreachable" ? "" : outcome, isAlike ? message : ""].filter(Boolean).join(": ");
     const when = describeUnreachable({ ...first, since: first.since && formatTimestamp(first.since) }, true);
     const advice = adviceForNodes(adviceOf(first), nodes, "");
+
     return {
       words: phrase`${nodeNames(nodes)}: ${when}${error === "" ? "" : `: ${error}`}`,
       nodes,

@@ -21,6 +21,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
     view.toMain === null
       ? sections.flatMap(({ causes }) => causes.map(({ advice }) => advice)).filter(({ length }) => length > 0)
       : [[{ do: "run", command: view.toMain }]];
+
   return [
     ...sections.flatMap((section) => sectionLines(section, steps.length > 1, paint)),
     ...(view.aside.length === 0 ? [] : [...excludedFindingLines(view.aside, paint), ""]),
@@ -59,6 +60,7 @@ function summaryLine(view: AuditView): string {
   const failed = new Set<string>(
     view.plans.flatMap((plan) => (rolloutStatus(plan).standing === "failed" ? plan.unit.id : [])),
   );
+
   const awaiting = new Set<string>(view.plans.flatMap((plan) => (awaitsData(plan) ? plan.unit.id : [])));
   const counted = Object.entries({
     "with revoked access that still works": revoked,
@@ -73,6 +75,7 @@ function summaryLine(view: AuditView): string {
     "behind after a failed rollout": intentional.filter(({ unit }) => failed.has(unit) && !awaiting.has(unit)),
     "waiting for rollout": intentional.filter(({ unit }) => !failed.has(unit)),
   });
+
   const parts = [
     `${outcomes.filter(({ outcome }) => outcome === "converged").length} as declared`,
     ...counted.flatMap(([words, findings]) => (findings.length === 0 ? [] : `${nodesOf(findings).length} ${words}`)),

@@ -53,7 +53,8 @@ const FIELDS: ReadonlySet<string> = new Set(["mode", "owner", "group", "version"
 export function nameResource(item: RecordedItem): Phrase {
   const { type, id } = item.resource;
   if (isHealthCheck(item.resource)) return phrase`the check ${code(id.replace(/^health:/, ""))}`;
-  const [name, noun] = [itemName(item), NOUNS[type]];
+  const name = itemName(item);
+  const noun = NOUNS[type];
   if (noun === undefined || !name.startsWith(`${type}:`)) return code(name);
   return phrase`${noun}${code(name.slice(type.length + 1))}`;
 }
@@ -65,6 +66,7 @@ export function describeDifference(item: RecordedItem): Phrase {
   const reasons = own.length > 0 ? own : all;
   const known = reasons.map((reason) => wordsFor(reason, item));
   const said = known.filter((words) => words !== null);
+
   const codes = [
     ...reasons.filter((_, index) => known[index] === null),
     ...rotatedSecrets([item]).map(describeSecretChange),

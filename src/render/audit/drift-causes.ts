@@ -31,14 +31,17 @@ export function nodeAdviceOf(plans: readonly UnitPlan[]): NodeAdvice {
   const cells = new Map(
     plans.flatMap((plan) => plan.cells.map((cell) => [`${cell.unit} ${cell.node}`, cell] as const)),
   );
+
   // The deployed version of an upgrade belongs to an earlier unit than the plan that has it.
   const deployed = new Map(
     plans.flatMap((plan) =>
       plan.deployed.map((version) => [`${version.unit} ${version.node}`, { plan, version }] as const),
     ),
   );
+
   return (unit, node) => {
-    const [cell, own] = [cells.get(`${unit} ${node}`), deployed.get(`${unit} ${node}`)];
+    const cell = cells.get(`${unit} ${node}`);
+    const own = deployed.get(`${unit} ${node}`);
     if (own?.version.isAdopted) return [];
     const repair = own && repairAdvice({ ...own.plan, deployed: [own.version] });
     return firstAdvice(repair?.advice ?? [], cell?.state === "pending" ? cell.advice : []);
@@ -51,14 +54,14 @@ export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvi
     const isShared = onNode.some(({ unit }) => unit !== onNode[0]?.unit);
     const followers = onNode.filter((one) => onNode.some((other) => follows(one, other)));
     return onNode
-      .filter((one) => !followers.includes(one))
+      .filter((finding) => !followers.includes(finding))
       .map((finding) => {
         const { unit, node, item } = finding;
         // The repair of one cause must not undo another role's edit, which may be worth keeping.
         const advice = adviceOn(unit, node).map((step) => (isShared && step.do === "apply" ? { ...step, unit } : step));
         const effect = describeEffect(
           isRepair(advice) && isEdit(finding),
-          followers.filter((one) => follows(one, finding)),
+          followers.filter((other) => follows(other, finding)),
         );
         return { ...finding, advice, effect, what: describeDifference(item) };
       });
@@ -66,9 +69,11 @@ export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvi
   const alike = groupBy(described, ({ unit, node, what, effect, advice }) =>
     JSON.stringify([unit, phraseText(what), phraseText(effect), adviceKey(advice, node)]),
   );
+
   return [...alike.values()].flatMap((those) => {
     const [first] = those;
     if (first === undefined) return [];
+
     const nodes = nodesOf(those);
     const advice = adviceForNodes(first.advice, nodes, first.unit);
     return {
@@ -81,10 +86,10 @@ export function driftCauses(findings: readonly NodeFinding[], adviceOn: NodeAdvi
   });
 }
 
-function follows(one: NodeFinding, cause: NodeFinding): boolean {
-  const { because } = one.item.action_to_apply.params ?? {};
-  if (one === cause || !Array.isArray(because) || !because.includes(cause.item.resource.id)) return false;
-  return reasonList(one.item).every((reason) => TRIGGERED_REASONS.has(reason));
+function follows(finding: NodeFinding, cause: NodeFinding): boolean {
+  const { because } = finding.item.action_to_apply.params ?? {};
+  if (finding === cause || !Array.isArray(because) || !because.includes(cause.item.resource.id)) return false;
+  return reasonList(finding.item).every((reason) => TRIGGERED_REASONS.has(reason));
 }
 
 function isRepair([step]: Advice): boolean {
@@ -115,6 +120,7 @@ export function unhealthyCauses(
     const index = suspects.findIndex((suspect, at) => suspect.unit === unit && suspected[at]?.has(node));
     return index < 0 ? unit : index;
   });
+
   const afterChanges = suspects.map((suspect, index): AuditCause => {
     const { unit, nodes, at, change, stage, isIrreversible = false } = suspect;
     const { pullRequest, commit } = change;
@@ -127,6 +133,7 @@ export function unhealthyCauses(
       ...(!isIrreversible && { purpose: "to return to the release before it", pullRequest }),
     };
   });
+
   const others = [...groups].flatMap(([unit, own]) => {
     if (typeof unit !== "string") return [];
     const nodes = nodesOf(own);

@@ -86,7 +86,8 @@ function unreachableLines(board: Board): readonly string[] {
   const unreachable = unlistedUnreachableNodes(board);
   if (unreachable.length === 0) return [];
   const lines = unreachable.map(
-    (one) => `- ${markdownCode(one.node)} ${markdownText(describeUnreachable(one, true))}${nextWords(one.advice)}`,
+    (entry) =>
+      `- ${markdownCode(entry.node)} ${markdownText(describeUnreachable(entry, true))}${nextWords(entry.advice)}`,
   );
   return ["", "## Nodes without a current answer (still counted as applied)", "", ...lines];
 }

@@ -104,7 +104,7 @@ export function unlistedUnreachableNodes({ units, silent }: Board): Board["silen
   const applied = new Set(units.flatMap((unit) => unit.applied));
   return silent.filter(({ node, advice, behind }) => {
     const own = [node, ...behind];
-    return !own.every((one) => named.has(one)) && (advice.length > 0 || own.some((one) => applied.has(one)));
+    return !own.every((node) => named.has(node)) && (advice.length > 0 || own.some((node) => applied.has(node)));
   });
 }
 

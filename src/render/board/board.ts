@@ -23,6 +23,7 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
   const enforced = blocks.filter(({ unit }) => unit.enforced);
   const observed = blocks.filter(({ unit }) => !unit.enforced);
   const summary = boardSummary(board);
+
   return [
     ...top(board, paint),
     ...blocksText(enforced, paint),
@@ -39,12 +40,14 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
 function unreachableLines(board: Board, paint: Paint): readonly string[] {
   const unreachable = unlistedUnreachableNodes(board);
   if (unreachable.length === 0) return [];
+
   const shown = unreachable.slice(0, MAX_UNREACHABLE);
-  const rows = shown.map((one) => [
-    one.node,
-    escapeUnprintable(describeUnreachable(one, false)),
-    nextLines(one.advice, paint).map(paint.cyan).join(""),
+  const rows = shown.map((entry) => [
+    entry.node,
+    escapeUnprintable(describeUnreachable(entry, false)),
+    nextLines(entry.advice, paint).map(paint.cyan).join(""),
   ]);
+
   const more = unreachable.length - shown.length;
   return [
     "",
@@ -63,6 +66,7 @@ function top({ generation, desired, at: then, observed, damaged, freeze }: Board
       ? "nothing is recorded yet"
       : `observed state ${observed.commit.slice(0, 7)}${observed.unsigned ? ", unsigned" : ""}`;
   const isWorthShowing = paint.isVerbose || observed.commit === null || observed.unsigned;
+
   const read =
     observed.read_at === null ? "no node has answered yet" : `last answer ${shortTimestamp(observed.read_at)}`;
   const when = then === null ? read : `as it was known at ${shortTimestamp(then)}; when nodes answered is not kept`;
@@ -80,6 +84,7 @@ function top({ generation, desired, at: then, observed, damaged, freeze }: Board
  */
 export function boardSourceWarnings({ source, branch, unmerged, refused }: Board["desired"]): readonly string[] {
   if (source === "working-tree") return ["no main branch found: showing the unreviewed working tree"];
+
   const name = escapeUnprintable(branch ?? "main");
   return [
     ...(refused === undefined
@@ -127,6 +132,7 @@ function rowLines(block: BoardBlock, paint: Paint): readonly string[] {
     const colour = label === "OVERRIDE" ? paint.red : isQuiet ? paint.dim : paint.yellow;
     return `  ${colour(label.padEnd(LABEL))}  ${escapeUnprintable(text)}`;
   });
+
   const next = nextLines(block.next, paint).map((line) => `  ${paint.cyan(line)}`);
   return [...lines.map((line, index) => paintLine(line, colours[index] ?? same, paint)), ...loud, ...next];
 }

@@ -48,12 +48,14 @@ export function renderNode(node: NodeStatus, paint: Paint): string {
     stripReasonPrefix(contact, detail),
     last_answer === null ? "" : `last answer ${formatTimestamp(last_answer)}`,
   ];
+
   const facts = [
     ["machine", [node.class, node.os, way].join(" · ")],
     ["contact", contactParts.filter((part) => part !== "").join(" · ")],
     ["labels", labels.join(", ")],
     ["aliases", node.aliases.join(", ")],
   ];
+
   const more = items.length > MAX_ITEMS ? [`  and ${items.length - MAX_ITEMS} more: rollcall check ${node.node}`] : [];
   return [
     paint.bold(node.node),
@@ -88,6 +90,7 @@ function unitRow(
     state === "applied" ? last : last === "" ? "" : `before: ${last}`,
     ...nextLines(advice, paint),
   ];
+
   const colour =
     state === "applied" ? paint.green : state === "pending" || state === "claimed" ? paint.yellow : paint.dim;
   return [

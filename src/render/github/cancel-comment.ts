@@ -23,18 +23,19 @@ export function renderCancelComment(
   run: string | null,
 ): string {
   const names = (nodes: readonly string[]): string => markdownCode(abbreviateList([...new Set(nodes)]));
-  const changing = units.flatMap((one) => one.changing);
+  const changing = units.flatMap((unit) => unit.changing);
   const place =
     changing.length > 0 ? `while it changed ${names(changing)}` : `before it changed ${names(units[0]?.next ?? [])}`;
   const wait = scheduleMs === null ? "on its schedule" : `within ${plural(Math.ceil(scheduleMs / 3_600_000), "hour")}`;
   const stop = units.every(({ canPause }) => canPause) ? "/rollcall pause" : '/rollcall freeze --reason "…"';
+
   return [
     "<!-- rollcall:action -->",
     `**The run was canceled ${place}.** That does not stop the rollout: the next run continues it, ${wait} or after any merge.`,
     "",
     ...units
       .slice(0, MAX_UNITS)
-      .map((one) => `- ${markdownCode(one.unit)} is applied on ${one.applied} of ${plural(one.targets, "node")}.`),
+      .map((unit) => `- ${markdownCode(unit.unit)} is applied on ${unit.applied} of ${plural(unit.targets, "node")}.`),
     "",
     `**next:** comment ${markdownCode(stop)} to stop it, or ${markdownCode("/rollcall reconcile")} to continue now.`,
     ...(run === null ? [] : ["", `<sub>[Run](${run})</sub>`]),

@@ -7,6 +7,7 @@ import { exceptionAdvice } from "./hold-paragraphs.ts";
 /** Returns the Markdown paragraph that announces a freeze, or none if there is no freeze. `units` wait for it. */
 export function freezeAlert(freeze: Freeze | null | undefined, units: readonly string[] = []): readonly string[] {
   if (!freeze) return [];
+
   const terms = markdownText(describeFreezeTerms({ ...freeze, reason: truncateText(freeze.reason, 500) }));
   return [
     [

@@ -27,7 +27,7 @@ export function rollbackParagraphs(holds: readonly RollbackHoldView[]): readonly
 }
 
 export function heldParagraphs(held: readonly HeldChange[]): readonly string[] {
-  return held.slice(0, LIMITS.lines).map((one) => phraseMarkdown(describeHeldChange(one), LIMITS));
+  return held.slice(0, LIMITS.lines).map((change) => phraseMarkdown(describeHeldChange(change), LIMITS));
 }
 
 /** Says how these units can pass a freeze, or nothing if it does not hold them. */

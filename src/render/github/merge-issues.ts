@@ -56,6 +56,7 @@ export function rolloutIssue(view: RolloutIssueView, notified: Notified = NOT_NO
     ...(start === null ? [] : startFacts(start)),
     ...(view.run === null ? [] : [`[newest run](${view.run})`]),
   ];
+
   const body = [
     mark,
     ...notifiedLines(notified),

@@ -83,10 +83,12 @@ export function readPlanCommentParts(body: string): {
   const lines = body.split(/\r?\n/);
   const top = lines[1]?.startsWith("<!-- v=") ? 2 : 1;
   const head = lines.slice(0, top).join("\n");
+
   // Only this line can start a status, so that a diff in the plan cannot imitate one.
   const [, state, keys = ""] = START.exec(lines[top] ?? "") ?? [];
   const end = lines.indexOf(END, top);
   if (state === undefined || end === -1) return { head, mark: null, status: "", plan: lines.slice(top).join("\n") };
+
   const mark = {
     isFinal: state === "final",
     // Version 0.3.0 and earlier stored only the keys.
@@ -113,18 +115,21 @@ export function renderMergeStatus(view: MergeStatusView): string {
         `- **OVERRIDE** ${markdownCode(unit)} past ${markdownText(gate)}: "${markdownText(truncateText(reason, 200))}" (${markdownText(by)}, ${markdownText(formatTimestamp(at))})`,
     ),
   );
+
   const later = replaced
     .slice(0, MAX_ROWS)
     .map(
       ({ unit, commit, pullRequest }) =>
         `- ${markdownCode(unit)} was changed again by ${pullRequest === null ? commit : `#${pullRequest}`}, and continues there.`,
     );
+
   const earlier = shared
     .slice(0, MAX_ROWS)
     .map(
       ({ unit, pullRequest }) =>
         `- ${markdownCode(unit)} has a waiting change from #${pullRequest}, and continues there.`,
     );
+
   return paragraphs(
     [`### Rollout: ${headline(view)}`],
     ...rollbackParagraphs(view.rollbacks ?? []).map((text) => [text]),
@@ -157,6 +162,7 @@ export function renderActionComment(view: MergeStatusView, { isReminder, issueTi
   const subject = issueTitle === undefined ? "This merge" : markdownText(issueTitle);
   const needs = isReminder ? "has waited for two days" : "needs someone with write access";
   const place = issueTitle === undefined ? "the plan comment" : "this issue";
+
   return paragraphs(
     [ACTION_COMMENT_MARKER, `**${subject} ${needs}: ${headline({ rows, refusal, replaced: [] })}.**`],
     heldParagraphs(view.held ?? []),
@@ -202,7 +208,7 @@ export function renderRevertedComment(
       : `run ${markdownCode(`git diff --binary ${range} | git apply --3way`)} on a new branch`;
   return paragraphs([
     ACTION_COMMENT_MARKER,
-    `**#${revert} has reverted this pull request together with ${abbreviateList(others.map((one) => `#${one}`))}.** If it was not at fault, ${again} to land it once more.`,
+    `**#${revert} has reverted this pull request together with ${abbreviateList(others.map((other) => `#${other}`))}.** If it was not at fault, ${again} to land it once more.`,
   ]);
 }
 
@@ -225,8 +231,10 @@ function headline({ rows, replaced, shared = [], refusal, wasInvalid }: Omit<Mer
   if (wasInvalid) return "its files were not valid, and a later change corrected or reverted them";
   if (rows.length === 0 && shared.length > 0) return "continues with an earlier change";
   if (rows.length === 0) return replaced.length === 0 ? "no node needs a change" : "replaced by a later change";
+
   const failed = rows.flatMap((row) => (row.standing === "failed" ? row.failed : []));
   if (failed.length > 0) return describeFailures(failed, rows);
+
   const open = rows.filter((row) => !isSettledStatus(row));
   const shown = open.length > 0 ? open : rows.filter(({ standing }) => standing !== "applied");
   const labels = [...new Set(shown.map(statusLabel))];
@@ -239,7 +247,7 @@ function describeFailures(failed: MergeRow["failed"], rows: readonly MergeStatus
   const [first = "", ...others] = new Set(failed.map(({ node }) => node));
   const last = rows.flatMap(({ stages }) => (stages.length > 1 ? stages.slice(-1) : []));
   const isUntouched =
-    last.some(({ targets }) => targets > 0) && last.every((one) => one.applied === 0 && one.failed === 0);
+    last.some(({ targets }) => targets > 0) && last.every((stage) => stage.applied === 0 && stage.failed === 0);
   const limits = [
     ...(failed.every(({ outcome }) => outcome === "rolled-back") ? ["rolled back"] : []),
     ...(isUntouched ? [`${markdownText(last[0]?.name ?? "")} untouched`] : []),
@@ -259,6 +267,7 @@ function table(rows: readonly MergeStatusRow[]): readonly string[] {
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
   const count = ({ applied, targets }: MergeStatusRow["stages"][number]): string =>
     targets === 0 ? "–" : `${applied} of ${targets}${applied === targets ? " ✓" : ""}`;
+
   return [
     line(["unit", ...names, "status"]),
     line(["---", ...names.map(() => "--:"), "---"]),
@@ -292,6 +301,7 @@ function unitProblemLines({ unit, detail, failed, schedule = "" }: MergeStatusRo
  */
 function nextLines({ rows, replaced, promotion, blockedBy }: MergeStatusView): readonly string[] {
   if (blockedBy != null && !rows.every(isSettledStatus)) return [describeBlockedRuns(blockedBy)];
+
   const lines = failuresFirst(rows).flatMap(({ steps, standing }) => {
     const commands = steps.flatMap((step) => {
       if (step.do === "promote" && promotion !== undefined)
@@ -302,6 +312,7 @@ function nextLines({ rows, replaced, promotion, blockedBy }: MergeStatusView): r
     const advice = commands.join(", or ");
     if (standing === "due") return ["The run continues by itself. If none is active, comment `/rollcall reconcile`."];
     if (standing === "staged" && advice === "") return promotion === undefined ? [] : [describeUnready(promotion)];
+
     const isEarly = steps.some((step) => "needsReason" in step);
     const isOptional = standing === "out-of-hours" || (standing === "staged" && isEarly);
     if (isOptional) return [`The first scheduled run after that time continues. To continue now, comment ${advice}.`];

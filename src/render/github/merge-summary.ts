@@ -67,6 +67,7 @@ export function mergeSummary(view: MergeView): string {
   const place =
     generation === null || commit === null ? "" : ` · generation ${generation} at ${markdownCode(commit.slice(0, 12))}`;
   const merges = pullRequests.map(({ number, url }) => `[#${number}](${url})`).join(", ");
+
   return [
     `### rollcall reconcile${place}`,
     "",
@@ -160,10 +161,12 @@ function movedLines({ moved }: MergeView): readonly string[] {
 
 function problemLines({ problems }: MergeView): readonly string[] {
   if (problems.length === 0) return [];
+
   const lines = problems.map(
     ({ what, code, message, hint }) =>
       `> ${markdownText(what)}: **${code}** ${markdownText(truncateText(message, 300))}. ${markdownText(hint)}`,
   );
+
   return [
     "",
     "> [!WARNING]",

@@ -54,6 +54,7 @@ export function promotionCommands(
   const works = ({ units, unready }: PromotionChoice): boolean =>
     units.length > 0 && (needsReason || unready.length === 0);
   if (choices === null) return works(asked) ? [markdown(code(`/rollcall promote${options}`))] : [];
+
   return Object.entries(choices).flatMap(([flag, choice]) => {
     const command = code(`/rollcall promote --${flag}${options}`);
     return works(choice)

@@ -21,6 +21,7 @@ export function agingSections({ board }: PageView): readonly Html[] {
 
 function agingSection(key: AgingKey, lines: readonly AgingLine[]): Html {
   if (lines.length === 0) return EMPTY_HTML;
+
   const rows = lines
     .slice(0, MAX_ROWS)
     .map(({ overdue, text }) => (overdue ? html`<p class=you>${text}</p>` : html`<p>${text}</p>`));
@@ -28,6 +29,7 @@ function agingSection(key: AgingKey, lines: readonly AgingLine[]): Html {
     lines.length > MAX_ROWS
       ? html`<p>and ${formatCount(lines.length - MAX_ROWS)} more: <code class=cmd>rollcall board --json</code></p>`
       : EMPTY_HTML;
+
   return html`<section id=${key}><h2>${AGING_KINDS[key].title}</h2>${rows}${more}</section>
 `;
 }

@@ -22,6 +22,7 @@ export function differencesSection({ nodes, asideReason }: PageView): Html {
     }),
   );
   if (items.length === 0) return EMPTY_HTML;
+
   const groups = [...groupBy(items, ({ unit, name, verb, why }) => JSON.stringify([unit, name, verb, why])).values()];
   const rows = groups
     .sort((a, b) => b.length - a.length)
@@ -33,6 +34,7 @@ export function differencesSection({ nodes, asideReason }: PageView): Html {
       return html`<tr class=f><th scope=row>${formatNodeNames(group.map(({ node }) => node))}${many}<td>${unit}<td><code>${name}</code><td>${why}<td>${verb}<td>${since === null ? "" : renderTime(since)}
 `;
     });
+
   const more = groups.length - rows.length;
   return html`<section id=differences><h2>Differences when nodes were last read</h2><div class=scroll tabindex=0 role=region aria-label=Differences><table class=list><thead><tr><th scope=col>nodes<th scope=col>unit<th scope=col>resource<th scope=col>why<th scope=col>apply would<th scope=col>since</thead><tbody>${rows}</tbody></table></div>${
     more > 0 ? html`<p>and ${formatCount(more)} more: <code class=cmd>rollcall node show NODE</code></p>` : EMPTY_HTML

@@ -44,8 +44,9 @@ function classes(nodes: readonly NodeStatus[]): readonly Column[] {
     .map(([name, own]) => ({ name, nodes: own.map(({ node }) => node).sort() }))
     .sort((a, b) => b.nodes.length - a.nodes.length);
   const rest = all.length > MAX_CLASSES ? all.splice(MAX_CLASSES - 1) : [];
-  const others = { name: `${rest.length} other classes`, nodes: rest.flatMap((one) => one.nodes) };
+  const others = { name: `${rest.length} other classes`, nodes: rest.flatMap((group) => group.nodes) };
   const columns = rest.length === 0 ? all : [...all, others];
+
   // Column widths are logarithmic, so that a huge class does not crowd out the others.
   const weight = ({ nodes: own }: Pick<Column, "nodes">): number => Math.log2(own.length + 2);
   const sum = columns.reduce((total, column) => total + weight(column), 0);
@@ -58,12 +59,14 @@ function row(unit: BoardUnit, columns: readonly Column[], few: boolean): Html {
     const kind = nodes.length === 0 ? "zero" : (["applied", "claimed", "pending", "none"][index] ?? "");
     return html`<td class="n ${kind}">${formatCount(nodes.length)}`;
   });
+
   const words = new Map(
     unit.pending.map(({ node, reason }) => [node, reason === "waiting" ? "waiting" : pendingReasonLabel(reason)]),
   );
   const cells = columns.map((column) =>
     few ? cell(column.name, marks, words) : renderStateStrip(column, marks, SHOWN_MARKS),
   );
+
   const seen = html`<td colspan=4 class="n zero">${formatCount(unit.targets)} observed`;
   const version = unit.version === null ? EMPTY_HTML : html` <small>v${unit.version}</small>`;
   return html`<tr class=f><th scope=row><a href="#${unit.unit}">${unit.unit.slice(unit.kind.length + 1)}</a>${version}${unit.enforced ? counts : [seen]}${cells}
@@ -93,6 +96,7 @@ function answers(nodes: readonly NodeStatus[], columns: readonly Column[], few: 
           : html`<td class=you>${renderStateSymbol("silent")} ${CONTACT_LABELS[contact]}`,
       )
     : columns.map((column) => renderStateStrip(column, marks, ["silent"]));
+
   const count = nodes.filter(({ contact }) => contact === "ok").length;
   return html`<tbody><tr><th scope=row>reachable<td colspan=4 class=n>${formatCount(count)} of ${formatCount(nodes.length)} nodes${cells}</tbody>
 `;

@@ -34,7 +34,7 @@ export function stateSymbolsOf({
   return new Map<string, StateSymbol>([
     ...applied.map((node) => [node, "applied"] as const),
     ...claimed.map((node) => [node, "claimed"] as const),
-    ...pending.map((one) => [one.node, enforced ? pendingSymbolOf(one) : "seen"] as const),
+    ...pending.map((node) => [node.node, enforced ? pendingSymbolOf(node) : "seen"] as const),
     ...not_for_me.map(({ node }) => [node, "none"] as const),
   ]);
 }

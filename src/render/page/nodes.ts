@@ -27,9 +27,10 @@ function line(node: NodeStatus, causes: readonly TodoItem[]): Html {
   const last = units
     .flatMap(({ unit, last_applied }) => (last_applied === null ? [] : { unit, ...last_applied }))
     .reduce<Applied | null>(
-      (newest, one) => (newest === null || Date.parse(one.at) > Date.parse(newest.at) ? one : newest),
+      (newest, heartbeat) => (newest === null || Date.parse(heartbeat.at) > Date.parse(newest.at) ? heartbeat : newest),
       null,
     );
+
   const said =
     contact === "ok" ? html`${CONTACT_LABELS.ok}` : html`<b class=you>${CONTACT_LABELS[contact]}</b> ${detail}`;
   return html`<tr class=f><th scope=row>${name}<td>${kind} <small>${os}</small><td>${said}<td>${renderTime(last_answer)}<td>${unitWords(units, causes)}<td>${last === null ? "nothing yet" : html`${last.unit} ${renderTime(last.at)}${last.by === null ? "" : ` by ${last.by}`}`}

@@ -67,6 +67,7 @@ export function pageView(
   );
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const rules = { state, ignores: driftIgnoreMatcher(state.fleet.drift.ignore, now) };
+
   return {
     asideReason: (finding) => {
       const node = nodes.get(finding.node);
@@ -75,7 +76,7 @@ export function pageView(
     at: now.toISOString(),
     board,
     updates,
-    silent: board.silent.map((one) => ({ ...one, advice: advised.get(one.node) ?? one.advice })),
+    silent: board.silent.map((entry) => ({ ...entry, advice: advised.get(entry.node) ?? entry.advice })),
     nodes: nodeStatuses(state, observedState, board, now),
     rollouts: [...observedState.rollouts.values()]
       .flatMap(rolloutView)
@@ -86,6 +87,7 @@ export function pageView(
 function rolloutView(events: readonly RolloutEvent[]): readonly PageRollout[] {
   const rollout = foldRollout(events);
   if (rollout === null) return [];
+
   const {
     id,
     unit,
@@ -98,6 +100,7 @@ function rolloutView(events: readonly RolloutEvent[]): readonly PageRollout[] {
     lastAt: last,
     reasons,
   } = rollout;
+
   // Only the latest round's events are used, because each round numbers its waves from 1.
   const round = events.slice(events.findLastIndex(({ event }) => event === "created"));
   const waves = rollout.waves.map((nodes, index): WaveView => {
@@ -105,6 +108,7 @@ function rolloutView(events: readonly RolloutEvent[]): readonly PageRollout[] {
     const done = there.filter((node) => node.state === "succeeded" || node.state === "failed");
     const start = round.find((event) => event.event === "wave-started" && event.wave === index + 1);
     const moments = done.flatMap(({ at }) => at ?? []).sort();
+
     return {
       nodes,
       applied: there.filter((node) => node.state === "succeeded").length,
@@ -113,6 +117,7 @@ function rolloutView(events: readonly RolloutEvent[]): readonly PageRollout[] {
       ended: done.length === nodes.length ? (moments.at(-1) ?? null) : null,
     };
   });
+
   const { missing, why } = reasons.second_canary;
   return [
     {

@@ -9,7 +9,7 @@ import { formatCount, renderCommands, renderTime } from "./words.ts";
 
 /** Renders the rollouts that are running or have stopped, and the units due in the next run. */
 export function unfinishedRolloutsSection({ board, rollouts }: PageView, causes: readonly TodoItem[]): Html {
-  const open = rollouts.filter((one) => isOpen(one, board));
+  const open = rollouts.filter((rollout) => isOpen(rollout, board));
   const next = unitsDueNextRun(board);
   const waiting = html`<article><h3>Next run</h3><p>${next
     .map(({ unit }) => unit)
@@ -17,6 +17,7 @@ export function unfinishedRolloutsSection({ board, rollouts }: PageView, causes:
     .join(
       ", ",
     )}${next.length > MAX_UNITS ? ` and ${next.length - MAX_UNITS} more units` : ""}</p>${renderCommands([RECONCILE])}</article>`;
+
   return html`<section id=now><h2>Unfinished rollouts</h2>
 ${open.slice(0, MAX_OPEN).map((rollout) => rolloutArticle(rollout, causes))}${next.length === 0 ? EMPTY_HTML : waiting}${
   open.length + next.length === 0 ? html`<p class=dim>No rollout is open.</p>` : EMPTY_HTML
@@ -74,6 +75,7 @@ const MAX_ROLLOUTS = 12;
 /** Renders the table of the most recent rollouts. */
 export function latestRolloutsSection({ rollouts }: PageView): Html {
   if (rollouts.length === 0) return EMPTY_HTML;
+
   const rows = rollouts
     .slice(0, MAX_ROLLOUTS)
     .map(({ unit, generation, commit, by, begun, last, state, over, waves }) => {

@@ -24,11 +24,14 @@ export function renderStateStrip(
   const there = nodes.map((node) => marks.get(node));
   const counts = new Map<StateSymbol | undefined, number>();
   for (const which of there) counts.set(which, (counts.get(which) ?? 0) + 1);
+
   const absent = counts.get(undefined) ?? 0;
   if (absent === nodes.length) return html`<td>`;
+
   const paths = [undefined, ...DRAWN].flatMap((which) =>
     counts.has(which) ? rawHtml(`<path class=${which ?? "absent"} d="${runs(there, which)}"/>`) : [],
   );
+
   const words = countedMarks.flatMap((which) => {
     const count = counts.get(which);
     return count === undefined

@@ -59,7 +59,7 @@ export function unitsDueNextRun({ units }: Board): readonly BoardUnit[] {
 }
 
 function causesOfUnit(unit: BoardUnit): readonly TodoItem[] {
-  const stuck = unit.pending.filter((one) => pendingSymbolOf(one) === "you");
+  const stuck = unit.pending.filter((node) => pendingSymbolOf(node) === "you");
   const words = stuck.map(({ node, reason, since, detail, advice }) => ({
     node,
     kind: reason,
@@ -67,6 +67,7 @@ function causesOfUnit(unit: BoardUnit): readonly TodoItem[] {
     advice,
     what: stripReasonPrefix(reason, detail),
   }));
+
   const groups = groupNodeMessages(words, true);
   const causes = groups.flatMap(({ nodes, kind, since, what, advice }): readonly TodoItem[] =>
     advice.length === 0
@@ -81,6 +82,7 @@ function causesOfUnit(unit: BoardUnit): readonly TodoItem[] {
           },
         ],
   );
+
   const held = groups.filter(({ advice }) => advice.length === 0);
   const isTold =
     unit.next.advice.length === 0
@@ -98,13 +100,14 @@ function wholeUnit(unit: BoardUnit, held: readonly NodeGroupMessage[]): TodoItem
   const isFailed = standing === "failed" && held.length > 0;
   const reasons = isFailed ? held.slice(0, MAX_REASONS).map(({ what }) => what) : [next.detail];
   const others = pending.length - held.reduce((sum, { nodes }) => sum + nodes.length, 0);
+
   return {
     subject: unit.unit,
     what: isFailed ? boardBlock(unit, true).standing : STATUS_LABELS[standing],
     units: [],
     since: moments.sort()[0] ?? null,
     why: [...new Set(reasons), others === 0 ? "" : `${plural(others, isFailed ? "more node" : "node")} pending`].filter(
-      (one) => one !== "",
+      (part) => part !== "",
     ),
     advice: next.advice,
   };

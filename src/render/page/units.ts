@@ -18,6 +18,7 @@ function article({ unit, name, targets, standing, rows, loud, next }: BoardBlock
   const first = new Map(
     [...filled].reverse().flatMap(({ lines }) => [...lines].reverse().map((line) => [formatAdvice(line.advice), line])),
   );
+
   return html`<article class="f unit" id="${unit.unit}"><h3>${name} <small>${unit.title}</small></h3><p>${standing} <small>${targets}</small></p>
 ${loud.map(({ label, text }) => html`<p class=you><b>${label}</b> ${text}</p>`)}<dl>${filled.map(
     ({ label, count, lines }) =>

@@ -23,6 +23,7 @@ export function causeSection(
   const folded = diffs.slice(shown.length).map(({ title }) => title);
   const rest =
     folded.length === 0 ? [] : [phrase`${shown.length === 0 ? "Changes" : "Also changes"} ${list(folded, 6)}`];
+
   return {
     lines: [
       ...entryLines("Values", values, detail),
@@ -48,6 +49,7 @@ function diffLines({ title, lines }: ShownDiff, detail: DetailLevel): readonly s
     .slice(0, OPEN_LINES)
     .map((line) => truncateText(line.split("\t").map(escapeUnprintable).join("\t"), 2000));
   const more = lines.length - shown.length;
+
   return [
     "",
     phraseMarkdown(title, detail),

@@ -20,6 +20,7 @@ export function commandSection(commands: readonly PlannedCommand[]): {
   const lines: string[] = [];
   let room = ROOM;
   let shown = 0;
+
   const blocks = groupAlike(commands, ({ units, nodes }) => [units, nodes]).flatMap((those) =>
     those.map((command, index) => [...(index === 0 ? heading(command) : []), ...commandLines(command)]),
   );
@@ -29,6 +30,7 @@ export function commandSection(commands: readonly PlannedCommand[]): {
     lines.push(...block);
     shown += 1;
   }
+
   const left = commands.length - shown;
   const rest = left === 0 ? [] : ["", `… and **${plural(left, "more command")} that nobody can review here**`];
   return { lines: [...lines, ...rest], left };

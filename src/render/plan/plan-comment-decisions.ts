@@ -110,7 +110,7 @@ export function pluralizer(word: string): (count: number) => string {
 export function truncatedLines<One>(
   all: readonly One[],
   { lines }: Pick<DetailLevel, "lines">,
-  line: (one: One) => string,
+  line: (item: One) => string,
   /** Returns the singular or plural noun for a count. */
   word: (count: number) => string,
 ): readonly string[] {

@@ -17,6 +17,7 @@ import { formatItemAction, itemKindWord } from "./plan-words.ts";
 export function groupBlocks(unit: PlannedUnit, nodes: NodesByName, detail: RenderState): readonly string[] {
   const { groups } = unit;
   if (detail.items === "none") return [];
+
   const alike = [...groupBy(groups, (group) => (detail.merged ? keyWithoutContent(group) : group.same)).values()];
   if (detail.items === "counts") {
     return alike.flatMap((those) => [
@@ -49,18 +50,21 @@ function groupBlock(
   const names = those.flatMap((group) => group.nodes);
   const variants = new Set(those.map(({ same }) => same)).size;
   const bases = new Set(items.map(({ basis }) => basis));
+
   const known = (item: PlannedItem) => basisWords(item, names, nodes);
   const shared = bases.size === 1 && items[0] !== undefined ? known(items[0]) : undefined;
   const same =
     names.length === 1
       ? plural(items.length, "item")
       : `the same ${plural(items.length, "item")} on ${names.length === 2 ? "both" : `all ${names.length}`}`;
+
   const differing =
     variants === 1
       ? []
       : [
           `File content differs between nodes (${variants} variants); shown: ${markdownCode(those[0]?.nodes[0] ?? "")}.`,
         ];
+
   return [
     "",
     `On ${headOf(mergedGroups(those), detail)} · ${same}${includesEarlierChange(unit, names) ? " · **includes the earlier change**" : ""}`,
@@ -142,9 +146,11 @@ function contentBlock({ content, resource }: PlannedItem, detail: RenderState): 
     ];
   }
   if (detail.diffLines === 0) return [];
+
   const key = changeKey(resource, content.diff);
   if (detail.told.has(key)) return [];
   detail.told.add(key);
+
   const lines = content.diff.replace(/\n$/, "").split("\n");
   const shown = wholeHunks(lines, detail.diffLines).map((line) =>
     truncateText(line.split("\t").map(escapeUnprintable).join("\t"), 2000),

@@ -46,6 +46,7 @@ function unitFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
   const ended = supersedes
     .slice(0, 10)
     .map(({ id, state }) => `${markdownCode(id)} (${truncatedMarkdown(describeSupersededState(state), detail)})`);
+
   return [
     ["Rollout", `${truncatedMarkdown(describeNextAction(unit), detail)} · ${unit.risk} · strategy ${unit.strategy}`],
     ...(unit.waves.length === 0 ? [] : waveFacts(unit, detail)),
@@ -62,6 +63,7 @@ function waveFacts(unit: PlannedUnit, detail: DetailLevel): readonly Fact[] {
     ["Canary", truncatedMarkdown(reasons?.canary ?? "", detail)],
     ["Second canary", truncatedMarkdown(describeSecondCanary(unit), detail)],
   ];
+
   return [
     ...(reachesOneNode(unit) ? [] : order),
     ["After", after.slice(0, 12).map(unitName).join(", ")],

@@ -68,12 +68,14 @@ export function describeFactSource(names: readonly string[], nodes: NodesByName)
   ].sort();
   const never = facts.filter(({ basis }) => basis === "never").length;
   const live = facts.filter(({ basis }) => basis === "live").length;
+
   const audit =
     moments.length === 0
       ? []
       : moments.length === 1
         ? [`audit of ${moments[0]}`]
         : [`audits of ${moments[0]} to ${moments.at(-1)}`];
+
   return [
     ...(live > 0 ? [live === facts.length ? "live" : `live on ${live}`] : []),
     ...audit,

@@ -41,6 +41,7 @@ function mostDetailedWithin(
   const [all, ...less] = DETAIL_LEVELS.map((detail) => () => ({ detail, text: render(detail) }));
   const whole = all?.();
   if (whole !== undefined && whole.text.length <= limit) return whole;
+
   // A binary search is used because each level is shorter than the one before, and rendering a large plan is slow.
   let fitting: typeof whole;
   for (let [from, to] = [0, less.length - 1]; from <= to; ) {
@@ -49,6 +50,7 @@ function mostDetailedWithin(
     if (rendered === undefined || rendered.text.length > limit) from = middle + 1;
     else [fitting, to] = [rendered, middle - 1];
   }
+
   if (fitting === undefined) throw new Error(`no stage of the plan comment fits into ${limit} characters`);
   return fitting;
 }
@@ -122,12 +124,14 @@ function courseLines({ stages, failure, notices }: PlanOverview, detail: DetailL
     return stages.length === 1 ? line : `${index + 1}. ${line}`;
   });
   const sentences = failure.map((sentence) => phraseMarkdown(sentence, detail)).join(" ");
+
   const noted = truncatedLines(
     notices,
     detail,
     ({ label, text }) => `- **${label}:** ${phraseMarkdown(text, detail)}`,
     pluralizer("note"),
   );
+
   // A blocked plan has no stages, and then nothing else separates the notes from the list above.
   const title = steps.length === 0 && noted.length > 0 ? ["**Notes**"] : [];
   return [steps, sentences === "" ? [] : [sentences], [...title, ...noted]].flatMap((lines) =>
@@ -149,6 +153,7 @@ function detailLines(
   const apart =
     others.length === 0 ? [] : fold("Other changes that wait, and are not part of this one", ["", ...others]);
   if (units.length === 0) return [...(document.blocks.length > 0 ? [] : factLines(document, detail)), ...apart];
+
   const routine = detail.items === "full" ? commandSection(commands.filter(({ isRoutine }) => isRoutine)) : null;
   const lines = [
     ...unitSections(units, nodesByName(document), detail, shownDiffs),
@@ -164,11 +169,13 @@ function factLines({ nodes, observed, live }: PlanDocument, detail: DetailLevel)
     observed.commit === null
       ? "nothing is recorded yet"
       : `observed state ${markdownCode(observed.commit.slice(0, 7))}`;
+
   const stories = [...groupBy(nodes, describeBasis)].sort(([, a], [, b]) => b.length - a.length);
   const parts = stories.slice(0, 8).map(([story, those]) => {
     const names = those.map(({ node }) => node);
     return `${those.length > 3 ? `${those.length} nodes` : nodeNamesCode(names, detail)} ${truncatedMarkdown(story, detail)}`;
   });
+
   const more = stories.length - parts.length;
   const rest = more > 0 ? [`and ${more} more groups of nodes in the full plan`] : [];
   return [
@@ -206,14 +213,21 @@ function previousPlanLines(previous: PreviousPlan, detail: DetailLevel): readonl
         ...(base.from === base.to ? [] : [`base ${short(base.from)} → ${short(base.to)}`]),
         ...(observed.from === observed.to ? [] : [`observed state ${short(observed.from)} → ${short(observed.to)}`]),
       ].join(", ");
+
       const lines = truncatedLines(
         movedTogether(moved),
         { lines: Math.min(40, detail.lines) },
-        (one) => movedLine(one, detail),
+        (move) => movedLine(move, detail),
         pluralizer("move"),
       );
+
       const limit = { lines: Math.min(40, detail.lines) };
-      const trusted = truncatedLines(trust, limit, (one) => movedTrustLine(one, detail), pluralizer("trust change"));
+      const trusted = truncatedLines(
+        trust,
+        limit,
+        (difference) => movedTrustLine(difference, detail),
+        pluralizer("trust change"),
+      );
       return ["", `**Changed since the last plan** (${why})`, ...trusted, ...lines];
     }
   }
@@ -256,6 +270,7 @@ function footer(
   const where = run === null ? "the plan's document" : `[the artifact \`rollcall-plan\`](${run})`;
   const cutShort = left === "" ? [] : ["", "> [!NOTE]", `> Shortened to fit: ${left}. The full plan is in ${where}.`];
   const base = mark?.base == null ? "no base" : htmlCode(mark.base.slice(0, 7));
+
   const first = units.find(({ waves }) => waves.length > 0)?.waves[0]?.nodes[0];
   const parts = [
     `rollcall · ${formatGeneration(document)}`,

@@ -35,6 +35,7 @@ const COUNTED: Readonly<Record<ReturnType<typeof itemKindWord>, string>> = {
 export function formatTotals({ counts }: PlanDocument, units: readonly PlannedUnit[]): string {
   const active = units.filter((unit) => affectedNodes(unit).length > 0);
   const nodes = new Set(active.flatMap(affectedNodes)).size;
+
   const effects = units.flatMap((unit) => effectsOf(unit));
   const parts = Object.entries(COUNTED).flatMap(([kind, words]) => {
     const those = effects.filter(({ item }) => itemKindWord(item) === kind);

@@ -62,10 +62,12 @@ export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView 
     ...(trust.newNodes === null ? [] : [phraseText(trust.newNodes)]),
     ...(view.diff ? trust.identities.map(formatTrustChange) : []),
   ];
+
   const course = [
     ...stages.map(({ when, what }) => phrase`${when}: ${what}`),
     ...(failure.length === 0 ? [] : [joinPhrases(failure, " ")]),
   ];
+
   return [
     ...headline(document, overview, paint),
     ...section(
@@ -198,6 +200,7 @@ function waveFacts(unit: PlannedUnit): Fact[] {
     ["canary", reasons?.canary ?? ""],
     ["second canary", describeSecondCanary(unit)],
   ];
+
   const facts: readonly Fact[] = [
     ...(reachesOneNode(unit) ? [] : order),
     ["after", after.join(", ")],
@@ -231,6 +234,7 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
   const count = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const same = count === 1 ? plural(items.length, "item") : `the same ${plural(items.length, "item")} on all ${count}`;
   const shared = sharedExplanation(items);
+
   // An action is left out where the kind already says it, as for a removal.
   const actions = items.map((item) => (formatItemAction(item) === itemKindWord(item) ? "" : formatItemAction(item)));
   const hasActions = actions.some((action) => action !== "");
@@ -239,6 +243,7 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
     const why = [formatItemReasons(item), ...(explanation === shared ? [] : [explanation])].filter(
       (part) => part !== "",
     );
+
     return [
       itemKindWord(item),
       ...(hasActions ? [actions[index] ?? ""] : []),
@@ -246,6 +251,7 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
       escapeUnprintable([item.detail ?? [], why].flat().join(" · ")),
     ];
   });
+
   const heads = groups.map(({ class: name, nodes }) => escapeUnprintable(`${name} · ${formatNames(nodes)}`)).join("; ");
   const told = [same, ...(shared === null ? [] : [escapeUnprintable(shared)])].join(" · ");
   const oneLine = `${heads}  ${told}`;
@@ -253,6 +259,7 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
     codePointLength(oneLine) + 2 <= PAGE_WIDTH
       ? [oneLine]
       : [...wrapWords(heads, PAGE_WIDTH - 2), ...wrapWords(told, PAGE_WIDTH - 2)];
+
   const fitted = fittedColumns(rows, "    ");
   return [
     ...head.map((line) => `  ${line}`),
@@ -305,6 +312,7 @@ function ending(
 ): string[] {
   if (blocks.length > 0)
     return [paint.red(`blocked by ${plural(blocks.length, "problem")}: to be fixed before the merge`)];
+
   const items = units.flatMap(({ groups }) => groups.flatMap((group) => group.items));
   const isActive = units.some((unit) => affectedNodes(unit).length > 0);
   return [

@@ -95,6 +95,7 @@ export function trustSection(trust: readonly TrustChange[]): {
   readonly left: number;
 } {
   if (trust.length === 0) return { lines: [], left: 0 };
+
   const lines: string[] = [];
   let room = ROOM;
   for (const change of trust) {
@@ -103,6 +104,7 @@ export function trustSection(trust: readonly TrustChange[]): {
     if (room < 0) break;
     lines.push(line);
   }
+
   const left = trust.length - lines.length;
   const rest = left === 0 ? [] : [`- … and **${plural(left, "more change")} that nobody can review here**`];
   return { lines: ["", "**Trust**", ...lines.flatMap((line) => line.split("\n")), ...rest], left };

@@ -46,6 +46,7 @@ export function rehearsalSection(summary: RehearsalSummary): RehearsalSection {
   const result = resultOfPhases(phases);
   const where = machines === 0 ? "" : ` on ${plural(machines, "machine")}`;
   const omitted = leftOut === 0 ? "" : ` It left out ${plural(leftOut, "changed node")}.`;
+
   const shown = lines.map((line) => truncateText(escapeUnprintable(line), MAX_SUMMARY_LINE_LENGTH));
   const details = [
     "<details><summary>Rehearsal: details</summary>",
@@ -56,6 +57,7 @@ export function rehearsalSection(summary: RehearsalSummary): RehearsalSection {
     "",
     "</details>",
   ];
+
   // These characters could end the HTML comment, or the line.
   const hidden = JSON.stringify(summary).replace(/[<>\u2028\u2029]|-(?=-)/g, escapeInJson);
   return {

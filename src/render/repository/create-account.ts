@@ -21,12 +21,14 @@ export function createAccountHint(target: NodeTarget, keys: readonly string[]): 
     `echo ${ACCOUNT} ALL=\\(ALL\\) NOPASSWD:ALL >/etc/sudoers.d/${ACCOUNT}`,
     `chmod 440 /etc/sudoers.d/${ACCOUNT}`,
   ].join(" && ");
+
   const jumps = jumpsOf(target).map(({ user, address, port }) => `${user}@${address}:${port}`);
   const options = [
     ...(target.port === 22 ? [] : ["-p", String(target.port)]),
     ...(jumps.length === 0 ? [] : ["-J", quote(jumps.join(","))]),
   ];
   const login = ["ssh -t", ...options, quote(`${target.user}@${target.address}`)].join(" ");
+
   return [
     `Nothing was written. This creates the account ${ACCOUNT}, and asks for the password once:`,
     `  ${login} "sudo sh -c '${script}'"`,

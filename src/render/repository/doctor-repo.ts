@@ -4,13 +4,16 @@ import { escapeUnprintable } from "../text/printable.ts";
 
 /** Renders the findings of `doctor --repo`, with problems first and passed checks last. */
 export function renderDoctorRepo(repository: string, findings: readonly RepoFinding[], paint: Paint): string {
-  const sorted = FINDING_LEVELS.flatMap((level) => findings.filter((one) => one.level === level));
+  const sorted = FINDING_LEVELS.flatMap((level) => findings.filter((finding) => finding.level === level));
   const lines = sorted.flatMap(({ level, code, about, found, change }) => [
     `${PAINTED[level](paint)(level.padEnd(7))} ${escapeUnprintable(about)} ${paint.dim(`(${code})`)}`,
     ...(level === "fine" && found === FINE ? [] : [`        ${escapeUnprintable(found)}`]),
     ...(change === "" ? [] : [`        ${paint.dim("→")} ${escapeUnprintable(change)}`]),
   ]);
-  const counts = FINDING_LEVELS.map((level) => `${findings.filter((one) => one.level === level).length} ${level}`);
+
+  const counts = FINDING_LEVELS.map(
+    (level) => `${findings.filter((finding) => finding.level === level).length} ${level}`,
+  );
   return [
     `${paint.bold(escapeUnprintable(repository))}`,
     ...lines,

@@ -55,6 +55,7 @@ function differenceLines({ plan, prune, check }: SyncReport, paint: Paint): read
     prune && !check
       ? `${paint.red("removed")} ${names(vanished)}`
       : `${paint.yellow("no longer listed")} ${names(vanished)}${check ? "" : ": kept, because only --prune removes nodes"}`;
+
   return [
     ...(added.length === 0 ? [] : [`${paint.green(check ? "new" : "added")} ${names(added)}`]),
     ...changed.map(

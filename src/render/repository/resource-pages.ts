@@ -48,6 +48,7 @@ function indexPage(types: readonly ResourceType[], common: readonly ReasonDoc[])
     summary,
     [...new Set(docs.verbs.map(({ verb }) => inlineCode(verb)))].join(" "),
   ]);
+
   return `${GENERATED}
 
 # Resource types

@@ -27,18 +27,21 @@ export function renderVendored(
   paint: Paint,
 ): string {
   const lines = fetched.map((entry) => {
-    const before = earlier.find((one) => isSameTarget(one, entry));
+    const before = earlier.find((other) => isSameTarget(other, entry));
     const files = plural(writes.filter(({ path }) => isInTarget(entry, path)).length, "file");
-    const [name, version] = [escapeUnprintable(entry.name), versionOf(entry.record)];
+    const name = escapeUnprintable(entry.name);
+    const version = versionOf(entry.record);
     if (before === undefined) return `${paint.green("added")} ${name}: ${files} from ${entry.record.source} ${version}`;
     return versionOf(before.record) === version && !writes.some(({ path }) => isInTarget(entry, path))
       ? `${name} is up to date at ${version}`
       : `${paint.green("updated")} ${name}: ${versionOf(before.record)} → ${version}, ${files} changed`;
   });
+
   const added = fetched.filter(
-    (entry) => entry.section === "roles" && !earlier.some((one) => isSameTarget(one, entry)),
+    (entry) => entry.section === "roles" && !earlier.some((other) => isSameTarget(other, entry)),
   );
   const isForeign = writes.length > 0 && fetched.some(({ record }) => record.source !== LIBRARY);
+
   return [
     ...(fetched.length + skipped.length === 0 ? ["nothing is vendored"] : lines),
     ...skipped.map(({ name }) => `${name} was never fetched; to get it: rollcall vendor update ${name}`),

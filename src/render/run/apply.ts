@@ -37,6 +37,7 @@ export function renderRecordedApply(view: RecordedApplyView, fleet: FleetView, p
     ...despiteVerdict.map((node) => paint.yellow(`${node} is marked down; tried anyway because you named it`)),
   ];
   const open = units.filter(({ standing }) => standing !== "applied" && standing !== "observed");
+
   // A unit's own advice starts a run of main, which would undo an unmerged change.
   const isUnmerged = view.escapes.some(({ gate }) => gate === "unmerged");
   const after = [
@@ -44,7 +45,7 @@ export function renderRecordedApply(view: RecordedApplyView, fleet: FleetView, p
       unitCells(unit, paint).join("  "),
       ...logsLines(
         unit.unit,
-        view.visits.filter((one) => one.unit === unit.unit),
+        view.visits.filter((outcome) => outcome.unit === unit.unit),
         paint,
       ),
       ...statusLines(isUnmerged ? { ...unit, advice: [] } : unit, [], paint),

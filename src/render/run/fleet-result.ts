@@ -52,6 +52,7 @@ export function renderApply(result: FleetResult, view: FleetView, paint: Paint):
   const blocks = result.outcomes.map((outcome): NodeBlock => {
     const own = reports.get(outcome.node) ?? [];
     const before = own.find(({ stage }) => stage === "before");
+
     const after = own.find(({ stage }) => stage === "after");
     const remaining = new Set(after?.items.map(itemKey));
     const done = after === undefined ? [] : (before?.items ?? []).filter((item) => !remaining.has(itemKey(item)));
@@ -114,6 +115,7 @@ function itemLines(list: readonly DriftItem[], diffs: readonly ContentDiff[], pa
     paint.dim(`${item.role} · ${escapeUnprintable(reasons(item))}`),
   ]);
   const lines = alignColumns(rows, "  ");
+
   return list.flatMap((item, index) => {
     const diff = diffs.find(({ role, resource }) => role === item.role && resource === item.resource.id);
     const below = diff === undefined ? [] : renderContentComparison(diff, paint).map((line) => `    ${line}`);
@@ -144,13 +146,14 @@ function verb(item: DriftItem): string {
 function reasons(item: DriftItem): string {
   const { reason, removes } = item.action_to_apply.params;
   const lost = Array.isArray(removes) ? [`removes ${removes.join(", ")}`] : [];
-  const all = [...reasonList(item).map((one) => withValues(one, item)), ...lost].join(", ");
+  const all = [...reasonList(item).map((reason) => withValues(reason, item)), ...lost].join(", ");
   return typeof reason === "string" ? `${all}: ${reason}` : all;
 }
 
 /** Adds the old and the new value to a differing attribute, as in `mode 0755 → 0644`. */
 function withValues(reason: string, { observed, action_to_apply }: DriftItem): string {
-  const [from, to] = [observed?.[reason], action_to_apply.params[reason]];
+  const from = observed?.[reason];
+  const to = action_to_apply.params[reason];
   const isAttribute = ["owner", "group", "mode"].includes(reason);
   return isAttribute && typeof from === "string" && typeof to === "string" ? `${reason} ${from} → ${to}` : reason;
 }
@@ -160,6 +163,7 @@ function summary(result: FleetResult, goodWord: string): string {
   const namesOf = (wanted: (outcome: NodeOutcome) => boolean): string[] =>
     outcomes.filter(wanted).map(({ node }) => node);
   const good = namesOf(({ outcome }) => OUTCOMES[outcome].good && outcome !== "skipped");
+
   const parts = [
     `${good.length} ${goodWord}`,
     ...named(

@@ -78,6 +78,7 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
   );
   const told = view.units.filter((unit) => !quiet.includes(unit));
   const next = nextStep(view);
+
   const headings = alignColumns(told.map((unit) => unitCells(unit, paint)));
   const stories = told.map((unit) => unitLines(unit, courses.get(unit.unit), { ...view, next }, paint).join("\n"));
   const lines = [
@@ -105,6 +106,7 @@ function unmanagedLines({ units, outcomes }: ReconcileView, paint: Paint): reado
     outcomes.filter(({ unit }) => !known.has(unit)),
     ({ unit }) => unit,
   );
+
   return [...gone].flatMap(([unit, own]) => [
     ...wrapAndIndent(
       `no longer managed: ${unit} on ${formatNodeNames([...new Set(own.map(({ node }) => node))].sort())}`,
@@ -129,7 +131,7 @@ const QUIET: ReadonlySet<UnitStatusCode> = new Set(["applied", "observed", "no-t
 function quietLines(units: readonly UnitView[], paint: Paint): readonly string[] {
   const folded = (label: string, standing: UnitStatusCode): readonly string[] => {
     // Roles that no node has are not listed.
-    const names = units.filter((one) => one.standing === standing && one.targets > 0).map(({ unit }) => unit);
+    const names = units.filter((view) => view.standing === standing && view.targets > 0).map(({ unit }) => unit);
     return names.length === 0 ? [] : wrapAndIndent(`${label}: ${names.join(" ")}`, "", paint.dim);
   };
   return [
@@ -146,13 +148,14 @@ function unitLines(
   { outcomes, next }: Pick<ReconcileView, "outcomes"> & { readonly next: Advice },
   paint: Paint,
 ): readonly string[] {
-  const own = outcomes.filter((one) => one.unit === unit.unit);
+  const own = outcomes.filter((outcome) => outcome.unit === unit.unit);
   const failed = own.filter(({ outcome }) => !OUTCOMES[outcome].good);
   const alike = [...groupBy(failed, outcomeWords)];
   const shown = alike.slice(0, MAX_FAILED);
   const more = alike.length - shown.length;
-  const printed = failed.map((one) => `${one.node} ${outcomeWords(one)}`);
+  const printed = failed.map((outcome) => `${outcome.node} ${outcomeWords(outcome)}`);
   const isPrinted = unit.standing === "silent" && failed.length > 0;
+
   return [
     ...(course === undefined ? [] : waveProgressLines(course, paint)),
     ...shown.flatMap(([, nodes]) => failureLines(nodes, paint)),
@@ -196,6 +199,7 @@ export function statusLines({ detail, advice }: UnitView, printed: readonly stri
     .split("; ")
     .filter((part) => !told.has(part))
     .join("; ");
+
   return [
     ...(why === "" ? [] : wrapAndIndent(why, "  ", paint.yellow)),
     ...(advice.length === 0 ? [] : wrapAndIndent(`next: ${adviceText(advice, paint)}`, "  ")),
@@ -210,6 +214,7 @@ function warningHeaderLines({ tookOver, units, damaged }: ReconcileView, paint: 
         `${loud(`OVERRIDE ${escapeUnprintable(gate)}`)} ${unit}: "${escapeUnprintable(reason)}" (${escapeUnprintable(by)})`,
     ),
   );
+
   return [
     ...(tookOver === null ? [] : [`${loud("LOCK TAKEN OVER")}: ${escapeUnprintable(tookOver)}`]),
     ...escapes,
@@ -245,10 +250,12 @@ const IDLE: ReadonlySet<UnitStatusCode> = new Set([
 function summary({ generation, commit, units, courses, outcomes, silent, left }: ReconcileView): string {
   const asked = new Set(outcomes.map(({ node }) => node));
   const bad = new Set(outcomes.filter(({ outcome }) => !OUTCOMES[outcome].good).map(({ node }) => node));
+
   // A run with nothing due does not check nodes for drift, so the summary points to `audit`.
   const isBlind = courses.length === 0 && silent.length === 0;
   const nothing = `nothing to do${isBlind ? " (rollcall audit finds what was changed by hand)" : ""}`;
   const isDue = left !== null || units.some(({ standing }) => standing === "due");
+
   const unfinished = units.filter(({ standing }) => !IDLE.has(standing));
   const open = [...groupBy(unfinished, ({ standing }) => standing)].map(
     ([standing, those]) => `${plural(those.length, "unit")} ${STATUS_LABELS[standing]}`,
@@ -257,6 +264,7 @@ function summary({ generation, commit, units, courses, outcomes, silent, left }:
   const done = asked.size === 0 ? idle : `${asked.size - bad.size} of ${plural(asked.size, "node")} converged`;
   const away =
     silent.length === 0 ? "" : `; no answer from ${silent.slice(0, 8).join(", ")}${silent.length > 8 ? ", …" : ""}`;
+
   // A node converges for the units that were due, which says nothing about its manual changes.
   const drifted = units.filter(({ standing }) => standing === "drift").length;
   const drift =

@@ -75,7 +75,7 @@ export function renderRollback(
   const lines = [
     ...(isUnchanged ? [paint.yellow("Nothing changed: every node had already returned.")] : []),
     ...roles.flatMap((role) => roleLines(role, isDryRun, paint)),
-    ...data.flatMap((one) => dataLines(one, isDryRun, paint)),
+    ...data.flatMap((data) => dataLines(data, isDryRun, paint)),
     ...drains.map(({ on, what }) => `would run ${what} on ${on}`),
     ...(stopped === null ? [] : [paint.red(`the run ended early (${stopped}); the next one continues`)]),
     "",

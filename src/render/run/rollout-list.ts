@@ -48,13 +48,14 @@ export function renderRolloutList(
       `${formatTimestamp(line.last_at)}${line.current === false ? paint.dim(" · not the version on main") : ""}`,
     ]),
   );
+
   const hidden =
     leftOut === 1 ? "1 older rollout not shown; use --all" : `${leftOut} older rollouts not shown; use --all`;
   const none = lines.length === 0 ? ["no rollout yet, next: rollcall reconcile"] : [];
   return [
     ...(rows.length > 0 ? rows : none),
     ...(leftOut > 0 ? [paint.dim(hidden)] : []),
-    ...damaged.map((one) => `${paint.red("damaged")} ${escapeUnprintable(one)}`),
+    ...damaged.map((problem) => `${paint.red("damaged")} ${escapeUnprintable(problem)}`),
     "",
   ].join("\n");
 }

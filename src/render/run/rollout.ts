@@ -31,6 +31,7 @@ export function renderRolloutStatus(rollout: Rollout, aspects: RolloutStatusDeta
     ...(missing && rollout.strategy !== "safe" ? [`no second canary: ${why}`] : []),
     ...currentWarnings(rollout),
   ];
+
   const lines = [
     ...(status === null ? [`${paint.bold(id)}  ${rollout.state}`] : headLines(id, status, paint)),
     ...(status === null || status.detail.includes(schedule) ? [] : [`  ${escapeUnprintable(schedule)}`]),
@@ -48,7 +49,7 @@ export function renderRolloutStatus(rollout: Rollout, aspects: RolloutStatusDeta
     ...rollout.ignored
       .slice(-3)
       .map(({ event, why: because }) => paint.dim(`  ignored ${event}: ${escapeUnprintable(because)}`)),
-    ...damaged.map((one) => `  ${paint.red("damaged")} ${escapeUnprintable(one)}`),
+    ...damaged.map((problem) => `  ${paint.red("damaged")} ${escapeUnprintable(problem)}`),
     ...(status === null ? [] : adviceLines(status, paint)),
     ...signalLines(signals, paint),
   ];
@@ -104,12 +105,14 @@ export function renderRolloutNodes(rollout: Rollout, paint: Paint): string {
       [node.outcome === "converged" ? gradeWord(node) : node.outcome, node.message].filter(Boolean).join(": "),
     ),
   ]);
+
   const out = rollout.leftOut.map(({ node, reason, detail }) => [
     escapeUnprintable(node),
     paint.dim("skipped"),
     reason,
     escapeUnprintable(detail),
   ]);
+
   return [
     `${paint.bold(rollout.id)}  ${formatRolloutState(rollout, paint)}`,
     ...alignColumns(rows),

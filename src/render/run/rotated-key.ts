@@ -18,12 +18,14 @@ export function renderRotatedKey(nodes: readonly RotatedNode[], all: number): st
       "next: set ROLLCALL_SSH_KEY_FILE here, and the secret ROLLCALL_SSH_KEY on GitHub, to the new key",
       "",
     ].join("\n");
+
   const headline =
     nodes.length < all
       ? "the new key does not open the first node; no other node was changed"
       : open.some(({ state }) => state === "failed")
         ? "the old key stays everywhere until the new one opens every node"
         : "the new key opens every node, but the old one is not gone everywhere";
+
   const lines = open.flatMap(({ node, message }) =>
     message === "" ? [] : [`  ${node}  ${escapeUnprintable(message)}`],
   );

@@ -15,13 +15,15 @@ export function excludedFindingLines(
   diffs: readonly ContentDiff[] = [],
 ): readonly string[] {
   if (aside.length === 0) return [];
+
   const rows = alignColumns(
-    aside.map((one) => [...findingCells(one), `${one.why}: ${escapeUnprintable(one.detail)}`]),
+    aside.map((finding) => [...findingCells(finding), `${finding.why}: ${escapeUnprintable(finding.detail)}`]),
     "  ",
   );
+
   const lines = aside.flatMap(({ node, unit, item }, index) => {
     const diff = diffs.find(
-      (one) => one.node === node && unitId("role", one.role) === unit && one.resource === item.resource.id,
+      (diff) => diff.node === node && unitId("role", diff.role) === unit && diff.resource === item.resource.id,
     );
     const below = diff === undefined ? [] : renderContentComparison(diff, paint).map((line) => `    ${line}`);
     return [rows[index] ?? "", ...below];

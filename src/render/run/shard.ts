@@ -18,6 +18,7 @@ export function renderShard({ unit, nodes, outcomes }: ShardView, paint: Paint):
     const colour = OUTCOMES[outcome].good ? paint.green : paint.red;
     return `  ${colour(outcome)}  ${members.length}: ${formatNodeNames(members.map(({ node }) => node))}`;
   });
+
   const why = outcomes.flatMap(({ node, outcome, message }) =>
     OUTCOMES[outcome].good || message === "" ? [] : [`  ${node}: ${escapeUnprintable(message)}`],
   );

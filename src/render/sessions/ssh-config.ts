@@ -53,6 +53,7 @@ function hostBlock(
     "CheckHostIP no",
     ...(config === null ? [] : ["KnownHostsCommand none"]),
   ];
+
   const names = [name, ...aliases];
   // That file's patterns are written for addresses, with which OpenSSH compares them only in its final pass.
   const include =

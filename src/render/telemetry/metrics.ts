@@ -45,11 +45,13 @@ export function metricsText(
   const ended = rollouts.filter(({ rollout }) => hasEnded(rollout));
   const active = rollouts.filter(({ rollout }) => !hasEnded(rollout));
   const visits = rollouts.flatMap(({ events, profile }) => visitsIn(events).map((visit) => ({ ...visit, profile })));
+
   const labelsOf = ({ rollout: { strategy, state }, profile }: (typeof rollouts)[number]) => ({
     profile,
     strategy,
     status: state,
   });
+
   const profiles = [
     ...new Set([...units.map(({ unit }) => profileOf(unit)), ...rollouts.map(({ profile }) => profile)]),
   ];
@@ -59,7 +61,10 @@ export function metricsText(
       "rollcall_rollout_duration_seconds",
       "Time from the first wave of a rollout to its end.",
       ROLLOUT_BUCKETS,
-      ended.map((one) => ({ labels: labelsOf(one), value: secondsBetween(one.events[0]?.at, one.rollout.lastAt) })),
+      ended.map((rollout) => ({
+        labels: labelsOf(rollout),
+        value: secondsBetween(rollout.events[0]?.at, rollout.rollout.lastAt),
+      })),
     ),
     counter(
       "rollcall_rollout_node_upgrades_total",
@@ -78,7 +83,7 @@ export function metricsText(
       "Rollouts that have not ended.",
       profiles.sort().map((profile) => ({
         labels: { profile },
-        value: active.filter((one) => one.profile === profile).length,
+        value: active.filter((upgrade) => upgrade.profile === profile).length,
       })),
     ),
     gauge(
@@ -128,7 +133,7 @@ function freezeGauges(freeze: Board["freeze"]): readonly string[] {
 }
 
 function agingGauges(units: Board["units"]): readonly string[] {
-  const facts = units.flatMap((one) => readAgingLists(one).map((fact) => ({ ...fact, unit: one.unit })));
+  const facts = units.flatMap((unit) => readAgingLists(unit).map((fact) => ({ ...fact, unit: unit.unit })));
   return AGING_KEYS.flatMap((key) => {
     const { metric, time } = AGING_KINDS[key];
     const samples = facts
@@ -144,8 +149,8 @@ function agingGauges(units: Board["units"]): readonly string[] {
 /** A node without package lists has no count of updates, because a zero would claim that it is up to date. */
 function updateGauges(nodes: readonly NodePendingUpdates[]): readonly string[] {
   const listed = nodes.filter(({ lists_at }) => lists_at !== null);
-  const samples = (of: typeof nodes, value: (one: NodePendingUpdates) => number): readonly Sample[] =>
-    of.map((one) => ({ labels: { node: one.node }, value: value(one) }));
+  const samples = (of: typeof nodes, value: (node: NodePendingUpdates) => number): readonly Sample[] =>
+    of.map((node) => ({ labels: { node: node.node }, value: value(node) }));
   return [
     gauge(
       "rollcall_node_updates",

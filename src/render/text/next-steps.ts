@@ -12,7 +12,7 @@ export function nextSteps(steps: readonly string[], paint: Paint): readonly stri
 /** Renders advice for the reader of this output, without escaping it. */
 export function adviceText(hint: Hint, { step = formatStep }: Paint): string {
   return adviceOf(hint)
-    .map((one) => step(one))
+    .map((nextStep) => step(nextStep))
     .join(", or ");
 }
 

@@ -32,11 +32,13 @@ export function nodeBlockLines(blocks: readonly NodeBlock[], paint: Paint): read
 function firstLine(group: readonly NodeBlock[], paint: Paint): string {
   const [block] = group;
   if (block === undefined) return "";
+
   const message = block.message === "" ? "" : ` · ${block.message}`;
   if (group.length === 1) {
     const count = block.count === "" ? "" : ` (${block.count})`;
     return `${paint.bold(block.node)}  ${block.outcome}${count}${message}`;
   }
+
   const names = group.slice(0, MAX_NAMES).map(({ node }) => node);
   const more = group.length > names.length ? ` and ${group.length - names.length} more` : "";
   const count = block.count === "" ? "" : ` · ${block.count} on each of ${group.length}`;

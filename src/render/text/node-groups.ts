@@ -41,6 +41,7 @@ export function groupNodeMessages(words: readonly NodeMessage[], joinsCommands =
     what: nameless(one.what, one),
     key: adviceKey(one.advice, one.node),
   }));
+
   const alike = groupBy(all, ({ one, what, key }) => JSON.stringify([one.kind, what, key]));
   const groups = [...alike.values()].flatMap((group) => {
     const [first] = group as [(typeof group)[number], ...typeof group];
@@ -48,8 +49,12 @@ export function groupNodeMessages(words: readonly NodeMessage[], joinsCommands =
     const isNamed = what !== first.one.what || (!joinsCommands && key !== JSON.stringify(first.one.advice));
     if (group.length === 1 || (isNamed && group.length <= APART))
       return group.map(({ one, place }) => ({ place, words: { ...one, nodes: [one.node], andLater: false } }));
+
     const moments = new Set(group.map(({ one }) => one.since));
-    const since = [...moments].reduce((one, next) => (one === null || (next !== null && next < one) ? next : one));
+    const since = [...moments].reduce((moment, next) =>
+      moment === null || (next !== null && next < moment) ? next : moment,
+    );
+
     const nodes = group.map(({ one }) => one.node).sort();
     const { advice } = (group.find(({ one }) => one.node === nodes[0]) ?? first).one;
     return [

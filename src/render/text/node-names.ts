@@ -22,12 +22,13 @@ function runsOf(names: readonly string[]): string[][] {
   const runs: string[][] = [];
   let before: Numbered | null = null;
   const all = names.map(numbered);
+
   // The names are usually sorted already, so the sort is skipped when possible.
-  const isSorted = all.every((one, index) => index === 0 || compare(all[index - 1] as Numbered, one) <= 0);
-  for (const one of isSorted ? all : all.sort(compare)) {
-    if (before !== null && follows(before, one)) runs.at(-1)?.push(one.name);
-    else runs.push([one.name]);
-    before = one;
+  const isSorted = all.every((entry, index) => index === 0 || compare(all[index - 1] as Numbered, entry) <= 0);
+  for (const entry of isSorted ? all : all.sort(compare)) {
+    if (before !== null && follows(before, entry)) runs.at(-1)?.push(entry.name);
+    else runs.push([entry.name]);
+    before = entry;
   }
   return runs;
 }

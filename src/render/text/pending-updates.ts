@@ -23,8 +23,9 @@ const STALE_MS = MAX_LIST_AGE_DAYS * 24 * HOUR_MS;
 export function groupPendingUpdates(nodes: readonly NodePendingUpdates[]): readonly UpdateGroup[] {
   const ageOf = ({ lists_at, read_at }: PendingUpdates): number | null => listAgeMs(lists_at, read_at);
   const notable = nodes.filter(
-    (one) => one.security > 0 || one.reboot || one.old_code !== undefined || (ageOf(one) ?? Infinity) > STALE_MS,
+    (node) => node.security > 0 || node.reboot || node.old_code !== undefined || (ageOf(node) ?? Infinity) > STALE_MS,
   );
+
   return [...groupBy(notable, describePending)]
     .map(([what, alike]) => ({
       nodes: alike.map(({ node }) => node),
@@ -51,8 +52,8 @@ export function listAgeMs(listsAt: string | null, readAt: string): number | null
 export function describeListAge(agesMs: readonly (number | null)[]): string {
   const hours = agesMs.flatMap((age) => (age === null ? [] : Math.floor(age / HOUR_MS)));
   if (hours.length === 0) return "no readable package lists";
-  const oldest = hours.reduce((most, one) => Math.max(most, one));
+  const oldest = hours.reduce((most, hour) => Math.max(most, hour));
   if (oldest === 0) return "lists under an hour old";
   const age = oldest < 48 ? plural(oldest, "hour") : plural(Math.floor(oldest / 24), "day");
-  return `lists ${hours.every((one) => one === oldest) ? "" : "up to "}${age} old`;
+  return `lists ${hours.every((hour) => hour === oldest) ? "" : "up to "}${age} old`;
 }

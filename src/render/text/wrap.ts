@@ -43,6 +43,7 @@ export function fittedColumns(rows: readonly (readonly string[])[], indent: stri
       .slice(0, -1)
       .map((cell, index) => cell.padEnd((widths[index] ?? 0) + cell.length - codePointLength(cell)));
     const start = [...before, ""].join("  ");
+
     // The last cell gets a minimum width, because very narrow wrapping is unreadable.
     const room = Math.max(PAGE_WIDTH - indent.length - codePointLength(start), NARROWEST);
     const below = " ".repeat(codePointLength(start));

@@ -39,6 +39,7 @@ export function analyzeRole(files: ShippedFiles): RoleAnalysis {
     const loops = tasks.flatMap(({ keywords }) =>
       Object.keys(keywords).flatMap((key) => /^with_(.+)/.exec(key)?.[1] ?? []),
     );
+
     const hasOwnDelimiters = tasks.some(({ args }) => Object.keys(args).some((key) => OWN_DELIMITER.test(key)));
     const expressions = [
       ...files.map((file) => {
@@ -48,6 +49,7 @@ export function analyzeRole(files: ShippedFiles): RoleAnalysis {
       }),
       ...distinct(loops).map((name) => `query("${name}")`),
     ].join("\n");
+
     const uses = usedRoles(files, tasks);
     return {
       obstacles: [
@@ -173,7 +175,7 @@ export function withoutIdleHandlers(tasks: readonly PlacedTask[]): readonly Plac
   if (notified.some((topic) => topic.includes("{"))) return tasks;
   return tasks.filter(({ file, name, keywords }) => {
     const topics = [name, ...[keywords.listen ?? []].flat().map(String)];
-    const isNotified = topics.some((topic) => topic.includes("{") || notified.some((one) => one.endsWith(topic)));
+    const isNotified = topics.some((topic) => topic.includes("{") || notified.some((other) => other.endsWith(topic)));
     return isNotified || !/^[^/]+\/handlers\/main\.ya?ml$/.test(file);
   });
 }
@@ -185,6 +187,7 @@ function taskObstacles(task: PlacedTask): readonly string[] {
     run_once: once,
     connection,
   } = { ...task.keywords, ...mapOrEmpty(task.args.apply) };
+
   const module = shortModuleName(task);
   const uses = [
     ...(target === undefined || /^\{\{\s*inventory_hostname\s*\}\}$/.test(String(target)) ? [] : ["delegate_to"]),
@@ -206,7 +209,7 @@ function fileObstacles({ name, content }: ShippedFiles[number], text: string): r
   const isMain = YAML_FILE.test(name) && /^[^/]+\/\w+\/main\.ya?ml$/.test(name);
   if (isMain && readAnsibleDocument(content) === null) return [`${name} is not valid YAML`];
   const delegated = dependenciesIn({ name, content }).some(
-    (one) => "delegate_to" in mapOrEmpty(one) || "run_once" in mapOrEmpty(one),
+    (dependency) => "delegate_to" in mapOrEmpty(dependency) || "run_once" in mapOrEmpty(dependency),
   );
   return delegated ? [`${name} delegates a dependency to another machine`] : [];
 }
@@ -241,6 +244,7 @@ function modulesOf(files: ShippedFiles, tasks: readonly PlacedTask[]): RoleAnaly
     distinct(some.map(({ module }) => module)).filter(
       (name) => /^[\w.]+$/.test(name) && !STRUCTURAL_MODULE.test(withoutBuiltin(name)) && !own.has(name),
     );
+
   // The keyword `collections` changes how short names are resolved, which only Ansible can follow.
   const hasSearchPath = files.some((file) => YAML_FILE.test(file.name) && /^\s*collections:/m.test(textOf(file)));
   const loaded = alwaysLoadedFiles(files, tasks);
@@ -260,9 +264,10 @@ function alwaysLoadedFiles(files: ShippedFiles, tasks: readonly PlacedTask[]): R
       .map((other) => `${other}/tasks/main.yml`),
     ...["tasks", "handlers"].flatMap((part) => [`${role}/${part}/main.yml`, `${role}/${part}/main.yaml`]),
   ];
+
   const loaded = new Set(mainFiles(files[0]?.name.split("/")[0] ?? ""));
   for (const file of loaded)
-    for (const task of tasks.filter((one) => one.file === file)) {
+    for (const task of tasks.filter((candidate) => candidate.file === file)) {
       const module = shortModuleName(task);
       const isCertain =
         module === "import_tasks" || (/^include(_tasks)?$/.test(module) && task.keywords.when === undefined);
@@ -282,6 +287,7 @@ function likelyTasks(tasks: readonly PlacedTask[]): readonly PlacedTask[] {
     return OTHER_SYSTEM.test(conditions) && !/debian|ubuntu/i.test(conditions);
   };
   const files = new Set(tasks.filter(isForOthers).map(includedFileOf));
+
   return tasks.filter(
     (task) =>
       !isHandlerFile(task.file) &&
@@ -305,11 +311,13 @@ function predictUnverifiable(task: PlacedTask): readonly Unverifiable[] {
   const conditions = JSON.stringify(keywords.when ?? "");
   if (conditions.includes("ansible_check_mode")) return of("excluded");
   if (/\bchanged\b/.test(conditions)) return [];
+
   if (SKIPPED_MODULES.has(module)) {
     if (escapesCheckMode(task)) return keywords.changed_when === undefined && module !== "uri" ? of("changed") : [];
     const isGuarded = (args.creates ?? args.removes) !== undefined || /\b(stat|rc|stdout|exists)\b/.test(conditions);
     return isGuarded ? [] : of("skipped");
   }
+
   const alwaysChanges = /^(restarted|reloaded|touch)$/.test(String(args.state)) && args.modification_time === undefined;
   return alwaysChanges ? of("changed") : [];
 }

@@ -87,9 +87,10 @@ function listingPath(spec: AnsibleRoleSpec): string {
 /** The digest makes each version of the role another command, which a review must have seen. */
 function runs({ name, sha256 = "", allow = {} }: AnsibleRoleSpec): readonly ReviewableScript[] {
   const consents = Object.entries(allow).flatMap(([kind, names = []]) =>
-    names.map((one) => `# Check mode really runs the ${kind.slice(0, -1)} ${JSON.stringify(one)}.`),
+    names.map((name) => `# Check mode really runs the ${kind.slice(0, -1)} ${JSON.stringify(name)}.`),
   );
   const role = `the role ${name} (sha256:${sha256.slice(0, 12)})`;
+
   return [
     {
       step: "apply",
@@ -122,9 +123,11 @@ function readCheck(spec: AnsibleRoleSpec, facts: NodeFacts): CheckReport {
   if (result.exit === 124) return without("timed-out");
   // This is how a simulated node answers before the role has run.
   if (result.output === "" && result.exit === 1) return without("unfinished");
+
   const lines = result.output.split("\n");
   const [, status, detail = ""] = lines.map((line) => STATUS.exec(line)).find((match) => match !== null) ?? [];
   if (status === undefined || result.exit !== 0) return without("ansible-broken");
+
   const tasks = lines.flatMap((line) => {
     const [kind = "", task] = line.split("\t");
     return task !== undefined && isUnverifiableKind(kind) ? { kind, task } : [];
@@ -141,6 +144,7 @@ function compare(
   const isMissing = status === "ansible-missing" || status === "collection-missing";
   if (isMissing && !mayInstallAnsible(context)) return unsatisfiableFinding(status, ...(detail === "" ? [] : [detail]));
   if (status === "ansible-broken") return unsatisfiableFinding(status);
+
   const listing = facts.paths.get(listingPath(spec))?.found ?? null;
   if (listing === null) return driftFinding("run", ["has-not-run"]);
   if (listing.sha256 !== content?.sha256 || status === "role-changed") return driftFinding("run", ["role-changed"]);
@@ -162,6 +166,7 @@ function mayInstallAnsible({ changing, changingIds, siblings }: CompareContext):
 function operations(resource: BoundRole): readonly NodeOperation[] {
   const { spec, content, files = [] } = resource;
   if (content === null) throw new Error(`${spec.id} of role ${resource.role} was not packed`);
+
   const directory = stateDirectoryOf(spec);
   const owned = { owner: "root", group: "root" };
   const large = new Map(largeFiles(files).map((file) => [`${directory}/${file.content.sha256}`, file.content]));

@@ -22,6 +22,7 @@ export function lostPasswordFiles(
   variables: Readonly<Record<string, unknown>>,
 ): readonly string[] {
   if (!expressions.includes("password")) return [];
+
   const definitions: readonly Readonly<Record<string, unknown>>[] = [
     Object.fromEntries([...expressions.matchAll(ASSIGNMENT)].map(([, name, value]) => [name, `{{ ${value} }}`])),
     ...roleTasks(files).flatMap(({ module, args }) => (module.endsWith("set_fact") ? [args] : [])),
@@ -34,6 +35,7 @@ export function lostPasswordFiles(
     ),
   ];
   const lookUp = (name: string): unknown => definitions.find((values) => Object.hasOwn(values, name))?.[name];
+
   const inLookups = [...expressions.matchAll(PASSWORD_LOOKUP)]
     .map(([, term = ""]) => argumentsOf(term))
     .filter((term) => !/\bseed\s*=/.test(term))
@@ -57,14 +59,17 @@ function argumentsOf(rest: string): string {
 function pathInPlay(template: string, lookUp: (name: string) => unknown, seen: Set<string>): string | null {
   const expression = /^\s*\{\{-?[\s([]*(.*)/s.exec(template)?.[1];
   if (expression === undefined) return /^[^/~{\s][^{\s]*/.exec(template)?.[0] ?? null;
+
   const literal = /^(["'])(.*?)\1/s.exec(expression)?.[2];
   if (literal !== undefined && !/^(%s|\{\d?\}|\/?$)/.test(literal)) return pathInPlay(literal, lookUp, seen);
+
   const host = /^inventory_hostname\w*/.exec(expression)?.[0];
   if (host !== undefined) return `{{ ${host} }}`;
+
   // The first name with a known value decides. Those before it are functions, or are replaced by a default.
   for (const { 0: reference, index } of expression.matchAll(/\w+(?:\.\w+|\[["']\w+["']\])*/g)) {
     const [name = "", ...keys] = reference.match(/\w+/g) ?? [];
-    const directory = [name, ...keys].find((one) => PLAY_DIRECTORIES.has(one));
+    const directory = [name, ...keys].find((key) => PLAY_DIRECTORIES.has(key));
     if (directory !== undefined) return `{{ ${directory} }}`;
     const value = keys.reduce((map, key) => (typeof map === "string" ? map : mapOrEmpty(map)[key]), lookUp(name));
     if (typeof value !== "string" || seen.has(reference) || seen.size > MAX_VARIABLES) continue;

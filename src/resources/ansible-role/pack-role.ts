@@ -58,6 +58,7 @@ export function packRole(
     packFiles(spec, read),
   );
   const large = largeFiles(packed.files).map(({ name, content }) => [name, content.sha256]);
+
   const ownWords = new Set(hosts === undefined ? [] : JSON.stringify([vars, params]).match(/\w+/g));
   const settings = {
     role: spec.name,
@@ -70,6 +71,7 @@ export function packRole(
     hosts: hosts?.map((host) => inventoryEntry(host, (name) => packed.words.has(name) || ownWords.has(name))),
     large_files: large.length === 0 ? undefined : Object.fromEntries(large),
   };
+
   return {
     spec: { ...kept, sha256: packed.sha256, directory: directoryName(role, spec) },
     content: textContent(settingsLines(settings) + packed.lines),
@@ -93,6 +95,7 @@ function packFiles(spec: AnsibleRoleSpec, read: (source: string) => ShippedFiles
   const under = (prefix: string, files: ShippedFiles): ShippedFiles =>
     files.map(({ name, content }) => ({ name: `${prefix}/${name}`, content }));
   const project = spec.project_dir ?? spec.playbook_dir;
+
   const files = [
     ...[spec.source, ...(spec.dependencies ?? [])].flatMap((source) =>
       under(
@@ -107,6 +110,7 @@ function packFiles(spec: AnsibleRoleSpec, read: (source: string) => ShippedFiles
   ];
   // Validation refuses such a role, so its files are not read.
   if (isOversized(files)) return { files, lines: "", sha256: sha256Hex(""), words: new Set() };
+
   const lines = files.map((file) => (listedText(file) === null ? "" : listedLines(file.name, listedText(file) ?? "")));
   return {
     files,
@@ -175,6 +179,7 @@ function inventoryEntry(
   };
   const read = Object.entries(known).filter(([key]) => isRead(key) || isRead(`ansible_${key}`));
   const { inventory_hostname: hostname = name, groups: _groups, group_names: _names, ...own } = vars;
+
   return {
     node: name,
     name: hostname,

@@ -22,6 +22,7 @@ export function roleProblems({
         "ship large files with a file or download resource",
       ),
     ];
+
   const analysis = analyzeRole(files);
   const settings = readSettings(content);
   const expressions = expressionsInValue([settings.vars, settings.params, settings.hosts]).join("\n");
@@ -29,6 +30,7 @@ export function roleProblems({
     ...analysis.consents,
     lookups: [...new Set([...analysis.consents.lookups, ...lookupsIn(expressions)])],
   };
+
   const variables = { ...mapOrEmpty(settings.vars), ...mapOrEmpty(settings.params) };
   const lost = lostPasswordFiles(files, `${analysis.expressions}\n${expressions}`, variables);
   return [
@@ -68,6 +70,7 @@ function dependencyProblems(
   const repeated = shipped.find((name, index) => shipped.indexOf(name) !== index);
   if (repeated !== undefined)
     return [resourceError("invalid-value", "dependencies", `two roles are named ${repeated}`, "list each role once")];
+
   return used
     .filter((name) => !shipped.includes(name))
     .map((name) =>

@@ -39,6 +39,7 @@ export function readAnsibleDocument(content: FileContent): AnsibleDocument | nul
     const text = new TextDecoder().decode(content.bytes());
     const document = parseDocument(text, { version: "1.1", uniqueKeys: false, logLevel: "silent", lineCounter });
     if (document.errors.length > 0) return null;
+
     try {
       const value: unknown = document.toJS();
       const lineOf = (node: YAMLMap | undefined): number => lineCounter.linePos(node?.range?.[0] ?? 0).line;
@@ -62,6 +63,7 @@ function tasksIn(
     const written = mapOrEmpty(item);
     const source = isSeq(node) ? node.items[index] : undefined;
     const map = isMap(source) ? source : undefined;
+
     const own = Object.entries(written).filter(([key]) => isKeyword(key) && !BLOCK_PARTS.includes(key));
     const keywords = { ...outer, ...Object.fromEntries(own) };
     if (BLOCK_PARTS.some((part) => part in written))
@@ -69,8 +71,10 @@ function tasksIn(
         const inner = map?.items.find(({ key }) => isScalar(key) && key.value === part)?.value;
         return tasksIn(written[part], inner, keywords, lineOf);
       });
+
     const [module, given] = moduleOf(written);
     if (module === "") return [];
+
     const args = { ...mapOrEmpty(written.args), ...(typeof given === "string" ? freeForm(given) : mapOrEmpty(given)) };
     return [{ line: lineOf(map), name: String(written.name ?? "").trim(), module, args, keywords }];
   });
@@ -81,7 +85,7 @@ function isKeyword(key: string): boolean {
 }
 
 function moduleOf(written: Readonly<Record<string, unknown>>): readonly [module: string, given: unknown] {
-  const key = Object.keys(written).find((one) => !isKeyword(one));
+  const key = Object.keys(written).find((name) => !isKeyword(name));
   if (key !== undefined) return [key, written[key]];
   const action = written.action ?? written.local_action ?? "";
   if (typeof action !== "string") return [String(mapOrEmpty(action).module ?? ""), action];

@@ -56,6 +56,7 @@ function runnerStep({ spec, content, files = [], node }: BoundRole, mode: "check
   };
   const program = `CALLBACK = ${JSON.stringify(callback)}\nREQUEST = ${JSON.stringify(request)}\n${runner}`;
   const end = `RC_${sha256Hex(program).slice(0, 16)}`;
+
   // The first line of ansible-playbook names the Python that has Ansible's library.
   const run = `program=$(command -v ansible-playbook) || { echo ansible-missing; exit ${mode === "check" ? 0 : 1}; }
 python=$(sed -n '1s/^#! *\\([^ ]*python[0-9.]*\\).*/\\1/p' "$program")

@@ -82,12 +82,14 @@ function edit({ spec, content }: DeclaredResource<BlockSpec>, lines: readonly st
   const text = new TextDecoder().decode(content?.bytes() ?? new Uint8Array());
   const body = text === "" ? [] : text.replace(/\r?\n$/, "").split(/\r?\n/);
   const wanted = spec.state === "absent" ? [] : [begin, ...body, end];
+
   // An editor or formatter may have indented the markers, which must not produce a second block.
   const isMarker = (index: number, marker: string): boolean => lines[index]?.trim() === marker.trim();
   const at = [...lines.keys()].filter((index) => isMarker(index, begin) || isMarker(index, end));
   const [start, last = -1] = at;
   if (start === undefined) return wanted.length === 0 ? [] : [insertionSplice(spec, lines, wanted)];
   if (at.length !== 2 || !isMarker(start, begin) || !isMarker(last, end)) return { reason: "broken-markers", at };
+
   const isSame = lines.slice(start, last + 1).join("\n") === wanted.join("\n");
   return isSame ? [] : [{ start, count: last + 1 - start, lines: wanted }];
 }

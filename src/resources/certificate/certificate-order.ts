@@ -91,11 +91,14 @@ function compare(
   const state = certificateState(spec.name, facts);
   if (state === null) return unsatisfiableFinding("not-observed");
   if (state.isDamaged) return unsatisfiableFinding("lineage-damaged");
+
   const { services, validates, hook, isUnvalidated } = compareHook(spec, facts, context);
   if (hook?.severity === "error") return hook;
+
   const issued = issuedNames(state.lineage?.lines ?? []);
   const added = spec.domains.filter((name) => !issued.includes(name));
   const removed = issued.filter((name) => !spec.domains.includes(name));
+
   const differences = {
     ...lineageDifferences(spec, state, added.length + removed.length > 0, facts),
     placeholder: state.served === "placeholder",
@@ -108,6 +111,7 @@ function compare(
   };
   const reasons = Object.entries(differences).flatMap(([reason, differs]) => (differs ? reason : []));
   if (reasons.length === 0) return failedRenewalWarning(state) ?? (isUnvalidated ? UNVALIDATED_HOOK : null);
+
   const notified = reasons.some((reason) => DEPLOY_REASONS.has(reason)) && services.length > 0;
   return driftFinding("write", reasons, {
     added: added.length === 0 ? undefined : added,
@@ -122,11 +126,13 @@ function compare(
 function compareHook(spec: OrderSpec, facts: NodeFacts, context: CompareContext) {
   const resources = context.everyResource ?? context.siblings;
   const services = notifiedServices(spec.name, resources);
+
   // The hook's directory is created together with it.
   const compareWith = (those: readonly NotifiedService[]): ResourceFinding | null =>
     compareRegularFile(deployHook(spec, those), facts, { ...context, earlierDrift: true });
   const found = compareWith(services);
-  const isEarlier = found !== null && compareWith(services.map((one) => ({ ...one, isUnvalidated: true }))) === null;
+  const isEarlier =
+    found !== null && compareWith(services.map((service) => ({ ...service, isUnvalidated: true }))) === null;
   const validates = resources.some(hasValidation);
   return { services, validates, hook: isEarlier ? null : found, isUnvalidated: isEarlier && validates };
 }
@@ -134,7 +140,7 @@ function compareHook(spec: OrderSpec, facts: NodeFacts, context: CompareContext)
 function hasValidation({ spec }: DeclaredResource): boolean {
   const commands =
     "reload_with" in spec ? Object.values(spec.reload_with ?? {}) : spec.type === "systemd_unit" ? [spec] : [];
-  return commands.some((one) => "validate" in one && one.validate !== undefined);
+  return commands.some((command) => "validate" in command && command.validate !== undefined);
 }
 
 const UNVALIDATED_HOOK = warningFinding(
@@ -172,6 +178,7 @@ function actions({ spec }: DeclaredResource<OrderSpec>, { reasons, params }: Res
     ...(webroot === undefined ? [] : [ensureDirectory({ path: webroot })]),
     setRenewal({ name, wanted: "on" }),
   ]);
+
   const order: Action = {
     name: "order",
     operations: [
@@ -181,12 +188,14 @@ function actions({ spec }: DeclaredResource<OrderSpec>, { reasons, params }: Res
     timeoutMs: dns?.wait === undefined ? null : ORDER_TIMEOUT_MS + dns.wait,
     undo: null,
   };
+
   const writeHook = [
     ensureDirectory({ path: directoryOf(hookPath(name)) }),
     putRegularFile(deployHook(spec, services)),
   ];
   const deploy = singleAction("deploy", [...writeHook, runDeployHook({ name, services })]);
   const update = reasons.includes("hook-unvalidated") ? singleAction("hook", writeHook) : [];
+
   const deploys = reasons.some((reason) => DEPLOY_REASONS.has(reason));
   const validates = deploys && params.validated !== undefined;
   return [

@@ -8,6 +8,7 @@ export function certificateProblems(
   siblings: readonly DeclaredResource[],
 ): readonly ResourceProblem[] {
   if (spec.state === "absent") return [];
+
   const { webroot, dns, reloads, restarts } = spec;
   const triggers = triggerProblems(spec, siblings);
   return [
@@ -51,12 +52,14 @@ function domainProblems({ domains = [], dns }: CertificateSpec): readonly Resour
     const problem = (message: string, hint: string) =>
       resourceError("invalid-value", `domains.${index}`, message, hint);
     const wildcard = domain.replace(/^[^.]+/, "*");
+
     if (domains.indexOf(domain) < index) return problem(`${domain} is listed twice`, "remove one of the two");
     if (domain === wildcard && dns === undefined)
       return problem(
         `${domain} is a wildcard, which only a DNS record can prove`,
         "replace webroot with dns: { plugin, credentials }, or list each name",
       );
+
     return domain !== wildcard && domains.includes(wildcard)
       ? problem(`${wildcard} already covers ${domain}, and authorities refuse such an order`, `remove ${domain}`)
       : [];

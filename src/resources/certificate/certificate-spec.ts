@@ -118,7 +118,7 @@ export function wantedLines({ domains, server, webroot, dns }: OrderSpec): reado
     wait: dns?.wait === undefined ? undefined : Math.ceil(dns.wait / 1000),
   };
   return [
-    ...domains.map((one) => `name ${one}`),
+    ...domains.map((domain) => `name ${domain}`),
     ...Object.entries(settings).flatMap(([key, value]) => (value === undefined ? [] : `${key} ${value}`)),
   ];
 }

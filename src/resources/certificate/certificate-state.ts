@@ -52,6 +52,7 @@ export function certificateState(name: string, facts: NodeFacts): CertificateSta
   const lines = probeAnswerLines(certificateQuery(name), facts);
   const [condition] = linesAfterPrefix("condition", lines);
   if (condition === undefined) return null;
+
   const [id] = linesAfterPrefix("id", lines);
   const [copy] = linesAfterPrefix("copy", lines);
   const issued = lines.includes("copied") ? "lineage" : "other";
@@ -60,6 +61,7 @@ export function certificateState(name: string, facts: NodeFacts): CertificateSta
     linesAfterPrefix(`${source} valid`, lines),
   );
   const [, from, to] = /^(\d{1,11}) (\d{1,11})$/.exec(life) ?? [];
+
   return {
     lineage: id === undefined || !/^[0-9a-f]{16}$/.test(id) ? null : { id, lines: linesAfterPrefix("lineage", lines) },
     isDamaged: condition === "damaged",

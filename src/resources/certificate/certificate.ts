@@ -92,6 +92,7 @@ function compare({ spec }: DeclaredResource<CertificateSpec>, facts: NodeFacts):
     return exists ? driftFinding("remove", ["exists"]) : null;
   }
   if (state.served === null) return driftFinding("write", ["missing"]);
+
   const isProtected = state.keys.every((key) => key.isPrivate && (key.group === group || key.gid === group));
   const reasons = [...(wrongLinks(name, facts).length > 0 ? ["links"] : []), ...(isProtected ? [] : ["key-readers"])];
   return reasons.length === 0 ? null : driftFinding("write", reasons);

@@ -47,9 +47,11 @@ export function notifyFunction(services: readonly NotifiedService[]): string {
 function notifyCommand(service: NotifiedService): string {
   const { name, user, how } = service;
   if (name.startsWith("compose:")) return afterValidations(service, restartStackCommand(name.slice("compose:".length)));
+
   const systemctl = user === null ? "systemctl" : `systemctl --user -M ${quote(`${user}@`)}`;
   const verb = how === "restart" ? "restart" : "reload-or-restart";
   const unit = quote(name);
+
   // systemctl only refers to the journal, and a failed step is reported with the last line of its output. The
   // journal gets a service's last words a moment after systemctl returns.
   const field = user === null ? "_SYSTEMD_UNIT" : "_SYSTEMD_USER_UNIT";

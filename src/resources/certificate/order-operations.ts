@@ -51,7 +51,7 @@ export const startRenewalTimer = defineOperation<{ readonly name: string }>("sta
   simulate: () => null,
   inverse: ({ name }, facts) => {
     const timer = certificateState(name, facts)?.timers.find(
-      (one) => RENEWAL_TIMERS.includes(one.name) && !one.isMasked,
+      (timer) => RENEWAL_TIMERS.includes(timer.name) && !timer.isMasked,
     );
     return timer === undefined ? [] : restoreTimer(timer);
   },
@@ -162,7 +162,7 @@ export const validateServices = defineOperation<Deployment & { readonly repairsC
     shell: ({ services, repairsCopy }) => {
       const tolerated = repairsCopy ? "case $said in *.pem*) exit 0 ;; esac; " : "";
       const runs = services.map(
-        (one) => `(said=$(${validationCommand(one)} 2>&1) || { ${tolerated}printf '%s\\n' "$said"; exit 1; })`,
+        (service) => `(said=$(${validationCommand(service)} 2>&1) || { ${tolerated}printf '%s\\n' "$said"; exit 1; })`,
       );
       return `rc_timed sh -c ${quote(runs.join(" &&\n"))} || rc_fail config-refused`;
     },

@@ -42,10 +42,11 @@ function currentCopy(node: MemoryNode, name: string): string | null {
 export function simulatedAnswer(node: MemoryNode, name: string): readonly string[] {
   const { issued, lineage, isRenewalOff, group, loaded } = stateOf(node, name);
   const copy = currentCopy(node, name);
-  const linesOf = (id: string | null | undefined) => issued.find((one) => one.id === id)?.lines ?? [];
+  const linesOf = (id: string | null | undefined) => issued.find((certificate) => certificate.id === id)?.lines ?? [];
   const settings = [...linesOf(lineage), ...(isRenewalOff ? ["autorenew off"] : [])];
   const describe = (source: string, directory: string | null) =>
     linesOf(directory?.replace("issued-", "")).map((line) => `${source} ${line}`);
+
   return [
     "timer certbot.timer active enabled",
     ...(lineage === null ? [] : [`id ${lineage}`, ...settings.map((line) => `lineage ${line}`)]),
@@ -86,7 +87,7 @@ export function obtainSimulated(
 ): OperationResult {
   const { issued } = stateOf(node, name);
   const id = sha256Hex(wanted.toSorted().join("\n")).slice(0, 16);
-  if (issued.some((one) => one.id === id)) return updateSimulated(node, name, { lineage: id });
+  if (issued.some((certificate) => certificate.id === id)) return updateSimulated(node, name, { lineage: id });
   const { exitCode, output } = node.resultOf(command);
   if (exitCode !== 0) return { code: "order-failed", detail: output };
   return updateSimulated(node, name, { lineage: id, issued: [...issued, { id, lines: [...wanted, output] }] });

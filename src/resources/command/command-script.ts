@@ -74,6 +74,7 @@ export const executeCommandOperation = defineOperation<Execution>("execute", {
         ? []
         : [`{ ${renderStepCall(unless.step, String(CHECK_TIMEOUT_SECONDS))}\n} >/dev/null 2>&1`]),
     ];
+
     const skip =
       isTriggered || conditions.length === 0
         ? ""

@@ -208,12 +208,14 @@ function compare(
   const { run, creates, run_on, idempotent } = resource.spec;
   const secrets = missingSecrets(resource);
   if (secrets.length > 0) return { verb: "noop", severity: "warn", reasons: ["secret-absent"], params: { secrets } };
+
   const done = hasRun(resource, facts);
   const due = triggered(resource, done, facts, context);
   if (due !== null) return due;
   if (!idempotent) return notIdempotent(resource.spec, done ?? run_on !== undefined);
   if (done === null) return creates === undefined ? null : unsatisfiableFinding("not-observed");
   if (done) return null;
+
   const isRotation = secretChecks(resource).some((check) => hasNewSecrets(check, facts));
   return driftFinding("run", reasonsToRun(resource, facts), {
     run,
@@ -230,13 +232,15 @@ function triggered(
 ): ResourceFinding | null {
   const { run, unless, run_on } = resource.spec;
   if (run_on === undefined) return null;
+
   const pending = facts.pending.get(unitKey(triggerName(resource)))?.because ?? [];
   const because = [...new Set([...pending, ...run_on.filter((id) => context.changingIds.has(id))])];
   if (because.length === 0) return null;
+
   const isVerified = unless !== undefined || context.siblings.some(({ spec }) => isHealthCheck(spec));
   const inputs = context.siblings
     .filter(({ spec }) => because.includes(spec.id))
-    .flatMap((one) => declaredPath(one) ?? []);
+    .flatMap((resource) => declaredPath(resource) ?? []);
   const repeats = done ?? inputs.every((path) => pathExistsOnNode(path, facts));
   return driftFinding("run", ["run-due"], { run, because, repeats, unverified: isVerified ? undefined : true });
 }
@@ -256,6 +260,7 @@ function operations(
 ): readonly NodeOperation[] {
   const { run, creates = null, unless, run_on, undo, user, cwd, env } = resource.spec;
   if ((unless ?? run_on ?? undo ?? user ?? cwd ?? env) === undefined) return [{ do: "run-command", run, creates }];
+
   const unit = triggerName(resource);
   const isTriggered = reasons.includes("run-due");
   const execution = executeCommandOperation({

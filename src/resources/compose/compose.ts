@@ -93,10 +93,10 @@ const stack: ResourceType<ComposeSpec> = {
   containers: (spec) =>
     modelOf(spec).services.map(({ name, image, build, privileges, mounts }) => {
       const registries = (build === null ? [image] : imagesOfDockerfile(build))
-        .map((one) => registryOf(one, spec))
+        .map((login) => registryOf(login, spec))
         .map(({ host, login }) => ({ host, password: login?.password.secret_ref ?? null }));
       const joined = modelOf(spec).claims.find(({ service }) => service === name)?.networks ?? [];
-      const networks = joined.map((one) => one.name);
+      const networks = joined.map((network) => network.name);
       return { name, privileges, mounts, networks, registries };
     }),
 };
@@ -118,14 +118,16 @@ function problems(
   const { spec } = resource;
   if (spec.state === "absent") return [];
   if (spec.derived === undefined) return requiredWhenPresent(spec, "source");
+
   const isUnrendered = siblings.some(
-    (one) =>
-      "template" in one.spec &&
-      one.spec.template === true &&
-      spec.templates?.some((name) => one.spec.id === `file:${spec.directory}/${name}`),
+    (resource) =>
+      "template" in resource.spec &&
+      resource.spec.template === true &&
+      spec.templates?.some((name) => resource.spec.id === `file:${spec.directory}/${name}`),
   );
   if (isUnrendered)
     return [resourceError("invalid-value", "templates", "templates need Jinja", "Add syntax: jinja to the role.")];
+
   return [
     ...pathProblems(spec.directory),
     ...spec.derived.problems,
@@ -137,7 +139,7 @@ function problems(
 /** These hold data or settings that no resource need declare, and that a `purge` must therefore be told about. */
 function mountedDirectories(spec: ComposeSpec): readonly string[] {
   return modelOf(spec).services.flatMap(({ mounts }) =>
-    mounts.flatMap(({ kind, source }) => (kind === "path" ? source : [])),
+    mounts.filter(({ kind }) => kind === "path").map(({ source }) => source),
   );
 }
 
@@ -181,16 +183,17 @@ function stackRestart(
   services: readonly ServiceModel[],
   around: Surroundings,
 ): ReturnType<Service["restart"]> {
-  const switched = services.filter((one) => startsFirst(spec, one));
-  const restarted = services.map((one) => {
-    const { name, image, holdsData } = one;
-    const validate = reloadOf(spec, one)?.validate;
-    return switched.includes(one)
-      ? { name, image, holdsData, validate, switched: switchOf(spec, one, around) }
-      : { name, image, holdsData, validate, reloads: neededReloads(spec, one, around).now };
+  const switched = services.filter((service) => startsFirst(spec, service));
+  const restarted = services.map((service) => {
+    const { name, image, holdsData } = service;
+    const validate = reloadOf(spec, service)?.validate;
+    return switched.includes(service)
+      ? { name, image, holdsData, validate, switched: switchOf(spec, service, around) }
+      : { name, image, holdsData, validate, reloads: neededReloads(spec, service, around).now };
   });
+
   // A service that stops first may be down already, which keeps its proxy from reloading.
-  const reloads = switched.flatMap((one) => neededReloads(spec, one, around).now);
+  const reloads = switched.flatMap((service) => neededReloads(spec, service, around).now);
   return {
     validation: switched.length === 0 ? [] : [checkSwitches(switchCheck(spec, switched, switched, reloads))],
     operations: [restartStack({ stack: placeOf(spec), services: restarted })],

@@ -15,11 +15,13 @@ export function withAttributes(part: DeclaredResource, spec: ComposeSpec, model:
   const stated = { ...(mode !== undefined && { mode }), ...(owner !== undefined && { owner, group }) };
   const { vars = {} } = part.spec as { readonly vars?: StackVariables };
   const hasSecrets = part.marked !== undefined || Object.values(vars).some((value) => typeof value !== "string");
+
   // A container may run as any user, so a file that it mounts stays readable.
   const isMounted = model.services.some(({ mounts }) =>
     mounts.some(({ source }) => isWithin(source, spec.directory) && isWithin(path, source)),
   );
   const isEnvFile = name !== ".env" && model.variableFiles.includes(path) && !isMounted;
+
   const derived: PartAttributes = {
     unstated: (["owner", "group", "mode"] as const).filter((key) => !(key in stated)),
     isExecutable: part.content?.isExecutable === true,

@@ -34,6 +34,7 @@ export function expandStack(
     ensure_networks: ensure_networks && writtenNetworks(ensure_networks),
     timeout: timeout === undefined ? undefined : `${timeout}ms`,
   };
+
   const names = source === undefined ? [] : list(source);
   if (spec.state === "absent")
     return [
@@ -41,17 +42,19 @@ export function expandStack(
       ...[...new Set([...names, ".env"])].map((name) => absentFile(`${directory}/${name}`)),
     ];
   if (names.length === 0) return source === undefined ? null : [];
-  const parents = names.flatMap((name) => directoriesAbove(`/${name}`).filter((one) => one !== "/"));
+
+  const parents = names.flatMap((name) => directoriesAbove(`/${name}`).filter((directory) => directory !== "/"));
   const files = names.map((name): WrittenResource => {
     const template = spec.templates?.includes(name) ? "true" : undefined;
     // `completeStack` merges a `.env` into the variables, so a reference to all parts must find it under their id.
     const id = name === ".env" ? `env:${directory}/.env` : undefined;
     return { type: "file", id, path: `${directory}/${name}`, source: `${source}/${name}`, template };
   });
+
   const vars = { ...(project_vars !== false && projectVariables(spec)), ...env };
   return [
     { type: "directory", path: directory, parents: "true" },
-    ...[...new Set(parents)].map((one): WrittenResource => ({ type: "directory", path: directory + one })),
+    ...[...new Set(parents)].map((parent): WrittenResource => ({ type: "directory", path: directory + parent })),
     ...files,
     { type: "env", path: `${directory}/.env`, format: "compose", mode: "0600", vars },
     stack,

@@ -73,8 +73,10 @@ export function withDirectoryContentDrift(
   context: CompareContext,
 ): ResourceFinding | null {
   if (own?.severity === "error" || !(spec.purge || spec.recurse)) return own;
+
   const names = spec.purge ? probeAnswerLines({ probe: ENTRIES, key: spec.path }, facts) : [];
   if (names.some((name) => /[/\ufffd]|^\.{0,2}$/.test(name))) return unsatisfiableFinding("unreadable");
+
   const purges = undeclaredNames(spec.path, names, context);
   const found = spec.recurse
     ? [
@@ -83,14 +85,17 @@ export function withDirectoryContentDrift(
       ]
     : [];
   if (found.includes("/")) return unsatisfiableFinding("unreadable");
+
   const except = (found.length === 0 ? [] : resourcesBelow(spec.path, context))
-    .filter((one) => ownsAttributes(one) || contradicts(one, spec))
-    .flatMap((one) => declaredPath(one) ?? []);
+    .filter((resource) => ownsAttributes(resource) || contradicts(resource, spec))
+    .flatMap((resource) => declaredPath(resource) ?? []);
   const excepted = new Set(except);
-  const isExcepted = (path: string): boolean => [path, ...directoriesAbove(path)].some((one) => excepted.has(one));
+  const isExcepted = (path: string): boolean =>
+    [path, ...directoriesAbove(path)].some((parent) => excepted.has(parent));
   const differs = found.some((name) => !isExcepted(`${spec.path}/${name}`));
   const reasons = [...(purges.length > 0 ? ["undeclared-entries"] : []), ...(differs ? ["nested-attributes"] : [])];
   if (reasons.length === 0) return own ?? (found.length < MAX_ENTRIES ? null : unsatisfiableFinding("unreadable"));
+
   return driftFinding(own?.verb ?? "write", [...(own?.reasons ?? []), ...reasons], {
     ...own?.params,
     purges: purges.length > 0 ? purges : undefined,
@@ -130,6 +135,7 @@ function contradicts({ spec }: DeclaredResource, outer: DirectoryContent): boole
 function undeclaredNames(path: string, found: readonly string[], context: CompareContext): readonly string[] {
   const names = found.filter((name) => resourcesAt(`${path}/${name}`, context).length === 0);
   if (names.length === 0) return [];
+
   const needed = neededPathsWithin(path, context).map(({ name }) => name);
   const below = [...(context.declaredPathsWithin?.(path) ?? []), ...needed].flatMap(
     (other) => pathInside(path, other) ?? [],

@@ -49,7 +49,7 @@ function nameOf({ spec }: Declared): string {
 
 function fillingOf(path: string, facts: NodeFacts): Filling | null {
   const [answer] = probeAnswerLines({ probe: DIRECTORY_FILLING, key: path }, facts);
-  return FILLINGS.find((one) => one === answer) ?? null;
+  return FILLINGS.find((filling) => filling === answer) ?? null;
 }
 
 export const DIRECTORY_DATA: DataCapability<Declared> = {
@@ -57,12 +57,14 @@ export const DIRECTORY_DATA: DataCapability<Declared> = {
   setOf: (resource) => {
     const { path, data, state } = resource.spec;
     if (data === undefined || state === "absent") return null;
+
     const lines = [
       `path ${path}`,
       ...data.written_by.map((unit) => `writer ${unit}`),
       ...(resource.beside?.undeclaredWriters ?? []).map((unit) => `undeclared ${unit}`),
       ...(resource.beside?.files ?? []).map((file) => `exclude ${file}`),
     ];
+
     const storage = [{ key: path, source: path, places: [], use: "covered" } as const];
     const declaration = `${lines.join("\n")}\n`;
     return { name: nameOf(resource), storage, writers: data.written_by, holders: [], images: new Map(), declaration };
@@ -83,9 +85,11 @@ export function withDataDrift(
   facts: NodeFacts,
   { everyResource = [] }: CompareContext,
 ): ResourceFinding | null {
-  const [name, { path, data, state }] = [nameOf(resource), resource.spec];
+  const name = nameOf(resource);
+  const { path, data, state } = resource.spec;
   if (data === undefined || state === "absent" || resource.data === undefined || finding?.severity === "error")
     return finding;
+
   if (isRestoreDue(resource, name, facts)) {
     const { verb = "write", reasons = [], params = {} } = finding?.verb === "noop" ? {} : (finding ?? {});
     const validations = data.written_by
@@ -96,6 +100,7 @@ export function withDataDrift(
       validations,
     );
   }
+
   const filling = dataStatusOf(name, facts).saved && fillingOf(path, facts);
   return filling === "missing" || filling === "empty"
     ? awaitingFinding(resource, name, `${path} had files at its last backup, and is ${filling}`)
@@ -131,7 +136,8 @@ export function restoreActions(
 function restoredTogether(resource: Declared, facts: NodeFacts): readonly string[] {
   const name = nameOf(resource);
   const names = (resource.beside?.directories ?? []).filter(
-    (one) => isRestoreDue(resource, one, facts) && dataStatusOf(one, facts).request?.includes("overwrites yes"),
+    (directory) =>
+      isRestoreDue(resource, directory, facts) && dataStatusOf(directory, facts).request?.includes("overwrites yes"),
   );
   return names.includes(name) ? names : [name];
 }
@@ -143,6 +149,7 @@ export function dataProblems(spec: DataDirectory, siblings: readonly DeclaredRes
     return [
       resourceError("invalid-value", "data", "the path of data may have 180 letters, digits and _.@+-/", "Rename it."),
     ];
+
   if (purge || source !== undefined)
     return [
       resourceError(
@@ -152,12 +159,14 @@ export function dataProblems(spec: DataDirectory, siblings: readonly DeclaredRes
         "Keep the two in separate directories.",
       ),
     ];
+
   const above = siblings.slice(
     0,
-    siblings.findIndex((one) => one.spec.id === id),
+    siblings.findIndex((resource) => resource.spec.id === id),
   );
-  const early = data.written_by.find((unit) => above.some((one) => isUnit(one, unit)));
+  const early = data.written_by.find((unit) => above.some((resource) => isUnit(resource, unit)));
   if (early === undefined) return [];
+
   const message = `${early} is declared above its data, so it would start before a restore`;
   return [resourceError("invalid-value", "data.written_by", message, "Move the directory above the service.")];
 }
@@ -167,8 +176,10 @@ function withDeclaredFiles<Same extends Declared>(resource: Same, siblings: read
   const { spec } = resource;
   if (spec.data === undefined) return resource;
   const files = declaredFilesIn([spec.path], siblings);
-  const undeclaredWriters = spec.data.written_by.filter((unit) => !siblings.some((one) => isUnit(one, unit)));
-  const directories = siblings.flatMap((one) => (one.spec.type === "directory" ? nameOf(one as Declared) : []));
+  const undeclaredWriters = spec.data.written_by.filter((unit) => !siblings.some((resource) => isUnit(resource, unit)));
+  const directories = siblings.flatMap((resource) =>
+    resource.spec.type === "directory" ? nameOf(resource as Declared) : [],
+  );
   return { ...resource, beside: { files, undeclaredWriters, directories } };
 }
 

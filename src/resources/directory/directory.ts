@@ -196,10 +196,12 @@ function contentProblems({
         "add source, or remove exclude",
       ),
     ];
+
   if (force && !(purge && state === "absent"))
     return [
       resourceError("invalid-value", "force", "force only applies to a removal", "add state: absent and purge: true"),
     ];
+
   if ((purge || recurse || data) && SYSTEM_DIRECTORY.test(path))
     return [
       resourceError(
@@ -211,6 +213,7 @@ function contentProblems({
     ];
   if (state === "absent" && source !== undefined)
     return [resourceError("content-of-absent", "source", "an absent directory has no content", "remove source")];
+
   return file_mode === undefined || recurse
     ? []
     : [resourceError("invalid-value", "file_mode", "file_mode applies to no file", "add source or recurse: true")];
@@ -223,25 +226,27 @@ function contentProblems({
 function expand(spec: DirectorySpec, list: (source: string) => readonly string[]): readonly WrittenResource[] | null {
   const { path, source, mode: bits, owner, group, purge, recurse, file_mode, preserve } = spec;
   if (source === undefined || spec.state === "absent" || spec.data !== undefined) return null;
+
   const all = list(source);
   const names = all.filter((name) => !spec.exclude?.some((excluded) => isWithin(name, excluded)));
   // The directory of an excluded file is still created, because that file is usually declared separately.
   const parents = [...names, ...all.filter((name) => spec.exclude?.includes(name))].flatMap((name) =>
     [...name.matchAll(/\//g)].map(({ index }) => `${path}/${name.slice(0, index)}`),
   );
+
   const options = { purge: purge?.toString(), ...(recurse ? { recurse: "true", file_mode } : {}) };
   const fileMode = file_mode ?? (recurse ? bits : undefined);
   return [
     ...[...new Set([path, ...parents])].map(
-      (one): WrittenResource => ({
+      (file): WrittenResource => ({
         type: "directory",
-        path: one,
+        path: file,
         mode: bits,
         owner,
         group,
         preserve,
         ...options,
-        ...(one === path && spec.parents ? { parents: "true" } : {}),
+        ...(file === path && spec.parents ? { parents: "true" } : {}),
       }),
     ),
     ...names.map(
@@ -276,6 +281,7 @@ function observe(spec: DirectorySpec, facts: NodeFacts): ObservedResourceState |
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return { exists: null };
   if (fact.found === null) return null;
+
   const { type, mode: observedMode, owner, group, empty, acl } = fact.found;
   return {
     exists: true,
@@ -339,6 +345,7 @@ function operations(
 ): readonly NodeOperation[] {
   const { path, mode: declaredMode, owner, group } = effective(spec, facts);
   if (finding.verb === "remove") return [spec.purge ? removeTree({ path }) : { do: "remove-directory", path }];
+
   const dropsAcl = finding.reasons.includes("acl");
   const own: NodeOperation = {
     do: "make-directory",
@@ -349,6 +356,7 @@ function operations(
     ...(dropsAcl ? { dropsAcl } : {}),
   };
   if (finding.reasons.includes(WRONG_KIND)) return [{ do: "remove-file", path }, own];
+
   // An earlier step may create the directory together with its content.
   const due =
     spec.recurse && finding.verb === "install" ? { ...finding, params: { except: [], ...finding.params } } : finding;

@@ -31,8 +31,8 @@ const impliedCache = new WeakMap<readonly DeclaredResource[], ReadonlyMap<string
 /** Returns the undeclared directories above declared paths, by their parent directory. */
 function impliedDirectories(resources: readonly DeclaredResource[]): ReadonlyMap<string, readonly string[]> {
   return cached(impliedCache, resources, () => {
-    const declared = new Set(resources.filter(isDeclaredPresent).flatMap((one) => declaredPath(one) ?? []));
-    const implied = new Set([...declared].flatMap(directoriesAbove).filter((one) => !declared.has(one)));
+    const declared = new Set(resources.filter(isDeclaredPresent).flatMap((resource) => declaredPath(resource) ?? []));
+    const implied = new Set([...declared].flatMap(directoriesAbove).filter((parent) => !declared.has(parent)));
     return groupBy([...implied], directoryOf);
   });
 }

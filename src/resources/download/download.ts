@@ -208,16 +208,19 @@ function compareArchive(spec: DownloadSpec, facts: NodeFacts, context: CompareCo
   const { path } = spec;
   const [version, ...lines] = answers(spec, facts);
   if (spec.state === "absent") return version === undefined ? null : driftFinding("remove", ["exists"]);
+
   const obstacle = directoryObstacle(path, facts, context);
   const found = facts.paths.get(path)?.found ?? null;
   if (obstacle !== null || version === undefined || found === null)
     return obstacle ?? driftFinding("write", ["missing"]);
   if (version !== versionOf(spec)) return driftFinding("write", ["content"]);
   if (lines.includes("unreadable")) return unsatisfiableFinding("unreadable");
+
   const listed = (label: string): readonly string[] =>
     lines.flatMap((line) => (line.startsWith(`${label}./`) ? path + line.slice(label.length + 1) : []));
   const modified = modifiedFiles(path, { changed: listed(""), notExecutable: listed("mode ") }, context);
   if (modified !== null) return modified;
+
   const reasons = differingDeclaredAttributes(spec, found);
   return reasons.length === 0 ? null : driftFinding("write", reasons);
 }
@@ -229,13 +232,16 @@ function withSharing(
   context: CompareContext,
 ): ResourceFinding | null {
   if (finding === null || finding.verb === "noop") return finding;
+
   const needed = pathsUsedByOtherResources(spec.path, spec.id, context);
   const neighbours = overlappingArchives(spec, context);
+
   // A new version recreates the targets of links, but a removal would leave the links dangling.
   const targets = finding.verb === "remove" ? needed.filter(({ isLinkTarget }) => isLinkTarget) : [];
   const whole = targets.find(({ name }) => name === ".");
   if (whole !== undefined && !neighbours.some(({ path }) => path === spec.path))
     return unsatisfiableFinding("in-use", whole.id);
+
   const lists = {
     kept: [...keptFiles(finding), ...targets.map(({ name }) => name).filter((name) => name !== ".")],
     spared: [...new Set(needed.filter(({ isLinkTarget }) => !isLinkTarget).map(({ name }) => name))],
@@ -247,8 +253,8 @@ function withSharing(
 
 function overlappingArchives(own: DownloadSpec, { everyResource = [] }: CompareContext): readonly DownloadSpec[] {
   return everyResource
-    .filter((one) => one.spec.type === own.type && isDeclaredPresent(one))
-    .map((one) => one.spec as DownloadSpec)
+    .filter((resource) => resource.spec.type === own.type && isDeclaredPresent(resource))
+    .map((resource) => resource.spec as DownloadSpec)
     .filter(({ unpack, path, id }) => unpack && (path !== own.path || id !== own.id))
     .filter(({ path }) => (pathInside(path, own.path) ?? pathInside(own.path, path)) !== null);
 }
@@ -258,9 +264,11 @@ function operations(spec: DownloadSpec, finding: ResourceFinding, facts: NodeFac
   const { spared = [], neighbours = [] } = finding.params as Partial<SharedArchivePaths>;
   const place = { ...placeOf(spec), kept: keptFiles(finding), spared, neighbours };
   if (state === "absent") return [unpack ? removeUnpacked(place) : { do: "remove-file", path }];
+
   const remote = { url: spec.url ?? "", sha256: spec.sha256 ?? "", proxy: spec.proxy };
   const keepsAcl = spec.preserve?.includes("mode") === true && facts.paths.get(path)?.found?.acl !== undefined;
   if (!unpack) return [downloadFile({ ...remote, ...fileOf(spec, facts), ...(keepsAcl ? { keepsAcl } : {}) })];
+
   const version = versionOf(spec);
   const created = !pathExistsOnNode(path, facts) || answers(spec, facts).includes("created");
   return [

@@ -237,6 +237,7 @@ export function fileEditor<R extends EditSpec>(
         found: facts.paths.get(path)?.found ?? null,
         isInPlace: () => !("reason" in splices) && splices.every(({ count }) => count > 0),
       };
+
       const isOwn = (setting: IgnoredSetting): boolean =>
         isMeantGlobally(setting, resource, insertedLines(edit(resource, [])), fileLines(path, facts), context);
       const finding =
@@ -291,6 +292,7 @@ function compareEdit(
   if (found === undefined) return unsatisfiableFinding("not-observed");
   if (found === null && state === "present" && !create && !context.earlierDrift)
     return unsatisfiableFinding("file-missing");
+
   const isBlocked = "reason" in edit || (found !== null && !facts.texts.get(path));
   if (isBlocked && followsRemoval(path, context))
     return state === "absent" ? driftFinding("remove", ["exists"]) : driftFinding("write", ["content"]);
@@ -299,8 +301,10 @@ function compareEdit(
   if ("reason" in edit)
     return unsatisfiableFinding(edit.reason, ...edit.at.slice(0, 5).map((index) => `${path}:${index + 1}`));
   if (edit.length === 0) return null;
+
   const obstacle = found === null ? missingParentFinding(path, facts, context) : null;
   if (obstacle !== null) return obstacle;
+
   return state === "absent"
     ? driftFinding("remove", ["exists"])
     : driftFinding("write", [edit[0]?.count === 0 ? "missing" : "content"]);
@@ -311,7 +315,9 @@ function compareEdit(
  * decided at apply time.
  */
 function followsRemoval(path: string, { siblings, changingIds }: CompareContext): boolean {
-  return siblings.some((one) => changingIds.has(one.spec.id) && declaredPath(one) === path && !isDeclaredPresent(one));
+  return siblings.some(
+    (resource) => changingIds.has(resource.spec.id) && declaredPath(resource) === path && !isDeclaredPresent(resource),
+  );
 }
 
 function editOperations(
@@ -324,11 +330,13 @@ function editOperations(
   if ("reason" in edit)
     return [refuseEdit({ detail: [`${edit.reason} in ${path}`, ...edit.at.map((at) => `line ${at + 1}`)].join(", ") })];
   if (edit.length === 0) return [];
+
   const old = facts.texts.get(path) ?? null;
   if (old === null && pathExistsOnNode(path, facts))
     return [refuseEdit({ detail: `${path} is too large, or not a regular file` })];
   if (old === null && !create)
     return [refuseEdit({ detail: `${path} does not exist; declare what creates it above, or set create: true` })];
+
   const content = spliced(path, edit, facts);
   const { mode = "0644", owner = "root", group = "root", acl } = facts.paths.get(path)?.found ?? {};
   return [

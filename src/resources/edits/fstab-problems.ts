@@ -17,6 +17,7 @@ export function fstabProblems({ path, state }: FstabEdit, key: string, text = ""
     const [device = "", point = "", type = "", options = ""] = line.trim().split(/\s+/);
     const isMount = !device.startsWith("#") && point.startsWith("/") && type !== "swap";
     if (!isMount || SYSTEM_PATH.test(point) || NETWORK_TYPE.test(type) || OPTIONAL.test(options)) return [];
+
     return [
       {
         code: "required-mount",

@@ -33,12 +33,16 @@ export function withSecretMode(
   context: CompareContext,
 ): ResourceFinding | null {
   if (resource.marked === undefined || !isDeclaredPresent(resource) || finding?.verb === "noop") return finding;
+
   const path = declaredPath(resource) ?? "";
-  const stated = (context.everyResource ?? context.siblings).flatMap((one) => declaredModeOf(one, path) ?? []).at(-1);
+  const stated = (context.everyResource ?? context.siblings)
+    .flatMap((resource) => declaredModeOf(resource, path) ?? [])
+    .at(-1);
   // The stated mode may be set by a later step, and an earlier edit of this apply may create the file as 0644.
   const mode = stated ?? (found === null ? "0600" : undefined);
   if (mode !== undefined) return finding && { ...finding, params: { ...finding.params, mode } };
   if (found === null || !isReadableByOthers(found)) return finding;
+
   const reasons = [READABLE, `mode ${found.mode}`];
   if (!(context.isApplied ?? isInPlace())) return unsatisfiableFinding(READABLE, `mode ${found.mode}`);
   return finding ?? { verb: "noop", severity: "warn", reasons, params: {} };

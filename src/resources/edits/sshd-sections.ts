@@ -22,14 +22,16 @@ export function isMeantGlobally(
   const line = file[index] ?? "";
   if (!wanted.includes(line)) return false;
   if (section === null) return true;
+
   const { after, before } = resource.spec;
   const matches = (pattern: string | undefined, lines: readonly string[]): boolean =>
     pattern !== undefined && matchesAnyLine(lines, pattern);
   const isAnchored = matches(after, file.slice(section, index)) || matches(before, file.slice(index + 1));
+
   const declaresSection = siblings.some(
-    (one) =>
-      declaredPath(one) === declaredPath(resource) &&
-      textOf(one)
+    (entry) =>
+      declaredPath(entry) === declaredPath(resource) &&
+      textOf(entry)
         .split("\n")
         .includes(file[section] ?? ""),
   );

@@ -38,11 +38,13 @@ export function observeEnv(
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return { exists: null };
   if (fact.found === null) return null;
+
   const { type, mode, owner, group, target, acl } = fact.found;
   const more = { ...(type === "link" ? { target } : {}), ...(acl === undefined ? {} : { acl }) };
   const known = { exists: true, type, mode, owner, group, ...more };
   const values = type === "file" && spec.state === "present" ? observedValues(spec, facts) : null;
   if (values === null) return known;
+
   const shown = [...values].map(([name, value]) => {
     const inClear = spec.vars[name] === value;
     return [name, inClear ? value : (secrets?.hash(value) ?? "hidden")] as const;
@@ -60,11 +62,13 @@ export function compareEnv(
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return unsatisfiableFinding("not-observed");
   if (spec.state === "absent") return compareAbsentFile(fact.found);
+
   const obstacle =
     fact.found === null ? missingParentFinding(spec.path, facts, context) : nonRegularFileFinding(fact.found);
   if (obstacle !== null) return obstacle;
   if (content === null) return withoutContent(resource, facts, fact.found);
   if (fact.found === null) return write(spec, ["missing"], Object.keys(spec.vars));
+
   const observed = observedValues(spec, facts);
   // No service can start with an unparsable environment file, so all variables count as changed and the file is
   // rewritten.
@@ -73,6 +77,7 @@ export function compareEnv(
       ? Object.keys(spec.vars)
       : changedNames(envFormatOf(spec).read(content.bytes()) ?? new Map(), observed);
   if (observed !== null && changed.length === 0) return attributeFinding(spec, fact.found);
+
   const rotated = observed !== null && changed.every((name) => isSecret(spec, name) && observed.has(name));
   const first = observed === null ? "malformed" : rotated ? "secret-rotated" : "vars";
   const finding = write(spec, [first, ...differingAttributes(spec, fact.found)], changed);

@@ -67,8 +67,9 @@ function readSystemdFile(bytes: Uint8Array): Variables | null {
 function readLines(bytes: Uint8Array, readValue: (written: string) => string | null): Variables | null {
   const text = decodeUtf8(bytes);
   if (text === undefined || text.includes("\0")) return null;
+
   const vars = new Map<string, string>();
-  for (const line of text.split(/\r?\n/).filter((one) => !/^[ \t]*(#|$)/.test(one))) {
+  for (const line of text.split(/\r?\n/).filter((written) => !/^[ \t]*(#|$)/.test(written))) {
     const [, name = "", written = ""] = /^([^=]*)=(.*)$/s.exec(line) ?? [];
     const value = readValue(written);
     if (!ENVIRONMENT_NAME.test(name) || vars.has(name) || value === null) return null;

@@ -42,6 +42,7 @@ function unfit(spec: EnvDeclaration): readonly ResourceProblem[] {
   );
   const formatted = envFormatOf(spec).write(new Map(values));
   if (formatted.kind === "formatted") return [];
+
   return formatted.problems.map(({ code, name, message, hint }) => ({
     code: `env-${code}`,
     severity: "error" as const,

@@ -105,6 +105,7 @@ export const env: ResourceType<EnvSpec> = {
 function secretText({ spec, secrets, marked, content }: DeclaredResource<EnvSpec>): SecretTextQuery | null {
   const { path, vars } = spec;
   if (marked === undefined && Object.values(vars).every((value) => typeof value === "string")) return null;
+
   const expected = Object.entries(vars).flatMap(([name, written]) => {
     const value = typeof written === "string" ? written : (secrets?.valueOf(written.secret_ref) ?? "");
     const ours = envFormatOf(spec).write(new Map([[name, value]]));
@@ -128,6 +129,7 @@ function bind(resource: DeclaredResource<EnvSpec>, { secrets }: ResourceBinding)
     if (known === null) return { ...resource, secrets };
     vars.set(name, known);
   }
+
   const formatted = envFormatOf(resource.spec).write(vars);
   // Validation has checked the declared values, so only a secret's value can be invalid here.
   if (formatted.kind === "problems") return { ...resource, secrets };

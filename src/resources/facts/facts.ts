@@ -50,10 +50,12 @@ export const factsType: ResourceType<FactsSpec> = {
     const found = contradicted(spec, facts);
     const names = Object.keys(found);
     if (names.length === 0) return null;
+
     const isWrong = names.some((name) => BINDING.has(name));
     const detail = `the machine has ${Object.entries(found)
       .map((fact) => fact.join(" "))
       .join(", ")}; update the roster: ${formatCommand("node facts", "--write")}`;
+
     return {
       verb: "noop",
       severity: isWrong ? "error" : "warn",

@@ -25,6 +25,7 @@ export function fileProblems({ spec, content }: DeclaredResource<FileDeclaration
 function contentProblems({ state, content, source, mode, owner, group }: FileDeclaration): readonly ResourceProblem[] {
   if (state === "absent") {
     if (content === undefined && source === undefined) return [];
+
     const hint = "remove content and source, or set state: present";
     return [
       resourceError(
@@ -35,6 +36,7 @@ function contentProblems({ state, content, source, mode, owner, group }: FileDec
       ),
     ];
   }
+
   const hint = 'write content: | with the text (content: "" for an empty file), or source: with a name below files/';
   if ((content ?? source ?? mode ?? owner ?? group) === undefined)
     return [resourceError("content-missing", "content", "a file needs content or source", hint)];
@@ -48,8 +50,10 @@ function contentProblems({ state, content, source, mode, owner, group }: FileDec
 /** Warns about CRLF line endings. They reach the node unchanged, where `#!/bin/sh\r` does not run. */
 function textProblems(bytes: Uint8Array | null): readonly ResourceProblem[] {
   if (bytes === null || bytes.includes(0)) return [];
+
   const at = bytes.indexOf(0x0d);
   if (at === -1 || bytes[at + 1] !== 0x0a) return [];
+
   return [
     {
       code: "carriage-return",

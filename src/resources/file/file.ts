@@ -185,6 +185,7 @@ function observe(spec: FileSpec, facts: NodeFacts): ObservedResourceState | null
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return { exists: null };
   if (fact.found === null) return null;
+
   const { type, mode: observedMode, owner, group, sha256, target, acl } = fact.found;
   return {
     exists: true,
@@ -208,12 +209,14 @@ function compare(
   const fact = facts.paths.get(spec.path);
   if (fact === undefined) return unsatisfiableFinding("not-observed");
   if (spec.state === "absent") return compareAbsentFile(fact.found);
+
   if (isAttributesOnly(spec)) return compareAttributes(resource.spec, fact.found, context);
   if (content === null) throw new Error(`${spec.id} of role ${resource.role} is present and has no content`);
   if (fact.found === null) return missingParentFinding(spec.path, facts, context) ?? write(spec, content, ["missing"]);
   if (fact.found.type === "directory" && mayReplaceKind(spec.path, context) && !isNeededInside(spec.path, context))
     return withPurgedDirectory(write(spec, content, [WRONG_KIND]));
   if (spec.create_only && fact.found.type !== "directory" && fact.found.type !== "other") return null;
+
   return (
     refuseExposedSecret(resource, { ...fact.found, mode: spec.mode, owner: spec.owner, group: spec.group }) ??
     refuseNewSecretInPart(resource, spec, comparePresent(spec, content, fact.found)) ??

@@ -218,6 +218,7 @@ export const git: ResourceType<GitSpec> = {
     const { verb } = finding;
     const { path, repo = "", commit = "" } = spec;
     if (verb === "remove") return singleAction(verb, [removeTree({ path })]);
+
     const secretFiles = (finding.params.unstashed as readonly string[] | undefined) ?? [];
     const isCheckout = checkoutOf(spec, facts).commit !== undefined;
     return singleAction(verb, [
@@ -247,6 +248,7 @@ export const git: ResourceType<GitSpec> = {
 function compare(spec: GitSpec, facts: NodeFacts, context: CompareContext): ResourceFinding | null {
   const { commit, changed, notExecutable } = checkoutOf(spec, facts);
   if (spec.state === "absent" && commit === undefined) return null;
+
   const obstacle = directoryObstacle(spec.path, facts, context);
   const found = facts.paths.get(spec.path)?.found ?? null;
   if (obstacle !== null || commit === undefined || found === null)
@@ -256,8 +258,10 @@ function compare(spec: GitSpec, facts: NodeFacts, context: CompareContext): Reso
       ? unsatisfiableFinding("local-files", ...changed.slice(0, 3))
       : driftFinding("remove", ["exists"]);
   if (commit !== spec.commit) return driftFinding("write", ["commit"]);
+
   const modified = modifiedFiles(spec.path, { changed, notExecutable }, context);
   if (modified !== null) return modified;
+
   const reasons = differingDeclaredAttributes(spec, found);
   return reasons.length === 0 ? null : driftFinding("write", reasons);
 }
@@ -275,8 +279,8 @@ function withSecretFiles(
   const unstashed = context.everyResource?.some(runsWithSecret)
     ? ["."]
     : resourcesBelow(path, context)
-        .filter((one) => one.marked !== undefined && !ownsFile(one))
-        .map((one) => `.${declaredPath(one)?.slice(path.length)}`);
+        .filter((resource) => resource.marked !== undefined && !ownsFile(resource))
+        .map((resource) => `.${declaredPath(resource)?.slice(path.length)}`);
   return unstashed.length === 0 ? finding : { ...finding, params: { ...finding.params, unstashed } };
 }
 

@@ -124,6 +124,7 @@ export const group: ResourceType<GroupSpec> = {
       const detail = `${name} comes from a directory service, where its gid is ${directoryGid}`;
       return gid === undefined || gid === directoryGid ? null : directoryFinding(detail);
     }
+
     if (state === "absent") return found === null ? null : driftFinding("remove", ["exists"]);
     if (found === null) return driftFinding("install", ["missing"], { gid });
     return gid === undefined || gid === found.gid ? null : driftFinding("write", ["gid"], { gid });

@@ -116,7 +116,7 @@ function locate(resource: DeclaredResource<LineSpec>, lines: readonly string[]):
   const { match, occurrence, state } = resource.spec;
   const matching = match === undefined ? [] : matchingLines(lines, match);
   const texts = [wantedLine(resource), ...(match === undefined ? [] : [placeholderLine(match)])];
-  const equal = lines.flatMap((one, index) => (texts.includes(one) ? index : []));
+  const equal = lines.flatMap((line, index) => (texts.includes(line) ? index : []));
   const all = [...new Set([...matching, ...equal])].sort((a, b) => a - b);
   if (state === "absent") return occurrence !== undefined && resource.spec.line !== undefined ? equal : all;
   // The declared line is a candidate even if `match` does not fit it. Otherwise each apply would replace one more line.

@@ -97,6 +97,7 @@ function compare(
     return state === "absent"
       ? null
       : (missingParentFinding(path, facts, context) ?? driftFinding("write", ["missing"], { target }));
+
   if (found.type === "directory" || found.type === "other") return nonRegularFileFinding(found);
   if (found.type === "file" && !force) return unsatisfiableFinding("file-in-the-way");
   if (state === "absent") return driftFinding("remove", ["exists"]);

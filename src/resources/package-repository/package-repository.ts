@@ -94,6 +94,7 @@ function filesOf({ spec, content }: DeclaredResource<RepositorySpec>): readonly 
     wanted.set(definitionPath(spec), textContent(`${define(spec, key === null ? null : keyPath).join("\n")}\n`));
     wanted.set(keyPath, key);
   }
+
   const all = new Set([...wanted.keys(), ...Object.values(paths)]);
   return [...all].map((path) => ({ ...generatedFile(path, null), content: wanted.get(path) ?? null }));
 }

@@ -3,7 +3,8 @@
  * zero if they are equal.
  */
 export function compareDebianVersions(a: string, b: string): number {
-  const [left, right] = [parts(a), parts(b)];
+  const left = parts(a);
+  const right = parts(b);
   return (
     compareRuns(left.epoch, right.epoch) ||
     compareRuns(left.upstream, right.upstream) ||
@@ -26,15 +27,19 @@ function parts(version: string): { epoch: string; upstream: string; revision: st
  * Compares alternating runs of non-digits and digits: the former by `weight`, and the latter as numbers of any length.
  */
 function compareRuns(a: string, b: string): number {
-  let [left, right] = [a, b];
+  let left = a;
+  let right = b;
   while (left !== "" || right !== "") {
-    const [leftText, rightText] = [takeText(left), takeText(right)];
+    const leftText = takeText(left);
+    const rightText = takeText(right);
     for (let at = 0; at < Math.max(leftText.length, rightText.length); at++) {
       const difference = weight(leftText[at]) - weight(rightText[at]);
       if (difference !== 0) return difference;
     }
     [left, right] = [left.slice(leftText.length), right.slice(rightText.length)];
-    const [leftDigits, rightDigits] = [takeDigits(left), takeDigits(right)];
+
+    const leftDigits = takeDigits(left);
+    const rightDigits = takeDigits(right);
     const difference = BigInt(leftDigits || "0") - BigInt(rightDigits || "0");
     if (difference !== 0n) return difference < 0n ? -1 : 1;
     [left, right] = [left.slice(leftDigits.length), right.slice(rightDigits.length)];

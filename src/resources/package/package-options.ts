@@ -37,9 +37,9 @@ const setHold = defineOperation<{ readonly name: string; readonly hold: boolean 
     `${hold ? "" : `! rc_my_held ${quote(name)} || `}rc_my_unlocked rc_timed apt-mark ${hold ? "hold" : "unhold"} ${quote(name)}`,
   functions: [PACKAGE_FUNCTIONS],
   simulate: (node, { name, hold }) => {
-    for (const [key, one] of node.packages)
-      if (one.name === packageNameWithoutArchitecture(name))
-        node.packages.set(key, { ...one, want: hold ? "hold" : "install" });
+    for (const [key, pkg] of node.packages)
+      if (pkg.name === packageNameWithoutArchitecture(name))
+        node.packages.set(key, { ...pkg, want: hold ? "hold" : "install" });
     return null;
   },
   inverse: ({ name, hold }): OperationRollback => [{ phase: "package", operation: setHold({ name, hold: !hold }) }],
@@ -49,8 +49,8 @@ const purgePackage = defineOperation<{ readonly name: string }>("purge-package",
   shell: ({ name }) => `rc_my_unattended\nrc_my_unlocked rc_timed dpkg --purge ${quote(name)}`,
   functions: [PACKAGE_FUNCTIONS],
   simulate: (node, { name }) => {
-    for (const [key, one] of node.packages)
-      if (one.name === packageNameWithoutArchitecture(name)) node.packages.delete(key);
+    for (const [key, pkg] of node.packages)
+      if (pkg.name === packageNameWithoutArchitecture(name)) node.packages.delete(key);
     return null;
   },
   inverse: () => "purges a package",

@@ -115,7 +115,7 @@ export const packageType: ResourceType<PackageSpec> = {
   expand: ({ name, names, version, state, hold, purge, recommends }) => {
     const options = { hold: hold?.toString(), purge: purge?.toString(), recommends: recommends?.toString() };
     if (names === undefined || name !== "") return null;
-    return [...new Set(names)].map((one) => ({ type: "package", name: one, version, state, ...options }));
+    return [...new Set(names)].map((name) => ({ type: "package", name: name, version, state, ...options }));
   },
   describe: ({ hold, purge, state }) =>
     purge ? "purge" : hold === undefined || state === "absent" ? "" : `hold: ${hold}`,
@@ -146,6 +146,7 @@ function problems({ spec }: DeclaredResource<PackageSpec>): readonly ResourcePro
     return [resourceError("invalid-value", "purge", "only a removal purges", "add state: absent, or remove purge")];
   if (spec.state === "present" || spec.version === "present")
     return spec.purge && spec.name === "certbot" ? [PURGES_CERTIFICATES] : [];
+
   return [
     {
       code: "version-of-absent",
@@ -160,11 +161,13 @@ function problems({ spec }: DeclaredResource<PackageSpec>): readonly ResourcePro
 function observe(spec: PackageSpec, facts: NodeFacts): ObservedResourceState | null {
   const fact = facts.packages.get(spec.name);
   if (fact === undefined) return { installed: null, version: "" };
+
   const instance = representative(spec, fact);
   if (instance === undefined) {
     if (fact.providedBy.length === 0) return null;
     return { installed: true, version: "", virtual: true, provided_by: fact.providedBy };
   }
+
   const others = present(matching(spec, fact)).filter((other) => other !== instance);
   return {
     installed: instance.status === "installed",
@@ -189,8 +192,8 @@ function withSharedOptions(
   const same = everyResource
     .map((other) => other.spec as PackageSpec)
     .filter(({ type, name }) => type === spec.type && name === spec.name);
-  const version = [spec, ...same].find((one) => one.version !== "present")?.version;
-  const recommends = [spec, ...same].find((one) => one.recommends !== undefined)?.recommends;
+  const version = [spec, ...same].find((spec) => spec.version !== "present")?.version;
+  const recommends = [spec, ...same].find((spec) => spec.recommends !== undefined)?.recommends;
   return driftFinding("install", finding.reasons, { ...finding.params, version, recommends });
 }
 
@@ -202,8 +205,10 @@ function compare(
   const { has } = facts.identity;
   if (!has.has("dpkg") && !has.has("rpm")) return unsatisfiableFinding("no-dpkg");
   if (!has.has("dpkg") && spec.hold === true) return unsatisfiableFinding("hold-unsupported");
+
   const fact = facts.packages.get(spec.name);
   if (fact === undefined) return unsatisfiableFinding("not-observed");
+
   return spec.state === "absent"
     ? compareAbsent(spec, fact)
     : (withSharedOptions(comparePresent(spec, fact), spec, context) ??
@@ -221,6 +226,7 @@ function compareAbsent(spec: PackageSpec, fact: PackageFact): ResourceFinding | 
   if (there.length === 0) return null;
   if (spec.hold === undefined && there.some((instance) => instance.want === "hold"))
     return unsatisfiableFinding("package-held");
+
   return {
     verb: "remove",
     severity: "drift",
@@ -240,12 +246,14 @@ function comparePresent(spec: PackageSpec, fact: PackageFact): ResourceFinding |
     }
     return install(spec, [instance === undefined ? "missing" : instance.status], {});
   }
+
   if (instance.status !== "installed") {
     // The installation was interrupted or failed, and every later apt call fails until the package is configured.
     return install(spec, [instance.status], { repair: true });
   }
   if (pinned === null || pinned === instance.version) return null;
   if (instance.want === "hold" && spec.hold === undefined) return unsatisfiableFinding("package-held", "version");
+
   const downgrade = compareDebianVersions(pinned, instance.version) < 0;
   return {
     verb: "upgrade",
@@ -283,6 +291,7 @@ function operations(
       },
     ];
   }
+
   const fact = facts.packages.get(spec.name) ?? { instances: [], providedBy: [] };
   return present(matching(spec, fact)).map((instance) => ({ do: "remove-package", name: nameOf(spec, instance) }));
 }

@@ -23,6 +23,7 @@ export function hasOversizedResult(spec: PatchSpec, facts: NodeFacts): boolean {
 
 export function readPatchResult(spec: PatchSpec, facts: NodeFacts): PatchResult | null {
   if (spec.onlyTested === undefined) return null;
+
   const linesOf = (name: string): string[] => {
     const bytes = facts.texts.get(`${STATE_DIRECTORY}/${spec.receipt}/${name}`) ?? new Uint8Array();
     return new TextDecoder()
@@ -32,7 +33,9 @@ export function readPatchResult(spec: PatchSpec, facts: NodeFacts): PatchResult 
   };
   const packages = packageVersions(linesOf("after"));
   const installed = packageVersions(linesOf("changes").map((line) => line.replace(/ \S+ -> /, "=")));
-  const [skipped, untested] = [linesOf("skipped"), linesOf("untested")];
+
+  const skipped = linesOf("skipped");
+  const untested = linesOf("untested");
   return {
     manager: managerOf(facts),
     ...(packages.length > 0 && { packages: packages.join(" ") }),

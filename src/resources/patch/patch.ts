@@ -76,9 +76,11 @@ export const patch: ResourceType<PatchSpec> = {
     const fact = facts.paths.get(receiptPath(spec));
     if (fact === undefined) return unsatisfiableFinding("not-observed");
     if (fact.found !== null) return hasOversizedResult(spec, facts) ? unsatisfiableFinding("too-many-packages") : null;
+
     const except = spec.exclude.length === 0 ? "" : ` except ${spec.exclude.join(", ")}`;
     const limit = spec.onlyTested?.hasEarlierStage ? ", in the versions that earlier stages have" : "";
     const run = `install ${spec.updates} updates${except}${limit}`;
+
     // A validator from a version that has not reached the node is not approved for it, and may need that version's files.
     const waiting = (spec.services ?? []).flatMap(({ unit, role, validate }) =>
       appliedRoles?.has(role) === false && (validate !== null || hasKeptValidation(unit, facts)) ? role : [],
@@ -100,11 +102,13 @@ export const patch: ResourceType<PatchSpec> = {
       earlierResults = [],
     } = spec;
     const limit = onlyTested?.hasEarlierStage ? { tested: testedVersions(earlierResults, facts) } : {};
+
     const unvalidated = (params.unvalidated as readonly string[] | undefined) ?? [];
     const units = services?.map(({ unit, role, validate }) => ({
       unit,
       validate: unvalidated.includes(role) ? keptOrDeclared(unit, ":") : validate,
     }));
+
     const restarts = units === undefined ? {} : { restarts: units, mayReboot };
     const operation = {
       do: "patch-packages",
@@ -156,6 +160,7 @@ function describeOldCode({ services }: PatchSpec, facts: NodeFacts): readonly st
     services === null
       ? "a patch with `restart: if-needed` restarts declared services"
       : `a restart of those may be unsafe, so replace them with \`${formatCommand("reboot", "NODE")}\``;
+
   const hasStaleService = [...running.stale, ...running.possiblyStale].some((name) => name.endsWith(".service"));
   return [
     ...(facts.identity.rebootRequired ? ["reboot required"] : []),

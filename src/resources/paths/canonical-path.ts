@@ -7,6 +7,7 @@ export function canonicalPath(path: string): string {
 
 /** Returns `path` relative to `directory`: empty for the directory itself, and null if it is outside. */
 export function pathInside(directory: string, path: string): string | null {
-  const [outer, inner] = [`${canonicalPath(directory)}/`, `${canonicalPath(path)}/`];
+  const outer = `${canonicalPath(directory)}/`;
+  const inner = `${canonicalPath(path)}/`;
   return inner.startsWith(outer) ? inner.slice(outer.length, -1) : null;
 }

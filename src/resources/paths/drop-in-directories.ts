@@ -23,7 +23,7 @@ export interface DropInDirectory {
 
 function extension(...extensions: readonly string[]): Requirement<string> {
   return {
-    isMet: (name) => extensions.some((one) => name.endsWith(one)),
+    isMet: (name) => extensions.some((extension) => name.endsWith(extension)),
     rule: `whose names end in ${extensions.join(" or ")}`,
     hint: `rename it to end in ${extensions.join(" or ")}`,
   };

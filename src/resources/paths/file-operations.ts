@@ -21,6 +21,7 @@ export function fileOperations(
   const { path, mode, owner, group, validate } = spec;
   if (finding.verb === "remove") return [{ do: "remove-file", path }];
   if (content === null) throw new Error(`${spec.id} has no content to write`);
+
   const onlyNew = "create_only" in spec && spec.create_only === true;
   const keepsAcl = facts.paths.get(path)?.found?.acl !== undefined && !finding.reasons.includes("acl");
   const inPlace = partAttributesOf(spec)?.keepsInode === true && facts.paths.get(path)?.found?.type === "file";

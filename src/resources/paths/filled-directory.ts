@@ -63,12 +63,18 @@ export function modifiedFiles(
   { changed, notExecutable }: TreeChanges,
   context: CompareContext,
 ): ResourceFinding | null {
-  const unintended = notExecutable.filter((path) => !context.everyResource?.some((one) => statesModeOf(one, path)));
+  const unintended = notExecutable.filter(
+    (path) => !context.everyResource?.some((resource) => statesModeOf(resource, path)),
+  );
   const paths = [...new Set([...changed, ...unintended])];
   if (paths.length === 0) return null;
+
   const intended = resourcesBelow(directory, context)
-    .filter((one) => ownsFile(one) || one.content !== null || !isDeclaredPresent(one) || isSet(one, "purge"))
-    .flatMap((one) => declaredPath(one) ?? []);
+    .filter(
+      (resource) =>
+        ownsFile(resource) || resource.content !== null || !isDeclaredPresent(resource) || isSet(resource, "purge"),
+    )
+    .flatMap((resource) => declaredPath(resource) ?? []);
   const modified = paths.filter((path) => !intended.some((other) => isWithin(path, other)));
   if (modified.length === 0) return null;
   return driftFinding("write", ["modified", ...modified.slice(0, 3)], { modified: modified.slice(0, 10) });
@@ -99,14 +105,16 @@ export function withKeptFiles(
   context: CompareContext,
 ): ResourceFinding | null {
   if (finding === null || finding.verb === "noop") return finding;
+
   const kept = resourcesBelow(directory, context)
-    .filter((one) => isDeclaredPresent(one) && ownsFile(one))
-    .flatMap((one) => {
-      const path = declaredPath(one) ?? "";
+    .filter((resource) => isDeclaredPresent(resource) && ownsFile(resource))
+    .flatMap((resource) => {
+      const path = declaredPath(resource) ?? "";
       // A command may need the original before it is first replaced. A link, though, could never replace a directory.
-      const isNew = facts.paths.has(path) && !pathExistsOnNode(path, facts) && !("target" in one.spec);
+      const isNew = facts.paths.has(path) && !pathExistsOnNode(path, facts) && !("target" in resource.spec);
       return isNew ? [] : `.${path.slice(directory.length)}`;
     });
+
   const guarded = finding.verb === "write" ? editedByOtherRoles(directory, facts, context) : [];
   const stated = Object.entries({ kept, guarded }).filter(([, paths]) => paths.length > 0);
   return { ...finding, params: { ...finding.params, ...Object.fromEntries(stated) } };
@@ -119,8 +127,8 @@ export function withKeptFiles(
 function editedByOtherRoles(directory: string, facts: NodeFacts, context: CompareContext): readonly string[] {
   const role = context.siblings[0]?.role;
   const paths = resourcesBelow(directory, context)
-    .filter((one) => one.role !== role && isDeclaredPresent(one) && !ownsFile(one))
-    .flatMap((one) => declaredPath(one) ?? [])
+    .filter((resource) => resource.role !== role && isDeclaredPresent(resource) && !ownsFile(resource))
+    .flatMap((resource) => declaredPath(resource) ?? [])
     .filter((path) => !facts.paths.has(path) || facts.paths.get(path)?.found?.type === "file");
   return [...new Set(paths)].map((path) => `.${path.slice(directory.length)}`);
 }

@@ -68,6 +68,7 @@ export function differingAttributes(spec: OwnedPath, found: Found): readonly str
  */
 function aclAgreesWithMode(mode: string, acl: readonly string[] | undefined): boolean {
   if (acl === undefined) return true;
+
   const [group = 0, others = 0] = mode.slice(-2).split("").map(Number);
   return (
     acl.length > 0 &&

@@ -23,6 +23,7 @@ export function pathProblems(path: string): readonly ResourceProblem[] {
       "declare a file that the system reads at boot instead, below /etc/sysctl.d, /etc/tmpfiles.d or /etc/udev";
     return [resourceError("kernel-path", "path", `${path} is made by the kernel, not kept on a disk`, hint)];
   }
+
   if (inside(STATE_DIRECTORY))
     return [resourceError("reserved-path", "path", `${STATE_DIRECTORY} is rollcall's own`, "choose another directory")];
   if (new TextEncoder().encode(name).length > NAME_LIMIT)
@@ -36,6 +37,7 @@ export function pathProblems(path: string): readonly ResourceProblem[] {
 export function removablePathProblems({ path, state }: RemovablePath): readonly ResourceProblem[] {
   const problems = pathProblems(path);
   if (problems.length > 0 || state !== "absent" || !/[*?]/.test(path)) return problems;
+
   return [
     {
       code: "wildcard-path",

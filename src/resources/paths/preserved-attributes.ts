@@ -15,7 +15,9 @@ export interface PreservingSpec extends Readonly<Partial<Record<FileAttribute, s
 /** The schema of `preserve`. The result is sorted, and an empty list is dropped, so that neither changes a digest. */
 export const preserveSchema = z
   .array(z.enum(ATTRIBUTES, { error: "must be owner, group or mode" }))
-  .transform((listed) => (listed.length === 0 ? undefined : ATTRIBUTES.filter((one) => listed.includes(one))))
+  .transform((listed) =>
+    listed.length === 0 ? undefined : ATTRIBUTES.filter((attribute) => listed.includes(attribute)),
+  )
   .optional()
   .describe(
     "Which of `owner`, `group` and `mode` an existing path keeps, such as `[owner, group, mode]`. They are never drift. Their stated values, or the defaults, apply only when the path is created.",
@@ -71,7 +73,9 @@ function withoutSetIdBits(mode: string): string {
 /** Removes preserved attributes from a finding about an existing path, because a plan only guesses their values. */
 export function omitPreservedParams(finding: ResourceFinding | null, spec: PreservingSpec): ResourceFinding | null {
   if (finding === null || spec.preserve === undefined || finding.reasons.includes("missing")) return finding;
-  const params = Object.entries(finding.params).filter(([key]) => !spec.preserve?.some((one) => one === key));
+  const params = Object.entries(finding.params).filter(
+    ([key]) => !spec.preserve?.some((attribute) => attribute === key),
+  );
   return { ...finding, params: Object.fromEntries(params) };
 }
 

@@ -17,7 +17,7 @@ export const WRONG_KIND_REASON: ReasonDoc = {
 /** Returns whether an entry of the wrong kind at this path counts as undeclared, and so is purged. */
 export function mayReplaceKind(path: string, context: CompareContext): boolean {
   const purgesParent = resourcesAt(directoryOf(path), context).some(
-    (one) => Reflect.get(one.spec, "purge") === true && isDeclaredPresent(one),
+    (resource) => Reflect.get(resource.spec, "purge") === true && isDeclaredPresent(resource),
   );
   return purgesParent && context.isApplied !== true;
 }

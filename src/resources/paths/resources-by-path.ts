@@ -21,7 +21,7 @@ const byDirectory = new WeakMap<readonly DeclaredResource[], PathIndex<DeclaredR
 /** Returns the resources of the node whose path lies below a directory. */
 export function resourcesBelow(directory: string, { everyResource = NONE }: Resources): readonly DeclaredResource[] {
   const within = cached(byDirectory, everyResource, () => indexByPath(everyResource, declaredPath));
-  return within(directory).filter((one) => declaredPath(one) !== directory);
+  return within(directory).filter((resource) => declaredPath(resource) !== directory);
 }
 
 const needsByDirectory = new WeakMap<readonly ResourceDependency[], PathIndex<ResourceDependency>>();

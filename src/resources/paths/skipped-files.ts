@@ -25,10 +25,12 @@ export function skippedFileProblems(
 ): readonly ResourceProblem[] {
   return writes.flatMap((write) => {
     const directory = directoryOf(write.path);
-    const dropIn = DROP_IN_DIRECTORIES.find((one) => one.directory.test(directory));
+    const dropIn = DROP_IN_DIRECTORIES.find((other) => other.directory.test(directory));
     if (dropIn === undefined || !isMeantToBeRead(write)) return [];
+
     const badName = findUnmet("path", dropIn.name ? [dropIn.name] : [], baseName(write.path));
     if (badName.length > 0 && roleWrites().some((other) => refersTo(other, write.path))) return [];
+
     const unmet = [...badName, ...unmetPermissions(dropIn, write), ...(hasSecret ? [] : unmetContent(dropIn, write))];
     return unmet.map(({ key, rule, hint }) => ({
       code: "skipped-file",

@@ -60,8 +60,10 @@ export function sshdSettingFinding(
   if (!isDeclaredPresent(resource)) return null;
   if (probeAnswerLines({ probe: SSHD_SETTINGS, key: path }, facts).includes("unchecked"))
     return warningFinding(NOT_IN_FORCE, `${path} was not checked, because sshd -T fails or is not understood`);
+
   const setting = ignoredSettings(path, facts).find(isMeantGlobally);
   if (setting === undefined) return null;
+
   const { index, section, source, effective } = setting;
   const value = resource.marked === undefined && effective !== "" ? `"${effective}"` : "another value";
   const fact = `${path}:${index + 1} has no effect: sshd uses ${value}`;
@@ -69,6 +71,7 @@ export function sshdSettingFinding(
     const cause = `the line is inside the Match section of line ${section + 1}; remove it there and add before: ^Match`;
     return notInForceFinding(context, NOT_IN_FORCE, `${fact}, because ${cause}`);
   }
+
   const detail = `${fact}, because ${source === null ? "an included file" : source === path ? "an earlier line" : source} sets it first`;
   // A fleet may override its own defaults with a file that it declares.
   return source !== null && source !== path && context.isDeclared(source)

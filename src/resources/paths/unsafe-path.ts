@@ -40,10 +40,12 @@ function unsafePart(path: string, { paths }: NodeFacts): string | null {
   for (const directory of directoriesAbove(path)) {
     const found = paths.get(directory)?.found ?? null;
     if (found === null) return null;
+
     if (found.owner !== "root" && found.owner !== owner) {
       if (owner !== "root") return directory;
       owner = found.owner;
     }
+
     // A link is safe if only root can change the directories above it.
     if (found.type === "link") return isShared || owner !== "root" ? directory : null;
     const mode = Number.parseInt(found.mode, 8);

@@ -91,6 +91,7 @@ function compare(spec: ProcedureSpec, facts: NodeFacts, context: CompareContext)
     params: { run: spec.apply, ...params },
   });
   if (spec.verify === null) return run("not-verifiable", {});
+
   const reading = readingOf(spec, facts);
   if (reading === undefined) return unsatisfiableFinding("not-observed");
   if ("holds" in reading) return reading.holds ? null : run("verify-fails", { found: reading.found });

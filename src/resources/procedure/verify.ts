@@ -68,6 +68,7 @@ export function verificationOf(verify: string | BuiltinCheck): Verification {
       },
     );
   }
+
   if ("service_active" in verify) {
     const name = serviceName(verify.service_active);
     return facts(`systemctl is-active -- ${quote(name)}`, { units: [{ name, user: null }] }, ({ units }) => {
@@ -75,16 +76,18 @@ export function verificationOf(verify: string | BuiltinCheck): Verification {
       return { holds: found === "active", found: `${name}: ${found}` };
     });
   }
+
   if ("package_version" in verify) {
     const { name, version } = verify.package_version;
     const query = `dpkg-query -W -f '\${db:Status-Status} \${Version}' ${quote(name)} 2>/dev/null || rpm -q --qf 'installed %{EVR}' ${quote(name)}`;
     return facts(outputStep(query, `installed ${version}`), { packages: [name] }, ({ packages }) => {
       const instances = packages.get(name)?.instances ?? [];
-      const found = instances.filter(({ status }) => status === "installed").map((one) => one.version);
+      const found = instances.filter(({ status }) => status === "installed").map((instance) => instance.version);
       return { holds: found.includes(version), found: `${name}: ${found.join(", ") || "not installed"}` };
     });
   }
   if ("http_ok" in verify) return { kind: "step", run: httpStep(verify.http_ok) };
+
   const { run, equals } = verify.command_output;
   return { kind: "step", run: outputStep(run, equals) };
 }

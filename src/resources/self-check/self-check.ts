@@ -69,6 +69,7 @@ function expand(spec: SelfCheckSpec): readonly WrittenResource[] {
       ...[TIMER_FILE, SERVICE_FILE].map((path): WrittenResource => ({ type: "file", path, state })),
       own,
     ];
+
   return [
     own,
     { type: "file", path: SERVICE_FILE, content: SERVICE },
@@ -132,7 +133,8 @@ export const selfCheck: ResourceType<SelfCheckSpec> = {
     return found === null ? null : { metrics_file: found };
   },
   compare: ({ spec }, facts) => {
-    const [found, declared] = [installedMetricsFile(facts), declaredMetricsFile(spec)];
+    const found = installedMetricsFile(facts);
+    const declared = declaredMetricsFile(spec);
     if (found === declared) return null;
     if (declared === null) return driftFinding("remove", ["present"]);
     return driftFinding("install", [found === null ? "missing" : "content"]);

@@ -10,6 +10,7 @@ export function compareTmuxServer(
 ): ResourceFinding | null {
   const obstacle = findErrorBlockingAgents(home, facts);
   if (obstacle !== null) return obstacle;
+
   const { server, sessions } = facts.terminals ?? { server: "off", sessions: [] };
   if (server === "silent") {
     return {
@@ -19,11 +20,16 @@ export function compareTmuxServer(
       params: { reload: true },
     };
   }
+
   // All agents of the node are queried together, so `facts.units` includes every declared agent.
   const unmanaged = sessions.filter(
-    (one) => one.name !== RESERVED_TMUX_SESSION && one.fleet !== fleet && !facts.units.has(agentServiceName(one.name)),
+    (session) =>
+      session.name !== RESERVED_TMUX_SESSION &&
+      session.fleet !== fleet &&
+      !facts.units.has(agentServiceName(session.name)),
   );
   if (unmanaged.length === 0) return null;
+
   const params = { sessions: unmanaged.map(({ name }) => name) };
   return { verb: "noop", severity: "warn", reasons: ["unmanaged"], params };
 }

@@ -26,11 +26,14 @@ export function compareSession(
 ): ResourceFinding | null {
   const obstacle = findErrorBlockingAgents(spec.home, facts);
   if (obstacle !== null) return obstacle;
+
   const key = agentServiceName(spec.name);
   const unit = facts.units.get(key);
   if (unit === undefined || !unit.reachable) return unsatisfiableFinding("not-observed");
+
   const [overriding] = findUndeclaredDropIns(unit, context);
   if (overriding !== undefined) return unsatisfiableFinding("ownership-mismatch", overriding);
+
   const found = facts.terminals?.sessions.find(({ name }) => name === spec.name);
   const because = [...changedFiles(context), ...(facts.pending.get(key)?.because ?? [])];
   const isEnding = because.length > 0 || spec.state !== "started";
@@ -39,6 +42,7 @@ export function compareSession(
   if (isBetweenRuns(unit) && because.length === 0) return null;
   if (!isUp(unit)) return restart(["missing-session", ...downReasons(unit), ...lastExit(unit)], because);
   if (because.length > 0) return restart(["projection-drift", "restart-due"], because);
+
   // The tmux server's own resource restores the socket. Until then, the state of the session is unknown.
   if (facts.terminals?.server === "silent") return unsatisfiableFinding("missing-session", "server-silent");
   if (found === undefined) return restart(["missing-session"], []);
@@ -78,7 +82,9 @@ function toStop(state: "stopped" | "disabled", { activeState }: UnitFact): Resou
 
 /** Returns the ids of the agent's files that are about to change. The agent reads all of them when it starts. */
 function changedFiles({ siblings, changingIds }: CompareContext): readonly string[] {
-  return siblings.flatMap((one) => (declaredPath(one) !== null && changingIds.has(one.spec.id) ? one.spec.id : []));
+  return siblings.flatMap((resource) =>
+    declaredPath(resource) !== null && changingIds.has(resource.spec.id) ? resource.spec.id : [],
+  );
 }
 
 function downReasons({ loadState, activeState, result }: UnitFact): readonly string[] {

@@ -100,7 +100,8 @@ function operations(
 function observe({ name }: SessionSpec, { terminals, units }: NodeFacts): ObservedResourceState | null {
   const unit = units.get(serviceOf(name));
   if (terminals === null || unit === undefined) return { active: null };
-  const own = terminals.sessions.find((one) => one.name === name);
+
+  const own = terminals.sessions.find((session) => session.name === name);
   return {
     active: unit.activeState === "active",
     active_state: unit.activeState,

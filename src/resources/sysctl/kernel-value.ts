@@ -23,6 +23,7 @@ function mergedRanges(list: string): string {
     .map(([, first, last = first]) => ({ first: Number(first), last: Number(last) }))
     .sort((a, b) => a.first - b.first);
   const merged: typeof ranges = [];
+
   for (const range of ranges) {
     const previous = merged.at(-1);
     if (previous === undefined || range.first > previous.last + 1) merged.push(range);

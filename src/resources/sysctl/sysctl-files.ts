@@ -57,7 +57,8 @@ function plainFile(parameter: Parameter): RegularFile {
  */
 export function parameterFiles(parameter: Parameter): readonly [RegularFile, ...RegularFile[]] {
   const { name, value } = parameter;
-  const [plain, early] = [plainFile(parameter), fileNamed(`0-${name}`, parameter)];
+  const plain = plainFile(parameter);
+  const early = fileNamed(`0-${name}`, parameter);
   if (RESETS.has(name)) return [early, plain];
   const bound = LOWER_BOUNDS.get(name);
   if (bound === undefined) return [plain];
@@ -71,6 +72,7 @@ export function describeBootConflict({ name }: Parameter, others: readonly Param
     (other) => prefix !== undefined && other.name.startsWith(prefix) && other.name < name && !RESETS.has(other.name),
   );
   if (reset !== undefined) return `it may reset ${reset.name} at the next boot`;
+
   const bound = LOWER_BOUNDS.get(name);
   const upper = others.find(
     (other) => other.name === bound?.upper && Number.parseInt(other.value ?? "", 10) < bound.atBoot,
@@ -81,7 +83,9 @@ export function describeBootConflict({ name }: Parameter, others: readonly Param
 /** Returns the other value that /etc/sysctl.conf gives the parameter, or undefined. */
 export function conflictingValue({ name, value = "" }: Parameter, facts: NodeFacts): string | undefined {
   const lines = new TextDecoder().decode(facts.texts.get(SYSCTL_CONF) ?? new Uint8Array()).split("\n");
-  const line = lines.findLast((one) => one.split("=")[0]?.trim().replace(/^-/, "").replaceAll("/", ".") === name);
+  const line = lines.findLast(
+    (candidate) => candidate.split("=")[0]?.trim().replace(/^-/, "").replaceAll("/", ".") === name,
+  );
   const other = line?.slice(line.indexOf("=") + 1).trim();
   return other === undefined || other === value || isSameValue(name, value, other) ? undefined : other.slice(0, 100);
 }

@@ -86,7 +86,7 @@ fi`,
     return null;
   },
   inverse: ({ path: changed }, facts): OperationRollback => {
-    const path = coupledPaths(changed).find((one) => (liveValue(one, facts) ?? "0") !== "0") ?? changed;
+    const path = coupledPaths(changed).find((candidate) => (liveValue(candidate, facts) ?? "0") !== "0") ?? changed;
     const value = liveValue(path, facts);
     return value === undefined || value === WRITE_ONLY ? [] : [{ phase: "path", operation: setLive({ path, value }) }];
   },
@@ -167,7 +167,7 @@ export const sysctl: ResourceType<SysctlSpec> = {
       putRegularFile(file),
       ...former
         .filter(({ path }) => pathExistsOnNode(path, facts))
-        .map((one) => putRegularFile({ ...one, content: null })),
+        .map((file) => putRegularFile({ ...file, content: null })),
     ]);
   },
   describe: ({ value }, { verb }) => (verb === "write" ? `= ${value}` : ""),
@@ -182,10 +182,13 @@ function compare(
   const found = parameterFiles(spec).findLast(({ path }) => pathExistsOnNode(path, facts)) ?? parameterFiles(spec)[0];
   const stored = compareRegularFile(found, facts, context);
   if (spec.state === "absent") return stored;
+
   const live = liveValue(procPath(spec), facts);
   if (live === undefined && !context.earlierDrift) return unsatisfiableFinding("unknown-parameter");
+
   const isLive = live === WRITE_ONLY || (live !== undefined && isSameValue(spec.name, spec.value ?? "", live));
   if (stored !== null || !isLive) return stored ?? driftFinding("write", ["live-value"]);
+
   return (
     (found.path === parameterFiles(spec)[0].path ? null : bootOrderFinding(spec, context)) ??
     conflictWarning(spec, facts)
@@ -194,7 +197,9 @@ function compare(
 
 /** Reports a parameter whose file, written by an earlier release, is loaded too late. */
 function bootOrderFinding(spec: SysctlSpec, { everyResource = [], isApplied }: CompareContext): ResourceFinding | null {
-  const others = everyResource.flatMap((one) => (one.spec.type === spec.type ? (one.spec as SysctlSpec) : []));
+  const others = everyResource.flatMap((resource) =>
+    resource.spec.type === spec.type ? (resource.spec as SysctlSpec) : [],
+  );
   const conflict = describeBootConflict(spec, others);
   if (conflict === null) return null;
   return isApplied === false

@@ -162,7 +162,9 @@ function validation(
   facts: NodeFacts,
 ): readonly Action[] {
   const unit = unitName(resource.spec);
-  const own = ownValidations(resource, facts).map((one): NodeOperation => ({ do: "validate-unit", ...one, unit }));
+  const own = ownValidations(resource, facts).map(
+    (validation): NodeOperation => ({ do: "validate-unit", ...validation, unit }),
+  );
   const operations = [...own, ...dependentValidations(serverValidationsOf(finding), unit.user)];
   return operations.length === 0 || finding.verb !== "start" ? [] : singleAction("validate", operations);
 }
@@ -201,8 +203,10 @@ function observe(spec: UnitSpec, facts: NodeFacts): ObservedResourceState | null
   // An unknown state must not be reported as stopped, or a second instance could be started.
   if (fact === undefined || !fact.reachable)
     return { active: null, enabled: null, unit_file_present: null, active_state: "unknown" };
+
   const pending = facts.pending.get(unitKey(unitName(spec)));
   if (!unitExists(fact) && !isUnitActive(fact) && pending === undefined) return null;
+
   return {
     active: isUnitActive(fact),
     enabled: fact.unitFileState === "enabled",
@@ -240,10 +244,12 @@ function operations(
   const enabling: NodeOperation = { do: "enable-unit", unit, ...reenable };
   if (verb === "enable") return [enabling];
   if (verb === "disable") return [{ do: "disable-unit", unit }];
+
   const { restart, reload, enable } = params;
   const due = restart === true || reload === true || facts.pending.has(unitKey(unit));
   const enablement: NodeOperation[] =
     typeof enable === "boolean" ? [enable ? enabling : { do: "disable-unit", unit }] : [];
+
   const state: NodeOperation[] = [
     stateOperation(finding, resource, facts),
     ...partsToStart(finding).map((name) => ({ do: "start-unit", unit: { ...unit, name } }) as const),
@@ -265,6 +271,7 @@ function stateOperation(
   const unit = unitName(resource.spec);
   if (verb === "stop") return { do: "stop-unit", unit };
   if (params.restart !== true && params.reload !== true) return { do: "start-unit", unit };
+
   const validated = [...ownValidations(resource, facts), ...serverValidationsOf(finding)];
   return {
     do: params.restart === true ? "restart-unit" : "reload-unit",

@@ -51,6 +51,7 @@ export function compareUnit(
   const fact = facts.units.get(key);
   if (fact === undefined) return unsatisfiableFinding("not-observed");
   if (!fact.reachable) return unreachable(spec, facts, context);
+
   const triggered = joinDue(pendingDue(spec, key, facts), restartCausedByThisRun(spec, role, fact, context));
   const source = triggered?.how === "restart" ? null : unloadedSource(fact, context);
   // A reload alone would leave the old container running, and no later check could tell.
@@ -59,6 +60,7 @@ export function compareUnit(
   const stale = source !== null ? ["source-not-loaded"] : isStale(spec, fact, context) ? ["daemon-reload-needed"] : [];
   const [obstacle, ...details] = obstacles(spec, fact, facts, context, due);
   if (obstacle !== undefined) return unsatisfiableFinding(obstacle, ...details);
+
   return (
     withFailedParts(difference(spec, fact, { due, stale }, facts, context), failedParts(spec, fact, facts)) ??
     failedTrigger(spec, fact, facts) ??
@@ -143,6 +145,7 @@ function obstacles(
     if (hasRejectedUnitFile(fact) && !ownFileChanges && !fact.needDaemonReload) return [fact.loadState];
     if (isUnitFileMissing(spec, facts, context)) return ["unit-file-missing"];
   }
+
   if (spec.enabled === true && cannotBeEnabled(fact) && !fileMayCome) {
     return ["cannot-be-enabled", ...(fact.unitFileState === "" ? [] : [fact.unitFileState])];
   }
@@ -169,6 +172,7 @@ function difference(
   const enablement = enablementReasons(spec, fact, context, due, facts);
   const reasons = [...new Set([...state, ...(due === null ? [] : [`${due.how}-due`]), ...stale, ...enablement])];
   if (reasons.length === 0) return runningOneshotWarning(spec, fact);
+
   const params = {
     ...(due === null ? {} : { [due.how]: true, because: due.because }),
     ...(stale.length > 0 ? { daemon_reload: true } : {}),
@@ -176,6 +180,7 @@ function difference(
   if (spec.state === undefined || state.length + stale.length + (due === null ? 0 : 1) === 0) {
     return { verb: spec.enabled === true ? "enable" : "disable", severity: "drift", reasons, params };
   }
+
   const verb = spec.state === "started" ? "start" : "stop";
   const enable = enablement.length > 0 ? { enable: spec.enabled } : {};
   return { verb, severity: "drift", reasons, params: { ...params, ...enable } };

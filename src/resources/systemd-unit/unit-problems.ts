@@ -34,10 +34,12 @@ function nameProblems(spec: UnitDeclaration): readonly ResourceProblem[] {
     const hint = `name an instance, such as ${spec.name.replace("@", "@main")}`;
     problems.push(resourceError("template-unit", "name", `${spec.name} is a template, which cannot run itself`, hint));
   }
+
   if (spec.state === undefined && spec.enabled === undefined) {
     const hint = "write state: started or stopped, enabled: true or false, or both";
     problems.push(resourceError("nothing-declared", "", `${spec.name} declares neither state nor enabled`, hint));
   }
+
   if (spec.must_succeed && (spec.state !== "started" || !/\.(timer|socket|path)$/.test(spec.name))) {
     const message = "must_succeed needs a timer, socket or path unit with state: started";
     problems.push(
@@ -77,7 +79,7 @@ function orderProblems(
       const { id } = other.spec;
       const message = `${id} comes after ${spec.name}, which needs it at start`;
       const problem = resourceError("trigger-after-unit", "name", message, `move ${spec.id} below ${id}`);
-      const withoutQuadlets = siblings.filter((one) => !isQuadlet(one));
+      const withoutQuadlets = siblings.filter((resource) => !isQuadlet(resource));
       const isAboutQuadlet = isQuadlet(other) || triggerOf(spec, role, other, undefined, withoutQuadlets) === null;
       return isAboutQuadlet ? asErrorIfNew(problem) : problem;
     });
@@ -88,11 +90,13 @@ function orderProblems(
  */
 function unitFileProblems(spec: UnitDeclaration, earlier: readonly DeclaredResource[]): readonly ResourceProblem[] {
   if (spec.unit_file === undefined) return [];
+
   const present = earlier.filter(isDeclaredPresent);
   const known = present.some(
     (other) => ["package", "download", "git"].includes(other.spec.type) || declaredPath(other) === spec.unit_file,
   );
   if (known) return [];
+
   const message = `${spec.unit_file} is neither a file above in this role nor shipped by a package above`;
   return [
     resourceError(
@@ -110,6 +114,7 @@ function unitFileProblems(spec: UnitDeclaration, earlier: readonly DeclaredResou
  */
 function installProblems(spec: UnitDeclaration, siblings: readonly DeclaredResource[]): readonly ResourceProblem[] {
   if (spec.enabled !== true) return [];
+
   const fragment = siblings.find((sibling) => {
     const path = declaredPath(sibling);
     return (
@@ -120,13 +125,16 @@ function installProblems(spec: UnitDeclaration, siblings: readonly DeclaredResou
     );
   });
   if (fragment === undefined || fragment.content === null) return [];
+
   if (isQuadlet(fragment)) {
     const message = `${spec.name} is generated from ${fragment.spec.id}, so systemd cannot enable it`;
     const hint = "remove enabled, and give the quadlet an [Install] section with WantedBy=";
     return [asErrorIfNew(resourceError("not-installable", "enabled", message, hint))];
   }
+
   const settings = readUnitSettings(fragment.content);
   if (INSTALL.some((key) => (settings.get(key) ?? []).length > 0)) return [];
+
   const hint = "add an [Install] section with WantedBy=, or remove enabled";
   return [resourceError("not-installable", "enabled", `${fragment.spec.id} has no [Install] section to enable`, hint)];
 }

@@ -50,6 +50,7 @@ export function unitService(spec: DeclaredUnit): Service {
 function stateOf(unit: UnitName, { units }: NodeFacts): ServiceState | null {
   const own = units.get(unitKey(unit));
   if (own === undefined) return null;
+
   const all = [own, ...(own.parts ?? []).flatMap((name) => units.get(unitKey({ ...unit, name })) ?? [])];
   const crashed = all.find(hasCrashed);
   return {

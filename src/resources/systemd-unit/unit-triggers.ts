@@ -36,15 +36,19 @@ export function triggerOf(
   isRead?: (path: string) => boolean,
 ): RestartTrigger | null {
   if (unit.state !== "started") return null;
+
   const named = { name: unit.name, user: unit.user ?? null };
   const sameRole = other.role === role;
   if (sameRole && unit.restart_on.includes(other.spec.id)) return { unit: named, how: "restart" };
+
   const noticed = declaredTriggerFor(unit.name, other.spec);
   if (noticed !== null) return { unit: named, how: noticed };
   if (sameRole && unit.reload_on.includes(other.spec.id)) return { unit: named, how: "reload" };
+
   const path = declaredPath(other);
   if (path === null) return null;
   if ((isRead ?? readAtStart(unit, fact, siblings))(path)) return { unit: named, how: "restart" };
+
   return sameRole && isUnseen(unit, fact, siblings) && isDeclaredBefore(other, unit, siblings)
     ? { unit: named, how: "restart" }
     : null;
@@ -58,6 +62,7 @@ export function restartCausedByThisRun(
   context: CompareContext,
 ): { how: "restart" | "reload"; because: readonly string[] } | null {
   if (unit.state !== "started") return null;
+
   const isRead = readAtStart(unit, fact, context.siblings);
   const due = context.siblings
     .filter((sibling) => context.changingIds.has(sibling.spec.id))
@@ -67,6 +72,7 @@ export function restartCausedByThisRun(
     });
   const known = new Set(due.map(({ path }) => path));
   const elsewhere = changingPaths(context).filter((path) => !known.has(path) && isRead(path));
+
   // A resource of another role may have the id of a sibling, and may ask for more than that sibling does.
   due.push(...findTriggerAssets(context.changing, unit.name).map((notice) => ({ ...notice, path: null })));
   const because = [...new Set(due.map(({ id }) => id)), ...elsewhere.map((path) => `file:${path}`)];
@@ -80,14 +86,17 @@ export function isOwnUnitFile(path: string, unit: TriggeredUnit, fact: UnitFact 
     return true;
   // Every unit directory has `/systemd/` in its path, so most paths are ruled out here.
   if (!path.includes("/systemd/")) return false;
+
   const quadlet = quadletAt(path);
   if (quadlet !== null) {
     const isNamed = fileNames(unit.name).includes(quadlet.service) && quadlet.isForUsers === (unit.user !== undefined);
     return isNamed || path === fact?.sourcePath;
   }
+
   const directory = path.slice(0, path.lastIndexOf("/"));
   const file = baseName(path);
   if (isUnitDirectory(directory, unit)) return fileNames(unit.name).includes(file);
+
   const above = directory.slice(0, directory.lastIndexOf("/"));
   const dropIns = baseName(directory);
   return file.endsWith(".conf") && isUnitDirectory(above, unit) && dropInDirectories(unit.name).includes(dropIns);

@@ -41,10 +41,11 @@ export function validationsOfDependents(
   const declared = resources.flatMap(({ spec }) =>
     spec.type === "systemd_unit" && "name" in spec ? String(spec.name) : [],
   );
+
   return [...new Set(declared)].flatMap((name) => {
     const other = facts.units.get(unitKey({ ...unit, name }));
     const isStopped =
-      other?.id !== id && [other?.id, ...(other?.stopsWith ?? [])].some((one) => stopping.includes(one ?? ""));
+      other?.id !== id && [other?.id, ...(other?.stopsWith ?? [])].some((unit) => stopping.includes(unit ?? ""));
     return isStopped ? validationsOfServer({ ...unit, name }, resources, facts) : [];
   });
 }
@@ -91,5 +92,10 @@ export function dependentValidations(
   validations: readonly UnitValidation[],
   user: string | null = null,
 ): readonly NodeOperation[] {
-  return validations.map((one) => ({ do: "validate-unit", ...one, unit: { name: one.unit, user }, isDependent: true }));
+  return validations.map((validation) => ({
+    do: "validate-unit",
+    ...validation,
+    unit: { name: validation.unit, user },
+    isDependent: true,
+  }));
 }

@@ -45,8 +45,9 @@ export function restoreOperation(upgrade: UpgradeSpec, paths: readonly string[])
     installed:
       path === program
         ? expectedArtifacts(upgrade)
-        : configs.flatMap((one) => (one.path === path ? { sha256: one.content.sha256 } : [])),
+        : configs.flatMap((config) => (config.path === path ? { sha256: config.content.sha256 } : [])),
   }));
+
   return {
     do: "stage-backup",
     backup: `${parcel}/forward`,

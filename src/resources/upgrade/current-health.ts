@@ -10,12 +10,14 @@ import type { UpgradeSpec } from "./upgrade-spec.ts";
 export function healthQueries({ profile, health }: UpgradeSpec): readonly CheckQuery[] {
   const commands = [health.application, health.sync].filter((command) => command !== null);
   if (commands.length === 0) return [];
+
   const run = `passes() {
   case $(timeout -k 1 10 sh -c "$1" </dev/null 2>/dev/null | tail -n 1) in ok | degraded | synced | syncing) ;; *) return 1 ;; esac
 }
 for check in ${commands.map(quote).join(" ")}; do
   passes "$check" || { sleep 2; passes "$check"; } || { echo unhealthy; break; }
 done`;
+
   return [
     {
       key: `service-health:${profile}`,

@@ -9,9 +9,12 @@ export function compareBeforeFirstStart(spec: UpgradeSpec, facts: NodeFacts): Re
   // Without a version to start from, the status lists every difference.
   const { obstacle, differs } = runtimeOf(spec.runtime).status({ ...spec, sources: null }, facts);
   const isMissing = obstacle === "no-service" || obstacle === "no-program";
+
   // A node that rollcall has not seen before may have a stopped service with old data, which needs its whole path.
   const isIdle = spec.isRebuilt === true && differs.includes("not-running");
-  const reasons = isMissing ? ["program"] : differs.filter((one) => isIdle && (one === "program" || one === "config"));
+  const reasons = isMissing
+    ? ["program"]
+    : differs.filter((differ) => isIdle && (differ === "program" || differ === "config"));
   if (reasons.length === 0 || (isMissing && isInstalled(spec, facts))) return null;
   return { verb: "install", severity: "drift", reasons, params: { to: spec.version, program: spec.program } };
 }
@@ -40,6 +43,7 @@ export function actionsBeforeFirstStart(spec: UpgradeSpec, facts: NodeFacts): re
     direction: "forward",
     health: { ...spec.health, application: null, sync: null },
   };
+
   return FILE_ACTIONS.map((name) => {
     const { operations, timeoutMs } = UPGRADE_ACTIONS[name];
     return {

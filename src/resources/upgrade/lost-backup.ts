@@ -10,8 +10,10 @@ export function reinstallOfPrevious(upgrade: UpgradeSpec, facts: NodeFacts): Upg
   const { direction, previous, parcel } = upgrade;
   if (direction !== "back" || previous?.files === undefined) return null;
   if (previous.isInBackup && checksumBeforeUpgrade(upgrade, facts) !== null) return null;
+
   const isEdited = upgrade.configs.some(({ path, content }) => facts.paths.get(path)?.found?.sha256 !== content.sha256);
   if (isEdited && upgrade.overwritesEdits !== true) return null;
+
   // The copy of the version that is rolled back must not pass for the backup of either upgrade.
   return {
     ...upgrade,

@@ -66,6 +66,6 @@ function parse(fact: CheckFact | undefined): ReportedVersion | null {
   if (fact?.kind !== "ran") return null;
   const [first = "", ...rest] = fact.output.split("\n");
   const [word, sum = ""] = first.trim().split(" ");
-  const process = (["current", "old", "none"] as const).find((one) => one === word);
+  const process = (["current", "old", "none"] as const).find((verdict) => verdict === word);
   return process === undefined ? null : { process, sha256: sum === "" ? null : sum, output: rest.join("\n") };
 }

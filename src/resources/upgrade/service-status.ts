@@ -23,6 +23,7 @@ export function serviceStatus(upgrade: UpgradeSpec, seen: ObservedService, facts
   const written = upgrade.configs.filter(
     ({ path, content }) => facts.paths.get(path)?.found?.sha256 === content.sha256,
   );
+
   const isConfigOnly = upgrade.artifacts.length === 0;
   if (upgrade.direction === "back") {
     const isUpgraded =
@@ -30,10 +31,12 @@ export function serviceStatus(upgrade: UpgradeSpec, seen: ObservedService, facts
       written.some((config) => config.inheritedFrom === undefined && !isAsBefore(config, upgrade));
     return of(null, isUpgraded ? ["upgraded"] : []);
   }
+
   const isInstalled = isConfigOnly || isReplaced;
   // Output without a version number does not count as a different version.
   const printed = said === null || version === null ? null : said.output;
   if (!qualifies(upgrade, seen, printed)) return of(OTHER_VERSION, []);
+
   const isOther = isInstalled && printed !== null && !outputHasVersion(printed, upgrade.version);
   const isUnseen = (facts.paths.get(healthPendingPath(upgrade))?.found ?? null) !== null;
   return of(null, [
@@ -47,7 +50,9 @@ export function serviceStatus(upgrade: UpgradeSpec, seen: ObservedService, facts
 
 /** A config that the previous version had too says nothing about which of the two is installed. */
 function isAsBefore({ path, content }: UpgradeSpec["configs"][number], { previous }: UpgradeSpec): boolean {
-  return previous?.files?.configs.some((one) => one.path === path && one.content.sha256 === content.sha256) === true;
+  return (
+    previous?.files?.configs.some((config) => config.path === path && config.content.sha256 === content.sha256) === true
+  );
 }
 
 /**
@@ -65,5 +70,5 @@ function qualifies(upgrade: UpgradeSpec, { isReplaced }: ObservedService, printe
  * run may have installed it.
  */
 function mayStartFrom(printed: string, { sources, version }: UpgradeSpec): boolean {
-  return sources === null || [...sources, version].some((one) => outputHasVersion(printed, one));
+  return sources === null || [...sources, version].some((source) => outputHasVersion(printed, source));
 }

@@ -60,6 +60,7 @@ export const upgrade: ResourceType<UpgradeSpec> = {
   actions: ({ spec }, finding, facts) => {
     const { verb, reasons } = finding;
     if (spec.direction === "install") return actionsBeforeFirstStart(spec, facts);
+
     // An attempt whose health is unknown continues in the directory in which it began.
     const own = {
       ...spec,
@@ -68,10 +69,12 @@ export const upgrade: ResourceType<UpgradeSpec> = {
     const actions = buildUpgradeActions(runtimeOf(spec.runtime), reinstallOfPrevious(own, facts) ?? own, facts);
     // Only the health check runs. The other actions are kept without operations, so that a rollback can still undo
     // them.
-    if (verb === "run") return actions.map((one) => (one.name === WATCH ? one : { ...one, operations: [] }));
+    if (verb === "run")
+      return actions.map((action) => (action.name === WATCH ? action : { ...action, operations: [] }));
+
     const validations = dependentValidations(serverValidationsOf(finding));
-    return actions.map((one) =>
-      one.name === "verify_artifact" ? { ...one, operations: [...one.operations, ...validations] } : one,
+    return actions.map((action) =>
+      action.name === "verify_artifact" ? { ...action, operations: [...action.operations, ...validations] } : action,
     );
   },
   describe: ({ version }, { verb }) => (verb === "install" ? `${version}, before the first start` : ""),
@@ -82,6 +85,7 @@ export const upgrade: ResourceType<UpgradeSpec> = {
       spec.direction === "install" ? { units: [], files: [] } : runtimeOf(spec.runtime).presupposes(spec),
     forVisit: (spec, { undoes, isCanary, overwritesEdits = false, isRepair = false }) => {
       if (spec.direction === "install") return spec;
+
       // A rollback restores a version that already ran, so a short health wait is enough.
       const waitMs = undoes ? ROLLBACK_HEALTH_WAIT_MS : spec.health.waitMs * (isCanary ? 2 : 1);
       return {
@@ -112,6 +116,7 @@ function compare(spec: UpgradeSpec, facts: NodeFacts, resources: NodeResources):
     return spec.direction === "forward" && isServiceUnhealthy(spec, facts) ? unsatisfiableFinding("unhealthy") : null;
   if (differs.every((reason) => reason === HEALTH_UNKNOWN))
     return { verb: "run", severity: "drift", reasons: differs, params: { version } };
+
   const to = spec.direction === "back" ? (spec.previous?.version ?? "the version before") : spec.version;
   const [service = ""] = runtimeOf(spec.runtime).assets(spec);
   const params = {
@@ -121,6 +126,7 @@ function compare(spec: UpgradeSpec, facts: NodeFacts, resources: NodeResources):
     service: service.slice(service.indexOf(":") + 1),
     ...reason,
   };
+
   // A proxy that stops for the upgrade would not start again with files that it refuses, and neither in the rollback.
   // If the upgrade replaces its own files, the present ones say nothing.
   const validations = runtimeOf(spec.runtime)
@@ -148,6 +154,7 @@ export function buildUpgradeActions(runtime: ServiceRuntime, own: UpgradeSpec, f
       undo: undo(runtime, own),
     };
   });
+
   const watch: Action = {
     name: WATCH,
     phase: "VERIFYING" satisfies UpgradePhase,

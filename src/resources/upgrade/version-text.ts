@@ -26,10 +26,10 @@ function bare(version: string): string {
 
 /** Orders two versions by their leading numbers, or returns null if one has none. */
 export function compareVersions(a: string, b: string): number | null {
-  const [first, second] = [a, b].map((one) =>
-    /^[0-9]+(\.[0-9]+)*(?![0-9A-Za-z])/.exec(bare(one))?.[0].split(".").map(Number),
+  const [first, second] = [a, b].map((version) =>
+    /^[0-9]+(\.[0-9]+)*(?![0-9A-Za-z])/.exec(bare(version))?.[0].split(".").map(Number),
   );
   if (first === undefined || second === undefined) return null;
   const differences = [...first, ...second].map((_, index) => (first[index] ?? 0) - (second[index] ?? 0));
-  return differences.find((one) => one !== 0) ?? 0;
+  return differences.find((difference) => difference !== 0) ?? 0;
 }

@@ -41,6 +41,7 @@ export function removalOperations(
     ...(kept.includes("group") ? { keepsGroup: true } : {}),
   };
   if (sharesHome(name, facts)) return [removal];
+
   // The key files are removed, so that old keys cannot log in to a later account with the same name.
   const keyFiles = login.own
     .filter(({ path, found }) => (found?.type === "file" || found?.type === "link") && !kept.includes(path))

@@ -38,14 +38,15 @@ export function differingKeyFiles(
 ): readonly { readonly file: KeyFile; readonly reason: string }[] {
   const declared = spec.authorized_keys?.map((key) => key.trim());
   if (declared === undefined) return [];
+
   return login.own.flatMap((file, index) => {
     const { path, keys } = file;
     if (keys === null) return { file, reason: "key-files" };
     if (index > 0) return keys.every((key) => declared.includes(key)) ? [] : { file, reason: "key-files" };
     if (!isSameSet(declared, keys))
       return { file, reason: path === defaultKeyFile(spec) ? "authorized_keys" : "key-files" };
-    const isRefused = [...ownDirectory(spec, path), path].some((one) =>
-      violatesStrictModes(spec.name, one, login, facts),
+    const isRefused = [...ownDirectory(spec, path), path].some((checked) =>
+      violatesStrictModes(spec.name, checked, login, facts),
     );
     return isRefused && keys.length > 0 ? { file, reason: "key-permissions" } : [];
   });
@@ -64,9 +65,11 @@ export function keyOperations(
 ): readonly NodeOperation[] {
   const [first] = login.own;
   if (spec.authorized_keys === undefined || first === undefined) return [];
+
   const differing = differingKeyFiles(spec, login, facts).map(({ file }) => file);
   const others = differing.filter((file) => file !== first);
   const text = spec.authorized_keys.map((key) => `${key}\n`).join("");
+
   // useradd may copy keys from /etc/skel, so a new account always gets its file.
   const isWritten = account === null || differing.includes(first);
   return [
@@ -90,10 +93,16 @@ export function writeKeyFile(
   const owned = isInHome ? { owner: holder.name, group } : { owner: "root", group: "root" };
   const directories = isInHome
     ? ownDirectory(holder, path)
-    : [directoryOf(path)].filter((one) => !pathExistsOnNode(one, facts));
+    : [directoryOf(path)].filter((directory) => !pathExistsOnNode(directory, facts));
+
   return [
     ...directories.map(
-      (one): NodeOperation => ({ do: "make-directory", path: one, mode: isInHome ? "0700" : "0755", ...owned }),
+      (directory): NodeOperation => ({
+        do: "make-directory",
+        path: directory,
+        mode: isInHome ? "0700" : "0755",
+        ...owned,
+      }),
     ),
     { do: "write-file", path, content: textContent(text), mode: isInHome ? "0600" : "0644", ...owned },
   ];

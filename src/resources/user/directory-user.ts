@@ -27,6 +27,7 @@ export function compareDirectoryUser(spec: DirectoryUser, uid: number, facts: No
       local.length === 0 ? "" : `. It is in the local groups ${local.join(", ")}, which \`groups: []\` would end`;
     return directoryFinding(`${name} still exists in a directory service; remove it there${memberships}`);
   }
+
   const foreign = Object.entries(spec).flatMap(([key, value]) =>
     value !== undefined && (LOCAL_KEYS.includes(key) || (key === "uid" && value !== uid)) ? key : [],
   );
@@ -35,6 +36,7 @@ export function compareDirectoryUser(spec: DirectoryUser, uid: number, facts: No
       `${name} comes from a directory service; set ${foreign.join(", ")} there, and declare only groups`,
     );
   if (groups === undefined) return null;
+
   const wanted = [...new Set([...groups, ...(append === true ? local : [])])];
   return isSameSet(wanted, local) ? null : driftFinding("write", ["groups"], { groups });
 }

@@ -53,6 +53,7 @@ export function readSshLoginSettings(account: Named, facts: NodeFacts): SshLogin
     const isEmpty = found === null || [path, found.target].includes("/dev/null");
     return { path, found, keys: bytes === null && !isEmpty ? null : linesOfAuthorizedKeys(bytes) };
   };
+
   const own = values("strictmodes").length > 0 ? values("own") : [defaultKeyFile(account)];
   return {
     own: [...new Set(own)].map(read),
@@ -72,6 +73,7 @@ export function listUndeclaredCredentials(
   const files = login.shared.filter(({ keys }) => keys === null || keys.some((key) => !declared.includes(key)));
   const takesPassword =
     login.is("passwordauthentication", "yes") && (name !== "root" || login.is("permitrootlogin", "yes"));
+
   return [
     ...files.map(({ path }) => `keys in ${path}`),
     ...configured("authorizedkeyscommand").map((line) => `keys from AuthorizedKeysCommand ${line.split(" ")[0]}`),
@@ -93,8 +95,9 @@ export function loginRefusalReasons(
     login.values(setting).some((entry) => {
       // USER@HOST admits the user from somewhere, but does not deny the user everywhere.
       const pattern = setting === "allowusers" ? entry.replace(/@.*/, "") : entry;
-      return names.some((one) => namePattern(pattern)(one));
+      return names.some((name) => namePattern(pattern)(name));
     });
+
   const omits = (setting: string, names: readonly string[]): boolean =>
     login.values(setting).length > 0 && !lists(setting, names);
   const causes = {

@@ -179,6 +179,7 @@ function queries(spec: UserSpec): NodeQueries {
   const directory = [directoryQuery("passwd", spec.name), ...directoryGroupQueries(spec)];
   if (spec.authorized_keys === undefined && spec.state === "present")
     return { ...NO_QUERIES, texts: ACCOUNT_FILES, probes: directory };
+
   const file = defaultKeyFile(spec);
   return {
     ...NO_QUERIES,
@@ -210,6 +211,7 @@ function observe({ spec }: DeclaredResource<UserSpec>, facts: NodeFacts): Observ
     const isInDirectory = typeof idInDirectory("passwd", spec.name, facts) === "number";
     return isInDirectory ? { exists: true, groups: localGroupsOf(spec.name, facts) } : null;
   }
+
   const { uid, home, shell, groups } = found;
   const lines = readSshLoginSettings(spec, facts).own.flatMap(({ keys }) => keys ?? []);
   const keys = lines.filter((key) => publicKey.safeParse(key).success);
@@ -238,7 +240,7 @@ function withSharedGroups(
   const shared = everyResource
     .map((other) => other.spec as UserSpec)
     .flatMap(({ type, name, groups = [] }) => (type === spec.type && name === spec.name ? groups : []));
-  return { ...spec, groups: [...new Set([...spec.groups, ...shared.filter((one) => current.includes(one))])] };
+  return { ...spec, groups: [...new Set([...spec.groups, ...shared.filter((group) => current.includes(group))])] };
 }
 
 function compare(
@@ -248,13 +250,15 @@ function compare(
 ): ResourceFinding | null {
   const foreign = groupsInDirectory(spec, facts);
   if (foreign.length === 0) return compareAccount(spec, facts, context);
+
   // Other differences come first, because they may revoke access.
   const local = compareAccount(
-    { ...spec, groups: spec.groups?.filter((one) => !foreign.includes(one)) },
+    { ...spec, groups: spec.groups?.filter((group) => !foreign.includes(group)) },
     facts,
     context,
   );
   if (local !== null && local.severity !== "warn") return local;
+
   return directoryFinding(
     `a directory service has the members of ${foreign.join(", ")}; add ${spec.name} there, and list only local groups`,
   );
@@ -266,10 +270,13 @@ function compareAccount(spec: UserSpec, facts: NodeFacts, context: CompareContex
   if (found === undefined || directoryUid === "unknown") return unsatisfiableFinding("not-observed");
   if (directoryUid !== null)
     return compareDirectoryUser(withSharedGroups(spec, localGroupsOf(spec.name, facts), context), directoryUid, facts);
+
   const login = readSshLoginSettings(spec, facts);
   if (spec.state === "absent") return compareAbsent(spec.name, found, login, context);
+
   const obstacle = keyObstacle(spec, login);
   if (obstacle !== null) return obstacle;
+
   const { uid, group, comment, home, shell, groups, authorized_keys } = spec;
   if (found === null) {
     const params = stated({ uid, group, comment, home, shell, groups, authorized_keys });
@@ -277,6 +284,7 @@ function compareAccount(spec: UserSpec, facts: NodeFacts, context: CompareContex
   }
   if (home === undefined && authorized_keys !== undefined && found.home !== defaultHome(spec))
     return unsatisfiableFinding("home-elsewhere");
+
   return (
     difference(withSharedGroups(spec, found.groups, context), found, login, facts) ??
     loginWarning(spec, found, login, facts)
@@ -297,8 +305,10 @@ function compareAbsent(
       reasons: ["exists"],
       params: accountPartsToKeep(name, found, login, context),
     };
+
   const [uid] = login.values("processes");
   if (uid === undefined) return null;
+
   const text = `removed, but its processes still run; end them on the node with: pkill -KILL -U ${Number(uid)}`;
   return warning("processes-remain", text);
 }
@@ -314,10 +324,12 @@ function difference(spec: UserSpec, found: Account, login: SshLoginSettings, fac
     shell: shell === found.shell ? undefined : shell,
     groups: isSameSet(wantedGroups, found.groups) ? undefined : groups,
   });
+
   const keys = new Set(differingKeyFiles(spec, login, facts).map(({ reason }) => reason));
   const isLocked = (authorized_keys ?? []).length > 0 && login.is("usepam", "no") && login.is("password", "unset");
   const reasons = [...Object.keys(differing), ...keys, ...(isLocked ? ["account-locked"] : [])];
   if (reasons.length === 0) return null;
+
   const params = keys.size === 0 ? differing : { ...differing, authorized_keys };
   return { verb: "write", severity: "drift", reasons, params };
 }
@@ -361,8 +373,10 @@ function operations(
   const { name, system, uid, group, comment, home = null, shell = null, append, authorized_keys } = spec;
   const groups = (finding.params.groups as readonly string[] | undefined) ?? null;
   if (idInDirectory("passwd", name, facts) !== null) return membershipOperations(spec, groups ?? [], facts);
+
   const login = readSshLoginSettings(spec, facts);
   if (finding.verb === "remove") return removalOperations(name, finding, login, facts);
+
   const setAccount: NodeOperation = {
     do: "set-account",
     name,
@@ -377,6 +391,7 @@ function operations(
     ...(append === true ? { appends: true } : {}),
     ...(finding.reasons.includes("account-locked") ? { password: "*" } : {}),
   };
+
   return [
     ...(finding.reasons.some((reason) => ACCOUNT_REASONS.includes(reason)) ? [setAccount] : []),
     ...keyOperations(spec, accountOf(name, facts) ?? null, login, facts),

@@ -29,6 +29,7 @@ export function compareOperands(
 ): ShellExecution[] {
   const fault = compareFault(left, operator, right, scope);
   if (fault !== undefined) return [withStatus(world, 2, fault)];
+
   const constant = constantAnswer(left, operator, right);
   if (constant !== undefined) {
     const { source } = left.text === undefined ? left : right;
@@ -39,8 +40,10 @@ export function compareOperands(
     };
     return [withStatus(seen, constant ? 0 : 1, advice)];
   }
+
   const not = operator === "!=" || operator === "-ne";
   const asked = not ? (operator === "!=" ? "=" : "-eq") : operator;
+
   const ofFiles = /^-(nt|ot|ef)$/.test(operator);
   const kind = ofFiles ? "fact" : strongerSource(unknownSource(left), unknownSource(right));
   const worlds = branchOnTest(
@@ -59,12 +62,14 @@ const unknownSource = (value: ShellValue) => (value.text === undefined ? value.s
 function compareFault(left: ShellValue, operator: string, right: ShellValue, scope: ShellScope): Advice | undefined {
   if (operator === "==" && scope.dialect === "sh")
     return { reason: "sh does not support `==` in `[ ]`", hint: "use `=` instead of `==`" };
+
   const isNumeric = NUMBERS[operator] !== undefined;
   if (!isNumeric && TEXTS[operator] === undefined && !/^-(nt|ot|ef)$/.test(operator))
     return {
       reason: `\`test\` does not support the operator \`${operator}\``,
       hint: "compare with `=`, `!=` or `-eq`",
     };
+
   const word = isNumeric && [left, right].find(({ text }) => text !== undefined && !/^\s*[-+]?\d+\s*$/.test(text));
   if (word)
     return {
@@ -80,6 +85,7 @@ function constantAnswer(left: ShellValue, operator: string, right: ShellValue): 
   const textual = TEXTS[operator];
   if (left.text !== undefined && right.text !== undefined)
     return numeric ? numeric(Number(left.text), Number(right.text)) : textual?.(left.text, right.text);
+
   const equal = /^(=|==|-eq|-le|-ge)$/.test(operator);
   if (left.origin !== undefined && left.origin === right.origin) return equal;
   if (/^!?==?$/.test(operator) && [left.text, right.text].includes("") && (left.filled || right.filled)) return !equal;

@@ -37,7 +37,10 @@ export function evaluateDoubleBrackets(
 }
 
 const whole = (word: Word, world: ShellExecution, scope: ShellScope): ExpansionResult[] =>
-  expandWithoutSplitting(word, world, scope).map((one) => ({ ...one, value: { ...one.value, splits: false } }));
+  expandWithoutSplitting(word, world, scope).map((result) => ({
+    ...result,
+    value: { ...result.value, splits: false },
+  }));
 
 function binary(
   { left, operator, right }: Extract<TestExpression, { type: "TestBinary" }>,

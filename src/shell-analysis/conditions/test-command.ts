@@ -32,6 +32,7 @@ export function evaluateTestExpression(
   const [first, second] = operands;
   if (first === undefined) return [withStatus(world, 1)];
   if (second === undefined) return emptiness("-n", { ...first, splits: false }, world, scope);
+
   const split = joint(operands);
   if (split !== undefined) return both(operands, split, world, scope);
   if (first.text === "(" && operands.at(-1)?.text === ")" && operands.length > 3)
@@ -39,6 +40,7 @@ export function evaluateTestExpression(
   if (first.text === "!" && !(operands.length === 3 && isComparison(second)))
     return negateStatuses(evaluateTestExpression(operands.slice(1), world, scope));
   if (operands.length === 2) return unary(shellValueText(first), second, world, scope);
+
   const third = operands[2];
   if (operands.length === 3 && third !== undefined)
     return compareOperands(first, shellValueText(second), third, world, scope);
@@ -66,9 +68,10 @@ function both(operands: readonly ShellValue[], at: number, world: ShellExecution
         hint: "add the second condition, or remove the operator",
       }),
     ];
+
   const isOr = operands[at]?.text === "-o";
-  return evaluateTestExpression(operands.slice(0, at), world, scope).flatMap((one) =>
-    (one.status === 0) === isOr ? [one] : evaluateTestExpression(right, one, scope),
+  return evaluateTestExpression(operands.slice(0, at), world, scope).flatMap((execution) =>
+    (execution.status === 0) === isOr ? [execution] : evaluateTestExpression(right, execution, scope),
   );
 }
 
@@ -86,6 +89,7 @@ function unary(operator: string, operand: ShellValue, world: ShellExecution, sco
         hint: "quote the values",
       }),
     ];
+
   if (!/^-[a-zA-Z]$/.test(operator))
     return [
       withStatus(world, 2, {
@@ -94,11 +98,13 @@ function unary(operator: string, operand: ShellValue, world: ShellExecution, sco
       }),
     ];
   if (operator === "-t" || operand.text === "") return [withStatus(world, 1)];
+
   const path = shellValueText(operand);
   if (/^-[defrwxs]$/.test(operator) && (existsOnEveryNode(path) || path === "$HOME"))
     return [
       withStatus(world, 0, { reason: `${path} exists on every node`, hint: "test for a path that the change creates" }),
     ];
+
   const kind: NodeConditionKind = operand.temporary ? "environment" : operator === "-d" ? "weak" : "fact";
   return branchOnTest(
     `${operator} ${path}`,

@@ -46,7 +46,8 @@ function amountOf(expression: ArithmeticExpression, lookup: (name: string) => Sh
     }
     case "ArithmeticBinary": {
       if (expression.operator === "=") return of(expression.right);
-      const [left, right] = [of(expression.left), of(expression.right)];
+      const left = of(expression.left);
+      const right = of(expression.right);
       if (typeof left === "number" && typeof right === "number")
         return Number(OPERATIONS[expression.operator]?.(left, right) ?? 0);
       return strongerSource(sourceOf(left), sourceOf(right));

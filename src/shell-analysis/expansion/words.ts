@@ -27,7 +27,7 @@ export function expandWords(
   const start: ExpansionResult<Fields | undefined> = { world, value: undefined };
   const join = (before: Fields | undefined, own: readonly ShellValue[]): Fields => ({ before, own });
   const all = combine(words, start, scope, (word, at) => fieldsOf(word, at, scope), join);
-  return all.map((one) => ({ world: one.world, value: inOrder(one.value) }));
+  return all.map((result) => ({ world: result.world, value: inOrder(result.value) }));
 }
 
 /**
@@ -41,7 +41,7 @@ interface Fields {
 
 function inOrder(last: Fields | undefined): readonly ShellValue[] {
   const words: (readonly ShellValue[])[] = [];
-  for (let one = last; one !== undefined; one = one.before) words.push(one.own);
+  for (let fields = last; fields !== undefined; fields = fields.before) words.push(fields.own);
   return words.reverse().flat();
 }
 
@@ -67,6 +67,7 @@ function fieldsOf(
   if (word.type === "Assignment") return assignmentOperand(word, world, scope);
   if (word.text === '"$@"') return [{ world, value: world.positional }];
   if (word.text.startsWith("~")) return [{ world, value: [constantValue(word.text)] }];
+
   const parts = partsOf(word);
   const quoted = parts.some((part) => part.type.includes("Quoted"));
   const expands = parts.some((part) => part.type.includes("Expansion"));
@@ -120,8 +121,8 @@ function combine<Item, Part, Result>(
 ): ExpansionResult<Result>[] {
   let all = [start];
   for (const item of items) {
-    all = all.flatMap((one) =>
-      expand(item, one.world).map(({ world, value }) => ({ world, value: join(one.value, value) })),
+    all = all.flatMap((result) =>
+      expand(item, result.world).map(({ world, value }) => ({ world, value: join(result.value, value) })),
     );
     checkWork(all.length, scope);
   }
@@ -135,9 +136,9 @@ function expandPart(part: WordPart, world: ShellExecution, scope: ShellScope, qu
       return as(constantValue(scope.dialect === "sh" ? `$${part.text.slice(2, -1)}` : part.value));
     case "DoubleQuoted":
     case "LocaleString":
-      return expandParts(part.parts, world, scope, true).map((one) => ({
-        ...one,
-        value: { ...one.value, splits: false },
+      return expandParts(part.parts, world, scope, true).map((result) => ({
+        ...result,
+        value: { ...result.value, splits: false },
       }));
     case "SimpleExpansion":
       return as(variableValue(world, part.text.slice(1), quoted));
@@ -173,6 +174,7 @@ function substitute(
 ): ExpansionResult[] {
   const { script } = part;
   if (script === undefined) return [{ world, value: EMPTY_VALUE }];
+
   const inside = { ...scope, condition: scope.dialect === "bash" };
   return scope.evaluator
     .subshell(world, scope, (inner) => scope.evaluator.list(script, { ...inner, output: EMPTY_VALUE }, inside))
@@ -198,6 +200,7 @@ function expandParameter(
     (part.prefix === "!" || part.index !== undefined || BASH_ONLY.has(operation?.type ?? ""))
   )
     return [{ world: badSubstitution(world, part.text), value: EMPTY_VALUE }];
+
   const value = variableValue(world, part.parameter, quoted);
   if (part.prefix === "#")
     return [
@@ -209,6 +212,7 @@ function expandParameter(
     ];
   if (operation === undefined) return [{ world, value }];
   if (operation.type === "Default") return withDefault(part.parameter, operation, value, world, scope);
+
   return [
     {
       world,
@@ -238,6 +242,7 @@ function withDefault(
   const empty = value.text === "";
   if (operator.endsWith("+")) return empty ? [{ world, value: EMPTY_VALUE }] : instead();
   if (!empty) return [{ world, value }];
+
   if (operator.endsWith("?")) {
     const reason = `${name} is not set, so the shell exits with an error`;
     return [
@@ -245,8 +250,9 @@ function withDefault(
     ];
   }
   if (!operator.endsWith("=")) return instead();
-  return instead().map((one) => ({
-    ...one,
-    world: { ...one.world, variables: new Map(one.world.variables).set(name, one.value) },
+
+  return instead().map((result) => ({
+    ...result,
+    world: { ...result.world, variables: new Map(result.world.variables).set(name, result.value) },
   }));
 }

@@ -36,6 +36,7 @@ const HIDES = { reason: "`SilentlyContinue` hides the error", hint: "use `if (-n
  */
 export function cmdletOutcome(text: string): PowerShellOutcome {
   if (/^(\$|\(|\[|!|-not|['"\d@])/i.test(text)) return valueOutcome(text);
+
   const name =
     text
       .replace(/^&\s*/, "")
@@ -43,6 +44,7 @@ export function cmdletOutcome(text: string): PowerShellOutcome {
       ?.replace(/^["']|["']$/g, "") ?? "";
   if (/^Read-Host$/i.test(name) || (/\s-Wait\b/i.test(text) && /^(Get-Content|gc|cat)$/i.test(name)))
     return powerShellOutcome({ endless: true });
+
   if (/\s-WhatIf\b/i.test(text)) return powerShellOutcome({ reads: true });
   if (/\s--?version$/i.test(text)) return powerShellOutcome({ red: true, reads: true, weak: true });
   if (LISTS.test(name)) return powerShellOutcome({ reads: true });
@@ -50,12 +52,14 @@ export function cmdletOutcome(text: string): PowerShellOutcome {
     return ASKS.test(text)
       ? powerShellOutcome({ red: true, reads: true, weak: true })
       : powerShellOutcome({ red: true, changes: true });
+
   if (/^Invoke-(WebRequest|RestMethod)$|^(iwr|irm|curl|wget)$/i.test(name)) return request(text);
   if (/^(Test|Compare)-/i.test(name)) return powerShellOutcome({ reads: true, advice: PRINTS_FALSE });
   if (PRINTS.test(name)) return powerShellOutcome();
   if (PASSES_ON.test(name)) return powerShellOutcome({ reads: /Select-String|sls/i.test(name) });
   if (READS.test(name)) return readOutcome(text);
   if (CHANGES.test(name)) return powerShellOutcome({ red: !HIDDEN.test(text), changes: true });
+
   if (UNIX.test(name))
     return powerShellOutcome({
       green: false,

@@ -11,9 +11,11 @@ export function judgePowerShell(step: string, field: "apply" | "verify"): StepJu
       reason: "a quote or bracket is not closed",
       hint: "add the closing quote or bracket",
     });
+
   const codes = withEarlyExitCodes(end);
   if (codes.endless)
     return stepJudgement("hangs", { reason: "the loop never ends", hint: "limit the number of attempts" });
+
   if (!codes.green)
     return stepJudgement(
       "constant-fail",
@@ -28,6 +30,7 @@ function onVerify(end: PowerShellOutcome): StepJudgement {
       reason: "the step changes the node, but checks run repeatedly and must be read-only",
       hint: "use only read-only commands here",
     });
+
   if (!end.red) {
     if (!end.reads)
       return stepJudgement("noop", {
@@ -42,6 +45,7 @@ function onVerify(end: PowerShellOutcome): StepJudgement {
       },
     );
   }
+
   if (end.weak)
     return stepJudgement("weak", {
       reason: "the step fails only when nothing is found, or its exit code is unknown",
@@ -56,16 +60,19 @@ function onApply(end: PowerShellOutcome): StepJudgement {
       reason: "rollcall does not know the program",
       hint: "make sure that the program exits non-zero when the change fails",
     });
+
   const hint = "specify a command that changes the node";
   if (!end.changes)
     return end.reads
       ? stepJudgement("reads-only", { reason: "the step only reads the node's state", hint })
       : stepJudgement("noop", { reason: "the step changes nothing", hint });
+
   if (end.red)
     return stepJudgement("provable", {
       reason: "the step changes the node, and fails when the change fails",
       hint: "",
     });
+
   return stepJudgement("masked", {
     reason: "the step exits 0 even when the change fails",
     hint: "remove the statements that follow the change",

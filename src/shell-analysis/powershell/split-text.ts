@@ -13,7 +13,7 @@ export function splitText(text: string, separators: readonly string[]): string[]
       depth -= 1;
       if (depth < 0) return undefined;
     } else if (depth === 0) {
-      const separator = separators.find((one) => text.startsWith(one, at));
+      const separator = separators.find((candidate) => text.startsWith(candidate, at));
       if (separator === undefined) continue;
       parts.push(text.slice(start, at));
       start = at + separator.length;
@@ -42,6 +42,7 @@ export interface Block {
 export function leadingBlock(text: string): Block | undefined {
   const start = text.search(/\S/);
   if (start < 0 || !"({".includes(text.charAt(start))) return undefined;
+
   let depth = 0;
   for (let at = start; at < text.length; at += 1) {
     const letter = text.charAt(at);

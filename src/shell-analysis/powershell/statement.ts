@@ -9,10 +9,11 @@ export function analyzePowerShellStatements(text: string): PowerShellOutcome | u
   let holdsFacts = false;
   const parts = splitText(joined, [";", "\n"]);
   if (parts === undefined) return undefined;
-  for (const part of parts.map((one) => one.trim()).filter(Boolean)) {
-    const one = statement(part);
-    if (one === undefined) return undefined;
-    all = sequenceOutcomes(all, holdsFacts && /\$\w/.test(part) ? { ...one, reads: true } : one);
+
+  for (const part of parts.map((part) => part.trim()).filter(Boolean)) {
+    const outcome = statement(part);
+    if (outcome === undefined) return undefined;
+    all = sequenceOutcomes(all, holdsFacts && /\$\w/.test(part) ? { ...outcome, reads: true } : outcome);
     if (/^\$\w+\s*=/.test(part) && readsNode(part)) holdsFacts = true;
   }
   return all;
@@ -75,12 +76,14 @@ function tryStatement(text: string): PowerShellOutcome | undefined {
   const body = leadingBlock(text);
   const tried = body && analyzePowerShellStatements(body.inside);
   if (body === undefined || tried === undefined) return undefined;
+
   const [, rest] = /^\s*catch\s*(?:\[[^\]]*\]\s*)*(.*)$/is.exec(body.after) ?? [];
   const caught =
     rest === undefined
       ? powerShellOutcome({ green: false, red: true })
       : analyzePowerShellStatements(leadingBlock(rest)?.inside ?? "(");
   if (caught === undefined) return undefined;
+
   const kept = tried.ends || /\.exe\b/.test(body.inside) ? tried : { ...tried, red: false };
   return { ...eitherOutcome(kept, caught), reads: tried.reads || caught.reads || readsNode(body.inside) };
 }
@@ -111,13 +114,13 @@ function expression(text: string): PowerShellOutcome | undefined {
     return /^\$env:/i.test(text)
       ? powerShellOutcome()
       : { ...(statement(assigned) ?? powerShellOutcome()), weak: true };
-  const alternatives = splitText(text, ["||"])?.map((one) => expressionPart(one, "&&"));
+  const alternatives = splitText(text, ["||"])?.map((alternative) => expressionPart(alternative, "&&"));
   if (alternatives === undefined) return undefined;
   return joinOutcomes(alternatives, (before, last) => ({ ...sequenceOutcomes(before, last), green: true }));
 }
 
 function expressionPart(text: string, separator: "&&"): PowerShellOutcome | undefined {
-  const parts = splitText(text, [separator])?.map((one) => pipe(one.trim()));
+  const parts = splitText(text, [separator])?.map((part) => pipe(part.trim()));
   return (
     parts && joinOutcomes(parts, (before, last) => ({ ...sequenceOutcomes(before, last), red: before.red || last.red }))
   );
@@ -146,16 +149,18 @@ function pipeMember(text: string): PowerShellOutcome {
  */
 function pipe(text: string): PowerShellOutcome | undefined {
   if (WRITES_FILE.test(text.replace(/(["']).*?\1/g, "q"))) return powerShellOutcome({ red: true, changes: true });
-  const members = splitText(text, ["|"])?.map((one) => pipeMember(one.trim()));
+
+  const members = splitText(text, ["|"])?.map((member) => pipeMember(member.trim()));
   const last = members?.at(-1);
   if (members === undefined || last === undefined) return undefined;
   if (members.length === 1) return last;
+
   const all = members.reduce(sequenceOutcomes);
   const program = /^(findstr|find)(\.exe)?\b/i.test(text.split("|").at(-1)?.trim() ?? "");
   return {
     ...all,
     green: true,
-    red: program || last.red || members.some((one) => one.changes && one.red),
+    red: program || last.red || members.some((outcome) => outcome.changes && outcome.red),
     weak: false,
   };
 }

@@ -17,6 +17,7 @@ export function readArguments(name: string, args: readonly string[]): ProgramArg
   const inner = innerStart(program, args);
   const options: string[] = [];
   const operands: string[] = [];
+
   const end = args.indexOf("--");
   for (let at = 0; at < args.length; at += 1) {
     const arg = args[at] ?? "";
@@ -61,6 +62,7 @@ export function matchesWildcard(pattern: string, text: string): boolean {
   const last = rest.pop();
   if (last === undefined) return pattern === text;
   if (!text.startsWith(first) || !text.endsWith(last) || text.length < first.length + last.length) return false;
+
   let from = first.length;
   for (const part of rest) {
     const at = text.indexOf(part, from);

@@ -45,6 +45,7 @@ function matches(pattern: string, call: ProgramArguments): boolean {
     return operands.some((operand) => matchesWildcard(wanted, operand)) || options.includes(wanted);
   }
   if (pattern.startsWith("-")) return hasOption(call, pattern);
+
   const [, word, count] = /^(.+)#(\d\+?)$/.exec(pattern) ?? [];
   if (word !== undefined && count !== undefined) return matchesWildcard(word, first) && isCount(count, operands.length);
   return matchesWildcard(pattern, pattern.includes("/") ? `${first}/${second}` : first);

@@ -46,9 +46,11 @@ export function evaluateProgram(
       }),
     ];
   if (asksVersion(name, call.args)) return evaluateAsQuery(call, "weak", STARTS);
+
   const rule = findProgramRule(call);
   const behaviour = BEHAVIOURS[rule.behaviour];
   if (behaviour !== undefined) return behaviour({ ...call, advice: rule.advice });
+
   return evaluateAsUnknown(call, {
     reason: `rollcall does not know \`${name}\`, and relies on its exit status to reflect the node's state`,
     hint: "if the exit status does not reflect the state, test the output with `| grep -q TEXT`",

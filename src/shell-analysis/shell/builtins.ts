@@ -65,6 +65,7 @@ function leave(
     return [{ ...world, ending, status: number }];
   }
   if (status.nonzero) return [{ ...world, ending, status: "failed" }];
+
   return branchOn(world, scope, `exit ${shellValueText(status)}`, { kind: status.source }).map((at) => ({
     ...at,
     ending,
@@ -86,6 +87,7 @@ function setOptions(operands: readonly ShellValue[], world: ShellExecution, scop
       const positional = operands.slice(word === "--" ? at + 1 : at);
       return [{ ...after, positional }];
     }
+
     const on = word.startsWith("-");
     const long = word.includes("o") ? words[++at] : undefined;
     if (/e/.test(word.slice(1)) || long === "errexit") after = { ...after, errexit: on };
@@ -167,6 +169,7 @@ function read(operands: readonly ShellValue[], world: ShellExecution, scope: She
   const set = (value: ShellValue) => new Map([...world.variables, ...names.map((name) => [name, value] as const)]);
   const { input } = scope;
   if (input === undefined || input.text === "") return [{ ...world, status: 1, variables: set(constantValue("")) }];
+
   const line: ShellValue = {
     text: undefined,
     source: strongerSource("count", input.source),

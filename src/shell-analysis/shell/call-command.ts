@@ -16,9 +16,11 @@ export function callCommand(words: readonly ShellValue[], world: ShellExecution,
   checkWork(1, scope);
   const [first, ...operands] = words;
   if (first === undefined) return [{ ...world, status: world.substitution ?? 0 }];
+
   const name = first.origin === "$SHELL" ? "sh" : shellValueText(first).replace(PROGRAM_DIRECTORY, "");
   if (first.text !== undefined && /\s/.test(first.text.trim()))
     return [withStatus(world, 127, { reason: `there is no program named "${first.text}"`, hint: "remove the quotes" })];
+
   const body = world.functions.get(name);
   if (body !== undefined) return callFunction(body, operands, world, scope);
   if (scope.dialect === "sh" && isBashOnlyBuiltin(name))
@@ -28,6 +30,7 @@ export function callCommand(words: readonly ShellValue[], world: ShellExecution,
         hint: name === "source" ? "use `. FILE`" : "run the step with bash",
       }),
     ];
+
   const builtin = first.text === undefined ? undefined : BUILTINS.get(name);
   return builtin ? builtin(operands, world, scope, name) : evaluateProgram(name, operands, world, scope);
 }

@@ -43,7 +43,7 @@ export function runNode(node: Node, world: ShellExecution, scope: ShellScope): S
       return stopOnError(
         evaluatePipeline(node, world, scope, runNode),
         scope,
-        node.prefixes.some((one) => one.type === "Negation"),
+        node.prefixes.some((prefix) => prefix.type === "Negation"),
       );
     case "CompoundList":
       return runList(node, world, scope);
@@ -123,9 +123,9 @@ function andOr(node: AndOr, world: ShellExecution, scope: ShellScope): ShellExec
     const operator = node.operators[at - 1];
     const last = at === node.commands.length - 1;
     const inside = { ...scope, condition: scope.condition || !last };
-    worlds = continueExecutions(worlds, scope, (one) => {
-      const skipped = operator !== undefined && (operator === "&&") !== (one.status === 0);
-      return skipped ? [one] : runNode(command, one, inside);
+    worlds = continueExecutions(worlds, scope, (execution) => {
+      const skipped = operator !== undefined && (operator === "&&") !== (execution.status === 0);
+      return skipped ? [execution] : runNode(command, execution, inside);
     });
   }
   return worlds;
@@ -146,22 +146,23 @@ function runCase(node: Case, world: ShellExecution, scope: ShellScope): ShellExe
   const start = expandWithoutSplitting(node.word, { ...world, substitution: undefined }, scope);
   return start.flatMap(({ world: at, value }) => {
     if (at.ending) return [at];
+
     // Inside a branch, dash keeps the earlier `$?`, while bash uses the status of a substitution in the `case` word.
     const status = scope.dialect === "sh" ? world.status : (at.substitution ?? world.status);
     const done: ShellExecution[] = [];
     let open = [at];
     for (const item of node.items) {
       const patterns = item.pattern.map((pattern) => pattern.text.replace(/["']/g, ""));
-      const asked = open.flatMap((one) => matchPattern(patterns, value, one, scope));
-      open = asked.filter((one) => one.status !== 0);
-      const chosen = asked.filter((one) => one.status === 0);
+      const asked = open.flatMap((execution) => matchPattern(patterns, value, execution, scope));
+      open = asked.filter((execution) => execution.status !== 0);
+      const chosen = asked.filter((execution) => execution.status === 0);
       done.push(
-        ...continueExecutions(chosen, scope, (one) =>
-          item.body.commands.length === 0 ? [one] : runList(item.body, { ...one, status }, scope),
+        ...continueExecutions(chosen, scope, (execution) =>
+          item.body.commands.length === 0 ? [execution] : runList(item.body, { ...execution, status }, scope),
         ),
       );
     }
-    return [...done, ...open.map((one) => ({ ...one, status: 0 }))];
+    return [...done, ...open.map((execution) => ({ ...execution, status: 0 }))];
   });
 }
 

@@ -15,14 +15,19 @@ export function forLoop(node: For, world: ShellExecution, scope: ShellScope): Sh
   });
   const body = (at: ShellExecution, value: ShellValue) =>
     scope.evaluator.list(node.body, set(at, value), { ...scope, inLoop: true });
+
   return expandWords(node.wordlist ?? [], world, scope).flatMap(({ world: at, value: words }) => {
     const [first] = words;
     if (at.ending) return [at];
     if (first === undefined) return [{ ...at, status: 0 }];
     if (words.length <= WORDS_APART && words.every((word) => word.text !== undefined))
       return words
-        .reduce((worlds, word) => continueExecutions(worlds, scope, (one) => body(one, word).map(afterContinue)), [at])
+        .reduce(
+          (worlds, word) => continueExecutions(worlds, scope, (execution) => body(execution, word).map(afterContinue)),
+          [at],
+        )
         .map(afterBreak);
+
     const some: ShellValue =
       words.length === 1
         ? first
@@ -49,6 +54,7 @@ export function whileLoop(node: While, world: ShellExecution, scope: ShellScope)
   const asked = continueExecutions([start], scope, (at) =>
     scope.evaluator.list(node.clause, at, { ...scope, condition: true }),
   );
+
   const enters = (at: ShellExecution) => !at.ending && (at.status === 0) === (node.kind === "while");
   const turned = continueExecutions(asked.filter(enters), scope, (at) =>
     scope.evaluator.list(node.body, at, { ...scope, inLoop: true }),
@@ -57,12 +63,14 @@ export function whileLoop(node: While, world: ShellExecution, scope: ShellScope)
     ...asked.filter((at) => !enters(at)).map((at) => (at.ending ? at : { ...at, status: 0 })),
     ...turned.filter((at) => at.ending && at.ending !== "continue"),
   ];
+
   const again = turned.filter((at) => !at.ending || at.ending === "continue").map(afterContinue);
   const [first] = again;
   const left = out.map(afterBreak);
   if (first === undefined) return left;
   if (out.some((at) => countedOut(at, world, scope))) return [...left, ...again];
   if (scope.bounded) return [...left, { ...first, status: 124 }];
+
   return [
     ...left,
     markHanging(

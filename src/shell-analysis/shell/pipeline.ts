@@ -38,10 +38,13 @@ function piped(
   for (const member of members.slice(0, -1)) flows = flows.flatMap((flow) => write(member, flow, scope, run));
   const last = members.at(-1);
   if (last === undefined) return [world];
+
   return flows.flatMap(({ world: at, input, failed }) =>
-    continueExecutions([{ ...at, output: world.output }], scope, (one) =>
-      scope.evaluator.subshell(one, scope, (inner) => run(last, inner, { ...scope, condition: true, input })),
-    ).map((one) => (failed && one.pipefail && one.status === 0 ? { ...one, status: "failed" as const } : one)),
+    continueExecutions([{ ...at, output: world.output }], scope, (execution) =>
+      scope.evaluator.subshell(execution, scope, (inner) => run(last, inner, { ...scope, condition: true, input })),
+    ).map((execution) =>
+      failed && execution.pipefail && execution.status === 0 ? { ...execution, status: "failed" as const } : execution,
+    ),
   );
 }
 
@@ -51,6 +54,7 @@ function write(member: CommandNode, flow: Flow, scope: ShellScope, run: RunNode)
   const after = continueExecutions([{ ...before, output: EMPTY_VALUE }], scope, (at) =>
     scope.evaluator.subshell(at, scope, (inner) => run(member, inner, inside)),
   );
+
   const apart = after.map((at) => ({
     world: at,
     input: { ...at.output, writerFailed: !succeeded(at) || flow.input?.writerFailed === true },
@@ -71,6 +75,7 @@ function together(flows: readonly Flow[], before: ShellExecution, scope: ShellSc
   const changes = [...new Set(worlds.flatMap((at) => at.changes))];
   const lost = worlds.some((at) => !succeeded(at) && failedToDeliver(at, before, scope));
   const inputs = flows.flatMap((flow) => flow.input ?? []);
+
   return {
     world: {
       ...best,

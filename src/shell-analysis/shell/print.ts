@@ -34,6 +34,7 @@ const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", "
 function format(operands: readonly ShellValue[]): string | undefined {
   const [pattern, ...words] = known(operands) ?? [];
   if (pattern === undefined || /%[^s%]/.test(pattern)) return undefined;
+
   const text = pattern.replace(/\\([ntr\\])/g, (_, letter: string) => ESCAPES[letter] ?? "");
   const once = (given: readonly string[]) => {
     let next = 0;
@@ -41,6 +42,7 @@ function format(operands: readonly ShellValue[]): string | undefined {
   };
   const taken = text.match(/%s/g)?.length ?? 0;
   if (taken === 0 || words.length <= taken) return once(words);
+
   const rounds = Math.ceil(words.length / taken);
   return Array.from({ length: rounds }, (_, round) => once(words.slice(round * taken, (round + 1) * taken))).join("");
 }

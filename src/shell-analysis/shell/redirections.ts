@@ -19,10 +19,11 @@ const WRITES = /^(>|>>|>\||&>|&>>|<>)$/;
 /** Returns whether standard output is redirected, so that a pipe or `$(…)` receives nothing. */
 export const divertsOutput = (redirections: readonly Redirection[]): boolean =>
   redirections.some(
-    (one) =>
-      one.type === "Redirect" &&
-      WRITES.test(one.operator) &&
-      (one.descriptor === undefined || (one.descriptor.type === "FileDescriptor" && one.descriptor.value === 1)),
+    (redirection) =>
+      redirection.type === "Redirect" &&
+      WRITES.test(redirection.operator) &&
+      (redirection.descriptor === undefined ||
+        (redirection.descriptor.type === "FileDescriptor" && redirection.descriptor.value === 1)),
   );
 
 export function applyRedirections(
@@ -31,40 +32,48 @@ export function applyRedirections(
   scope: ShellScope,
 ): RedirectionResult[] {
   let all: RedirectionResult[] = [{ world, input: scope.input, opened: true }];
-  for (const one of redirections) {
-    all = all.flatMap((before) => (before.opened && !before.world.ending ? redirectOne(one, before, scope) : [before]));
+  for (const redirection of redirections) {
+    all = all.flatMap((before) =>
+      before.opened && !before.world.ending ? redirectOne(redirection, before, scope) : [before],
+    );
     checkWork(all.length, scope);
   }
   return all;
 }
 
-function redirectOne(one: Redirection, before: RedirectionResult, scope: ShellScope): RedirectionResult[] {
-  if (one.type === "HereDoc") return hereDocument(one, before, scope);
-  if (one.target === undefined) return [before];
-  if (one.type === "HereString")
-    return expandWithoutSplitting(one.target, before.world, scope).map(({ world, value }) => ({
+function redirectOne(redirection: Redirection, before: RedirectionResult, scope: ShellScope): RedirectionResult[] {
+  if (redirection.type === "HereDoc") return hereDocument(redirection, before, scope);
+  if (redirection.target === undefined) return [before];
+  if (redirection.type === "HereString")
+    return expandWithoutSplitting(redirection.target, before.world, scope).map(({ world, value }) => ({
       ...before,
       world,
       input: value,
     }));
-  if (one.operator.endsWith("&")) return [before];
-  return expandWithoutSplitting(one.target, before.world, scope).flatMap(({ world, value }) =>
-    open(one, value, { ...before, world }, scope),
+  if (redirection.operator.endsWith("&")) return [before];
+
+  return expandWithoutSplitting(redirection.target, before.world, scope).flatMap(({ world, value }) =>
+    open(redirection, value, { ...before, world }, scope),
   );
 }
 
-function hereDocument(one: HereDoc, before: RedirectionResult, scope: ShellScope): RedirectionResult[] {
-  if (one.delimiter?.quoted || one.body.parts === undefined)
-    return [{ ...before, input: constantValue(one.body.text) }];
-  return expandParts(one.body.parts, before.world, scope, true).map(({ world, value }) => ({
+function hereDocument(document: HereDoc, before: RedirectionResult, scope: ShellScope): RedirectionResult[] {
+  if (document.delimiter?.quoted || document.body.parts === undefined)
+    return [{ ...before, input: constantValue(document.body.text) }];
+  return expandParts(document.body.parts, before.world, scope, true).map(({ world, value }) => ({
     ...before,
     world,
     input: value,
   }));
 }
 
-function open(one: Redirect, target: ShellValue, before: RedirectionResult, scope: ShellScope): RedirectionResult[] {
-  const name = target.text ?? one.target?.text ?? "a file";
+function open(
+  redirect: Redirect,
+  target: ShellValue,
+  before: RedirectionResult,
+  scope: ShellScope,
+): RedirectionResult[] {
+  const name = target.text ?? redirect.target?.text ?? "a file";
   const { world } = before;
   // In bash, redirecting to /dev/tcp or /dev/udp opens a network connection.
   if (/^\/dev\/(tcp|udp)\//.test(name))
@@ -73,13 +82,16 @@ function open(one: Redirect, target: ShellValue, before: RedirectionResult, scop
       before,
       NODE_DEPENDENT_VALUE,
     );
-  if (one.operator === "<") {
+
+  if (redirect.operator === "<") {
     if (name === "/dev/null") return [{ ...before, input: EMPTY_VALUE }];
+
     // A missing input file fails the command, but that alone is only a weak check.
     const advice = {
       reason: "the step fails only when the file is missing",
       hint: "test the file's content, for example with `grep -q TEXT`",
     };
+
     return settled(
       branchOnNodeState(world, scope, `open ${name}`, { kind: "weak", advice }),
       before,
@@ -87,6 +99,7 @@ function open(one: Redirect, target: ShellValue, before: RedirectionResult, scop
     );
   }
   if (/^\/dev\/(null|stdout|stderr|tty|fd\/\d+)$/.test(name) || target.temporary) return [before];
+
   return settled(
     branchOn(recordNodeChange(world, `writes ${name}`), scope, `write ${name}`, { kind: "change" }),
     before,
@@ -115,8 +128,10 @@ export function evaluateWithRedirections(
   scope: ShellScope,
   body: (world: ShellExecution, scope: ShellScope) => ShellExecution[],
 ): ShellExecution[] {
-  const after = applyRedirections(redirections, world, scope).flatMap((one) =>
-    one.opened ? continueExecutions([one.world], scope, (at) => body(at, { ...scope, input: one.input })) : [one.world],
+  const after = applyRedirections(redirections, world, scope).flatMap((result) =>
+    result.opened
+      ? continueExecutions([result.world], scope, (at) => body(at, { ...scope, input: result.input }))
+      : [result.world],
   );
-  return divertsOutput(redirections) ? after.map((one) => ({ ...one, output: world.output })) : after;
+  return divertsOutput(redirections) ? after.map((execution) => ({ ...execution, output: world.output })) : after;
 }

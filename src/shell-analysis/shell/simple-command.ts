@@ -17,15 +17,15 @@ function commandWith(
   world: ShellExecution,
   scope: ShellScope,
 ): ShellExecution[] {
-  const after = applyRedirections(redirects, world, scope).flatMap((one) => {
-    if (!one.opened || one.world.ending) return [one.world];
-    const inside = { ...scope, input: one.input };
-    return assign(node, { ...one.world, substitution: undefined }, inside).flatMap((at) => {
+  const after = applyRedirections(redirects, world, scope).flatMap((result) => {
+    if (!result.opened || result.world.ending) return [result.world];
+    const inside = { ...scope, input: result.input };
+    return assign(node, { ...result.world, substitution: undefined }, inside).flatMap((at) => {
       if (at.ending) return [at];
       return node.name === undefined ? [{ ...at, status: at.substitution ?? 0 }] : called(node, world, at, inside);
     });
   });
-  return divertsOutput(redirects) ? after.map((one) => ({ ...one, output: world.output })) : after;
+  return divertsOutput(redirects) ? after.map((execution) => ({ ...execution, output: world.output })) : after;
 }
 
 const assignments = (node: Command): Assignment[] => node.prefix.filter((part) => part.type === "Assignment");
@@ -55,6 +55,7 @@ function assignedValue(
 /** Expands and runs a command's words. Assignments before the command apply only to that command. */
 function called(node: Command, before: ShellExecution, world: ShellExecution, scope: ShellScope): ShellExecution[] {
   if (node.name === undefined) return [world];
+
   const set = assignments(node).map(({ name }) => name);
   return expandWords([node.name, ...node.args], world, scope).flatMap(({ world: at, value: words }) => {
     if (at.ending) return [at];
@@ -62,7 +63,7 @@ function called(node: Command, before: ShellExecution, world: ShellExecution, sc
     const after = scope.evaluator.command(words, at, scope);
     return set.length === 0
       ? after
-      : after.map((one) => ({ ...one, variables: restored(one.variables, before.variables, set) }));
+      : after.map((execution) => ({ ...execution, variables: restored(execution.variables, before.variables, set) }));
   });
 }
 
@@ -80,22 +81,26 @@ function restored(
   return variables;
 }
 
-const isBothOutputs = (one: Redirection): boolean => one.type === "Redirect" && one.operator.startsWith("&>");
+const isBothOutputs = (redirection: Redirection): boolean =>
+  redirection.type === "Redirect" && redirection.operator.startsWith("&>");
 
 /**
  * Models `x &>file` in dash, which reads it as `x &` followed by `>file`: the command runs in the background and the
  * status is 0.
  */
 function ampersand(node: Command, world: ShellExecution, scope: ShellScope): ShellExecution[] {
-  const others = node.redirects.filter((one) => !isBothOutputs(one));
+  const others = node.redirects.filter((redirection) => !isBothOutputs(redirection));
   const advice = {
     reason: "sh parses `&>` as `&` and `>`, so the command runs in the background",
     hint: "use `>FILE 2>&1`",
   };
+
   const inside = (at: ShellExecution) => commandWith(node, others, at, scope);
   return scope.evaluator.subshell(world, scope, inside).flatMap((at) => {
     const here = { ...at, ending: undefined, status: 0, advice, output: world.output };
-    const opened = node.redirects.filter(isBothOutputs).map((one) => ({ ...one, operator: ">" }) as Redirection);
-    return applyRedirections(opened, here, scope).map((one) => one.world);
+    const opened = node.redirects
+      .filter(isBothOutputs)
+      .map((redirection) => ({ ...redirection, operator: ">" }) as Redirection);
+    return applyRedirections(opened, here, scope).map((result) => result.world);
   });
 }

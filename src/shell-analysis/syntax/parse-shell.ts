@@ -11,8 +11,10 @@ export function parseShell(text: string, dialect: "sh" | "bash"): ShellParseResu
   const script = parse(text);
   const fault = firstError(script);
   if (fault !== undefined) return { kind: "fault", fault };
+
   const refused = dialect === "sh" ? findBashOnlySyntax(script, text) : undefined;
   if (refused === undefined) return { kind: "script", script };
+
   return {
     kind: "fault",
     fault: {
@@ -31,6 +33,7 @@ function firstError(node: SyntaxNode): Advice | undefined {
         hint: "check quotes, brackets and keywords",
       };
   }
+
   // Both shells accept an unterminated here-document, so the parser reports no error, but the text is almost certainly
   // truncated.
   if (node.type === "HereDoc" && node.closing === undefined)
@@ -38,6 +41,7 @@ function firstError(node: SyntaxNode): Advice | undefined {
       reason: `the here-document <<${node.delimiter?.value ?? ""} is not terminated`,
       hint: `end the here-document with a line that contains only ${node.delimiter?.value ?? "the delimiter"}`,
     };
+
   let found: Advice | undefined;
   forEachChild(node, (child) => {
     found ??= firstError(child);

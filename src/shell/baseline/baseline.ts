@@ -32,7 +32,7 @@ done`,
 };
 
 export function readStoredBaseline(name: string, facts: NodeFacts): Pick<Baseline, "id" | "notes"> | null {
-  const line = probeAnswerLines(STORED_BASELINES, facts).find((one) => one.startsWith(`${name} `));
+  const line = probeAnswerLines(STORED_BASELINES, facts).find((candidate) => candidate.startsWith(`${name} `));
   const [, id, ...notes] = line?.split(" ") ?? [];
   return id === undefined || !/^\w+$/.test(id) ? null : { id, notes: notes.filter((note) => /^\w+:\w+$/.test(note)) };
 }

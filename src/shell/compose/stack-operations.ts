@@ -148,17 +148,17 @@ export const restartStack = defineOperation<StackRestart>("restart-stack", {
     return inTurnOrRejoin([
       open(stack),
       ...(plain.length === services.length ? [] : ["rc_sw_lock"]),
-      `rc_st_need_recorded_storage ${quoteWords(...services.flatMap(({ name, holdsData }) => (holdsData ? name : [])))}`,
+      `rc_st_need_recorded_storage ${quoteWords(...services.filter(({ holdsData }) => holdsData).map(({ name }) => name))}`,
       ...checkRestarts(services, plain),
       ...(plain.length === 0 ? [] : restartGroup(plain)),
-      ...services.flatMap((one) =>
-        one.switched === undefined
+      ...services.flatMap((service) =>
+        service.switched === undefined
           ? []
           : [
-              `{ rc_st_pin_image ${quote(one.name)} || :; }`,
-              cover(one.name, one.switched),
-              ...restartGroup([one]),
-              `rc_sw_uncover ${quote(one.name)}`,
+              `{ rc_st_pin_image ${quote(service.name)} || :; }`,
+              cover(service.name, service.switched),
+              ...restartGroup([service]),
+              `rc_sw_uncover ${quote(service.name)}`,
             ],
       ),
       "rc_st_rejoin_followers",

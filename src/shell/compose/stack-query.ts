@@ -79,27 +79,35 @@ export function parseStacks(section: string): StackFacts {
   const [, engine = "unreachable", now = "0"] = ENGINE.exec(section) ?? [];
   const recorded = new Map<string, string[]>();
   const logs = new Map<string, string[]>();
+
   const lines = section.split("\n");
   for (const line of lines) {
     const [, kind, key = "", rest = ""] = /^(record|log) (\S+) (.*)$/s.exec(line) ?? [];
     if (kind === "record") addToGroup(recorded, key, latin1ToText(rest).replace(/\p{Cc}/gu, " "));
     if (kind === "log" && cleanLogLine(rest) !== "") addToGroup(logs, key, cleanLogLine(rest));
   }
+
   const records = new Map(
     [...recorded].flatMap(([stack, own]) => {
       const record = parseStackRecord(own);
       return record === null ? [] : [[stack, record] as const];
     }),
   );
+
   const listed = lines.filter((line) => line.startsWith("container "));
-  const [exits, servers] = [parseExitVerdicts(lines), parseServers(lines)];
+  const exits = parseExitVerdicts(lines);
+  const servers = parseServers(lines);
+
   const cutOff = new Set(lines.filter((line) => line.startsWith("cut-off ")));
   const containers = listed
     .flatMap((line) => parseContainer(line, Number(now) * 1000, logs) ?? [])
     .map((container) => (cutOff.has(`cut-off ${container.id}`) ? { ...container, isCutOff: true } : container))
-    .map((one) => withLastExit(one, exits.get(one.id)))
-    .map((one) => (one.status === "running" ? { ...one, server: servers.get(one.id) ?? null } : one));
+    .map((container) => withLastExit(container, exits.get(container.id)))
+    .map((container) =>
+      container.status === "running" ? { ...container, server: servers.get(container.id) ?? null } : container,
+    );
   if (containers.length < listed.length) return { engine: "unreachable", containers: [], records, storage: new Map() };
+
   return {
     engine: engine as StackFacts["engine"],
     ...(lines.includes("snap") && { hasSnap: true }),
@@ -137,7 +145,12 @@ function parsePorts(word: string): readonly PublishedPort[] {
     const [target = "", protocol = "tcp"] = inside.split("/");
     const bindings: readonly (Readonly<Record<string, unknown>> | null)[] = Array.isArray(all) ? all : [];
     const text = (value: unknown): string => (typeof value === "string" ? value : "");
-    return bindings.map((one) => ({ address: text(one?.HostIp), published: text(one?.HostPort), target, protocol }));
+    return bindings.map((binding) => ({
+      address: text(binding?.HostIp),
+      published: text(binding?.HostPort),
+      target,
+      protocol,
+    }));
   });
 }
 
@@ -149,6 +162,7 @@ function parseStorage(line: string): readonly [source: string, fact: StorageFact
 function parseContainer(line: string, nowMs: number, logs: ReadonlyMap<string, string[]>): ContainerFact | null {
   const match = CONTAINER.exec(line);
   if (match === null) return null;
+
   const [, id = "", stack = "", service = "", status = "", health = "", restarts, exit, started = "", ...rest] = match;
   const [imageId = "", directory = "", configuration, more] = rest;
   const words = more?.split(" ") ?? [];

@@ -33,7 +33,7 @@ export function inTurnOrRejoin(commands: readonly string[]): string {
 }
 
 export function open({ name, directory, files, profiles = [] }: StackPlace): string {
-  return `rc_st_open ${quoteWords(name, directory, ...files, ...profiles.map((one) => `--profile=${one}`))}`;
+  return `rc_st_open ${quoteWords(name, directory, ...files, ...profiles.map((profile) => `--profile=${profile}`))}`;
 }
 
 export function yesOrNo(value: boolean): string {
@@ -43,11 +43,11 @@ export function yesOrNo(value: boolean): string {
 /** Renders the argument of `rc_st_check_grants`. Values are escaped as in JSON, so that each is one line. */
 export function grantLines(services: readonly ServiceGrants[]): string {
   return services
-    .flatMap(({ name, grants }) => grants.map((one) => `${name} ${JSON.stringify(one).slice(1, -1)}`))
+    .flatMap(({ name, grants }) => grants.map((grant) => `${name} ${JSON.stringify(grant).slice(1, -1)}`))
     .join("\n");
 }
 
 /** Services of one image rarely wait for each other, so a crash of theirs fails the change at once. */
 export function graceOf(services: readonly { readonly image: string; readonly isJob?: boolean }[]): number {
-  return new Set(services.flatMap(({ image, isJob }) => (isJob ? [] : image))).size > 1 ? START_GRACE_SECONDS : 0;
+  return new Set(services.filter(({ isJob }) => !isJob).map(({ image }) => image)).size > 1 ? START_GRACE_SECONDS : 0;
 }

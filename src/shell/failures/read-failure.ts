@@ -22,6 +22,7 @@ export function parseSavedFailure(lines: readonly string[]): SavedFailure | null
     lines.find((line) => line.startsWith(`${name} `))?.slice(name.length + 1) ?? "";
   const time = field("time") === "" ? null : formatTime(Number(field("time")) * 1000, "999999");
   if (time === null) return null;
+
   const entries: LogEntry[] = [];
   let log = { kind: "", source: "" };
   for (const line of lines) {

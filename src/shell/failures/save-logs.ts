@@ -26,6 +26,7 @@ export function keepOutput(file: string, to: string): string {
 /** Defines `rc_keep_step_output INDEX`, and `rc_save_logs`, which saves the logs of a failure if the request has one. */
 export function saveLogsFunctions({ failureLogs, steps }: ChangeRequest): string {
   if (failureLogs === undefined) return "rc_keep_step_output() { :; }\nrc_save_logs() { :; }";
+
   const { units, services, stacks, checks, secrets, isDue } = failureLogs;
   const oneLine = (text: string): string => quote(text.replace(/\s+/g, " ").slice(0, 80));
   const sources = [
@@ -35,6 +36,7 @@ export function saveLogsFunctions({ failureLogs, steps }: ChangeRequest): string
     ...services.flatMap(({ name, user }) => (user === null ? `rc_fl_save_log_files ${quote(name)}` : [])),
     ...stacks.map((stack) => `rc_fl_save_stack ${quote(stack)}`),
   ];
+
   return `rc_fl_kept=${FAILURES_KEPT} rc_fl_lines=${SAVED_LINES} rc_fl_most_sources=${MAX_SOURCES} rc_fl_bytes=${BYTES_PER_SOURCE}
 rc_fl_seconds=${READ_SECONDS} rc_fl_free_kilobytes=${FREE_KILOBYTES}
 rc_fl_units=${quote(units.join(" "))} rc_fl_secrets=${quote(secrets.join(" "))}

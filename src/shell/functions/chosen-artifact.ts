@@ -4,7 +4,7 @@ import type { Artifact } from "../../model/upgrade-operation.ts";
 export function renderArtifactChoice(artifacts: readonly Artifact[], then: (artifact: Artifact) => string): string {
   const [only] = artifacts;
   if (only?.architecture === "any") return then(only);
-  const cases = artifacts.map((one) => `${one.architecture}) ${then(one)} ;;`);
+  const cases = artifacts.map((artifact) => `${artifact.architecture}) ${then(artifact)} ;;`);
   return `rc_up_machine
 case $rc_up_own in
 ${cases.join("\n")}

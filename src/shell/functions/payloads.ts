@@ -18,11 +18,13 @@ export function shipPayload({ digest, files }: Payload): string {
     directory,
     ...written.flatMap(({ path }) => directoriesBelow(directory, path)),
   ]);
+
   // Only root can write here, so a node without GNU tools needs none of the checks against redirected paths.
   const portable = written.map(
     ({ path, content }) =>
       `mkdir -p ${quote(directoryOf(path))} && rc_text_${content.sha256} >${quote(path)} && chmod 755 ${quote(path)}`,
   );
+
   return placeFiles(
     [
       ...[...directories].map((path) => ({ do: "make-directory", path, ...OWNED }) as const),

@@ -24,6 +24,7 @@ export function renderHealthWatch(
     line === null
       ? "rc_up_word=none"
       : `rc_up_word=$(timeout -k 2 10 sh -c ${quote(line)} </dev/null 2>/dev/null | tail -n 1)`;
+
   return `rc_up_name=${quote(name)} rc_up_polls=0 rc_up_same=''
 while [ "$rc_up_polls" -lt ${polls} ]; do
 sleep ${formatSleepSeconds(waitMs / polls)}
@@ -66,6 +67,7 @@ export function recordBaseline(commands: Pick<ServiceWatchSettings, "application
   const checks = CHECKS.flatMap(({ key, words, bad }) => {
     const command = commands[key];
     if (command === null) return [];
+
     return `rm -f -- "$rc_up_folder/passed-${key}"
 rc_up_word=$(timeout -k 2 10 sh -c ${quote(command)} </dev/null 2>/dev/null) || rc_up_word=''
 rc_up_word=$(printf '%s\\n' "$rc_up_word" | tail -n 1)

@@ -12,12 +12,14 @@ const setAccount: OperationBlock<"set-account"> = (operation) => {
   const { name, system, home, shell, groups, needsHome, uid, group, comment, appends, password } = operation;
   const number = uid === undefined ? "" : String(uid);
   const directory = home ?? `/home/${name}`;
+
   const common = [
     ...(comment === undefined ? [] : ["--comment", comment]),
     ...(home === null ? [] : ["--home", home]),
     ...(shell === null ? [] : ["--shell", shell]),
     ...(groups === null ? [] : ["--groups", groups.join(",")]),
   ];
+
   const changed = [
     ...common,
     ...(appends === true && groups !== null ? ["--append"] : []),
@@ -25,12 +27,14 @@ const setAccount: OperationBlock<"set-account"> = (operation) => {
     ...(group === undefined ? [] : ["--gid", group]),
     ...(password === undefined ? [] : ["--password", password]),
   ];
+
   const created = [
     ...common,
     ...(system ? ["--system"] : []),
     ...(shell === null ? ["--shell", system ? "/usr/sbin/nologin" : "/bin/bash"] : []),
     needsHome ? "--create-home" : "--no-create-home",
   ];
+
   return `if rc_my_account ${quote(name)}; then
 ${changed.length === 0 ? ":" : `rc_my_check_uid ${quoteWords(number, directory)} && rc_my_modify_account ${quoteWords(name, ...changed)}`}
 else
@@ -49,6 +53,7 @@ function accountBefore(
   const was = accountOf(name, facts);
   if (was === undefined) return "changes an account that could not be read";
   if (was === null) return [{ phase: "gone", operation: { do: "remove-account", name } }];
+
   const { home, shell, groups } = was;
   const operation = {
     do: "set-account",

@@ -72,6 +72,7 @@ case "$rc_ct_said" in
 esac
 rc_ct_left=$?
 rc_up_backup ${quote(backup)}`;
+
   return `${begin({ container: name, backup })}
 [ -z "$rc_ct_own" ] || [ "$rc_ct_own" != "$rc_ct_made" ] || return 0
 ${make}

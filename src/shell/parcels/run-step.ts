@@ -19,6 +19,7 @@ export const renderRunStep: OperationBlock<"run-step"> = ({ step, backup, ships 
 rc_my_keep ${quote(path)} ${before} || return 1
 fi`,
   );
+
   const copy =
     backup.length === 0
       ? []
@@ -26,6 +27,7 @@ fi`,
           backupCopy,
           `(umask 077; ${prepareBackupDirectory(before, step.roundStart)}) || { rc_fail write-failed; return 1; }`,
         ];
+
   const ship =
     step.payload !== null && ships ? [`${payloadPresentCondition(step.payload)} || ${shipPayload(step.payload)}`] : [];
   const arrived =
@@ -34,6 +36,7 @@ fi`,
       : [
           `${payloadPresentCondition(step.payload)} || { rc_fail write-failed "its payload did not arrive"; return 1; }`,
         ];
+
   return [
     ...ship,
     ...arrived,

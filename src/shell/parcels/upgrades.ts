@@ -22,6 +22,7 @@ export const renderKeepBackup: OperationBlock<"keep-backup"> = ({ backup, paths,
     (path, index) =>
       `rc_up_list ${quote(path)} ${quote(lineOf(path))} '${index === paths.length - 1 ? "" : ","}' || return 1`,
   );
+
   const copies = paths.map((path) => `rc_up_copy ${quote(path)} ${quote(copyOf(path))}`);
   const save = `rc_up_backup ${quote(backup)}
 if rc_up_touched && [ -e "$rc_up_folder/manifest.json" ]; then return 0; fi
@@ -37,6 +38,7 @@ printf '%s\\n' ${quote(profile)} >"$rc_up_folder/profile"
 rc_store ${quote(`upgrade-backup/${backup}/manifest.json`)} "$rc_up_lines" || { rc_fail write-failed; return 1; }
 rc_up_count=0
 rc_up_keep ${quote(profile)} ${keep}`;
+
   return baseline === undefined
     ? save
     : `rc_up_save() {\n${save}\n}\nrc_up_save || return 1\n${recordBaseline(baseline)}`;
@@ -52,16 +54,18 @@ export const renderFetchProgram: OperationBlock<"fetch-program"> = ({ path, arti
 export const renderCheckProgram: OperationBlock<"check-program"> = ({ path, artifacts, query, version }) => {
   const matches = (file: string, { sha256 }: Artifact): string =>
     `rc_up_sum "${file}" && { [ "$rc_up_said" = ${sha256} ] || rc_fail content-mismatch "its sha256 is $rc_up_said, not ${sha256}"; }`;
-  const installed = renderArtifactChoice(artifacts, (one) =>
-    one.member === undefined
-      ? matches("$rc_up_real", one)
-      : `rc_up_unpacked ${unpackedSumFile(one)} || rc_fail content-mismatch`,
+  const installed = renderArtifactChoice(artifacts, (artifact) =>
+    artifact.member === undefined
+      ? matches("$rc_up_real", artifact)
+      : `rc_up_unpacked ${unpackedSumFile(artifact)} || rc_fail content-mismatch`,
   );
+
   const staged = renderArtifactChoice(
     artifacts,
-    (one) =>
-      `${matches("$rc_up_new", one)}${one.member === undefined ? "" : ` && rc_up_unpack ${quote(one.member)} ${unpackedSumFile(one)}`}`,
+    (artifact) =>
+      `${matches("$rc_up_new", artifact)}${artifact.member === undefined ? "" : ` && rc_up_unpack ${quote(artifact.member)} ${unpackedSumFile(artifact)}`}`,
   );
+
   return `rc_up_at ${quote(path)}
 # An earlier run has put it in its place already.
 if [ ! -e "$rc_up_new" ]; then ${installed}
@@ -126,8 +130,8 @@ export const renderStageBackup: OperationBlock<"stage-backup"> = ({
   overwritesEdits,
 }) => {
   const checks = unedited.map(({ path, installed }) => {
-    const sums = installed.map((one) =>
-      one.member === undefined ? one.sha256 : `"$(cat "$rc_state/${unpackedSumFile(one)}" 2>/dev/null)"`,
+    const sums = installed.map((file) =>
+      file.member === undefined ? file.sha256 : `"$(cat "$rc_state/${unpackedSumFile(file)}" 2>/dev/null)"`,
     );
     const otherwise = overwritesEdits
       ? `rc_save_copy edit ${quote(path)} || return 1`

@@ -50,6 +50,7 @@ printf 'check ${index} %s\\n' "$rc_my_status"
 ${check.isHealth ? printHealthOutput(check, keepsFailures) : `head -c ${maxOutputBytes(check)} "$rc_my_said" | sed 's/^/ /'`}
 echo`;
   if (step.payload === null) return run;
+
   return `if ${payloadPresentCondition(step.payload)}; then
 ${run}
 else echo 'check ${index} missing'
@@ -62,6 +63,7 @@ export function parseChecks(section: string, checks: readonly CheckQuery[]): Rea
     const [, index, status, printed = ""] = /^(\d{1,6}) (\d{1,3}|missing)\n?([\s\S]*)$/.exec(part) ?? [];
     const key = index === undefined ? undefined : checks[Number(index)]?.key;
     if (key === undefined) continue;
+
     const output = printed.replace(/^ /gm, "").trim();
     facts.set(
       key,

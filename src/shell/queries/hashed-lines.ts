@@ -47,6 +47,7 @@ function restored(lines: readonly Line[], expected: readonly string[]): string {
   const fits = (wanted: Line, found?: Line): boolean =>
     found?.hash === "-" ? found.shown === wanted.shown : found?.hash === wanted.hash;
   const result: string[] = [];
+
   let isInValue = false;
   for (const [index, { hash, shown }] of lines.entries()) {
     if (index < result.length) continue;

@@ -45,6 +45,7 @@ export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFa
     lines.filter((line) => line.startsWith(`${key} `)).map((line) => line.slice(key.length + 1));
   const authority = parseAuthority(values("authority")[0] ?? "");
   const pending = (sections.get(PENDING) ?? "").split("\n");
+
   const leftBehind = (sections.get(LEFT_BEHIND) ?? "").split("\n").slice(0, -1);
   const owned = parseOwned(leftBehind, authority?.fleet);
   const unfinished = new Set(values("unfinished"));
@@ -52,6 +53,7 @@ export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFa
     newerNodeFormat(values("format")[0]) ??
     describeNewerPendingEntry(pending) ??
     (owned.rejected > 0 ? describeNewerOwnedEntry(leftBehind) : undefined);
+
   return {
     identity: {
       machineId: machineId(values("machine-id"), values("machine-id-rest")),

@@ -49,19 +49,22 @@ export function renderQueries(queries: NodeQueries, keepsFailures = false): stri
     parts.push(`rc_section ${section}\n${shell}`);
   };
   if (queries.packages.length > 0) ask(PACKAGES, packagesQueryBlock.render(queries.packages));
+
   if (queries.paths.length > 0) ask(PATHS, pathsQueryBlock.render(queries.paths));
   if (queries.units.length > 0) {
     ask(UNITS, unitsQueryBlock.render(queries.units));
     ask(LOGS, READ_LOGS);
   }
   if (queries.stacks !== undefined) ask(STACKS, renderStackQuery(queries));
+
   const { secretTexts = [] } = queries;
-  const plain = queries.texts.filter((path) => !secretTexts.some((one) => one.path === path));
+  const plain = queries.texts.filter((path) => !secretTexts.some((query) => query.path === path));
   if (plain.length > 0) ask(TEXTS, textsQueryBlock.render(plain));
   if (secretTexts.length > 0) ask(HASHED_LINES, renderHashedLines(secretTexts));
   if (queries.probes !== undefined) parts.push(renderProbes(queries.probes), READ_ALSO);
   if (queries.terminals) ask(TERMINALS, renderTerminals());
   if (queries.survey === true) ask(MACHINE, MACHINE_SURVEY_SCRIPT);
+
   // User-written checks run last, because they could affect the other queries.
   if (queries.checks.length > 0) ask(CHECKS, renderChecks(queries.checks, queries.payloads, keepsFailures));
   return parts.join("\n");
@@ -71,6 +74,7 @@ export function renderQueries(queries: NodeQueries, keepsFailures = false): stri
 export function parseQueries(sections: ReadonlyMap<string, string>, queries: NodeQueries): QueriedFacts {
   const facts = parseBuiltIn(sections, queries);
   if (queries.probes === undefined) return facts;
+
   const { answers, discovered } = parseProbes(sections, queries.probes);
   const stats = discovered.map((path) => ({ path, hash: false, entries: false }));
   return {

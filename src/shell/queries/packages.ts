@@ -61,6 +61,7 @@ function read(section: string): Known {
   const rows = section.split("\n").map((line) => line.split("|"));
   const native = rows.find(([name]) => name === SENTINEL)?.[2];
   const instances = new Map<string, PackageInstance[]>();
+
   const providers = new Map<string, string[]>();
   for (const [first = "", second = "", third = "", version] of rows) {
     if (first.startsWith("=")) {
@@ -69,6 +70,7 @@ function read(section: string): Known {
     } else if (version !== undefined) {
       const [want = "", flag = "", status = ""] = second.split(" ");
       if (status === "not-installed") continue;
+
       addToGroup(instances, first, {
         architecture: third,
         native: third === native || third === "all",

@@ -84,6 +84,7 @@ done`,
       '[ -z "$rc_files" ] || eval "sha256sum $rc_files" 2>/dev/null',
     );
   }
+
   if (directories.length > 0) {
     lines.push("echo empty", `find ${directories.join(" ")} -maxdepth 0 -type d -empty 2>/dev/null`, 'echo "find $?"');
   }
@@ -109,6 +110,7 @@ function readBatches(section: string): Batch {
     empty: new Set(),
     emptyKnown: false,
   };
+
   let part = "";
   let last = "";
   for (const line of section.split("\n")) {
@@ -155,6 +157,7 @@ function factOf(query: PathQuery, batch: Batch): PathFact {
   const path = textToLatin1(query.path);
   const [hex, size, uid, gid, owner, group] = batch.stats.get(path) ?? [];
   if (hex === undefined) return { found: null };
+
   const bits = Number.parseInt(hex, 16);
   const type = TYPES.get(bits & 0o170000) ?? "other";
   const acl = batch.acls.get(path);
@@ -192,7 +195,7 @@ function targetOf(path: string, line: string): string | null {
   const quoted = /^"(?:[^"\\]|\\.)*" -> "((?:[^"\\]|\\.)*)"$/.exec(line)?.[1];
   if (quoted !== undefined) return latin1ToText(unescapeC(quoted));
   // The `stat` of uutils chooses the quotes of each name separately, and escapes nothing.
-  const start = [`"${path}" -> `, `'${path}' -> `].find((one) => line.startsWith(one));
+  const start = [`"${path}" -> `, `'${path}' -> `].find((prefix) => line.startsWith(prefix));
   const target = start === undefined ? undefined : /^(["'])(.*)\1$/s.exec(line.slice(start.length))?.[2];
   return target === undefined ? null : latin1ToText(target);
 }

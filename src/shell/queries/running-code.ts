@@ -23,6 +23,7 @@ export function readRunningCode(facts: NodeFacts): RunningCode {
   const [, expected, running, attempt] =
     lines.map((line) => /^unbooted-kernel (\S{1,100}) (\S{1,100}) (\w+)$/.exec(line)).find((match) => match !== null) ??
     [];
+
   return {
     stale: lines.flatMap((line) => /^stale (.{1,200})$/.exec(line)?.[1] ?? []).sort(compareText),
     possiblyStale: lines.flatMap((line) => /^possibly-stale (.{1,200})$/.exec(line)?.[1] ?? []).sort(compareText),

@@ -48,17 +48,20 @@ export function parseSurvey(section: string): MachineSurvey {
       .find((line) => line.startsWith(`${key}=`))
       ?.slice(key.length + 1)
       .replace(/^"(.*)"$/, "$1") ?? "";
+
   // Dependencies of other packages are omitted, even if they were installed manually.
   const needed = new Set(
     valuesFor("needs").flatMap((line) =>
       line.split(/[,|]/).flatMap((part) => /^ *([a-z0-9][a-z0-9+.-]+)/.exec(part)?.[1] ?? []),
     ),
   );
+
   const packages = valuesFor("package").flatMap((line) => {
     const [status, priority = "", name = ""] = line.split(" ");
     return status !== "installed" || BASE.has(priority) || HARDWARE_PACKAGES.test(name) || needed.has(name) ? [] : name;
   });
   packages.push(...valuesFor("rpm").filter((name) => !RPM_HARDWARE_PACKAGES.test(name)));
+
   const packaged = new Set([...valuesFor("packaged"), ...valuesFor("unit")]);
   return {
     hostname: valuesFor("host")[0] ?? "",

@@ -40,7 +40,7 @@ export function parseTerminals(section: string | undefined): Terminals | null {
   const sessions = lines.slice(0, MAX_SESSIONS).flatMap((line) => sessionOf(line, pid) ?? []);
   return sessions.includes("foreign")
     ? { server: "foreign", sessions: [] }
-    : { server: "on", sessions: sessions.filter((one) => one !== "foreign") };
+    : { server: "on", sessions: sessions.filter((session) => session !== "foreign") };
 }
 
 function sessionOf(line: string, server: string): TerminalSession | "foreign" | undefined {

@@ -34,6 +34,7 @@ fi`;
 function readTexts(section: string): Map<string, Uint8Array> {
   const start = /(^|\n)bytes\n/.exec(section);
   if (start === null) return new Map();
+
   const files = section
     .slice(0, start.index)
     .split("\n")
@@ -41,9 +42,11 @@ function readTexts(section: string): Map<string, Uint8Array> {
       const [, size, path] = /^(\d+):(.*)$/.exec(line) ?? [];
       return size === undefined || path === undefined ? [] : [{ path, size: Number(size) }];
     });
+
   const bytes = section.slice(start.index + start[0].length);
   const sent = files.map(({ path, size }) => ({ path, size, length: Math.min(size, MAX_TEXT_BYTES + 1) }));
   if (sent.reduce((sum, { length }) => sum + length, 0) !== bytes.length) return new Map();
+
   let at = 0;
   const found = new Map<string, Uint8Array>();
   for (const { path, size, length } of sent) {

@@ -109,6 +109,7 @@ function readAnswers(section: string): Map<string, Answer> {
   for (const part of section.split(/^manager /m).slice(1)) {
     const [head = "", ...lines] = part.split("\n");
     const [index = "", uptime = ""] = head.split(" ");
+
     const found = lines.findIndex((line) => /^shown( |$)/.test(line));
     const list = found === -1 ? lines.length : found;
     answers.set(index, {
@@ -177,6 +178,7 @@ function unitFileState(shown: string, fragmentPath: string, enabled: string | nu
 function factOf(name: string, answer: Answer | undefined, number: number): UnitFact {
   const block = answer?.blocks[number];
   if (answer === undefined || block === undefined) return { ...UNKNOWN_UNIT, id: name };
+
   const value = (key: string): string => latin1ToText(block.get(key)?.[0] ?? "");
   const since = (key: string): number => Number(value(key)) / 1000;
   const services = (key: string): string[] =>
@@ -184,6 +186,7 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
       .split(" ")
       .filter((unit) => unit.endsWith(".service"));
   const dependents = [...new Set(DEPENDENT_PROPERTIES.flatMap(services))];
+
   const lastExit = answer.exits.get(String(number + 1));
   const stopsWith = answer.needs.get(String(number + 1));
   return {

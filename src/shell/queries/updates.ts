@@ -66,6 +66,7 @@ export function updateQueries(stamp: string): NodeQueries {
 export function readUpdates(facts: NodeFacts, stamp: string): NodeUpdates | null {
   const lines = probeAnswerLines(query(stamp), facts);
   if (!lines.includes("manager")) return null;
+
   const matching = (pattern: RegExp): RegExpExecArray[] =>
     lines.map((line) => pattern.exec(line)).filter((match) => match !== null);
   const security = new Set(matching(/^security (\S+)$/).map(([, name]) => name));
@@ -75,6 +76,7 @@ export function readUpdates(facts: NodeFacts, stamp: string): NodeUpdates | null
     isSecurity: kind === "security" || security.has(name),
     isPhased: kind === "phased",
   }));
+
   const seconds = matching(/^lists (\d{1,10})$/)[0]?.[1];
   const running = readRunningCode(facts);
   return {

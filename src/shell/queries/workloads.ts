@@ -12,6 +12,7 @@ export function parseWorkloads(facts: Pick<NodeFacts, "probes">): Workloads {
   const valuesFor = (kind: string): readonly string[] => [
     ...new Set(lines.flatMap((line) => (line.startsWith(`${kind} `) ? line.slice(kind.length + 1) : []))),
   ];
+
   return {
     containers: valuesFor("engine").length > 0 ? null : valuesFor("container").flatMap(parseContainer),
     sites: valuesFor("site").map((line) => {
@@ -30,6 +31,7 @@ export function parseWorkloads(facts: Pick<NodeFacts, "probes">): Workloads {
 function parseContainer(line: string): readonly FoundContainer[] {
   const fields = parseJson(line);
   if (!Array.isArray(fields)) return [];
+
   const [
     name = "",
     image = "",
@@ -44,6 +46,7 @@ function parseContainer(line: string): readonly FoundContainer[] {
   ] = fields.map((field) => String(field ?? ""));
   // `docker compose run` belongs to no service, and an image that Compose built passes only the first two labels on.
   if (isOneOff === "True" && status !== "running") return [];
+
   const origin =
     project && directory && isOneOff !== "True"
       ? { project, service, directory, files: files.split(","), variableFile }

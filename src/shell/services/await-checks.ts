@@ -10,6 +10,7 @@ import { renderStepCall, STEP_FUNCTIONS } from "../functions/steps.ts";
  */
 export function awaitChecks(checks: readonly CheckQuery[], slower: readonly string[] = []): string {
   if (checks.length === 0) return ":";
+
   const loops = checks.map(
     (check) => `until [ -n "$rc_culprit" ] || ${attempt(check, '"$rc_my_said"')}; do
 rc_my_status=$?

@@ -45,6 +45,7 @@ export function planHealthWait({
   rollbacks = [],
 }: ChangeRequest): HealthWaitPlan | null {
   if (wait === undefined) return null;
+
   const operations = steps.flatMap((step) => step.operations);
   // An upgrade monitors its service itself.
   const marksRestarts =
@@ -52,6 +53,7 @@ export function planHealthWait({
     !operations.some((operation) => operation.do === "watch-service") &&
     (wait.continues === true || operations.some((operation) => mayStartServices(operation)));
   if (!marksRestarts && wait.checks === undefined && wait.deferral === undefined) return null;
+
   const { watch = NO_WATCH } = wait;
   const skipsAfterFailure = wait.watch !== undefined && rollbacks.length > 0;
   return { wait, watch: marksRestarts ? watch : withoutOwnServices(watch), marksRestarts, skipsAfterFailure };
@@ -64,6 +66,7 @@ export function planHealthWait({
 export function renderHealthWait(request: ChangeRequest): string {
   const plan = planHealthWait(request);
   if (plan === null) return "";
+
   const { wait, watch, marksRestarts, skipsAfterFailure } = plan;
   const { ms, known, checks } = wait;
   const { units, stacks } = marksRestarts || watch.services.length > 0 ? request.queries : NO_QUERIES;
@@ -72,6 +75,7 @@ export function renderHealthWait(request: ChangeRequest): string {
       request.queries.checks.filter(({ key }) => keys.includes(key)),
       checks?.slower?.keys,
     );
+
   return `${FOLLOW_UNITS}
 ${LIST_SERVICES}
 ${WATCH_SERVICES}

@@ -10,7 +10,7 @@ export function parseExitVerdicts(lines: readonly string[]): ReadonlyMap<string,
   return new Map(
     lines.flatMap((line) => {
       const [, key = "", word] = /^exit (\S+) (\w+)$/.exec(line) ?? [];
-      const verdict = EXIT_VERDICTS.find((one) => one === word);
+      const verdict = EXIT_VERDICTS.find((candidate) => candidate === word);
       return verdict === undefined ? [] : [[key, verdict] as const];
     }),
   );

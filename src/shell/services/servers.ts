@@ -24,7 +24,7 @@ rc_server_gave_up=${quote(gaveUp)} rc_server_cause=${quote(cause)} rc_server_res
 export function parseServers(lines: readonly string[]): ReadonlyMap<string, RunningServer> {
   const found = lines.flatMap((line) => {
     const [, key, name = "", workers, proxy] = /^server (\w+) (\w+) (yes|no) (yes|no)$/.exec(line) ?? [];
-    const rank = 2 * SERVERS.findIndex((one) => one.name === name) + Number(workers === "no");
+    const rank = 2 * SERVERS.findIndex((server) => server.name === name) + Number(workers === "no");
     const server = { name, hasWorkers: workers === "yes", isProxy: proxy === "yes" };
     return key === undefined || rank < 0 ? [] : { key, rank, server };
   });

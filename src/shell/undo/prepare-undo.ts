@@ -16,6 +16,7 @@ export function undoFunctions(request: ChangeRequest): string {
   if (rollBack !== undefined)
     return `${ROLL_BACK}\n${rollbackFunction(request)}\n${stackOf(rollBack)}\nrc_prepare_undo() { :; }\nrc_settle_undo() { rc_run_rollback; }`;
   if (rollbacks.length === 0) return "rc_prepare_undo() { :; }\nrc_settle_undo() { return 1; }";
+
   return `${ROLL_BACK}
 ${rollbackFunction(request)}
 rc_prepare_undo() {
@@ -36,6 +37,7 @@ function prepare(rollback: UnitRollback, request: ChangeRequest): string {
   const { unit, afresh, guard, alreadyKept } = rollback;
   const keep = rollback.keep.filter((path) => !alreadyKept?.includes(path));
   if (alreadyKept !== undefined) return extend(rollback, keep, request);
+
   return `${stackOf(unit)}
 ${afresh ? DROP_EARLIER : COUNT_EARLIER}
 rc_attempt=$rc_stack/$((100 + rc_depth))-$rc_run

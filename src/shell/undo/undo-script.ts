@@ -24,11 +24,13 @@ export function undoScript(rollback: UnitRollback, request: ChangeRequest): stri
   const functions = operationFunctions(all.flatMap((operation) => (isOwn(operation) ? NEEDED : [operation])));
   const bodies = all.map((operation, index) => `rc_undo_${index}() {\n${renderUndo(operation)}\n}`);
   const calls = operations.map(({ steps }, index) => `rc_back ${index} ${steps.join(" ")}`);
+
   const wanted = operations.flatMap(({ operation, steps }) =>
     operation.do === "change-packages"
       ? [`rc_begun ${steps.join(" ")} && rc_need ${packageShellArguments(operation.changes)}`]
       : [],
   );
+
   return `{ main() {
 exec </dev/null
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
@@ -65,7 +67,8 @@ function renderUndo(operation: UndoOperation): string {
       return `if rc_is_there "$rc_attempt/before"${quote(operation.path)}; then rc_my_at 1 ${operation.inPlace ? "rc_my_restore_in_place" : "rc_my_restore"} ${quote(operation.path)}; return; fi
 ${renderOperation({ do: "remove-file", path: operation.path })}`;
     case "quiet-unit": {
-      const [user, name] = [quote(operation.unit.user ?? ""), quote(operation.unit.name)];
+      const user = quote(operation.unit.user ?? "");
+      const name = quote(operation.unit.name);
       return `rc_my_stop ${user} ${name} || return 1\nrc_my_ask reset-failed -- ${name} >/dev/null 2>&1 || :`;
     }
     // A directory that has gained content since it was created is kept.

@@ -12,13 +12,16 @@ export function writeFile(node: MemoryNode, operation: OperationOf<"write-file">
   materializeAssumedFile(node, path);
   const place = node.files.place(path);
   if (place.kind === "no-folder") return parentMissing(path);
+
   const existing = node.files.get(path);
   if (existing !== undefined && operation.onlyNew === true) return null;
   if (existing !== undefined && existing.type !== "file") return inTheWay(path, existing);
+
   const obstacle =
     directoryWriteFailure(node, place) ?? noRoom(node, content.size, path) ?? unknownOwner(node, operation);
   if (obstacle !== null) return obstacle;
   if (existing?.immutable === true) return immutable(path);
+
   if (node.freeBytes !== null) node.freeBytes += (existing?.content.size ?? 0) - content.size;
   node.files.put(place.path, {
     type: "file",
@@ -38,8 +41,10 @@ export function makeDirectory(node: MemoryNode, operation: OperationOf<"make-dir
   const existing = node.files.get(path);
   if (existing?.type === "link") return inTheWay(path, existing);
   if (existing !== undefined && existing.type !== "directory") return noDirectory(path);
+
   const place = node.files.place(path);
   if (place.kind === "no-folder") return parentMissing(path);
+
   if (existing === undefined) {
     const obstacle = directoryWriteFailure(node, place);
     if (obstacle !== null) return obstacle;
@@ -55,9 +60,11 @@ export function removeFile(node: MemoryNode, path: string): OperationResult {
   const place = node.files.place(path);
   if (entry === undefined || place.kind === "no-folder") return null;
   if (entry.type === "directory" || entry.type === "other") return inTheWay(path, entry);
+
   const obstacle = directoryWriteFailure(node, place);
   if (obstacle !== null) return obstacle;
   if (entry.immutable) return immutable(path);
+
   if (entry.type === "file" && node.freeBytes !== null) node.freeBytes += entry.content.size;
   node.files.remove(place.path);
   return null;
@@ -69,10 +76,12 @@ export function removeDirectory(node: MemoryNode, path: string): OperationResult
   if (entry === undefined || place.kind === "no-folder") return null;
   if (entry.type === "link") return inTheWay(path, entry);
   if (entry.type !== "directory") return noDirectory(path);
+
   const obstacle = directoryWriteFailure(node, place);
   if (obstacle !== null) return obstacle;
   if (entry.immutable) return immutable(path);
   if (!node.files.isEmpty(place.path)) return failed("not-removable", `${path} is not empty`);
+
   node.files.remove(place.path);
   return null;
 }
@@ -110,10 +119,12 @@ function setOwnerAndMode(node: MemoryNode, path: string, change: Owner & { reado
   const place = node.files.place(path);
   if (entry?.type === "link") return inTheWay(path, entry);
   if (entry === undefined || place.kind !== "place") return failed("write-failed", `${path} is not there`);
+
   const stranger = unknownOwner(node, change);
   if (stranger !== null) return stranger;
   if (entry.immutable) return immutable(path);
   if (isReadOnly(node, place.path)) return readOnly(path);
+
   node.files.put(place.path, { ...entry, ...change });
   return null;
 }

@@ -11,7 +11,7 @@ import type { RepositoryPackage } from "./package-repository.ts";
  */
 export function packageFact(node: MemoryNode, name: string): PackageFact {
   const plain = packageNameWithoutArchitecture(name);
-  const known = [...node.packages.values()].filter((one) => one.name === plain);
+  const known = [...node.packages.values()].filter((pkg) => pkg.name === plain);
   const instances = known.map(({ architecture, want, flag, status, version }) => ({
     architecture,
     native: architecture === "all" || architecture === node.architecture,
@@ -26,15 +26,18 @@ export function packageFact(node: MemoryNode, name: string): PackageFact {
 export function installPackage(node: MemoryNode, operation: OperationOf<"install-package">): OperationResult {
   const { name, version } = operation;
   if (!node.has.has("dpkg")) return { code: "package-failed", detail: "there is no dpkg" };
+
   const present = installedAs(node, name).find(isInstalled);
   if (present !== undefined && (version === null || present.version === version)) return null;
   if (node.dpkgLocked) return BUSY;
   if (present?.want === "hold") return held(name);
+
   const wanted = candidate(node, name, version);
   if (wanted === undefined) return unknown(name, version);
   if (wanted.name !== packageNameWithoutArchitecture(name) && providersOf(node, name).includes(wanted.name))
     return configurePending(node);
-  const victim = [...node.packages.values()].find((one) => isInstalled(one) && wanted.conflicts.includes(one.name));
+
+  const victim = [...node.packages.values()].find((pkg) => isInstalled(pkg) && wanted.conflicts.includes(pkg.name));
   if (victim !== undefined) return wouldRemove(`installing ${name} would remove: ${victim.name}`);
   return unpackWithDependencies(node, wanted, new Set()) ?? configurePending(node);
 }
@@ -49,13 +52,13 @@ export function changePackages(node: MemoryNode, operation: OperationOf<"change-
 }
 
 export function removePackage(node: MemoryNode, name: string): OperationResult {
-  const present = installedAs(node, name).filter((one) => one.status !== "config-files");
+  const present = installedAs(node, name).filter((pkg) => pkg.status !== "config-files");
   if (present.length === 0) return null;
-  if (present.some((one) => one.want === "hold")) return held(name);
-  const needer = [...node.packages.values()].find((one) => isInstalled(one) && needs(one, present));
+  if (present.some((pkg) => pkg.want === "hold")) return held(name);
+  const needer = [...node.packages.values()].find((pkg) => isInstalled(pkg) && needs(pkg, present));
   if (needer !== undefined) return wouldRemove(`removing ${name} would also change: ${needer.name}`);
   if (node.dpkgLocked) return BUSY;
-  for (const one of present) remove(node, one);
+  for (const pkg of present) remove(node, pkg);
   return null;
 }
 
@@ -70,6 +73,7 @@ export function unpackSimulatedPackage(node: MemoryNode, wanted: RepositoryPacka
     putDirectories(node, directoryOf(file.path));
     const place = node.files.place(file.path);
     if (place.kind !== "place" || (file.conffile && isEdited(node, file.path, before))) continue;
+
     const { content, mode } = file;
     node.files.put(place.path, {
       type: "file",
@@ -82,6 +86,7 @@ export function unpackSimulatedPackage(node: MemoryNode, wanted: RepositoryPacka
       modifiedMs: 0,
     });
   }
+
   const { name, version, architecture, provides } = wanted;
   const want = before?.want === "hold" ? "hold" : "install";
   node.packages.set(key, {
@@ -114,24 +119,26 @@ function unpackWithDependencies(node: MemoryNode, wanted: RepositoryPackage, und
 
 /** Configures half-installed packages, as every apt run does, and fails if one of them fails. */
 function configurePending(node: MemoryNode): OperationResult {
-  for (const [key, one] of node.packages) {
-    if (isInstalled(one) || one.status === "config-files") continue;
-    const result = configure(node, key, one.package);
+  for (const [key, pkg] of node.packages) {
+    if (isInstalled(pkg) || pkg.status === "config-files") continue;
+    const result = configure(node, key, pkg.package);
     if (result !== null) return result;
   }
   return null;
 }
 
 function configure(node: MemoryNode, key: string, wanted: RepositoryPackage): OperationResult {
-  const one = node.packages.get(key);
-  if (one === undefined) return null;
+  const pkg = node.packages.get(key);
+  if (pkg === undefined) return null;
   if (wanted.broken) {
-    node.packages.set(key, { ...one, status: "half-configured" });
+    node.packages.set(key, { ...pkg, status: "half-configured" });
     return { code: "package-failed", detail: `installed ${wanted.name} package post-installation script failed` };
   }
+
   for (const group of wanted.groups) node.groups.add(group);
   for (const user of wanted.users) node.users.set(user, `/home/${user}`);
-  node.packages.set(key, { ...one, status: "installed" });
+  node.packages.set(key, { ...pkg, status: "installed" });
+
   if (wanted.files.some(({ path }) => path.includes("/systemd/system/"))) reloadDaemon(node, null);
   for (const unit of wanted.starts) {
     enableUnit(node, { name: unit, user: null });
@@ -141,19 +148,19 @@ function configure(node: MemoryNode, key: string, wanted: RepositoryPackage): Op
 }
 
 /** Removes a package but keeps its conffiles, in which case dpkg still lists it as `config-files`. */
-function remove(node: MemoryNode, one: InstalledPackage): void {
-  for (const unit of one.package.starts) stopUnit(node, { name: unit, user: null });
-  for (const file of one.package.files) {
+function remove(node: MemoryNode, pkg: InstalledPackage): void {
+  for (const unit of pkg.package.starts) stopUnit(node, { name: unit, user: null });
+  for (const file of pkg.package.files) {
     const place = node.files.place(file.path);
     if (!file.conffile && place.kind === "place") node.files.remove(place.path);
   }
-  const key = `${one.name}:${one.architecture}`;
-  if (!one.package.files.some((file) => file.conffile)) node.packages.delete(key);
-  else node.packages.set(key, { ...one, want: "deinstall", flag: "ok", status: "config-files" });
+  const key = `${pkg.name}:${pkg.architecture}`;
+  if (!pkg.package.files.some((file) => file.conffile)) node.packages.delete(key);
+  else node.packages.set(key, { ...pkg, want: "deinstall", flag: "ok", status: "config-files" });
 }
 
-function needs(one: InstalledPackage, going: readonly InstalledPackage[]): boolean {
-  return going.some((other) => other.name !== one.name && one.package.depends.includes(other.name));
+function needs(pkg: InstalledPackage, going: readonly InstalledPackage[]): boolean {
+  return going.some((other) => other.name !== pkg.name && pkg.package.depends.includes(other.name));
 }
 
 /** Returns whether a conffile was edited locally. Deleting an installed conffile counts as an edit. */
@@ -167,12 +174,14 @@ function isEdited(node: MemoryNode, path: string, before: InstalledPackage | und
 /** Returns the package to install: the requested or newest version, or the only provider of a virtual package. */
 function candidate(node: MemoryNode, name: string, version: string | null): RepositoryPackage | undefined {
   const [own = "", architecture] = name.split(":");
-  const fits = (one: RepositoryPackage) => architectures(node, architecture).includes(one.architecture);
-  const named = node.repository.filter((one) => one.name === own && fits(one));
-  if (named.length > 0) return named.filter((one) => version === null || one.version === version).at(-1);
-  const providers = node.repository.filter((one) => one.provides.includes(own) && fits(one));
-  const one = providers.at(-1);
-  return version === null && providers.every((other) => other.name === one?.name) ? one : undefined;
+  const fits = (pkg: RepositoryPackage) => architectures(node, architecture).includes(pkg.architecture);
+  const named = node.repository.filter((pkg) => pkg.name === own && fits(pkg));
+  if (named.length > 0) return named.filter((pkg) => version === null || pkg.version === version).at(-1);
+  const providers = node.repository.filter((pkg) => pkg.provides.includes(own) && fits(pkg));
+  const repositoryPackage = providers.at(-1);
+  return version === null && providers.every((other) => other.name === repositoryPackage?.name)
+    ? repositoryPackage
+    : undefined;
 }
 
 /**
@@ -182,20 +191,20 @@ function candidate(node: MemoryNode, name: string, version: string | null): Repo
 function installedAs(node: MemoryNode, name: string): InstalledPackage[] {
   const [plain, architecture] = name.split(":");
   const among = architectures(node, architecture);
-  return [...node.packages.values()].filter((one) => one.name === plain && among.includes(one.architecture));
+  return [...node.packages.values()].filter((pkg) => pkg.name === plain && among.includes(pkg.architecture));
 }
 
 function architectures(node: MemoryNode, named: string | undefined): readonly string[] {
   return named === undefined ? ["all", node.architecture] : [named];
 }
 
-function isInstalled(one: InstalledPackage): boolean {
-  return one.status === "installed" || one.status.startsWith("triggers-");
+function isInstalled(pkg: InstalledPackage): boolean {
+  return pkg.status === "installed" || pkg.status.startsWith("triggers-");
 }
 
 function providersOf(node: MemoryNode, name: string): string[] {
-  const providers = [...node.packages.values()].filter((one) => isInstalled(one) && one.provides.includes(name));
-  return [...new Set(providers.map((one) => one.name))].sort();
+  const providers = [...node.packages.values()].filter((pkg) => isInstalled(pkg) && pkg.provides.includes(name));
+  return [...new Set(providers.map((pkg) => pkg.name))].sort();
 }
 
 export function packageNameWithoutArchitecture(name: string): string {

@@ -14,6 +14,7 @@ export function simulateClosing(node: MemoryNode, { change: { stack } }: ClosedR
   const repository = repositoryOf(node) ?? "";
   stopStack(node, stack.name);
   noteImages(node, stack.name);
+
   const spared = { whole: [], directories: [] };
   const request = requestText({
     name,
@@ -30,8 +31,9 @@ export function simulateClosing(node: MemoryNode, { change: { stack } }: ClosedR
 export function simulateTrial(node: MemoryNode, { change, generation }: ClosedRelease): OperationResult {
   const failure = simulateStackChange(node, { ...change, removals: [] });
   if (failure !== null) return failure;
-  const [name, unit] = [`compose:${change.stack.name}`, unitOfOwner(change.role)];
-  const attempts = node.undo.get(unit)?.map((one) => ({ ...one, notes: [...one.notes, OPENED_NOTE] }));
+  const name = `compose:${change.stack.name}`;
+  const unit = unitOfOwner(change.role);
+  const attempts = node.undo.get(unit)?.map((entry) => ({ ...entry, notes: [...entry.notes, OPENED_NOTE] }));
   if (attempts !== undefined) node.undo.set(unit, attempts);
   noteRelease(node, name, generation);
   stopStack(node, change.stack.name);

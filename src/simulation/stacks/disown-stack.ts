@@ -19,6 +19,7 @@ export function disownStack(
 ): void {
   const record = parseStackRecord(recordLines(node, name));
   if (record === null) return;
+
   // The name of a build does not say what it was built from.
   const declared = [...record.services].filter(([, { image }]) => buildHashOf(image) === null);
   const images = new Map(declared.map(([service, { image }]) => [service, image]));
@@ -43,10 +44,13 @@ function replayContainers(node: MemoryNode, stack: string, directory: string, se
     startedMs: node.nowMs,
     start: 0,
   });
+
   const replayed = Object.entries(services).flatMap(([service, fields]) => {
-    const declared = engine.containers.filter((one) => one.stack === stack && one.service === service);
+    const declared = engine.containers.filter(
+      (container) => container.stack === stack && container.service === service,
+    );
     const isRunning = asReportedFields(fields).state === "running";
-    return (declared.length > 0 ? declared : [undeclared(service)]).map((one) => ({ ...one, isRunning }));
+    return (declared.length > 0 ? declared : [undeclared(service)]).map((container) => ({ ...container, isRunning }));
   });
-  engine.containers = [...engine.containers.filter((one) => one.stack !== stack), ...replayed];
+  engine.containers = [...engine.containers.filter((container) => container.stack !== stack), ...replayed];
 }

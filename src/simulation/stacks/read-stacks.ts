@@ -18,6 +18,7 @@ export function readStacks(node: MemoryNode): StackFacts {
     const record = parseStackRecord([...recordLines(node, name), "compared"]);
     return record === null ? [] : [[name, record] as const];
   });
+
   const { state, containers } = node.engine;
   return {
     engine: state,
@@ -55,7 +56,7 @@ export function recordedService(
   stack: string,
   service: string,
 ): { readonly image: string; readonly imageId: string; readonly configuration: string } | null {
-  const line = recordLines(node, stack).find((one) => one.startsWith(`service ${service} `));
+  const line = recordLines(node, stack).find((candidate) => candidate.startsWith(`service ${service} `));
   const [, , , , image = "", imageId = "", , configuration = ""] = line?.split(" ") ?? [];
   return line === undefined ? null : { image, imageId, configuration };
 }
@@ -69,6 +70,7 @@ export function containerFact(node: MemoryNode, container: StackContainer): Cont
     proxies === null
       ? repositoryName(recordedService(node, stack, service)?.image ?? "")
       : proxies.get(`${stack}/${service}`);
+
   const lifeMs = Math.max(1, crash?.afterMs ?? Number.POSITIVE_INFINITY);
   const restarts = Math.floor((node.nowMs - startedMs) / lifeMs);
   return {

@@ -50,10 +50,12 @@ export function simulateStackChange(
 ): OperationResult {
   const { name } = stack;
   if (data === "restored") simulateRestore(node, `compose:${name}`);
+
   const kept = adopts ? [] : recordLines(node, name).filter((line) => line.startsWith("service "));
   const lines = new Map(kept.map((line) => [line.split(" ")[1], line]));
   const store = (): void =>
     putFile(node, stackRecordPath(name), `${[stackRecordHeader({ ...stack, role }), ...lines.values()].join("\n")}\n`);
+
   const note = (change: ServiceChange): void => {
     const { name: service, firstDigest, secrets, image } = change;
     const [{ imageId = "", configuration = "" } = {}] = containersOf(node, name, service);
@@ -64,15 +66,18 @@ export function simulateStackChange(
     if (!adopts) store();
   };
   if (!adopts) store();
+
   const leaving = removals.flatMap(({ containers }) => containers);
   for (const [index, services] of groups.entries()) {
     if (index === groupsBeforeRemovals) update(node, ({ id }) => leaving.includes(id), { isRunning: false });
     const failure = changeGroup(node, stack, services, note);
     if (failure !== null) return failure;
   }
+
   endSwitches(node, name);
   remove(node, ({ id }) => leaving.includes(id));
-  for (const { service } of removals) if (!groups.flat().some((one) => one.name === service)) lines.delete(service);
+  for (const { service } of removals)
+    if (!groups.flat().some((change) => change.name === service)) lines.delete(service);
   store();
   return null;
 }
@@ -86,6 +91,7 @@ function changeGroup(
   const created = services.filter(({ action }) => action === "create" || action === "adopt");
   const refusal = startTemporary(node, created);
   if (refusal !== null) return refusal;
+
   for (const service of created) createService(node, stack, service);
   for (const service of created) if (!service.isJob) note(service);
   for (const service of services) {
@@ -119,11 +125,13 @@ function createService(node: MemoryNode, stack: StackPlace, service: ServiceChan
   const recorded = keepsImage ? recordedService(node, stack.name, name) : null;
   const pinned = foundImageId ?? recorded?.imageId;
   if (pinned !== undefined) tags.set(image, pinned);
+
   const configuration = `${digest}/${secrets}`;
   configurations.set(configuration, { replicas, mounts: writableMounts, ports: service.ports });
+
   const wanted = { imageId: tags.get(image) ?? simulatedImageId(image), configuration };
   const matching = containersOf(node, stack.name, name).filter(
-    (one) => one.imageId === wanted.imageId && one.configuration === configuration,
+    (container) => container.imageId === wanted.imageId && container.configuration === configuration,
   );
   create(node, stack, name, wanted, replicas, action === "adopt" ? matching : []);
 }
@@ -133,9 +141,12 @@ export function restoreStack(node: MemoryNode, { stack, services, wasClosed }: S
   for (const { name, invocation, isJob, wasRunning, formerReplicas, found } of services) {
     const own = containersOf(node, stack.name, name);
     const recorded = found ? { ...found, configuration: "found" } : recordedService(node, stack.name, name);
-    if (recorded === null && invocation === null) remove(node, (one) => own.includes(one));
+    if (recorded === null && invocation === null) remove(node, (container) => own.includes(container));
     if (recorded === null || isJob) continue;
-    const isUntouched = own.some((one) => one.isRunning && containerFact(node, one).invocation === invocation);
+
+    const isUntouched = own.some(
+      (container) => container.isRunning && containerFact(node, container).invocation === invocation,
+    );
     if (formerReplicas !== undefined) create(node, stack, name, recorded, formerReplicas, own);
     else if (isUntouched) continue;
     else if (own.some(({ id }) => invocation?.startsWith(`${id}@`))) stop(node, stack.name, name);
@@ -178,7 +189,7 @@ function endSwitches({ engine }: MemoryNode, name: string): void {
 }
 
 function containersOf({ engine }: MemoryNode, stack: string, service: string): readonly StackContainer[] {
-  return engine.containers.filter((one) => one.stack === stack && one.service === service);
+  return engine.containers.filter((container) => container.stack === stack && container.service === service);
 }
 
 function create(
@@ -190,7 +201,7 @@ function create(
   matching: readonly StackContainer[],
 ): void {
   const kept = matching.slice(0, replicas);
-  remove(node, (one) => one.stack === stack && one.service === service && !kept.includes(one));
+  remove(node, (container) => container.stack === stack && container.service === service && !kept.includes(container));
   const { engine } = node;
   const created = Array.from({ length: replicas - kept.length }, () => {
     const id = (++node.starts).toString(16).padStart(12, "0");
@@ -202,7 +213,7 @@ function create(
 function start(node: MemoryNode, stack: string, service: string, isJob: boolean): OperationResult {
   const own = containersOf(node, stack, service);
   const started = { isRunning: !isJob, startedMs: node.nowMs, start: ++node.starts };
-  update(node, (one) => own.includes(one) && !one.isRunning, started);
+  update(node, (container) => own.includes(container) && !container.isRunning, started);
   if (isJob) node.engine.jobRuns.push(`${stack}/${service}`);
   return crashOf(node, service, own[0]?.imageId, isJob);
 }
@@ -222,7 +233,7 @@ function crashOf(
 }
 
 function stop(node: MemoryNode, stack: string, service: string): void {
-  update(node, (one) => one.stack === stack && one.service === service, { isRunning: false });
+  update(node, (container) => container.stack === stack && container.service === service, { isRunning: false });
 }
 
 export function stopStack(node: MemoryNode, name: string): void {
@@ -232,9 +243,11 @@ export function stopStack(node: MemoryNode, name: string): void {
 type Selection = (container: StackContainer) => boolean;
 
 function update({ engine }: MemoryNode, isSelected: Selection, change: Partial<StackContainer>): void {
-  engine.containers = engine.containers.map((one) => (isSelected(one) ? { ...one, ...change } : one));
+  engine.containers = engine.containers.map((container) =>
+    isSelected(container) ? { ...container, ...change } : container,
+  );
 }
 
 function remove({ engine }: MemoryNode, isSelected: Selection): void {
-  engine.containers = engine.containers.filter((one) => !isSelected(one));
+  engine.containers = engine.containers.filter((container) => !isSelected(container));
 }

@@ -27,6 +27,7 @@ export function parseUnitFile(name: string, text: string): UnitDefinition {
   const last = (key: string, otherwise: string): string => list(key).at(-1) ?? otherwise;
   const service = name.endsWith(".service");
   const execStart = list("Service.ExecStart");
+
   return {
     type: service ? last("Service.Type", execStart.length === 0 ? "oneshot" : "simple") : "",
     remainAfterExit: /^(yes|true|on|1)$/i.test(last("Service.RemainAfterExit", "no")),

@@ -143,10 +143,13 @@ function find(node: MemoryNode, directories: readonly string[], name: string, vi
   const path = fragment(node, directories, name);
   const entry = path === undefined ? undefined : node.files.get(path);
   if (path === undefined || entry === undefined) return { kind: "not-found", id: name };
+
   const target = entry.type === "link" ? linkTarget(path, entry.target) : path;
-  const [own, fileName] = [baseName(target), baseName(path)];
+  const own = baseName(target);
+  const fileName = baseName(path);
   const isAlias = own !== fileName && directories.some((directory) => target === `${directory}/${own}`);
   if (isAlias && !viaAlias) return find(node, directories, own, true);
+
   const file = node.files.follow(path);
   const isMask = target === "/dev/null" || (file?.type === "file" && file.content.size === 0);
   if (isMask) return { kind: "masked", id: name, fragmentPath: path };
@@ -157,7 +160,7 @@ function find(node: MemoryNode, directories: readonly string[], name: string, vi
 /** Returns the path of a unit's file: its own file in any directory, or else its template's. */
 function fragment(node: MemoryNode, directories: readonly string[], name: string): string | undefined {
   for (const fileName of candidates(name)) {
-    const directory = directories.find((one) => node.files.get(`${one}/${fileName}`) !== undefined);
+    const directory = directories.find((candidate) => node.files.get(`${candidate}/${fileName}`) !== undefined);
     if (directory !== undefined) return `${directory}/${fileName}`;
   }
   return undefined;
@@ -171,11 +174,13 @@ function candidates(name: string): string[] {
 
 function load(node: MemoryNode, directories: readonly string[], name: string, path: string, main: File): LoadedUnit {
   if (!node.files.hasDropIns) return loadedUnit(name, path, [main], []);
+
   const more = dropIns(node, directories, name).flatMap((dropIn) => {
     const file = node.files.follow(dropIn);
     return file?.type === "file" ? [{ dropIn, file }] : [];
   });
   const files = [main, ...more.map(({ file }) => file)];
+
   return loadedUnit(
     name,
     path,

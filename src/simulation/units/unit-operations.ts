@@ -40,6 +40,7 @@ const SUB_STATES: Readonly<Record<string, string>> = {
 /** Simulates `systemctl daemon-reload`, which reads every running or referenced unit again. */
 export function reloadDaemon(node: MemoryNode, user: string | null): OperationResult {
   if (unitDirectories(node, user) === undefined) return noManager(user);
+
   for (const [key, runtime] of node.runtime) {
     const name = nameOf(key);
     if (name.user !== user) continue;
@@ -48,6 +49,7 @@ export function reloadDaemon(node: MemoryNode, user: string | null): OperationRe
     node.runtime.set(key, { ...runtime, loaded: found?.kind === "found" ? found.unit : gone });
     forgetIfDone(node, key);
   }
+
   for (const name of wantedUnits(node, user)) {
     const found = findUnit(node, { name, user });
     const key = unitKey({ name, user });
@@ -70,13 +72,16 @@ export function enableUnit(node: MemoryNode, name: UnitName, reenable = false): 
   if (found.kind === "masked") return masked(name);
   if (found.kind === "not-found") return failed(`Unit file ${name.name} does not exist.`);
   if (/@\.[a-z]+$/.test(found.id)) return failed(`Unit name ${name.name} is missing the instance name.`);
+
   const state = unitFileState(node, name, found);
   if (state === "transient" || state === "generated") return failed(`Unit ${name.name} is transient or generated.`);
+
   if (reenable) for (const link of linksTo(node, linkRoot(node, name.user), found.id)) node.files.remove(link);
   for (const link of enablingLinks(linkRoot(node, name.user), found.id, found.unit.definition)) {
     putDirectories(node, directoryOf(link));
     putLink(node, link, found.unit.fragmentPath);
   }
+
   for (const other of found.unit.definition.also) {
     const result = other === name.name ? null : enableUnit(node, { name: other, user: name.user });
     if (result !== null) return result;
@@ -133,6 +138,7 @@ function launch(node: MemoryNode, key: string, { id, unit: loaded }: Startable):
   const isFalse = execStart.some((line) => /^[-@:+!]*(\/usr)?\/bin\/false\b/.test(line));
   const sick = node.crashing.get(key);
   const crash = sick?.where?.(node) !== false && sick !== undefined ? sick : isFalse ? { afterMs: 0, says: "" } : null;
+
   const stand = (state: Partial<UnitRuntime>): void => {
     const started = { ...NEVER_RUN, hasRun: true, sinceMs: node.nowMs, invocation: newInvocation(node), loaded };
     node.runtime.set(key, { ...started, ...state });
@@ -141,16 +147,20 @@ function launch(node: MemoryNode, key: string, { id, unit: loaded }: Startable):
     stand({ activeState: "failed", subState: "failed", result, crash, hasRun: result !== "resources" });
     return failed(detail);
   };
+
   if (conditionPaths.some((path) => !conditionHolds(node, path))) {
     stand({ hasRun: node.runtime.get(key)?.hasRun ?? false, skipped: true });
     forgetIfDone(node, key);
     return null;
   }
+
   const missing = environmentFiles.find((path) => !path.startsWith("-") && node.files.follow(path)?.type !== "file");
   if (missing !== undefined) return fail("resources", `Failed to load environment files: ${missing}`);
+
   const begins = type === "simple" || type === "exec" || type === "idle" || type === "";
   if (crash?.afterMs === 0 && !begins)
     return fail("exit-code", `Job for ${id} failed: its control process exited with error code.`);
+
   const turnsAtMs = crash === null ? null : node.nowMs + crash.afterMs;
   if (type !== "oneshot") stand({ activeState: "active", subState: subState(id), crash, turnsAtMs });
   else stand(remainAfterExit ? { activeState: "active", subState: "exited" } : {});
@@ -181,15 +191,18 @@ interface Startable {
 function startable(node: MemoryNode, name: UnitName): Startable | NonNullable<OperationResult> {
   const found = findUnit(node, name);
   if (found === undefined) return noManager(name.user);
+
   const key = unitKey({ name: found.id, user: name.user });
   const runtime = node.runtime.get(key);
   if (runtime?.activeState === "failed") {
     node.runtime.set(key, { ...runtime, ...FINISHED });
     forgetIfDone(node, key);
   }
+
   const loaded = node.runtime.get(key)?.loaded;
   const known = loaded === undefined || loaded.digest === NO_UNIT_FILES ? undefined : loaded;
   if (known === undefined && found.kind === "masked") return masked(name);
+
   const unit = known ?? (found.kind === "found" ? found.unit : undefined);
   if (unit === undefined) return failed(`Unit ${name.name} not found.`);
   if (/@\.[a-z]+$/.test(found.id)) return failed(`Unit name ${name.name} is missing the instance name.`);

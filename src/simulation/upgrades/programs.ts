@@ -39,6 +39,7 @@ export function stageBackup(
 ): OperationResult {
   const kept = node.backups.get(backup);
   if (kept === undefined) return { code: "backup-missing", detail: `there is no backup ${backup}` };
+
   const sumOf = (entry: FileEntry | undefined): string | null => (entry?.type === "file" ? entry.content.sha256 : null);
   const edited = unedited.filter(
     ({ path, installed }) =>
@@ -48,6 +49,7 @@ export function stageBackup(
   );
   if (edited.length > 0 && !overwritesEdits)
     return { code: "edited-since", detail: `changed after the upgrade: ${edited.map(({ path }) => path).join(" ")}` };
+
   for (const path of paths) node.staged.set(path, kept.files.get(path) ?? null);
   return null;
 }
@@ -98,10 +100,12 @@ export function simulateHealthChecks(
   const reportedVersion = version ?? node.backups.get(backup.replace(/back$/, "forward"))?.said[1];
   if (reportedVersion === undefined) node.saying.delete(check);
   else node.saying.set(check, reportedVersion);
+
   const words = [operation.application, operation.sync].map((line) => node.commands.get(line ?? "")?.output ?? "ok");
   if (words.some((word) => word === "critical" || word === "stalled"))
     return { code: "unhealthy", detail: `${name}: ${words.join(", ")}` };
   if (words.some((word) => !HEALTHY.has(word))) return { code: NO_HEALTH_DATA, detail: "a health check says nothing" };
+
   removeFile(node, healthPendingFlagPath(backup));
   return null;
 }
@@ -117,12 +121,15 @@ export function undoFiles(node: MemoryNode, { backup, paths }: OperationOf<"undo
 
 export function undoStop(node: MemoryNode, { unit, backup, waitMs }: OperationOf<"undo-stop">): OperationResult {
   if (!node.touched.has(backup)) return null;
+
   restoreCheckOutput(node, backup);
   const result = reloadDaemon(node, null) ?? startUnit(node, unit);
   if (result !== null) return result;
+
   advanceTime(node, waitMs);
   if (node.runtime.get(unitKey(unit))?.activeState !== "active")
     return { code: "unhealthy", detail: `${unit.name}: the version before does not last either` };
+
   node.touched.delete(backup);
   removeFile(node, healthPendingFlagPath(backup));
   return null;

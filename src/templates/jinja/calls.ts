@@ -54,6 +54,7 @@ export function filterCall(name: string, input: JinjaCode, args: CallArguments, 
   const [first, second] = args.positional;
   if (name === "default" || name === "d") return withDefault(input, args);
   if (name === "mandatory") return { code: guardDefined(input), place };
+
   // The branch that is not taken may be undefined.
   if (name === "ternary" && first !== undefined && second !== undefined && args.positional.length === 2)
     return { code: `(${guardDefined(first)} if ${guardCondition(input)} else ${guardDefined(second)})`, place };
@@ -61,13 +62,16 @@ export function filterCall(name: string, input: JinjaCode, args: CallArguments, 
   if (name === "abs") return { code: `(${guardDefined(input)}|abs)`, place, type: "number" };
   if (Object.hasOwn(TEMPLATE_FUNCTIONS, name)) return numberTyped(name, input, hostFilter(name, input, args));
   if (TEXT_FILTERS.has(name)) return { code: `(${asTextCode(inspect(input))}|${name})`, place, type: "text" };
+
   const items = guardSequence(inspect(input));
   const code = `(${items}|${name}${argumentList(args)})`;
   if (name === "length" || name === "count") return { code, place, type: "number" };
   if (ITEM_FILTERS.has(name)) return { code, place, label: `the ${name} item of an empty list` };
   if (!LIST_FILTERS.has(name)) throw syntaxError(`there is no filter ${name}`, place, UNSUPPORTED);
+
   const attribute = requiredAttribute(name, args);
   if (attribute === undefined) return { code, place, type: "list" };
+
   const missing = undefinedError(`item.${attribute.literal ?? "…"}`, place);
   return {
     code: `(${missing} if ${items}|selectattr(${attribute.code}, "undefined")|list else ${code})`,
@@ -115,6 +119,7 @@ export function methodCall(name: string, input: JinjaCode, args: CallArguments, 
   const { place } = input;
   // `self.NAME()` renders a block again.
   if (input.code === "self") return { code: `self.${name}()`, place };
+
   if (MUTATING_METHODS.has(name))
     throw syntaxError(
       `values cannot be changed with ${name}()`,

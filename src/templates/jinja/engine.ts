@@ -46,6 +46,7 @@ export function runTemplateProgram(
   if (engine === undefined || engine.programs.size > MAX_PROGRAMS) engine = new Engine();
   // A time limit starts a thread, which costs more than such a rendering.
   if (program.onlyInserts) return engine.run(program, globals, observe);
+
   // The engine's count of instructions misses the work of its filters, such as regular expressions.
   const result = withTimeLimit(() => {
     engine ??= new Engine();
@@ -74,6 +75,7 @@ class Engine {
     const environment = this.#environment;
     // The guards in the rewritten template decide where a name may be undefined.
     environment.undefinedBehavior = "chainable";
+
     // Debug output would print values.
     environment.debug = false;
     environment.fuel = INSTRUCTIONS;
@@ -81,6 +83,7 @@ class Engine {
     environment.addFilter("_host", (args: unknown, name: string, file: string, line: number, named: unknown) =>
       this.#call(name, args, named, { file, line }),
     );
+
     // `map`, `select` and `{% filter %}` look these up by name.
     for (const name of Object.keys(TEMPLATE_FUNCTIONS))
       environment.addFilter(name, (...args: unknown[]) => this.#call(name, args));
@@ -93,6 +96,7 @@ class Engine {
     const [main = ""] = program.sources.keys();
     this.#report = undefined;
     this.#observe = observe;
+
     let result: EngineResult | TemplateError;
     try {
       if (!this.programs.has(main)) this.#load(main, program);
@@ -102,6 +106,7 @@ class Engine {
     } catch (error) {
       result = engineError(error as Error, program);
     }
+
     result = this.#report ?? result;
     if (result instanceof TemplateError) throw result;
     return result;
@@ -129,8 +134,10 @@ class Engine {
 
   #call(name: string, written: unknown, options?: unknown, place?: TemplatePlace): unknown {
     if (this.#report !== undefined) return null;
+
     try {
-      const [args, named] = [fromEngine(written), fromEngine(options)];
+      const args = fromEngine(written);
+      const named = fromEngine(options);
       if (!isList(args)) return null;
       this.#observe?.(name.replace(/^_observe /, ""), args, isMap(named) ? named : {}, place);
       if (name.startsWith("_observe ")) return null;
@@ -161,10 +168,12 @@ function engineError(error: Error, { sources }: TemplateProgram): TemplateError 
     discardEngine();
     return limitError("needs too much memory");
   }
+
   const [, message = error.message, name = "", line = "1"] =
     [...error.message.matchAll(/(?:caused by: )?(.*) \(in (\w+):(\d+)\)/g)].at(-1) ?? [];
   const place = { file: sources.get(name)?.file ?? "", line: Number(line) };
   if (message.startsWith("syntax error: ")) return syntaxError(message.replace("syntax error: ", ""), place);
+
   const isRunaway = /out of fuel|recursion limit|too many elements/.test(message);
   const withFileNames = message.replace(/\w+/g, (word) => sources.get(word)?.file || word);
   return Object.assign(isRunaway ? limitError("takes too many steps") : typeError(withFileNames), { place });

@@ -77,7 +77,7 @@ export class ExpressionRewriter {
     const all = [first];
     while (this.#tokens.accept(operator)) all.push(operand());
     if (all.length === 1) return first;
-    const code = `(${all.map((one) => (one === all.at(-1) ? guardDefined(one) : guardCondition(one))).join(` ${operator} `)})`;
+    const code = `(${all.map((expression) => (expression === all.at(-1) ? guardDefined(expression) : guardCondition(expression))).join(` ${operator} `)})`;
     return { code, place: first.place, ...(all.every(({ type }) => type === "boolean") ? { type: "boolean" } : {}) };
   }
 
@@ -96,9 +96,11 @@ export class ExpressionRewriter {
       const operator = this.#tokens.accept("==", "!=", "in", "not", ...Object.keys(ORDERINGS));
       if (operator === null)
         return parts.length === 0 ? left : { code: `(${parts.join(" and ")})`, place, type: "boolean" };
+
       if (operator === "not") this.#tokens.expect("in");
       const right = this.#sum();
-      const operands = [left, right].map((one) => guardDefined(this.#context.inspect(one)));
+      const operands = [left, right].map((expression) => guardDefined(this.#context.inspect(expression)));
+
       const ordering = ORDERINGS[operator];
       parts.push(
         ordering === undefined
@@ -125,6 +127,7 @@ export class ExpressionRewriter {
     let left = operand();
     // Only neighbouring operands are watched, because repeating `left` would double the code with each operator.
     let previous = left;
+
     const { place } = left;
     for (
       let operator = this.#tokens.accept(...operators);
@@ -139,6 +142,7 @@ export class ExpressionRewriter {
           code: `(${guardDefined(left)} ${operator} ${operator.startsWith("/") ? divisor(right) : guardDefined(right)})`,
           place,
         };
+
       if (operator !== "%") left = this.#watched(operator, [previous, right], left);
       previous = right;
     }
@@ -190,6 +194,7 @@ export class ExpressionRewriter {
     let value = this.#primary();
     let path = tokens.position === start + 1 && value.label !== undefined ? [value.label] : null;
     if (path !== null) this.#context.reads.push(path);
+
     for (let mark = tokens.accept(".", "[", "("); mark !== null; mark = tokens.accept(".", "[", "(")) {
       const { result, key } = this.#access(mark, value);
       if (key?.literal === undefined) path = null;
@@ -218,14 +223,16 @@ export class ExpressionRewriter {
     do bounds.push([":", "]"].includes(tokens.peek().text) ? undefined : this.expression());
     while (tokens.accept(":"));
     tokens.expect("]");
+
     const [key] = bounds;
     if (key === undefined || bounds.length > 1)
       return {
         result: {
-          code: `${guardDefined(this.#context.inspect(value))}[${bounds.map((one) => (one === undefined ? "" : guardDefined(one))).join(":")}]`,
+          code: `${guardDefined(this.#context.inspect(value))}[${bounds.map((expression) => (expression === undefined ? "" : guardDefined(expression))).join(":")}]`,
           place,
         },
       };
+
     // The keys of a map are always strings, so a numeric index is converted.
     const index =
       key.type === "text"
@@ -242,11 +249,13 @@ export class ExpressionRewriter {
         place,
         "Use a variable, a secret_ref or {% include %}.",
       );
+
     const args = this.#arguments();
     if (code === "nodes") return nodesCall(callee, args);
+
     // A macro's arguments are not guarded, because the macro may test whether they are defined.
     return {
-      code: `${code}${argumentList(args, ["range", "dict", "namespace"].includes(code) ? guardDefined : (one) => one.code)}`,
+      code: `${code}${argumentList(args, ["range", "dict", "namespace"].includes(code) ? guardDefined : (expression) => expression.code)}`,
       place,
     };
   }
@@ -278,6 +287,7 @@ export class ExpressionRewriter {
     if (tokens.accept("["))
       return { code: `[${this.#until("]", () => guardDefined(this.expression())).join(", ")}]`, place, type: "list" };
     if (tokens.accept("{")) return { code: this.#map(), place };
+
     if (tokens.accept("(")) {
       const inner = this.tuple();
       tokens.expect(")");
@@ -285,6 +295,7 @@ export class ExpressionRewriter {
     }
     if (tokens.peek().kind === "operator") throw tokens.unexpected();
     if (tokens.peek().kind === "string") return this.#string();
+
     const { kind, text: code } = tokens.next();
     if (kind === "number") return { code, place, type: "number" };
     return CONSTANTS.test(code) ? { code: code.toLowerCase(), place } : { code, place, label: code };

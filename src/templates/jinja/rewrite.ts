@@ -22,20 +22,24 @@ export function rewriteJinjaSource(source: string, context: RewriteContext): str
   const { file } = context;
   const parts: string[] = [];
   let line = 1;
+
   let offset = 0;
   const advance = (end: number, replacement = source.slice(offset, end)): void => {
     parts.push(replacement);
     line += source.slice(offset, end).split("\n").length - 1;
     offset = end;
   };
+
   for (let found = search(OPENING, source, 0); found !== null; found = search(OPENING, source, offset)) {
     const [opening] = found;
     advance(found.index);
+
     const place = { file, line };
     if (opening.startsWith("{#")) {
       advance(endOf(/#\}/g, source, offset + 2, place, "{# starts a comment that is not closed"));
       continue;
     }
+
     const tokens = new JinjaTagTokens(source, offset + opening.length, place);
     if (opening.startsWith("{%") && tokens.accept("raw")) {
       // Jinja2 keeps the line break after this tag.
@@ -43,6 +47,7 @@ export function rewriteJinjaSource(source: string, context: RewriteContext): str
       advance(endOf(END_OF_RAW, source, offset, place, "{% raw %} is not closed"));
       continue;
     }
+
     const isWhole = context.keepsType && offset === 0 && /^\n?$/.test(source.slice(tokens.end));
     const tag = opening.startsWith("{{")
       ? output(opening, tokens, context, isWhole)
@@ -50,6 +55,7 @@ export function rewriteJinjaSource(source: string, context: RewriteContext): str
     if (!tokens.isDone) throw tokens.unexpected();
     advance(tokens.end, `${tag}${"\n".repeat(tokens.closing.line - line)} ${tokens.closing.text}`);
   }
+
   advance(source.length);
   return parts.join("");
 }

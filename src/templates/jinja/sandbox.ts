@@ -24,6 +24,7 @@ export function createJinjaEnvironment(): Environment {
     path: { join: () => "" },
     fs: { readFileSync: boundedModule },
   };
+
   const module = { exports: {} as { Environment: typeof Environment } };
   const load = compileFunction(BINDINGS, ["module", "require", "__dirname", "console"]);
   try {
@@ -45,6 +46,7 @@ function boundedModule(): Uint8Array {
     return byte < 128 ? byte : byte - 128 + 128 * readSize();
   };
   while (binary.charCodeAt(offset++) !== MEMORY_SECTION) offset = readSize() + offset;
+
   const head = binary.slice(0, offset);
   const end = readSize() + offset;
   // The new section declares one memory, the flag for a maximum, the original minimum, and the maximum.

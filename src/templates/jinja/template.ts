@@ -84,12 +84,15 @@ export class Template {
   render(values: TemplateGlobals, onDecimal?: () => void): EngineResult {
     const hasSecrets = Object.values(values).some((value) => value !== undefined && containsSecret(value));
     if (hasSecrets) this.#programForSecrets ??= this.#compile("secrets");
+
     const result = this.#run((hasSecrets && this.#programForSecrets) || this.#program, values, (name) => {
       if (name === "decimal") onDecimal?.();
     });
     if (!("value" in result)) return result;
+
     const text = typeof result.value === "string" ? result.value : JSON.stringify(result.value);
     if (text.length > MAX_TEMPLATE_OUTPUT) throw limitError("produces more than 4 MiB");
+
     if (hasSecrets) assertIntactSecrets(text);
     if (typeof result.value !== "string") return result;
     // Ansible ends the output with at least as many line breaks as the template has at its end.
@@ -106,12 +109,12 @@ export class Template {
     try {
       this.#programForReview ??= this.#compile("review");
       this.#run(this.#programForReview, values, (name, args, named, place) => {
-        last = findMisreadings(name, args, named).map((one) => ({
-          ...one,
+        last = findMisreadings(name, args, named).map((misreading) => ({
+          ...misreading,
           place,
-          key: sha256Hex(JSON.stringify([one, args.filter((arg) => typeof arg !== "object")])),
+          key: sha256Hex(JSON.stringify([misreading, args.filter((arg) => typeof arg !== "object")])),
         }));
-        for (const one of last) found.set(`${one.key} ${place?.file} ${place?.line}`, one);
+        for (const misreading of last) found.set(`${misreading.key} ${place?.file} ${place?.line}`, misreading);
       });
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
@@ -147,6 +150,7 @@ function compile(
     if (!parts.some(({ file }) => file === part.file)) parts.push(part);
     return `${PROGRAM_ID}_${parts.findIndex(({ file }) => file === part.file)}`;
   };
+
   const rewritten: { file: string; code: string }[] = [];
   for (const { file, text: written } of parts) {
     const source = written.replace(/\r\n?/g, "\n");
@@ -160,6 +164,7 @@ function compile(
     });
     rewritten.push({ file, code });
   }
+
   // The name has no extension, because one such as .html or .yaml would turn escaping on.
   const id = `t${sha256Hex(JSON.stringify([rewritten, settings])).slice(0, 24)}`;
   return {
@@ -180,6 +185,7 @@ function isPlainCondition(text: string): boolean {
     /'[^']*'|"[^"]*"|\| ?(default|d|bool|length)\b|\bis (not )?(defined|undefined|none)\b/g,
     " ,",
   );
+
   return (
     rest !== undefined &&
     /^[\w .,()[\]=!<>]*$/.test(rest) &&
@@ -201,6 +207,7 @@ function withoutHeader({
   const [header, list] = /^#jinja2:(.*)\r?\n/.exec(text) ?? [];
   const settings = { trimBlocks: true, lstripBlocks: false };
   if (header === undefined || list === undefined) return { ...settings, text };
+
   for (const setting of list.split(",")) {
     const [, name, value] = /^\s*(trim|lstrip)_blocks\s*:\s*(\S+)\s*$/.exec(setting) ?? [];
     if (name === undefined)

@@ -24,16 +24,19 @@ export class JinjaTagTokens {
     this.file = place.file;
     let { line } = place;
     let offset = start;
+
     let braces = 0;
     for (;;) {
       for (; /\s/.test(source[offset] ?? ""); offset++) if (source[offset] === "\n") line++;
       END.lastIndex = offset;
+
       const closing = braces <= 0 ? END.exec(source)?.[0] : undefined;
       if (closing !== undefined) {
         this.closing = { kind: "end", text: closing, line };
         this.end = offset + closing.length;
         return;
       }
+
       const token = readToken(source, offset, line, place);
       this.#tokens.push(token);
       braces += Number(token.text === "{") - Number(token.text === "}");
@@ -89,7 +92,7 @@ export class JinjaTagTokens {
 function readToken(source: string, offset: number, line: number, tag: TemplatePlace): JinjaToken {
   TOKEN.lastIndex = offset;
   const match = TOKEN.exec(source);
-  const kind = KINDS.find((one) => match?.groups?.[one] !== undefined);
+  const kind = KINDS.find((candidate) => match?.groups?.[candidate] !== undefined);
   if (match !== null && kind !== undefined) return { kind, text: match[0], line };
   throw syntaxError(
     offset >= source.length ? "this tag is not closed" : `unexpected ${source[offset]} in this tag`,

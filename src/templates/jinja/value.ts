@@ -41,6 +41,7 @@ function pythonLiteral(value: TemplateValue): string {
     return `{${Object.entries(value)
       .map((entry) => entry.map(pythonLiteral).join(": "))
       .join(", ")}}`;
+
   const escaped = JSON.stringify(value).slice(1, -1).replaceAll('\\"', '"');
   return value.includes("'") && !value.includes('"') ? `"${escaped}"` : `'${escaped.replaceAll("'", "\\'")}'`;
 }

@@ -32,12 +32,14 @@ function withoutJinja(text: string): string {
 /** Returns whether a variable's value may be a secret and must stay out of the repository. */
 export function isSuspectedSecret(name: string, written: string): boolean {
   if (findSuspectedSecretLine(written) !== null) return true;
+
   const value = withoutJinja(written).replaceAll(EXPRESSION, "").trim();
   if (SWITCH.test(value) || PUBLIC_KEY.test(value) || SYSTEM_PATH.test(value)) return false;
   if (WEB_ADDRESS.test(value)) return isSecretAddress(name, value);
   if (isOrdinarySetting(toSnakeCase(name), value)) return false;
   if (isSecretName(name)) return true;
   if (name === "key") return looksRandom(value);
+
   return (
     mayNameSecret(name) && value === written.trim() && (looksRandom(value) || /(key|pin|cookie|auth|seed)$/i.test(name))
   );
@@ -65,11 +67,13 @@ function isSuspectedLine(line: string): boolean {
     )
   )
     return true;
+
   const words = line
     .split(/[\s"'=,;<>()[\]{}]+/)
     .filter((word) => word.length > 12 && !/:\$\w*@/.test(word) && !EXAMPLE_LOGIN.test(word));
   if (words.some((word) => (/\$\w{1,2}\$|^eyJ/.test(word) ? secretInText(word) : secretReason("", word)) !== null))
     return true;
+
   const isComment = /^\s*(#|;|\/\/|\*)/.test(line);
   return SETTINGS.flatMap((pattern) => [...line.matchAll(pattern)]).some(([, name = "", quoted = ""]) => {
     const value = quoted.replace(/^["']/, "");

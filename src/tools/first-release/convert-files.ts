@@ -56,7 +56,8 @@ export function convertFiles(files: DesiredFiles, { now, secretDirectory }: File
     });
   const [fleet] = editorsOf("fleet");
   if (fleet === undefined) return { files, writes: [], changes: [] };
-  const [roles, nodes] = [editorsOf("role"), editorsOf("node")];
+  const roles = editorsOf("role");
+  const nodes = editorsOf("node");
 
   convertFleet(fleet);
   listSecrets(fleet, [...roles, ...nodes], secretDirectory ?? null);
@@ -100,7 +101,7 @@ function convertFleet(fleet: FileEditor): void {
 
 function listSecrets(fleet: FileEditor, users: readonly FileEditor[], knownDirectory: string | null): void {
   const used = users.flatMap((editor) =>
-    findSecretReferences(editor.source.value, []).map((one) => ({ editor, ...one })),
+    findSecretReferences(editor.source.value, []).map((reference) => ({ editor, ...reference })),
   );
   const variables = [...new Set(used.flatMap(({ reference }) => /^env:(.*)/.exec(reference)?.[1] ?? []))].sort();
   if (variables.length > 0 && fleet.get(["secrets", "env"]) === undefined)
@@ -155,9 +156,11 @@ function convertRecheck(node: FileEditor): void {
 function convertAgents(node: FileEditor, now: Date): void {
   const agents = itemPaths(node.source, "agents");
   if (agents.length === 0) return;
+
   for (const agent of agents)
     if (node.get([...agent, "launch", "restart"]) === "no")
       node.set([...agent, "launch", "restart"], "never", "the new name of no");
+
   const declined = itemPaths(node.source, "declines").map((decline) => node.get([...decline, "unit"]));
   for (const name of [RESERVED_TMUX_SESSION, ...agents.map((agent) => node.get([...agent, "name"]))]) {
     const decline = {

@@ -139,18 +139,21 @@ export class ConvertedRolloutLog {
       waves: created.waves.map((wave) => wave.filter(isTarget)).filter((wave) => wave.length > 0),
       left_out: [...created.left_out, ...leftOut],
     };
+
     const index = this.events.findLastIndex(({ event }) => event === "created");
     const event = rolloutEventSchema.safeParse({
       ...convertCreated(round, this.#context.digests),
       seq: index + 1,
     }).data;
     if (leftOut.length === 0 || round.targets.length === 0 || event === undefined) return;
+
     this.events[index] = event as RolloutEvent;
     this.#draft = this.events.reduce(applyEventToDraft, null);
   }
 
   #convertSignal(old: LooseEvent): readonly Body[] {
     if (old.signal === "pause" || old.signal === "cancel") return [old];
+
     const nodes = Array.isArray(old.nodes) ? old.nodes.map(String) : [];
     const reason = typeof old.reason === "string" ? old.reason : null;
     // Roles no longer support `skip` and `force`, so these signals are recorded as overrides.
@@ -159,8 +162,10 @@ export class ConvertedRolloutLog {
       this.#skipped = [...this.#skipped, ...nodes];
       return [override];
     }
+
     this.#stop = null;
     if (old.signal === "force") return [override];
+
     // In the first release, both `resume` and `retry` lifted a pause and retried failed nodes.
     const failed = this.#draft === null ? [] : namesToRetry(this.#draft);
     const retried = nodes.length === 0 ? failed : failed.filter((node) => nodes.includes(node));
@@ -197,10 +202,10 @@ function convertCreated(old: LegacyCreated, digests: DigestMap): Body {
       const digest = digests.node(old.unit, target.digest);
       return { ...target, digest: target.action === "release" ? sha256Hex(`release ${old.unit} ${digest}`) : digest };
     }),
-    left_out: old.left_out.map((one) =>
-      (SKIP_REASONS as readonly string[]).includes(one.reason)
-        ? one
-        : { ...one, reason: "not-qualified", detail: `${one.reason}: ${one.detail}`.slice(0, 4000) },
+    left_out: old.left_out.map((skipped) =>
+      (SKIP_REASONS as readonly string[]).includes(skipped.reason)
+        ? skipped
+        : { ...skipped, reason: "not-qualified", detail: `${skipped.reason}: ${skipped.detail}`.slice(0, 4000) },
     ),
   };
 }

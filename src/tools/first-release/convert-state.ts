@@ -136,6 +136,7 @@ function convertMarker(old: LegacyMarker, address: string, digests: DigestMap, c
   const declared = declarationOf(unit, current);
   const digest = digests.node(unit, old.digest);
   const requires = (declared?.requires ?? []).map((role) => unitId("role", role));
+
   const proved = {
     ...proof,
     digest,
@@ -146,6 +147,7 @@ function convertMarker(old: LegacyMarker, address: string, digests: DigestMap, c
       on_release: owned ? (declared?.onRelease ?? "keep") : null,
     })),
   };
+
   return {
     unit,
     result: verify_exit === 0 ? "converged" : "differs",
@@ -176,6 +178,7 @@ function reportWrites(
         .map(([unit, digest]) => [unit, digests.node(unit, digest)] as const)
         .filter(([unit, digest]) => all.every((marker) => marker.unit !== unit || marker.digest === digest)),
     );
+
     const markers = all.filter(({ unit }) => unit in compared);
     const against = Object.fromEntries(markers.map((marker) => [marker.unit, markerId(marker)]));
     return [path, nodeReportText({ ...report, address: machineOf(report.node).address, digests: compared, against })];
@@ -185,9 +188,9 @@ function reportWrites(
 function heartbeatWrites(live: ObservedFiles): readonly Write[] {
   const { v, nodes } = Object(parseJson(live.read(HEARTBEATS_FILE))) as { v?: unknown; nodes?: object };
   if (v !== 1) return [];
-  const heartbeats = Object.entries(nodes ?? {}).map(([node, one]): [string, Heartbeat] => [
+  const heartbeats = Object.entries(nodes ?? {}).map(([node, heartbeat]): [string, Heartbeat] => [
     node,
-    { ...one, drift_seen: undefined },
+    { ...heartbeat, drift_seen: undefined },
   ]);
   return [[HEARTBEATS_FILE, heartbeatsText(new Map(heartbeats))]];
 }
@@ -208,6 +211,7 @@ function readLogs(files: ObservedFiles): readonly OldLog[] {
     const parsed = lines.map((line) => looseEventSchema.safeParse(parseJson(line)).data);
     const events = parsed.filter((event) => event !== undefined).sort((a, b) => a.seq - b.seq);
     const corrupt = lines.filter((_line, index) => parsed[index] === undefined);
+
     return {
       directory,
       paths,
@@ -228,7 +232,8 @@ function convertLogs(oldLogs: readonly OldLog[], context: LogContext): Logs {
   const byDirectory = groupBy(oldestFirst, ({ directory, rounds: [first] }) =>
     first === undefined ? directory : rolloutDirectory(first.unit, digests.unit(first.digest)),
   );
-  const rounds = oldLogs.flatMap((one) => one.rounds).sort((a, b) => a.generation - b.generation);
+
+  const rounds = oldLogs.flatMap((log) => log.rounds).sort((a, b) => a.generation - b.generation);
   const legacy = [...byDirectory].filter(([, sources]) => sources.some((source) => source.rounds.length > 0));
   return new Map(
     legacy.map(([directory, sources]) => {

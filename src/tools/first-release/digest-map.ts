@@ -36,11 +36,12 @@ export class DigestMap {
     stateAt: (commit: string) => Promise<DesiredState | null>,
   ): Promise<DigestMap> {
     const map = new DigestMap();
-    for (const [commit, seen] of groupBy(recordedDigests, (one) => one.commit)) {
+    for (const [commit, seen] of groupBy(recordedDigests, (digests) => digests.commit)) {
       const state = await stateAt(commit);
       if (state === null) map.missing.push(commit);
       else map.#learn(state, seen);
     }
+
     // Audits and unmerged applies recorded no commit, and old digests ignored `on_release`, so the current roles take
     // precedence.
     for (const node of current.nodes)

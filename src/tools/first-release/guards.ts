@@ -41,12 +41,14 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
         `pull the commit of the migration, or run: ${formatCommand("migrate")}`,
       );
   };
+
   const checked =
     (edit: Edit): Edit =>
     (files) => {
       check(files);
       return edit(files);
     };
+
   const { reroot } = store;
   const guarded: Partial<ObservedStore & ObservedCompaction> = {
     async read(then) {
@@ -56,8 +58,10 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
           ...answer,
           observed: await (await import("./history.ts")).convertPastState(answer.observed, repository, then),
         };
+
       check(answer.observed);
       check(answer.live);
+
       // The first release signed nothing. If main lists a signing key, its state is ignored, and a run would replace it.
       const unsigned = answer.observed.commit === null ? answer.observed.foreign?.[0] : undefined;
       if (unsigned !== undefined) refuseLegacy(await new CommitFiles(directory).at(unsigned.commit));

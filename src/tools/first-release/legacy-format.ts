@@ -20,6 +20,7 @@ export function isReportPath(path: string): boolean {
 export function isLegacyState(files: ObservedFiles): boolean {
   const { paths } = files;
   if (paths.includes(MIGRATION_RECORD)) return false;
+
   const has = (path: string | undefined, key: string): boolean =>
     files.read(path ?? "")?.includes(`"${key}":`) === true;
   const report = Object(parseJson(files.read(paths.find(isReportPath) ?? ""))) as Record<string, unknown>;

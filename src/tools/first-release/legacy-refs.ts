@@ -140,6 +140,7 @@ async function move({ refs, tips }: RefSet, to: RefTips): Promise<void> {
     OBSERVED_REFS.flatMap((ref) => (to[ref] === null ? [] : { ref, from: tips[ref], to: to[ref] })),
   );
   if (answer.kind === "failed") throw trouble(answer);
+
   if (answer.kind === "raced")
     throw new RefusedError({
       code: "race-lost",

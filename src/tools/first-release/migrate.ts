@@ -129,11 +129,13 @@ function writesOf({ files, writes, changes }: ConvertedFiles): readonly FileWrit
   const manual = changes.filter(({ done }) => !done).map(({ file, change }) => `${file}: ${change}`);
   const fleet = markMigrated(files);
   if (fleet !== null && manual.length === 0) return [...writes, fleet];
+
   const message = [
     "rollcall cannot edit these files without losing their layout:",
     ...manual,
     ...(fleet === null ? [FLEET_FILE] : []),
   ].join("\n  ");
+
   throw new RefusedError({
     code: "edit-not-possible",
     message,

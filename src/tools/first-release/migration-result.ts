@@ -29,6 +29,7 @@ export function migrationResult({ dryRun, changes, state }: Migration): CommandR
     `${formatCommand("workflows", "--write")}   # if the fleet runs on GitHub Actions`,
     formatCommand("board"),
   ];
+
   return {
     exitCode: EXIT.ok,
     document: {

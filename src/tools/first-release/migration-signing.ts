@@ -21,6 +21,7 @@ export async function migrationSigner(
     signers: stateSigners(files) ?? current.signers,
     nextFleet: readFleetIdFromFile(files.read(FLEET_FILE)),
   };
+
   for (const rules of [current, merged]) {
     const objection = await signerWith(directory, signing, rules).objection();
     if (objection !== null) throw new RefusedError(objection);

@@ -43,24 +43,31 @@ export async function withMigrationAdvice(
 ): Promise<CommandResult> {
   const tree = await ports.repository.workingTree();
   if (!(await isLegacyFleet(tree, ports.directory))) return result;
+
   const errorsOf = (files: DesiredFiles): ReadonlySet<string> =>
     new Set(
       loadDesired(files)
         .diagnostics.filter(({ severity }) => severity === "error")
         .map(nameOf),
     );
-  const [before, after] = [errorsOf(tree), errorsOf(convertFiles(tree, { now: ports.clock.now() }).files)];
-  const isFixed = (one: Diagnostic): boolean => before.has(nameOf(one)) && !after.has(nameOf(one));
+  const before = errorsOf(tree);
+
+  const after = errorsOf(convertFiles(tree, { now: ports.clock.now() }).files);
+  const isFixed = (diagnostic: Diagnostic): boolean => before.has(nameOf(diagnostic)) && !after.has(nameOf(diagnostic));
   if ([...before].every((name) => after.has(name))) return result;
   if (!isValidate) return { ...result, text: (paint) => `${result.text(paint)}${ADVICE}\n` };
+
   const { generation, diagnostics } = result.document as {
     generation: number | null;
     diagnostics: readonly Diagnostic[];
   };
+
   return validationResult(
     generation,
-    diagnostics.map((one) =>
-      isFixed(one) ? { ...one, severity: "warning", hint: `${one.hint.replace(/\.?$/, ".")} ${ADVICE}` } : one,
+    diagnostics.map((diagnostic) =>
+      isFixed(diagnostic)
+        ? { ...diagnostic, severity: "warning", hint: `${diagnostic.hint.replace(/\.?$/, ".")} ${ADVICE}` }
+        : diagnostic,
     ),
   );
 }
@@ -79,6 +86,7 @@ async function isLegacyFleet(tree: DesiredFiles, directory: string): Promise<boo
   const fleet = readFleet(tree).value;
   if (fleet === null || "migrated" in fleet.source.value) return false;
   if (gitDirectoryOf(directory) === null) return mayBeLegacy(tree);
+
   const reader = objectReaderFor(directory);
   const exists = async (suffix: string): Promise<boolean> => {
     const name = `${fleet.value.observedBranch}${suffix}`;

@@ -39,6 +39,7 @@ export function agentResources(agent: Agent, fleet: Fleet): readonly RawResource
   const file = `/etc/rollcall/agents/${name}.env.generated`;
   const projection = projectionOf(agent);
   const state = runs ? "started" : agent.enabled ? "stopped" : "disabled";
+
   return [
     { type: "env", path: file, mode: "0600", vars: variables(agent, projection, fleet) },
     {

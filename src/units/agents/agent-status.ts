@@ -64,7 +64,7 @@ function statusOf(node: Node, agent: Agent, facts: NodeFacts, findings: readonly
  * Converts a drift item to an agent finding. Items that were not compared because a secret is missing are dropped.
  */
 function findingOf({ code, resource, action_to_apply: { params } }: DriftItem): AgentFinding[] {
-  const known = AGENT_DRIFT_CODES.find((one) => one === code);
+  const known = AGENT_DRIFT_CODES.find((other) => other === code);
   const { reasons, vars, sessions } = params;
   const why = textsIn(reasons).filter((reason) => reason !== known);
   if (known === undefined || why.join() === "secret-absent") return [];
@@ -74,5 +74,5 @@ function findingOf({ code, resource, action_to_apply: { params } }: DriftItem): 
 }
 
 function textsIn(value: unknown): readonly string[] {
-  return Array.isArray(value) ? value.filter((one) => typeof one === "string") : [];
+  return Array.isArray(value) ? value.filter((item) => typeof item === "string") : [];
 }

@@ -147,7 +147,7 @@
 - name: copy-is-not-logged
   search: manual edits
   file: src/engine/run/wave-results.ts
-  find: "if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));\n    const stopped"
+  find: "if (copies.length > 0) this.append(remarkEvent(node, describeCopies(copies)));\n\n    const stopped"
   replace: const stopped
 - name: copy-of-removed-role-is-not-reported
   search: manual edits
@@ -210,7 +210,7 @@
   test: test/slow/ansible/differential/differential.test.ts
   title: "difference: stat before the path is written"
   file: src/tools/ansible-import/playbooks/stat-guards.ts
-  find: "earlier.slice(index + 1).some((one) => mayCreate(one, path))"
+  find: "earlier.slice(index + 1).some((translation) => mayCreate(translation, path))"
   replace: "false"
 - name: ansible-read-only-task-never-notifies
   test: test/slow/ansible/differential/differential.test.ts
@@ -282,7 +282,7 @@
   test: test/invariants/laws/upgrade-paths.test.ts
   title: "no history of upgrades"
   file: src/units/earlier-upgrades.ts
-  find: "(inheritingAll.includes(id) || !rolledBack.includes(one.id))"
+  find: "(inheritingAll.includes(id) || !rolledBack.includes(parcel.id))"
   replace: "true"
 - name: upgrade-path-takes-rejected-version
   test: test/invariants/laws/upgrade-paths.test.ts
@@ -320,7 +320,7 @@
   test: test/fleet/power/write-order.test.ts
   title: while a disk fails to flush
   file: src/shell/write-order.ts
-  find: flushOf(one) === "at-end"
+  find: flushOf(operation) === "at-end"
   replace: "false"
 - name: emptied-key-is-not-regenerated
   test: test/fleet/power/write-order.test.ts

@@ -68,14 +68,17 @@ export class MemoryStore implements ObservedStore {
     return this.#call("lock", async (faults) => {
       const refusal = refusalIn(faults);
       if (refusal !== null) return { ...refusal, kind: "refused" };
+
       for (;;) {
         const seen = this.refs.lock;
         const now = this.#clock.now();
         const free = freedBy(seen, request, this.refs.dead, now);
         if (!free.free) return free.refusal;
+
         const record = lockRecord(request, (seen?.epoch ?? 0) + 1, now, free.why);
         await Promise.resolve();
         if (this.refs.lock !== seen) continue;
+
         this.refs.lock = record;
         const takenFrom = free.why === null ? undefined : seen?.run_id;
         return {
@@ -95,6 +98,7 @@ export class MemoryStore implements ObservedStore {
   ): Promise<WriteResult> {
     const refusal = refusalIn(faults);
     if (refusal !== null) return refusal;
+
     let rivals = faults.flatMap((fault) => (fault.fault === "race" ? [fault.writes] : []));
     for (;;) {
       const seen = this.refs[name];
@@ -105,8 +109,10 @@ export class MemoryStore implements ObservedStore {
       this.#mustLive();
       if (this.refs[name] !== seen) continue;
       if (next === seen) return { kind: "unchanged", files: snapshotBranch(seen) };
+
       const lost = ownLock(lock)?.lostTo() ?? null;
       if (lost !== null) return { kind: "lock-lost", by: lost };
+
       this.refs[name] = next;
       ownLock(lock)?.renew();
       return { kind: "recorded", files: snapshotBranch(next) };
@@ -123,9 +129,11 @@ export class MemoryStore implements ObservedStore {
     this.#mustLive();
     const count = this.calls(kind);
     this.#calls.set(kind, count + 1);
+
     const faults = this.#faults.filter(({ on, nth = count }) => on === kind && nth === count);
     for (const fault of faults) if (fault.fault === "lock-lost") this.#usurp(fault.by);
     this.#dieAt("before", faults, kind);
+
     const answer = await ask(faults);
     this.#dieAt("after", faults, kind);
     this.#mustLive();
@@ -183,8 +191,10 @@ function freedBy(
   if (request.takeOver !== null) return { free: true, why: `taken from ${seen.holder}: ${request.takeOver}` };
   if (seen.left_for !== undefined && seen.run_id === request.runId) return { free: true, why: null };
   if (dead.has(seen.run_id)) return { free: true, why: `${seen.holder} has died` };
+
   const leftMs = Date.parse(seen.expires_at) - now.getTime();
   if (leftMs <= 0) return { free: true, why: `${seen.holder} let it expire at ${seen.expires_at}` };
+
   const hint = 'wait for that run to end, or --take-over-lock --reason "…"';
   const refusal =
     leftMs > LONGEST_LEASE_MS

@@ -47,8 +47,10 @@ export function signedCertificates(signer: Signer, key: string): Certificates {
     async for(user) {
       const held = known.get(user);
       if (held !== undefined && Date.now() < held.until) return held.answer;
+
       const entry = { answer: signed(signer, key, user), until: Number.POSITIVE_INFINITY };
       known.set(user, entry);
+
       const certificate = await entry.answer;
       if ("value" in certificate) {
         const left = certificate.value.validBefore * 1000 - Date.now();

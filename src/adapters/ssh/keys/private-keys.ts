@@ -37,6 +37,7 @@ export async function readPrivateKeys(environment: NodeJS.ProcessEnv): Promise<P
     offers.push({ source: "a key of this run", method: { type: "publickey", key: key.private } });
     signed = signedCertificates({ url: environment.ROLLCALL_SSH_SIGNER, environment }, key.public);
   }
+
   const { ROLLCALL_SSH_KEY: text, ROLLCALL_SSH_KEY_FILE: file, SSH_AUTH_SOCK: agent } = environment;
   const named: { source: string; text: string }[] = [];
   if (text !== undefined && text.trim() !== "") named.push({ source: "ROLLCALL_SSH_KEY", text });
@@ -48,6 +49,7 @@ export async function readPrivateKeys(environment: NodeJS.ProcessEnv): Promise<P
       return trouble(`${source} cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`);
     }
   }
+
   for (const { source, text: written } of named) {
     const key = tidied(written);
     const problem = problemOf(key);
@@ -55,6 +57,7 @@ export async function readPrivateKeys(environment: NodeJS.ProcessEnv): Promise<P
     offers.push({ source, method: { type: "publickey", key } });
   }
   if (agent && file !== NO_KEY_FILE) offers.push({ source: "SSH_AUTH_SOCK", method: { type: "agent", agent } });
+
   const certificates = signed ?? (await certificatesFor(environment));
   if (certificates !== null && "message" in certificates) return certificates;
   if (offers.length > 0 || file === NO_KEY_FILE) return { kind: "keys", offers, certificates };
@@ -80,11 +83,13 @@ async function certificatesFor({
 export async function controllerPublicKeys(environment: NodeJS.ProcessEnv): Promise<readonly string[] | SshKeyProblem> {
   const keys = await readPrivateKeys({ ...environment, SSH_AUTH_SOCK: "", ROLLCALL_SSH_SIGNER: "" });
   if (keys.kind === "trouble") return keys;
+
   const certificate = await keys.certificates?.for("");
   if (certificate !== undefined && "value" in certificate) {
     const { type, base64 } = certificate.value.authority;
     return [`cert-authority ${type} ${base64}`];
   }
+
   return keys.offers.flatMap(({ method }) => {
     const parsed = method.type === "publickey" ? ssh2.utils.parseKey(method.key) : [];
     return [parsed].flat().flatMap((key) => {

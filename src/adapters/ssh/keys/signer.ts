@@ -29,6 +29,7 @@ export async function signCertificate({ url, environment }: Signer, key: string,
     const wire = textAt(await post(address, request), "crt");
     return `${parseWirePublicKey(Buffer.from(wire, "base64"))?.type} ${wire}`;
   }
+
   const login = await post(new URL("/v1/auth/jwt/login", address), async () => ({ role, jwt: await token() }));
   const request = { public_key: key, valid_principals: user, cert_type: "user" };
   return textAt(await post(address, async () => request, textAt(login, "auth", "client_token")), "data", "signed_key");
@@ -70,11 +71,13 @@ async function ask(address: URL, request: () => Promise<RequestInit>): Promise<u
       signal: AbortSignal.timeout(WAIT_MS),
     }).catch((error: Error & { cause?: { code?: string } }) => error.cause?.code ?? error.name);
     if (typeof answer !== "string" && answer.ok) return answer.json().catch(() => null);
+
     const isFinal = typeof answer !== "string" && answer.status < 500;
     if (isFinal || attempt === TRIES) {
       const said = typeof answer === "string" ? answer : `status ${answer.status}${await reasonIn(answer)}`;
       throw new SignerError(`${address.origin}${address.pathname} refused: ${said}`);
     }
+
     await pause(500 * attempt);
   }
 }

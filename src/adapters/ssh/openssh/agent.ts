@@ -11,11 +11,13 @@ export async function startAgent(socket: string, keys: readonly string[]): Promi
     agent.stdout.once("data", (line) => resolve(Number(line)));
     agent.once("close", () => reject(new Error(`ssh-agent did not start: ${agent.stderr.read()}`)));
   });
+
   for (const key of keys) {
     const adding = spawnOpenssh("ssh-add", ["-q", "-"], { SSH_AUTH_SOCK: socket });
     adding.stdin.end(key);
     await once(adding, "close");
   }
+
   return () => {
     agent.stdin.end();
     process.kill(pid);

@@ -38,6 +38,7 @@ export function opensshConnections(setting: OpensshConnectOptions): ConnectionPo
     const { offers, certificates } = setting.keys;
     const certificate = certificates === null ? null : await certificates.for(target.user);
     if (certificate !== null && "message" in certificate) return connectFailure("auth-failed", certificate.message);
+
     if (certificate !== null) await writeFile(`${socket}-cert.pub`, `${certificate.line}\n`, { mode: 0o600 });
     const words = [
       ...place.words,
@@ -46,11 +47,13 @@ export function opensshConnections(setting: OpensshConnectOptions): ConnectionPo
       ...(certificate === null ? [] : sshOption("CertificateFile", `${socket}-cert.pub`)),
       ...wordsFor(target, bastion),
     ];
+
     const identity = lookUpHostIdentity(setting.knownHosts, target.address, target.port);
     const stderr = await startOpensshMaster(target, { words, identity, offers, certificate, timeoutMs });
     return isConnectFailure(stderr) ? stderr : opensshLink(stderr, socket);
   };
   const pool = connectionPool(withConnectRetries(connectOnce));
+
   return {
     ...pool,
     async close() {
@@ -75,9 +78,11 @@ async function prepare({
 }: OpensshConnectOptions): Promise<Workplace> {
   await requireSsh();
   if (configFile !== null) await refuseCommitted(configFile);
+
   const directory = await mkdtemp(join(tmpdir(), "rollcall-ssh-"));
   const file = (name: string) => join(directory, name);
   await writeFile(file("known_hosts"), knownHosts.text, { mode: 0o600 });
+
   const named = keys.offers.flatMap(({ method }) => (method.type === "publickey" ? [method.key] : []));
   const [given] = keys.offers.flatMap(({ method }) => (method.type === "agent" ? [method.agent] : []));
   const stopAgent = named.length > 0 ? await startAgent(file("agent"), named) : () => {};
@@ -96,6 +101,7 @@ async function prepare({
     ServerAliveInterval: String(Math.max(1, Math.round(keepaliveIntervalMs / 1000))),
     IdentityFile: "none",
   };
+
   return {
     directory,
     words: [

@@ -60,6 +60,7 @@ function openSession(
     const log = sessionLog(socket);
     const child = spawnOpenssh("ssh", [...log.words, "-T", ...through, command]);
     let exit: ScriptReply["exit"] = null;
+
     // Only the first call decides the result.
     const settle = (result: SshSession | UnopenedSession): void => {
       clearTimeout(timer);
@@ -67,6 +68,7 @@ function openSession(
       log.remove();
       resolve(result);
     };
+
     const settleIfOpen = (): void => {
       if (log.showsOpenSession()) settle(session);
     };
@@ -75,6 +77,7 @@ function openSession(
       child.kill();
       settle({ kind: "unopened", why: "no-answer", detail: "no answer" });
     }, withinMs);
+
     const ended = new Promise<void>((end) => {
       child.on("close", async (code) => {
         settleIfOpen();
@@ -87,6 +90,7 @@ function openSession(
         end();
       });
     });
+
     const session: SshSession = {
       write: (piece, taken) => void child.stdin.write(piece, taken),
       endInput: () => void child.stdin.end(),
@@ -94,6 +98,7 @@ function openSession(
       ended,
       close: () => void child.kill(),
     };
+
     // Only the node writes to stdout, so this proves an open session before the next poll, and even on a full disk.
     child.stdout.once("data", () => settle(session));
     onStreamData(child.stdout, output.out);
@@ -111,6 +116,7 @@ function sendToMaster(socket: string, request: readonly number[] = []): Promise<
     const master = connect(socket);
     master.on("error", () => resolve(false));
     master.on("close", () => resolve(false));
+
     // A master that is shutting down still accepts connections, but no longer greets.
     master.on("data", () => resolve(true));
     master.on("connect", () => {

@@ -59,15 +59,18 @@ function runLogin(
       killProcessGroup(child);
       settle(null);
     }, timeoutMs);
+
     let log = "";
     child.stderr.setEncoding("latin1").on("data", (text: string) => {
       if (log.length < LOG_KEPT) log += text;
     });
     child.stdout.resume();
+
     const settle = (code: number | null): void => {
       clearTimeout(timer);
       resolve({ code, log, stderr: child.stderr });
     };
+
     // After a successful login the background process keeps the streams open, so `exit` fires but `close` does not.
     child.on("exit", (code) => {
       if (code !== 0) return;

@@ -33,6 +33,7 @@ export async function requireSsh(): Promise<void> {
     child.on("close", () => resolve(null));
   });
   if (missing === null) return;
+
   const hint = "install OpenSSH's client (Debian: apt-get install openssh-client)";
   const message =
     "some nodes are reached by the program ssh, which is missing here (transport: openssh, or a certificate)";

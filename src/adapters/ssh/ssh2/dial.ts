@@ -17,6 +17,7 @@ export function dialDirectly(target: NodeTarget, timeoutMs: number): Promise<Soc
       resolve(result);
     };
     const timer = setTimeout(() => settle(connectTimedOut(target, "TCP connection")), timeoutMs);
+
     // This listener is never removed, because an unhandled socket error would crash the process.
     socket.on("error", (error: NodeJS.ErrnoException) => settle(dialFailure(target, error.code ?? error.message)));
     // A dead peer never acknowledges the close, and the socket would keep this process alive for 15 minutes.
@@ -39,6 +40,7 @@ export function dialThrough(bastion: Client, target: NodeTarget, timeoutMs: numb
       resolve(result);
     };
     const timer = setTimeout(() => settle(connectTimedOut(target, "TCP connection")), timeoutMs);
+
     const lost = () => settle(connectFailure("unreachable", "the connection to its jump host was lost", true));
     try {
       bastion.forwardOut("127.0.0.1", 0, target.address, target.port, (error, channel) => {

@@ -143,6 +143,7 @@ function handshakeFailure(
       `no common SSH algorithm with ${formatHostPort(target)}: ${error.message}; transport: openssh supports more, such as post-quantum key exchange`,
     );
   }
+
   if (phase === "authentication" && typeof error.code === "number") {
     return connectFailure(
       "auth-failed",

@@ -41,6 +41,7 @@ function openSession(
     };
     const unopened = (why: UnopenedSession["why"], detail: string) => settle({ kind: "unopened", why, detail });
     const lost = () => unopened("link-lost", "the connection was closed");
+
     // On a half-open connection, ssh2 never calls back.
     const timer = setTimeout(() => unopened("no-answer", "no answer"), withinMs);
     client.once("close", lost);
@@ -67,6 +68,7 @@ function sessionOf(channel: ClientChannel, output: SessionOutput): SshSession {
   });
   onStreamData(channel, output.out);
   onStreamData(channel.stderr, output.err);
+
   return {
     write: (piece, taken) => void channel.write(piece, () => whenDrained(channel, taken)),
     endInput: () => void channel.end(),
@@ -109,10 +111,12 @@ async function attach(client: Client, command: string): Promise<number> {
   const channel = await new Promise<ClientChannel>((resolve, reject) => {
     client.exec(command, { pty }, (error, opened) => (error === undefined ? resolve(opened) : reject(error)));
   });
+
   let status: number | null = null;
   channel.on("exit", (code: number | null) => {
     status = code;
   });
+
   const disconnect = connectTerminal(channel);
   await new Promise((resolve) => channel.on("close", resolve));
   disconnect();
@@ -126,6 +130,7 @@ function connectTerminal(channel: ClientChannel): () => void {
   stdin.pipe(channel);
   channel.pipe(stdout, { end: false });
   stdout.on("resize", resize);
+
   return () => {
     stdout.off("resize", resize);
     stdin.unpipe(channel);

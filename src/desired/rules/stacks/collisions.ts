@@ -6,8 +6,9 @@ import type { NodeDeclarations, PlacedService, StackProblem } from "./placed-ser
 export function findPortCollisions({ services }: NodeDeclarations): readonly StackProblem[] {
   const bindings = services.flatMap((service) => service.model.ports.flatMap((port) => bindingOf(service, port) ?? []));
   return bindings.flatMap((later, index) => {
-    const earlier = bindings.find((one, before) => before < index && collide(one, later));
+    const earlier = bindings.find((binding, before) => before < index && collide(binding, later));
     if (earlier === undefined) return [];
+
     const port = `${Math.max(earlier.first, later.first)}${later.protocol === "tcp" ? "" : `/${later.protocol}`}`;
     return {
       at: later.service.at,

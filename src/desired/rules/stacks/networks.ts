@@ -11,9 +11,11 @@ export function findNetworkProblems(node: NodeDeclarations): readonly StackProbl
   return node.services.flatMap(({ at, stack, claims }) =>
     claims.networks.flatMap(({ name, isExternal }): readonly StackProblem[] => {
       if (!isExternal || BUILT_IN.has(name)) return [];
+
       const creators = findCreators(name, node);
       const earlier = rolesBefore(at.role.stem, node);
       if (creators.some(({ role }) => earlier.has(role.stem))) return [];
+
       const joins = `${stack.name} joins the external network ${name}`;
       const creator = creators[0]?.role.stem;
       const problem =
@@ -41,6 +43,7 @@ function findCreators(network: string, { resources, services }: NodeDeclarations
   );
   const ensuring = services.filter(({ stack }) => Object.hasOwn(stack.ensure_networks ?? {}, network));
   const stacks = defining.length > 0 ? defining : ensuring;
+
   const commands = resources.filter(({ declared: { spec } }) => {
     const run = "run" in spec ? String(spec.run) : "";
     return run.includes("network create") && run.split(/[^\w.-]+/).includes(network);
@@ -88,7 +91,7 @@ function findRepeatedNames(members: readonly Member[]): readonly StackProblem[] 
     others.flatMap(({ member: later }) => {
       const earlier = first?.member;
       if (earlier === undefined || earlier.service.stack.name === later.service.stack.name) return [];
-      if ([earlier, later].every((one) => one.service.model.name === name && hasOwnName(one))) return [];
+      if ([earlier, later].every((member) => member.service.model.name === name && hasOwnName(member))) return [];
       return {
         at: later.service.at,
         code: "ambiguous-service",

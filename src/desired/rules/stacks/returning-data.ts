@@ -11,10 +11,12 @@ export function findUnreturnableData({ resources, services }: NodeDeclarations):
     const stack = presentStack(at.declared);
     return stack?.rollback_data ? { at, stack } : [];
   });
+
   const hasRepository = resources.some(({ declared: { spec } }) => {
     const settings = resourceType(spec.type).backsUp?.(spec);
     return settings && !("external" in settings);
   });
+
   return returning.flatMap(({ at, stack }) => {
     const refuse = (why: string, way: string): StackProblem => ({
       at,
@@ -23,11 +25,13 @@ export function findUnreturnableData({ resources, services }: NodeDeclarations):
       hint: `${way}, or remove rollback_data.`,
       isErrorIfNew: true,
     });
+
     const own = storageOf(modelOf(stack), "covered").flatMap(({ source }) => source ?? []);
     const sharing = services.find(
       (other) =>
-        other.stack !== stack && other.model.storage.some(({ source }) => own.some((one) => isWithin(source, one))),
+        other.stack !== stack && other.model.storage.some(({ source }) => own.some((path) => isWithin(source, path))),
     );
+
     // A rollback is all or nothing, and none follows once a stack has opened.
     const first = returning.find((other) => other.at.role === at.role)?.stack ?? stack;
     return [

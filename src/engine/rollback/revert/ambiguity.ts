@@ -29,7 +29,8 @@ interface Change {
 async function* changesOf(search: Search, ports: GitPorts): AsyncGenerator<Change> {
   const merges = new MergeHistory({ ...ports, forge: WITHOUT_GITHUB }, { branch: "", commit: "HEAD" });
   for await (const { id, firstParent } of search.paths?.length === 0 ? [] : merges.commits(search)) {
-    const [before, after] = [firstParent && (await ports.repository.at(firstParent)), await ports.repository.at(id)];
+    const before = firstParent && (await ports.repository.at(firstParent));
+    const after = await ports.repository.at(id);
     if (!before || !after) return;
     yield { commit: id, before, after };
   }
@@ -54,9 +55,11 @@ export async function findChangeOutsideRoleFiles(
   const { roles, groups } = readDraft(now);
   const isGiven = groups.some(({ value }) => value.roles.includes(ownerOf(unit)));
   if (!isGiven && !roles.some(({ stem, value }) => stem === ownerOf(unit) && value.syntax === "jinja")) return null;
+
   const nodesIn = (state: DesiredState | null) => state?.nodes.filter((node) => renderingOf(state, unit, node)) ?? [];
   for await (const { commit, before, after } of changesOf({ units: [unit] }, ports)) {
-    const [had, has] = [loadDesired(before).state, loadDesired(after).state];
+    const had = loadDesired(before).state;
+    const has = loadDesired(after).state;
     if (isGiven && nodesIn(had).length === 0 && nodesIn(has).length > 0)
       return { why: `a group gave ${unit} to its nodes`, commits: [commit] };
     if (earlier.content(name, before) !== earlier.content(name, after)) return null;
@@ -77,13 +80,15 @@ export async function findFailureOutsideRoleFiles(
   const attempts = attemptsOf(observedState.rollouts, unit);
   const failed = attempts.findLast(({ result }) => result === "failed");
   if (failed === undefined) return null;
+
   const digestIn = (files: DesiredFiles): string | undefined => {
     const { state } = loadDesired(files);
     return state === null ? undefined : assignmentIn(state, unit, failed.node)?.digest;
   };
   const resultOf = (digest: string | undefined) =>
-    attempts.findLast((one) => one.node === failed.node && one.digest === digest)?.result;
+    attempts.findLast((attempt) => attempt.node === failed.node && attempt.digest === digest)?.result;
   if (resultOf(digestIn(now)) !== "failed") return null;
+
   const commits: string[] = [];
   for await (const { commit, before, after } of changesOf({ units: [unit] }, ports)) {
     if (earlier.content(name, before) !== earlier.content(name, after)) return null;
@@ -105,18 +110,23 @@ export async function findDoubtfulVersion(
   ports: GitPorts,
 ): Promise<RevertAmbiguity | null> {
   const digest = earlier.digest(name, then);
-  const [current, restored] = [earlier.content(name, now), earlier.content(name, then)];
+  const current = earlier.content(name, now);
+  const restored = earlier.content(name, then);
   if (digest === null || current === null || current === restored) return null;
+
   const paths = earlier.files(name, now);
   const newest = (await ports.history.newestChange(paths)) ?? commit;
   let count = 0;
+
   const rollout = foldRollout(observedState.rollouts.get(rolloutId(unit, digest)) ?? []);
   for await (const change of changesOf({ paths, head: commit }, ports)) {
     const previous = earlier.content(name, change.before);
     if (previous === restored) continue;
+
     const commits = [newest, change.commit];
     if (rollout !== null && rollout.failures.size > 0 && rollout.succeeded.size === 0)
       return { why: `the previous version of ${unit} failed too`, commits };
+
     if (previous === current)
       return {
         why: `${unit} has already been reverted, and another revert would bring the reverted version back`,
@@ -140,9 +150,12 @@ export async function findDoubtfulReplacement(
   const broughtBy = new Map<string, string>();
   const rolesIn = (files: DesiredFiles): ReadonlyMap<string, readonly string[]> =>
     new Map(readDraft(files).nodes.map(({ stem, value }) => [stem, value.roles]));
+
   for await (const { commit, before, after } of changesOf({ paths: [...open].map(nodeFile) }, ports)) {
-    const [had, has, hadUnit] = [rolesIn(before), rolesIn(after), new Set(earlier.nodes(name, before))];
-    for (const node of [...open].filter((one) => !hadUnit.has(one))) {
+    const had = rolesIn(before);
+    const has = rolesIn(after);
+    const hadUnit = new Set(earlier.nodes(name, before));
+    for (const node of [...open].filter((name) => !hadUnit.has(name))) {
       const lost = without(had.get(node), has.get(node));
       const gained = without(has.get(node), had.get(node)).filter((role) => unitId("role", role) !== unit);
       const brought = broughtBy.get(node);
@@ -159,7 +172,7 @@ export async function findDoubtfulReplacement(
 }
 
 function without(all: readonly string[] = [], others: readonly string[] = []): readonly string[] {
-  return all.filter((one) => !others.includes(one));
+  return all.filter((role) => !others.includes(role));
 }
 
 function unclearSwap(lost: readonly string[], gained: readonly string[]): string | null {

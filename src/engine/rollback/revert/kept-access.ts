@@ -25,12 +25,15 @@ export function withoutRestoredAccess(
     const state = writes && loadDesired(overlayWrites(now, writes)).state;
     return state ? findRestoredAccess(current, state).length : Number.POSITIVE_INFINITY;
   };
-  let [writes, restored] = [given, count(given)];
+
+  let writes = given;
+  let restored = count(given);
   const whole = given.map(
     ({ path }): Omission =>
       (all) =>
         all.filter((write) => write.path !== path),
   );
+
   for (const omit of [...given.flatMap((write) => partsOf(write, now)), ...whole]) {
     if (restored === 0) break;
     const fewer = omit(writes);
@@ -43,20 +46,24 @@ export function withoutRestoredAccess(
 function partsOf(write: FileWrite, now: DesiredFiles): readonly Omission[] {
   const { path } = write;
   const isManifest = fileKind(path).kind === "role";
-  const [main, written] = [now.read(path)?.bytes(), bytesOf(write)];
+  const main = now.read(path)?.bytes();
+  const written = bytesOf(write);
   if (main === undefined || written === null || !(isManifest || hasSettings(path))) return [];
+
   const edit =
     (change: (bytes: Uint8Array) => string | null): Omission =>
     (writes) => {
-      const text = change(bytesOf(writes.find((one) => one.path === path) ?? write) ?? written);
-      return text === null ? null : writes.map((one) => (one.path === path ? { ...one, text } : one));
+      const text = change(bytesOf(writes.find((write) => write.path === path) ?? write) ?? written);
+      return text === null ? null : writes.map((write) => (write.path === path ? { ...write, text } : write));
     };
+
   const variables = changedVariables({ theirs: main, base: written }).map((name) =>
     edit((ours) => {
       const values = revertValues({ theirs: main, base: ours, ours }, (keys) => keys[0] === "vars" && keys[1] === name);
       return values?.text ?? null;
     }),
   );
+
   const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
   const entries = isManifest ? differingEntries(decode(written), decode(main)) : [];
   return [...variables, ...entries.map((entry) => edit((ours) => withEntryOf(decode(ours), decode(main), entry)))];

@@ -23,7 +23,7 @@ export function revertMovedFiles(
   for (const path of paths) {
     const heirs = successions.find(({ role }) => role === roleOfFile(path))?.heirs ?? [];
     if (heirs.length === 0) return null;
-    const moved = editedSince.filter((one) => heirs.includes(roleOfFile(one) ?? ""));
+    const moved = editedSince.filter((file) => heirs.includes(roleOfFile(file) ?? ""));
     const own = revertMovedFile(path, { before, after }, overlayWrites(now, [...writes.values()]), { heirs, moved });
     if (own === null) return null;
     for (const write of own) writes.set(write.path, write);
@@ -41,27 +41,31 @@ function revertMovedFile(
   now: DesiredFiles,
   { heirs, moved }: Record<"heirs" | "moved", readonly string[]>,
 ): readonly FileWrite[] | null {
-  const [old, changed] = [before.read(path), after.read(path)];
+  const old = before.read(path);
+  const changed = after.read(path);
   const restored = (to: string): FileWrite => ({ path: to, text: old?.bytes() ?? null, ...executableBitOf(old) });
   const isManifest = fileKind(path).kind === "role";
-  const [copy, otherCopy] = moved.filter((one) => changed !== undefined && now.read(one)?.sha256 === changed.sha256);
+  const [copy, otherCopy] = moved.filter((file) => changed !== undefined && now.read(file)?.sha256 === changed.sha256);
   if (copy !== undefined && otherCopy === undefined) return [restored(copy)];
+
   const [heir, otherHeir] = heirs;
   if (changed === undefined && !isManifest && heir !== undefined && otherHeir === undefined) {
     const target = roleFilesDirectory(heir) + path.slice(roleFilesDirectory(roleOfFile(path) ?? "").length);
     return now.read(path) === undefined && now.read(target) === undefined ? [restored(target)] : null;
   }
+
   // Counters only rise, so a manifest's `version` is no part of the change.
-  const [earlier, later] = [old, changed].map((one) => {
-    const text = one && decodeUtf8(one.bytes());
+  const [earlier, later] = [old, changed].map((content) => {
+    const text = content && decodeUtf8(content.bytes());
     return isManifest ? text?.replace(/^version:.*$/m, "version:") : text;
   });
   if (earlier === undefined || later === undefined) return null;
-  const candidates = [path, ...moved].flatMap((one) => {
-    const content = now.read(one);
+
+  const candidates = [path, ...moved].flatMap((file) => {
+    const content = now.read(file);
     const text = content && decodeUtf8(content.bytes());
-    return text === undefined ? [] : [[one, text] as const];
+    return text === undefined ? [] : [[file, text] as const];
   });
   const edited = revertMovedLines({ before: earlier, after: later }, new Map(candidates));
-  return edited && [...edited].map(([one, text]) => ({ path: one, text }));
+  return edited && [...edited].map(([file, text]) => ({ path: file, text }));
 }

@@ -72,6 +72,7 @@ export async function prepareRangeRevert(
         why,
       })),
     );
+
   const isExact = reverted.returning === undefined && !reverted.overwritten?.length;
   return { ...reverted, from: sourceUndoing(commit), isExact };
 }

@@ -44,23 +44,29 @@ export async function prepareUnitRevert(
   const earlier = unitKindOf(unit)?.earlier ?? null;
   if (earlier === null) return refuseParcel(name);
   if ((await ports.repository.status()).head === null) return NO_HISTORY;
+
   const observedState = await ports.readObserved();
   const rollbacks = findHoldingRollbacks(unit, observedState);
   if (rollbacks.length > 0) return ofRollbacks(ports, now, rollbacks);
+
   const reverted = { unit, name, earlier, observedState };
   const source = await (merge === null ? sourceOf(ports, now, reverted) : sourceBefore(ports, merge, reverted));
   if ("code" in source) return source;
+
   const then = source.isFirst ? NO_FILES : await ports.repository.at(source.commit);
   if (then === undefined) return refuseShallowClone(source.commit);
+
   const restored = earlier.restored(name, then, now);
   if (restored.kind === "by-hand") return refuseConflicts([restored]);
   if (source.isFirst) return { ...restored, from: source, isExact: true };
+
   const having = (files: DesiredFiles) => earlier.nodes(name, files);
   const revertContext = { now, writes: restored.writes, having, observedState, since: source.commit, before: then };
   const writes = await withReplacedRoles(revertContext, ports);
   const after = overlayWrites(now, writes);
   const staying = new Set(having(after));
   const losing = new Set(having(now).filter((node) => !staying.has(node)));
+
   const roles = new Map(
     readDraft(after).nodes.flatMap(({ stem, value }) => (losing.has(stem) ? [[stem, value.roles] as const] : [])),
   );
@@ -68,6 +74,7 @@ export async function prepareUnitRevert(
     (merge === null ? await findDoubtfulVersion(reverted, { now, then, commit: source.commit }, ports) : null) ??
     (await findDoubtfulReplacement(reverted, roles, ports));
   if (doubt !== null) return refuseAmbiguity(doubt);
+
   const isExact = await undoesOneChange(ports, reverted, { now, then }, merge);
   return { ...restored, writes, from: source, isExact, returning: { units: [unit], commit: source.commit } };
 }
@@ -96,6 +103,7 @@ async function sourceOf(
     (await findFailureOutsideRoleFiles(reverted, now, ports)) ??
     (await findChangeOutsideRoleFiles(reverted, now, ports));
   if (elsewhere !== null) return refuseAmbiguity(elsewhere);
+
   const release = await ports.findLastGoodRelease(observedState);
   if (release !== undefined) {
     const { commit, unitDigest, at } = release.latest;
@@ -105,9 +113,11 @@ async function sourceOf(
       subject: backTo(unit, commit),
     };
   }
+
   const paths = earlier.files(name, now);
   const newest = paths.length === 0 ? null : await ports.history.newestChange(paths);
   if (newest === null) return refuseUnknownName(unit, now);
+
   const parent = (await ports.history.commit(newest))?.firstParent ?? null;
   const why = `${unit} returns to its state before commit ${newest.slice(0, 12)}`;
   return parent === null
@@ -128,6 +138,7 @@ async function sourceBefore(
       message: `this pull request changed ${unit} through other files, so reverting its own files would not undo it`,
       hint: [{ do: "revert-commit" }],
     };
+
   const why = `${unit} returns to its state at commit ${merge.before.slice(0, 12)}`;
   return { commit: merge.before, why, subject: backTo(unit, merge.before) };
 }
@@ -141,10 +152,10 @@ function findHoldingRollbacks(unit: string, observedState: ObservedState): reado
   const holding = [...rollbacksByUnit(observedState).values()].flatMap(([last]) =>
     last?.endedBy === null ? last : [],
   );
-  const keysOf = (one: LoggedRollback | undefined) =>
-    one?.span.changes.map((change) => change.pull_request ?? change.commit) ?? [];
-  const own = keysOf(holding.find((one) => one.unit === unit));
-  return holding.filter((one) => keysOf(one).some((key) => own.includes(key)));
+  const keysOf = (rollback: LoggedRollback | undefined) =>
+    rollback?.span.changes.map((change) => change.pull_request ?? change.commit) ?? [];
+  const own = keysOf(holding.find((rollback) => rollback.unit === unit));
+  return holding.filter((rollback) => keysOf(rollback).some((key) => own.includes(key)));
 }
 
 async function ofRollbacks(

@@ -25,6 +25,7 @@ export function refuseUnknownName(what: string, now: DesiredFiles): RevertRefusa
     near === undefined
       ? "specify a commit, or a role as role:<name>; fetch the commit first if this clone lacks it"
       : `did you mean ${near}?`;
+
   return {
     code: UNKNOWN_REVERT,
     message: `${what} is neither a commit in this clone nor a unit`,

@@ -44,29 +44,34 @@ export function withRemovedAdditions(
   given: readonly FileWrite[],
   observedState: ObservedState,
 ): RevertWithRemovals {
-  const [current, reverted] = [loadDesired(now).state, loadDesired(overlayWrites(now, given)).state];
+  const current = loadDesired(now).state;
+  const reverted = loadDesired(overlayWrites(now, given)).state;
   if (current === null || reverted === null) return { writes: given, removed: [], staying: [] };
+
   const states = { current, reverted };
   const additions = findAdditions(states, observedState);
-  const removed = new Set(additions.filter((one) => !staysOnNode(one)));
+  const removed = new Set(additions.filter((addition) => !staysOnNode(addition)));
   const foreign = additions.filter(({ fate }) => fate === null);
   const removable = additions.filter(
-    (one) => !removed.has(one) && mayRemove(one, states) && !foreign.some((other) => goesWith(other, one)),
+    (addition) =>
+      !removed.has(addition) && mayRemove(addition, states) && !foreign.some((other) => goesWith(other, addition)),
   );
+
   let writes = given;
-  for (const those of groupBy(removable, (one) => (keepsRole(one, states) ? one.unit : "")).values()) {
+  for (const those of groupBy(removable, (addition) => (keepsRole(addition, states) ? addition.unit : "")).values()) {
     const added = declareAbsent(overlayWrites(now, writes), those, states);
     if (added === null) continue;
     const all = [...writes.filter(({ path }) => !added.some((write) => write.path === path)), ...added];
     // A vendored role, for example, must not be edited. Its additions then stay, and are named.
     if (loadDesired(overlayWrites(now, all)).state === null) continue;
     writes = all;
-    for (const one of those) removed.add(one);
+    for (const addition of those) removed.add(addition);
   }
+
   return {
     writes,
     removed: [...removed].map(nameOnNode),
-    staying: additions.filter((one) => !removed.has(one)).map(nameOnNode),
+    staying: additions.filter((addition) => !removed.has(addition)).map(nameOnNode),
   };
 }
 
@@ -81,11 +86,13 @@ function resourcesOn(state: DesiredState, name: string): readonly DeclaredResour
 
 function findAdditions({ current, reverted }: States, observedState: ObservedState): readonly Addition[] {
   const units = [...current.roles.keys()].map((role) => unitId("role", role));
-  return findUndeclaredResources(reverted, observedState, units).flatMap((one) => {
-    const all = resourcesOn(current, one.node);
-    const position = all.findIndex(({ role, spec }) => role === one.owned.role && spec.id === one.owned.id);
+  return findUndeclaredResources(reverted, observedState, units).flatMap((undeclaredResource) => {
+    const all = resourcesOn(current, undeclaredResource.node);
+    const position = all.findIndex(
+      ({ role, spec }) => role === undeclaredResource.owned.role && spec.id === undeclaredResource.owned.id,
+    );
     const resource = all[position];
-    return resource === undefined ? [] : { ...one, resource, position };
+    return resource === undefined ? [] : { ...undeclaredResource, resource, position };
   });
 }
 
@@ -109,10 +116,12 @@ function mayRemove(addition: Addition, states: States): boolean {
   const type = resourceType(resource.spec.type);
   // Only the node can tell whether a directory holds data.
   if (fate === null || type.provides === "directory" || !isRemovedByRollback(resource)) return false;
+
   // An id can have moved to a path that the node has not got yet, and text that looks like a template would be expanded.
   const keys = Object.entries(type.removal(resource.spec) ?? {});
   if (keys.some(([key, value]) => owned.removal?.[key] !== value || /\{[{%#]/.test(value))) return false;
   if (keepsRole(addition, states)) return reverted.roles.get(owned.role)?.mode === "enforce";
+
   // A role of removals would neither drain the node nor wait until a replacement works.
   const isReplaced = assignmentsOn(reverted, node).some(({ unit }) => assignmentIn(current, unit, node) === undefined);
   return !isReplaced && !current.roles.get(owned.role)?.drain;
@@ -137,11 +146,11 @@ function declareAbsent(
 
 /** Returns one entry for each resource, last applied first. One that is not for all `targets` names its nodes. */
 function removalEntries(additions: readonly Addition[], targets: number, states: States): readonly RemovalEntry[] {
-  const stacks = additions.filter((one) => stackDirectory(one.resource) !== null);
+  const stacks = additions.filter((addition) => stackDirectory(addition.resource) !== null);
   const entries = additions
-    .filter((one) => !stacks.some((stack) => goesWith(one, stack)))
+    .filter((addition) => !stacks.some((stack) => goesWith(addition, stack)))
     .toSorted((a, b) => b.position - a.position)
-    .map((one) => ({ node: one.node, entry: removalEntry(one, states) }));
+    .map((addition) => ({ node: addition.node, entry: removalEntry(addition, states) }));
   return [...groupBy(entries, ({ entry }) => JSON.stringify(entry)).values()].map((those) => {
     const nodes = [...new Set(those.map(({ node }) => node))].sort();
     return { ...those[0]?.entry, only: nodes.length === targets ? [] : nodes };
@@ -153,23 +162,29 @@ function removalEntry({ resource, node }: Addition, { current, reverted }: State
   const { spec } = resource;
   const all = resourcesOn(current, node);
   const remaining = resourcesOn(reverted, node);
-  const triggers = all.flatMap((one) => {
-    const type = resourceType(one.spec.type);
+  const triggers = all.flatMap((entry) => {
+    const type = resourceType(entry.spec.type);
     if (type.trigger === undefined || type.containers) return [];
+
     const trigger = type.trigger(
-      one,
+      entry,
       resource,
       NO_FACTS,
-      all.filter(({ role }) => role === one.role),
+      all.filter(({ role }) => role === entry.role),
     );
     return trigger?.unit.user === null
-      ? { ...trigger, remains: remaining.some((other) => other.spec.id === one.spec.id) }
+      ? { ...trigger, remains: remaining.some((other) => other.spec.id === entry.spec.id) }
       : [];
   });
+
   const unitsTo = (how: "restart" | "reload"): readonly string[] => {
-    const names = [...(spec[`${how}s`] ?? []), ...triggers.flatMap((one) => (one.how === how ? one.unit.name : []))];
+    const names = [
+      ...(spec[`${how}s`] ?? []),
+      ...triggers.filter((trigger) => trigger.how === how).map((trigger) => trigger.unit.name),
+    ];
     return [...new Set(names)].filter((name) => !triggers.some(({ unit, remains }) => unit.name === name && !remains));
   };
+
   const directory = stackDirectory(resource);
   const removal = resourceType(spec.type).removal(spec);
   return {

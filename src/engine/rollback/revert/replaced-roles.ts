@@ -34,19 +34,21 @@ export async function withReplacedRoles(revertContext: RevertContext, ports: Git
   const staying = new Set(having(after));
   const losing = new Set(having(now).filter((node) => !staying.has(node)));
   if (losing.size === 0) return writes;
+
   const replaced = await leftWith(losing, revertContext, ports);
   const { nodes, names } = readDraft(after);
   const { states } = withCurrentNodeNames(
     observedState,
     nodes.map(({ value }) => value),
   );
+
   const earlier = readDraft(before).names.roles;
   const isKnown = (role: string) => names.roles.has(role) || earlier.has(role);
   for (const { stem, value } of nodes.filter((node) => losing.has(node.stem))) {
     const there = (states.get(stem)?.markers ?? []).flatMap(({ unit, proved, result }) => {
-      const one = parseUnit(unit);
-      const isThere = one?.kind === "role" && one.name !== BASE_ROLE && proved !== null && result !== "released";
-      return isThere && !value.roles.includes(one.name) && isKnown(one.name) ? one.name : [];
+      const parsed = parseUnit(unit);
+      const isThere = parsed?.kind === "role" && parsed.name !== BASE_ROLE && proved !== null && result !== "released";
+      return isThere && !value.roles.includes(parsed.name) && isKnown(parsed.name) ? parsed.name : [];
     });
     const known = replaced.get(stem);
     const roles = new Set([...(known?.roles ?? []), ...there]);
@@ -68,18 +70,21 @@ async function leftWith(
     new Map(readDraft(files).nodes.map(({ stem, value }) => [nameOf(stem), value.roles]));
   const current = rolesIn(now);
   const open = new Set(losing);
+
   let after = current;
   for (const commit of [...(await history.changes(since, "HEAD", MAX)), since]) {
     const then = await repository.at(commit);
     if (then === undefined) break;
+
     const before = rolesIn(then);
     const had = new Set(having(then).map(nameOf));
-    for (const node of [...open].filter((one) => !had.has(one))) {
+    for (const node of [...open].filter((name) => !had.has(name))) {
       open.delete(node);
-      const lost = (before.get(node) ?? []).filter((one) => !after.get(node)?.includes(one));
-      const roles = lost.filter((one) => !current.get(node)?.includes(one));
+      const lost = (before.get(node) ?? []).filter((role) => !after.get(node)?.includes(role));
+      const roles = lost.filter((role) => !current.get(node)?.includes(role));
       if (roles.length > 0) replaced.set(node, { roles, had: then });
     }
+
     if (open.size === 0) break;
     after = before;
   }

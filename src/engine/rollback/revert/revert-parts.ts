@@ -22,9 +22,11 @@ export function revertParts(
   if (fileKind(path).kind !== "role")
     return { writes: [{ path, text: theirs ?? null }], overwritten: [{ path, key: null, commit, valueIn: decode }] };
   if (theirs === undefined || base === undefined) return null;
+
   const keys = revertValues({ theirs, base, ours }, ([key]) => key !== "resources" && key !== "version");
   const entries = keys && revertEntries(decode(theirs), decode(base), keys.text);
   if (keys === null || entries === null) return null;
+
   const overwritten = entries.overwritten.map(
     (key): OverwrittenPart => ({ path, key, commit, valueIn: (file) => contentOfEntry(decode(file), key) }),
   );

@@ -53,8 +53,11 @@ export async function revertRange(
   const isGone = (path: string): boolean => gone.includes(roleOfFile(path) ?? "");
   const successions = findSuccessions(range, now);
   const plainWrites = plain !== null && "writes" in plain ? plain.writes : null;
+
   // Lines can merge cleanly in a role that no longer has their resource.
-  const missed = successions.filter((one) => plainWrites !== null && missesMovedResource(one, now, plainWrites));
+  const missed = successions.filter(
+    (succession) => plainWrites !== null && missesMovedResource(succession, now, plainWrites),
+  );
   const displaced = changedPaths(before, after).filter(
     (path) =>
       isGone(path) ||
@@ -62,9 +65,11 @@ export async function revertRange(
       (roleOfFile(path) !== null && conflicts.includes(path)),
   );
   if (displaced.length === 0 && conflicts.length === 0) return plain;
+
   const concerned = successions.filter(({ role }) => displaced.some((path) => roleOfFile(path) === role));
   const inHeirs = await revertInHeirs(history, now, range, returnTo, { displaced, successions: concerned });
   if (inHeirs !== null) return inHeirs;
+
   // Restoring a role that has lost its nodes or the changed resources would only look like a revert.
   const lost = displaced.flatMap((path) => {
     const succession = concerned.find(({ role, moved }) => role === roleOfFile(path) && moved.length > 0);
@@ -86,15 +91,17 @@ async function revertInHeirs(
   { displaced, successions }: { readonly displaced: readonly string[]; readonly successions: readonly Succession[] },
 ): Promise<RevertResult> {
   const moved = revertMovedFiles(displaced, range, now, successions) ?? [];
-  const heirs = [...new Set(successions.flatMap((one) => one.heirs))]
+  const heirs = [...new Set(successions.flatMap((succession) => succession.heirs))]
     .filter((heir) => moved.some(({ path }) => roleOfFile(path) === heir))
     .map((heir) => unitId("role", heir));
   if (heirs.length === 0) return null;
+
   const isInPlace = (path: string): boolean => !displaced.includes(path);
   const others = { before: onlyPaths(range.before, isInPlace), after: onlyPaths(range.after, isInPlace) };
   const rest = await revertInPlace(history, overlayWrites(now, moved), others, returnTo);
   if (rest !== null && "conflicts" in rest) return rest;
   if (rest?.returning) return { conflicts: displaced.map(movedAndChanged) };
+
   const writes = joinWrites(moved, rest?.writes ?? []);
   return editsChangedResources(successions, now, writes) ? { ...rest, writes, heirs } : null;
 }
@@ -113,6 +120,7 @@ async function revertInPlace(
 ): Promise<RevertResult> {
   const { writes, merges, conflicts, empty } = planCommitRevert(before, after, now);
   if (empty) return null;
+
   const merged: FileWrite[] = [];
   const clashes: RevertConflict[] = [...conflicts];
   const overwritten: OverwrittenPart[] = [];
@@ -124,10 +132,13 @@ async function revertInPlace(
     else merged.push({ path, text });
     for (const key of values?.overwritten ?? []) overwritten.push(overwrittenKey(path, key, returnTo ?? ""));
   }
+
   const clean = [...writes, ...merged];
   if (clashes.length === 0) return { writes: clean, overwritten };
+
   const roles = clashes.flatMap(({ path }) => roleOfFile(path) ?? []);
   if (returnTo === null || roles.length < clashes.length) return { conflicts: clashes };
+
   const names = [...new Set(roles)];
   const rest = clean.filter(({ path }) => !names.includes(roleOfFile(path) ?? ""));
   return {

@@ -29,6 +29,7 @@ export function findSuccessions(
   const roles = [...new Set(paths.flatMap((path) => roleOfFile(path) ?? []))].filter((role) => editedSince.has(role));
   const [then, current] = roles.length === 0 ? [] : [loadDesired(whole).state, loadDesired(now).state];
   if (!then || !current) return [];
+
   const losses = roles.flatMap((role) => {
     const taken = [...findTakenAssets([then, current], role)];
     return taken.length === 0 ? [] : { role, taken };
@@ -36,13 +37,15 @@ export function findSuccessions(
   const undone = paths.map((path) => ({ path, text: before.read(path)?.bytes() ?? null }));
   const earlier = losses.length === 0 ? null : loadDesired(overlayWrites(whole, undone)).state;
   if (earlier === null) return [];
+
   return losses.map(({ role, taken }) => {
     const changed = findChangedAssets([earlier, then], [role]);
-    const changedOf = (assets: ReadonlySet<string>): readonly string[] => [...assets].filter((one) => changed.has(one));
+    const changedOf = (assets: ReadonlySet<string>): readonly string[] =>
+      [...assets].filter((asset) => changed.has(asset));
     // The settings of a role that existed already are its own, so it counts only for a resource of the change.
-    const heirs = taken.flatMap(([heir, assets]) =>
-      !then.roles.has(heir) || changedOf(assets).length > 0 ? heir : [],
-    );
+    const heirs = taken
+      .filter(([heir, assets]) => !then.roles.has(heir) || changedOf(assets).length > 0)
+      .map(([heir]) => heir);
     return { role, heirs, changed, moved: taken.flatMap(([, assets]) => changedOf(assets)), current };
   });
 }
@@ -67,7 +70,7 @@ export function editsChangedResources(
 ): boolean {
   const reverted = loadDesired(overlayWrites(now, writes)).state;
   if (reverted === null) return false;
-  const changed = new Set(successions.flatMap((one) => [...one.changed]));
+  const changed = new Set(successions.flatMap((succession) => [...succession.changed]));
   const edited = new Set(
     successions.flatMap(({ role, heirs, current }) => [...findChangedAssets([current, reverted], [role, ...heirs])]),
   );

@@ -27,7 +27,7 @@ export function findUndeclaredResources(
       // What rollcall has neither created nor can remove, such as a health check, leaves nothing behind.
       const owned = proved.resources
         .filter(({ removal, on_release }) => removal !== null || on_release !== null)
-        .map((one) => ({ ...one, role: ownerOf(unit), on_release: one.on_release ?? "keep" }));
+        .map((resource) => ({ ...resource, role: ownerOf(unit), on_release: resource.on_release ?? "keep" }));
       const { released } = classifyOwnedResources(owned, assignmentsOf(node, state));
       return released.map((entry) => ({ ...entry, node: node.name, unit, fate: fates.get(entry.owned.id) ?? null }));
     }),

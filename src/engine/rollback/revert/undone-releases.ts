@@ -42,13 +42,16 @@ export async function withReleasesUndone(
     const named = await keysChangedBy(changes?.map(({ commit }) => commit) ?? releases, { repository, history });
     let undone: DesiredFiles | undefined;
     for (const commit of releases.toReversed()) {
-      const [before, after] = [await repository.at(target), await repository.at(commit)];
+      const before = await repository.at(target);
+      const after = await repository.at(commit);
       if (before === undefined || after === undefined) throw unreadableVersion(unit, before ? commit : target);
+
       const isOwn = (path: string): boolean => roleOfFile(path) === ownerOf(unit);
       const rest = withoutUndoneFiles({ before, after }, undone);
       const own = { before: onlyPaths(before, isOwn), after: onlyPaths(rest, isOwn), whole: after };
       undone = after;
       revert = joinReverts(revert, await revertRoleFiles(history, overlayWrites(now, revert.writes), own, target));
+
       const span = { unit, target, named };
       revert = joinReverts(revert, revertVariables(overlayWrites(now, revert.writes), { before, after }, span));
     }
@@ -76,7 +79,8 @@ async function keysChangedBy(
   const keys = new Set<string>();
   for (const commit of commits) {
     const parent = (await history.commit(commit))?.firstParent;
-    const [before, after] = [parent && (await repository.at(parent)), await repository.at(commit)];
+    const before = parent && (await repository.at(parent));
+    const after = await repository.at(commit);
     if (!before || !after) continue;
     for (const path of changedPaths(before, after).filter(hasSettings)) {
       const [theirs, base] = [before, after].map((files) => files.read(path)?.bytes());
@@ -97,6 +101,7 @@ async function revertRoleFiles(
     result !== null && "writes" in result ? result : { writes: [] };
   const byLines = await revertRange(history, now, range, null);
   if (byLines === null || "writes" in byLines) return writesOf(byLines);
+
   const conflicts = byLines.conflicts.map(({ path }) => path);
   const parts = conflicts.flatMap((path) => revertParts(path, now, range, target) ?? []);
   const isClean = (path: string): boolean => !conflicts.includes(path);
@@ -112,7 +117,7 @@ function joinReverts(first: RevertWrites, second: RevertWrites): RevertWrites {
   const keys = [first, second].flatMap(({ overwritten = [] }) => overwritten);
   return {
     writes: joinWrites(first.writes, second.writes),
-    overwritten: [...new Map(keys.map((one) => [`${one.path} ${one.key}`, one])).values()],
+    overwritten: [...new Map(keys.map((part) => [`${part.path} ${part.key}`, part])).values()],
     heirs: [...new Set([first, second].flatMap(({ heirs = [] }) => heirs))],
     ...(returning && { returning: { ...returning, units } }),
   };
@@ -132,6 +137,7 @@ function revertVariables(
     const [theirs, base, ours] = [before, after, now].map((files) => files.read(path)?.bytes());
     return theirs && base && ours && { theirs, base, ours };
   };
+
   // A group that came or went counts as one variable, with its path as the name.
   const isWhole = (path: string): boolean =>
     fileKind(path).kind === "group" && !textsOf(path) && now.read(path)?.sha256 === after.read(path)?.sha256;
@@ -150,12 +156,14 @@ function revertVariables(
     }
     return { writes, overwritten };
   };
+
   const changed = paths.flatMap((path) => {
     const texts = textsOf(path);
     return texts ? changedVariables(texts) : isWhole(path) ? path : [];
   });
   const names = new Set(changed);
   if (names.size === 0) return { writes: [] };
+
   const stateWith = (those: ReadonlySet<string>) => loadDesired(overlayWrites(now, revert(those).writes)).state;
   const whole = stateWith(names);
   for (const name of [...names]) {

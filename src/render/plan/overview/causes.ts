@@ -41,6 +41,7 @@ export interface Causes {
 export function causesOf(causes: readonly PlanCause[], units: readonly PlannedUnit[]): Causes {
   const effects = units.flatMap(ownEffects).filter(({ item }) => item.verb !== "noop");
   const explained = new Map(effects.map((effect) => [effect, causesOfDiff(diffOf(effect.item), causes)]));
+
   // The versions of a downgrade are among the dangers.
   const resources = new Set(effects.flatMap(({ item }) => (item.params.downgrade === true ? [] : item.resource)));
   const shown = causes.filter((cause) =>
@@ -48,6 +49,7 @@ export function causesOf(causes: readonly PlanCause[], units: readonly PlannedUn
   );
   const named = new Set(shown.flatMap(({ kind, places }) => (kind === "variable" ? [] : places)));
   const rest = effects.filter((effect) => explained.get(effect)?.length === 0);
+
   const explainedBy = (cause: PlanCause): readonly Effect[] =>
     effects.filter((effect) => explained.get(effect)?.includes(cause));
   const reach = causes.slice(0, MAX_EXPLAINING).map((cause) => ({ cause, nodes: nodesOf(explainedBy(cause)) }));
@@ -96,8 +98,11 @@ const MAX_EXPLAINING = 50;
 /** Returns the values that explain a diff completely: replacing them in its old lines gives its new lines. */
 function causesOfDiff(diff: string | null, causes: readonly PlanCause[]): readonly PlanCause[] {
   if (diff === null || causes.length === 0) return [];
-  const [before, after] = [linesWithSign(diff, "-"), linesWithSign(diff, "+")];
+
+  const before = linesWithSign(diff, "-");
+  const after = linesWithSign(diff, "+");
   if (before.length !== after.length) return [];
+
   const used = new Set<PlanCause>();
   const replaced = before.map((line, index) =>
     causes.slice(0, MAX_EXPLAINING).reduce((text, cause) => {
@@ -117,8 +122,8 @@ function isOwnField(
   causes: readonly PlanCause[],
   planned: ReadonlySet<string>,
 ): boolean {
-  const isSetBy = (one: PlanCause): boolean =>
-    one.kind === "variable" && !!one.from && from?.split(one.from).join(one.to ?? "") === to;
+  const isSetBy = (cause: PlanCause): boolean =>
+    cause.kind === "variable" && !!cause.from && from?.split(cause.from).join(cause.to ?? "") === to;
   return places.some((place) => planned.has(place)) && !causes.some(isSetBy);
 }
 
@@ -140,6 +145,7 @@ function shownDiffs(effects: readonly Effect[]): readonly ShownDiff[] {
   const variants = new Map(
     groupAlike(alike, ([{ item }]) => item.resource).map((all) => [all[0][0].item.resource, all.length]),
   );
+
   return alike
     .toSorted((a, b) => Number(a[0].item.kind === "create") - Number(b[0].item.kind === "create"))
     .flatMap((those) => {
@@ -151,6 +157,7 @@ function shownDiffs(effects: readonly Effect[]): readonly ShownDiff[] {
         : includesEarlierChange(unit, nodes)
           ? ", together with the earlier change"
           : "";
+
       const state = item.kind === "create" ? "new, " : "";
       const diff = {
         title: phrase`${code(item.resource.replace(/^file:/, ""))} (${state}${unitsOfEffects(those)})${on}${origin}`,
@@ -165,6 +172,7 @@ function shownDiffs(effects: readonly Effect[]): readonly ShownDiff[] {
 /** Shows the lines of the planned change apart from those that a rollback holds. */
 function separateHeldLines(diff: ShownDiff, { unit: { held }, item }: Effect): readonly ShownDiff[] {
   if (held?.own_lines === undefined) return [diff];
+
   const own = new Set(held.own_lines.find(({ resource }) => resource === item.resource)?.lines);
   const isChanged = (line: string): boolean => /^[-+]/.test(line);
   const [mine, others] = [true, false].map((isOwn) =>
@@ -173,6 +181,7 @@ function separateHeldLines(diff: ShownDiff, { unit: { held }, item }: Effect): r
   const ofChange = { ...diff, title: phrase`${diff.title}, from this change` };
   const ofHold = { ...diff, title: phrase`${diff.title}, held with ${nameRoleChanges(held.changes)}`, isHeld: true };
   if (!mine?.length || !others?.length) return [mine?.length ? ofChange : ofHold];
+
   return [
     { ...ofChange, lines: mine },
     { ...ofHold, lines: others },
@@ -192,6 +201,7 @@ function otherLines(unit: PlannedUnit, effects: readonly Effect[]): readonly Phr
     const isWhole = effects.every(({ item }) => item.basis === "unknown") && effects.length > 1;
     return items.length === 0 ? [] : [phrase`${isWhole ? "Applies" : "Changes in"} ${name}: ${list(items)}`];
   }
+
   const title = unit.title === "" ? [] : phrase` (${unit.title.replace(/\.$/, "")})`;
   return [phrase`${strong("New")} ${name}${title}${items.length === 0 ? [] : phrase`: ${list(items)}`}`];
 }

@@ -27,10 +27,13 @@ export function stageLines(units: readonly PlannedUnit[], triggers: Triggers, fr
     const attempted = new Set(unit.waves.flatMap(({ nodes }) => nodes));
     const stages = unit.stages ?? [{ name: "", state: "open", detail: "", nodes: [...attempted] }];
     const isFrozen = freeze !== undefined && !isExceptedFromFreeze(freeze, unit.unit);
+
     return stages.flatMap((stage, index) => {
       const nodes = stage.nodes.filter((node) => affected.has(node));
-      const [now, later] = [nodes.filter((node) => attempted.has(node)), nodes.filter((node) => !attempted.has(node))];
+      const now = nodes.filter((node) => attempted.has(node));
+      const later = nodes.filter((node) => !attempted.has(node));
       const base = { unit, index, name: stage.name };
+
       return [
         { ...base, nodes: now, gate: isFrozen ? phrase`After the freeze` : null },
         {
@@ -41,6 +44,7 @@ export function stageLines(units: readonly PlannedUnit[], triggers: Triggers, fr
       ].filter((part) => part.nodes.length > 0);
     });
   });
+
   const sorted = parts.toSorted((a, b) => Number(a.gate !== null) - Number(b.gate !== null) || a.index - b.index);
   const lines = groupAlike(sorted, ({ name, gate }) => [name, gate]);
   const immediate = lines.filter(([{ gate }]) => gate === null).length;
@@ -50,6 +54,7 @@ export function stageLines(units: readonly PlannedUnit[], triggers: Triggers, fr
     const isSplit = lines.some((other) => other !== those && other[0].name === name);
     const of = isSplit ? phrase`, ${unitNames(those.map(({ unit }) => unit.unit))}` : [];
     const place = name === "" ? nodeNames(nodes) : phrase`${name}, ${nodeNames(nodes)}`;
+
     const order =
       gate === null
         ? orderOf(
@@ -57,6 +62,7 @@ export function stageLines(units: readonly PlannedUnit[], triggers: Triggers, fr
             nodes,
           )
         : [];
+
     const time = position === immediate - 1 ? durationOf(active) : [];
     return {
       when: gate ?? (position === 0 ? triggers.start : phrase`Then`),
@@ -105,6 +111,7 @@ export function failureSentences(
     commands.flatMap(({ step, text, isRoutine }) => (step === "validate" && isRoutine ? text.trim() : [])),
   );
   const isBrief = validators.length <= 2 && validators.every((text) => /^.{1,60}$/.test(text));
+
   const checked = active.filter(({ routine }) => routine?.health);
   const checks = [
     ...(validators.length === 0
@@ -116,10 +123,12 @@ export function failureSentences(
           phrase`health checks${checked.length < active.length ? phrase` of ${unitNames(checked.map(({ unit }) => unit))}` : []} after ${validators.length === 0 ? "the change" : "it"}`,
         ]),
   ];
+
   const outcomes = groupAlike(active, outcomeOf).map((those, _, all) => {
     const subject = all.length === 1 ? phrase`it` : phrase`the change of ${unitNames(those.map(({ unit }) => unit))}`;
     return phrase`If ${subject} fails, ${outcomeOf(those[0])}.`;
   });
+
   return [
     ...(commands.some(({ step }) => step === "drain out") ? [phrase`Each node is drained while it changes.`] : []),
     ...(checks.length === 0 ? [] : [phrase`Checked by ${joinPhrases(checks, ", and ")}.`]),

@@ -25,6 +25,7 @@ export interface Danger {
 export function dangersOf(document: PlanDocument, units: readonly PlannedUnit[]): readonly Danger[] {
   const effects = units.flatMap((unit) => effectsOf(unit));
   const decisions = notableDecisions(document, units);
+
   const byItem = groupAlike(effects, ({ unit, item }) => [unit.unit, item.resource]);
   const items = new Map(byItem.map((those) => [`${those[0].unit.unit} ${those[0].item.resource}`, those]));
   const decided = decisions.map((decision) => {
@@ -32,6 +33,7 @@ export function dangersOf(document: PlanDocument, units: readonly PlannedUnit[])
     const effect = candidates.find(({ item }) => item.kind === "remove" || isPurging(item)) ?? candidates[0];
     return decisionLine(decision, effect?.item);
   });
+
   const isRemoval = ({ decision }: Line): boolean => decision?.code === "removes";
   return mergeLines(
     [
@@ -50,16 +52,20 @@ export function notableDecisions(document: PlanDocument, units: readonly Planned
   const facts = new Map(nodes.map((node) => [node.node, node]));
   const added = new Set(separateNewNodes(trust).added);
   const byId = new Map(units.map((unit) => [unit.unit, unit]));
+
   return decisions.filter((decision) => {
     if (decision.unit === null) return true;
+
     const unit = byId.get(decision.unit);
     if (unit === undefined) return !document.units.some((other) => other.unit === decision.unit);
+
     // Nothing is known about a node that joins the roster, and it has never answered.
     const isOfNewNodes = decision.nodes.every((node) => added.has(node));
     if (decision.code === "canary")
       return !isOfNewNodes || withoutDisprovedWarnings([decision.text], decision.nodes).length > 0;
     if (decision.code === "unknown-state") return !isOfNewNodes && !isNewUnit(unit) && unit.next.because !== "joined";
     if (decision.code !== "second-canary-missing") return true;
+
     const due = new Set([...affectedNodes(unit), ...unit.pending.map(({ node }) => node)]);
     return new Set([...due].map((node) => `${facts.get(node)?.class} ${facts.get(node)?.os}`)).size > 1;
   });
@@ -157,12 +163,14 @@ function effectLines({ unit, item, nodes }: Effect): readonly Line[] {
   if (kind === "keep") lines.push({ ...line, label: "No longer managed", why: item.why });
   if (kind !== "remove" && (verb === "stop" || verb === "disable"))
     lines.push({ ...line, label: verb === "stop" ? "Stops" : "Disables" });
+
   for (const service of removedServices(item))
     lines.push({ ...line, label: "Removes", subject: code(`${item.resource}/${service}`), why: "its volumes stay" });
   if (verb === "upgrade" && params.downgrade === true)
     lines.push({ ...line, label: "Downgrades", why: `${String(params.from)} → ${String(params.version)}` });
   if (irreversible !== undefined && kind !== "remove" && !isPurging(item) && !lacksRollback(unit.rollback))
     lines.push({ ...line, label: "No rollback", why: verb === "run" ? "it has no undo" : `it ${irreversible}` });
+
   if (item.guarded)
     lines.push({
       ...line,
@@ -185,14 +193,15 @@ function mergeLines(lines: readonly Line[], affected: ReadonlySet<string>): read
   return groupAlike(bySubject, ({ label, why, nodes }) => [label, why, nodes]).map((those) => {
     const { label, why, nodes } = those[0];
     const subjects = those.flatMap(({ subject }) => (subject === null ? [] : [subject]));
-    const units = those.flatMap((one) => one.units);
+    const units = those.flatMap((danger) => danger.units);
     const owner = units.length === 0 ? [] : unitNames(units);
     const what = subjects.length === 0 ? owner : list(subjects, MAX_SUBJECTS);
     const of = subjects.length === 0 || units.length === 0 ? [] : phrase` of ${owner}`;
+
     const isAll = nodes.length > 3 && nodes.length === affected.size && nodes.every((node) => affected.has(node));
     const on = nodes.length === 0 ? [] : phrase` on ${isAll ? `all ${nodes.length} nodes` : nodeNames(nodes)}`;
     const place = phrase`${what}${of}${on}`;
     const text = why === "" ? place : place.length === 0 ? phrase`${why}` : phrase`${place}: ${why}`;
-    return { label, text, decisions: those.flatMap((one) => one.decisions) };
+    return { label, text, decisions: those.flatMap((danger) => danger.decisions) };
   });
 }

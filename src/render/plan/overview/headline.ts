@@ -42,6 +42,7 @@ export function headlineOf(
   const active = visited.map((unit) => withoutAssumedRemovals(unit, added));
   const leaving = leavingClause(document);
   const effects = active.flatMap((unit) => effectsOf(unit));
+
   const removed = distinct(
     visited
       .flatMap((unit) => effectsOf(unit))
@@ -49,10 +50,12 @@ export function headlineOf(
         item.kind === "remove" || isPurging(item) || removedServices(item).length > 0 ? item.resource : [],
       ),
   );
+
   const areNew = blocks.length === 0 && added.length > 0 && nodes.toSorted().join() === added.toSorted().join();
-  const scripts = commands.filter((one) => !isGuardCommand(one) && one.step === "apply");
+  const scripts = commands.filter((command) => !isGuardCommand(command) && command.step === "apply");
   const newCommands = commands.filter(({ isRoutine }) => !isRoutine).length;
   const edits = effects.filter(({ unit }) => unit.kind === "parcel" || !isNewUnit(unit));
+
   const stacks = stackLines(effects);
   const clauses = [
     ...removalClauses(effects),
@@ -63,6 +66,7 @@ export function headlineOf(
     ...upgradeClauses(edits),
     ...serviceClauses(edits.filter(({ item }) => item.kind !== "remove" && !changesImage(item))),
   ];
+
   const alarms = [
     blocks.length > 0 && removed.length > 0 && `removes ${plural(removed.length, "resource")}`,
     [...active.map(({ blast_radius }) => blast_radius), ...schedules].some(({ reboots }) => reboots) && "may reboot",
@@ -75,6 +79,7 @@ export function headlineOf(
     scripts.length === 0 && newCommands > 0 && `runs ${plural(newCommands, "new check")}`,
     units.some(({ carries }) => carries !== undefined) && "releases an earlier change too",
   ].filter((alarm) => alarm !== false);
+
   // A plan cannot know what a command, an upgrade or a patch does.
   const isKnown =
     nodes.length > 0 &&
@@ -86,16 +91,19 @@ export function headlineOf(
   const flags = { alarms, assurances, otherStacks: stacks };
   if (blocks.length > 0)
     return { ...flags, action: phrase`Blocked by ${plural(blocks.length, "problem")}`, assurances: [] };
+
   const holds = groupAlike(
     units.flatMap(({ held }) => held ?? []),
     ({ changes }) => changes,
   ).map(([{ changes, reason }]) => phrase`Held by the rollback of ${nameRoleChanges(changes)} (${reason}) · `);
+
   const restored = groupAlike(
     units.flatMap(({ brings_back }) => brings_back ?? []),
     ({ changes }) => changes,
   ).map(
     ([{ changes, reason }]) => phrase`Brings back ${nameRoleChanges(changes)}, which was rolled back (${reason}) · `,
   );
+
   const history = [warnOfOlderCode(units), ...restored, ...holds].flat();
   const lead = [...history, ...(leaving === null ? [] : phrase`${leaving} · `)];
   if (areNew) return { ...flags, action: phrase`${lead}${actionOf(clauses, active, nodes.length, "new node")}` };
@@ -103,10 +111,12 @@ export function headlineOf(
     const { action, otherStacks } = actionWithStacks(stacks, clauses, active, nodes.length);
     return { ...flags, otherStacks, action: phrase`${lead}${action}` };
   }
+
   if (schedules.length > 0) {
     const names = unitNames(schedules.map(({ unit }) => unit));
     return { ...flags, action: phrase`Schedules ${names} on ${plural(nodesOf(schedules).length, "node")}` };
   }
+
   const rest = leaving ?? actionWithoutVisits(document, units.length === 0 && trust.length === 0);
   return { ...flags, action: [...history, ...rest] };
 }
@@ -126,7 +136,7 @@ function assurancesOf(
 }
 
 function leavingClause({ decisions }: PlanDocument): Phrase | null {
-  const leaving = decisions.filter((one) => one.code === "node-leaves").map(({ subject }) => code(subject));
+  const leaving = decisions.filter((decision) => decision.code === "node-leaves").map(({ subject }) => code(subject));
   if (leaving.length === 0) return null;
   return phrase`Stops managing ${leaving.length > 2 ? plural(leaving.length, "node") : list(leaving)}`;
 }
@@ -155,6 +165,7 @@ function actionOf(all: readonly Clause[], units: readonly PlannedUnit[], count: 
     const parts = clauses.map((clause) => phrase`${clause.verb} ${clause.object} on ${clause.nodes.length}`);
     return phrase`Changes ${nodes}: ${joinPhrases(parts, ", ")}${all.length > MAX_CLAUSES ? ", and more" : ""}`;
   }
+
   const opening = phrase`${first.verb.charAt(0).toUpperCase()}${first.verb.slice(1)} ${first.object}`;
   const others = rest.map(({ verb, object }) => phrase`${verb} ${object}`);
   const leading = joinPhrases([opening, ...others.slice(0, -1)], ", ");
@@ -177,10 +188,12 @@ function accessClauses(
   { causes = [] }: PlanDocument,
 ): readonly Clause[] {
   if (units.some(isNewUnit)) return [];
+
   const itemsOf = (text: string | null): readonly string[] => {
     const value = parseJson(text ?? "[]");
     return Array.isArray(value) && value.every((item) => typeof item !== "object") ? value.map(String) : [];
   };
+
   const gains = changes.flatMap(({ code: kind, subject, from, to, nodes }) => {
     const name = subject.replace(/ .*/, "");
     // A list also has no earlier value if its role has only now marked it, as in an update of a shared role.
@@ -188,6 +201,7 @@ function accessClauses(
     const items = kind === "variable" && isChanged ? itemsOf(to).filter((item) => !itemsOf(from).includes(item)) : [];
     return items.length === 0 ? [] : { name, items, nodes };
   });
+
   return groupAlike(gains, ({ name }) => name).map((those) => ({
     verb: "adds",
     object: phrase`${list(distinct(those.flatMap(({ items }) => items)).map(code), 3)} to ${code(those[0].name)}`,
@@ -219,9 +233,11 @@ function unitVerb(unit: PlannedUnit): string | null {
   const isUpgrade = unit.groups.some(({ items }) => items.some(({ verb }) => verb === "upgrade"));
   if (unit.kind === "parcel" && isUpgrade && isNewUnit(unit)) return null;
   if (unit.kind === "parcel") return isNewUnit(unit) ? "applies" : "rolls back";
+
   const affected = new Set(affectedNodes(unit));
   const targets = unit.targets.filter(({ node }) => affected.has(node));
   if (targets.length > 0 && targets.every(({ action }) => action === "release")) return "stops managing";
+
   const isUnchanged = unit.version?.from === unit.version?.to;
   const isArriving =
     unit.groups.length > 0 &&

@@ -19,7 +19,7 @@ export function heldChangesOf(units: readonly PlannedUnit[], earlier: EarlierCha
   const own = units.filter(({ unrelated }) => !unrelated);
   return own.flatMap(({ unit, awaited = [] }) =>
     awaited
-      .filter((other) => !own.some((one) => one.unit === other.unit))
+      .filter((other) => !own.some((change) => change.unit === other.unit))
       .map((other) => ({
         unit,
         nodes: other.nodes,

@@ -40,6 +40,7 @@ export function withDeployedVersionOnly(unit: PlannedUnit): PlannedUnit {
   const groups = unit.repairs?.flatMap((repair) => repair.groups) ?? [];
   const nodes = [...nodesOf(groups)];
   if (unit.waves.length > 0 || nodes.length === 0) return { ...unit, carries: undefined };
+
   return {
     ...unit,
     groups,
@@ -78,9 +79,11 @@ const OWN_CODES = ["address", "host-key", "machine-id"];
 export function trustOverview(trust: readonly TrustChange[]): TrustOverview {
   const { added, identities } = separateNewNodes(trust);
   if (added.length <= MAX_LISTED) return { changes: trust, newNodes: null, identities: [] };
+
   const own = identities.filter((change) => OWN_CODES.includes(change.code));
   // A login or jump host that only some of the nodes have keeps its own line.
   const shared = identities.filter((change) => !own.includes(change) && change.nodes.length === added.length);
+
   const ofKind = (kind: string): readonly TrustChange[] => own.filter((change) => change.code === kind);
   const pinned = nodesOf(ofKind("host-key")).length;
   const facts = [
@@ -88,6 +91,7 @@ export function trustOverview(trust: readonly TrustChange[]): TrustOverview {
     ...shared.map((change) => phrase`${change.code} ${code(change.to ?? "")}`),
     ...(pinned === 0 ? [] : [phrase`${plural(pinned, "new host key")}`]),
   ];
+
   const names = code(formatNodeNames(added, Number.POSITIVE_INFINITY));
   const summarized = new Set([...own, ...shared]);
   return {

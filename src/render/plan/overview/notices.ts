@@ -31,15 +31,19 @@ function factsOf(unit: PlannedUnit): readonly Fact[] {
   // The decisions of a stopped unit already name its state and its nodes.
   const isDecided = next.kind === "stopped" || next.kind === "no-node";
   const isIdle = affectedNodes(unit).length === 0;
-  const ofNode = (label: string) => (one: { node: string; reason: string; detail: string }) => ({
+
+  const ofNode = (label: string) => (notice: { node: string; reason: string; detail: string }) => ({
     label,
-    text: [one.reason, one.detail].filter((part) => part !== "").join(", "),
-    nodes: [one.node],
+    text: [notice.reason, notice.detail].filter((part) => part !== "").join(", "),
+    nodes: [notice.node],
   });
+
   return [
     ...(isIdle && !isDecided ? [{ label: "Not applied now", text: describeNextAction(unit), nodes: [] }] : []),
     ...(isIdle ? [] : unit.pending.map(ofNode("Stays pending"))),
-    ...unit.left_out.filter(({ node }) => !unit.pending.some((one) => one.node === node)).map(ofNode("Skipped")),
+    ...unit.left_out
+      .filter(({ node }) => !unit.pending.some((pending) => pending.node === node))
+      .map(ofNode("Skipped")),
     ...(isIdle ? [] : notes.filter((note) => !routine?.notes.includes(note))).map((text) => ({
       label: "Note",
       text,

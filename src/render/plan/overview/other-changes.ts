@@ -59,13 +59,16 @@ export function describeCarried(carried: readonly CarriedChange[]): Phrase {
     const { rest = [] } = change;
     if (rest.length === 0) return nameChange(change);
     const key = change.pullRequest ?? change.commit;
-    const own = carried.filter((one) => one.changes.some(({ pullRequest, commit }) => (pullRequest ?? commit) === key));
+    const own = carried.filter((change) =>
+      change.changes.some(({ pullRequest, commit }) => (pullRequest ?? commit) === key),
+    );
     const kinds = new Set([...own.map(({ unit }) => unit), ...rest].map((unit) => parseUnit(unit)?.kind));
     const noun = kinds.size === 1 ? `${[...kinds][0]}s` : "units";
     return phrase`${own.length} of the ${own.length + rest.length} ${noun} of ${nameChange(change)}`;
   });
   if (isRevert(carried))
-    return phrase`ships ${names} without ${nameChanges(carried.flatMap((one) => one.changes.filter(({ isUndone }) => isUndone)))}`;
+    return phrase`ships ${names} without ${nameChanges(carried.flatMap((change) => change.changes.filter(({ isUndone }) => isUndone)))}`;
+
   const stages = list(groupAlike(carried, ({ stage }) => stage).map(([{ stage }]) => phrase`${stage}`));
   const verb = distinctChanges(changes).length > 1 ? "have" : "has";
   return phrase`also releases ${names} (${unitNames(carried.map(({ unit }) => unit))}), which ${verb} not reached ${stages}`;
@@ -106,6 +109,7 @@ export function carriedWarning(units: readonly PlannedUnit[], earlier: EarlierCh
   );
   if (carried.length === 0) return [];
   if (isRevert(carried)) return [phrase`Promoting this ${describeCarried(carried)}.`, ...describeRest(carried)];
+
   return [
     phrase`${strong("Promoting this")} ${describeCarried(carried)}.`,
     ...describeRest(carried),

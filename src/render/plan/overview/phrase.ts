@@ -34,7 +34,9 @@ export function list(members: readonly Phrase[], max = 8): Phrase {
 }
 
 export function joinPhrases(phrases: readonly Phrase[], separator: string): Phrase {
-  return phrases.flatMap((one, index): Phrase => (index === 0 ? one : [{ kind: "words", value: separator }, ...one]));
+  return phrases.flatMap(
+    (phrase, index): Phrase => (index === 0 ? phrase : [{ kind: "words", value: separator }, ...phrase]),
+  );
 }
 
 export function pullRequestLink(number: number): Phrase {
@@ -57,8 +59,8 @@ export function phraseMarkdown(parts: Phrase, limits: PhraseLimits): string {
   return parts
     .map((part) => {
       if (part.kind === "list")
-        return formatList(part.members, Math.min(part.max, Math.max(1, limits.lines)), (one) =>
-          phraseMarkdown(one, limits),
+        return formatList(part.members, Math.min(part.max, Math.max(1, limits.lines)), (phrase) =>
+          phraseMarkdown(phrase, limits),
         );
       if (part.kind === "words") return part.value;
       const value = truncateText(part.value, limits.characters);

@@ -45,11 +45,13 @@ export function planOverview(
   const unrelated = hasOwnChange(document) ? units.filter((unit) => unit.unrelated) : [];
   const causes = causesOf(document.causes ?? [], units);
   const trust = withoutRotations(document.trust, document.causes ?? []);
+
   // A revert is meant to release what remains, so that is no danger.
   const alarming = units.map((unit) =>
     isRevert([{ changes: earlier.get(unit.unit) ?? [] }]) ? { ...unit, carries: undefined } : unit,
   );
   const headline = headlineOf({ ...document, trust: [...trust] }, alarming, commands, causes);
+
   return {
     headline,
     carried: [

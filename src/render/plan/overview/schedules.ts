@@ -19,6 +19,7 @@ export function scheduleDanger(schedule: PlannedSchedule): Danger {
     ...(reboots ? [phrase`may reboot`] : []),
     ...(payload.length === 0 ? [] : [phrase`ships ${list(payload.map(code))}`]),
   ];
+
   const place = nodes.length === 0 ? [] : phrase`${is_new ? "" : " now also"} on ${nodeNames(nodes)}`;
   return {
     label: "Recurs without further review",

@@ -34,6 +34,7 @@ export function stackLines(effects: readonly Effect[]): readonly StackLine[] {
     item.verb,
     groupContainers(plannedContainers(item)),
   ]);
+
   return alike.map((those) => {
     const { item } = those[0];
     const containers = plannedContainers(item).toSorted(
@@ -41,6 +42,7 @@ export function stackLines(effects: readonly Effect[]): readonly StackLine[] {
     );
     const changes = groupContainers(containers).map(([names, what]) => phrase`${list(names.map(code))} ${what}`);
     const untouched = untouchedServices(item).map(code);
+
     return {
       stack: serviceNameOfItem(item),
       changes: joinPhrases(changes, ", "),
@@ -61,7 +63,7 @@ export function changesImage(item: Effect["item"]): boolean {
 
 export function stackNotice(line: StackLine): Notice {
   const { stack, changes, untouched, nodes, isInstall, dataWarning, networkNote } = line;
-  const remarks = [networkNote, isInstall ? ADOPTION_NOTE : dataWarning].filter((one) => one !== null);
+  const remarks = [networkNote, isInstall ? ADOPTION_NOTE : dataWarning].filter((remark) => remark !== null);
   const note = remarks.length === 0 ? [] : phrase`; ${remarks.join("; ")}`;
   return { label: "Containers", text: phrase`${stack} on ${nodeNames(nodes)}: ${changes}${untouched}${note}` };
 }

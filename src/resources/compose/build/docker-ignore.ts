@@ -21,7 +21,8 @@ export function parseDockerIgnore(text: string): (path: string) => boolean {
   }));
   return (path) => {
     const matched = new Set<number>();
-    let [walked, isIgnored] = ["", false];
+    let walked = "";
+    let isIgnored = false;
     for (const name of path.split("/")) {
       walked = walked === "" ? name : `${walked}/${name}`;
       isIgnored = false;

@@ -42,6 +42,7 @@ export function readComposeFile(
     const hint = (mayBeTypo && falseSpaceHint(written)) || problem.hint;
     return { ...problem, hint, severity: severity ?? "error", key: path.join("."), place: { file, line, column } };
   };
+
   return [...parseAllDocuments(text, { ...PARSER_OPTIONS, lineCounter })].flatMap((document): ComposeDocument[] => {
     const place: ComposeDocument["place"] = (path, problem) => placeAt(offsetOf(document, path), path, problem);
     const report: ComposeDocument["report"] = (path, problem) => void problems.push(place(path, problem));
@@ -51,6 +52,7 @@ export function readComposeFile(
       problems.push(placeAt(error.pos[0], [], { code: "compose-invalid", message: error.message, hint }));
       return [];
     }
+
     const { value, replaced, problems: found } = decodeDocument(document);
     for (const { offset, problem } of found) problems.push(placeAt(offset, [], problem));
     if (found.some(({ problem }) => problem.severity === undefined)) return [];
@@ -64,7 +66,7 @@ function offsetOf(document: Document, path: KeyPath): number {
   for (const key of path) {
     if (isAlias(node)) node = node.resolve(document);
     if (!isCollection(node)) break;
-    const pair = isMap(node) ? node.items.find((one) => String(one.key) === String(key)) : undefined;
+    const pair = isMap(node) ? node.items.find((candidate) => String(candidate.key) === String(key)) : undefined;
     node = node.get(key, true);
     const written = pair?.key ?? node;
     if (isNode(written)) offset = written.range?.[0] ?? offset;
@@ -84,18 +86,21 @@ function withVariables(
     return Object.fromEntries(
       Object.entries(value).map(([key, member]) => [key, withVariables(member, [...path, key], lookUp, report)]),
     );
+
   const { text, missing, isMalformed } = interpolate(String(value), (name) => {
     if (!AMBIENT_VARIABLE.test(name)) return lookUp(name);
     const hint = `Write its value, or $$${name} for the container's own variable.`;
     report(path, { code: "compose-variable", message: `${name} depends on who runs Compose`, hint });
     return "";
   });
+
   if (isMalformed)
     report(path, {
       code: "compose-variable",
       message: "a variable in braces is malformed",
       hint: "Write $$ for a dollar sign.",
     });
+
   for (const name of new Set(missing))
     report(path, { code: "compose-variable", message: `${name} is not set`, hint: missingVariableHint(name) });
   return text;

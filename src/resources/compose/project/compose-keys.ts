@@ -33,6 +33,7 @@ export function checkComposeKeys({ value, report }: ComposeDocument): void {
   };
   for (const key of Object.keys(value))
     check([], key, TOP_LEVEL_KEYS, "Put services under services:, and start the name of your own key with x-.");
+
   for (const [name, service] of Object.entries(composeMap(value.services))) {
     const path = ["services", name];
     if (!SERVICE_NAME.test(name) || !(isComposeMap(service) || service === null)) {

@@ -32,6 +32,7 @@ export function privilegesOf(service: ComposeMap, project: ComposeMap): readonly
       key,
       composeList(service[key]).filter((value) => pattern.test(asText(value))),
     );
+
   return [
     ...([service, ...hooks].some(({ privileged }) => isTrue(privileged)) ? ["privileged"] : []),
     ...(isTrue(service.use_api_socket) ? ["use_api_socket"] : []),
@@ -53,8 +54,11 @@ export function privilegesOf(service: ComposeMap, project: ComposeMap): readonly
  * ports, so those are reduced to their side on the node.
  */
 export function grantsOf(service: ComposeMap, project: ComposeMap, mounts: readonly Mount[]): readonly string[] {
-  const devices = composeList(service.devices).map((one) => asText(isComposeMap(one) ? one.source : one).split(":")[0]);
+  const devices = composeList(service.devices).map(
+    (entry) => asText(isComposeMap(entry) ? entry.source : entry).split(":")[0],
+  );
   const paths = mounts.filter(({ source }) => source.startsWith("/"));
+
   return [
     `image ${asText(service.image)}`,
     ...privilegesOf({ ...service, devices: null, ports: null, gpus: null, deploy: null }, project),
@@ -81,6 +85,7 @@ export function publishedPorts({ ports }: ComposeMap): readonly PublishedPort[] 
       ].map(asText);
       return { address, published, target, protocol: protocol?.toLowerCase() || "tcp" };
     }
+
     const [numbers = "", protocol = "tcp"] = asText(port).split("/");
     const parts = numbers.split(":");
     return {

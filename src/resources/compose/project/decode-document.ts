@@ -43,7 +43,8 @@ export function decodeDocument(document: Document): DecodedDocument {
   const problems = new Map<string, DecodedDocument["problems"][number]>();
   const targets = aliasTargets(document);
   const open = new Set<Node>();
-  let [size, isTooLarge] = [0, false];
+  let size = 0;
+  let isTooLarge = false;
 
   function report(node: unknown, message: string, hint: string, more: Partial<FileProblem> = {}): null {
     const offset = (isNode(node) && node.range?.[0]) || 0;
@@ -61,8 +62,10 @@ export function decodeDocument(document: Document): DecodedDocument {
       return report(written, `there is no anchor ${written.source} above this alias`, "Define it, or quote the value.");
     if (!isNode(node)) return null;
     if (open.has(node)) return report(written, "an alias refers to itself", "Move it out of its own anchor.");
+
     size += VALUE_SIZE + (isScalar(node) ? String(node.value).length : 0);
     if (size <= MAX_SIZE) return node;
+
     report(written, "the file is too large with its aliases", "Use fewer aliases.");
     isTooLarge = true;
     return null;
@@ -72,6 +75,7 @@ export function decodeDocument(document: Document): DecodedDocument {
   function decode(written: unknown, path: KeyPath | null, key = ""): ComposeValue | undefined {
     const node = resolve(written);
     if (node === null) return null;
+
     const { tag = "!" } = node;
     if (!SUPPORTED_TAG.test(tag)) {
       const message = `the tag ${tag.replace(STANDARD_TAG, "!!")} is not supported`;
@@ -82,6 +86,7 @@ export function decodeDocument(document: Document): DecodedDocument {
         about,
       });
     }
+
     const isReplacing = path !== null && (tag === "!reset" || tag === "!override");
     if (isReplacing && path.length > 0) replaced.push(path);
     if (isReplacing && tag === "!reset") return undefined;
@@ -93,6 +98,7 @@ export function decodeDocument(document: Document): DecodedDocument {
       const message = `lists and maps are nested more than ${MAX_DEPTH} deep`;
       return report(node, message, "Flatten the file.", { code: "too-deep", ...REFUSED_IF_NEW });
     }
+
     open.add(node);
     const value = isMap(node)
       ? decodeMap(node, path)
@@ -113,6 +119,7 @@ export function decodeDocument(document: Document): DecodedDocument {
       else if (own.has(key)) report(pair.key, `${key} is defined twice`, "Keep one.");
       else own.set(key, decode(pair.value, path && [...path, key], key));
     }
+
     // A map's own keys win over merged ones, and an earlier source of `<<` wins over a later one.
     const entries = new Map([...own].filter(([, value]) => value !== undefined));
     for (const [key, value] of merged.flatMap(Object.entries)) if (!entries.has(key)) entries.set(key, value);

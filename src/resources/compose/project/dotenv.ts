@@ -35,6 +35,7 @@ export function parseDotenv(text: string): Dotenv | number {
     at += match?.[0].length ?? 0;
     return match;
   };
+
   const line = (): number => text.slice(0, at).split("\n").length;
   for (take(SPACE); at < text.length; take(SPACE)) {
     const before = at;
@@ -42,9 +43,12 @@ export function parseDotenv(text: string): Dotenv | number {
       comments.push({ start: before, end: at });
       continue;
     }
+
     const [, name, sign] = take(NAME) ?? [];
     if (name === undefined) return line();
-    const [start, first] = [at, text[at]];
+
+    const start = at;
+    const first = text[at];
     if (sign === undefined) entries.push({ name, start, end: start, quote: null });
     else if (first === '"' || first === "'") {
       if (take(QUOTED) === null) return line();
@@ -62,7 +66,8 @@ export function parseDotenv(text: string): Dotenv | number {
 export function parseRawVariables(text: string): Dotenv {
   const spanOf = ({ 0: line, index }: RegExpExecArray): Span => ({ start: index, end: index + line.length });
   const entries = Array.from(text.matchAll(/^[ \t]*([^\s#=]+)=(.*)/gm), (match): DotenvEntry => {
-    const [{ end }, [, name = "", value = ""]] = [spanOf(match), match];
+    const { end } = spanOf(match);
+    const [, name = "", value = ""] = match;
     return { name, start: end - value.length, end, quote: "'" };
   });
   return { entries, comments: Array.from(text.matchAll(/(?<=^[ \t]{0,99})#.*/gm), spanOf) };

@@ -43,10 +43,11 @@ export function firstReading(first: readonly string[], files: StackFiles, lookUp
       const included = composeList(include).map((entry) => {
         const written = composeList(isComposeMap(entry) ? entry.path : entry);
         return load(
-          written.map((one) => resolvePath(asText(one), directory)),
+          written.map((file) => resolvePath(asText(file), directory)),
           depth + 1,
         );
       });
+
       const own = {
         services: Object.fromEntries(
           Object.keys(composeMap(services)).map((name) => [name, extend(document, name, directory, 0)]),
@@ -57,7 +58,7 @@ export function firstReading(first: readonly string[], files: StackFiles, lookUp
         secrets: withFiles(composeMap(secrets), directory),
       };
       const kept = document.replaced.reduce(withoutKey, project);
-      project = [...included, own].reduce((all, one) => composeMap(merge(all, one)), kept);
+      project = [...included, own].reduce((all, entry) => composeMap(merge(all, entry)), kept);
     }
     return project;
   }
@@ -66,12 +67,14 @@ export function firstReading(first: readonly string[], files: StackFiles, lookUp
     const { extends: extended = null, ...written } = composeMap(composeMap(document.value.services)[name]);
     const own = normalize(written, directory);
     if (extended === null || depth >= MAX_NESTING) return own;
+
     const { file, service } = isComposeMap(extended) ? extended : { file: undefined, service: extended };
     const path = file === undefined ? null : resolvePath(asText(file), directory);
     const other = (path === null ? [document] : read(path)).findLast(({ value }) =>
       Object.hasOwn(composeMap(value.services), asText(service)),
     );
     if (other === undefined) return own;
+
     const base = extend(other, asText(service), path === null ? directory : directoryOf(path), depth + 1);
     const replaced = document.replaced.filter((keys) => keys[0] === "services" && keys[1] === name && keys.length > 2);
     return composeMap(merge(replaced.map((keys) => keys.slice(2)).reduce(withoutKey, base), own));
@@ -105,7 +108,7 @@ function takeReplacedKeys(document: Document): readonly KeyPath[] {
       const tag = isNode(pair.value) ? pair.value.tag : undefined;
       if (tag !== "!reset" && tag !== "!override") return undefined;
       replaced.push(
-        [...ancestors, pair].flatMap((one) => ("key" in one && isScalar(one.key) ? String(one.key.value) : [])),
+        [...ancestors, pair].flatMap((pair) => ("key" in pair && isScalar(pair.key) ? String(pair.key.value) : [])),
       );
       return tag === "!reset" ? visit.REMOVE : undefined;
     },
@@ -115,17 +118,20 @@ function takeReplacedKeys(document: Document): readonly KeyPath[] {
 
 function withFiles(objects: ComposeMap, directory: string): ComposeMap {
   return Object.fromEntries(
-    Object.entries(objects).map(([key, one]) => {
-      const { file } = composeMap(one);
-      return [key, file === undefined ? one : { ...composeMap(one), file: resolvePath(asText(file), directory) }];
+    Object.entries(objects).map(([key, definition]) => {
+      const { file } = composeMap(definition);
+      return [
+        key,
+        file === undefined ? definition : { ...composeMap(definition), file: resolvePath(asText(file), directory) },
+      ];
     }),
   );
 }
 
 function normalize(service: ComposeMap, directory: string): ComposeMap {
   const variableFiles = (value: ComposeValue): ComposeValue =>
-    composeList(value).map((one) => {
-      const written = isComposeMap(one) ? one : { path: one };
+    composeList(value).map((entry) => {
+      const written = isComposeMap(entry) ? entry : { path: entry };
       return { ...written, path: resolvePath(asText(written.path), directory) };
     });
   return convertKeys(service, {
@@ -135,7 +141,7 @@ function normalize(service: ComposeMap, directory: string): ComposeMap {
     sysctls: assignments,
     depends_on: (value) => namesAsMap(value, null),
     networks: (value) => namesAsMap(value, null),
-    volumes: (value) => Object.fromEntries(composeList(value).map((one) => volumeEntry(one, directory))),
+    volumes: (value) => Object.fromEntries(composeList(value).map((entry) => volumeEntry(entry, directory))),
     env_file: variableFiles,
     label_file: variableFiles,
   });
@@ -151,6 +157,7 @@ function volumeEntry(value: ComposeValue, directory: string): readonly [string, 
 function parseShortVolume(text: string): ComposeMap {
   const [source = "", target, ...flags] = text.split(":");
   if (target === undefined) return { type: "volume", target: source };
+
   const options = flags.join(":").split(",");
   const others = options.filter((option) => !["", "ro", "rw"].includes(option));
   return {
@@ -167,11 +174,12 @@ function merge(earlier: ComposeValue | undefined, later: ComposeValue | undefine
   if (isComposeMap(earlier) && isComposeMap(later)) {
     if (key === "volumes" && Object.keys(later).every((target) => target.startsWith("/")))
       return { ...earlier, ...later };
-    const own = (map: ComposeMap, one: string): ComposeValue | undefined =>
-      Object.hasOwn(map, one) ? map[one] : undefined;
+    const own = (map: ComposeMap, key: string): ComposeValue | undefined =>
+      Object.hasOwn(map, key) ? map[key] : undefined;
     const keys = [...new Set([...Object.keys(earlier), ...Object.keys(later)])];
-    return Object.fromEntries(keys.map((one) => [one, merge(own(earlier, one), own(later, one), one)]));
+    return Object.fromEntries(keys.map((key) => [key, merge(own(earlier, key), own(later, key), key)]));
   }
+
   if (typeof earlier === "string" && !Array.isArray(later)) return later;
   if (later === null || /^(command|entrypoint|test)$/.test(key)) return later ?? earlier;
   return [...composeList(earlier), ...composeList(later)];

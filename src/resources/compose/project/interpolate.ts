@@ -15,7 +15,8 @@ const MAX_DEPTH = 20;
 /** Replaces `$NAME`, `${NAME}` and the forms with `-`, `?` and `+` as Compose does. `$$` is a dollar sign. */
 export function interpolate(written: string, lookUp: VariableLookup, depth = 0): Interpolation {
   const missing: string[] = [];
-  let [text, at] = ["", 0];
+  let text = "";
+  let at = 0;
   for (let dollar = written.indexOf("$"); dollar !== -1; dollar = written.indexOf("$", at)) {
     const reference = depth > MAX_DEPTH ? null : readReference(written, dollar);
     const replaced = reference && substitute(reference, lookUp, depth);
@@ -43,6 +44,7 @@ export function readReference(text: string, dollar: number): Reference | null {
     const name = matchAt(NAME, text, dollar + 1);
     return { name, operator: "", operand: "", end: dollar + 1 + (text[dollar + 1] === "$" ? 1 : name.length) };
   }
+
   const name = matchAt(NAME, text, dollar + 2);
   const afterName = dollar + 2 + name.length;
   const operator = matchAt(OPERATOR, text, afterName);

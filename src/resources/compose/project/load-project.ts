@@ -165,17 +165,20 @@ export class ProjectLoader {
   ): readonly ComposeMap[] {
     return composeList(value.include).flatMap((entry, index): ComposeMap[] => {
       if (this.#includesLeft < 0) return [];
+
       const here = (problem: FileProblem): void => report(["include", index], problem);
       const { path, ...settings } = isComposeMap(entry) ? entry : { path: entry };
-      const paths = composeList(path).flatMap((one) => this.#resolve(asText(one), directory, here) ?? []);
+      const paths = composeList(path).flatMap((entry) => this.#resolve(asText(entry), directory, here) ?? []);
       if (Object.keys(settings).length > 0 || this.#files.has(`${directoryOf(paths[0] ?? "")}/.env`))
         here({
           code: "compose-unsupported",
           message: "an included file cannot have its own variables or project directory",
           hint: "Give only its path, and move its variables to the stack's env.",
         });
-      const again = paths.find((one) => including.includes(one));
+
+      const again = paths.find((path) => including.includes(path));
       if (again === undefined && this.#includesLeft-- > 0) return [this.#import(this.#merge(paths, including))];
+
       // One such error is enough, and files that all include each other have very many cycles.
       this.#includesLeft = -1;
       const message =
@@ -191,20 +194,25 @@ export class ProjectLoader {
   #extend(name: string, scope: Scope, extending: readonly string[]): ComposeMap {
     const { extends: extended = null, ...own } = composeMap(scope.services[name]);
     if (extended === null) return own;
+
     const here = (problem: FileProblem): void => scope.document.report(["services", name, "extends"], problem);
     const refuse = (message: string): ComposeMap => {
       here({ code: "compose-invalid", message, hint: "Name another service." });
       return own;
     };
+
     const { file, service } = isComposeMap(extended) ? extended : { file: undefined, service: extended };
     const path = file === undefined ? scope.path : this.#resolve(asText(file), scope.directory, here);
     if (path === null) return own;
+
     const other = file === undefined ? scope : this.#scopeOf(path);
     if (other === null || !Object.hasOwn(other.services, asText(service)))
       return refuse(`there is no service ${asText(service)} to extend`);
+
     const chain = [...extending, `${scope.path} ${name}`];
     if (chain.includes(`${path} ${asText(service)}`)) return refuse("it extends itself");
     if (chain.length > MAX_EXTENDS) return refuse(`more than ${MAX_EXTENDS} services extend each other`);
+
     const base = withoutReplaced(this.#extend(asText(service), other, chain), scope.document, ["services", name]);
     return mergeMaps(base, own, ["services", name]);
   }
@@ -214,8 +222,12 @@ export class ProjectLoader {
     const directory = directoryOf(path);
     const documents = this.#read(path);
     const { services } = this.#import(
-      documents.reduce((all, one) => mergeDocument(all, this.#sectionsOf(one, directory), one), NOTHING_MERGED),
+      documents.reduce(
+        (all, document) => mergeDocument(all, this.#sectionsOf(document, directory), document),
+        NOTHING_MERGED,
+      ),
     );
+
     const document = documents.at(-1);
     return document === undefined ? null : { path, directory, document, services: composeMap(services) };
   }
@@ -223,7 +235,7 @@ export class ProjectLoader {
 
 function mapMembers(map: ComposeMap[string], convert: (member: ComposeMap, name: string) => ComposeMap): ComposeMap {
   return Object.fromEntries(
-    Object.entries(composeMap(map)).map(([name, one]) => [name, convert(composeMap(one), name)]),
+    Object.entries(composeMap(map)).map(([name, definition]) => [name, convert(composeMap(definition), name)]),
   );
 }
 
@@ -236,6 +248,7 @@ function sectionsOf({ value }: ComposeDocument, directory: string): ComposeMap {
     if (volume.driver !== "local" || options.o !== "bind" || !options.device) return volume;
     return { ...volume, driver_opts: { ...options, device: resolveComposePath(asText(options.device), directory) } };
   };
+
   return {
     ...(value.name !== undefined && { name: value.name }),
     services: mapMembers(value.services, (service) => withAbsolutePaths(service, directory)),
@@ -250,7 +263,7 @@ function mergeDocument(earlier: Merged, sections: ComposeMap, document: ComposeD
   const kept = withoutReplaced(earlier.project, document, []);
   const merged = mergeMaps(kept, sections, []);
   const services = mapMembers(merged.services, (service) => withListsAsMaps(withoutReplacedEntries(service)));
-  const unsettled = earlier.ambiguities.filter((one) => !isSettled(one, kept, merged));
+  const unsettled = earlier.ambiguities.filter((ambiguity) => !isSettled(ambiguity, kept, merged));
   return { project: { ...merged, services }, ambiguities: [...unsettled, ...findAmbiguities(merged, document)] };
 }
 
@@ -258,8 +271,8 @@ function mergeDocument(earlier: Merged, sections: ComposeMap, document: ComposeD
 function importResources(included: ComposeMap, own: ComposeMap, document: ComposeDocument): ComposeMap {
   const sections = SECTIONS.map((section) => {
     const members = composeMap(own[section]);
-    const imported = mapMembers(included[section], (one, name) =>
-      Object.hasOwn(members, name) ? withoutReplaced(one, document, [section, name]) : one,
+    const imported = mapMembers(included[section], (entry, name) =>
+      Object.hasOwn(members, name) ? withoutReplaced(entry, document, [section, name]) : entry,
     );
     return [section, mergeMaps(imported, members, [section])];
   });

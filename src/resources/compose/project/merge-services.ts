@@ -52,7 +52,8 @@ function mergeValues(earlier: ComposeValue, later: ComposeValue, path: KeyPath):
 
 /** The options of one driver mean nothing to another. */
 function mergeLogging(earlier: ComposeValue, later: ComposeValue, path: KeyPath): ComposeValue {
-  const [before, after] = [composeMap(earlier), composeMap(later)];
+  const before = composeMap(earlier);
+  const after = composeMap(later);
   const isOtherDriver = before.driver !== undefined && after.driver !== undefined && before.driver !== after.driver;
   return isOtherDriver ? later : mergeMaps(before, after, path);
 }
@@ -60,8 +61,8 @@ function mergeLogging(earlier: ComposeValue, later: ComposeValue, path: KeyPath)
 /** Converts a map to a list of `NAME=VALUE`. */
 function asSequence(value: ComposeValue): readonly ComposeValue[] {
   if (!isComposeMap(value)) return composeList(value);
-  return Object.entries(value).flatMap(([name, one]) =>
-    one === null ? name : composeList(one).map((each) => `${name}=${asText(each)}`),
+  return Object.entries(value).flatMap(([name, item]) =>
+    item === null ? name : composeList(item).map((each) => `${name}=${asText(each)}`),
   );
 }
 

@@ -24,9 +24,9 @@ export function convertKeys(service: ComposeMap, converters: Converters): Compos
 /** Makes a service's paths absolute, so that it can be merged with one from another directory. */
 export function withAbsolutePaths(service: ComposeMap, directory: string): ComposeMap {
   const files = (value: ComposeValue): ComposeValue =>
-    composeList(value).map((one) => normalizeEnvFile(one, directory));
+    composeList(value).map((entry) => normalizeEnvFile(entry, directory));
   return convertKeys(service, {
-    volumes: (value) => composeList(value).map((one) => normalizeVolume(one, directory)),
+    volumes: (value) => composeList(value).map((entry) => normalizeVolume(entry, directory)),
     env_file: files,
     label_file: files,
   });
@@ -38,7 +38,7 @@ export function writtenSources({ services, configs, secrets }: ComposeMap): read
     Object.values(composeMap(section)).map(composeMap);
   const volumes = membersOf(services).flatMap((service) => composeList(service.volumes));
   return [
-    ...volumes.map((one) => (isComposeMap(one) ? one : parseShortVolume(asText(one))).source),
+    ...volumes.map((volume) => (isComposeMap(volume) ? volume : parseShortVolume(asText(volume))).source),
     ...[configs, secrets].flatMap(membersOf).map(({ file }) => file),
   ].map(asText);
 }
@@ -58,15 +58,16 @@ export function normalizeService({ network_mode, ...service }: ComposeMap): Comp
     labels: assignments,
     annotations: assignments,
     sysctls: assignments,
-    volumes: (value) => Object.fromEntries(composeList(value).map((one) => [asText(composeMap(one).target), one])),
+    volumes: (value) =>
+      Object.fromEntries(composeList(value).map((entry) => [asText(composeMap(entry).target), entry])),
   });
 }
 
 export function assignments(value: ComposeValue): ComposeMap {
   if (isComposeMap(value)) return value;
   return Object.fromEntries(
-    composeList(value).map((one) => {
-      const [, name = "", assigned = null] = /^([^=]*)(?:=(.*))?$/s.exec(asText(one)) ?? [];
+    composeList(value).map((entry) => {
+      const [, name = "", assigned = null] = /^([^=]*)(?:=(.*))?$/s.exec(asText(entry)) ?? [];
       return [name, assigned];
     }),
   );
@@ -87,6 +88,7 @@ function normalizeVolume(value: ComposeValue, directory: string): ComposeMap {
   const target = resolvePath(asText(volume.target), "/");
   const source = volume.type === "bind" ? resolveComposePath(asText(volume.source), directory) : asText(volume.source);
   const read_only = String(isTrue(volume.read_only));
+
   return {
     ...volume,
     source,
@@ -100,6 +102,7 @@ function normalizeVolume(value: ComposeValue, directory: string): ComposeMap {
 function parseShortVolume(text: string): ComposeMap {
   const [source = "", target, ...flags] = text.split(":");
   if (target === undefined) return { type: "volume", target: source, options: [] };
+
   const options = flags.join(":").split(",");
   return {
     type: /^[./~]/.test(source) ? "bind" : "volume",

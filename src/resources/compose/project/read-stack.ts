@@ -63,11 +63,15 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
     );
     return { model: { ...EMPTY_STACK, problems: [problem] }, paths: [] };
   }
+
   const { project, loader } = loadProject(spec, names, files, variables);
-  const entries = Object.values(composeMap(project.value.services)).flatMap((one) => variableFilesOf(composeMap(one)));
+  const entries = Object.values(composeMap(project.value.services)).flatMap((service) =>
+    variableFilesOf(composeMap(service)),
+  );
   const read = entries.map(({ path }) => path);
-  const variableFiles = [...new Set(entries.flatMap(({ key, path }) => (key === "env_file" ? path : [])))];
+  const variableFiles = [...new Set(entries.filter(({ key }) => key === "env_file").map(({ path }) => path))];
   const paths = [...new Set([...loader.paths, ...read])].filter((path) => files.has(path));
+
   const ownName = normalizeProjectName(asText(project.value.name));
   if (ownName !== "" && ownName !== name)
     loader.problems.push(
@@ -77,6 +81,7 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
         hint: "Use the name that already runs on the nodes in both places, because its volumes are named after it.",
       }),
     );
+
   const roots = names.map((file) => `${directory}/${file}`);
   const first = loader.problems.some(isError)
     ? project
@@ -85,6 +90,7 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
   const { storage, problems: unfitData } = readStackStorage(spec, services, project, lookUpIn(spec, variables));
   const closing = spec.rollback_data || storage.some(({ dump }) => dump) ? readClosing(services, project) : undefined;
   const unreturnable = closing ? rollbackDataProblems(spec, services, storage, closing) : [];
+
   const all = [
     ...ambiguousOverrideProblems(spec.files === undefined ? OVERRIDE_FILES.filter(isShipped) : []),
     ...[...new Set(read)].flatMap((path) => files.get(path) ?? []).flatMap(variableFileProblems),
@@ -94,12 +100,14 @@ function readProject(spec: ComposeSpec, files: StackFiles, variables: ReadonlyMa
       ? []
       : [...unfitData, ...unreturnable, ...hostNameProblems(services, project, closing !== undefined)]),
   ];
+
   const sources = [...paths, `${directory}/.env`];
   const definitions = Object.values(composeMap(project.value.services)).map(composeMap);
   const readVariables = [
-    ...new Set([...loader.variables, ...definitions.flatMap((one) => [...variablesNamedBy(one, project)])]),
+    ...new Set([...loader.variables, ...definitions.flatMap((entry) => [...variablesNamedBy(entry, project)])]),
   ];
   const shipped = [...files.keys()];
+
   return {
     model: {
       files: names,
@@ -129,14 +137,18 @@ function chooseReading(spec: ComposeSpec, project: Project, first: Project, load
   const exact = modelOfProject(spec, project, first, loader);
   const shapeOf = ({ value }: Project): readonly string[] =>
     activeServices(value, spec.profiles ?? []).map(
-      ([name, one]) => `${name} ${replicasOf(one)} ${isAwaitedAsJob(name, value)}`,
+      ([name, entry]) => `${name} ${replicasOf(entry)} ${isAwaitedAsJob(name, value)}`,
     );
-  const [now, before] = [shapeOf(project), shapeOf(first)];
-  const shapes = [...now, ...before].filter((one) => now.includes(one) !== before.includes(one));
-  const differing = [...new Set(shapes.map((one) => one.replace(/ .*/, "")))];
+  const now = shapeOf(project);
+
+  const before = shapeOf(first);
+  const shapes = [...now, ...before].filter((shape) => now.includes(shape) !== before.includes(shape));
+  const differing = [...new Set(shapes.map((shape) => shape.replace(/ .*/, "")))];
   if (differing.length === 0 && !exact.problems.some(isError)) return exact;
+
   const former = modelOfProject(spec, first, first, loader);
   if (former.problems.some(isError)) return exact;
+
   const problems = [
     ...exact.problems,
     ...differing.map((name) =>
@@ -146,7 +158,7 @@ function chooseReading(spec: ComposeSpec, project: Project, first: Project, load
         hint: `Write profiles, scale and depends_on of ${name} in one place, without an empty value or a tag in an anchor.`,
       }),
     ),
-  ].map((one) => (isError(one) ? { ...one, ...REFUSED_IF_NEW, about: one.message } : one));
+  ].map((problem) => (isError(problem) ? { ...problem, ...REFUSED_IF_NEW, about: problem.message } : problem));
   return { ...former, problems };
 }
 
@@ -160,6 +172,7 @@ function modelOfProject(spec: ComposeSpec, project: Project, first: Project, loa
       loader.place(["services", model.name, ...keys], problem),
     ),
   );
+
   const ambiguous = services.flatMap(({ name }) => loader.ambiguitiesOf(name));
   const own = distinctProblems([...loader.problems, ...ambiguous, ...unbuilt, ...found]);
   const problems = own.some(isError)
@@ -212,10 +225,12 @@ export function loadProject(
 type Services = readonly (readonly [name: string, definition: ComposeMap])[];
 
 function activeServices(project: ComposeMap, profiles: readonly string[]): Services {
-  const all = Object.entries(composeMap(project.services)).map(([name, one]) => [name, composeMap(one)] as const);
+  const all = Object.entries(composeMap(project.services)).map(
+    ([name, definition]) => [name, composeMap(definition)] as const,
+  );
   return all.filter(([, service]) => {
     const own = composeList(service.profiles).map(asText);
-    return replicasOf(service) > 0 && (own.length === 0 || own.some((one) => profiles.includes(one)));
+    return replicasOf(service) > 0 && (own.length === 0 || own.some((profile) => profiles.includes(profile)));
   });
 }
 
@@ -254,7 +269,7 @@ function selectionProblems(
   active: readonly ServiceModel[],
 ): readonly ResourceProblem[] {
   const services = composeMap(project.services);
-  const profiles = Object.values(services).flatMap((one) => composeList(composeMap(one).profiles).map(asText));
+  const profiles = Object.values(services).flatMap((service) => composeList(composeMap(service).profiles).map(asText));
   const unknown = (
     key: "jobs" | "holds_data" | "start_first" | "build" | "profiles",
     what: string,
@@ -266,27 +281,29 @@ function selectionProblems(
         ? []
         : resourceError("invalid-value", `${key}.${index}`, `the stack has no ${what} ${name}`, hint);
     });
+
   const empty = resourceError(
     "invalid-value",
     "source",
     "the stack has no service to run",
     "Add one, or name its profile under profiles.",
   );
+
   return [
     ...unknown("jobs", "service", Object.keys(services)),
     ...unknown("holds_data", "service", Object.keys(services)),
     ...unknown("start_first", "service", Object.keys(services)),
     ...unknown("build", "service", Object.keys(services)),
-    ...Object.keys(spec.data_check ?? {}).flatMap((name) =>
-      active.some((one) => one.name === name && !one.isJob)
-        ? []
-        : resourceError(
-            "invalid-value",
-            `data_check.${name}`,
-            `the stack has no running service ${name}`,
-            "Name one that is no job.",
-          ),
-    ),
+    ...Object.keys(spec.data_check ?? {})
+      .filter((name) => !active.some((service) => service.name === name && !service.isJob))
+      .map((name) =>
+        resourceError(
+          "invalid-value",
+          `data_check.${name}`,
+          `the stack has no running service ${name}`,
+          "Name one that is no job.",
+        ),
+      ),
     ...reloadProblems(spec, Object.keys(services), active),
     ...unknown("profiles", "profile", profiles),
     ...(active.length === 0 ? [empty] : []),

@@ -41,10 +41,12 @@ export function engineName(
 /** Returns the keys of the project's volumes, networks, configs and secrets that a service uses. */
 export function usedObjects(service: ComposeMap): Readonly<Record<ObjectKind, readonly string[]>> {
   const sources = (entries: ComposeValue | undefined): string[] =>
-    composeList(entries).map((one) => (typeof one === "string" ? one : asText(composeMap(one).source)));
+    composeList(entries).map((entry) => (typeof entry === "string" ? entry : asText(composeMap(entry).source)));
   const volumes = Object.values(composeMap(service.volumes)).map(composeMap);
   return {
-    volumes: volumes.flatMap(({ type, source }) => (type === "volume" && source !== "" ? asText(source) : [])),
+    volumes: volumes
+      .filter(({ type, source }) => type === "volume" && source !== "")
+      .map(({ source }) => asText(source)),
     networks: networkNames(service),
     configs: sources(service.configs),
     secrets: sources(service.secrets),
@@ -57,15 +59,18 @@ export function mountsOf(service: ComposeMap, project: Project): readonly Mount[
   };
   const volumes = Object.entries(composeMap(service.volumes)).flatMap(([target, written]): Mount[] => {
     const { type, read_only } = composeMap(written);
-    const [source, isWritable] = [asText(composeMap(written).source), !isTrue(read_only)];
+    const source = asText(composeMap(written).source);
+    const isWritable = !isTrue(read_only);
     if (type === "bind") return [ofPath(source, target, isWritable)];
     if (type !== "volume") return [];
     if (source === "") return [{ kind: "anonymous", source, target, isWritable }];
+
     const volume: Mount = { kind: "volume", source: engineName(project, "volumes", source), target, isWritable };
     // The local driver can put any directory or device of the node behind a volume.
     const device = asText(composeMap(objectOf(project, "volumes", source).driver_opts).device);
     return /^[./~]/.test(device) ? [volume, ofPath(resolvePath(device, project.directory), "", isWritable)] : [volume];
   });
+
   const files = (["configs", "secrets"] as const).flatMap((kind) =>
     usedObjects(service)[kind].flatMap((key) => {
       const { file } = objectOf(project, kind, key);
@@ -105,7 +110,7 @@ export function inputsOf(service: ComposeMap, project: Project): ServiceInputs {
 
 /** Keeps only the files that Compose reads when it creates a container. */
 export function withoutMountedFiles({ settings, paths }: ServiceInputs, service: ComposeMap): ServiceInputs {
-  const kept = paths.filter((path) => variableFilesOf(service).some((one) => one.path === path));
+  const kept = paths.filter((path) => variableFilesOf(service).some((file) => file.path === path));
   const files = Object.fromEntries(kept.map((path) => [path, settings.files[path]]));
   return { settings: { ...settings, files }, paths: kept };
 }
@@ -119,11 +124,16 @@ export function firstInputsOf(service: ComposeMap, project: Project): ServiceInp
   const { directory, files, variables } = project;
   const { profiles: _profiles, ...definition } = service;
   const objects = objectsUsedBy(service, project);
-  const mounted = mountsOf(service, project).flatMap(({ source }) => (isWithin(source, directory) ? source : []));
+  const mounted = mountsOf(service, project)
+    .filter(({ source }) => isWithin(source, directory))
+    .map(({ source }) => source);
+
   const variableFiles = variableFilesOf(service).map(({ path }) => path);
-  const isRead = (path: string): boolean => variableFiles.includes(path) || mounted.some((one) => isWithin(path, one));
+  const isRead = (path: string): boolean =>
+    variableFiles.includes(path) || mounted.some((mount) => isWithin(path, mount));
   const named = variablesNamedBy(service, project);
   const used = [...variables].filter(([name]) => named.has(name) || isRead(`${directory}/.env`));
+
   const paths = [...files.keys()].filter(isRead);
   const hashes = paths.map((path) => [path, files.get(path)?.content.sha256]);
   return {
@@ -147,7 +157,9 @@ export function objectsUsedBy(service: ComposeMap, project: Project): readonly (
 /** Returns the variables that reach a container by their bare names, or through `${NAME}` in an `env_file`. */
 export function variablesNamedBy(service: ComposeMap, project: Project): ReadonlySet<string> {
   return new Set([
-    ...Object.entries(composeMap(service.environment)).flatMap(([name, value]) => (value === null ? name : [])),
+    ...Object.entries(composeMap(service.environment))
+      .filter(([, value]) => value === null)
+      .map(([name]) => name),
     ...objectsUsedBy(service, project).map(([, object]) => asText(object.environment)),
     ...variableFilesOf(service).flatMap(({ path }) => {
       const text = textOf(project.files, path);

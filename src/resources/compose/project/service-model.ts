@@ -72,16 +72,19 @@ export function modelOfService(
   const awaited = Object.entries(composeMap(service.depends_on)).map(
     ([other, how]) => [other, composeMap(how)] as const,
   );
+
   const joins = ["network_mode", "pid", "ipc"].flatMap((key) => /^service:(.*)/.exec(asText(service[key]))?.[1] ?? []);
   const sharesWith = [
     ...joins,
-    ...composeList(service.volumes_from).flatMap((one) => /^(?!container:)[^:]+/.exec(asText(one))?.[0] ?? []),
+    ...composeList(service.volumes_from).flatMap((entry) => /^(?!container:)[^:]+/.exec(asText(entry))?.[0] ?? []),
   ];
+
   const { pull_policy: policy } = service;
   const inputs = inputsOf({ ...(withScale(service, null)[0] ?? service), ...(build && { image }) }, project);
   const firstService = composeMap(composeMap(first.value.services)[name]);
   const firstDigestOf = (definition: ComposeMap): ServiceDigest =>
     digestOf(firstInputsOf({ ...definition, ...(build && { image }) }, first), first, spec);
+
   return {
     name,
     image,
@@ -100,7 +103,7 @@ export function modelOfService(
     base: canReload(spec, name) ? digestOf(withoutMountedFiles(inputs, service), project, spec) : null,
     routing: routingOf(service),
     first: firstDigestOf(firstService),
-    firstDigestsAt: (replicas) => withScale(firstService, replicas).map((one) => firstDigestOf(one).digest),
+    firstDigestsAt: (replicas) => withScale(firstService, replicas).map((entry) => firstDigestOf(entry).digest),
     dependsOn: [...awaited.flatMap(([other, { required = "true" }]) => (isTrue(required) ? other : [])), ...sharesWith],
     sharesWith,
     joins,
@@ -109,7 +112,7 @@ export function modelOfService(
     ports: publishedPorts(service),
     targets: [
       ...Object.keys(composeMap(service.volumes)),
-      ...composeList(service.tmpfs).map((one) => asText(one).split(":")[0] ?? ""),
+      ...composeList(service.tmpfs).map((entry) => asText(entry).split(":")[0] ?? ""),
     ],
     mounts,
     storage: mounts.filter((mount) => isStorage(mount, project.files)),

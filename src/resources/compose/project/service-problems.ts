@@ -37,6 +37,7 @@ function secretProblems(service: ComposeMap, { value }: Project): readonly Servi
   );
   const isHidden = (key: string): boolean =>
     hasSecretTraces(JSON.stringify([service[key], key === "volumes" ? volumes : null]));
+
   return TRUST_KEYS.filter(isHidden).map((key) => [
     [key],
     {
@@ -74,6 +75,7 @@ function restartProblems({ name, isJob }: ServiceModel, { restart, deploy }: Com
   const restarts = /^(always|unless-stopped)$/.test(asText(restart)) || condition === "any";
   if (isJob === !restarts) return [];
   if (isJob) return [invalid("restart", `the job ${name} would be started again whenever it ends`, "Remove restart.")];
+
   const isOnFailure = asText(restart).startsWith("on-failure") || condition === "on-failure";
   const message = isOnFailure
     ? `${name} is restarted only after a failure, so it may stay down after a reboot`
@@ -88,6 +90,7 @@ function referenceProblems(model: ServiceModel, service: ComposeMap, project: Pr
     if (files.has(path) || path === `${directory}/.env`) return false;
     return isRequired || !isWithin(path, directory);
   });
+
   const undefinedObjects = Object.entries(usedObjects(service)).flatMap(([kind, keys]) =>
     keys.flatMap((key) =>
       Object.hasOwn(composeMap(value[kind]), key) || (kind === "networks" && key === "default")
@@ -101,6 +104,7 @@ function referenceProblems(model: ServiceModel, service: ComposeMap, project: Pr
           ],
     ),
   );
+
   const unknown = model.dependsOn.filter((name) => !Object.hasOwn(composeMap(value.services), name));
   return [
     ...unread.map(({ key, path }): ServiceProblem => [[key], outsideSource(path.replace(`${directory}/`, ""))]),

@@ -26,11 +26,13 @@ export function fileProblems(
       .map((name) =>
         resourceError("source-missing", key, `source has no ${name}`, "Name a file by its path within source."),
       );
+
   const directories = names.flatMap((name) => directoriesAbove(`/${name}`)).map((path) => path.slice(1));
   const paths = [...names, ...directories, ".", ".env"];
   const odd = (spec.files ?? []).filter(
     (name, index) => !/^\w[\w./-]*$/.test(name) || (index === 0 && name.includes("/")),
   );
+
   return [
     ...reserved.map(([name]) =>
       resourceError(

@@ -19,6 +19,7 @@ export function composeTextProblems(file: StackFile): readonly ResourceProblem[]
 export function variableFileProblems(file: StackFile): readonly ResourceProblem[] {
   const problems = textProblems(file, LONE_CARRIAGE_RETURN);
   if (problems.length > 0) return problems;
+
   const text = new TextDecoder().decode(file.content.bytes());
   return [...text.matchAll(ASSIGNMENT)].flatMap(({ 1: name = "", 2: double, 3: single, 4: bare = "", index }) =>
     // Compose allows more names than systemd does, so only the size is checked, under a name of the same length.
@@ -45,15 +46,18 @@ const SOPS_FILE: FileProblem = {
 /** Refuses an `env_file` of sops, and warns about the values of any other that would be refused under `env`. */
 export function plainSecretProblems(file: StackFile): readonly ResourceProblem[] {
   if (textProblems(file, LONE_CARRIAGE_RETURN).length > 0) return [];
+
   const text = new TextDecoder().decode(file.content.bytes());
   if (SOPS_VALUE.test(text)) return [problemAt(file, text.slice(0, text.search(SOPS_VALUE)), SOPS_FILE)];
+
   return [...text.matchAll(ASSIGNMENT)].flatMap(({ 1: name = "", 2: double, 3: single, 4: bare = "", index }) => {
     const value = double ?? single ?? bare.trim();
     if (single === undefined && /^\$\{?\w+/.test(value)) return [];
+
     const hint = `Write ${name}=\${${name}} here and a secret_ref under the stack's env, and rotate the secret: it is in the git history now.`;
     const place = placeAfter(file, text.slice(0, index));
-    return inlineSecretProblems("", { [name]: value }).map((one) => ({
-      ...one,
+    return inlineSecretProblems("", { [name]: value }).map((problem) => ({
+      ...problem,
       severity: "warning" as const,
       key: "",
       hint,
@@ -69,14 +73,17 @@ function textProblems(file: StackFile, lineBreak: RegExp): readonly ResourceProb
     const hint = "Split it, or move large content into a file that the service mounts.";
     return [problemAt(file, "", { code: "file-too-large", message, hint })];
   }
+
   const text = decodeUtf8(content.bytes());
   // UTF-16 without a byte order mark is valid UTF-8 with a NUL in every other place.
   if (text === undefined || text.includes("\0"))
     return [
       problemAt(file, "", { code: "invalid-utf8", message: "the file is not UTF-8 text", hint: "Save it as UTF-8." }),
     ];
+
   const at = text.search(lineBreak);
   if (at === -1) return [];
+
   const character = text[at] === "\r" ? "a CR without LF" : codePointName(text.charCodeAt(at));
   const message = `the file has ${character}, which only some programs read as the end of a line`;
   const hint = "Save it with LF line ends.";

@@ -27,12 +27,12 @@ export interface Surroundings {
 }
 
 function claimsOf({ stack, service }: Neighbor): ServiceClaims | undefined {
-  return modelOf(stack).claims.find((one) => one.service === service.name);
+  return modelOf(stack).claims.find((claims) => claims.service === service.name);
 }
 
 /** Returns the services of a stack, and then those of the node's other stacks. */
 function servicesOf(first: ComposeSpec, resources: NodeResources): readonly Neighbor[] {
-  const others = resources.flatMap(({ spec }) => (spec.type === "compose" ? (spec as ComposeSpec) : []));
+  const others = resources.filter(({ spec }) => spec.type === "compose").map(({ spec }) => spec as ComposeSpec);
   return [first, ...others.filter(({ name }) => name !== first.name)].flatMap((stack) =>
     modelOf(stack).services.map((service) => ({ stack, service })),
   );
@@ -47,22 +47,23 @@ function neighborsOf(own: Neighbor, resources: NodeResources): readonly Neighbor
     if (reloadOf(stack, service) !== undefined) return true;
     return !service.isJob && !service.isDatabase && !(stack === own.stack && needed.has(service.name));
   };
+
   return servicesOf(own.stack, resources)
     .filter(mayCall)
-    .filter((one) => claimsOf(one)?.networks.some(({ name }) => networks.includes(name)));
+    .filter((neighbor) => claimsOf(neighbor)?.networks.some(({ name }) => networks.includes(name)));
 }
 
 function containersOf({ stack, service }: Neighbor, { containers }: Surroundings): readonly ContainerFact[] {
-  return containers.filter((one) => one.stack === stack.name && one.service === service.name);
+  return containers.filter((container) => container.stack === stack.name && container.service === service.name);
 }
 
 /**
  * Returns the proxy that a service runs. Its image and its reload stand in if the node cannot say. They also count for a
  * service with `reload_with`, because a needless reload does less harm than a missing one.
  */
-function proxyOf(one: Neighbor, around: Surroundings): RunningServer | null {
-  const { stack, service } = one;
-  const reported = containersOf(one, around).find(({ server }) => server !== undefined)?.server;
+function proxyOf(neighbor: Neighbor, around: Surroundings): RunningServer | null {
+  const { stack, service } = neighbor;
+  const reported = containersOf(neighbor, around).find(({ server }) => server !== undefined)?.server;
   if (reported?.isProxy) return reported;
   const run = reloadOf(stack, service)?.run;
   if (reported !== undefined && run === undefined) return null;
@@ -70,32 +71,33 @@ function proxyOf(one: Neighbor, around: Surroundings): RunningServer | null {
   return guessServer([repositoryName(image), ...(run ?? [])].join(" "));
 }
 
-function isProxy(one: Neighbor, around: Surroundings): boolean {
-  const { stack, service } = one;
-  if (reloadOf(stack, service) !== undefined || proxyOf(one, around) !== null) return true;
+function isProxy(neighbor: Neighbor, around: Surroundings): boolean {
+  const { stack, service } = neighbor;
+  if (reloadOf(stack, service) !== undefined || proxyOf(neighbor, around) !== null) return true;
   return service.ports.length > 0 && !stack.start_first?.includes(service.name);
 }
 
-function remembersAddresses(one: Neighbor, around: Surroundings): boolean {
-  return serverNamed(proxyOf(one, around)?.name)?.remembersAddresses === true;
+function remembersAddresses(neighbor: Neighbor, around: Surroundings): boolean {
+  return serverNamed(proxyOf(neighbor, around)?.name)?.remembersAddresses === true;
 }
 
 /** Returns the neighbors of a service that can be reloaded, and either are due or are not. */
 function reloadsOf(own: Neighbor, around: Surroundings, areDue = false): readonly CallerReload[] {
   const { resources, isDue, changesFirst } = around;
-  return neighborsOf(own, resources).flatMap((one) => {
-    const { run, validate } = reloadOf(one.stack, one.service) ?? {};
-    if (run === undefined || (isDue?.(one) ?? false) !== areDue) return [];
-    const isMounted = (path: string): boolean => one.service.mounts.some(({ source }) => isWithin(path, source));
+  return neighborsOf(own, resources).flatMap((neighbor) => {
+    const { run, validate } = reloadOf(neighbor.stack, neighbor.service) ?? {};
+    if (run === undefined || (isDue?.(neighbor) ?? false) !== areDue) return [];
+
+    const isMounted = (path: string): boolean => neighbor.service.mounts.some(({ source }) => isWithin(path, source));
     return {
-      stack: one.stack.name,
-      isOwnStack: one.stack === own.stack,
-      ...(changesFirst?.(one.stack) && { changesFirst: true }),
-      remembersAddresses: remembersAddresses(one, around),
-      service: one.service.name,
+      stack: neighbor.stack.name,
+      isOwnStack: neighbor.stack === own.stack,
+      ...(changesFirst?.(neighbor.stack) && { changesFirst: true }),
+      remembersAddresses: remembersAddresses(neighbor, around),
+      service: neighbor.service.name,
       run,
       ...(validate && { validate }),
-      files: modelOf(one.stack).shipped.filter(isMounted),
+      files: modelOf(neighbor.stack).shipped.filter(isMounted),
     };
   });
 }
@@ -110,7 +112,7 @@ export function neededReloads(
   around: Surroundings,
 ): { readonly now: readonly CallerReload[]; readonly due: readonly CallerReload[] } {
   const those = (areDue: boolean): readonly CallerReload[] =>
-    service.isJob ? [] : reloadsOf({ stack, service }, around, areDue).filter((one) => one.remembersAddresses);
+    service.isJob ? [] : reloadsOf({ stack, service }, around, areDue).filter((reload) => reload.remembersAddresses);
   return { now: those(false), due: those(true) };
 }
 
@@ -118,7 +120,7 @@ export function neededReloads(
 export function switchOf(stack: ComposeSpec, service: ServiceModel, around: Surroundings): Switch {
   const { ports } = service;
   const own = { stack, service };
-  if (ports.length > 0 && !neighborsOf(own, around.resources).some((one) => isProxy(one, around)))
+  if (ports.length > 0 && !neighborsOf(own, around.resources).some((neighbor) => isProxy(neighbor, around)))
     return { ports, callers: null };
   const claims = claimsOf(own);
   const networks = claims?.networks.map(({ key }) => key) ?? [];
@@ -134,20 +136,20 @@ export function whyCallersAreExposed(
   const neighbors = neighborsOf({ stack, service }, around.resources);
   if (service.ports.length === 0 && neighbors.length === 0) return "no stack of the node declares its proxy";
   const stale = neighbors.find(
-    (one) => isStaleProxy(one, around) || (remembersAddresses(one, around) && around.isDue?.(one)),
+    (neighbor) => isStaleProxy(neighbor, around) || (remembersAddresses(neighbor, around) && around.isDue?.(neighbor)),
   );
   if (stale !== undefined) return describeStaleProxy(stale);
-  const unknown = neighbors.find((one) => isUnreported(one, around));
+  const unknown = neighbors.find((neighbor) => isUnreported(neighbor, around));
   return unknown && `the node has not reported what ${nameOf(unknown)} runs`;
 }
 
 /** A service under `reload_with` is reloaded whatever it runs. */
-function isUnreported(one: Neighbor, around: Surroundings): boolean {
-  if (!around.containers.some(({ stack }) => stack === one.stack.name)) return true;
-  const isUnknown = containersOf(one, around).some(
+function isUnreported(neighbor: Neighbor, around: Surroundings): boolean {
+  if (!around.containers.some(({ stack }) => stack === neighbor.stack.name)) return true;
+  const isUnknown = containersOf(neighbor, around).some(
     ({ status, server }) => status === "running" && server === undefined,
   );
-  return isUnknown && reloadOf(one.stack, one.service) === undefined;
+  return isUnknown && reloadOf(neighbor.stack, neighbor.service) === undefined;
 }
 
 /** Returns why the replacement of a service may cut it off from a proxy for good, or undefined. */
@@ -159,20 +161,24 @@ export function whyProxyMayLose(
 ): string | undefined {
   // Most databases are not behind a proxy, so only the audit warns of that.
   if (service.isDatabase) return undefined;
-  const startsToo = (one: Neighbor): boolean => one.stack === stack && starting.includes(one.service.name);
-  const stale = staleProxiesOf({ stack, service }, around).find((one) => !startsToo(one));
+  const startsToo = (neighbor: Neighbor): boolean =>
+    neighbor.stack === stack && starting.includes(neighbor.service.name);
+  const stale = staleProxiesOf({ stack, service }, around).find((neighbor) => !startsToo(neighbor));
   return stale && describeStaleProxy(stale);
 }
 
 /** Describes the first service of a stack in which the node has found a proxy that a release may cut off, or returns null. */
 export function describeReportedProxy(stack: ComposeSpec, around: Surroundings): string | null {
   const serverIn = (service: string): RunningServer | null | undefined =>
-    around.containers.find((one) => one.stack === stack.name && one.service === service && one.server)?.server;
+    around.containers.find(
+      (container) => container.stack === stack.name && container.service === service && container.server,
+    )?.server;
   if (!modelOf(stack).services.some(({ name }) => serverIn(name))) return null;
+
   const rank = ({ service }: Neighbor): number => Number(service.isDatabase);
   for (const called of servicesOf(stack, around.resources).toSorted((a, b) => rank(a) - rank(b))) {
     const proxy = staleProxiesOf(called, around).find(
-      (one) => one.stack.name === stack.name && serverIn(one.service.name),
+      (neighbor) => neighbor.stack.name === stack.name && serverIn(neighbor.service.name),
     );
     if (proxy === undefined) continue;
     const { name } = proxy.service;
@@ -183,16 +189,16 @@ export function describeReportedProxy(stack: ComposeSpec, around: Surroundings):
 
 function staleProxiesOf(own: Neighbor, around: Surroundings): readonly Neighbor[] {
   if (own.service.isJob) return [];
-  return neighborsOf(own, around.resources).filter((one) => isStaleProxy(one, around));
+  return neighborsOf(own, around.resources).filter((neighbor) => isStaleProxy(neighbor, around));
 }
 
-function isStaleProxy(one: Neighbor, around: Surroundings): boolean {
-  return remembersAddresses(one, around) && reloadOf(one.stack, one.service) === undefined;
+function isStaleProxy(neighbor: Neighbor, around: Surroundings): boolean {
+  return remembersAddresses(neighbor, around) && reloadOf(neighbor.stack, neighbor.service) === undefined;
 }
 
-function describeStaleProxy(one: Neighbor): string {
-  const problem = `${nameOf(one)} may remember its address`;
-  return reloadOf(one.stack, one.service) === undefined
+function describeStaleProxy(neighbor: Neighbor): string {
+  const problem = `${nameOf(neighbor)} may remember its address`;
+  return reloadOf(neighbor.stack, neighbor.service) === undefined
     ? `${problem} until you reload it, and has no reload_with`
     : `${problem}, and loads its new files only afterwards`;
 }

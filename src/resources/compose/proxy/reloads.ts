@@ -20,7 +20,7 @@ export function canReload(spec: ComposeSpec, name: string): boolean {
 export function filesWrittenInPlace(spec: ComposeSpec, services: readonly ServiceModel[]): readonly string[] {
   return services
     .filter(({ name }) => canReload(spec, name))
-    .flatMap(({ mounts }) => mounts.flatMap(({ kind, source }) => (kind === "shipped" ? source : [])));
+    .flatMap(({ mounts }) => mounts.filter(({ kind }) => kind === "shipped").map(({ source }) => source));
 }
 
 /** Returns how the node reloads a service that is planned to be reloaded. */
@@ -69,7 +69,7 @@ export function reloadProblems(
     const problem = (message: string, hint: string): ResourceProblem =>
       resourceError("invalid-value", `reload_with.${name}`, message, hint);
     if (!known.includes(name)) return problem(`the stack has no service ${name}`, `It has ${known.join(", ")}.`);
-    const isJob = active.some((one) => one.name === name && one.isJob);
+    const isJob = active.some((service) => service.name === name && service.isJob);
     if (isJob) return problem(`${name} is a job, which cannot be reloaded`, "Remove it from reload_with.");
     const run = wordsOf(reload_with[name]?.run ?? []).join(" ");
     if (!/\bcaddy\b.* reload\b/.test(run) || / (--force|-f)\b/.test(run)) return [];

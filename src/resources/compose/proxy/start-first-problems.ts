@@ -25,6 +25,7 @@ export function startFirstProblems(
     const definition = composeMap(composeMap(project.services)[name]);
     const index = spec.start_first?.indexOf(name) ?? -1;
     if (index < 0) return ignoredOrderProblems(name, definition, loader);
+
     const obstacles = service.isJob
       ? [{ key: null, why: "it is a job", wayOut: null }]
       : [
@@ -32,6 +33,7 @@ export function startFirstProblems(
           ...healthObstacles(spec.name, service, definition),
           ...networkObstacles(service, definition, services),
         ];
+
     return obstacles.map(({ key, why, wayOut }) => {
       const message = `${name} cannot start first, because ${why}`;
       const hint = wayOut === null ? "Remove it from start_first." : `${wayOut}, or remove it from start_first.`;
@@ -56,6 +58,7 @@ function dataObstacles(
 ): readonly Obstacle[] {
   if (service.holdsData)
     return [{ key: null, why: "it holds data, which two containers must not open at once", wayOut: null }];
+
   const writable = service.mounts.filter(({ kind, isWritable }) => isWritable && kind !== "shipped");
   const anonymous = writable.find(({ kind }) => kind === "anonymous");
   if (anonymous !== undefined)
@@ -67,7 +70,8 @@ function dataObstacles(
       },
     ];
   if (holds_data !== undefined || writable[0] === undefined) return [];
-  const databases = all.flatMap(({ name, holdsData }) => (holdsData ? name : []));
+
+  const databases = all.filter(({ holdsData }) => holdsData).map(({ name }) => name);
   const wayOut = `Write holds_data: [${databases.join(", ")}] if two containers can share it`;
   return [{ key: null, why: `it may hold data in ${writable[0].target}`, wayOut }];
 }
@@ -87,12 +91,15 @@ function healthObstacles(
         wayOut: "Give it a healthcheck that passes once it can answer",
       },
     ];
+
   const hosts = Array.from(words.join(" ").matchAll(HOST), ([, ...found]) => found.find(Boolean));
-  const aliases = Object.values(composeMap(networks)).flatMap((one) =>
-    composeList(composeMap(one).aliases).map(asText),
+  const aliases = Object.values(composeMap(networks)).flatMap((network) =>
+    composeList(composeMap(network).aliases).map(asText),
   );
   const names = [name, containerName ?? `${stack}-${name}-1`, ...aliases];
-  const own = names.find((one) => one !== hostname && hosts.some((host) => host?.toLowerCase() === one.toLowerCase()));
+  const own = names.find(
+    (name) => name !== hostname && hosts.some((host) => host?.toLowerCase() === name.toLowerCase()),
+  );
   const why = `its health check calls ${own}, which is the name of the old container`;
   return own === undefined ? [] : [{ key: "healthcheck", why, wayOut: "Call 127.0.0.1 there" }];
 }
@@ -108,9 +115,13 @@ function networkObstacles(
   const { name, replicas, ports } = service;
   if (definition.network_mode !== undefined && definition.network_mode !== "bridge")
     return [{ key: "network_mode", why: "it has a network_mode", wayOut: "Publish its port on 127.0.0.1 instead" }];
+
   const networks = Object.values(composeMap(definition.networks)).map(composeMap);
-  const isFixed = [definition, ...networks].some((one) => one.ipv4_address || one.ipv6_address || one.mac_address);
+  const isFixed = [definition, ...networks].some(
+    (entry) => entry.ipv4_address || entry.ipv6_address || entry.mac_address,
+  );
   const sharing = all.find(({ sharesWith }) => sharesWith.includes(name));
+
   const publish = 'Put a proxy in front, on a shared network or with only ports such as "127.0.0.1:3001:8000"';
   const candidates: readonly (Obstacle | false)[] = [
     ports.length === 0 &&
@@ -136,11 +147,11 @@ function networkObstacles(
     },
     sharing !== undefined && { key: null, why: `${sharing.name} shares its namespaces or volumes`, wayOut: null },
   ];
-  return candidates.filter((one) => one !== false);
+  return candidates.filter((candidate) => candidate !== false);
 }
 
 function isSwitchable({ address, published, target, protocol }: PublishedPort): boolean {
   return (
-    address === "127.0.0.1" && protocol === "tcp" && [published, target].every((one) => /^[1-9]\d{0,4}$/.test(one))
+    address === "127.0.0.1" && protocol === "tcp" && [published, target].every((port) => /^[1-9]\d{0,4}$/.test(port))
   );
 }

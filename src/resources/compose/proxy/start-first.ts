@@ -26,30 +26,36 @@ export function withStartFirst(
   const { services } = modelOf(spec);
   const isStopping = ({ action }: PlannedContainer): boolean => action === "recreate" || action === "restart";
   const stopping = services.filter(
-    (one) => !one.isJob && planned.some((change) => change.service === one.name && isStopping(change)),
+    (service) => !service.isJob && planned.some((change) => change.service === service.name && isStopping(change)),
   );
-  const starting = planned.flatMap((one) => (isStopping(one) || one.action === "create" ? one.service : []));
+  const starting = planned
+    .filter((container) => isStopping(container) || container.action === "create")
+    .map((container) => container.service);
+
   const marked = planned.map((change): PlannedContainer => {
     const service = services.find(({ name }) => name === change.service);
     if (service === undefined) return change;
     if (!startsFirst(spec, service)) return withProxyWarning(change, whyProxyMayLose(spec, service, around, starting));
     if (!MAY_REPLACE.has(change.action)) return change;
-    const own = containers.filter((one) => one.service === service.name);
+
+    const own = containers.filter((container) => container.service === service.name);
     const holder = containers.find(
-      (one) =>
-        !own.includes(one) &&
-        one.status === "running" &&
-        one.ports.some((port) =>
+      (container) =>
+        !own.includes(container) &&
+        container.status === "running" &&
+        container.ports.some((port) =>
           service.ports.some(({ published }) => published === port.published && port.protocol === "tcp"),
         ),
     );
     if (holder !== undefined) return { ...change, interruption: `it takes the port of ${holder.service}` };
+
     if (!own.some(({ status }) => status === "running") && !leftovers.includes(service.name)) return change;
     if (own.some(({ ports }) => portsOnNode(ports) !== portsOnNode(service.ports)))
       return { ...change, interruption: "its published ports change" };
     // Traefik drops a route that two containers define differently.
     if ((record?.services.get(service.name)?.routing ?? service.routing) !== service.routing)
       return { ...change, interruption: "its Traefik labels change" };
+
     const needed = dependenciesOf([service.name], services);
     const cause = stopping.find(({ name, holdsData }) => name !== service.name && (holdsData || needed.has(name)));
     const interruption = cause === undefined ? whyCallersAreExposed(spec, service, around) : `${cause.name} stops too`;
@@ -57,11 +63,15 @@ export function withStartFirst(
     return { ...change, start_first: true, ...(callers && { callers }), ...(interruption && { interruption }) };
   });
   const displaced = displacedService({ planned: marked, services, containers });
-  const warned = record === null ? marked.map((one) => withTakeoverWarning(spec, one, around, stopping)) : marked;
-  return warned.map((one) =>
+
+  const warned =
+    record === null ? marked.map((container) => withTakeoverWarning(spec, container, around, stopping)) : marked;
+  return warned.map((container) =>
     withReloads(
       spec,
-      one.start_first && displaced !== undefined ? { interruption: `${displaced} stops too`, ...one } : one,
+      container.start_first && displaced !== undefined
+        ? { interruption: `${displaced} stops too`, ...container }
+        : container,
       around,
     ),
   );
@@ -118,15 +128,18 @@ export function splitAtSwitches<Change extends { readonly change: PlannedContain
     .filter(({ change }) => change.start_first)
     .toSorted((a, b) => neededBy(a).size - neededBy(b).size);
   if (first === undefined) return [group];
-  const others = group.filter((one) => one !== first);
+
+  const others = group.filter((change) => change !== first);
   const isEarlier = ({ change }: Change): boolean =>
     !change.start_first &&
-    (neededBy(first).has(change.service) || services.some((one) => one.name === change.service && one.holdsData));
+    (neededBy(first).has(change.service) ||
+      services.some((service) => service.name === change.service && service.holdsData));
+
   return [
     others.filter(isEarlier),
     [first],
     ...splitAtSwitches(
-      others.filter((one) => !isEarlier(one)),
+      others.filter((change) => !isEarlier(change)),
       services,
     ),
   ];
@@ -142,12 +155,12 @@ export function switchCheck(
   return {
     stack: spec.name,
     reloads: reloads.filter(({ remembersAddresses, changesFirst }) => remembersAddresses && !changesFirst),
-    services: services.map((one) => ({
-      name: one.name,
-      image: one.image,
-      targets: one.targets,
-      hasPorts: one.ports.length > 0,
-      switched: switched.includes(one) ? one.ports : undefined,
+    services: services.map((service) => ({
+      name: service.name,
+      image: service.image,
+      targets: service.targets,
+      hasPorts: service.ports.length > 0,
+      switched: switched.includes(service) ? service.ports : undefined,
     })),
   };
 }

@@ -17,12 +17,13 @@ interface Change {
 export function displacedService(change: Change): string | undefined {
   const { planned, services, containers } = change;
   const changing = services.filter(({ name }) => planned.some(({ service }) => service === name));
-  const roots = changing.flatMap(({ name, isJob, holdsData }) => (isJob || holdsData ? name : []));
+  const roots = changing.filter(({ isJob, holdsData }) => isJob || holdsData).map(({ name }) => name);
   const early = dependenciesOf([...switchedNames(change), ...roots], services);
   const replaces = (service: ServiceModel, removed: ContainerFact): boolean =>
     takesData(service, removed, containers) || !(service.isJob || switchedNames(change).includes(service.name));
-  return runningRemoved(change).find((removed) => changing.some((one) => early.has(one.name) && replaces(one, removed)))
-    ?.service;
+  return runningRemoved(change).find((removed) =>
+    changing.some((service) => early.has(service.name) && replaces(service, removed)),
+  )?.service;
 }
 
 /** Returns the new dependencies that a rollback keeps until the switches are done. */
@@ -33,25 +34,25 @@ export function lingeringServices(change: Change): readonly string[] {
   return services
     .filter(({ name }) => needed.has(name) && !containers.some(({ service }) => service === name))
     .filter(({ name }) => planned.some(({ service, reason }) => service === name && reason === "new-service"))
-    .filter((added) => !containers.some((one) => takesData(added, one, containers)))
+    .filter((added) => !containers.some((container) => takesData(added, container, containers)))
     .map(({ name }) => name);
 }
 
 function switchedNames({ planned }: Change): readonly string[] {
-  return planned.flatMap(({ service, start_first }) => (start_first ? service : []));
+  return planned.filter(({ start_first }) => start_first).map(({ service }) => service);
 }
 
 function runningRemoved({ planned, containers }: Change): readonly ContainerFact[] {
-  const removed = planned.flatMap(({ service, action }) => (action === "remove" ? service : []));
-  return containers.filter((one) => removed.includes(one.service) && !isStopped(one));
+  const removed = planned.filter(({ action }) => action === "remove").map(({ service }) => service);
+  return containers.filter((container) => removed.includes(container.service) && !isStopped(container));
 }
 
 /** Returns whether a service newly mounts something that the container writes to. */
 function takesData({ name, mounts }: ServiceModel, container: ContainerFact, all: readonly ContainerFact[]): boolean {
   const had = all.flatMap(({ service, writableMounts }) => (service === name ? writableMounts : []));
   return mounts
-    .filter(({ source }) => source !== "" && !had.some((one) => one.source === source))
+    .filter(({ source }) => source !== "" && !had.some((mount) => mount.source === source))
     .some(({ source }) =>
-      container.writableMounts.some((one) => isWithin(one.source, source) || isWithin(source, one.source)),
+      container.writableMounts.some((mount) => isWithin(mount.source, source) || isWithin(source, mount.source)),
     );
 }

@@ -75,23 +75,29 @@ export function compareStack(
   const { spec } = resource;
   const { stacks } = facts;
   if (stacks === undefined) return unsatisfiableFinding("not-observed");
+
   const stack = stackOnNode(spec.name, facts);
   if ((stack.record?.version ?? 0) > STACK_RECORD_VERSION) return unsatisfiableFinding("newer-record");
+
   const isGone = spec.state === "absent" && stacks.engine === "missing";
   // A package above the stack would install a second engine.
   if (stacks.engine === "missing" && stacks.hasSnap && !isGone) return unsatisfiableFinding("engine-missing", SNAP);
   if (stacks.engine !== "running" && !mayChangeEngine(context) && !isGone)
     return unsatisfiableFinding(ENGINE_REASONS[stacks.engine]);
   if (spec.state === "absent") return isGone ? null : removalFinding(stack);
+
   const { everyResource = context.siblings } = context;
   const isKept = (name: string): boolean =>
     everyResource.some(
-      (one) => one.spec.type === "compose" && isDeclaredPresent(one) && (one.spec as ComposeSpec).name === name,
+      (resource) =>
+        resource.spec.type === "compose" && isDeclaredPresent(resource) && (resource.spec as ComposeSpec).name === name,
     );
+
   // A restore brings the data to wherever the stack has it then.
   const isRestored = stack.record !== null && isRestoreDue(resource, stackServiceName(spec.name), facts);
   const moved = isRestored ? null : describeMovedData(resource, stacks, isKept);
   if (moved !== null) return unsatisfiableFinding("data-would-move", moved);
+
   const network = describeDifferingNetwork(spec, stacks);
   if (network !== null) return unsatisfiableFinding("network-differs", network);
   return refuseTakeover(spec, stack, facts) ?? changeFinding(resource, stack, facts, context);
@@ -107,11 +113,14 @@ export function compareStackInPlace(
   // These repairs start containers, which must not happen on half a restore.
   if (isRestoreDue(resource, stackServiceName(spec.name), facts)) return null;
   if (findRestoreThatHolds(stackOnNode(spec.name, facts).containers, facts) !== undefined) return null;
+
   const repairs = facts.stacks?.engine === "running" ? planRepairsInPlace(spec, stackOnNode(spec.name, facts)) : [];
-  const containers = repairs.map((one) => withReloads(spec, one, surroundingsOf(facts, context)));
+  const containers = repairs.map((container) => withReloads(spec, container, surroundingsOf(facts, context)));
   if (containers.length === 0) return null;
+
   const lost = neededStorage(resource, containers, facts).filter((need) => isStorageLost(need, facts));
   if (lost.length > 0) return unsatisfiableFinding("data-missing", describeLostStorage(lost, facts));
+
   return driftFinding("start", [...new Set(containers.map(({ reason }) => reason))], {
     service: spec.name,
     containers,
@@ -138,23 +147,28 @@ function changeFinding(
 ): ResourceFinding | null {
   const { spec } = resource;
   const restarts = dueRestarts(spec, facts, context);
+
   // What Compose reads in files that are about to be replaced says nothing about the containers.
   const replacesSources = modelOf(spec).sources.some((path) => context.changing.has(`path:${path}`));
   const reread = replacesSources ? [] : (stack.record?.reread ?? []);
-  const planned = planContainers(resource, stack, facts, restarts, reread, context.changing).map((one) =>
-    withDockerfile(spec, withReloadCommands(spec, one)),
+  const planned = planContainers(resource, stack, facts, restarts, reread, context.changing).map((container) =>
+    withDockerfile(spec, withReloadCommands(spec, container)),
   );
   const awaitsFiles = replacesSources && hasFirstDigestOnly(spec, stack, planned);
   const isUnverified = awaitsFiles || (replacesSources && stack.record?.reread === null);
+
   const decided = decideAboutData(resource, planned, facts, context);
   if ("verb" in decided) return decided;
+
   const { containers, params } = decided;
   const isPending = facts.pending.has(stackServiceName(spec.name));
   if (containers.length === 0 && !isPending && !isUnverified) return unchangedFinding(spec, stack, facts, context);
+
   const reasons = containers.length === 0 ? [isPending ? "restart-due" : "unverified"] : containers.flatMap(reasonsOf);
-  const because = [...new Set([...restarts.values()].flatMap((one) => one.because))];
+  const because = [...new Set([...restarts.values()].flatMap((restart) => restart.because))];
   const followers = networkFollowers(spec, containers, surroundingsOf(facts, context).resources);
   const absent = secretRefsOfStack(spec).filter((reference) => resource.secrets?.valueOf(reference) === null);
+
   return driftFinding(
     existsOnNode(stack) ? "start" : "install",
     [...new Set([...reasons, ...formerBuildReasons(spec, stack), ...namedOwnerReasons(spec, containers)])],
@@ -186,29 +200,35 @@ function decideAboutData(
   context: CompareContext,
 ): { readonly containers: readonly PlannedContainer[]; readonly params: object } | ResourceFinding {
   const { spec, returning } = resource;
-  const [stack, around] = [stackOnNode(spec.name, facts), surroundingsOf(facts, context)];
+  const stack = stackOnNode(spec.name, facts);
+  const around = surroundingsOf(facts, context);
   if (isRestoreDue(resource, stackServiceName(spec.name), facts))
     return {
-      containers: withRestore(resource, planned, facts).map((one) => withReloads(spec, one, around)),
+      containers: withRestore(resource, planned, facts).map((container) => withReloads(spec, container, around)),
       params: {},
     };
+
   const password = describeIgnoredPassword(spec, planned, stack);
   if (!startsClosed(resource, planned, stack))
     return (
       refuseDataLoss(resource, planned, facts, context) ?? {
-        containers: withStartFirst(spec, stack, planned, around).map((one) => asStoppedWithEngine(one, facts)),
+        containers: withStartFirst(spec, stack, planned, around).map((container) =>
+          asStoppedWithEngine(container, facts),
+        ),
         params: returning
           ? {}
           : { data_warning: describeDowngradeRisk(spec, planned) ?? password ?? describeUnsavedRestart(spec, planned) },
       }
     );
+
   const all = withClosing(spec, planned);
   const obstacle = whyNotClosed(resource, planned, facts, context);
   if (obstacle !== null) return unsatisfiableFinding("rollback-data", obstacle);
+
   const warnings = [describeClosing(spec, findCarried(resource, planned, stack)), password ?? []].flat();
   return (
     refuseDataLoss(resource, all, facts, context) ?? {
-      containers: all.map((one) => withReloads(spec, one, around)),
+      containers: all.map((container) => withReloads(spec, container, around)),
       params: { closed: true, data_warning: warnings.join("; ") },
     }
   );
@@ -240,14 +260,14 @@ function withDockerfile(spec: ComposeSpec, planned: PlannedContainer): PlannedCo
 
 /** Returns the parameters that say what happens to the containers. */
 function containerParams(spec: ComposeSpec, containers: readonly PlannedContainer[], facts: NodeFacts): object {
-  const running = stackOnNode(spec.name, facts).containers.filter((one) => !isStopped(one));
+  const running = stackOnNode(spec.name, facts).containers.filter((container) => !isStopped(container));
   const runs = (name: string): boolean => running.some(({ service }) => service === name);
   const networks = missingNetworks(spec, facts.stacks).map(({ name }) => name);
   return {
     containers,
     untouched: untouchedBy(containers, spec),
     networks: containers.length === 0 || networks.length === 0 ? undefined : networks,
-    restart: containers.some((one) => stopsContainers(one) && runs(one.service)) || undefined,
+    restart: containers.some((container) => stopsContainers(container) && runs(container.service)) || undefined,
     reload: containers.some(({ action }) => action === "reload") || undefined,
   };
 }
@@ -265,10 +285,13 @@ function refuseDataLoss(
     // An error would keep a role that has both stacks from finishing the restore, which starts these containers.
     return notInForceFinding(context, "shares-restore", text);
   }
+
   const outdated = describeOutdatedStorage(resource, facts);
   if (outdated !== null) return unsatisfiableFinding("data-would-move", outdated);
+
   const downgraded = findDowngradedDatabase(spec, stackOnNode(spec.name, facts), planned);
   if (downgraded !== undefined) return unsatisfiableFinding("image-replaced", describeReplacedImage(downgraded));
+
   const lost = neededStorage(resource, planned, facts).filter(
     (need) => isStorageLost(need, facts) && !mayProvideStorage(need, facts, context),
   );
@@ -293,7 +316,7 @@ function proxyFinding(spec: ComposeSpec, facts: NodeFacts, context: CompareConte
 
 function untouchedBy(containers: readonly PlannedContainer[], spec: ComposeSpec): readonly string[] {
   return modelOf(spec).services.flatMap(({ name, isJob }) =>
-    isJob || containers.some((one) => one.service === name) ? [] : name,
+    isJob || containers.some((container) => container.service === name) ? [] : name,
   );
 }
 
@@ -313,7 +336,8 @@ function reasonsOf({ service, reason }: PlannedContainer): readonly string[] {
 function hasFirstDigestOnly(spec: ComposeSpec, { record }: StackOnNode, planned: readonly PlannedContainer[]): boolean {
   return modelOf(spec).services.some(
     ({ name }) =>
-      record?.services.get(name)?.digest === null && !planned.some((one) => one.service === name && isCreating(one)),
+      record?.services.get(name)?.digest === null &&
+      !planned.some((container) => container.service === name && isCreating(container)),
   );
 }
 
@@ -350,7 +374,7 @@ function findDowngradedDatabase(
     ({ name, holdsData, isJob }) =>
       holdsData &&
       !isJob &&
-      planned.some((one) => one.service === name && isCreating(one) && one.to === undefined) &&
+      planned.some((container) => container.service === name && isCreating(container) && container.to === undefined) &&
       containers.some(({ service, imageId }) => service === name && imageId !== record.services.get(name)?.imageId),
   )?.name;
 }
@@ -368,14 +392,19 @@ function removalFinding(stack: StackOnNode): ResourceFinding | null {
 /** Reports containers that are as declared and still have a problem, which no step can repair. */
 function troubleFinding(spec: ComposeSpec, stack: StackOnNode): ResourceFinding | null {
   const { record, containers: all } = stack;
-  const jobs = modelOf(spec).services.flatMap(({ name, isJob }) => (isJob ? name : []));
+  const jobs = modelOf(spec)
+    .services.filter(({ isJob }) => isJob)
+    .map(({ name }) => name);
   const containers = all.filter(({ service }) => !jobs.includes(service));
-  const looping = containers.find((one) => isContainerCrashLooping(one, stack));
+  const looping = containers.find((container) => isContainerCrashLooping(container, stack));
   if (looping !== undefined) return driftFinding("noop", ["crash-loop", describeLoop(looping)]);
+
   const moved = containers.find(({ service, imageId }) => imageId !== record?.services.get(service)?.imageId);
   if (moved !== undefined) return warningFinding("image-replaced", describeReplacedImage(moved.service));
-  const crashed = containers.find((one) => hasRestartedAfterCrash(one, stack));
+
+  const crashed = containers.find((container) => hasRestartedAfterCrash(container, stack));
   if (crashed === undefined) return null;
+
   const { service, lastExit } = crashed;
   const what =
     lastExit === "forgotten"

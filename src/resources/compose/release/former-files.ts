@@ -52,7 +52,9 @@ export function usedPaths(spec: ComposeSpec): ReadonlySet<string> {
  * from one that is still in its source up to its `.env`.
  */
 function createdParts(spec: ComposeSpec, role: string, { owned }: NodeFacts): readonly string[] {
-  const paths = owned.resources.flatMap((one) => (one.role === role ? (one.removal?.path ?? "") : []));
+  const paths = owned.resources
+    .filter((resource) => resource.role === role)
+    .map((resource) => resource.removal?.path ?? "");
   const first = paths.findIndex((path) => modelOf(spec).shipped.includes(path));
   const last = paths.indexOf(`${spec.directory}/.env`);
   return first < 0 || last < 0 ? [] : paths.slice(first, last);

@@ -64,23 +64,28 @@ export function planContainers(
       before?.reason === "adopted" ? { ...before, action } : withImages({ ...change, action }, service, deployed),
     );
   };
+
   for (const service of isTakeover(stack) ? services : []) {
     const adopted = planTakeover(service, services, stack, due.has(service.name), changing);
     if (adopted !== null) planned.set(service.name, adopted);
   }
+
   for (const service of services.filter(({ name }) => !planned.has(name))) {
     const hashOf = (digest: ServiceDigest): string => secretsHash(resource, digest, facts);
     plan(service, ownChange(service, stack, due.get(service.name)?.how, reread, hashOf));
   }
+
   // Each round adds the services that follow those found so far.
   for (let round = 0; round < services.length; round++)
     for (const service of services) plan(service, followingChange(service, planned));
+
   const known = new Set([
     ...(record?.services.keys() ?? []),
     ...containers.map(({ service }) => service),
     ...leftovers,
   ]);
   const removed = [...known].filter((name) => !services.some((service) => service.name === name));
+
   return [
     ...services.flatMap(({ name }) => planned.get(name) ?? []),
     ...removed.sort().map((service): PlannedContainer => {
@@ -103,14 +108,16 @@ function ownChange(
   hashOf: (digest: ServiceDigest) => string,
 ): Change | null {
   const { record, containers } = stack;
-  const own = containers.filter((one) => one.service === service.name);
+  const own = containers.filter((container) => container.service === service.name);
   const deployed = record?.services.get(service.name);
   const declared = declaredChange(service, deployed, hashOf(deployed?.digest === null ? service.first : service), own);
+
   const needed =
     (reread.includes(service.name) ? REREAD : null) ??
     rescale(service, deployed, own, how !== undefined) ??
     repair(service, deployed, own) ??
     rejoin(service, stack);
+
   const rest = unfinishedChange(service, stack);
   const isSteady = needed === null && rest === null && own.every(({ status }) => status === "running");
   if (isSteady && isReloadEnough(service, deployed, declared, how, hashOf)) return RELOAD;
@@ -121,7 +128,7 @@ function ownChange(
 export function planRepairsInPlace(spec: ComposeSpec, stack: StackOnNode): readonly PlannedContainer[] {
   const { record, containers } = stack;
   return modelOf(spec).services.flatMap((service) => {
-    const own = containers.filter((one) => one.service === service.name);
+    const own = containers.filter((container) => container.service === service.name);
     const deployed = record?.services.get(service.name);
     const change = deployed === undefined ? null : repair(service, deployed, own);
     const rest = unfinishedChange(service, stack);
@@ -219,9 +226,14 @@ function repair(
 ): Change | null {
   if (isJob) return null;
   if (own.length === 0) return { action: "create", reason: "container-missing" };
+
   const hasOtherImage = own.some(({ imageId }) => imageId !== deployed?.imageId);
-  if ((hasOtherImage && !holdsData) || (!hasOtherImage && !own.every((one) => one.hasRecordedConfiguration)))
+  if (
+    (hasOtherImage && !holdsData) ||
+    (!hasOtherImage && !own.every((container) => container.hasRecordedConfiguration))
+  )
     return { action: "recreate", reason: "replaced" };
+
   if (own.length !== replicas)
     return { action: "start", reason: own.length > replicas ? "extra" : "container-missing" };
   if (own.some(({ status, health }) => status === "paused" || (status === "running" && health === "unhealthy")))
@@ -232,7 +244,9 @@ function repair(
 /** A container keeps the namespace that it joined at its start, which is dead once its owner has started again. */
 function rejoin({ name, joins, networkOwner, isJob }: ServiceModel, stack: StackOnNode): Change | null {
   const running = stack.containers.filter(({ status }) => status === "running");
-  const owners = running.filter((one) => joins.includes(one.service) && !isContainerCrashLooping(one, stack));
+  const owners = running.filter(
+    (container) => joins.includes(container.service) && !isContainerCrashLooping(container, stack),
+  );
   const own = running.filter(({ service }) => service === name);
   const hasYoungerOwner = own.some((container) => owners.some(({ ageMs }) => ageMs < container.ageMs));
   const isCutOff = hasYoungerOwner || (networkOwner !== null && own.some((container) => container.isCutOff));
@@ -247,11 +261,13 @@ function followingChange(service: ServiceModel, planned: ReadonlyMap<string, Pla
   if (own?.action === "adopt" && !service.isJob && changesOf(service.sharesWith).some(isReplacing))
     return { action: "recreate", reason: "adopted" };
   if (own !== undefined && DECLARED_REASONS.has(own.reason)) return null;
+
   // A tag that is pulled again must not leave a migration on the old image and the application on the new one.
   const isPulledAgain = [...planned.values()].some(({ from, to }) => to === service.image && from === to);
   if (isPulledAgain && service.pullPolicy === "always") return { action: "recreate", reason: "same-tag" };
   if (service.isJob || (own !== undefined && isReplacing(own))) return null;
   if (changesOf(service.sharesWith).some(isReplacing)) return { action: "recreate", reason: "dependency" };
+
   const isRestarted = changesOf([...service.sharesWith, ...service.restartsWith]).length > 0;
   if (isRestarted && (own?.action === "scale" || own?.action === "reload"))
     return { action: "recreate", reason: "dependency" };

@@ -50,27 +50,31 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
     return { name, operations, timeoutMs: spec.timeout ?? null, undo: null };
   };
   if (finding.verb === "remove") return [action("remove", [removeStack({ name: spec.name })])];
+
   const { containers, closed, awaits_engine, awaits_files, secrets } = finding.params as unknown as StackParams;
   // Without a secret nothing is changed, and the role waits for a run that has it.
   if (secrets !== undefined) return [action("start", [])];
+
   const planned = modelOf(spec).services.flatMap((service) => {
-    const change = containers.find((one) => one.service === service.name);
+    const change = containers.find((container) => container.service === service.name);
     return change === undefined ? [] : { service, change };
   });
   const created = planned.filter(({ change }) => isCreating(change));
   const onNode = stackOnNode(spec.name, facts);
   const { record } = onNode;
-  const pulled = created.filter((one) => runningImageId(one, onNode) === undefined);
+
+  const pulled = created.filter((service) => runningImageId(service, onNode) === undefined);
   const readsFiles = created.length > 0 || finding.reasons.includes("unverified") || awaits_files;
   const checked = planned.filter(
     ({ service, change }) => change.start_first || (startsFirst(spec, service) && change.reason === "new-service"),
   );
   const servicesOf = (those: readonly Planned[]): readonly ServiceModel[] => those.map(({ service }) => service);
   const switched = servicesOf(checked.filter(({ change }) => change.start_first));
+
   // A proxy may be unable to reload just because a service of this stack is down, which the change may repair.
   const isServing = stackState(spec, facts)?.isUp === true && stackState(spec, facts)?.failingParts?.length === 0;
   const stopped = isServing ? containers.filter(({ action }) => action === "recreate" || action === "restart") : [];
-  const reloads = stopped.flatMap((one) => one.callers?.reloads ?? one.reloads ?? []);
+  const reloads = stopped.flatMap((container) => container.callers?.reloads ?? container.reloads ?? []);
   const check = switchCheck(spec, servicesOf(checked), switched, reloads);
   const preparations = [
     ...(readsFiles ? [action("validate", [validation(resource, created)])] : []),
@@ -78,7 +82,8 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
       ? []
       : [action("pull", [pullImages({ stack: spec.name, images: imagesOf(resource, pulled) })])]),
     ...(checked.length + check.reloads.length === 0 ? [] : [action("check", [checkSwitches(check)])]),
-  ].map((one): Action => (awaits_engine ? one : { ...one, isPreparation: true }));
+  ].map((action): Action => (awaits_engine ? action : { ...action, isPreparation: true }));
+
   // This needs the old files and no engine, so it is a preparation in any case.
   const noting: Action[] =
     record === null
@@ -89,16 +94,19 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
             isPreparation: true,
           },
         ];
+
   const networks = missingNetworks(spec, facts.stacks);
   const unit = { name: stackServiceName(spec.name), user: null };
   const mayBePending =
     finding.reasons.includes("unverified") || finding.params.because !== undefined || facts.pending.has(unit.name);
   const creatingNetworks = containers.length === 0 || networks.length === 0 ? [] : [createNetworks({ networks })];
   const listing = isListOutdated(spec, facts) ? [listFiles(buildFileList(resource, facts))] : [];
+
   // The node spares the listed files.
   const restoring = isRestoring(finding)
     ? [...creatingNetworks, ...listing, restoreStackData(changeOf(resource, finding, planned, facts))]
     : [];
+
   const clearing = mayBePending ? [{ do: "clear-pending", unit } as const] : [];
   if (closed) {
     const release = closedRelease(resource, changeOf(resource, finding, planned, facts), containers, onNode);
@@ -110,6 +118,7 @@ export function stackActions(resource: Stack, finding: ResourceFinding, facts: N
       { ...action("open", [changeStack(openingOf(release.change)), ...clearing]), undo: [] },
     ];
   }
+
   return [
     ...(readsFiles ? noting : []),
     ...preparations,
@@ -136,7 +145,7 @@ function imagesOf(resource: Stack, created: readonly Planned[]): ImagePull["imag
     const sources = build === null ? [image] : Object.keys(resource.spec.registries ?? {}).map((host) => `${host}/`);
     return { image, policy, platform, build, login: loginFor(sources, resource) };
   });
-  return [...new Map(images.map((one) => [`${one.policy} ${one.image}`, one])).values()];
+  return [...new Map(images.map((image) => [`${image.policy} ${image.image}`, image])).values()];
 }
 
 /** Returns a `config.json` for the registries of these images, or null if the stack has no login for them. */
@@ -165,14 +174,16 @@ function changeOf(
     onNode.containers.filter(({ service }) => service === name);
   const removed = containers.filter(({ action }) => action === "remove");
   const adopts = isTakeover(onNode);
+
   const earlier =
     record === null
       ? foundPlace(spec.name, onNode)
       : { name: spec.name, directory: record.directory, files: record.files };
   const previous = earlier && { ...placeOf(spec), ...earlier };
   const first = servicesOfJobs(planned, modelOf(spec).services);
+
   const reloaded = planned.filter(({ change }) => change.action === "reload");
-  const others = planned.filter((one) => !reloaded.includes(one));
+  const others = planned.filter((container) => !reloaded.includes(container));
   const groups = [
     ...[true, false]
       .map((isFirst) => others.filter(({ service }) => first.has(service.name) === isFirst))
@@ -180,17 +191,19 @@ function changeOf(
     // Reloads come last, because the new files may name a service that this change creates.
     reloaded,
   ].filter((group) => group.length > 0);
+
   const commands = new Map(planned.map(({ service }) => [service.name, reloadOf(spec, service)]));
   const whole = { planned: containers, services: modelOf(spec).services, containers: onNode.containers };
   const lastSwitch = groups.findLastIndex((group) => group.some(({ change }) => change.start_first));
   const lingering = lingeringServices(whole);
+
   return {
     stack: placeOf(spec),
     sources: modelOf(spec).sources,
     role,
     adopts,
     ...(resource.data && { data: isRestoring(finding) ? "restored" : "kept" }),
-    groups: groups.map((group) => group.map((one) => serviceChange(one, resource, facts))),
+    groups: groups.map((group) => group.map((container) => serviceChange(container, resource, facts))),
     removals: removed.map(({ service }) => ({ service, containers: containersOf(service).map(({ id }) => id) })),
     groupsBeforeRemovals: displacedService(whole) === undefined ? lastSwitch + 1 : 0,
     irreversible: isRestoring(finding)
@@ -207,7 +220,7 @@ function changeOf(
         holdsData: planned.some(({ service }) => service.name === name && service.holdsData),
         invocation: containersOf(name)[0]?.invocation ?? null,
         // An engine that is down lists no containers, and would have started them.
-        wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((one) => !isStopped(one)),
+        wasRunning: facts.stacks?.engine !== "running" || containersOf(name).some((container) => !isStopped(container)),
         ...(start_first &&
           containersOf(name)[0] && { switched: { ports: containersOf(name)[0]?.ports ?? [], callers } }),
         ...(lingering.includes(name) && { outlastsSwitches: true }),
@@ -223,9 +236,9 @@ function changeOf(
 
 /** Returns the jobs that run and all that they depend on. The other services keep running until those have succeeded. */
 function servicesOfJobs(planned: readonly Planned[], services: readonly ServiceModel[]): ReadonlySet<string> {
-  const jobs = planned.flatMap(({ service, change }) =>
-    service.isJob && change.action !== "adopt" ? service.name : [],
-  );
+  const jobs = planned
+    .filter(({ service, change }) => service.isJob && change.action !== "adopt")
+    .map(({ service }) => service.name);
   return dependenciesOf(jobs, services);
 }
 
@@ -236,10 +249,14 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
   return {
     name,
     action: action === "restart" || action === "reload" || action === "start" || action === "adopt" ? action : "create",
-    dependencies: [...dependenciesOf([name], modelOf(resource.spec).services)].filter((one) => one !== name),
+    dependencies: [...dependenciesOf([name], modelOf(resource.spec).services)].filter(
+      (dependency) => dependency !== name,
+    ),
     reload: action === "reload" ? reloadOf(resource.spec, service) : undefined,
     validate: reloadOf(resource.spec, service)?.validate,
-    joins: service.joins.filter((owner) => onNode.containers.some((one) => one.service === owner && !isStopped(one))),
+    joins: service.joins.filter((owner) =>
+      onNode.containers.some((container) => container.service === owner && !isStopped(container)),
+    ),
     foundImageId: runningImageId({ service, change }, onNode),
     isJob,
     initializes: service.holdsData && !isJob && change.reason === "new-service",
@@ -273,8 +290,10 @@ function serviceChange({ service, change }: Planned, resource: Stack, facts: Nod
 /** Returns the image that a service keeps in a takeover. A job without a container shares it with the others. */
 function runningImageId({ service, change }: Planned, onNode: StackOnNode): string | undefined {
   if (change.reason !== "adopted" || change.to !== undefined) return undefined;
-  const found = [service.name, ...onNode.containers.map((one) => one.service)].map((name) => foundImage(name, onNode));
-  return found.find((one) => one?.image === service.composeImage)?.imageId;
+  const found = [service.name, ...onNode.containers.map((container) => container.service)].map((name) =>
+    foundImage(name, onNode),
+  );
+  return found.find((container) => container?.image === service.composeImage)?.imageId;
 }
 
 function whyIrreversible(spec: ComposeSpec, planned: readonly Planned[]): string | null {

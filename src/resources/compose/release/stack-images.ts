@@ -33,6 +33,7 @@ export function stackImages(
     const path = declaredPath(part) ?? "";
     return isWithin(path, spec.directory) && (part.spec.type !== "env" || path === variablesFile);
   });
+
   const { files, variables } = stackInputs(parts, "");
   const { project, loader } = loadProject(spec, model.files, files, variables);
   const definitions = composeMap(project.value.services);
@@ -41,6 +42,7 @@ export function stackImages(
     const isActive = model.services.some((service) => service.name === name);
     return [name, inputsOf({ ...composeMap(definition), ...(isActive && { image: "" }) }, project).settings];
   });
+
   // An extension matters only where an alias uses it.
   const others = Object.entries(project.value).filter(([key]) => key !== "services" && !key.startsWith("x-"));
   const sources = [...loader.paths, variablesFile];
@@ -64,16 +66,15 @@ function imageOf(
   const isJudgedClosed = spec.rollback_data === true;
   const writes = ({ places }: StackStorage): boolean => places.some((place) => place.startsWith(`${name}:`));
   const dataRisks = isJudgedClosed
-    ? modelOf(spec).storage.flatMap((one) =>
-        writes(one) && ["uncovered", "external"].includes(one.use)
-          ? `writes to ${one.key}, which does not go back`
-          : [],
-      )
+    ? modelOf(spec)
+        .storage.filter((storage) => writes(storage) && ["uncovered", "external"].includes(storage.use))
+        .map((storage) => `writes to ${storage.key}, which does not go back`)
     : [...(isJob ? ["is a job"] : []), ...(holdsData ? ["holds data"] : []), ...describeUnknownData(spec, service)];
+
   const paths = mounts.filter(({ kind }) => kind === "path" || kind === "shipped");
   const risks = [
     // A published port lets others reach the container, and gives the container nothing.
-    ...privilegesOf({ ...definition, ports: null }, value).map((one) => `has ${one}`),
+    ...privilegesOf({ ...definition, ports: null }, value).map((privilege) => `has ${privilege}`),
     ...sharesWith.map((other) => `shares namespaces or volumes with ${other}`),
     ...paths.flatMap(({ source, isWritable }) => {
       if (!isWritable && HARMLESS_MOUNTS.some((path) => path.test(source))) return [];
@@ -83,6 +84,7 @@ function imageOf(
     ...(service.build === null ? [] : ["is built on the node"]),
     ...dataRisks,
   ];
+
   const hasData = holdsData || service.isDatabase || describeUnknownData(spec, service).length > 0;
   const kind = service.isDatabase ? "database" : "data";
   const hasHealthCheck = service.hasHealthCheck || (isJudgedClosed && isJob);

@@ -25,7 +25,7 @@ export function stackOnNode(name: string, facts: NodeFacts): StackOnNode {
     starts: () => startsOn(facts),
     record: stacks?.records.get(name) ?? null,
     containers: stacks?.containers.filter(({ stack }) => stack === name) ?? [],
-    leftovers: stacks?.leftovers?.flatMap(({ stack, service }) => (stack === name ? service : [])),
+    leftovers: stacks?.leftovers?.filter(({ stack }) => stack === name).map(({ service }) => service),
     origin: stacks?.origins?.get(name),
   };
 }
@@ -87,23 +87,31 @@ export function isContainerCrashLooping(container: ContainerFact, stack: StackOn
 /** Returns the state of the services that are meant to keep running. */
 export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | null {
   if (facts.stacks === undefined) return null;
+
   const stack = stackOnNode(spec.name, facts);
   const { record, containers: all } = stack;
   const { services } = modelOf(spec);
-  const isJob = (name: string): boolean => services.some((one) => one.name === name && one.isJob);
+  const isJob = (name: string): boolean => services.some((service) => service.name === name && service.isJob);
+
   // Before a change and after its rollback, the node has the services of another version.
   const names = record === null ? all.map(({ service }) => service) : [...record.services.keys()];
   const expected = names.filter((name) => !isJob(name));
   const containers = all.filter(({ service }) => expected.includes(service));
   const crashed = containers.find(
-    (one) => hasJustCrashed(one) || one.health === "unhealthy" || (isStopped(one) && one.exitCode !== 0),
+    (container) =>
+      hasJustCrashed(container) ||
+      container.health === "unhealthy" ||
+      (isStopped(container) && container.exitCode !== 0),
   );
-  const looping = containers.find((one) => isContainerCrashLooping(one, stack));
+
+  const looping = containers.find((container) => isContainerCrashLooping(container, stack));
   const exited = containers.find(({ status }) => status === "exited");
   const hasContainer = (name: string): boolean => containers.some(({ service }) => service === name);
   const failing = containers.filter(
-    (one) => isStopped(one) || one.health === "unhealthy" || isContainerCrashLooping(one, stack),
+    (container) =>
+      isStopped(container) || container.health === "unhealthy" || isContainerCrashLooping(container, stack),
   );
+
   return {
     failingParts: expected.filter((name) => !hasContainer(name) || failing.some(({ service }) => service === name)),
     cutOffParts: containers.filter(({ isCutOff }) => isCutOff).map(({ service }) => service),
@@ -111,7 +119,7 @@ export function stackState(spec: ComposeSpec, facts: NodeFacts): ServiceState | 
     isInactive: facts.stacks.engine !== "unreachable" && all.every(isStopped),
     isCrashLooping: looping !== undefined,
     restarts: containers.reduce((sum, { restarts }) => sum + restarts, 0),
-    isJob: services.length > 0 && services.every((one) => one.isJob),
+    isJob: services.length > 0 && services.every((service) => service.isJob),
     // A container that crashes between two runs must not make an interrupted restart look finished.
     instance: containers.map(({ invocation }) => invocation).sort()[0] ?? "",
     isHalfStarted: (stack.record?.moving.length ?? 0) > 0,

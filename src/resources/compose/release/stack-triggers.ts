@@ -50,9 +50,9 @@ function triggersOf(spec: ComposeSpec, service: ServiceModel, other: DeclaredRes
 
 /** Returns the services that a change of another resource restarts or reloads. Jobs are never among them. */
 export function triggeredServices(spec: ComposeSpec, other: DeclaredResource): readonly string[] {
-  return modelOf(spec).services.flatMap((service) =>
-    !service.isJob && triggersOf(spec, service, other).length > 0 ? service.name : [],
-  );
+  return modelOf(spec)
+    .services.filter((service) => !service.isJob && triggersOf(spec, service, other).length > 0)
+    .map((service) => service.name);
 }
 
 /** What other resources ask of a service. */
@@ -72,12 +72,15 @@ export function dueRestarts(
   const pending = facts.pending.get(stackServiceName(spec.name))?.because ?? [];
   const changed = [...changing].flatMap((asset) => /^path:(.*)/s.exec(asset)?.[1] ?? []);
   const withPath = (path: string): readonly DeclaredResource[] =>
-    everyResource.filter((one) => declaredPath(one) === path);
-  const withId = (id: string): readonly DeclaredResource[] => everyResource.filter((one) => one.spec.id === id);
+    everyResource.filter((resource) => declaredPath(resource) === path);
+  const withId = (id: string): readonly DeclaredResource[] =>
+    everyResource.filter((resource) => resource.spec.id === id);
+
   const services = modelOf(spec).services.filter(({ isJob }) => !isJob);
   const due = services.map((service): readonly [string, DueRestart] => {
     const causesAmong = (resources: readonly DeclaredResource[], id: string): readonly Cause[] =>
-      resources.flatMap((one) => triggersOf(spec, service, one).map((how) => ({ how, id })));
+      resources.flatMap((resource) => triggersOf(spec, service, resource).map((how) => ({ how, id })));
+
     // A resource that is no longer declared is known only by its path or its id.
     const ofPath = (path: string, id: string): readonly Cause[] =>
       mounts(spec, service, path) ? [{ how: howToShow(service, path), id }] : [];
@@ -86,6 +89,7 @@ export function dueRestarts(
       if (withId(id).length > 0) return causesAmong(withId(id), id);
       return path === undefined || !isWithin(path, spec.directory) ? [{ how: "restart", id }] : ofPath(path, id);
     };
+
     const causes = [
       ...namesOf(spec, service).flatMap((name) => findTriggerAssets(changing, name)),
       ...changed
@@ -111,14 +115,14 @@ export function triggerProblems(
   { spec }: DeclaredResource<ComposeSpec>,
   siblings: readonly DeclaredResource[],
 ): readonly ResourceProblem[] {
-  const later = siblings.slice(siblings.findIndex((one) => one.spec.id === spec.id) + 1);
+  const later = siblings.slice(siblings.findIndex((resource) => resource.spec.id === spec.id) + 1);
   return later
-    .filter((one) => triggeredServices(spec, one).length > 0)
-    .map((one) =>
+    .filter((resource) => triggeredServices(spec, resource).length > 0)
+    .map((resource) =>
       resourceError(
         "trigger-after-unit",
         "",
-        `${one.spec.id} restarts the stack, and is declared below it`,
+        `${resource.spec.id} restarts the stack, and is declared below it`,
         "Move it above the stack.",
       ),
     );

@@ -38,20 +38,21 @@ export function planTakeover(
 ): PlannedContainer | null {
   const imageOf = ({ name }: ServiceModel): string | undefined => foundImage(name, stack)?.image;
   // The exited container of a job may be older than the others, which says nothing about what the project runs.
-  const hasNewImage = (one: ServiceModel): boolean =>
-    one.build?.paths.some((path) => changing.has(`path:${path}`)) === true ||
-    ((imageOf(one) ?? one.composeImage) !== one.composeImage &&
-      !(one.isJob && services.some((other) => imageOf(other) === one.composeImage)));
+  const hasNewImage = (service: ServiceModel): boolean =>
+    service.build?.paths.some((path) => changing.has(`path:${path}`)) === true ||
+    ((imageOf(service) ?? service.composeImage) !== service.composeImage &&
+      !(service.isJob && services.some((other) => imageOf(other) === service.composeImage)));
+
   const adopted = { service: service.name, reason: "adopted" };
   const images = hasNewImage(service) ? { from: imageOf(service) ?? "", to: service.image } : {};
   if (service.isJob) return { ...adopted, action: services.some(hasNewImage) ? "run" : "adopt", ...images };
-  if (!stack.containers.some((one) => one.service === service.name)) return null;
+  if (!stack.containers.some((container) => container.service === service.name)) return null;
   return { ...adopted, action: isMountReplaced || hasNewImage(service) ? "recreate" : "adopt", ...images };
 }
 
 /** Returns where Compose finds the project as it was before its takeover, or null if that is not known. */
 export function foundPlace(name: string, { origin, containers }: StackOnNode): StackPlace | null {
-  const [directory = "", ...others] = new Set(containers.map((one) => one.directory));
+  const [directory = "", ...others] = new Set(containers.map((container) => container.directory));
   const files = origin?.files ?? null;
   return files === null || others.length > 0 || !directory.startsWith("/") ? null : { name, directory, files };
 }
@@ -59,26 +60,32 @@ export function foundPlace(name: string, { origin, containers }: StackOnNode): S
 /** Refuses a takeover that would take something away from the running project without the plan having said so. */
 export function refuseTakeover(spec: ComposeSpec, stack: StackOnNode, facts: NodeFacts): ResourceFinding | null {
   if (!isTakeover(stack)) return null;
+
   const { files, services, variables, readVariables, variableFiles } = modelOf(spec);
-  const running = new Set(stack.containers.flatMap((one) => (isStopped(one) ? [] : one.service)));
-  const undeclared = [...running].filter((name) => !services.some((one) => one.name === name));
+  const running = new Set(
+    stack.containers.filter((container) => !isStopped(container)).map((container) => container.service),
+  );
+  const undeclared = [...running].filter((name) => !services.some((service) => service.name === name));
   if (undeclared.length > 0)
     return unsatisfiableFinding(
       "undeclared-service",
       `the project runs ${abbreviateList(undeclared)}, and the stack does not; add the service or its profile, or stop it on the node`,
     );
+
   const unused = findUnusedFiles(stack, files);
   if (unused.length > 0)
     return unsatisfiableFinding(
       "undeclared-file",
       `the project was started with ${abbreviateList(unused)}, and the stack does not use that; add it to source, or delete it on the node if source has its content`,
     );
+
   const path = `${spec.directory}/.env`;
   if (/^export /m.test(new TextDecoder().decode(facts.texts.get(path) ?? new Uint8Array())))
     return unsatisfiableFinding(
       "variables-differ",
       `${path} has export, which rollcall does not write; remove that word on the node, and let scripts that source the file run set -a first`,
     );
+
   const isPassedOn = variableFiles.includes(path);
   const onNode = assignedNames(path, facts);
   const lost = onNode.filter((name) => !variables.includes(name) && (isPassedOn || readVariables.includes(name)));
@@ -87,6 +94,7 @@ export function refuseTakeover(spec: ComposeSpec, stack: StackOnNode, facts: Nod
       "variables-differ",
       `the project uses ${lost.join(", ")} from ${path}, and env does not have that; add it there, or delete it on the node`,
     );
+
   const isAdded = (name: string): boolean =>
     variables.includes(name) && !onNode.includes(name) && spec.project_vars !== false;
   const added = isPassedOn ? Object.keys(projectVariables(spec)).filter(isAdded) : [];

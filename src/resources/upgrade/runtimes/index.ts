@@ -8,7 +8,7 @@ export const RUNTIMES: readonly [ServiceRuntime, ...ServiceRuntime[]] = [systemd
 
 /** Returns the runtime for a profile's validated `runtime` settings. */
 export function runtimeOf({ type }: RuntimeSettings): ServiceRuntime {
-  const runtime = RUNTIMES.find((one) => one.type === type);
+  const runtime = RUNTIMES.find((candidate) => candidate.type === type);
   if (runtime === undefined) throw new Error(`runtime ${type} is not in the catalogue`);
   return runtime;
 }

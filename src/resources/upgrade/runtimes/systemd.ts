@@ -135,7 +135,9 @@ function keptPaths(upgrade: Pick<UpgradeSpec, "program" | "configs" | "kept">): 
  * archive.
  */
 function unpackedSums(artifacts: readonly Artifact[]): readonly string[] {
-  return artifacts.flatMap((one) => (one.member === undefined ? [] : `${STATE_DIRECTORY}/${unpackedSumFile(one)}`));
+  return artifacts.flatMap((artifact) =>
+    artifact.member === undefined ? [] : `${STATE_DIRECTORY}/${unpackedSumFile(artifact)}`,
+  );
 }
 
 function previousArtifacts({ previous }: UpgradeSpec): readonly Artifact[] {
@@ -149,6 +151,7 @@ function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   const unit = factOf(upgrade, facts);
   const said = readReportedVersion(upgrade, facts);
   const file = facts.paths.get(upgrade.program)?.found ?? null;
+
   const of = (obstacle: string): ServiceStatus => ({
     obstacle,
     differs: [],
@@ -157,6 +160,7 @@ function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   if (unit === undefined || !unit.reachable) return of("not-observed");
   if (unit.loadState === "not-found") return of("no-service");
   if (file === null) return of("no-program");
+
   const sum = said?.sha256 ?? file.sha256;
   const isOneOf = (artifacts: readonly Artifact[]): boolean =>
     artifacts.some(({ sha256 }) => sha256 === sum) ||
@@ -165,6 +169,7 @@ function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   const isForeign =
     !isReplaced && !isOneOf(previousArtifacts(upgrade)) && (checksumBeforeUpgrade(upgrade, facts) ?? sum) !== sum;
   const seen = { isReplaced, isForeign, isRunning: RUNNING.has(unit.activeState), said };
+
   const notes = isReplaced || upgrade.artifacts.length === 0 ? [] : packageOwnershipNotes(upgrade, facts);
   return { ...serviceStatus(upgrade, seen, facts), ...(notes.length === 0 ? {} : { notes }) };
 }
@@ -181,8 +186,10 @@ function addressProblem(url: string): ArtifactProblem | null {
   }
   if (host.includes("@"))
     return { message: "the address holds a login, which everybody could read here", hint: "Use one without it." };
+
   const archive = ARCHIVE.exec(path)?.[0];
   if (archive === undefined || isArchive(url)) return null;
+
   const hint = "Use a .tar.gz, .tar.xz or .zip archive, or the binary itself.";
   return { message: `the address is that of an archive (${archive}), which rollcall cannot unpack`, hint };
 }

@@ -39,8 +39,8 @@ function optionsGiven(args: readonly string[], { valued, long }: Grammar): Reado
     if (letter !== undefined) given.set(letter, value.length > 0 ? value.join("=") : (args[at + 1] ?? ""));
     if (!/^-[^-]/.test(arg)) continue;
     const letters = [...arg.slice(1)];
-    const last = letters.findIndex((one) => valued.includes(one));
-    for (const one of last < 0 ? letters : letters.slice(0, last)) given.set(one, "");
+    const last = letters.findIndex((letter) => valued.includes(letter));
+    for (const letter of last < 0 ? letters : letters.slice(0, last)) given.set(letter, "");
     if (last >= 0) given.set(letters[last] ?? "", letters.slice(last + 1).join("") || (args[at + 1] ?? ""));
   }
   return given;

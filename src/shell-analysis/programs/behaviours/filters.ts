@@ -53,6 +53,7 @@ function outcome(call: ProgramCall, input: ShellValue): ShellValue {
     if (/^(cat|sort|tac|tee)$/.test(name)) return input;
     return name === "wc" ? constantValue(String(input.text.split("\n").length - 1)) : UNKNOWN_CONSTANT_VALUE;
   }
+
   const filled = name === "wc" || (KEEPS_LINES.test(name) && isNonEmptyValue(input) && !DROPS_LINES.test(line));
   return {
     ...input,

@@ -33,6 +33,7 @@ const xargs: ProgramBehaviour = (call) => {
   const input: ShellValue = scope.input ?? constantValue("");
   const operand = { ...input, text: input.text?.trim(), splits: false };
   const inside = { ...scope, input: undefined };
+
   const words = [...(command.length > 0 ? command : [constantValue("echo")]), operand];
   const after: ShellExecution[] = scope.evaluator.subshell(world, inside, (at) =>
     scope.evaluator.command(words, at, inside),

@@ -17,6 +17,7 @@ export const grepBehaviour: ProgramBehaviour = (call) => {
   const { operands, scope, world } = call;
   const given = call.args.findIndex((arg) => /^(-[a-zA-Z]*[ef]|--regexp|--file)$/.test(arg));
   const pattern = given >= 0 ? call.args[given + 1] : operands[0];
+
   const files = (given >= 0 ? operands : operands.slice(1)).filter((file) => file !== "-");
   const searchesFiles = files.length > 0 || hasOption(call, "-r", "-R", "--recursive");
   const input = searchesFiles ? NODE_DEPENDENT_VALUE : scope.input;
@@ -27,6 +28,7 @@ export const grepBehaviour: ProgramBehaviour = (call) => {
         hint: "specify a file, or pipe a command's output into `grep`",
       }),
     ];
+
   if (input.source === "constant") return constantMatch(call, pattern ?? "", input);
   if (input.filled && ANY_TEXT.test(pattern ?? "") && !hasOption(call, "-v", "--invert-match", "-x", "-F")) {
     const after = withStatus(recordNodeRead(world, call.line), 0, ALWAYS_PRINTS_ADVICE);
@@ -103,6 +105,7 @@ function fitsOpposite(call: ProgramCall, pattern: string, input: ShellValue): bo
 function search(call: ProgramCall, pattern: string, input: ShellValue, files: readonly string[]): ShellExecution[] {
   const { world, scope, args } = call;
   const own = input.source === "environment" || input.source === "count";
+
   const processes = input.processes !== undefined && !/[[\]^$]/.test(pattern) && !hasOption(call, "-x");
   const advice = inverted(call)
     ? ANY_OTHER_LINE
@@ -114,6 +117,7 @@ function search(call: ProgramCall, pattern: string, input: ShellValue, files: re
           ? IN_ITS_OPPOSITE
           : undefined;
   const kind = own ? input.source : advice === undefined ? "fact" : "weak";
+
   const text = `grep ${args.join(" ")} < ${files.join(" ") || shellValueText(input)}`;
   const asked = branchOn(own ? world : recordNodeRead(world, call.line), scope, text, {
     kind,
@@ -121,6 +125,7 @@ function search(call: ProgramCall, pattern: string, input: ShellValue, files: re
     mayNotAnswer: input.mayNotAnswer === true,
   });
   if (quiet(call)) return asked;
+
   const output: ShellValue = {
     ...NON_EMPTY_NODE_DEPENDENT_VALUE,
     origin: text,

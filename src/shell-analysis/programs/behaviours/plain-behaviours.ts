@@ -79,6 +79,7 @@ const asksFirst: ProgramBehaviour = (call) => {
     world.variables.get("DEBIAN_FRONTEND")?.text === "noninteractive" && /^(dpkg-reconfigure|debconf)/.test(name);
   const answers = scope.input?.filled || (scope.input?.text ?? "") !== "";
   if (hasOption(call, ...ANSWERED) || quiet || frontend || answers || scope.bounded) return evaluateAsChange(call);
+
   const { reason, hint } = call.advice ?? {
     reason: `\`${shortName(call)}\` prompts for input, but steps are not interactive`,
     hint: "add `-y`, or the program's option that disables prompts",

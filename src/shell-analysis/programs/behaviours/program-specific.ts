@@ -27,12 +27,14 @@ const sql: ProgramBehaviour = (call) => {
     if (/^(-[a-zA-Z]*[ecQq]|--execute|--command|--eval|--query)$/.test(arg)) return args[at + 1] ?? "";
     return /^--(execute|command|eval|query)=/.test(arg) ? arg : [];
   });
+
   const { input } = scope;
   const query = [...given, ...(name === "sqlite3" ? operands.slice(1) : []), input?.text ?? ""].join(" ");
   if (hasOption(call, "-l", "--list")) return listingBehaviour(call);
   if ((input !== undefined && input.text === undefined) || hasOption(call, "-f", "--file"))
     return evaluateAsChange({ ...call, world: markFailedOutputUsed(world, input) });
   if (CHANGES_DATA.test(query)) return evaluateAsChange(call);
+
   return evaluateAsQuery(
     call,
     "weak",
@@ -54,8 +56,8 @@ const kubernetesGet: ProgramBehaviour = (call) => {
   const { args, operands } = call;
   if (args.some((arg) => arg.startsWith("--raw"))) return evaluateAsQuery(call);
   const named = operands.slice(1).filter((operand) => !operand.includes(","));
-  const one = named.length > 1 || named[0]?.includes("/") === true;
-  if (!one || hasOption(call, "--ignore-not-found")) return listingBehaviour(call);
+  const isSpecific = named.length > 1 || named[0]?.includes("/") === true;
+  if (!isSpecific || hasOption(call, "--ignore-not-found")) return listingBehaviour(call);
   return evaluateAsQuery(call, "weak", {
     reason: "the command exits 0 whenever the object exists",
     hint: "test the object's state",

@@ -21,12 +21,15 @@ export const inlineScriptBehaviour: ProgramBehaviour = (call) => {
   if (name === "php" && /^-[imv]$/.test(args[0] ?? ""))
     return [withOutput(recordNodeRead(withStatus(world, 0), call.line), NODE_DEPENDENT_VALUE)];
   if (checksOnly(call)) return evaluateAsQuery(call);
+
   const at = args.findIndex(
     (arg) => /^-[a-zA-Z]*[cer]$|^--(eval|print)$/.test(arg) || (arg === "-p" && /^node/.test(name)),
   );
   if (at < 0 && scope.input?.text === undefined) return scriptFile(call);
+
   const code = at >= 0 ? words[at + 1] : scope.input;
   if (code?.text === undefined) return evaluateAsQuery(call);
+
   // `perl -ne TEXT FILE` runs the program for each line, so its exit status depends on the file.
   const readsLines = /^(perl|ruby)$/.test(name) && args.some((arg) => /^-\w*[np]\w*$/.test(arg));
   return readsLines && ENDS_BY_ITSELF.test(code.text) ? evaluateAsQuery(call) : programText(call, code.text);
@@ -54,6 +57,7 @@ function scriptFile(call: ProgramCall): ShellExecution[] {
       ? evaluateAsQuery(call)
       : evaluateAsUnknown(call, NOT_READ);
   }
+
   const [file, ...words] = operands;
   if (file === undefined) return [withStatus(world, 0)];
   // The script's arguments may reveal a change, as in `python3 manage.py migrate`.
@@ -99,6 +103,7 @@ function programText(call: ProgramCall, text: string): ShellExecution[] {
   if (WRITES.test(code) && WRITES_WHERE.test(code) && !/std(out|err)\.write/.test(code)) return evaluateAsChange(call);
   if (/while\s*\(?\s*(1|True|true)\b/.test(code) && !/break|exit/.test(code))
     return [markHanging(world, "the program has an infinite loop", "limit the number of attempts")];
+
   if (READS.test(code) || EXIT_BY_CALL.test(code) || loadsModule(code, text)) {
     const swallowed =
       /except\b[^:]*:\s*pass\s*$/.test(code) || (/exit\(0\)\s*;?\s*$/.test(code) && /\bcatch\b|except/.test(code));
@@ -110,6 +115,7 @@ function programText(call: ProgramCall, text: string): ShellExecution[] {
       return [withOutput(recordNodeRead(withStatus(world, 0, RESULT_IGNORED), line), NODE_DEPENDENT_VALUE)];
     return swallowed ? [recordNodeRead(withStatus(world, 0, advice), line)] : evaluateAsQuery(call);
   }
+
   const throws = /exit\s*\(?\s*[1-9]|\braise\b|\bdie\b|\bthrow\b/.test(code) && !/\bif\b|\?|\bunless\b/.test(code);
   return throws ? [withStatus(world, 1)] : [withOutput(withStatus(world, 0), UNKNOWN_CONSTANT_VALUE)];
 }

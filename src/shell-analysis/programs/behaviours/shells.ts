@@ -29,9 +29,11 @@ export const nestedShellBehaviour: ProgramBehaviour = (call) => {
       restoring(after, world),
     );
   }
+
   if (hasOption(call, "-n")) return evaluateAsQuery(call);
   if (operands.some((operand) => operand !== "-") && !hasOption(call, "-s")) return evaluateAsUnknown(call, NOT_READ);
   if (scope.input === undefined) return [{ ...world, status: 0 }];
+
   return evaluateNestedScript(scope.input, markFailedOutputUsed(world, scope.input), {
     ...scope,
     dialect,

@@ -21,11 +21,13 @@ const wraps =
       if (name === "su") return [markHanging(world, "`su` opens a shell and waits for input", "add `-c 'COMMAND'`")];
       return [withOutput(withStatus(world, 0), NON_EMPTY_NODE_DEPENDENT_VALUE)];
     }
+
     const inside = { ...scope, bounded: scope.bounded || name === "timeout" };
     if (name === "flock" && hasOption(call, "-n", "-w", "--nonblock", "--timeout"))
       return reached({ ...call, line: `lock ${call.operands[0]}` }, "fact", (at) =>
         scope.evaluator.subshell(at, inside, (inner) => scope.evaluator.command(command, inner, inside)),
       );
+
     const variables = name === "env" || name === "sudo" ? withAssignments(call, command.length) : world.variables;
     return scope.evaluator
       .subshell({ ...world, variables }, inside, (at) =>
@@ -56,6 +58,7 @@ const ssh: ProgramBehaviour = (call) => {
     if (scope.input === undefined) return evaluateAsQuery(call, "weak", OTHER_MACHINE);
     return evaluateNestedScript(scope.input, world, { ...scope, dialect: "bash", input: undefined });
   }
+
   const known = command.every((word) => word.text !== undefined);
   const text: ShellValue | undefined = known ? constantValue(command.map((word) => word.text).join(" ")) : undefined;
   return reached({ ...call, line: `reach ${operands[0]}`, advice: OTHER_MACHINE }, "weak", (at) =>
@@ -100,11 +103,13 @@ const inContainer: ProgramBehaviour = (call) => {
   const own = rest.args.slice(0, rest.args.length - command.length);
   const has = (letter: string, long: string) =>
     own.some((arg) => arg === long || (/^-[a-z]+$/.test(arg) && arg.includes(letter)));
+
   const isRun = args[verb] === "run";
   if (name !== "kubectl" && has("t", "--tty") && (!isRun || (has("i", "--interactive") && !has("d", "--detach"))))
     return [withStatus(world, 1, { reason: "a step has no terminal, so `-t` fails", hint: "remove `-t`" })];
   if (isRun && !args.includes("--rm")) return evaluateAsChange(call);
   if (command.length === 0) return evaluateAsUnknown(call, DEFAULT_COMMAND);
+
   const container = own.find((arg) => !arg.startsWith("-"));
   return reached({ ...call, line: `reach ${container}`, advice: CONTAINER_RUNS }, "weak", (at) =>
     scope.evaluator.subshell(at, scope, (inner) =>

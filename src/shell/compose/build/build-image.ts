@@ -21,6 +21,7 @@ export function renderBuild(stack: string, image: string, build: ImageBuild, log
       return `{\n${printContent(content)}\n} | rc_st_stage_file ${words}`;
     }),
   ];
+
   return `{ rc_st_stage_context() {
 ${writes.map((write) => `${write} || return`).join("\n")}
 }

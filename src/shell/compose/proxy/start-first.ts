@@ -71,9 +71,12 @@ export function reloadRestoredCallers(services: readonly ServiceBefore[]): strin
 
 /** Renders the tests of those reloads without which a change could take a site down. */
 export function checkReloads(reloads: readonly CallerReload[]): string[] {
-  const check = (one: CallerReload): string => {
-    const reload = afterValidation(one, `rc_st_try_reload ${quoteWords(one.stack, one.service, ...one.run)}`);
-    return `rc_sw_check_reload ${quoteWords(one.stack, one.service, renderIsSettled(one), reload)}`;
+  const check = (callerReload: CallerReload): string => {
+    const reload = afterValidation(
+      callerReload,
+      `rc_st_try_reload ${quoteWords(callerReload.stack, callerReload.service, ...callerReload.run)}`,
+    );
+    return `rc_sw_check_reload ${quoteWords(callerReload.stack, callerReload.service, renderIsSettled(callerReload), reload)}`;
   };
   return [...new Set(reloads.filter(({ remembersAddresses }) => remembersAddresses).map(check))];
 }

@@ -16,6 +16,7 @@ export function rollbackOfChange(
   wasClosed: boolean,
 ): OperationRollback {
   if (irreversible !== null) return irreversible;
+
   const movesNames = groups.flat().some(({ containerName }) => containerName !== null);
   return [
     restoreFile(stackRecordPath(stack.name)),
@@ -38,18 +39,20 @@ export function rollbackOfChange(
 
 const restoreStack = defineOperation<StackRollback>("restore-stack", {
   shell: ({ stack, services, movesNames, wasAdopted, wasClosed, leftovers }) => {
-    const switched = services.filter((one) => one.switched !== undefined);
+    const switched = services.filter((service) => service.switched !== undefined);
     const covered = [...new Set([...switched.map(({ name }) => name), ...leftovers])];
     const last = services.filter(({ outlastsSwitches }) => outlastsSwitches);
+
     const reloaded = services.filter(({ reload }) => reload !== undefined);
-    const first = services.filter((one) => ![...switched, ...last, ...reloaded].includes(one));
+    const first = services.filter((service) => ![...switched, ...last, ...reloaded].includes(service));
     const restoreAll = [
       "rc_st_lost='' rc_st_postponed=''",
-      ...[first, ...switched.map((one) => [one]), last, reloaded].flatMap((group) =>
-        group.length === 0 ? [] : `{ ${inTurn(restoreGroup(group, movesNames))} || rc_st_defer_failure; }`,
-      ),
-      ...services.flatMap((one) => restorePostponed(one, movesNames)),
+      ...[first, ...switched.map((service) => [service]), last, reloaded]
+        .filter((group) => group.length !== 0)
+        .map((group) => `{ ${inTurn(restoreGroup(group, movesNames))} || rc_st_defer_failure; }`),
+      ...services.flatMap((service) => restorePostponed(service, movesNames)),
     ];
+
     return inTurn([
       open(stack),
       ...(covered.length === 0 ? [] : ["rc_sw_lock"]),
@@ -83,7 +86,7 @@ const restoreStack = defineOperation<StackRollback>("restore-stack", {
 
 /** Until the node has the request, the new version has not started, and the data is as it was. */
 function restoreWithData(services: readonly ServiceBefore[], withoutData: readonly string[]): readonly string[] {
-  const started = services.flatMap(({ name, isJob, wasRunning }) => (wasRunning && !isJob ? name : []));
+  const started = services.filter(({ isJob, wasRunning }) => wasRunning && !isJob).map(({ name }) => name);
   const cancel = '{ rc_my_backup cancel-release "compose:$rc_st_name" || rc_st_forget_failure; }';
   const resume = `rc_st_resume_stopped ${quoteWords(...started)}`;
   return [
@@ -97,7 +100,9 @@ function restoreWithData(services: readonly ServiceBefore[], withoutData: readon
 function restoreGroup(services: readonly ServiceBefore[], movesNames: boolean): readonly string[] {
   return [
     "rc_st_stops='' rc_st_creates='' rc_st_starts=''",
-    ...services.map((one) => reviewUnlessRefused(one, `rc_st_postponed="$rc_st_postponed "${quote(`${one.name} `)}`)),
+    ...services.map((service) =>
+      reviewUnlessRefused(service, `rc_st_postponed="$rc_st_postponed "${quote(`${service.name} `)}`),
+    ),
     ...services.flatMap(({ name, switched }) =>
       switched === undefined
         ? []
@@ -127,8 +132,10 @@ function reviewUnlessRefused(service: ServiceBefore, onRefusal: string): string 
 
 function review({ name, invocation, isJob, wasRunning, holdsData, formerReplicas, reload }: ServiceBefore): string {
   if (formerReplicas !== undefined) return `rc_st_review_scale ${quoteWords(name, yesOrNo(wasRunning))}`;
+
   const plain = `rc_st_review ${quoteWords(name, invocation ?? "", ...[isJob, wasRunning, holdsData].map(yesOrNo))}`;
   if (reload === undefined) return plain;
+
   const reloading = inTurn([
     ...(reload.validate === null
       ? []

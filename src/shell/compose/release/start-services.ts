@@ -13,11 +13,13 @@ interface StartedService {
 /** Renders the start of services, and the reloads of their proxies. A takeover that keeps a service's containers reloads nothing. */
 export function startServices(services: readonly StartedService[], isTakeover: boolean): readonly string[] {
   if (services.length === 0) return [];
+
   const moving = services.filter(({ reloads = [] }) => reloads.length > 0);
   const beginMove = ({ name }: StartedService): string =>
     isTakeover
       ? `{ rc_st_has_kept_running ${quote(name)} || rc_st_begin_move ${quote(name)}; }`
       : `rc_st_begin_move ${quote(name)}`;
+
   const reloadIfMoving = (service: StartedService): readonly string[] =>
     reloadCallers([service]).map((reload) => `{ ! rc_st_is_moving ${quote(service.name)} || ${reload}; }`);
   return [
@@ -34,7 +36,7 @@ export function checkRestarts(
   others: readonly StartedService[],
 ): readonly string[] {
   return restarted.flatMap(({ name, validate }) => {
-    const names = others.flatMap((one) => (one.name === name ? [] : one.name));
+    const names = others.filter((service) => service.name !== name).map((service) => service.name);
     return validate ? `rc_st_check_restart ${quoteWords(name, names.join(" "), ...validate)}` : [];
   });
 }

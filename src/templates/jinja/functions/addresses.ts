@@ -21,12 +21,14 @@ interface Network {
 function parse(text: string): Network | null {
   const [host = "", length] = text.split("/");
   if (!ipaddr.IPv4.isValidFourPartDecimal(host) && !ipaddr.IPv6.isValid(host)) return null;
+
   const bytes = ipaddr.parse(host).toByteArray();
   const bits = bytes.length * 8;
   const prefix = length?.includes(".")
     ? ipaddr.IPv4.parse(length).prefixLengthFromSubnetMask()
     : Number(length ?? bits);
   if (prefix === null || !(prefix >= 0 && prefix <= bits)) return null;
+
   const address = bytes.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
   const size = 1n << BigInt(bits - prefix);
   return { bits, prefix, address, first: address - (address % size), size };
@@ -34,11 +36,14 @@ function parse(text: string): Network | null {
 
 function answer(input: TemplateValue, query: string, bits: number | null): TemplateValue {
   if (isList(input)) return input.map((item) => answer(item, query, bits)).filter(Boolean);
+
   const network = parse(String(input));
   if (network === null || network.bits !== (bits ?? network.bits)) return false;
   if (query === "") return input;
+
   const outer = parse(query);
   if (outer === null) return property(network, query);
+
   return (
     outer.bits === network.bits &&
     outer.size >= network.size &&
@@ -59,6 +64,7 @@ function property({ bits, prefix, address, first, size }: Network, query: string
     const index = BigInt(query);
     return index >= -size && index < size && `${text(first + ((index + size) % size))}/${prefix}`;
   }
+
   const properties: Readonly<Record<string, TemplateValue>> = {
     address: address === first && size > 2n ? null : text(address),
     network: text(first),
@@ -68,6 +74,7 @@ function property({ bits, prefix, address, first, size }: Network, query: string
     subnet: `${text(first)}/${prefix}`,
     "network/prefix": `${text(first)}/${prefix}`,
   };
+
   if (!Object.hasOwn(properties, query))
     throw typeError(
       `ipaddr has no query ${query}`,

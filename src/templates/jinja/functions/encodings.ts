@@ -100,9 +100,11 @@ function json(
   if (typeof value === "string" && containsSecret(value)) return filterMark(["to_json"], value);
   if (!isList(value) && !isMap(value))
     return options.isAscii ? JSON.stringify(value).replace(/[^ -~]/g, unicodeEscape) : JSON.stringify(value);
+
   const inner = margin + " ".repeat(asWidth(options.indent ?? 0));
   const entries = Object.entries(value);
   if (options.sorts && isMap(value)) entries.sort(([a], [b]) => compareTemplateValues(a, b));
+
   const members = entries.map(
     ([key, member]) => `${isMap(value) ? `${json(key, options)}: ` : ""}${json(member, options, inner)}`,
   );
@@ -123,6 +125,7 @@ function yaml(value: TemplateValue, indent: number, sortMapEntries: boolean, has
         (hasFlowLeaves && !collection.items.some((item) => isCollection(isPair(item) ? item.value : item)));
     },
   });
+
   return document.toString({
     indent,
     indentSeq: false,

@@ -80,11 +80,13 @@ export function callTemplateFunction(
 ): TemplateValue {
   const called = name.startsWith("is ") ? TEMPLATE_TESTS[name.slice(3)] : TEMPLATE_FUNCTIONS[name];
   if (called === undefined) throw typeError(`there is no filter ${name}`);
+
   const hasSecret = called.secrets !== "kept" && containsSecret([input, positional, named]);
   const misuse = (): Error =>
     secretMisuseError(name.startsWith("_") ? "compared, measured or converted" : `passed to ${name}`);
   if (hasSecret && called.secrets !== "deferred") throw misuse();
   if ("apply" in called) return called.apply(input, positional, named);
+
   const args: (TemplateValue | undefined)[] = [...positional];
   for (const [key, value] of Object.entries(named)) {
     const index = called.parameters?.indexOf(key) ?? -1;
@@ -93,6 +95,7 @@ export function callTemplateFunction(
     args[index] = value;
   }
   if (!hasSecret) return called.run(input, ...args);
+
   const written = Array.from(args, (value) => JSON.stringify(value ?? null));
   if (typeof input !== "string" || !written.every((word) => /^\w+$/.test(word))) throw misuse();
   return filterMark([name, ...written], input);

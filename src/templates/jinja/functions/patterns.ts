@@ -47,6 +47,7 @@ export function pythonPattern(
     "\\Z": "(?![^])",
     $: flags.has("m") ? "$" : "(?=\\n?$)",
   };
+
   return new RegExp(
     body.replace(/\\.|\[(?:\\.|[^\]\\])*\]|\(\?P<|\$/gs, (found) => forms[found] ?? found),
     [...flags].join(""),

@@ -107,6 +107,7 @@ function comment(text: string, options: TemplateValueMap): string {
   const { beginning = "", end = "", prefix = bare, postfix = bare, prefix_count = 1, postfix_count = 1 } = options;
   const repeated = (line: TemplateValue, count: TemplateValue): TemplateValue[] =>
     Array.from({ length: asWidth(count) }, () => line);
+
   const lines = text
     .split("\n")
     .map((line, index, all) => (line === "" && index < all.length - 1 ? bare : decoration + line));
@@ -149,10 +150,12 @@ function formatted(value: TemplateValue | undefined, form: string): string {
     /^([<>])?(0)?(\d{0,3})(?:\.(\d\d?))?([sdixXobf])?$/.exec(form) ?? [];
   if (whole === undefined) throw typeError(`the format ${form} is not supported`);
   if (value === undefined) throw typeError("the format has more fields than values");
+
   let text = pythonText(value).slice(0, digits === undefined ? undefined : Number(digits));
   if (kind === "f") text = asNumber(value).toFixed(Number(digits ?? 6));
   if (kind in RADIX) text = Math.trunc(asNumber(value)).toString(RADIX[kind]);
   if (kind === "X") text = text.toUpperCase();
+
   const isLeft = align === "<" || (align === undefined && typeof value === "string");
   return isLeft
     ? text.padEnd(Number(width))

@@ -43,6 +43,7 @@ export function writeRoles(input: BridgeInput): {
   const manifests = new Map<string, BridgedManifest | Untranslatable>();
   const todos = new Map<string, number>();
   const bridged = (): readonly BridgedManifest[] => (isWanted ? [...manifests.values()].filter(isManifest) : []);
+
   // Parsed files are cached by their write, so an unchanged file keeps its write from round to round.
   const rosterWrites = new Map<string, FileWrite>();
   let writes: readonly FileWrite[] = [];
@@ -50,27 +51,32 @@ export function writeRoles(input: BridgeInput): {
   for (let known = -1; known !== bridged().length; ) {
     known = bridged().length;
     for (const name of bridged().flatMap(({ inherited }) => inherited)) input.fleet.used.add(name);
+
     const roster = input
       .roster()
       .map((write) => cached(rosterWrites, `${write.path} ${String(write.text)}`, () => write));
-    const given = [...roster, ...bridged().flatMap((one) => one.writes)];
+    const given = [...roster, ...bridged().flatMap((manifest) => manifest.writes)];
     const rest = roles.filter(({ name }) => !(isWanted && isManifest(manifests.get(name))));
     writes = [...given, ...validatedRoles(project, overlayWrites(files, given), rest, requires)];
+
     const invalid =
       known === 0 ? [] : invalidRoles(overlayWrites(files, writes)).filter(([name]) => isManifest(manifests.get(name)));
     for (const [name, problem] of invalid) manifests.set(name, problem);
     if (invalid.length > 0) known = -1;
+
     for (const { name, origin } of rest) {
       todos.set(name, countTodos(writes, name));
       if (todos.get(name) !== 0)
         cached(manifests, name, () => tryTranslate(() => bridgedManifest(name, origin, input)));
     }
   }
+
   for (const note of bridged().flatMap(({ differences }) => differences)) project.note(note, note);
   if (isWanted) {
     noteReboots(project, manifests);
     noteMissingVariables(project, manifests, overlayWrites(files, writes));
   }
+
   return {
     writes,
     outcomes: roles.map((role) => outcomeOf(role, todos.get(role.name) ?? 0, manifests.get(role.name))),
@@ -105,6 +111,7 @@ function outcomeOf(
   if (result === undefined) return { ...common, status: "translated" };
   if (!isManifest(result))
     return { ...common, status: "left-over", reason: redactSecretLines(result.reason), instead: result.instead };
+
   const { doubt, consents } = result;
   return {
     ...common,

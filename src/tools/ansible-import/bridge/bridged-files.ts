@@ -53,14 +53,17 @@ function readRole(project: AnsibleProject, directory: string, withoutTasks: bool
     .filter((name) => isRoleFile(name) && !(withoutTasks && /^(tasks|files|templates)\//.test(name)));
   if (names.reduce((sum, name) => sum + project.source.size(`${directory}/${name}`), 0) > MAX_ROLE_BYTES)
     cannotBridge("the Ansible role has more than 64 MiB", "Move its large files out, and import again.");
+
   const files = names.map((name) => {
     const path = `${directory}/${name}`;
     const shipped = `${baseName(directory)}/${name}`;
     const part = MAIN_VARIABLES.exec(name)?.[1] as "defaults" | "vars" | undefined;
     if (part === undefined) return copyFile(project, path, shipped, name.replace(/\/.*/s, ""));
+
     const entries = Object.entries(project.variables(path));
     const secret = entries.filter(([, value]) => hasSecretReference(value));
     if (secret.length === 0) return copyCheckedYaml(project, path, shipped);
+
     secrets[part] = { ...secrets[part], ...Object.fromEntries(secret) };
     const rest = withoutEntries(
       project.text(path),

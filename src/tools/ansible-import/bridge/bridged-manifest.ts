@@ -66,28 +66,33 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
   const variants = [
     ...groupBy(found, ({ filesKey, variables: { vars, params } }) => JSON.stringify([filesKey, vars, params])).values(),
   ];
+
   const fileSets = [...new Map(found.map(({ filesKey, run }) => [filesKey, run]))];
   const prefixOf = (key: string): string =>
-    fileSets.length === 1 ? "" : `${fileSets.findIndex(([one]) => one === key) + 1}/`;
+    fileSets.length === 1 ? "" : `${fileSets.findIndex(([setKey]) => setKey === key) + 1}/`;
   const resources = variants.flatMap((same, index) => {
     const [first] = same;
     if (first === undefined) return [];
+
     const inherited = [...new Set(same.flatMap(({ variables }) => variables.inherited))].sort();
     const place =
       variants.length === 1
         ? {}
         : { id: `${name}-${index + 1}`, only: [...new Set(same.flatMap(({ nodes }) => nodes))] };
+
     return {
       type: "ansible_role",
       ...place,
       ...resourceKeys(first.run, { ...first.variables, inherited }, prefixOf(first.filesKey)),
     };
   });
+
   const needsAll = occurrences.some(({ section }) =>
     needsCollections(section.steps, fileSets.map(([, { files }]) => analyzeRole(files).expressions).join("\n")),
   );
   const requires = context.requires.get(name) ?? [];
   const withheld = fileSets.flatMap(([, { files }]) => files.filter(({ isWithheld }) => isWithheld));
+
   const reboots = fileSets.some(([, run]) => run.reboots);
   const head = yamlText({
     role: name,
@@ -100,6 +105,7 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
     vars: withheld.length === 0 ? undefined : ansibleMap(withheld.map(({ secrets = {} }) => secrets)),
     resources: [{ type: "package", name: needsAll ? "ansible" : "ansible-core" }, ...resources],
   });
+
   const text = head
     .replace(
       /^mode: observe$/m,
@@ -109,6 +115,7 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
       /^( +)allow:$/gm,
       "$1# These really run in every check and audit. Read them before you enforce the role.\n$&",
     );
+
   const shipped = fileSets.flatMap(([key, run]) =>
     run.files
       .filter(({ isWithheld }) => !isWithheld)
@@ -117,6 +124,7 @@ export function bridgedManifest(name: string, origin: string, context: BridgeCon
         text: content.bytes(),
       })),
   );
+
   const doubts = fileSets.flatMap(([, { files }]) => analyzeRole(files).unverifiable);
   return {
     writes: [{ path: roleManifestPath(name), text }, ...shipped],
@@ -154,6 +162,7 @@ function variantsOf(occurrence: RoleOccurrence, context: BridgeContext): readonl
     const expressions = expressionsInValue(variants.map(({ variables }) => [variables.vars, variables.params]));
     for (const lookup of expressions) if (referencesInText(lookup, "").length > 0) lookups.add(lookup);
     if (lookups.size > known) continue;
+
     const inFiles = variants.slice(0, 1).map(({ run }) => analyzeRole(run.files).expressions);
     refuseOutsideValues([...inFiles, ...new Set(expressions)].join("\n"), occurrence, context);
     return variants;
@@ -172,14 +181,17 @@ function variantsOfRun(
       key.startsWith("with_") && typeof value === "string" ? value : [],
     ),
   );
+
   const ofEntry = typeof section.source === "string" ? {} : ansibleMap(section.source.keywords.vars);
   const parameters = { ...run.parameters, ...extraVariables };
+
   // Ansible formats this setting itself, so it gets the text of ansible.cfg and not the roster's template.
   const notice = project.source.settings.get("ansible_managed");
   const ofSettings: TemplateValueMap = notice === undefined ? {} : { ansible_managed: notice };
   const sources = { ...run, ofSettings, ofPlay: section.start, ofEntry, fleet, play, parameters };
   const words = new Set(["inventory_hostname", ...readableNames([expressions, ...loops].join("\n"), sources)]);
   if (!run.files.some((file) => textOf(file).includes("ansible_managed"))) words.delete("ansible_managed");
+
   return (play.hosts.length === 0 ? [null] : play.hosts).map((host) => ({
     run,
     filesKey,
@@ -201,11 +213,13 @@ function resourceKeys(
       `it uses the lookup ${lookups.join(", ")}, which would run on the node instead of the controller`,
       "If that is fine, write the ansible_role resource yourself, with allow.lookups.",
     );
+
   const allowed = Object.entries({ ...analysis.consents, lookups }).filter(([, names]) => names.length > 0);
   const reads = inventoryReads(`${analysis.expressions}\n${inValues}`);
   const asVariables = Object.entries(params).filter(([name]) => isRoleKeyword(name));
   const withheld = files.filter(({ isWithheld }) => isWithheld);
   const hasFilesBeside = files.some(({ name, isWithheld }) => name.startsWith("./") && !isWithheld);
+
   return {
     source: `${prefix}${source}`,
     dependencies: dependencies.length === 0 ? undefined : dependencies.map((name) => prefix + name),

@@ -78,6 +78,7 @@ export function bridgedRun(
     known = roles.files.length + beside.length + generated.length;
     const handlers = foreignHandlers(occurrence, fleet, [...generated, ...roles.files, ...beside], roles.files);
     if (handlers.length > 0) generated = [tasksFile([]), generatedYamlFile(`${wrapper}/handlers/main.yml`, handlers)];
+
     const inVariables = referencesInText(lookups, "a variable");
     const inTemplates = referencesIn([...roles.files, ...beside].filter(({ name }) => name.includes("/templates/")));
     beside = playbookFiles(project, play.directory, roles, [
@@ -132,8 +133,11 @@ function refuseUnrenderedSecrets(files: readonly CopiedFile[]): void {
   const changed = files.filter(({ secrets, isWithheld }) => secrets !== undefined && !isWithheld);
   const copied = changed.length === 0 ? [] : referencesIn(files).filter(({ subdirectory }) => subdirectory === "files");
   const file = changed.find(({ name }) =>
-    copied.some((one) => one.name.includes("/") && name.endsWith(`/${one.name.split("/").slice(-2).join("/")}`)),
+    copied.some(
+      (reference) => reference.name.includes("/") && name.endsWith(`/${reference.name.split("/").slice(-2).join("/")}`),
+    ),
   );
+
   if (file !== undefined)
     cannotBridge(
       `${file.name} seems to hold a secret, and is copied unrendered`,
@@ -147,15 +151,18 @@ function enclosingKeywords({ play, section }: RoleOccurrence, use: RoleUse | nul
     cannotBridge("its play runs on the controller");
   if ([play.written.tags, use?.keywords.tags].flatMap(ansibleList).includes("never"))
     cannotBridge(`${section.origin} is tagged never`);
+
   if (play.computedFiles.length > 0)
     cannotBridge(
       `the play reads ${play.computedFiles[0]}, whose name depends on the host`,
       "Move its variables into group_vars and import again.",
     );
+
   const joined = (key: string): readonly TemplateValue[] => [
     ...ansibleList(play.written[key]),
     ...ansibleList(use?.keywords[key]),
   ];
+
   const all: TemplateValueMap = {
     ...written,
     when: joined("when"),
@@ -194,9 +201,11 @@ class UsedRoles {
     const name = baseName(directory);
     const known = this.#copies.get(name);
     if (known !== undefined && (withoutTasks || !known.withoutTasks)) return;
+
     const copy = copyRole(this.#project, directory, withoutTasks);
     const isTop = this.directories.size === 0 || withoutTasks;
     this.directories.set(name, directory);
+
     // Ansible does not accept a role without any file.
     const files =
       copy.files.length > 0 ? copy.files : [generatedYamlFile(`${name}/meta/main.yml`, { dependencies: [] })];
@@ -211,6 +220,7 @@ class UsedRoles {
     );
     const computed = included.find((name) => name.includes("{"));
     if (computed !== undefined) cannotBridge(`it includes the role ${computed}, whose name is computed`);
+
     for (const name of analyzeRole(files).roles) {
       const directory = this.#project.findRole(name, play.directory, from);
       if (name !== baseName(directory))
@@ -232,6 +242,7 @@ class UsedRoles {
     const read = this.#earlier
       .readBy([analyzeRole(this.copies[0]?.files ?? []).expressions])
       .filter((name) => !this.#earlier.canRepeat(name));
+
     return tasks.some(
       (text) =>
         /set_fact|register|include_vars/.test(text) &&

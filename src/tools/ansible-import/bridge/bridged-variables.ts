@@ -68,6 +68,7 @@ export function variablesOn(
   const { fleet, play } = sources;
   const inRoster = { ...(host === null ? {} : fleet.hosts.get(host)), ...fleet.plays.get(play) };
   const found: (readonly [name: string, key: keyof HostVariables, value: TemplateValue])[] = [];
+
   const names = new Set(words);
   for (const name of names) {
     const [key, layer] = (CONNECTION.test(name) ? null : placeOf(name, inRoster, sources)) ?? [];
@@ -78,6 +79,7 @@ export function variablesOn(
       for (const word of readableNames(expressionsInValue(value).join("\n"), sources)) names.add(word);
   }
   found.sort(([one], [other]) => (one < other ? -1 : 1));
+
   const under = (wanted: keyof HostVariables): TemplateValueMap =>
     Object.fromEntries(found.flatMap(([name, key, value]) => (key === wanted ? [[name, value]] : [])));
   return { inherited: Object.keys(under("inherited")), vars: under("vars"), params: under("params") };

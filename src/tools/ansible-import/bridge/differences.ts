@@ -21,14 +21,18 @@ export function differencesOf(occurrence: RoleOccurrence, context: ImportedFleet
       .filter(matches)
       .slice(0, 1)
       .map(({ task: { file, line } }) => ({ file, line, reason: `the bridged role ${role} ${reason}`, instead }));
-  const [becomes, isRoot] = [becomesByDefault(play, context), logsInAsRoot(play, context)];
+
+  const becomes = becomesByDefault(play, context);
+  const isRoot = logsInAsRoot(play, context);
   const lacksBecome = ({ keywords, task }: PlayStep): boolean =>
     !isAnsibleTrue(keywords.become ?? becomes) && !WITHOUT_ACCOUNT.test(task.module);
+
   const interpreters = [...context.fleet.definitions("ansible_python_interpreter", play)];
   const hasOwnPython = interpreters.some(
     (path) => !/^(auto\w*|\/usr\/bin\/(env )?python3?)$/.test(String(path ?? "auto")),
   );
   const notice = context.project.source.settings.get("ansible_managed") ?? "";
+
   return [
     ...at(
       (step) => !isRoot && lacksBecome(step),
@@ -77,9 +81,11 @@ function overriddenHandlers({ role, section, handlers }: RoleOccurrence): readon
   const isOwn = (step: PlayStep): boolean => directories.has(step.directories[0] ?? "");
   const effectOf = ({ task: { args, written } }: PlayStep): unknown => [Object.entries(args).sort(), written.when];
   const topics = new Set(section.steps.flatMap(({ keywords }) => ansibleList(keywords.notify)));
+
   return [...topics].flatMap((topic) => {
     const named = handlers.filter((step) => notifiedTask(step).name === topic);
-    const [own, last] = [named.findLast(isOwn), named.at(-1)];
+    const own = named.findLast(isOwn);
+    const last = named.at(-1);
     if (own === undefined || last === undefined || isSameJson(effectOf(own), effectOf(last))) return [];
     const { file, line } = notifiedTask(last);
     const reason = `the bridged role ${role} runs its own handler "${String(topic)}", where Ansible ran this one`;

@@ -96,15 +96,20 @@ export class EarlierAssignments {
       for (const need of needs) collect(wanted, need);
     };
     for (const name of names) collect(name, [name, this.#layers.assigned.get(name)]);
+
     const all = [...found.values()];
-    const ranks = new Map(all.map((one) => [one, all.filter((other) => precedes(other, one)).length]));
+    const ranks = new Map(
+      all.map((repetition) => [repetition, all.filter((other) => precedes(other, repetition)).length]),
+    );
     const order = all.toSorted((one, other) => (ranks.get(one) ?? 0) - (ranks.get(other) ?? 0));
+
     // The play may have evaluated a condition or a value before an assignment that comes first here.
     const current = new Map<string, VariableAssignment>();
     for (const { name, assignment, needs, wanted } of order) {
       if (needs.some(([read, expected]) => current.get(read) !== expected)) refuse(wanted);
       current.set(name, assignment);
     }
+
     for (const name of names) if (current.get(name) !== this.#layers.assigned.get(name)) refuse(name);
     return order;
   }
@@ -118,13 +123,15 @@ export class EarlierAssignments {
     const reads = evaluations.flatMap(({ code, layers }) =>
       [...this.#reads(code, layers)].map((read) => ({ read, layers })),
     );
+
     const { play } = this.#occurrence;
     const isSameHere = ({ read, layers }: (typeof reads)[number]): boolean =>
       isSameJson(
         possibleValuesOf(read, layers, this.#fleet, play),
         possibleValuesOf(read, { ...this.#layers, assigned: layers.assigned }, this.#fleet, play),
       );
-    if (reads.some((one) => UNREPEATABLE.test(one.read) || !isSameHere(one))) return null;
+    if (reads.some((read) => UNREPEATABLE.test(read.read) || !isSameHere(read))) return null;
+
     return [
       ...(when.length === 0 ? [] : [[name, before.assigned.get(name)] as const]),
       ...reads.map(({ read, layers }): Need => [read, layers.assigned.get(read)]),

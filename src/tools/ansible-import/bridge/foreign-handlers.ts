@@ -25,11 +25,12 @@ export function foreignHandlers(
   const own = roleTasks(roleFiles).filter(({ file }) => /^[^/]+\/handlers\//.test(file));
   const shipped = new Set(own.map(({ file }) => file.replace(/\/.*/s, "")));
   const foreign = occurrence.handlers.filter(({ directories }) => !shipped.has(roleOf(directories) ?? ""));
+
   const wanted = foreign.filter((step) => {
     const { name, written } = notifiedTask(step);
     const isLast = foreign.findLast((other) => notifiedTask(other).name === name) === step;
     const listens = ansibleList(written.listen).some((topic) => notified.has(String(topic)));
-    return (name === "" || !own.some((one) => one.name === name)) && (listens || (isLast && notified.has(name)));
+    return (name === "" || !own.some((task) => task.name === name)) && (listens || (isLast && notified.has(name)));
   });
   for (const step of wanted) refuseDependentHandler(step, occurrence, fleet);
   return [...new Map(wanted.map((step) => [JSON.stringify(notifiedTask(step).written), standalone(step)])).values()];
@@ -60,6 +61,7 @@ function standalone(step: PlayStep): TemplateValueMap {
 function refuseDependentHandler(step: PlayStep, { play, section }: RoleOccurrence, fleet: FleetVariables): void {
   const role = roleOf(step.directories);
   if (role === undefined) return;
+
   const { name, module, args, written } = notifiedTask(step);
   const here = section.steps.find(({ directories }) => directories.length <= 2)?.environment ?? section.start;
   const values = (variable: string, layers: AnsibleVariableLayers): readonly TemplateValue[] =>
@@ -67,6 +69,7 @@ function refuseDependentHandler(step: PlayStep, { play, section }: RoleOccurrenc
   const read = expressionsInValue(standalone(step))
     .flatMap(namesIn)
     .filter((variable) => !Object.hasOwn(ansibleMap(written.vars), variable));
+
   const needed =
     argumentReferences(module, args, "")[0]?.name ??
     read.find((variable) => !isSameJson(values(variable, step.environment), values(variable, here)));

@@ -32,21 +32,24 @@ export function refuseOutsideValues(code: string, { play }: RoleOccurrence, cont
       `it reads ${ofController}, which belongs to the controller`,
       "Put the value into a variable or a secret, and import again.",
     );
+
   const ofLogin = /\bSUDO_(USER|UID|GID)\b/.exec(code) ?? (runsAsRoot(play, context) ? null : ACCOUNT_FACT.exec(code));
   if (ofLogin !== null)
     cannotBridge(
       `it reads ${ofLogin[0].replace(/\W+/g, ".")}, which would describe root instead of Ansible's account`,
       "Name the account in a variable, and import again.",
     );
+
   const ofOthers = inventoryReads(code).hostvars ? missingOfOtherHosts(code, context.fleet) : undefined;
   if (ofOthers !== undefined)
     cannotBridge(
       `it reads ${ofOthers} from hostvars, which has only the addresses and plain variables of other nodes`,
       "Put the value into the inventory, and import again.",
     );
+
   const user = [...context.fleet.definitions("ansible_become_user", play)]
-    .map((one) => one ?? (play.written.become_user ? undefined : context.project.source.settings.get("become_user")))
-    .find((one) => one !== undefined && one !== "root");
+    .map((user) => user ?? (play.written.become_user ? undefined : context.project.source.settings.get("become_user")))
+    .find((user) => user !== undefined && user !== "root");
   if (user !== undefined)
     cannotBridge("the inventory or ansible.cfg sets its become_user", "Set become_user in the play, and import again.");
 }

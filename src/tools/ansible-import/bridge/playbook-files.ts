@@ -37,6 +37,7 @@ export function playbookFiles(
   const found = new Map<string, CopiedFile>();
   const sources = new Map<string, Location>();
   const shipped = new Set(roles.files.map(({ name }) => `./roles/${name}`));
+
   const references = [...start];
   for (const reference of references) {
     const searched = searchedDirectories(playbookDirectory, roles, reference, sources.get(reference.from));
@@ -68,14 +69,17 @@ function searchedDirectories(
     path: `${path}/${part}`,
     onNode: `${onNode}/${part}`,
   });
+
   // Without a fixed start, the name would match unrelated files of these directories.
   const whole = (directory: Location): readonly Location[] => (name.startsWith("{") ? [] : [directory]);
   const playbook = { path: playbookDirectory, onNode: playbookDirectory };
   if (PLAYBOOK_DIRECTORY.test(name)) return [playbook];
+
   const [owner = "", ...inner] = from.split("/").slice(0, -1);
   const directory = roles.directories.get(owner);
   const role = directory === undefined ? null : { path: directory, onNode: `${playbookDirectory}/roles/${owner}` };
   if (ROLE_DIRECTORY.test(name)) return role === null ? [] : [role];
+
   return [
     ...(source === undefined
       ? []
@@ -96,9 +100,11 @@ function locate(
   if (/^[/~]/.test(name)) cannotBridge(`${from} reads ${written} on the controller`);
   // A name that is only a variable could match any file.
   if (/^(\{\{[^}]*\}\}\/?)+$/.test(name)) return [];
+
   const matches = directories.map(({ path, onNode }) =>
     project.candidates([path], name).map((file) => ({ path: file.path, onNode: source.resolve(onNode, file.name) })),
   );
+
   // A name that starts with a variable matches much, so only its nearest matches count, unless a miss would go
   // unnoticed. A role has its own files for operating systems.
   const isOpen = containsJinja(name) && (!name.startsWith("{") || (isOptional && !SYSTEM_NAME.test(name)));
@@ -120,18 +126,21 @@ export function listProjectPlugins(
     ...roleTasks(files).map(({ module }) => module),
     ...(analyzeRole(files).expressions.match(/\w+/g) ?? []),
   ]);
+
   return ["library", "filter_plugins", "test_plugins", "lookup_plugins", "action_plugins"].flatMap((kind) => {
     const configured =
       source.settings
         .get(kind)
         ?.split(":")
-        .map((one) => source.resolve(source.root, one)) ?? [];
+        .map((directory) => source.resolve(source.root, directory)) ?? [];
+
     const paths = [...new Set([`${playbookDirectory}/${kind}`, ...configured])].flatMap((directory) =>
       source
         .list(directory)
         .filter((name) => !/\.pyc$/.test(name))
         .map((name) => `${directory}/${name}`),
     );
+
     const namesOf = (path: string): readonly string[] =>
       /^(filter|test)/.test(kind)
         ? [...project.text(path).matchAll(/["'](\w+)["']\s*:\s*(?:self\.)?[a-z_]\w*\s*[,}\n]/g)].map(
@@ -139,6 +148,7 @@ export function listProjectPlugins(
           )
         : [baseName(path).replace(/\.\w+$/, "")];
     const used = paths.filter((path) => namesOf(path).some((name) => words.has(name)));
+
     return [
       ...new Map(
         used.map((path) => [baseName(path), copyFile(project, path, `./${kind}/${baseName(path)}`, kind)]),

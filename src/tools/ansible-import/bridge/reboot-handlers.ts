@@ -19,6 +19,7 @@ export function withRebootRequests(files: readonly CopiedFile[]): readonly Copie
     /^[^/]+\/handlers\/main\.ya?ml$/.test(file) &&
     Object.keys(keywords).every((key) => /^(name|listen|when|become|tags)$/.test(key));
   if (reboots.length === 0 || isFlushed || !reboots.every(isLastStep)) return null;
+
   return files.map((file) =>
     reboots.some((task) => task.file === file.name)
       ? { ...file, content: textContent(replaceReboots(textOf(file))) }

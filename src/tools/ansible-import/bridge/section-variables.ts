@@ -12,16 +12,25 @@ export function possibleValuesOf(
   play: Play,
 ): readonly TemplateValue[] {
   if (Object.hasOwn(parameters, name)) return [parameters[name] ?? null];
+
   const values: TemplateValue[] = [];
-  for (let one = assigned.get(name); one !== undefined; one = one.before.assigned.get(name)) {
-    if (one instanceof Untranslatable) return values;
-    values.push(one.value);
-    if (one.when.length === 0) return values;
+  for (
+    let assignment = assigned.get(name);
+    assignment !== undefined;
+    assignment = assignment.before.assigned.get(name)
+  ) {
+    if (assignment instanceof Untranslatable) return values;
+    values.push(assignment.value);
+    if (assignment.when.length === 0) return values;
   }
   if (Object.hasOwn(variables, name)) return [...values, variables[name] ?? null];
+
   const definitions = fleet.names.has(name) ? [...fleet.definitions(name, play)] : [undefined];
   const fallback = Object.hasOwn(defaults, name) ? defaults[name] : undefined;
-  return [...values, ...definitions.map((one) => one ?? fallback).filter((one) => one !== undefined)];
+  return [
+    ...values,
+    ...definitions.map((definition) => definition ?? fallback).filter((definition) => definition !== undefined),
+  ];
 }
 
 /**

@@ -15,7 +15,7 @@ function yamlValue(text: string): TemplateValue {
  * Jinja are left to the search by lines.
  */
 export function hasSuspectedValue(text: string): boolean {
-  const value = mapAnsibleTexts(yamlValue(text), (one) => (containsJinja(one) ? "" : one));
+  const value = mapAnsibleTexts(yamlValue(text), (part) => (containsJinja(part) ? "" : part));
   return (
     typeof value === "object" &&
     !isSameJson(

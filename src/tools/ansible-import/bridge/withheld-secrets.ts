@@ -98,6 +98,7 @@ function refuseEncrypted(file: string): never {
  */
 export function copyFile(project: AnsibleProject, path: string, name: string, kind: string): CopiedFile {
   if (META_FILE.test(name)) return copyMeta(project, path, name);
+
   const bytes = project.source.read(path);
   const text = decodeUtf8(bytes) ?? "";
   const isWhole = bytes.length > 0 && isWholeSecret(project, path, text);
@@ -106,9 +107,11 @@ export function copyFile(project: AnsibleProject, path: string, name: string, ki
   const line = isSearched ? project.suspectedLine(path) : isWhole ? null : suspectedConstantLine(text);
   const isStructured = isSearched && line === null && hasStructuredSecret(path, kind, text);
   if (!isWhole && !isStructured && line === null) return { name, content: byteContent(bytes) };
+
   const isText = text !== "" && !text.includes("\0") && bytes.length <= MAX_SECRET_BYTES;
   const copy = isText ? withoutSecrets(project, { path, name, kind, isWhole: isWhole || isStructured }) : null;
   if (copy !== null) return copy;
+
   if (hasVaultText(text)) refuseEncrypted(project.shown(path));
   return refuseSuspected(isStructured ? `a value in ${project.shown(path)}` : `${project.shown(path)}:${line ?? 1}`);
 }
@@ -125,6 +128,7 @@ interface SuspectedFile {
 function withoutSecrets(project: AnsibleProject, { path, name, kind, isWhole }: SuspectedFile): CopiedFile | null {
   const text = decodeUtf8(project.source.read(path)) ?? "";
   const secrets: Record<string, TemplateValue> = {};
+
   // The name has the role in it, because a later import of another role does not know which names are taken.
   const wanted = project.shown(path).replace(/^(.*\/)?roles\/|\b(files|templates)\//g, "");
   const secret: SecretPrinter = (line) => {
@@ -136,6 +140,7 @@ function withoutSecrets(project: AnsibleProject, { path, name, kind, isWhole }: 
     const template = templateWithSecrets(text, isWhole, secret);
     return template === null ? null : { name, content: textContent(template), secrets };
   }
+
   if (kind === "vars" || kind === "defaults") {
     const variables = yamlText(withSecretVariables(project.variables(path), secrets));
     const isClean = Object.keys(secrets).length > 0 && findSuspectedSecretLine(variables) === null;
@@ -177,10 +182,12 @@ function replaceableLines(text: string): readonly number[] | null {
       index + written.length,
     ]),
   ];
+
   const suspected: number[] = [];
   let offset = 0;
   for (const [index, line] of text.split("\n").entries()) {
-    const [start, end] = [offset, offset + line.length];
+    const start = offset;
+    const end = offset + line.length;
     offset = end + 1;
     if (findSuspectedSecretLine(line) === null) continue;
     if (/\{[{%#]|\r/.test(line) || spans.some(([from = 0, to = 0]) => from < end && to > start)) return null;

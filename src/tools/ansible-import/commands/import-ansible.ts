@@ -35,21 +35,25 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
   const edit = (files: DesiredFiles) => {
     const fleet = readFleet(files);
     if (fleet.value === null) return { diagnostics: fleet.diagnostics };
+
     read = importInventory(given.files, fleet.value.value.defaults, given.classes);
     existing = read.nodes.flatMap(({ name }): OmittedSetting[] =>
       files.read(nodeFile(name)) === undefined ? [] : [{ what: name, reason: "exists", host: name }],
     );
     if (read.nodes.length === 0) return { diagnostics: [] };
     comparison = compareWithRoster(read, readNodes(files));
+
     // Existing node files are left unchanged.
     const textOf = (path: string, node: ImportedNode) => files.read(path)?.bytes() ?? importedNodeYaml(node);
     return {
       writes: read.nodes.map((node) => ({ path: nodeFile(node.name), text: textOf(nodeFile(node.name), node) })),
     };
   };
+
   return runEdit(editor, { generation: given.generation }, edit, (outcome) => {
     if (read === null || outcome.diagnostics.length > 0)
       return validationResult(outcome.generation, outcome.diagnostics);
+
     const ignored = given.ignored.map((path) => ({ path, reason: "ignored-by-ansible" as const }));
     const nearby = given.nearby.map((path) => ({ path, reason: "playbook-variables" as const }));
     const changed = outcome.writes.map(({ path }) => path);
@@ -57,6 +61,7 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
     const leftOut = ofAll([...read.leftOut, ...existing]);
     const summary = { nodes, leftOut, unread: [...read.unread, ...ignored, ...nearby], emptyGroups: read.emptyGroups };
     const { ok, generation } = outcome;
+
     return {
       exitCode: ok ? EXIT.ok : EXIT.failed,
       document: {

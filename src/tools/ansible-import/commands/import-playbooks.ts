@@ -31,6 +31,7 @@ export function runImportPlaybooks(editor: DesiredEditor, request: ImportRequest
     report = { ...result.report, notes: [...inventoryNotes(inventory), ...result.report.notes] };
     return result.writes.length === 0 ? { diagnostics: [] } : result;
   };
+
   return runEdit(editor, { generation: request.generation }, edit, ({ ok, generation, writes, diagnostics }) => {
     if (report === undefined || diagnostics.length > 0) return validationResult(generation, diagnostics);
     const imported = report;
@@ -55,8 +56,8 @@ function reportJson(report: PlaybookReport): JsonObject {
     ),
     templates: report.templates.map((template) => pickJsonFields(template, "file", "translated")),
     secrets: report.secrets.map((secret) => pickJsonFields(secret, "name", "source")),
-    requirements: report.requirements.map((one) =>
-      pickJsonFields(one, "name", "kind", "source", "ref", "into", "file", "line"),
+    requirements: report.requirements.map((requirement) =>
+      pickJsonFields(requirement, "name", "kind", "source", "ref", "into", "file", "line"),
     ),
     notes: report.notes.map((note) => pickJsonFields(note, "file", "line", "reason", "instead")),
   };

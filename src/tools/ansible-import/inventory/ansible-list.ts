@@ -33,6 +33,7 @@ export function readAnsibleList(value: object, classes: readonly string[]): List
       message: `the inventory has an unexpected value at ${error.issues[0]?.path.join(".")}`,
       hint: "Pass the unchanged output of ansible-inventory --list.",
     };
+
   const { _meta, ...groups } = data;
   const hostVariables = new Map(Object.entries(_meta.hostvars).map(([host, own]) => [host, scalarVariables(own)]));
   const sections = Object.entries(groups).map(
@@ -43,10 +44,12 @@ export function readAnsibleList(value: object, classes: readonly string[]): List
       hosts: hosts.map((name) => ({ name, port: null, variables: hostVariables.get(name) ?? new Map() })),
     }),
   );
+
   const { hosts } = resolveInventory(sections, []);
   const context = { defaults: NO_DEFAULTS, classes, nodeNames: nodeNamesOfHosts(hosts) };
   const entries = hosts.map((host) => entryOf(host, context));
   const variables = new Set(hosts.flatMap((host) => [...host.variables.keys()]));
+
   return {
     ignoredVariables: [...variables].filter((name) => !name.startsWith("ansible_") && name !== "host_key").sort(),
     entries: entries.flatMap((entry) => entry ?? []),
@@ -60,6 +63,7 @@ function entryOf(host: InventoryHost, context: ImportContext): ListEntry | null 
   if (node === null) return leftOut[0]?.reason === "not-over-ssh" ? null : { name: host.name, fields: {} };
   if (node.os !== null) return null;
   const { name, address, port, user, become, jump } = node;
+
   // Without a chosen group, the class would change whenever the host joins a group that sorts first.
   const isChosen = context.classes.some((group) => host.groups.includes(group));
   const fields = {

@@ -22,10 +22,12 @@ export function parseAnsibleYaml(written: string): AnsibleYaml | SyntaxProblem {
     const place = createPositionFinder(text);
     const error = document.errors.find(({ message }) => !message.startsWith("Comments must be separated"));
     if (error === undefined) return withAliases(document, (offset) => place(offset).line);
+
     problem ??= { line: place(error.pos[0]).line };
     const next = error.pos[0] + text.slice(error.pos[0]).search(/\S|$/);
     const { line, column } = place(next);
     if (line <= repaired || round === MAX_REPAIRS || !/^Flow|^Missing closing/.test(error.message)) return problem;
+
     repaired = line;
     text = text.slice(0, next - column + 1) + " ".repeat(40) + text.slice(next - column + 1);
   }
@@ -70,6 +72,7 @@ function scalarValue({ value, tag, type }: Scalar): TemplateValue {
   if (/^(|~|null|Null|NULL)$/.test(text)) return null;
   if (/^([Yy]es|YES|[Tt]rue|TRUE|[Oo]n|ON)$/.test(text)) return true;
   if (/^([Nn]o|NO|[Ff]alse|FALSE|[Oo]ff|OFF)$/.test(text)) return false;
+
   return /^([-+]?(0|[1-9][\d_]{0,14}|\d+\.\d*[1-9]0*)|0x[\da-fA-F]{1,12})$/.test(text)
     ? Number(text.replaceAll("_", ""))
     : text;

@@ -19,7 +19,9 @@ export function compareWithRoster(inventory: ImportedInventory, roster: readonly
       return keys.length === 0 ? [] : { node: node.name, keys };
     }),
     unlisted: roster
-      .filter(({ name, aliases, source }) => source === undefined && ![name, ...aliases].some((one) => hosts.has(one)))
+      .filter(
+        ({ name, aliases, source }) => source === undefined && ![name, ...aliases].some((alias) => hosts.has(alias)),
+      )
       .map(({ name }) => name),
   };
 }

@@ -31,6 +31,7 @@ export function resolveInventory(sections: readonly InventorySection[], files: r
   const parents = parentsOf(sections);
   const inline = collect(sections.map(({ group, variables }) => [group, variables] as const));
   const own = collect(sections.flatMap(({ hosts }) => hosts.map(({ name, variables }) => [name, variables] as const)));
+
   const filed = (kind: "group" | "host"): Named[] =>
     [false, true].map((wanted) =>
       collect(
@@ -39,17 +40,21 @@ export function resolveInventory(sections: readonly InventorySection[], files: r
         ),
       ),
     );
-  const [groupFiles, hostFiles] = [filed("group"), filed("host")];
+  const groupFiles = filed("group");
+  const hostFiles = filed("host");
+
   // Only the first mention of a host can give its port after a colon.
   const ports = collect(sections.flatMap(({ hosts }) => hosts.map(({ name, port }) => [name, port] as const)));
   const from = (sources: readonly Named[], owners: readonly string[]): [string, AnsibleValue][] =>
     sources.flatMap((source) => owners.flatMap((owner) => source.get(owner) ?? [])).flatMap((layer) => [...layer]);
   const listing = collect(sections.flatMap(({ group, hosts }) => hosts.map(({ name }) => [name, group] as const)));
+
   const order = groupOrder(parents, inline);
   const hosts = [...names].map((name) => {
     const listedIn = [...new Set(listing.get(name))].filter((group) => !BUILT_IN.has(group));
     const groups = withParents(listedIn, parents).sort(order);
     const inherited = groups.length === 0 ? ["ungrouped"] : groups;
+
     const port = ports.get(name)?.[0] ?? null;
     const variables = new Map<string, AnsibleValue>([
       ...from([inline], [ALL_GROUP, ...inherited]),
@@ -104,8 +109,11 @@ function groupOrder(parents: Parents, variables: Named): (one: string, other: st
     depths.set(group, own);
     return own;
   };
+
   const priority = (group: string): number => {
-    const entries = (variables.get(group) ?? []).flatMap((one) => one.get("ansible_group_priority") ?? []).at(-1);
+    const entries = (variables.get(group) ?? [])
+      .flatMap((variables) => variables.get("ansible_group_priority") ?? [])
+      .at(-1);
     return entries?.kind === "text" ? Number(entries.text) : 1;
   };
   return (one, other) => depth(one) - depth(other) || priority(one) - priority(other) || compareText(one, other);

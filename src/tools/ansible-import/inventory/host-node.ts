@@ -62,38 +62,43 @@ export function convertHostToNode(
     leftOut.push({ what, reason, host: host.name });
     return null;
   };
+
   const taken = new Set<string>(IMPLIED_VARIABLES);
   const connectionSetting = (
     which: keyof typeof CONNECTION_VARIABLES,
   ): { readonly name: string; readonly text: string } | null => {
-    const name = CONNECTION_VARIABLES[which].findLast((one) => host.variables.has(one));
+    const name = CONNECTION_VARIABLES[which].findLast((variable) => host.variables.has(variable));
     if (name === undefined) return null;
     taken.add(name);
     const resolved = resolveHostVariable(name, host.name, host.variables);
     return "text" in resolved ? { name, text: resolved.text } : leave(name, resolved.reason);
   };
+
   const checked = (which: "port" | "user", schema: z.ZodType): string | null => {
     const resolved = connectionSetting(which);
     if (resolved === null || resolved.text === String(defaults[which])) return null;
     return schema.safeParse(resolved.text).success ? resolved.text : leave(resolved.name, "setting");
   };
+
   const connection = connectionSetting("connection")?.text.replace(/^ansible\.(builtin|legacy)\./, "") ?? "ssh";
   const isWindows = /^(winrm|psrp)$/.test(connection);
   if (!isWindows && !/^(ssh|smart|paramiko|paramiko_ssh)$/.test(connection)) {
     return { node: null, leftOut: [{ what: host.name, reason: "not-over-ssh", host: host.name }] };
   }
+
   const address =
     connectionSetting("address")?.text ??
-    (CONNECTION_VARIABLES.address.some((one) => host.variables.has(one)) ? "" : host.name);
+    (CONNECTION_VARIABLES.address.some((addres) => host.variables.has(addres)) ? "" : host.name);
   if (!hostAddress.safeParse(address).success) {
     return { node: null, leftOut: [{ what: host.name, reason: "address", host: host.name }] };
   }
+
   const user = checked("user", account);
   const name = nodeNames.get(host.name) ?? host.name;
   const groups = new Set(host.groups);
   const node: ImportedNode = {
     name,
-    class: toValidName(classes.find((one) => groups.has(one)) ?? host.listedIn[0] ?? NO_GROUP),
+    class: toValidName(classes.find((name) => groups.has(name)) ?? host.listedIn[0] ?? NO_GROUP),
     os: isWindows ? "windows" : null,
     address,
     port: checked("port", port),
@@ -135,11 +140,13 @@ function jumpOf(
   leave: (what: string, reason: LeftOutReason) => null,
 ): string | null {
   if (resolved === null) return null;
+
   const direct = /(?:-J\s*|ProxyJump[=\s]\s*)["']?([^\s"']+)/.exec(resolved.text)?.[1];
   const command = /ProxyCommand[=\s]\s*["']?ssh\s([^"']+)/.exec(resolved.text)?.[1]?.trim().split(/\s+/).at(-1);
   const through = direct ?? command;
   if (through === undefined) return leave(resolved.name, "setting");
   if (through.includes(",")) return leave(`${resolved.name} (${through})`, "jump-chain");
+
   const host = through.replace(/^.*@/, "").replace(/:\d+$/, "");
   const jump = nodeNames.get(host);
   // Group variables often give the jump host itself as its own jump host, so ignore that.

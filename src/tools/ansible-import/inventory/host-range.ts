@@ -16,9 +16,11 @@ export function expandHosts(pattern: string): readonly string[] {
 function membersOf(first: string, last: string, step: number): readonly string[] | null {
   const isNumber = /^\d+$/.test(first);
   if (isNumber !== /^\d+$/.test(last) || step < 1) return null;
+
   const [from, to] = isNumber ? [Number(first), Number(last)] : [first.charCodeAt(0), last.charCodeAt(0)];
   const count = Math.floor((to - from) / step) + 1;
   if (count < 1 || count > MAX_HOSTS) return null;
+
   // A leading zero sets the width to which the numbers are padded.
   const width = first.startsWith("0") ? first.length : 0;
   return Array.from({ length: count }, (_, index) => {

@@ -22,11 +22,13 @@ export function resolveHostVariable(
 ): ResolvedHostVariable {
   if (name === "inventory_hostname") return { text: host };
   if (name === "inventory_hostname_short") return { text: host.split(".")[0] ?? host };
+
   const value = variables.get(name);
   if (value === undefined || steps > MAX_STEPS) return { reason: "expression" };
   if (value.kind === "encrypted") return { reason: "secret" };
   if (value.kind !== "text") return { reason: value.kind };
   if (isSuspectedSecret(name, value.text)) return { reason: "secret" };
+
   const parts = value.text.split(/\{\{\s*([A-Za-z_]\w*)\s*\}\}/);
   // `split` puts the captured variable names at the odd indexes.
   const filled = parts.map((part, index) =>
@@ -34,6 +36,7 @@ export function resolveHostVariable(
   );
   const reasons = filled.flatMap((part) => ("reason" in part ? part.reason : []));
   if (reasons.includes("secret")) return { reason: "secret" };
+
   const text = filled.map((part) => ("text" in part ? part.text : "")).join("");
   if (reasons.length > 0 || /\{[{%#]/.test(text)) return { reason: "expression" };
   return secretInText(`${name}=${text}`) === null && !isSuspectedSecret(name, text) ? { text } : { reason: "secret" };

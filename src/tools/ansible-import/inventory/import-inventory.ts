@@ -35,11 +35,13 @@ export function importInventory(
     sections,
     read.flatMap(({ file, said }) => ("variables" in said ? { ...file, ...said } : [])),
   );
+
   const { hosts } = inventory;
   const context = { defaults, classes, nodeNames: nodeNamesOfHosts(hosts) };
   const made = hosts.map((host) => convertHostToNode(host, context));
   const used = new Set(hosts.flatMap(({ groups }) => groups));
   const groups = new Set(sections.flatMap(({ group, children }) => [group, ...children]));
+
   return {
     ...inventory,
     defaults,
@@ -63,9 +65,11 @@ function readInventoryFile({ path, text, about }: InventoryFile): ParsedInventor
     return "line" in variables ? { reason: "syntax", ...variables } : { variables };
   }
   if (text.startsWith("#!")) return { reason: "program" };
+
   const yaml = readYamlInventory(text);
   if (yaml === "plugin") return { reason: "plugin" };
   if (!("line" in yaml)) return { sections: yaml };
+
   // Like Ansible, try INI whatever the file is called.
   const ini = readIniInventory(text);
   if (!("line" in ini)) return { sections: ini };
@@ -83,6 +87,7 @@ export function nodeNamesOfHosts(hosts: readonly InventoryHost[]): ReadonlyMap<s
     taken.add(free);
     names.set(host, free);
   }
+
   for (const { name, variables } of hosts) {
     const address = resolveHostVariable("ansible_host", name, variables);
     if ("text" in address && !names.has(address.text)) names.set(address.text, names.get(name) ?? name);

@@ -6,10 +6,12 @@ import type { AnsibleValue, InventorySection, SyntaxProblem } from "./inventory.
 /** Parses an inventory in Ansible's INI format, with `[group]`, `[group:vars]` and `[group:children]` sections. */
 export function readIniInventory(text: string): readonly InventorySection[] | SyntaxProblem {
   const sections: InventorySection[] = [];
-  let [group, kind] = ["ungrouped", "hosts"];
+  let group = "ungrouped";
+  let kind = "hosts";
   for (const [index, written] of text.split(/\r?\n/).entries()) {
     const line = written.trim();
     if (line === "" || line.startsWith("#") || line.startsWith(";")) continue;
+
     const header = /^\[([^\]:]+)(?::(vars|children|hosts))?\]\s*(#.*)?$/.exec(line);
     if (header !== null) {
       [group, kind] = [header[1]?.trim() ?? "", header[2] ?? "hosts"];
@@ -17,6 +19,7 @@ export function readIniInventory(text: string): readonly InventorySection[] | Sy
       continue;
     }
     if (line.startsWith("[") && !/^\[[^\]]+\]\S/.test(line)) return { line: index + 1 };
+
     const content = sectionLine(kind, line);
     if (content === null) return { line: index + 1 };
     sections.push(section(group, content));
@@ -36,6 +39,7 @@ function sectionLine(kind: string, line: string): SectionContent | null {
     const at = line.indexOf("=");
     return at < 1 ? null : { variables: new Map([[line.slice(0, at).trim(), value(line.slice(at + 1).trim())]]) };
   }
+
   const [first = "", ...others] = words(line);
   const { pattern, port } = splitPort(first);
   const variables = new Map(others.flatMap((word) => pair(word)));

@@ -16,14 +16,17 @@ import {
 export function readYamlInventory(text: string): readonly InventorySection[] | "plugin" | SyntaxProblem {
   const parsed = parseAnsibleYaml(text);
   if ("line" in parsed) return parsed;
+
   const groups = mapEntries(parsed.root);
   if (isScalar(groups.get("plugin"))) return "plugin";
   if (![...groups.values()].some((group) => isMap(group) || isSeq(group))) return { line: 1 };
+
   const hosts = [...mapEntries(mapEntries(groups.get("_meta")).get("hostvars"))].map(([name, own]) => ({
     name,
     port: null,
     variables: variables(own),
   }));
+
   return [
     ...[...groups].flatMap(([group, node]) => (group === "_meta" ? [] : groupSections(group, node))),
     { group: "all", hosts, children: [], variables: new Map() },
@@ -43,6 +46,7 @@ function groupSections(group: string, node: unknown): InventorySection[] {
     const { pattern, port } = splitPort(written);
     return expandHosts(pattern).map((name) => ({ name, port, variables: variables(own) }));
   });
+
   const children = members(keys.get("children"));
   return [
     { group, hosts, children: children.map(([name]) => name), variables: variables(keys.get("vars")) },

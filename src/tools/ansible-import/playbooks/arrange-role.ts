@@ -39,15 +39,20 @@ type Resource = ImportedRoleEntry & { fields: ImportedResourceFields };
 export function arrangeRole(role: TranslatedRole, note: RoleNoteWriter): readonly ImportedRoleEntry[] {
   const items: ImportedRoleEntry[] = [];
   for (const translation of role.translations) {
-    const triggers = resourcesIn(items).filter(({ from }) => from.some((one) => translation.triggers?.includes(one)));
+    const triggers = resourcesIn(items).filter(({ from }) =>
+      from.some((other) => translation.triggers?.includes(other)),
+    );
     reviewTriggers(translation, triggers, items);
+
     if (translation.step.isForOtherSystems && needsAttention(translation)) omit(translation, FOR_OTHER_SYSTEMS);
     if ((translation.obstacle ?? translation.omission) !== null) {
       items.push({ from: [translation], fields: null });
       continue;
     }
+
     addResources(items, translation, triggers, role, note);
   }
+
   moveLateUnits(role, items);
   nameCommands(items);
   return items;
@@ -80,7 +85,9 @@ function guardedResources(translation: TaskTranslation, role: TranslatedRole): r
 }
 
 function moveLateUnits(role: TranslatedRole, items: ImportedRoleEntry[]): void {
-  for (const unit of resourcesIn(items).filter(({ from }) => from.some((one) => role.lateUnits.has(one)))) {
+  for (const unit of resourcesIn(items).filter(({ from }) =>
+    from.some((translation) => role.lateUnits.has(translation)),
+  )) {
     if (isUsedLater(unit, items))
       for (const translation of unit.from)
         addCaveat(translation, {
@@ -126,7 +133,7 @@ function reportSharedTriggers(
   const isShared = (trigger: Resource): boolean =>
     resourcesIn(items).some(
       ({ fields, from }) =>
-        from.some((one) => !reaction.triggers?.includes(one)) &&
+        from.some((translation) => !reaction.triggers?.includes(translation)) &&
         fields.type === trigger.fields.type &&
         fields.type !== "command" &&
         reaction.resources[0]?.type !== "compose" &&
@@ -171,19 +178,23 @@ function add(items: ImportedRoleEntry[], fields: ImportedResourceFields, transla
     key === "groups" && fields.append === true && earlier[key] !== undefined;
   const key = identity(fields);
   const isPath = fields.path !== undefined;
+
   const earlier = resourcesIn(items).find(({ fields: other }) => {
     if (other.type !== fields.type || identity(other) !== key || (fields.run_on ?? fields.idempotent) !== undefined)
       return false;
+
     const isImplied =
-      ansibleList(other.when).every((one) => ansibleList(fields.when).includes(one)) &&
+      ansibleList(other.when).every((entry) => ansibleList(fields.when).includes(entry)) &&
       stated.every(([name, value]) => isSameJson(other[name], value)) &&
       (fields.preserve !== undefined || other.preserve === undefined);
+
     const agrees = stated.every(
       ([name, value]) =>
         isAdded(name, other) ||
         (isPath && /^(owner|group|mode|preserve)$/.test(name)) ||
         isSameJson(other[name] ?? value, value),
     );
+
     const isReplaced =
       (other.state === "absent") !== (fields.state === "absent") ||
       ((fields.content ?? fields.source) !== undefined && !isImplied) ||
@@ -196,9 +207,11 @@ function add(items: ImportedRoleEntry[], fields: ImportedResourceFields, transla
     items.push({ from: [translation], fields });
     return;
   }
+
   if (!earlier.from.includes(translation)) earlier.from.push(translation);
   const attributes = isPath ? mergedAttributes(earlier.fields, fields) : {};
   if (isPath) reportLostAttributes(earlier, attributes, translation, items);
+
   // The groups that a task appends complete an earlier list, which stays exact if it was.
   const append =
     earlier.fields.groups === undefined
@@ -206,9 +219,11 @@ function add(items: ImportedRoleEntry[], fields: ImportedResourceFields, transla
       : fields.groups === undefined || fields.append
         ? earlier.fields.append
         : undefined;
+
   for (const [name, value] of stated)
     earlier.fields[name] = isAdded(name, earlier.fields) ? joined(earlier.fields[name] ?? [], value ?? []) : value;
   Object.assign(earlier.fields, attributes, { append });
+
   // The groups that an account joins may have been created since its first task.
   if (fields.type === "user" && (fields.groups ?? fields.group) !== undefined) {
     const groups = resourcesIn(items.slice(items.indexOf(earlier))).filter((item) => item.fields.type === "group");
@@ -258,18 +273,23 @@ function addRestart(
   translation: TaskTranslation,
   note: RoleNoteWriter,
 ): boolean {
-  const units = resourcesIn(items).filter((one) => one.fields.type === fields.type && one.fields.name === fields.name);
+  const units = resourcesIn(items).filter(
+    (resource) => resource.fields.type === fields.type && resource.fields.name === fields.name,
+  );
   const isFixed = (unit: Resource): boolean =>
     triggers.includes(unit) || unit.fields.for_each !== undefined || isUsedLater(unit, items) || isTrigger(unit, items);
   if (units.some(isFixed)) return false;
+
   const own = ansibleList(fields.when).map(String);
   notifyService(fields.name ?? "", fields, triggers);
   for (const unit of units) moveToEnd(unit, items);
+
   const started = units.find((unit) => unit.fields.state !== undefined);
   if (started !== undefined) {
     started.from.push(translation);
     return true;
   }
+
   add(items, { ...fields, when: [...new Set([...anyDeclared(triggers), ...own])], state: "started" }, translation);
   note(translation.task, {
     reason: "the unit that this restarts is declared as started, so it is also started where nothing has changed",
@@ -306,7 +326,9 @@ function notifyService(
 
 /** Returns whether a later resource reacts to this one, and so has to stay below it. */
 function isTrigger({ from }: Resource, items: readonly ImportedRoleEntry[]): boolean {
-  return items.some((item) => item.from.some(({ triggers }) => triggers?.some((one) => from.includes(one))));
+  return items.some((item) =>
+    item.from.some(({ triggers }) => triggers?.some((translation) => from.includes(translation))),
+  );
 }
 
 /** The conditions under which a node has at least one of these resources. Those that depend on a loop's item count as true. */
@@ -319,11 +341,12 @@ function anyDeclared(resources: readonly Resource[]): readonly string[] {
       ? [`${toJinjaExpression(for_each)} | length > 0`]
       : []),
   ]);
-  const common = (cases[0] ?? []).filter((condition) => cases.every((one) => one.includes(condition)));
-  const rest = cases.map((one) => one.filter((condition) => !common.includes(condition)));
-  return rest.some((one) => one.length === 0)
+
+  const common = (cases[0] ?? []).filter((condition) => cases.every((branch) => branch.includes(condition)));
+  const rest = cases.map((branch) => branch.filter((condition) => !common.includes(condition)));
+  return rest.some((conditions) => conditions.length === 0)
     ? common
-    : [...common, [...new Set(rest.map((one) => parenthesize(joinConditions(one))))].join(" or ")];
+    : [...common, [...new Set(rest.map((conditions) => parenthesize(joinConditions(conditions))))].join(" or ")];
 }
 
 function idOf({ fields, from }: Resource, items: readonly ImportedRoleEntry[]): string {

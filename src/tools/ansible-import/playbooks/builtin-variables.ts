@@ -44,17 +44,21 @@ export function builtinVariable(name: string, keys: string, node = "node"): stri
   if (name === "inventory_hostname_short") return `${node}.name.split('.')[0]${keys}`;
   if (name === "group_names") return `(${node}.labels | list | sort)${keys}`;
   if (name === "ansible_host" || name === "ansible_ssh_host") return `${node}.address${keys}`;
+
   if (OF_THE_RUN.test(name))
     untranslatable(`${name} depends on the controller or the run`, "Put the value into a variable or a secret.");
   if (!name.startsWith("ansible_")) return undefined;
+
   const { key, rest } = splitFirstKeyAccess(keys);
   if (name === "ansible_facts" && key !== undefined) return builtinVariable(`ansible_${key}`, rest, node);
+
   const fact = name.slice("ansible_".length);
   const nested = FACTS.get(`${fact}.${key}`);
   const expression =
     nested ??
     FACTS.get(fact) ??
     untranslatable(`rollcall has no equivalent of ${name}`, "Put the value into a variable of the node.");
+
   return (
     expression.replaceAll("@", node === "node" ? "facts." : `${node}.facts.`) + (nested === undefined ? keys : rest)
   );

@@ -23,11 +23,13 @@ export function refuseEngineDifferences(tag: string): void {
     if (withPortableSyntax(pattern) !== pattern)
       untranslatable("a pattern has another meaning in JavaScript", `Write it as ${withPortableSyntax(pattern)}.`);
   }
+
   if (/\bversion(_compare)?\(.*\bstrict\s*=\s*true\b/is.test(tag))
     untranslatable(
       "a strict comparison of versions has no equivalent",
       "Remove strict, and give both the same number of parts.",
     );
+
   const method = /\.is(?:digit|numeric|alpha|alnum|space|lower|upper)(?=\(\s*\))/.exec(tag)?.[0];
   if (method !== undefined)
     untranslatable(`${method}() gives another result for some texts, such as an empty one`, "Use the test match.");

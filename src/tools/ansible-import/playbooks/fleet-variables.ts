@@ -33,15 +33,17 @@ export class FleetVariables {
           name
         ] ?? null;
       return Object.fromEntries(
-        [...variables].map(([name, one]) => [name, cached(masked, one, () => hide(name, one))]),
+        [...variables].map(([name, value]) => [name, cached(masked, value, () => hide(name, value))]),
       );
     };
     this.groups = new Map([...inventory.groups].map(([name, variables]) => [name, mask(variables, name)]));
+
     const shared = {
       groups: Object.fromEntries([...inventory.groups.keys()].map((group) => [group, this.membersOf(group)])),
       ansible_managed: project.managedNotice,
     };
     if (inventory.hosts.length > 0) this.groups.set("all", { ...shared, ...this.groups.get("all") });
+
     // Node names and labels are lower case, so other spellings have to be kept as variables.
     const renamesHosts = inventory.hosts.some(({ name }) => inventory.nodeNames.get(name) !== name);
     const renamesGroups = [...inventory.groups.keys()].some((name) => toValidName(name) !== name);
@@ -59,6 +61,7 @@ export class FleetVariables {
         },
       ]),
     );
+
     const defaults = new Map(plays.map((play) => [play, roleVariables(project, play, "defaults")]));
     for (const play of plays) this.plays.set(play, this.#shareable(play, defaults));
     for (const variables of [...this.hosts.values(), ...this.plays.values()])
@@ -88,11 +91,13 @@ export class FleetVariables {
 
   #shareable(play: Play, defaults: ReadonlyMap<Play, TemplateValueMap>): TemplateValueMap {
     if (play.hosts.length === 0) return {};
+
     const hosts = new Set(play.hosts);
     const others = [...defaults.keys()].map((other) => ({
       other,
       common: other.hosts.filter((host) => hosts.has(host)),
     }));
+
     const isUndisputed = ([name, value]: [string, TemplateValue]): boolean =>
       others.every(({ other, common }) =>
         common.every((host) =>

@@ -9,12 +9,16 @@ export function matchHosts(pattern: string, hosts: readonly InventoryHost[]): re
       "the hosts of this play depend on a variable, so no node gets its roles",
       "Pass the variable with -e NAME=VALUE, or add the roles to a group.",
     );
+
   const terms = pattern.match(pattern.includes(",") ? /[^,\s]+/g : /(?:\[[^\]]*\]|[^:\s])+/g) ?? [];
   const selections = (sign: string): Set<InventoryHost>[] =>
     terms
       .filter((term) => (/^[&!]/.exec(term)?.[0] ?? "") === sign)
       .map((term) => new Set(matchTerm(term.slice(sign.length), hosts)));
-  const [any, every, none] = [selections(""), selections("&"), selections("!")];
+  const any = selections("");
+
+  const every = selections("&");
+  const none = selections("!");
   return hosts.filter((host) => {
     const has = (selection: Set<InventoryHost>): boolean => selection.has(host);
     return terms.length > 0 && (any.length === 0 || any.some(has)) && every.every(has) && !none.some(has);
@@ -29,7 +33,7 @@ function matchTerm(term: string, hosts: readonly InventoryHost[]): readonly Inve
     );
   const expression = termExpression(term);
   return hosts.filter(({ name, groups }) =>
-    [name, "all", ...(groups.length === 0 ? ["ungrouped"] : groups)].some((one) => expression.test(one)),
+    [name, "all", ...(groups.length === 0 ? ["ungrouped"] : groups)].some((group) => expression.test(group)),
   );
 }
 

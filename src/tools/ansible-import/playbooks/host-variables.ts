@@ -25,6 +25,7 @@ export function attributeByNode(attribute: string): string {
       "a computed fact is extracted from hostvars",
       "Loop over nodes('group:NAME'), whose items have facts.",
     );
+
   const path = attribute.slice(1);
   // `selectattr` accepts only a last key that is missing.
   const tests = path

@@ -67,6 +67,7 @@ export function importPlaybooks(
 ): { readonly writes: readonly FileWrite[]; readonly report: PlaybookReport } {
   const project = new AnsibleProject(request.source, new FleetSystems(request.systems ?? []));
   project.hasVaultFiles = inventory.unread.some(({ reason }) => reason === "encrypted");
+
   const nodes = new Set(inventory.nodes.filter(({ os }) => os === null).map(({ name }) => name));
   const extraVariables = project.secrets.mask(request.extraVariables, "the command line");
   const reader = new PlaybookReader(
@@ -74,12 +75,14 @@ export function importPlaybooks(
     inventory.hosts.filter(({ name }) => nodes.has(inventory.nodeNames.get(name) ?? "")),
     extraVariables,
   );
+
   const plays = request.playbooks.flatMap((path) => reader.read(path));
   const used = new Set(plays.flatMap(({ roles }) => roles.map(({ directory }) => directory)));
   plays.push(
     ...request.roles.filter((directory) => !used.has(directory)).map((directory) => reader.forRole(directory)),
   );
   noteSettings(project);
+
   const fleet = new FleetVariables(project, inventory, plays);
   const { roles, byPlay, occurrences } = translatePlays(project, fleet, plays, extraVariables);
   const existing = new Set<string>();
@@ -87,20 +90,24 @@ export function importPlaybooks(
     if (files.read(file) !== undefined) existing.add(file);
     return !existing.has(file);
   };
+
   const roster = (): readonly FileWrite[] =>
     plays.length === 0
       ? []
       : rosterFiles(project, fleet, nodesWithLogins(project, fleet, extraVariables), byPlay).filter(({ path }) =>
           isNew(path),
         );
+
   const fresh = roles.filter(({ name }) => isNew(roleManifestPath(name)));
   const isWanted = request.bridge === true;
   const context = { project, fleet, extraVariables, occurrences, requires: predecessors(byPlay) };
   const { writes, outcomes } = writeRoles({ ...context, isWanted, files, roles: fresh, roster });
   noteExistingFiles(project, [...existing]);
+
   const referenced = new Set(
     writes.flatMap(({ text }) => (typeof text === "string" ? (text.match(/(?<=age:)[\w-]+/g) ?? []) : [])),
   );
+
   const translations = fresh.flatMap((role) => role.translations);
   if (!project.systems.areKnown)
     for (const { task } of translations.filter(({ omission }) => omission === FOR_OTHER_SYSTEMS).slice(0, 1))
@@ -108,12 +115,14 @@ export function importPlaybooks(
         reason: "the nodes are assumed to run Debian or Ubuntu, so tasks such as this one have no TODO",
         instead: FOR_OTHER_SYSTEMS.instead,
       });
+
   const { requirements, writes: withRecords } = recordRequirements(
     project,
     [...request.playbooks, ...request.roles],
     files,
     writes,
   );
+
   const report = {
     roles: fresh.map(({ name }) => name),
     isBridged: isWanted,
@@ -140,6 +149,7 @@ function translatePlays(
   const occurrences: RoleOccurrence[] = [];
   const roles = new Map<string, TranslatedRole>();
   const byPlay = new Map<Play, readonly string[]>();
+
   const assignments = new Map<Play, AnsibleVariableLayers["assigned"]>();
   for (const play of plays) {
     const variables = Object.fromEntries(
@@ -148,6 +158,7 @@ function translatePlays(
     const steps = new PlaySteps(project, play, { variables, parameters, assigned: carriedOver(play, assignments) });
     assignments.set(play, steps.assigned);
     for (const name of steps.assigned.keys()) fleet.assignedNames.add(name);
+
     const earlier = new EarlierTasks();
     const translated = steps.sections.map((section) => {
       const role = register(roles, translateRole(section, steps.handlers, { project, fleet, play, earlier }));
@@ -155,6 +166,7 @@ function translatePlays(
       return role;
     });
     byPlay.set(play, [...new Set(translated.map(({ name }) => name))]);
+
     for (const { name, missing } of play.hosts.length === 0 ? translated : [])
       if (missing.size > 0)
         project.note(
@@ -181,6 +193,7 @@ function carriedOver(
         earlier.playbook === play.playbook ? play.hosts.filter((host) => earlier.hosts.includes(host)).length : 0;
       if (common === 0) return [];
       if (common === play.hosts.length) return [...assigned];
+
       return [...assigned.keys()].map(
         (name) =>
           [
@@ -234,6 +247,7 @@ function register(roles: Map<string, TranslatedRole>, role: TranslatedRole): Tra
       obstacle === null && [resources, [...files], caveats, [...awaited.keys()]],
       triggers?.map((trigger) => translations.indexOf(trigger)),
     ]);
+
   const fits = (other: TranslatedRole): boolean =>
     [...role.variables].every(
       ([name, value]) => !other.variables.has(name) || isSameJson(other.variables.get(name), value),
@@ -242,6 +256,7 @@ function register(roles: Map<string, TranslatedRole>, role: TranslatedRole): Tra
     toValidName(role.name).slice(0, 58),
     (name) => name !== BASE_ROLE && (!roles.has(name) || fits(roles.get(name) ?? role)),
   );
+
   const shared = cached(roles, role.name, () => role);
   for (const [name, value] of role.variables) shared.variables.set(name, value);
   for (const [index, { reads }] of role.translations.entries())
@@ -254,6 +269,7 @@ function predecessors(byPlay: ReadonlyMap<Play, readonly string[]>): ReadonlyMap
   const orders = new Map<InventoryHost | Play, string[]>();
   for (const [play, names] of byPlay)
     for (const key of play.hosts.length === 0 ? [play] : play.hosts) cached(orders, key, () => []).push(...names);
+
   const before = new Map<string, readonly string[]>();
   for (const order of orders.values())
     for (const name of order)
@@ -293,6 +309,7 @@ function taskReports(translations: readonly TaskTranslation[]): readonly TaskRep
     const status = statusOf(translation);
     const known = reports.get(`${file}:${line} ${module} ${name}`);
     if (known !== undefined && TASK_STATUSES.indexOf(known.status) >= TASK_STATUSES.indexOf(status)) continue;
+
     const { reason = "", instead = "" } = findingOf(translation) ?? {};
     reports.set(`${file}:${line} ${module} ${name}`, {
       file,

@@ -60,26 +60,30 @@ export function includedFiles(
     ...directories.flatMap((directory) => [`${directory}/${kind}`, directory]),
     ...here,
   ];
+
   const terms = firstFoundTerms(step, name);
   const names = terms?.flatMap(alternativeNames) ?? [name];
-  const computed = names.find((one) => wholeExpression(one) !== undefined);
+  const computed = names.find((name) => wholeExpression(name) !== undefined);
   if (computed !== undefined) untranslatable(`${computed} was not found`, `Add its ${kind} by hand.`);
-  const found = names.flatMap((one) => project.candidates(places, one));
+
+  const found = names.flatMap((name) => project.candidates(places, name));
   const paths = new Map(
-    found.filter(({ path }) => !(containsJinja(names) && files.includes(path))).map((one) => [one.name, one.path]),
+    found.filter(({ path }) => !(containsJinja(names) && files.includes(path))).map((file) => [file.name, file.path]),
   );
   if (paths.size === 0 && !terms?.some((term) => isMap(term) && isAnsibleTrue(term.skip)))
     untranslatable(`${names.join(", ")} was not found`, `Add its ${kind} by hand.`);
   if (!containsJinja(names)) return found.slice(0, 1).map(({ path }) => ({ path, when: [] }));
+
   const [prefix = "", code = "", suffix = "", ...more] = splitAtOutputTags(names.join());
   if (names.length === 1 && more.length === 0 && /^ansible_[^|]*(\|\s*lower)?$/.test(code))
-    return [...paths].map(([one, path]) => ({
+    return [...paths].map(([choice, path]) => ({
       path,
-      when: [`${code} == ${toJinjaExpression(one.slice(prefix.length, one.length - suffix.length))}`],
+      when: [`${code} == ${toJinjaExpression(choice.slice(prefix.length, choice.length - suffix.length))}`],
     }));
+
   const chosen =
     names.length === 1
       ? toJinjaExpression(names.join())
       : `${toJinjaExpression(names)} | select('in', ${toJinjaExpression([...paths.keys()])}) | first | default('')`;
-  return [...paths].map(([one, path]) => ({ path, when: [`${chosen} == ${toJinjaExpression(one)}`] }));
+  return [...paths].map(([choice, path]) => ({ path, when: [`${chosen} == ${toJinjaExpression(choice)}`] }));
 }

@@ -52,9 +52,11 @@ export function nodesWithLogins(
     below: roleVariables(project, play, "defaults"),
     above: { ...play.variables, ...roleVariables(project, play, "vars") },
   }));
+
   return [...fleet.hosts].flatMap(([host, own]) => {
     const node = byName.get(nodeNames.get(host.name) ?? "");
     if (node === undefined) return [];
+
     const uses = plays
       .filter(({ hosts }) => hosts.has(host))
       .map(({ play, below, above }) => ({
@@ -62,11 +64,13 @@ export function nodesWithLogins(
         variables: { inventory_hostname: host.name, ...below, ...own, ...above, ...extraVariables },
       }));
     for (const { play, variables } of uses) noteMissingBecome(project, play, variables);
+
     const choose = (key: Setting): string | null => {
       const value = lastSetting(key, project, uses.length > 0 ? uses : [{ variables: { ...own, ...extraVariables } }]);
       return value === String(defaults[key]) ? null : (value ?? node[key]);
     };
     const user = choose("user");
+
     return {
       ...node,
       user,
@@ -89,6 +93,7 @@ function lastSetting(
   const values = uses.map(({ play, variables }) => settingOf(key, project, play, variables));
   const isValid = (value: string | undefined): boolean => SCHEMAS[key].safeParse(value).success;
   const chosen = isValid(values.at(-1)) ? values.at(-1) : undefined;
+
   for (const [index, value] of values.entries()) {
     if (value === undefined || value === chosen) continue;
     const reason = isValid(value)

@@ -27,9 +27,10 @@ const MAX_LOOKUP_BYTES = 200_000;
 export function inlineLookups(tag: string, scope: LookupScope): string {
   const tokens = tag.includes("lookup") ? (findJinjaTags(tag)[0]?.tokens ?? []) : [];
   let result = tag;
+
   // Later calls are replaced first, so that the offsets of the others stay valid.
   for (const [index, { text, start }] of [...tokens.entries()].reverse()) {
-    const [opening, plugin, comma] = tokens.slice(index + 1, index + 4).map((one) => one.text.replaceAll('"', "'"));
+    const [opening, plugin, comma] = tokens.slice(index + 1, index + 4).map((token) => token.text.replaceAll('"', "'"));
     if (text !== "lookup" || opening !== "(" || comma !== ",") continue;
     const argument = readName(tag, tokens.slice(index + 4));
     const read = plugin === "'file'" ? fileLookup : plugin === "'template'" ? templateLookup : undefined;
@@ -42,7 +43,9 @@ export function inlineLookups(tag: string, scope: LookupScope): string {
 
 /** Reads a last argument such as `'keys/' + item` as the template `keys/{{ item }}`, and finds the end of its call. */
 function readName(tag: string, tokens: readonly PlacedToken[]): { name: string; end: number } | undefined {
-  let [name, depth, first] = ["", 0, 0];
+  let name = "";
+  let depth = 0;
+  let first = 0;
   for (const [index, { text, start, end }] of tokens.entries()) {
     if (text === "lookup" || (depth === 0 && /^(,|if|or|and)$/.test(text))) return undefined;
     if (depth === 0 && /^[+~)]$/.test(text)) {
@@ -77,9 +80,11 @@ function isSecretFile(name: string, text: string): boolean {
 
 function fileLookup(name: string, scope: LookupScope): string | undefined {
   if (containsJinja(name)) return computedFileLookup(name, scope);
+
   const { project } = scope;
   const path = project.find(searchPath(scope, "files"), name);
   if (path === undefined || project.source.kind(path) !== "file") return undefined;
+
   const text = project.text(path).trimEnd();
   const shown = name.startsWith("/") ? project.shown(path) : name;
   const value = isSecretFile(shown, text)
@@ -93,12 +98,14 @@ function computedFileLookup(name: string, scope: LookupScope): string | undefine
   const { project } = scope;
   const directory = (splitAtOutputTags(name)[0] ?? "").replace(/[^/]*$/, "");
   if (directory === "" || name.includes("{%")) return undefined;
+
   const files = project
     .candidates(searchPath(scope, "files"), name)
     .map((file) => [file.name.slice(directory.length), project.text(file.path).trimEnd()] as const);
   const size = files.reduce((sum, [, text]) => sum + text.length, 0);
   if (files.length === 0 || size > MAX_LOOKUP_BYTES || files.some(([file, text]) => isSecretFile(file, text)))
     return undefined;
+
   const map = Object.fromEntries(files.map(([file, text]) => [file, escapeJinjaTags(text)]));
   return `${scope.define(variableName("files", directory), map)}[${toJinjaExpression(name.slice(directory.length))}]`;
 }

@@ -23,6 +23,7 @@ export function yamlText(value: unknown): string {
       if (typeof node.value === "string" && /^\s|\r/.test(node.value)) node.type = Scalar.QUOTE_DOUBLE;
     },
   });
+
   return document.toString({
     lineWidth: 0,
     flowCollectionPadding: false,
@@ -82,6 +83,7 @@ function resourceText(
     ),
     ...from.flatMap(({ caveats }) => caveats.map(({ reason, instead }) => `TODO: ${reason}. ${instead}`)),
   ];
+
   const resource = {
     type,
     id,
@@ -102,15 +104,17 @@ function awaitedText({ vars }: ImportedResourceFields, items: readonly ImportedR
           name,
           comment(`TODO ${task.file}:${task.line}: ${redactSecretLines(reason)}.\n${instead}\n${name}: VALUE`),
         );
+
   if (todos.size === 0) return "";
   return `${vars === undefined ? "# vars:\n" : ""}${[...todos.values()].join("\n").replace(/^/gm, "  ")}\n`;
 }
 
 export function renderImportedRole(keys: ImportedResourceFields, items: readonly ImportedRoleEntry[]): string {
   const parts = items.map(({ fields, from }, index) => {
-    const fresh = from.filter((one) => !items[index - 1]?.from.includes(one));
+    const fresh = from.filter((translation) => !items[index - 1]?.from.includes(translation));
     return fields === null ? `${from.map(untranslatedText).join("\n")}\n` : resourceText(fields, fresh);
   });
+
   // A blank line after a block that keeps its final line breaks would become part of it.
   const body = parts
     .map((part, index) => (index === parts.length - 1 || part.endsWith("\n\n") ? part : `${part}\n`))

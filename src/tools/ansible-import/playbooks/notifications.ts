@@ -14,18 +14,20 @@ export function changesOf(source: TaskTranslation): readonly TaskTranslation[] {
   const overrides = ansibleList(step.keywords.changed_when);
   if (overrides.some(isAnsibleFalse) || (overrides.length === 0 && isInert(step.task))) return [];
   if (source.obstacle !== null || source.omission !== null) return [source];
+
   const report = (reason: string): void =>
     addCaveat(source, { reason, instead: "Give what reacts to it a check of its own, with creates or unless." });
   if (triggers !== undefined) {
     const isForced = overrides.length > 0 && overrides.every(isAnsibleTrue);
     const alwaysChanges = overrides.length === 0 && source.changesWhenTriggered === true;
     const inherited = step.when.every(({ text }) =>
-      triggers.every((one) => one.step.when.some((own) => own.text === text)),
+      triggers.every((translation) => translation.step.when.some((own) => own.text === text)),
     );
     if (!(isForced || alwaysChanges) || !inherited)
       report("what reacts to it now runs whenever it is triggered, even if it is skipped or changes nothing");
     return triggers;
   }
+
   if (overrides.length > 0) report("changed_when is not evaluated, so handlers react to changes of the resource alone");
   else if (resources.length === 0) report("it has no resource whose change could trigger a handler");
   else if (step.task.args.state === "touch") report("touch triggers its handlers only when it creates the file");
@@ -66,15 +68,17 @@ export class PendingHandlers {
     for (const [index, handler] of this.#handlers.entries()) {
       const triggers = this.#pending.get(handler);
       if (triggers === undefined) continue;
+
       this.#pending.delete(handler);
       const translation = translate(handler, [...triggers]);
       translations.push(translation);
       this.notify(translation);
-      const passed = [...this.#pending.keys()].filter((one) => this.#handlers.indexOf(one) <= index);
-      for (const one of passed) {
-        this.#pending.delete(one);
+
+      const passed = [...this.#pending.keys()].filter((step) => this.#handlers.indexOf(step) <= index);
+      for (const step of passed) {
+        this.#pending.delete(step);
         addCaveat(translation, {
-          reason: `it no longer notifies the handler ${handlerName(one)}, which is defined before it`,
+          reason: `it no longer notifies the handler ${handlerName(step)}, which is defined before it`,
           instead: "Move that handler below this one, and import again.",
         });
       }
@@ -86,29 +90,32 @@ export class PendingHandlers {
   #handlersOf(topic: string, source: TaskTranslation): readonly PlayStep[] {
     const [, role, name = topic] = /^(\S+) : (.*)$/s.exec(topic) ?? [];
     const named = this.#handlers.filter(
-      (one) => handlerName(one) === name && (role === undefined || one.directories[0]?.endsWith(`/${role}`)),
+      (step) => handlerName(step) === name && (role === undefined || step.directories[0]?.endsWith(`/${role}`)),
     );
     const last = named.at(-1);
+
     // The task's own copy of an identical handler is preferred, so that a role translates equally in every play.
-    const alike = named.filter((one) => isSameJson(effectOf(one), last && effectOf(last)));
+    const alike = named.filter((step) => isSameJson(effectOf(step), last && effectOf(last)));
     const chosen = preferOwn(alike, source.step);
     const { task: place } = chosen ?? {};
-    const isSibling = (one: PlayStep): boolean => one.include !== undefined && one.include === chosen?.include;
-    if (named.some((one) => one.task.file === place?.file && !alike.includes(one) && !isSibling(one)))
+
+    const isSibling = (step: PlayStep): boolean => step.include !== undefined && step.include === chosen?.include;
+    if (named.some((step) => step.task.file === place?.file && !alike.includes(step) && !isSibling(step)))
       addCaveat(source, {
         reason: `several handlers are called ${name}, and the last one is used`,
         instead: "Check that it is the right one: Ansible's choice depends on its version.",
       });
+
     const listening = this.#handlers.filter(({ keywords }) => ansibleList(keywords.listen).includes(topic));
-    const isListener = (one: PlayStep): boolean =>
-      listening.includes(one) &&
-      (one.include !== undefined ||
-        one ===
+    const isListener = (step: PlayStep): boolean =>
+      listening.includes(step) &&
+      (step.include !== undefined ||
+        step ===
           preferOwn(
-            listening.filter(({ task }) => task.written === one.task.written),
+            listening.filter(({ task }) => task.written === step.task.written),
             source.step,
           ));
-    return this.#handlers.filter((one) => one === chosen || isSibling(one) || isListener(one));
+    return this.#handlers.filter((step) => step === chosen || isSibling(step) || isListener(step));
   }
 }
 

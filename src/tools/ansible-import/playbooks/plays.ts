@@ -87,8 +87,9 @@ export function resolveRoleDependencies(
     const { role, name, ...keys } = isMap(written) ? written : ({ role: written } as TemplateValueMap);
     const parent = parents.at(-1);
     const directory = project.findRole(String(role ?? name), playbookDirectory, parent?.directory ?? null);
-    if (parents.some((one) => one.directory === directory))
+    if (parents.some((use) => use.directory === directory))
       untranslatable(`the role ${baseName(directory)} depends on itself`, "Remove the cycle.");
+
     const entries = Object.entries(keys);
     const parameters = Object.fromEntries(entries.filter(([key]) => !ROLE_KEYWORDS.has(key)));
     const keywords = Object.fromEntries(entries.filter(([key]) => ROLE_KEYWORDS.has(key)));
@@ -101,20 +102,26 @@ export function resolveRoleDependencies(
         when: [...ansibleList(parent?.keywords.when), ...ansibleList(keys.when)].flat(),
       },
     };
+
     const [meta] = ["meta", "defaults", "vars", "handlers", "tasks"].map((part) =>
       mainDocument(project, directory, part),
     );
     if (project.source.list(directory).length === 0)
       untranslatable(`the role ${baseName(directory)} is empty`, "Check out its submodule and import again.");
+
     const dependencies = ansibleList(ansibleMap(meta).dependencies);
     return [
-      ...dependencies.flatMap((one) =>
-        resolveRoleDependencies(project, one, playbookDirectory, project.placeOf(meta ?? null), [...parents, use]),
+      ...dependencies.flatMap((dependency) =>
+        resolveRoleDependencies(project, dependency, playbookDirectory, project.placeOf(meta ?? null), [
+          ...parents,
+          use,
+        ]),
       ),
       use,
     ];
   });
   if (!(uses instanceof Untranslatable)) return uses;
+
   project.note(place, uses);
   return [];
 }
@@ -135,6 +142,7 @@ export class PlaybookReader {
   read(path: string, outer: TemplateValueMap = {}, chain: readonly string[] = []): readonly Play[] {
     const key = JSON.stringify([path, ansibleMap(outer.vars), ansibleList(outer.when), ansibleList(outer.tags)]);
     if (this.#seen.has(key) || chain.includes(path)) return [];
+
     this.#seen.add(key);
     const project = this.#project;
     return this.#noting({ file: project.shown(path), line: 1 }, () => {
@@ -166,6 +174,7 @@ export class PlaybookReader {
   #play(written: TemplateValueMap, place: SourcePlace, path: string, playbook = path): Play {
     if (written.hosts === undefined)
       untranslatable("this is not a play, because it has no hosts", "Name a playbook, or a role with --role.");
+
     const project = this.#project;
     const directory = parentDirectoryOf(path);
     const known = { playbook_dir: directory, ...ansibleMap(written.vars), ...this.#extraVariables };
@@ -176,6 +185,7 @@ export class PlaybookReader {
         ? found
         : untranslatable(`no node matches ${pattern}`, "Add the play's roles to a node or a group.");
     });
+
     const fileNames = ansibleList(written.vars_files).map((names) =>
       ansibleList(names).map((name) => substituteKnownVariables(String(name), known)),
     );
@@ -195,15 +205,18 @@ export class PlaybookReader {
           ];
         }),
       );
+
     if (written.serial !== undefined)
       project.note(place, {
         reason: "serial is not imported",
         instead: "Rollouts start with a canary; set the waves under rollout.",
       });
+
     const roles = ansibleList(written.roles).flatMap((role) =>
       resolveRoleDependencies(project, role, directory, place),
     );
     noteAmbiguousRoleVariables(project, roles, place);
+
     return {
       ...place,
       name: slugify(`${baseName(path).replace(/\.ya?ml$/, "")} ${pattern}`),
@@ -234,12 +247,14 @@ function noteAmbiguousRoleVariables(project: AnsibleProject, roles: readonly Rol
     Object.hasOwn(project.variables(project.roleFile(directory, `${kind}/main`)), name);
   const sets = ({ keywords, parameters }: RoleUse, name: string): boolean =>
     Object.hasOwn(ansibleMap(keywords.vars), name) || Object.hasOwn(parameters, name);
+
   const mentions = ({ directory }: RoleUse, name: string): boolean =>
     ["defaults", "vars", "tasks", "handlers", "templates"].some((part) =>
       project.source
         .list(`${directory}/${part}`)
         .some((file) => new RegExp(`\\b${escapePattern(name)}\\b`).test(project.text(`${directory}/${part}/${file}`))),
     );
+
   for (const use of roles)
     for (const name of Object.keys(ansibleMap(use.keywords.vars)))
       if (defines(use, "vars", name) || roles.some((other) => !sets(other, name) && mentions(other, name)))

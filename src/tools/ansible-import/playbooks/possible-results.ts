@@ -31,12 +31,13 @@ export class PossibleResults {
 
   /** Returns the values that may become a part of a text or list. */
   partsOf(value: TemplateValue): readonly TemplateValue[] {
-    const follow = (one: TemplateValue): readonly TemplateValue[] => this.#follow(one, () => true, new Set());
+    const follow = (value: TemplateValue): readonly TemplateValue[] => this.#follow(value, () => true, new Set());
     return isList(value) ? value.flatMap(follow) : follow(value).slice(1);
   }
 
   #follow(value: TemplateValue, isFollowed: (text: string) => boolean, seen: Set<string>): readonly TemplateValue[] {
     if (typeof value !== "string" || !containsJinja(value) || !isFollowed(value)) return [value];
+
     const found = referencesIn(value).flatMap(({ name, keys }) => {
       if (seen.has(name + keys)) return [];
       seen.add(name + keys);
@@ -47,7 +48,7 @@ export class PossibleResults {
       const members = this.#members(values, new Set());
       return members.flatMap(([own, member]) => (own === key || (key === undefined && (keys || !own)) ? [member] : []));
     });
-    return [value, ...found.flatMap((one) => this.#follow(one, isFollowed, seen))];
+    return [value, ...found.flatMap((definition) => this.#follow(definition, isFollowed, seen))];
   }
 
   /** Returns everything below these values and the variables that they read. Items of lists have an empty key. */
@@ -81,7 +82,9 @@ export function withBooleanAsText(value: TemplateValue, results: readonly Templa
 
 /** Makes it visible to `mayBeOmitted`, which reads only the expression, that a variable may hold none or `omit`. */
 export function withVisibleOmission(value: TemplateValue, results: readonly TemplateValue[]): TemplateValue {
-  const mayBeMissing = results.some((one) => one === null || /\b(omit|none)\b/i.test(wholeExpression(one) ?? ""));
+  const mayBeMissing = results.some(
+    (result) => result === null || /\b(omit|none)\b/i.test(wholeExpression(result) ?? ""),
+  );
   return mayBeMissing ? withExpression(value, (code) => `none if ${code} is none else ${code}`) : value;
 }
 

@@ -92,6 +92,7 @@ export class AnsibleProject {
         );
         return null;
       }
+
       const parsed = parseAnsibleYaml(text);
       if ("line" in parsed)
         untranslatable(`${file}:${parsed.line} is not valid YAML`, "Fix the file and import again.");
@@ -152,12 +153,14 @@ export class AnsibleProject {
       ...(from === null ? [] : [parentDirectoryOf(from)]),
       playbookDirectory,
     ];
+
     const found =
       this.find(directories, name) ??
       untranslatable(
         `the role ${name} was not found`,
         "Install it with ansible-galaxy, or pass --roles-path, and import again.",
       );
+
     // The roles beside a playbook are often a link to the project's, and one role must not be imported under two paths.
     const usual = this.find(this.source.rolePaths, name);
     return usual !== undefined && this.source.isSame(found, usual) ? usual : found;
@@ -166,9 +169,11 @@ export class AnsibleProject {
   /** Returns the files that a name containing variables could match, from the first directory that has any. */
   candidates(directories: readonly string[], name: string): readonly FoundFile[] {
     if (!containsJinja(name)) return [this.find(directories, name) ?? []].flat().map((path) => ({ name, path }));
+
     const fixed = splitAtOutputTags(name).filter((_part, index) => index % 2 === 0);
     const prefix = (fixed[0] ?? "").replace(/[^/]*$/, "");
     const pattern = new RegExp(`^${fixed.map(escapePattern).join(".*")}$`);
+
     // Without a fixed directory, a wider search would match unrelated files.
     for (const directory of prefix === "" ? directories.slice(0, 1) : directories) {
       const names = this.source

@@ -20,6 +20,7 @@ export function asReaction(translation: TaskTranslation, triggers: readonly Task
   );
   // Only the role as a whole shows whether this declares a stack or restarts it.
   if (resources[0]?.type === "compose") return translation;
+
   if (
     resources.every(
       ({ type, idempotent }) => (type === "command" && idempotent === undefined) || type === "systemd_unit",
@@ -56,10 +57,11 @@ export function unitCommand({ name, state, enabled, ...fields }: ImportedResourc
     : enabled
       ? "enable"
       : "disable";
+
   const verb = containsJinja(state)
     ? `{{ ${toJinjaExpression(VERBS)}[${toJinjaExpression(state ?? "")}] }}`
     : VERBS[String(state)];
   const verbs = [...(enabled === undefined ? [] : [enable]), ...(verb === undefined ? [] : [verb])];
-  const run = [DAEMON_RELOAD, ...verbs.map((one) => `systemctl ${one} ${shellWord(name ?? "")}`)].join(" && ");
+  const run = [DAEMON_RELOAD, ...verbs.map((verb) => `systemctl ${verb} ${shellWord(name ?? "")}`)].join(" && ");
   return { ...fields, type: "command", run };
 }

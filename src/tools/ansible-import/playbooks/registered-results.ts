@@ -13,6 +13,8 @@ export function registeringTasks(
 ): readonly TaskTranslation[] {
   const all = earlier.filter(({ task, step }) => task.written.register === name && !isTaggedNever(step.keywords));
   const isReached = ({ step }: TaskTranslation): boolean =>
-    step.when.every(({ text, testedIn }) => testedIn === undefined || reader.when.some((one) => one.text === text));
+    step.when.every(
+      ({ text, testedIn }) => testedIn === undefined || reader.when.some((condition) => condition.text === text),
+    );
   return all.slice(Math.max(0, all.findLastIndex(isReached)));
 }

@@ -49,10 +49,12 @@ export function recordRequirements(
   const listed = [...paths].flatMap((path) => readRequirements(project, path, []));
   const after = overlayWrites(files, writes);
   const recorded = readVendorFile(files).entries;
+
   const entries: VendorEntry[] = [];
   const requirements = listed.map((requirement): Requirement => {
     const { name, source, ref } = requirement;
     if (source === null) return { ...requirement, into: [], isCopied: false };
+
     const copies = copiesOf(name, writes);
     const known = recorded.filter(({ record }) => record.source === source).map((entry) => entry.name);
     const places = copies.length > 0 || known.length > 0 ? copies : [roleFilesDirectory(toValidName(name)) + name];
@@ -60,10 +62,12 @@ export function recordRequirements(
       .map((place) => ({ section: "trees", name: place }) as const)
       .filter((target) => treePathSchema.safeParse(target.name).success)
       .filter((target) => copies.length > 0 || obstacleToAdding(after, target) === null);
+
     for (const target of usable) {
       const sha256 = copies.length > 0 ? hashOfTarget(target, after) : undefined;
       entries.push({ ...target, record: { source, ref: ref ?? undefined, sha256 } });
     }
+
     const into = [...new Set([...known, ...usable.map((target) => target.name)])];
     return { ...requirement, into, isCopied: copies.length > 0 };
   });
@@ -86,6 +90,7 @@ function copiesOf(name: string, writes: readonly FileWrite[]): readonly string[]
 /** Scalars are read as written, because a version such as 1.10 is no number. */
 function readRequirements(project: AnsibleProject, path: string, including: readonly string[]): readonly Listed[] {
   if (project.source.kind(path) !== "file" || including.includes(path)) return [];
+
   const file = project.shown(path);
   const parsed = parseAnsibleYaml(project.text(path));
   if ("line" in parsed) {
@@ -95,6 +100,7 @@ function readRequirements(project: AnsibleProject, path: string, including: read
     );
     return [];
   }
+
   const sections = isSeq(parsed.root) ? new Map([["roles", parsed.root]]) : mapEntries(parsed.root);
   return (["role", "collection"] as const).flatMap((kind) => {
     const list = sections.get(`${kind}s`);
@@ -108,6 +114,7 @@ function readRequirements(project: AnsibleProject, path: string, including: read
           .find((candidate) => project.source.kind(candidate) === "file");
         return found === undefined ? [] : readRequirements(project, found, [...including, path]);
       }
+
       const line = parsed.lineAt(isMap(item) || isScalar(item) ? (item.range?.[0] ?? 0) : 0);
       return { file, line, kind, ...describe(fields, kind) };
     });
@@ -129,11 +136,13 @@ function describe(fields: ReadonlyMap<string, string>, kind: Listed["kind"]): Pi
   const address = written.replace(/^git\+/, "");
   const isGit =
     fields.get("scm") === "git" || address !== written || /\.git$|^git@|github\.com(?!.*\.tar\.gz$)/.test(address);
+
   const lastPart = address
     .replace(/[?#].*|\/+$/g, "")
     .replace(/^.*[/:@]/, "")
     .replace(/\.(git|tar\.gz)$/, "");
   const name = (fields.has("src") ? fields.get("name") : undefined) || given || lastPart;
+
   const ref = fields.get("version") || version || null;
   const isUsable =
     isGit &&

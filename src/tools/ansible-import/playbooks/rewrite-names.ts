@@ -57,7 +57,7 @@ function isVariable({ tokens, isOutput }: JinjaTag, index: number): boolean {
 /** Returns the names of the variables that a text reads or sets. */
 export function variableNamesIn(text: string): readonly string[] {
   return findJinjaTags(text).flatMap((tag) =>
-    tag.tokens.flatMap((one, index) => (isVariable(tag, index) ? one.text : [])),
+    tag.tokens.flatMap((token, index) => (isVariable(tag, index) ? token.text : [])),
   );
 }
 
@@ -69,11 +69,13 @@ function renameInTag(text: string, tag: JinjaTag, rename: VariableRenamer): stri
     for (let index = first; index < last; index++) {
       const token = tokens[index];
       if (token === undefined || !isVariable(tag, index)) continue;
+
       let after = index + 1;
       while (endOfKeyAccess(tokens, after) > after) after = endOfKeyAccess(tokens, after);
+
       const keysEnd = tokens[after - 1]?.end ?? token.end;
       const keys = rewrite(index + 1, after, token.end, keysEnd);
-      const following = tokens.slice(after, after + 3).map((one) => one.text);
+      const following = tokens.slice(after, after + 3).map((token) => token.text);
       result += text.slice(offset, token.start) + rename(token.text, keys, GUARD.test(following.join(" ")));
       offset = keysEnd;
       index = after - 1;

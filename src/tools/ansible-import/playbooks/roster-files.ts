@@ -24,11 +24,12 @@ export function rosterFiles(
   const { nodeNames } = fleet.inventory;
   const groupNames = new Set<string>();
   const groupFile = (wanted: string, keys: ImportedResourceFields, variables: TemplateValueMap): FileWrite => {
-    const name = availableName(toValidName(wanted), (one) => !groupNames.has(one));
+    const name = availableName(toValidName(wanted), (candidate) => !groupNames.has(candidate));
     groupNames.add(name);
     const path = `roster/groups/${name}.yaml`;
     return { path, text: yamlText(keys) + variablesText(project, fleet, variables, path) };
   };
+
   const selector = (group: string): TemplateValue => [group === "all" ? group : `label:${toValidName(group)}=yes`];
   const groups = [...fleet.groups]
     .filter(([name]) => nodes.some(({ labels }) => name === "all" || labels.has(toValidName(name))))
@@ -39,6 +40,7 @@ export function rosterFiles(
         variables,
       ),
     );
+
   const plays = [...fleet.plays].filter(([play]) => play.hosts.length > 0);
   const playGroups = plays.map(([play, variables], index) => {
     const members = fleet.groups.has(play.pattern)
@@ -51,10 +53,12 @@ export function rosterFiles(
       variables,
     );
   });
+
   const byName = new Map(nodes.map((node) => [node.name, node]));
   const nodeFiles = [...fleet.hosts].flatMap(([host, variables]) => {
     const node = byName.get(nodeNames.get(host.name) ?? "");
     if (node === undefined) return [];
+
     // Ansible has more precedence levels than rollcall, so the node sets each variable that its groups would resolve
     // differently.
     const inherited = ansibleMap(["all", ...host.groups].map((group) => fleet.groups.get(group) ?? {}));
@@ -63,6 +67,7 @@ export function rosterFiles(
       ([name, value]) => !(Object.hasOwn(ofPlays, name) || isSameJson(inherited[name], value)),
     );
     const path = nodeFile(node.name);
+
     return {
       path,
       text:
@@ -82,6 +87,7 @@ function variablesText(
     { project, fleet, play: null, directories: [], roleVariables: new Map(), reads: new Set(), missing: new Set() },
     NO_VARIABLES,
   );
+
   const entries = Object.entries(variables)
     .filter(([name]) => fleet.isWritten(name))
     .flatMap(([name, written]) => {
@@ -91,6 +97,7 @@ function variablesText(
           : untranslatable("templates cannot use this name", "Rename it."),
       );
       if (!(value instanceof Untranslatable)) return [[importedVariableName(name), value]];
+
       project.note(
         { file, line: 1 },
         { reason: `the variable ${name} is left out: ${value.reason}`, instead: value.instead },

@@ -27,6 +27,7 @@ export function replaceSecrets(
       ? value
       : mapValues(value, (item, key) => replaceSecrets(item, [...path, key], replace));
   if (value === null || typeof value === "boolean") return value;
+
   const text = String(value);
   const keys = path.filter((key) => !/^\d+$/.test(key));
   const name = keys.at(-1) ?? "";
@@ -64,7 +65,7 @@ export class SecretNames {
         .replace(/[^\w-]+/g, "_")
         .slice(-56)
         .replace(/^[_-]+/, "");
-      return { name: availableName(plain || "secret", (one) => !this.#names.has(one)), source };
+      return { name: availableName(plain || "secret", (candidate) => !this.#names.has(candidate)), source };
     });
     this.#names.add(name);
     return { secret_ref: `age:${name}` };

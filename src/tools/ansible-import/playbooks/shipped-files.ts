@@ -60,6 +60,7 @@ export class TaskFiles {
     const { path } =
       found[0] ??
       untranslatable(`${name} is not a file of the project`, "Put it below the role's files/ and name it with source.");
+
     const template = kind === "templates" || undefined;
     const read = (file: string): ShippedSource =>
       template ? this.#template(file, this.#scope.forTemplate(name, file), [], []) : this.#checked(file);
@@ -68,13 +69,16 @@ export class TaskFiles {
       for (const file of source.list(path)) this.#addExactly(`${storedName(name)}/${file}`, read(`${path}/${file}`));
       return { source: storedName(name) };
     }
+
     if (containsJinja(name)) {
       for (const file of found) this.#addExactly(storedName(file.name), read(file.path));
       return { source: this.#scope.text(storedName(name)), template };
     }
+
     const isBareWord = isPrivate && /^\S+\s*$|\0/.test(this.#project.text(path));
     if ((isBareWord || this.#secretIn(path) !== null) && !(template && containsJinja(this.#project.text(path))))
       return this.#secretContent(path);
+
     return {
       source: this.#add(storedName(name), read(path)),
       template: template ?? (name.endsWith(".j2") ? false : undefined),
@@ -110,10 +114,12 @@ export class TaskFiles {
     if (chain.includes(path) || this.#project.source.kind(path) !== "file")
       untranslatable(`${this.#project.shown(path)} cannot be included`, "Name a file that does not include itself.");
     this.#checked(path);
+
     const written =
       decodeUtf8(this.#project.source.read(path)) ??
       untranslatable(`${this.#project.shown(path)} is not UTF-8`, "Convert it, or ship it without template.");
     const locals = [...outerNames, ...templateLocalNames(written)];
+
     const text = scope.text(written, locals).replace(INCLUDE, (whole, start: string, name: string) => {
       const part = this.find(name, "templates")[0]?.path ?? this.#project.find([parentDirectoryOf(path)], name);
       return part === undefined
@@ -124,7 +130,7 @@ export class TaskFiles {
   }
 
   #add(name: string, content: ShippedSource): string {
-    const chosen = availableName(name, (one) => isSameJson(this.#ofRole.get(one) ?? content, content), ".");
+    const chosen = availableName(name, (candidate) => isSameJson(this.#ofRole.get(candidate) ?? content, content), ".");
     this.#ofRole.set(chosen, content);
     this.files.set(chosen, content);
     return chosen;

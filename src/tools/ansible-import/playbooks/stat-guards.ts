@@ -29,8 +29,8 @@ export function withStatGuard(step: PlayStep, earlier: readonly TaskTranslation[
     const index = last === undefined ? -1 : earlier.indexOf(last);
     const probe = earlier[index]?.step;
     const path = probe === undefined ? undefined : testedPath(probe, step);
-    if (path === undefined || earlier.slice(index + 1).some((one) => mayCreate(one, path))) continue;
-    const guarded = guardedBy(path, { ...step, when: step.when.filter((one) => one !== condition) });
+    if (path === undefined || earlier.slice(index + 1).some((translation) => mayCreate(translation, path))) continue;
+    const guarded = guardedBy(path, { ...step, when: step.when.filter((other) => other !== condition) });
     if (guarded !== undefined) return guarded;
   }
   return { step, caveats: [] };
@@ -42,6 +42,7 @@ function guardedBy(path: string, step: PlayStep): GuardedStep | undefined {
     ...step,
     task: { ...step.task, args: { ...args, ...more } },
   });
+
   // Unlike `copy`, `get_url` sets the attributes of a file that exists.
   const setsMore = Object.keys(args).some((key) => /^(owner|group|mode|checksum|sha256sum)$/.test(key));
   if ((/^(copy|template)$/.test(module) || (module === "get_url" && !setsMore)) && args.dest === path)
@@ -50,8 +51,10 @@ function guardedBy(path: string, step: PlayStep): GuardedStep | undefined {
     const isInside = path.startsWith(String(args.dest).replace(/\/*$/, "/"));
     return isInside ? { step: withArguments({ creates: path }), caveats: [] } : undefined;
   }
+
   const text = String(args._raw ?? args.cmd ?? args.argv);
   if (!(/^(command|shell)$/.test(module) && text.includes(path) && (args.creates ?? path) === path)) return undefined;
+
   const isCreated = args.creates !== undefined || writesPath(text, path);
   return { step: withArguments({ creates: path }), caveats: isCreated ? [] : [MAY_NOT_CREATE] };
 }
@@ -61,11 +64,13 @@ function testedPath(probe: PlayStep, step: PlayStep): string | undefined {
   const { module, args } = probe.task;
   const path = args.path ?? args.dest ?? args.name;
   const { delegate_to: host, run_once: once, local_action: local } = probe.keywords;
-  const isLooped = [probe, step].some((one) => (loopKeyOf(one.task) ?? one.loop) !== undefined);
+  const isLooped = [probe, step].some((step) => (loopKeyOf(step.task) ?? step.loop) !== undefined);
   if (module !== "stat" || typeof path !== "string" || isLooped || host || local || isAnsibleTrue(once))
     return undefined;
-  if (!probe.when.every(({ text }) => step.when.some((one) => one.text === text))) return undefined;
-  const [one, other] = [probe.environment, step.environment];
+  if (!probe.when.every(({ text }) => step.when.some((condition) => condition.text === text))) return undefined;
+
+  const one = probe.environment;
+  const other = step.environment;
   const changed = [...other.assigned].filter(([name, value]) => one.assigned.get(name) !== value);
   const hasSameVariables =
     isSameJson([probe.scopedVariables, one.parameters], [step.scopedVariables, other.parameters]) &&

@@ -100,12 +100,14 @@ export class PlaySteps {
     this.#play = play;
     this.#extraVariables = start.parameters;
     this.assigned = start.assigned;
+
     const environment = {
       ...NO_VARIABLES,
       ...start,
       defaults: { ...loginVariable(remoteUser(project, play)), ...roleVariables(project, play, "defaults") },
       variables: { ...start.variables, ...roleVariables(project, play, "vars") },
     };
+
     const keywords = /^(localhost|127\.0\.0\.1)$/.test(play.pattern) ? { connection: "local" } : {};
     const top = this.#inherit(
       { environment, scopedVariables: {}, when: [], keywords, directories: [play.directory], files: [] },
@@ -114,11 +116,13 @@ export class PlaySteps {
     );
     for (const prompt of ansibleList(play.written.vars_prompt))
       this.#unknown(String(ansibleMap(prompt).name), "is asked for at each run");
+
     const variableFiles = this.#tasks(
       play.computedFiles.map((file) => ({ include_vars: { file } })),
       top,
     );
     for (const { obstacle } of variableFiles) if (obstacle !== undefined) project.note(play, obstacle);
+
     const inline = (key: string): SectionSteps => ({
       name: `${play.name.slice(0, 46)}-${key.replace("_", "-")}`,
       origin: `the ${key} of ${play.file}`,
@@ -126,6 +130,7 @@ export class PlaySteps {
       start: this.#inherit(top, {}, play).environment,
       steps: this.#tasks(play.written[key], top),
     });
+
     const role = (use: RoleUse): SectionSteps => ({
       name: baseName(use.directory),
       origin: `the Ansible role ${baseName(use.directory)}`,
@@ -133,11 +138,13 @@ export class PlaySteps {
       start: this.#inherit(top, {}, play).environment,
       steps: this.#role(use, top, {}),
     });
+
     this.sections = [
       ...this.#flushed([inline("pre_tasks")]),
       ...this.#flushed([...play.roles.map(role), inline("tasks")]),
       ...this.#flushed([inline("post_tasks")]),
     ];
+
     // Ansible runs the play's handlers after those of its roles, but before those of roles that are included dynamically.
     this.handlers.push(...this.#tasks(play.written.handlers, { ...top, when: [], isHandler: true }));
     this.handlers.push(...this.#includedHandlers);
@@ -162,6 +169,7 @@ export class PlaySteps {
       return { text, result: isOverridden ? undefined : systems.decide(text) };
     });
     const open = conditions.filter(({ result }) => !(systems.areKnown && result === true));
+
     return {
       ...outer,
       environment: {
@@ -195,6 +203,7 @@ export class PlaySteps {
   #role({ directory, parameters, keywords }: RoleUse, outer: Inherited, from: TemplateValueMap): readonly PlayStep[] {
     const project = this.#project;
     this.#enteredRoles.add(directory);
+
     const file = (part: string): string | undefined =>
       project.roleFile(directory, `${part}/${String(from[`${part}_from`] ?? "main")}`);
     const inherited = this.#withParameters(this.#inherit(outer, keywords, this.#play), parameters);
@@ -208,9 +217,11 @@ export class PlaySteps {
         role_name: baseName(directory),
       },
     };
+
     const inner = { ...inherited, environment, directories: [directory, ...outer.directories] };
     if (from.tasks_from !== undefined && file("tasks") === undefined)
       untranslatable(`${String(from.tasks_from)} was not found`, "Import those tasks by hand.");
+
     const steps = this.#file(file("tasks"), inner);
     const { notify: _notify, ...handlerKeywords } = inner.keywords;
     const handlers = this.#file(file("handlers"), {
@@ -244,6 +255,7 @@ export class PlaySteps {
         const steps = tryTranslate(() => this.#expand(step));
         if (written.register && !isTaggedNever(step.keywords))
           this.#unknown(String(written.register), "is the result of an earlier task");
+
         const gathered = GATHERED_VARIABLES.get(task.module);
         if (gathered !== undefined && !(gathered in step.environment.variables))
           this.#unknown(gathered, "is the result of an earlier task");
@@ -257,18 +269,23 @@ export class PlaySteps {
     if (isSkipped && module !== "block") return /^(set_fact|include_vars)$/.test(module) ? [] : [step];
     // A skipped include is never opened, so the tag `always` has no effect inside it.
     if (/^include_(tasks|role)$/.test(module) && !step.isHandler && isTaggedNever(step.keywords)) return [step];
+
     const known = INCLUDE_ARGUMENTS.get(/^(?:include|import)_(\w+)$/.exec(module)?.[1] ?? "");
     const unknown = Object.keys(args).filter((name) => known?.test(name) === false);
     if (unknown.length > 0)
       untranslatable(`${module} with ${unknown.join(", ")} has no equivalent`, "Remove that, and import again.");
+
     switch (module) {
       case "block": {
         // A block's own rescue does not cover its always section.
-        const rescue = ansibleList(step.keywords.rescue).filter((one) => !ansibleList(written.rescue).includes(one));
+        const rescue = ansibleList(step.keywords.rescue).filter(
+          (entry) => !ansibleList(written.rescue).includes(entry),
+        );
         const obstacle = new Untranslatable(
           "it runs only after a failure",
           "A failed role is rolled back; give commands an undo.",
         );
+
         return [
           ...this.#tasks(written.block, step),
           ...this.#tasks(written.rescue, { ...step, obstacle }),
@@ -317,13 +334,14 @@ export class PlaySteps {
         !containsJinja(name) &&
         loopKeyOf(task) === undefined &&
         step.include === undefined);
+
     const inner = { ...step, ...this.#withParameters(step, this.#project.inlineVariables(parameters, task)) };
-    return (isStatic ? [inner] : this.#iterations(inner)).flatMap((one) => {
-      const item = one.environment.parameters[loopVariableOf(task)];
-      const isFixed = one.loop === undefined && loopOfInclude(task) !== undefined && !containsJinja(item);
+    return (isStatic ? [inner] : this.#iterations(inner)).flatMap((entry) => {
+      const item = entry.environment.parameters[loopVariableOf(task)];
+      const isFixed = entry.loop === undefined && loopOfInclude(task) !== undefined && !containsJinja(item);
       const filled = isFixed && item !== undefined ? substituteLoopItem(name, { [loopVariableOf(task)]: item }) : name;
       return includedFiles(this.#project, step, filled, "tasks").flatMap(({ path, when }) =>
-        this.#file(path, this.#selected(one, when)),
+        this.#file(path, this.#selected(entry, when)),
       );
     });
   }
@@ -335,22 +353,26 @@ export class PlaySteps {
     const directory = project.findRole(name, this.#play.directory, directories[0] ?? null);
     if (containsJinja([task.args.vars_from ?? null, task.args.defaults_from ?? null, task.args.handlers_from ?? null]))
       untranslatable("the name of a file of the role is computed", "Name the file, and import again.");
+
     const uses = resolveRoleDependencies(project, directory, this.#play.directory, task).filter(
       (use) =>
         use.directory === directory ||
         allowsDuplicates(project, use) ||
-        !this.#play.roles.some((one) => isSameUse(one, use)),
+        !this.#play.roles.some((other) => isSameUse(other, use)),
     );
+
     const mayRepeat = task.args.allow_duplicates === undefined || isAnsibleTrue(task.args.allow_duplicates);
     if (!mayRepeat && this.#enteredRoles.has(directory))
       untranslatable(
         "allow_duplicates may skip this role, which has run before",
         "Remove the include, or that argument.",
       );
+
     const isStatic = task.module === "import_role";
-    const steps = (isStatic ? [step] : this.#iterations(step)).flatMap((one) =>
-      uses.flatMap((use) => this.#role(use, one, use.directory === directory ? task.args : {})),
+    const steps = (isStatic ? [step] : this.#iterations(step)).flatMap((entry) =>
+      uses.flatMap((use) => this.#role(use, entry, use.directory === directory ? task.args : {})),
     );
+
     const exported = (kind: string): TemplateValueMap =>
       project.variables(project.roleFile(directory, `${kind}/${String(task.args[`${kind}_from`] ?? "main")}`));
     if (isStatic || isAnsibleTrue(task.args.public))
@@ -372,6 +394,7 @@ export class PlaySteps {
       // The include's own tags select the include alone.
       const own = isTaggedNever(step.keywords) ? ["always"] : ansibleList(task.written.tags);
       const tags = ansibleList(step.keywords.tags).filter((tag) => !own.includes(tag));
+
       const [blocking] = keywordDifferences(step.keywords, task).filter(({ blocks }) => blocks);
       const obstacle = step.obstacle ?? (blocking && new Untranslatable(blocking.reason, blocking.instead));
       const entered = {
@@ -383,9 +406,11 @@ export class PlaySteps {
       };
       return this.#inherit(entered, ansibleMap(task.args.apply), task);
     };
+
     const outer = this.#withParameters(step, this.#project.inlineVariables(task.written.vars, task));
     const loop = loopOfInclude(task);
     if (loop === undefined) return [enter(outer)];
+
     const loopVariable = loopVariableOf(task);
     const items = this.#project.inlineVariables({ items: loop }, task).items ?? [];
     if (isList(items))
@@ -395,6 +420,7 @@ export class PlaySteps {
         return enter({ ...rest, environment: { ...environment, evaluatedIn } });
       });
     if (step.loop !== undefined) return [{ ...enter(outer), obstacle: NESTED_LOOP }];
+
     const environment = { ...outer.environment, loopVariable };
     return [enter({ ...outer, loop: { items, environment: outer.environment }, environment })];
   }
@@ -402,9 +428,11 @@ export class PlaySteps {
   #assign(variables: TemplateValueMap, step: PlayStep): void {
     const { task, when, environment, keywords } = step;
     if (isTaggedNever(keywords) || (step.isForOtherSystems && this.#project.systems.areKnown)) return;
+
     const isEager = task.module === "set_fact";
     const before = { ...environment, assigned: this.assigned };
     const problem = problemOfAssignment(step);
+
     const assigned = new Map(this.assigned);
     for (const [name, value] of Object.entries(variables)) {
       const earlier = assigned.get(name);
@@ -470,11 +498,13 @@ export const NESTED_LOOP = new Untranslatable(
 /** Substitutes `role_path` and `playbook_dir` in the arguments that name files on the controller. */
 function withKnownDirectories(task: AnsibleTask, directories: readonly string[]): AnsibleTask {
   if (!/^(copy|template|include|import)/.test(task.module)) return task;
+
   const fill = (text: string): string =>
     text.replace(
       /^\{\{\s*(role_path|playbook_dir)\s*\}\}/,
       (tag, name) => directories.at(name === "role_path" ? 0 : -1) ?? tag,
     );
+
   return {
     ...task,
     args: mapValues(task.args, (value, key) =>

@@ -36,6 +36,7 @@ export function factsOfSystem(system: string): TemplateValueMap | undefined {
   const facts = DISTRIBUTIONS.get(name);
   const codename = CODENAMES[system];
   if (facts === undefined) return undefined;
+
   return {
     ...facts,
     system: "Linux",

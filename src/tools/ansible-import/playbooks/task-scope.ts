@@ -124,6 +124,7 @@ export class TaskScope {
       untranslatable("a condition contains {{ … }}", "Write the condition without the braces.");
     }
     this.at(testedIn).#rejectComputedNumbers(text);
+
     const result =
       /(\w+)\s*(?:\sis\s+(?:not\s+)?|\|\s*)(changed?|failed|failure|succeeded|success(ful)?|skip(ped)?)\b/.exec(text);
     if (result !== null)
@@ -176,6 +177,7 @@ export class TaskScope {
 
   text(text: string, locals: readonly string[] = templateLocalNames(text)): string {
     if (!hasJinja(text)) return text;
+
     const files = new Set<string>();
     const prepare = (tag: string): string => {
       refuseEngineDifferences(tag);
@@ -183,9 +185,11 @@ export class TaskScope {
         this.#context.play === null ? tag : inlineLookups(tag, this.#lookupScope(files, locals)),
       );
     };
+
     const rename = (name: string, keys: string, isGuarded: boolean): string => {
       if (files.has(name)) return name + keys;
       if (!locals.includes(name)) return this.#reference(name, keys, isGuarded);
+
       // A template may read a variable before it sets one of the same name.
       const outer = this.#withoutAwaiting((scope) => scope.#resolve(name));
       return (
@@ -208,10 +212,17 @@ export class TaskScope {
     const { defaults, variables, assigned, parameters, loopVariable } = this.#environment;
     if (name === undefined || play === null || depth > 10 || assigned.has(name) || name === loopVariable)
       return [value];
-    const found = [...fleet.definitions(name, play)].map((one) =>
-      [parameters[name], variables[name], one, defaults[name]].find((layer) => layer !== undefined),
+
+    const found = [...fleet.definitions(name, play)].map((definition) =>
+      [parameters[name], variables[name], definition, defaults[name]].find((layer) => layer !== undefined),
     );
-    return [...new Set(found.flatMap((one) => (one === undefined ? [value] : this.possibleValues(one, depth + 1))))];
+    return [
+      ...new Set(
+        found.flatMap((definition) =>
+          definition === undefined ? [value] : this.possibleValues(definition, depth + 1),
+        ),
+      ),
+    ];
   }
 
   /** Returns the untranslated values that a variable can have, including those that tasks assign. */
@@ -219,21 +230,29 @@ export class TaskScope {
     const { fleet, play } = this.#context;
     const { defaults, variables, assigned, parameters } = this.#environment;
     if (Object.hasOwn(parameters, name)) return [parameters[name] ?? null];
+
     const assignment = assigned.get(name);
     if (assignment instanceof Untranslatable) return [];
     if (assignment !== undefined) return [assignment.value, ...this.at(assignment.before).definitions(name)];
     if (Object.hasOwn(variables, name)) return [variables[name] ?? null];
+
     const ofHosts = play !== null && fleet.names.has(name) ? [...fleet.definitions(name, play)] : [undefined];
-    return ofHosts.map((one) => (one === undefined ? defaults[name] : one)).filter((one) => one !== undefined);
+    return ofHosts
+      .map((host) => (host === undefined ? defaults[name] : host))
+      .filter((hostValue) => hostValue !== undefined);
   }
 
   /** Returns the flattened form of these items if it is known without a `flatten` filter, and otherwise undefined. */
   flatList(items: readonly TemplateValue[]): TemplateValue | undefined {
     const isSingle = (item: TemplateValue): boolean =>
-      this.possibleValues(item).every((one) => !(Array.isArray(one) || wholeExpression(one) !== undefined));
+      this.possibleValues(item).every(
+        (possible) => !(Array.isArray(possible) || wholeExpression(possible) !== undefined),
+      );
     if (items.every(isSingle)) return items;
+
     const [only = null] = items;
-    return items.length === 1 && this.possibleValues(only).every((one) => Array.isArray(one) && one.every(isSingle))
+    return items.length === 1 &&
+      this.possibleValues(only).every((possible) => Array.isArray(possible) && possible.every(isSingle))
       ? only
       : undefined;
   }
@@ -276,6 +295,7 @@ export class TaskScope {
       return chosen;
     };
     const translate = (name: string, value: string): string => define(name, this.#variableValue(name, value));
+
     const settled = (text: string): string =>
       replaceOutputTags(text, (tag, code) => (locals.includes(code) ? tag : this.settled(tag)));
     return { project, directories, define, translate, settled };
@@ -291,16 +311,19 @@ export class TaskScope {
           `nodes('${key === "all" ? key : `group:${key}`}') | map(attribute='name') | list`,
         ) + rest
       );
+
     // A secret is a string, so a key lookup on it would fail and any `default` would silently replace the real value.
     const values = keys === "" ? [] : this.possibleValues(`{{ ${name} }}`);
-    if (values.some((one) => isMap(one) && "secret_ref" in one))
+    if (values.some((value) => isMap(value) && "secret_ref" in value))
       return (
         (values.length === 1 && !isGuarded ? this.#secretPart(name, keys) : undefined) ??
         untranslatable(`it reads a part of the secret ${name}`, "Give that part a secret_ref of its own.")
       );
+
     const resolved = this.#resolve(name);
     if (resolved !== undefined) return resolved + keys;
     if (name === "ansible_managed") return this.#define(name, this.value(this.#context.project.managedNotice)) + keys;
+
     const builtin = this.#builtin(name, keys);
     if (builtin !== undefined) return builtin;
     if (name === "item") return name + keys;
@@ -377,18 +400,22 @@ export class TaskScope {
         "hostvars is used without a fixed variable name",
         "Use nodes('group:NAME'), whose items have vars and facts.",
       );
+
     if (host.expression === "node.name") {
       if (this.#comesFromPlay(key))
         untranslatable(`hostvars does not have the value that the role or play gives ${key}`, `Read ${key} directly.`);
       return this.#reference(key, rest, isGuarded);
     }
+
     if (fleet.assignedNames.has(key))
       untranslatable(`${key} is set on another host while the playbook runs`, "Make it a variable of that node.");
     if (fleet.names.has(key)) fleet.used.add(key);
+
     const valueOn = (node: string): string =>
       (fleet.names.has(key) ? undefined : builtinVariable(key, rest, node)) ??
       `${node}.vars.${importedVariableName(key)}${rest}`;
     if (host.key === EVERY_HOST) return this.#shared(`${key}_by_host`, attributeByNode(valueOn("")));
+
     const name = fleet.names.has("inventory_hostname") ? `${parenthesize(host.expression)} | lower` : host.expression;
     // The number of `nodes()` calls per template is limited, so a loop must not make one call per host.
     const node =
@@ -443,7 +470,11 @@ export class TaskScope {
   }
 
   #variableValue(name: string, value: TemplateValue): TemplateValue {
-    rejectParsedText(name, value, new PossibleResults((one) => ({ values: this.definitions(one), isItem: false })));
+    rejectParsedText(
+      name,
+      value,
+      new PossibleResults((variable) => ({ values: this.definitions(variable), isItem: false })),
+    );
     return this.value(value);
   }
 
@@ -461,11 +492,13 @@ export class TaskScope {
     const translate = (): TemplateValue =>
       isEager ? before.#fact(name, assignment.value) : this.#variableValue(name, assignment.value);
     if (when.length === 0) return this.#define(name, translate());
+
     // If the assignment is skipped, the reader sees its own layers, and not the `vars` of the assigning task.
     const otherwise = this.#assigned(name, assignment.before.assigned.get(name)) ?? this.#unassigned(name);
     const isDefault = when.every(({ text }) => new RegExp(`^${name} is (not |un)defined$`).test(text));
     if (isDefault && (otherwise ?? before.#resolve(name)) === undefined) return this.#define(name, translate());
-    const condition = joinConditions(when.map((one) => before.condition(one)));
+
+    const condition = joinConditions(when.map((condition) => before.condition(condition)));
     const value = translate();
     const chosen = /^[^{\\]{0,60}$/.test(JSON.stringify(value))
       ? toJinjaExpression(value)
@@ -486,20 +519,24 @@ export class TaskScope {
   #fromFleet(name: string): string | undefined {
     const { fleet, play, roleVariables, reads } = this.#context;
     if (!fleet.names.has(name)) return undefined;
+
     const written = importedVariableName(name);
     fleet.used.add(name);
     reads.add(written);
     if (play === null) return written;
+
     const definitions = fleet.definitions(name, play);
     const clash = (): never =>
       untranslatable(
         `${name} depends on a variable that has another value in this task`,
         "Give the two values different names.",
       );
+
     const shared = new TaskScope(
       { ...this.#context, play: null, roleVariables: new Map(), missing: new Set(), awaited: undefined },
       NO_VARIABLES,
     );
+
     for (const definition of definitions) {
       if (definition === undefined) continue;
       const value = this.#variableValue(name, definition);
@@ -511,9 +548,11 @@ export class TaskScope {
       )
         return definitions.size === 1 ? this.#define(name, value) : clash();
     }
+
     const given = this.#environment.defaults[name];
     const fallback = given === undefined && this.#mayBeInVault(name, true) ? this.#vaultSecret(name) : given;
     if (fallback === undefined) return written;
+
     const value = this.#withoutAwaiting((scope) => scope.#variableValue(name, fallback));
     if (
       !(value instanceof Untranslatable || readsLoopItem(value)) &&
@@ -528,10 +567,12 @@ export class TaskScope {
   #define(name: string, value: TemplateValue | undefined): string {
     // Role variables cannot refer to a loop's `item`, so such a value is inlined where it is used.
     if (value !== undefined && readsLoopItem(value)) return toJinjaExpression(value);
+
     const { roleVariables, fleet, reads } = this.#context;
-    const fits = (one: string): boolean =>
-      !fleet.names.has(one) && (!roleVariables.has(one) || isSameJson(roleVariables.get(one), value));
+    const fits = (candidate: string): boolean =>
+      !fleet.names.has(candidate) && (!roleVariables.has(candidate) || isSameJson(roleVariables.get(candidate), value));
     const known = cached(chosenNames, roleVariables, () => new Map<string, string>());
+
     const key = `${name} ${JSON.stringify(value)}`;
     const earlier = known.get(key);
     const chosen =
@@ -562,7 +603,7 @@ function mayBeBooleanWord(value: TemplateValue): boolean {
 
 export function readsLoopItem(value: TemplateValue): boolean {
   if (typeof value === "object")
-    return Object.values(value ?? {}).some((one) => one !== undefined && readsLoopItem(one));
+    return Object.values(value ?? {}).some((member) => member !== undefined && readsLoopItem(member));
   if (typeof value !== "string" || !value.includes("item")) return false;
   return variableNamesIn(value).includes("item") && !/\bfor item in\b/.test(value);
 }

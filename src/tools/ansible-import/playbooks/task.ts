@@ -24,7 +24,7 @@ const COMMAND_OPTION =
   /(?:^|\s+)(creates|removes|chdir|executable|warn|stdin|stdin_add_newline|strip_empty_ends)=((?:"[^"]*"|'[^']*'|\S)+)|"(?:\\.|[^"\\])*"|'[^']*'/g;
 
 function moduleKeyOf(written: TemplateValueMap): string | undefined {
-  return Object.keys(written).find((one) => !TASK_KEYWORDS.has(one) && !one.startsWith("with_"));
+  return Object.keys(written).find((key) => !TASK_KEYWORDS.has(key) && !key.startsWith("with_"));
 }
 
 /** Returns everything that a task has besides its module, whether or not Ansible knows it as a keyword. */
@@ -34,7 +34,7 @@ export function taskKeywords({ written }: AnsibleTask): TemplateValueMap {
 }
 
 export function loopKeyOf({ written }: AnsibleTask): string | undefined {
-  return Object.keys(written).find((one) => one === "loop" || one.startsWith("with_"));
+  return Object.keys(written).find((key) => key === "loop" || key.startsWith("with_"));
 }
 
 export function loopVariableOf({ written }: AnsibleTask): string {
@@ -68,6 +68,7 @@ function freeForm(module: string, text: string): TemplateValueMap {
     args[key] = decodeStringLiteral(literal);
     return "";
   };
+
   const rest = unmask(
     /^(command|shell|raw|script)$/.test(module)
       ? masked.replace(COMMAND_OPTION, take)
@@ -82,6 +83,7 @@ function freeForm(module: string, text: string): TemplateValueMap {
 export function loopOf(task: AnsibleTask): TemplateValue | undefined {
   const key = loopKeyOf(task);
   if (key === undefined) return undefined;
+
   const value = task.written[key] ?? [];
   const items = ansibleList(value);
   const [first = [], ...rest] = items;

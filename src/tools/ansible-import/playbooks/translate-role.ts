@@ -34,12 +34,14 @@ export function translateRole(
   shared.earlier.startRole();
   const context: RoleContext = { ...shared, roleVariables: new Map(), shipped: new Map(), missing: new Set() };
   const translations: TaskTranslation[] = [];
+
   const pending = new PendingHandlers(handlers);
   const flush = (assigned: AnsibleVariableLayers["assigned"]): readonly TaskTranslation[] =>
     pending.flush((handler, triggers) => {
       const step = { ...handler, environment: { ...handler.environment, assigned } };
       return asReaction(translateStep(step, "handler", context), triggers);
     });
+
   for (const step of steps) {
     const translation = translateTask(step, translations, context);
     translations.push(translation);
@@ -51,12 +53,14 @@ export function translateRole(
         instead: "Move the commands with run_on and the systemd units to this place if the order matters.",
       };
   }
+
   const last = flush(assignedAtFlush);
   if (isFlushedLater && shared.play !== null && last.some(({ resources }) => resources.length > 0))
     shared.project.note(shared.play, {
       reason: "handlers now run at the end of each role that notifies them, and not after the play's later roles",
       instead: "If a handler depends on a later role or must run only once, move it there.",
     });
+
   translations.push(...last);
   completeStacks(translations, context);
   reportReorderedLoops(translations);
@@ -101,15 +105,22 @@ function translateTask(written: PlayStep, earlier: readonly TaskTranslation[], c
   for (const condition of REACTS.test(step.task.module) ? step.when : []) {
     const sources = condition.text.split(/\s+or\s+/).map((part) => registered(CHANGED.exec(part)?.[1]));
     if (sources.some((tasks) => tasks.length === 0)) continue;
-    const translation = translateStep({ ...step, when: step.when.filter((one) => one !== condition) }, "task", context);
+
+    const translation = translateStep(
+      { ...step, when: step.when.filter((other) => other !== condition) },
+      "task",
+      context,
+    );
     for (const caveat of caveats) addCaveat(translation, caveat);
-    if (sources.some((tasks) => tasks.filter((one) => !one.step.isForOtherSystems).length > 1))
+
+    if (sources.some((tasks) => tasks.filter((translation) => !translation.step.isForOtherSystems).length > 1))
       addCaveat(translation, {
         reason: "several included tasks register its result, and it now runs after a change by any of them",
         instead: "If a node runs more than one of them, keep only the last under run_on or restarts.",
       });
     return asReaction(translation, sources.flat().flatMap(changesOf));
   }
+
   const translation = translateStep(step, "task", context);
   for (const caveat of caveats) addCaveat(translation, caveat);
   translation.resources = translation.resources.filter(({ run }) => run !== DAEMON_RELOAD);
@@ -122,6 +133,7 @@ function translateTask(written: PlayStep, earlier: readonly TaskTranslation[], c
       reason: "nothing tells whether this command has to run",
       instead: "Write a command with creates, unless or run_on, or a parcel if it happens once.",
     };
+
   for (const resource of translation.resources.filter(({ type, state }) => type !== "compose" && isRestart(state))) {
     addCaveat(translation, {
       reason: `the unit is kept running, and no longer ${String(resource.state)} by every run`,

@@ -87,6 +87,7 @@ export function translateStep(step: PlayStep, kind: TaskTranslation["kind"], con
   const hasLoop = loopKeyOf(task) !== undefined;
   const environment = hasLoop ? { ...step.environment, loopVariable: loopVariableOf(task) } : step.environment;
   const scope = new TaskScope({ ...context, reads, awaited, directories }, environment);
+
   const files = new TaskFiles(
     context.project,
     [...directories, ...step.files.slice(-1).map(parentDirectoryOf)],
@@ -94,10 +95,12 @@ export function translateStep(step: PlayStep, kind: TaskTranslation["kind"], con
     context.shipped,
   );
   if (task.module === "template") files.find(String(task.args.src), "templates");
+
   const translator = new StepTranslator(step, context, scope, files);
   const omission = omissionOf(step, kind, context);
   const result = omission === null ? tryTranslate(() => translator.resources()) : [];
   const failed = result instanceof Untranslatable;
+
   const translation = {
     task,
     step,
@@ -157,9 +160,10 @@ class StepTranslator {
       // A task that changes nothing can still stop the play, or wait for something.
       const { failed_when: failed, until } = keywords;
       const stops = keywordDifferences({ failed_when: failed ?? null, until: until ?? null }, task);
-      this.caveats.push(...stops.filter((one) => one !== FAILURE_IGNORED));
+      this.caveats.push(...stops.filter((difference) => difference !== FAILURE_IGNORED));
       return [];
     }
+
     for (const { reason, instead } of differences.filter(({ blocks }) => blocks)) untranslatable(reason, instead);
     if (Object.keys(scopedVariables).some((name) => /^ansible_(connection|(ssh_)?host)$/.test(name)))
       untranslatable("its vars change the connection", "Declare it in a role of the machine that it reaches.");
@@ -168,9 +172,11 @@ class StepTranslator {
         reason: "an earlier task changes the host or the account, which is not applied",
         instead: "Check the node, owner and user of this resource.",
       });
+
     if (this.#context.project.overridesModule(directories, task.module) && task.written[task.module] !== undefined)
       untranslatable(`the project has its own module ${task.module}`);
     findModuleTranslator(task.module);
+
     const resources = this.#resources();
     if (resources.length > 0) this.caveats.push(...differences, ...this.#environmentCaveats(resources));
     return resources.map((fields) => this.#withReadableSecret(fields));
@@ -185,6 +191,7 @@ class StepTranslator {
       ({ type, validate }) => /^(package|download|git|compose)$/.test(String(type)) || validate,
     );
     if (isNeutral || !runsPrograms) return [];
+
     const instead = resources.some(({ type }) => type === "compose")
       ? "Put the variables that the Compose file uses under env."
       : "Configure the program on the node, such as a proxy for apt.";
@@ -226,6 +233,7 @@ class StepTranslator {
     const loop = this.#loop();
     this.#stateCondition = condition;
     if (!isList(loop)) return this.#instance(args, loop);
+
     const isPackageList = /^(apt|yum|dnf|package)$/.test(task.module);
     const whole =
       containsJinja(args.src) ||
@@ -235,11 +243,12 @@ class StepTranslator {
         ? null
         : tryTranslate(() => this.#instance(args, loop));
     if (Array.isArray(whole)) return whole;
+
     // The items decide which files are shipped or which resources are written, so each is translated on its own.
     const resources = loop.flatMap((item) => this.#unrolled(args, item));
     const [first] = resources;
     const differByName = resources.every(
-      (one) => one.name !== undefined && isSameJson({ ...one, name: "" }, { ...first, name: "" }),
+      (resource) => resource.name !== undefined && isSameJson({ ...resource, name: "" }, { ...first, name: "" }),
     );
     return isPackageList && resources.length > 1 && differByName
       ? [{ ...first, name: undefined, names: resources.map(({ name }) => name ?? "") }]
@@ -252,6 +261,7 @@ class StepTranslator {
     const { content, line, _raw } = task.args;
     if (isConfidential(task) && [line, _raw].some((text) => text !== undefined && !containsJinja(text)))
       untranslatable("it has no_log, so its text may be a secret", "Write it by hand, with a secret_ref.");
+
     const args =
       isConfidential(task) && content && !containsJinja(content) ? { ...task.args, content: VAULTED_VALUE } : task.args;
     const masked = project.secrets.mask(args, `${task.file}:${task.line}`, `${slugify(task.name)}-`);
@@ -275,6 +285,7 @@ class StepTranslator {
     const key = loopKeyOf(task);
     if (key === undefined) return loop?.items;
     if (loop !== undefined) throw NESTED_LOOP;
+
     const written = project.inlineVariables({ [key]: task.written[key] ?? [] }, task);
     if (key === "with_items")
       return (
@@ -282,6 +293,7 @@ class StepTranslator {
       );
     if (key !== "with_fileglob" || containsJinja(written) || /[?[]/.test(String(written[key])))
       return loopOf({ ...task, written });
+
     return ansibleList(task.written[key])
       .map(String)
       .flatMap((glob) =>
@@ -295,7 +307,9 @@ class StepTranslator {
   /** `with_items` iterates over the keys of a map. */
   #keysOfMap(items: TemplateValue = []): TemplateValue | undefined {
     const values = this.#scope.possibleValues(items);
-    return values.some((one) => isMap(one) && !("secret_ref" in one)) ? withJinjaFilters(items, "list") : undefined;
+    return values.some((value) => isMap(value) && !("secret_ref" in value))
+      ? withJinjaFilters(items, "list")
+      : undefined;
   }
 
   #unrolled(args: TemplateValueMap, item: TemplateValue): ImportedResourceFields[] {
@@ -307,11 +321,14 @@ class StepTranslator {
         return /^(\[|\{'|None$)/.test(filled) || (/^\d+$/.test(filled) && text === args.mode) ? tag : filled;
       });
     const resources = this.#instance(ansibleMap(mapAnsibleTexts(args, fill)), [item]);
+
     return resources.map((resource) => {
       const parts = [
         ...Object.values(resource).flatMap((value) => (value === undefined ? [] : [value])),
         ...ansibleList(resource.when).map((condition) => `{{ ${String(condition)} }}`),
-        ...(resource.template ? [...this.#files.files.values()].flatMap((one) => ("text" in one ? one.text : [])) : []),
+        ...(resource.template
+          ? [...this.#files.files.values()].flatMap((source) => ("text" in source ? source.text : []))
+          : []),
       ];
       return parts.some(readsLoopItem) ? resource : { ...resource, for_each: undefined };
     });
@@ -326,6 +343,7 @@ class StepTranslator {
       .possibleValues(loop ?? null)
       .filter(isList)
       .flat();
+
     const results = this.#results(loop);
     const args = new ModuleArguments(written, {
       results,
@@ -336,11 +354,13 @@ class StepTranslator {
       iterations: items.map((item) => ({ [loopVariableOf(task)]: item })),
     });
     const resources = findModuleTranslator(task.module)(args);
+
     if (args.unread.length > 0)
       untranslatable(
         `${task.module} with ${args.unread.join(", ")} has no equivalent`,
         "Declare the resource without it, or write a command with unless.",
       );
+
     this.caveats.push(...args.caveats);
     return resources.map(({ type, when: own, ...fields }) => ({
       type,
@@ -369,17 +389,21 @@ class StepTranslator {
       scope.possibleValues(`{{ ${name} }}`).includes(`{{ ${name} }}`) ? undefined : `{{ ${name} }}`;
     const stated = variable("ansible_become") ?? keywords.become ?? this.#context.project.source.settings.get("become");
     const become = scope.settled(String(stated ?? true));
-    const [target, login] = [keywords.become_user ?? "root", variable("ansible_user") ?? "root"];
+
+    const target = keywords.become_user ?? "root";
+    const login = variable("ansible_user") ?? "root";
     if (containsJinja(become) && scope.settled(String(target)) !== scope.settled(login))
       this.caveats.push({
         reason: "become depends on a variable, and is taken to be true",
         instead: "Set owner or user for the nodes where it is false.",
       });
+
     if (stated === undefined && this.#context.play?.pattern !== "" && scope.settled(String(target)) !== "root")
       this.caveats.push({
         reason: "become_user is applied, although it has no effect without become",
         instead: "Remove owner, group or user, unless you run Ansible with --become.",
       });
+
     const user =
       isAnsibleTrue(become) || containsJinja(become)
         ? (variable("ansible_become_user") ?? keywords.become_user ?? "root")
@@ -401,10 +425,13 @@ class StepTranslator {
     if (first === undefined) return undefined;
     if (layers.every(isMap))
       return mapValues(ansibleMap(layers), (value) => withBooleanAsText(this.#scope.value(value), results.of(value)));
+
     const map = this.#scope.value(
       rest.length === 0 ? first : withJinjaFilters(first, `combine(${rest.map(toJinjaExpression).join(", ")})`),
     );
-    const values = layers.flatMap((layer) => results.of(layer)).flatMap((one) => Object.values(ansibleMap(one)));
+    const values = layers
+      .flatMap((layer) => results.of(layer))
+      .flatMap((layerValues) => Object.values(ansibleMap(layerValues)));
     if (!values.flatMap((value) => results.of(value)).some(mayBeBoolean)) return map;
     return withJinjaFilters(map, `list | zip(${toJinjaExpression(map)}.values() | map('string')) | items2dict(0, 1)`);
   }

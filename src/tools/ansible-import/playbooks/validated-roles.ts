@@ -59,6 +59,7 @@ export function validatedRoles(
     files,
     [...written.values()].flatMap(({ writes }) => writes),
   );
+
   let unchecked: ReadonlySet<TranslatedRole> = new Set(roles.filter((role) => !validated.has(role)));
   for (const facts of [SAMPLE_FACTS, {}]) {
     for (;;) {
@@ -67,12 +68,14 @@ export function validatedRoles(
         ...node,
         value: { ...node.value, facts: { ...facts, ...node.value.facts } },
       }));
+
       // A role without nodes cannot be affected by another, so it is checked again only after a change.
       const relevant = new Set([
         BASE_ROLE,
         ...nodes.flatMap(({ value }) => value.roles),
         ...[...unchecked].map(({ name }) => name),
       ]);
+
       const errors = validateDraft({
         ...draft,
         nodes,
@@ -80,6 +83,7 @@ export function validatedRoles(
       }).diagnostics.filter(
         ({ severity, code }) => severity === "error" || code === AMBIGUOUS_VALUE || code === "compose-unsupported",
       );
+
       // A role with an error declares nothing, so errors about references to its systemd units are handled last.
       const changed =
         repair(
@@ -88,15 +92,17 @@ export function validatedRoles(
         ) ?? repair(errors, written);
       unchecked = changed ?? new Set();
       if (changed === null) break;
+
       const rewritten = [...changed].map(write);
-      for (const one of rewritten) written.set(one.role.name, one);
+      for (const role of rewritten) written.set(role.role.name, role);
       current = overlayWrites(
         current,
         rewritten.flatMap(({ writes }) => writes),
       );
     }
   }
-  for (const one of written.values()) validated.set(one.role, one);
+
+  for (const role of written.values()) validated.set(role.role, role);
   for (const note of [...written.values()].flatMap(({ notes }) => notes)) project.note(note, note);
   return [...written.values()].flatMap(({ writes }) => writes);
 }
@@ -104,6 +110,7 @@ export function validatedRoles(
 function writeRole(project: AnsibleProject, role: TranslatedRole, requires: readonly string[]): WrittenRole {
   const notes: ImportNote[] = [];
   const items = arrangeRole(role, ({ file, line }, note) => notes.push({ file, line, ...note }));
+
   const variables = [...role.variables].flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value] as const],
   );
@@ -116,10 +123,12 @@ function writeRole(project: AnsibleProject, role: TranslatedRole, requires: read
     requires: requires.length === 0 ? undefined : requires,
     vars: variables.length === 0 ? undefined : preserveScalarTypes(Object.fromEntries(variables)),
   };
+
   const shipped = [...shippedFilesOf(role.translations)].map(([name, content]) => ({
     path: roleFilesDirectory(role.name) + name,
     text: "text" in content ? content.text : project.source.read(content.path),
   }));
+
   return {
     role,
     items,
@@ -138,8 +147,8 @@ function repair(
   for (const error of errors) {
     const owner = /^host-roles\/([^/]+?)(\.yaml$|\/)/.exec(error.file)?.[1];
     const suspects = [...written.values()].filter(({ role }) => owner === undefined || role.name === owner);
-    for (const [role, translation] of suspects.flatMap((one) =>
-      causesOf(error, one).map((cause) => [one.role, cause] as const),
+    for (const [role, translation] of suspects.flatMap((role) =>
+      causesOf(error, role).map((cause) => [role.role, cause] as const),
     )) {
       if (translation.obstacle !== null || moved.has(translation)) continue;
       changed.add(role);
@@ -154,14 +163,18 @@ function repair(
 function adjust(role: TranslatedRole, translation: TaskTranslation, error: Diagnostic): boolean {
   const { triggers, resources, reads, awaited } = translation;
   const words: readonly string[] = error.code === "undefined-variable" ? (error.message.match(/^\w+/) ?? []) : [];
-  const [name] = words.filter((one) => reads.has(one) && role.variables.get(one) === undefined && !awaited.has(one));
+  const [name] = words.filter(
+    (word) => reads.has(word) && role.variables.get(word) === undefined && !awaited.has(word),
+  );
   if (name !== undefined) {
     awaited.set(name, { reason: error.message, instead: "Set it here, or for the nodes or groups that lack it." });
     return true;
   }
+
   const isRestart = triggers !== undefined && resources.some(({ type }) => type === "systemd_unit");
   const tried = isRestart ? role.commandRestarts : error.code === "trigger-after-unit" ? role.lateUnits : null;
   if (tried === null || tried.has(translation)) return false;
+
   tried.add(translation);
   return true;
 }
@@ -172,8 +185,10 @@ function causesOf({ key, file }: Diagnostic, { role, items }: WrittenRole): read
       fields?.type === "compose" && file.startsWith(`${roleFilesDirectory(role.name)}${String(fields.source)}/`),
   );
   if (stack !== undefined) return stack.from.slice(-1);
+
   const [section, name = "", field = ""] = key.split(".");
   if (section === "vars") return role.translations.filter(({ reads }) => reads.has(name));
+
   const from = section === "resources" ? (items.filter(({ fields }) => fields !== null)[Number(name)]?.from ?? []) : [];
   if (!/^(restarts|reloads)$/.test(field)) return from.slice(-1);
   return role.translations.filter(({ triggers }) => triggers?.some((trigger) => from.includes(trigger)));

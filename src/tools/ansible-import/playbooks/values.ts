@@ -49,6 +49,7 @@ export function toJinjaExpression(value: TemplateValue): string {
       .join(", ")} }`;
   }
   if (typeof value !== "string") return String(value ?? "none");
+
   const parts = splitAtOutputTags(value).flatMap((part, index) => {
     if (index % 2 === 1) return parenthesize(part);
     return part === "" ? [] : stringLiteral(part);

@@ -16,12 +16,16 @@ export function translatedTasks({ isBridged, outcomes, tasks }: PlaybookReport):
 
 export function bridgeSummary({ isBridged, outcomes }: PlaybookReport): readonly string[] {
   const count = (wanted: RoleOutcome["status"]): number => outcomes.filter(({ status }) => status === wanted).length;
-  const [translated, claimed, left] = [count("translated"), count("bridged-claimed"), count("left-over")];
+  const translated = count("translated");
+  const claimed = count("bridged-claimed");
+
+  const left = count("left-over");
   const bridgeable = outcomes.filter(isBridgeable).length;
   if (isBridged)
     return [
       `roles: ${translated} translated, ${bridgeable - claimed} bridged, ${claimed} bridged and probably claimed, ${left} left over`,
     ];
+
   const offer = bridgeable === 0 ? "" : `; --bridge would run ${bridgeable} of these with Ansible`;
   return [`roles: ${translated} without a TODO, ${bridgeable + left} with TODOs${offer}`];
 }
@@ -32,11 +36,13 @@ export function bridgeSections({
   outcomes,
 }: PlaybookReport): readonly (readonly [string, readonly string[]])[] {
   if (!isBridged) return [];
+
   const bridged = outcomes.filter(isBridgeable).toSorted((one, other) => one.todos - other.todos);
   const leaving = [
     "Delete host-roles/NAME.yaml and host-roles/NAME/, and repeat this import without --bridge.",
     "Resolve the role's TODOs and increment its version. Enforce it once rollcall check --diff lists nothing for it.",
   ];
+
   return [
     [
       "Bridged, so Ansible runs them on the node, without a list of effects or a rollback:",

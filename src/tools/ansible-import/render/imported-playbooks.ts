@@ -15,12 +15,14 @@ export function renderPlaybookImport(report: PlaybookReport, changed: readonly s
   const tasks = translatedTasks(report);
   const having = (...statuses: TaskReport["status"][]): readonly TaskReport[] =>
     tasks.filter(({ status }) => statuses.includes(status));
+
   const section = (heading: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [] : [paint.bold(heading), ...lines.map((line) => `  ${escapeUnprintable(line)}`), ""];
   const explained = ({ file, line, reason, instead }: ImportNote): string[] => [
     `${file}:${line}: ${reason}`,
     `  ${instead}`,
   ];
+
   const bridged = report.tasks.length - tasks.length;
   const nodes = nodeNamesInPaths(changed).length;
   const summary = [
@@ -33,6 +35,7 @@ export function renderPlaybookImport(report: PlaybookReport, changed: readonly s
       paint,
     ),
   ];
+
   return [
     ...section("Not translated, and kept as TODO comments:", having("untranslated").flatMap(explained)),
     ...section("Translated with a difference:", having("partial").flatMap(explained)),

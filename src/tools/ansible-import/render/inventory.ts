@@ -66,10 +66,12 @@ export function renderInventory(
     ...unread.map(({ path, line, reason }) => [line === undefined ? path : `${path}:${line}`, UNREAD[reason]]),
     ...(emptyGroups.length === 0 ? [] : [[abbreviateList(emptyGroups), "groups without hosts"]]),
   ];
+
   const leftAlone = [
     ...differing.map(({ node, keys }) => [node, `the inventory has another value for ${keys.join(", ")}`]),
     ...(unlisted.length === 0 ? [] : [[abbreviateList(unlisted, 12), "not in the inventory"]]),
   ];
+
   return [
     `generation ${paint.bold(String(generation))}`,
     `  ${nodes.length === 0 ? "" : paint.green("wrote ")}${made}`,

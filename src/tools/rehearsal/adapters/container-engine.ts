@@ -111,6 +111,7 @@ export async function findContainerEngine(
   const rootless = working.find(({ engine, stdout }) => engine.name === "podman" && stdout.trim() === "true");
   const chosen = rootless ?? working.at(-1);
   if (chosen !== undefined) return { kind: "found", engine: chosen.engine, isRootlessPodman: chosen === rootless };
+
   const installed = answers.filter(({ status }) => status !== null);
   return { kind: "missing", problems: installed.map(({ engine, stderr }) => `${engine.name}: ${lastLines(stderr)}`) };
 }

@@ -103,11 +103,13 @@ export class ContainerMachines implements MachineSet {
   async connect(): Promise<Transport> {
     const dial = this.#link?.dial;
     if (dial === undefined) throw new Error("the machines are not running");
+
     const knownHosts = this.#machines.flatMap((machine, index) => {
       const address = mainAddressOf(machine);
       const hosts = machine.sshPorts.map((port) => (port === 22 ? address : `[${address}]:${port}`));
       return this.#hostKeys[index]?.map((key) => `${hosts.join()} ${key}\n`) ?? [];
     });
+
     const environment = { ROLLCALL_SSH_KEY: this.#services.login.private };
     const ssh = await sshTransport({ knownHostsFile: "", knownHosts: knownHosts.join(""), environment, dial });
     return {
@@ -136,7 +138,10 @@ export class ContainerMachines implements MachineSet {
       await engine.run(["stop", "-t", SHUTDOWN_SECONDS, name]);
     };
     await Promise.all(this.#containers.map(stop));
-    const containers = this.#machines.map((one) => [one.names[0], machineContainerName(sessions, one)] as const);
+
+    const containers = this.#machines.map(
+      (machine) => [machine.names[0], machineContainerName(sessions, machine)] as const,
+    );
     await images.saveBase(key, new Map(containers), history);
   }
 
@@ -202,6 +207,7 @@ export class ContainerMachines implements MachineSet {
       SYSCTLS: machine.sysctls.join(" "),
       SWITCH_ADDRESS,
     };
+
     const options = [`--network=container:${this.#switch}`, ...MACHINE_OPTIONS];
     const command = [image, "-c", ENTER_OWN_NETWORK, BOOT_MACHINE];
     return this.#startContainer(machineContainerName(sessions, machine), options, variables, command);
@@ -237,6 +243,7 @@ export class ContainerMachines implements MachineSet {
     for (;;) {
       const { status, stdout } = await engine.attempt(["exec", name, "sh", "-c", AWAIT_BOOT]);
       if (status === 0) return stdout.match(/^[\w@.-]+ [A-Za-z0-9+/=]+/gm) ?? [];
+
       const restarts = Number(await engine.run(["inspect", "--format={{.RestartCount}}", name]));
       earlierRestarts ??= restarts;
       if (restarts - earlierRestarts >= MAX_BOOT_ATTEMPTS || performance.now() > deadline) {
@@ -245,6 +252,7 @@ export class ContainerMachines implements MachineSet {
           `the container ${name} did not boot: ${lastLines(stderr || printed) || "it printed nothing"}`,
         );
       }
+
       await sleep(200);
     }
   }

@@ -35,6 +35,7 @@ export class ContainerProvider implements MachineProvider {
     const probe = async (name: string) =>
       (await engine.attempt(["exec", name, "sh", "-c", PROBE_CONTAINERS])).status === 0;
     if (isKept) return probe(machineContainerName(sessions, machine));
+
     const name = sessions.containerName("probe");
     const options = [
       "--network=none",
@@ -43,6 +44,7 @@ export class ContainerProvider implements MachineProvider {
       "--user=0",
       "--entrypoint=sleep",
     ];
+
     try {
       await sessions.start(name, [...options, this.#tagOf(machine.image), "infinity"]);
       return await probe(name);
@@ -70,7 +72,7 @@ export class ContainerProvider implements MachineProvider {
     const running = await sessions.listRunning();
     const needed = [
       sessions.containerName("switch"),
-      ...record.machines.map((one) => machineContainerName(sessions, one)),
+      ...record.machines.map((machine) => machineContainerName(sessions, machine)),
     ];
     return needed.every((name) => running.includes(name)) ? record : null;
   }

@@ -86,7 +86,7 @@ export class ContainerSessions {
     const containers = await this.#list();
     const known = [...(await this.#cache.list("owners")), ...(await this.#cache.list("kept"))];
     const abandoned = new Set<string>();
-    for (const session of new Set([...containers.map((one) => one.session), ...known])) {
+    for (const session of new Set([...containers.map((entry) => entry.session), ...known])) {
       const owner = await this.#cache.read<Owner>("owners", session);
       if (owner !== null && !hasEnded(owner)) continue;
       // The state of machines is unknown once a call was killed while it changed them.
@@ -95,6 +95,7 @@ export class ContainerSessions {
       await this.#cache.remove("owners", session);
       abandoned.add(session);
     }
+
     const removed = containers.filter(({ session }) => abandoned.has(session));
     await this.#remove(removed);
     return removed.length;

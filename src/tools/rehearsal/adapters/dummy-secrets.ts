@@ -11,6 +11,7 @@ export function dummySecrets(cache: RehearsalCache): DummySecrets {
   const tls = () => cache.remember("tls", selfSignedCertificate);
   return async (reference, shape) => {
     if (typeof shape !== "string") return shape.value;
+
     const bytes = createHash("sha256").update(`rollcall rehearsal ${reference}`).digest();
     const hex = bytes.toString("hex");
     switch (shape) {

@@ -78,8 +78,11 @@ export class MachineImages {
     );
     await this.#cache.write("bases", key, { history, tags: Object.fromEntries(tags) });
     for (const old of (await this.#cache.list("bases")).slice(MAX_BASES)) await this.#cache.remove("bases", old);
+
     const current = await this.#cache.list("bases");
-    await this.#removeTags((tag) => tag.startsWith("base-") && !current.some((one) => tag.startsWith(`base-${one}-`)));
+    await this.#removeTags(
+      (tag) => tag.startsWith("base-") && !current.some((image) => tag.startsWith(`base-${image}-`)),
+    );
   }
 
   /** Removes every image that no container uses, and returns their number. */
@@ -110,11 +113,13 @@ export class MachineImages {
 
   async #pull(image: string, announce: (activity: string) => void): Promise<string> {
     announce(`pulling ${image}`);
+
     // Podman does not assume Docker Hub for a name without a registry.
     const qualified = image.includes("/") ? image : `docker.io/library/${image}`;
     const { stderr } = await this.#engine.attempt(["pull", "--quiet", qualified]);
     const id = await this.#idOf(qualified);
     if (id !== null) return id;
+
     const hint = "pull it by hand, or set rehearsal.image in roster/fleet.yaml";
     throw new ExpectedError(`${image} cannot be pulled: ${lastLines(stderr)}`, {
       code: "container-engine-failed",

@@ -30,12 +30,15 @@ function replyTo(query: Buffer, addressOf: (name: string) => string | null): Buf
     labels.push(query.toString("latin1", offset + 1, offset + 1 + length));
     offset += 1 + length;
   }
+
   const end = offset + 5;
   if (query.length < end) return null;
+
   const address = addressOf(labels.join(".").toLowerCase());
   const hasAnswer = address !== null && query.readUInt16BE(offset + 1) === TYPE_A;
   const flags = [0x81, 0x80 | (address === null ? NO_SUCH_NAME : 0)];
   const counts = [0, 1, 0, Number(hasAnswer), 0, 0, 0, 0];
+
   // The answer points to the name in the question, and may not be cached.
   const record = [0xc0, HEADER_BYTES, 0, TYPE_A, 0, 1, 0, 0, 0, 0, 0, 4];
   return Buffer.concat([

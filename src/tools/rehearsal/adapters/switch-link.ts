@@ -59,7 +59,7 @@ export class SwitchLink {
   private constructor(engine: ContainerEngine, { container, machines, network }: SwitchLinkOptions) {
     const inside = new Set(machines.flatMap(({ addresses, hostNames }) => [...addresses, ...hostNames]));
     const outside = network.allowed.filter(({ host }) => !inside.has(host));
-    this.#endpoints = [...new Map(outside.map((one) => [`${one.host}:${one.port}`, one])).values()];
+    this.#endpoints = [...new Map(outside.map((endpoint) => [`${endpoint.host}:${endpoint.port}`, endpoint])).values()];
     this.#names = hostTable(machines, this.#endpoints);
     this.#nodeNames = new Set(network.nodeNames);
     this.#route = outsideRouter(network);
@@ -88,6 +88,7 @@ export class SwitchLink {
     stderr.on("data", (piece: Buffer) => {
       said = lastLines(`${said}\n${piece}`);
     });
+
     const sock = Duplex.from({ readable: stdout, writable: stdin }).on("error", () => {});
     return new Promise((resolve, reject) => {
       this.#process.on("error", reject).on("close", () => reject(new Error(said || "its sshd has ended")));
@@ -104,12 +105,14 @@ export class SwitchLink {
           accept().on("error", () => {}),
           (name) => this.#resolve(name),
         );
+
       const endpoint = this.#endpoints.find(
         ({ host, port }) => forwardedAddressOf(host) === destIP && port === destPort,
       );
       if (endpoint === undefined) reject();
       else void this.#forward(endpoint, accept());
     });
+
     const forwarded = this.#endpoints.map(({ host, port }) => ({ host: forwardedAddressOf(host), port }));
     for (const { host, port } of [{ host: SWITCH_ADDRESS, port: DNS_PORT }, ...forwarded])
       await new Promise<void>((resolve, reject) =>
@@ -138,10 +141,12 @@ export class SwitchLink {
       channel.end().resume();
       return;
     }
+
     socket.once("data", (piece: Buffer) => {
       const status = /^HTTP\/1\.[01] (5\d\d|429)/.exec(piece.toString("latin1", 0, 12))?.[1];
       if (status !== undefined) this.#note({ host, kind: "unavailable", detail: `answers with status ${status}` });
     });
+
     socket.on("close", () => channel.end().resume());
     channel.on("close", () => socket.destroy());
     socket.pipe(channel).pipe(socket);
@@ -153,12 +158,14 @@ export class SwitchLink {
     for (const host of addresses) {
       const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS, allowHalfOpen: true });
       this.#sockets.add(socket);
+
       const failure = await new Promise<string | null>((resolve) => {
         socket.on("connect", () => resolve(null)).on("timeout", () => resolve("timeout"));
         socket.on("error", (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
         socket.on("close", () => this.#sockets.delete(socket));
       });
       if (failure === null) return socket.setTimeout(0);
+
       socket.destroy();
       reason = failure;
     }

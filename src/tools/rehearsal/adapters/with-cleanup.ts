@@ -20,10 +20,12 @@ export async function withCleanup<Result>(
     process.kill(process.pid, signal);
     return new Promise(() => {});
   };
+
   const onSignal = (signal: NodeJS.Signals): void => {
     stopping ??= stop(signal);
   };
   for (const signal of SIGNALS) process.on(signal, onSignal);
+
   try {
     return await work();
   } finally {

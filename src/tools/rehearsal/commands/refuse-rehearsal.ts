@@ -21,18 +21,22 @@ export function refuseUnsafeHost(
   secretVariables: readonly string[],
 ): Refusal | null {
   if (isRootlessPodman) return null;
+
   const code = "rehearsal-untrusted";
   if (variables.GITHUB_ACTIONS !== "true") {
     const message = `the change's commands would run under ${engine} as root, from where malicious ones could reach the keys on this machine`;
     return { code, message, hint: "use rootless Podman, or pass --trust if you trust the working tree and its base" };
   }
+
   if (variables.RUNNER_ENVIRONMENT !== "github-hosted") {
     const message = "this runner is not hosted by GitHub, so a malicious change could reach later jobs and their keys";
     return { code, message, hint: "run the job on ubuntu-24.04, or with rootless Podman" };
   }
+
   const isKey = (name: string): boolean => KEY_VARIABLE.test(name) || secretVariables.includes(name);
   const keys = Object.keys(variables).filter((name) => variables[name] && isKey(name));
   if (keys.length === 0) return null;
+
   const message = `this job has ${keys.sort().join(", ")}, which a malicious change could read`;
   return { code, message, hint: "rehearse in a job without secrets" };
 }

@@ -46,7 +46,7 @@ export async function runRehearse(
   options: RehearseOptions,
 ): Promise<RehearsalCommandResult> {
   const { nodes } = sources.head;
-  const named = options.nodes.map((one) => nodes.find(({ name, aliases }) => [name, ...aliases].includes(one))?.name);
+  const named = options.nodes.map((node) => nodes.find(({ name, aliases }) => [name, ...aliases].includes(node))?.name);
   const unknown = options.nodes[named.indexOf(undefined)];
   if (unknown !== undefined) {
     const names = nodes.map(({ name }) => name);
@@ -111,16 +111,18 @@ async function planWithKeptMachines(
   const kept = keep && !fromScratch ? await provider.findKept() : null;
   if (kept !== null) {
     const plan = planFor([...wanted, ...kept.machines.map(({ names }) => names[0])]);
-    if (plan.machines.every((machine) => kept.machines.some((one) => canStandFor(one, machine)))) return { plan, kept };
+    if (plan.machines.every((machine) => kept.machines.some((other) => canStandFor(other, machine))))
+      return { plan, kept };
     announce("base", "the kept machines no longer fit the roster, and are replaced");
   }
+
   if (keep) await provider.removeKept();
   return { plan: planFor(wanted), kept: null };
 }
 
 function canStandFor(kept: Machine, wanted: Machine): boolean {
   const lists = ["names", "addresses", "hostNames", "sshPorts", "logins", "sysctls"] as const;
-  const hasAll = (have: readonly unknown[], want: readonly unknown[]) => want.every((one) => have.includes(one));
+  const hasAll = (have: readonly unknown[], want: readonly unknown[]) => want.every((item) => have.includes(item));
   return kept.image === wanted.image && lists.every((list) => hasAll(kept[list], wanted[list]));
 }
 
@@ -153,7 +155,7 @@ function baseKeyOf(
 ): string {
   const files = baseFiles?.paths.map((path) => [path, baseFiles.read(path)?.sha256]);
   // Kernel settings are covered at each boot, and leave no trace on a disk.
-  const machines = plan.base && machinesOf(plan.base, plan.machines).map((one) => ({ ...one, sysctls: [] }));
+  const machines = plan.base && machinesOf(plan.base, plan.machines).map((machine) => ({ ...machine, sysctls: [] }));
   const period = Math.floor(clock.now().getTime() / BASE_LIFETIME_MS);
   const certificates = real.fleet.rehearsal?.certificates ?? [];
   return sha256Hex(JSON.stringify([period, files, machines, certificates, otherInputs])).slice(0, 20);

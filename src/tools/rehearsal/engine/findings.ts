@@ -34,10 +34,12 @@ export function findingsOfRun({ outcomes, units, reports }: ReconcileResult): Fi
     unit,
     message: `${outcome}: ${message}`,
   });
+
   const wrongSystems = reports
     .flatMap(({ items }) => items)
     .filter((item) => hasReason(item, "wrong-system"))
     .map(({ host }) => ({ node: host, unit: null, message: "the image is not the system that the node's facts name" }));
+
   // After a failure, other units wait for the failed one, which says nothing new.
   const unfinished = (bad.length > 0 ? [] : units)
     .filter(({ standing }) => !FINISHED.has(standing))

@@ -23,19 +23,25 @@ export function findOtherCauses(
 ): OtherCauses {
   const problems = [...failures, ...doubts];
   const nodes = new Set(problems.flatMap(({ node }) => node ?? []));
-  const [words, earlierWords] = [wordsOn(tried.state, nodes), wordsOn(tried.proved, nodes)];
+  const words = wordsOn(tried.state, nodes);
+  const earlierWords = wordsOn(tried.proved, nodes);
+
   // Programs also look up names without need, so a name counts only if the error or the change has it.
   const isSuspect = ({ kind, host }: NetworkProblem): boolean =>
     kind !== "unlisted" ||
     problems.some(({ message }) => message.includes(host)) ||
     (words.has(host) && !earlierWords.has(host) && !plan.network.roster.includes(host));
+
   // A name that starts with an underscore is a service record, such as the one that apt asks for before each mirror.
   const outside = network.filter(({ kind, host }) => kind !== "unlisted" || /^(?!_).*\.(?!arpa$)[^.]+$/.test(host));
-  const others = outside.flatMap((one) => (isSuspect(one) || plan.network.roster.includes(one.host) ? [] : one.host));
+  const others = outside.flatMap((problem) =>
+    isSuspect(problem) || plan.network.roster.includes(problem.host) ? [] : problem.host,
+  );
   const general = [
     ...outside.filter(isSuspect).map(({ host, detail }) => `${host} ${detail}`),
     ...describeDoubtfulSecrets(tried, nodes, plan.settings),
   ];
+
   const containers = [...plan.containerRoles]
     .filter((unit) => failures.some((failure) => failure.unit === unit))
     .map((unit) => ({ node: null, unit, message: "it runs containers, which may be why it fails here" }));

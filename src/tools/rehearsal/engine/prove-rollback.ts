@@ -42,11 +42,13 @@ export async function proveRollbacks(
   };
   const notes: string[] = [];
   let hasRun = false;
+
   const remaining = new Set(unitsWithRollback(plan));
   for (const { unit, nodes } of plan.changes) {
     const failing = remaining.delete(unit) ? withForcedFailure(head, unit, nodes) : null;
     if (failing !== null) {
       const before = await compare();
+
       // On a node that the change adds, or takes the role from, the run would succeed and leave differences.
       const { outcomes } = await fleet.apply(failing, { unit, nodes, ignoresStageOrder: true });
       const own = outcomes.filter(({ node }) => nodes.includes(node));
@@ -58,13 +60,17 @@ export async function proveRollbacks(
           notes,
           hasRun: true,
         };
+
       const restored = own.filter(({ outcome }) => outcome === "rolled-back").map(({ node }) => node);
       hasRun ||= restored.length > 0;
+
       // Where the change stayed, the plan has said so beforehand. That may also affect the health of other nodes.
       const stayed = nodes.filter(
-        (node) => own.some((one) => one.node === node) && !restored.includes(node) && hasSteps(before, unit, node),
+        (node) =>
+          own.some((outcome) => outcome.node === node) && !restored.includes(node) && hasSteps(before, unit, node),
       );
       if (stayed.length > 0) notes.push(`${unit} is not rolled back on ${stayed.join(", ")}; the plan says why.`);
+
       const judged = ({ node, isHealth }: Difference): boolean =>
         stayed.length === 0 || (!isHealth && restored.includes(node ?? ""));
       const findings = await waitUntilSettled(async () => ({
@@ -73,6 +79,7 @@ export async function proveRollbacks(
       }));
       if (!hasPassed(findings)) return { ...findings, notes, hasRun };
     }
+
     if (remaining.size === 0) break;
     if (!hasPassed(findingsOfRun(await fleet.apply(head, { unit })))) {
       notes.push(`The rollback of ${[...remaining].join(", ")} was not tried, because ${unit} does not work alone.`);
@@ -83,7 +90,7 @@ export async function proveRollbacks(
 }
 
 function hasSteps({ fromHead }: Comparison, unit: string, node: string): boolean {
-  return fromHead.some((one) => one.unit === unit && one.node === node && !one.isHealth);
+  return fromHead.some((difference) => difference.unit === unit && difference.node === node && !difference.isHealth);
 }
 
 /** Returns what the change asked for and is still there, and what the base asked for and is no longer there. */
@@ -92,15 +99,18 @@ function leftovers(
   after: Comparison,
   isJudged: (difference: Difference) => boolean,
 ): readonly RehearsalProblem[] {
-  const missingIn = (others: readonly Difference[]) => (one: Difference) => !others.some(({ key }) => key === one.key);
+  const missingIn = (others: readonly Difference[]) => (difference: Difference) =>
+    !others.some(({ key }) => key === difference.key);
   const broken = after.fromBase.filter(missingIn(before.fromBase)).filter(isJudged);
   const isRead = ({ node }: Difference): boolean =>
-    !after.fromHead.some((one) => one.node === node && one.resource === null);
+    !after.fromHead.some((difference) => difference.node === node && difference.resource === null);
+
   // A rollback keeps a new directory that a service has written into.
   const applied = before.fromHead
     .filter(({ isHealth, mayStay }) => !isHealth && !mayStay)
     .filter(missingIn([...after.fromHead, ...broken]))
-    .filter((one) => isRead(one) && isJudged(one));
+    .filter((difference) => isRead(difference) && isJudged(difference));
+
   return [
     ...applied.map(({ node, unit, resource }) => ({
       node,

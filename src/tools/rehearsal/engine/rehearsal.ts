@@ -50,8 +50,10 @@ export class Rehearsal {
         (await this.#changeAndCheck({ heal: false })) &&
         (await this.#phase("reboot", () => this.#reboot()));
       if (!hasPassedChange || base === null) return;
+
       const hasRollbacks = unitsWithRollback(this.#plan).length > 0;
       if (hasRollbacks && !(await this.#phase("rollback", () => this.#proveRollbacks(base)))) return;
+
       // The notes say why nothing was rolled back, and the phase must not count as passed.
       if (hasRollbacks && !this.#hasRolledBack) this.phases.pop();
       if (fromScratch) await this.#phase("scratch", () => this.#installFromScratch());
@@ -86,6 +88,7 @@ export class Rehearsal {
           this.notes.push(`${unit} is only claimed, so a real rollout may wait for an approval.`);
       return findingsOfRun(result);
     };
+
     const check = (): Promise<Findings> => {
       this.#context.announce("health", "checking every machine");
       return this.#checkUntilSettled(head);
@@ -135,6 +138,7 @@ export class Rehearsal {
       (await this.#context.provider.findBase(key)) ?? NO_HISTORY,
     );
     if (this.#baseSurvivesReboot && hasPassed(await this.#checkUntilSettled(base))) return NO_FINDINGS;
+
     this.#baseSurvivesReboot = false;
     this.#context.announce(phase, "the base does not survive a reboot; repairing it");
     await fleet.apply(base, { heal: true, ignoresStageOrder: true });
@@ -200,6 +204,7 @@ export class Rehearsal {
       return withDoubt(NO_FINDINGS, `${error.message}; ${error.hint}`);
     });
     const network = this.#fleet?.machines.takeNetworkProblems() ?? [];
+
     const { base, head } = this.#plan;
     const proved = phase === "rollback" || phase === "scratch" ? head : base;
     const tried = phase === "base" ? { state: base ?? head, proved: null } : { state: head, proved };
@@ -208,6 +213,7 @@ export class Rehearsal {
       : findOtherCauses(findings, network, tried, this.#plan, this.#context.architecture);
     const doubts = [...findings.doubts, ...(others?.doubts ?? [])];
     this.notes.push(...(others?.notes ?? []));
+
     const result = hasPassed(findings) ? "passed" : doubts.length > 0 ? "inconclusive" : "failed";
     const seconds = Math.round((clock.now().getTime() - startedAt) / 1000);
     this.phases.push({ phase, result, seconds, problems: [...findings.failures, ...doubts] });

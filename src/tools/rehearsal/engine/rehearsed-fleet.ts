@@ -80,6 +80,7 @@ export class RehearsedFleet {
       const actor = "rehearsal";
       const context = { runId, actor, clock, secrets: run.secrets, lock: null, nodes: state.nodes, isMain: true };
       const recorder = await RunRecorder.open(store, context);
+
       const request = {
         state,
         commit: null,

@@ -21,6 +21,7 @@ export function describeDoubtfulSecrets(
   const known = new Set(referencesIn(proved === null ? [] : resourcesOf(proved, null)));
   const untried = referencesIn(resources).filter((reference) => !known.has(reference));
   const shapeless = untried.filter((reference) => shapes[reference] === undefined && !isNamedAsPassword(reference));
+
   const hasNewKey = untried.some((reference) => shapes[reference] === "tls-key");
   const unfit = hasNewKey ? resources.filter((resource) => isRealCertificate(resource, certificates)) : [];
   return [

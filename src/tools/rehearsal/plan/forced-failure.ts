@@ -25,12 +25,14 @@ export function withForcedFailure(state: DesiredState, unit: string, nodes: read
 
 function failingRole(role: Role, failing: readonly string[], state: DesiredState): Role {
   if (!isRendered(role)) return role;
+
   // Without a drain or a limit, all nodes fail in one wave, before the first failure stops the rollout.
   const { maxUnavailable: _limit, ...declared } = role.rollout;
   const settings = {
     drain: undefined,
     rollout: { ...declared, onFailure: "rollback" },
   } as const;
+
   const check = { role: role.name, spec: resourceType("command").schema.parse(FAILING_COMMAND), content: null };
   const variants = state.nodes.map((node): [string, Role] => {
     const variant = roleOnNode(role, node, state);

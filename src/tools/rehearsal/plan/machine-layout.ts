@@ -48,6 +48,7 @@ export function layOutMachines(
     /^[\w.:-]+$/.test(identifier) &&
     !isLocalHost(identifier) &&
     identifiers.filter((ofNode) => ofNode.includes(identifier)).length === 1;
+
   return nodes.map((versions, index): Machine => {
     const { name, all } = versions;
     const own = identifiers[index]?.filter(isOwn) ?? [];

@@ -37,6 +37,7 @@ export function networkRulesOf(
   const redirects = named.some(({ host }) => host === "github.com") ? GITHUB_DOWNLOADS : [];
   const listed = [...states.flatMap(listedHosts), ...redirects].flatMap(parseHost);
   const roster = states.flatMap(({ nodes }) => nodes.flatMap((node) => identifiersOf({ ...node, name: node.address })));
+
   return {
     allowed: [...named, ...listed].filter(({ host }) => !isLocalHost(host)),
     mayBePrivate: (main === null ? [] : listedHosts(main)).flatMap(parseHost).map(({ host }) => host),
@@ -52,7 +53,7 @@ function listedHosts({ fleet }: DesiredState): readonly string[] {
 
 function parseHost(written: string): readonly Endpoint[] {
   const [host = "", port] = written.split(":");
-  return (port === undefined ? [80, 443] : [Number(port)]).map((one) => ({ host, port: one }));
+  return (port === undefined ? [80, 443] : [Number(port)]).map((number) => ({ host, port: number }));
 }
 
 function endpointsOfResource({ spec }: DeclaredResource): readonly Endpoint[] {
@@ -60,7 +61,7 @@ function endpointsOfResource({ spec }: DeclaredResource): readonly Endpoint[] {
     URL_FIELDS.includes(field) && typeof value === "string" ? value : [],
   );
   const registries = declaredContainers(spec)
-    .flatMap((one) => one.registries)
+    .flatMap((settings) => settings.registries)
     .flatMap(({ host }) => [host, ...(REGISTRY_SERVERS.get(host) ?? [])]);
   return [...urls, ...registries.map((registry) => `https://${registry}`)].flatMap(endpointsOfUrl);
 }

@@ -22,14 +22,14 @@ export class NodePeers {
 
   constructor(nodes: readonly NodeVersions[]) {
     this.#nodes = nodes;
-    for (const one of nodes)
-      for (const identifier of new Set(one.all.flatMap(({ node }) => identifiersOf(node))))
-        if (!isLocalHost(identifier)) addToGroup(this.#byIdentifier, identifier, one);
+    for (const nodeVersions of nodes)
+      for (const identifier of new Set(nodeVersions.all.flatMap(({ node }) => identifiersOf(node))))
+        if (!isLocalHost(identifier)) addToGroup(this.#byIdentifier, identifier, nodeVersions);
   }
 
   /** Returns the nodes that no similar node can replace: its jump host, and the other members of its clusters. */
-  required(one: NodeVersions): readonly NodeVersions[] {
-    return one.all.flatMap((version) => {
+  required(nodeVersions: NodeVersions): readonly NodeVersions[] {
+    return nodeVersions.all.flatMap((version) => {
       const { node, units, state } = version;
       const clusters = units.filter(({ name }) => state.roles.get(name)?.rollout.firstInstall !== undefined);
       const members = clusters.flatMap(({ unit }) => this.#inSameStage(version, [unit]));
@@ -39,20 +39,20 @@ export class NodePeers {
   }
 
   /** Returns the nodes that its resources name, that drain it, or whose roles go before its own. */
-  used(one: NodeVersions): readonly NodeVersions[] {
-    const byRollout = one.all.flatMap((version) =>
+  used(node: NodeVersions): readonly NodeVersions[] {
+    const byRollout = node.all.flatMap((version) =>
       version.units.flatMap(({ name }) => {
         const role = version.state.roles.get(name);
         const selectors = [role?.drain?.on ?? [], ...(role?.rollout.after ?? []).map((unit) => [unit])];
         return selectors.flatMap((all) => (all.length === 0 ? [] : this.#inSameStage(version, all).slice(0, 1)));
       }),
     );
-    return [...new Set([...this.named(one), ...byRollout])];
+    return [...new Set([...this.named(node), ...byRollout])];
   }
 
   /** Returns the nodes whose name or address appears in its resources. */
-  named(one: NodeVersions): readonly NodeVersions[] {
-    return resourcesOfNode(one).flatMap((resource) =>
+  named(node: NodeVersions): readonly NodeVersions[] {
+    return resourcesOfNode(node).flatMap((resource) =>
       cached(this.#mentions, resource, () =>
         wordsOfResource(resource).flatMap((word) => this.#byIdentifier.get(word) ?? []),
       ),

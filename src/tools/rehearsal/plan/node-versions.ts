@@ -34,10 +34,12 @@ export function pairNodeVersions({ base, head }: FleetChange): readonly NodeVers
   const unpaired = new Map((base === null ? [] : versionsIn(base)).map((version) => [version.node.name, version]));
   const paired = current.map((after): NodeVersions => {
     const { name, aliases } = after.node;
-    const before = [name, ...aliases].map((one) => unpaired.get(one)).find((one) => one !== undefined) ?? null;
+    const before =
+      [name, ...aliases].map((match) => unpaired.get(match)).find((version) => version !== undefined) ?? null;
     if (before !== null) unpaired.delete(before.node.name);
     return { name, before, after, all: before === null ? [after] : [after, before] };
   });
+
   const removed = [...unpaired].map(([name, before]): NodeVersions => ({ name, before, after: null, all: [before] }));
   return [...paired, ...removed];
 }
@@ -47,8 +49,12 @@ function versionsIn(state: DesiredState): readonly NodeVersion[] {
 }
 
 function versionOf(node: Node, state: DesiredState): NodeVersion {
-  const isDeclined = ({ unit }: Assignment): boolean => node.declines.some((one) => one.unit === unit);
-  return { node, state, units: assignmentsOf(node, state).filter((one) => one.mode === "enforce" && !isDeclined(one)) };
+  const isDeclined = ({ unit }: Assignment): boolean => node.declines.some((decline) => decline.unit === unit);
+  return {
+    node,
+    state,
+    units: assignmentsOf(node, state).filter((assignment) => assignment.mode === "enforce" && !isDeclined(assignment)),
+  };
 }
 
 /** Returns the units that the change adds to a node, or alters there. */
@@ -86,5 +92,5 @@ export function wordsOfResource(resource: DeclaredResource): readonly string[] {
 /** Returns the addresses and host names by which others may refer to a node. */
 export function identifiersOf({ name, address, facts }: Node): readonly string[] {
   const all = [address, facts.ipv4, facts.ipv6, facts.fqdn, facts.hostname, name];
-  return [...new Set(all.flatMap((one) => (one === undefined ? [] : String(one).toLowerCase())))];
+  return [...new Set(all.flatMap((value) => (value === undefined ? [] : String(value).toLowerCase())))];
 }

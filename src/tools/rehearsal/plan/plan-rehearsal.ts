@@ -43,13 +43,15 @@ export function planRehearsal(request: RehearsalRequest): RehearsalPlan {
   const { parcels, notes } = selectRehearsedParcels(request.base, request.head, now);
   const base = request.base && withoutAgents({ ...request.base, parcels: new Map() });
   const head = withoutAgents({ ...request.head, parcels });
+
   const imageOf = ({ all: [{ node }] }: NodeVersions): string | null =>
     node.os === "linux" ? (settings.image ?? imageForFacts(node)) : null;
   const nodes = pairNodeVersions({ base, head });
   const selection = selectBootedNodes(nodes, { maxMachines: settings.maxMachines, named, imageOf });
   const { booted, alike, leftOut } = selection;
-  const bootedIn = (version: "before" | "after") => new Set(booted.flatMap((one) => one[version]?.node.name ?? []));
+  const bootedIn = (version: "before" | "after") => new Set(booted.flatMap((node) => node[version]?.node.name ?? []));
   const rehearsed = rehearsedState(head, bootedIn("after"));
+
   return {
     base: base === null || bootedIn("before").size === 0 ? null : rehearsedState(base, bootedIn("before")),
     head: rehearsed,
@@ -96,6 +98,7 @@ function describeSelection(
     nodes.length === 0 ? [] : [`${abbreviateList(nodes.map(({ name }) => name))}: ${rest}`];
   const withImage = leftOut.filter((node) => imageOf(node) !== null);
   const withoutImage = leftOut.filter((node) => imageOf(node) === null);
+
   return [
     ...sentence(withImage, `changed, but left out, because rehearsal.max_machines is ${maxMachines}.`),
     ...sentence(withoutImage, "changed, but left out, because no image fits. For Linux, set rehearsal.image."),
@@ -120,15 +123,16 @@ function describeObserving({ base, head }: FleetChange): readonly string[] {
 
 /** Describes what real nodes get and the machines do not. */
 function describeSkipped(real: DesiredState, booted: readonly NodeVersions[]): readonly string[] {
-  const nodes = real.nodes.filter(({ name }) => booted.some((one) => one.name === name));
+  const nodes = real.nodes.filter(({ name }) => booted.some((node) => node.name === name));
   const skipped = nodes.flatMap((node) => {
     const units = booted.find(({ name }) => name === node.name)?.after?.units ?? [];
     return assignmentsOf(node, real).flatMap(({ unit, resources }) => {
-      const rehearsed = units.find((one) => one.unit === unit)?.resources ?? resources;
+      const rehearsed = units.find((assignment) => assignment.unit === unit)?.resources ?? resources;
       const ids = new Set(rehearsed.map(({ spec }) => spec.id));
       return resources.flatMap(({ spec }) => (ids.has(spec.id) ? [] : spec.id));
     });
   });
+
   return [
     ...(skipped.length === 0 ? [] : [`The roles skip ${abbreviateList([...new Set(skipped)], 8)} in a rehearsal.`]),
     ...(nodes.some(({ agents }) => agents.length > 0) ? ["Terminal agents were not started."] : []),

@@ -39,18 +39,23 @@ export function rehearsedContainers(
       (whySkipped(one, settings, isAllowed) ?? []).map((why) => [keyOf(one), { one, why }] as const),
     ),
   );
+
   const isSkipped = (resource: DeclaredResource): boolean => reasons.has(keyOf(resource));
   const without = (state: DesiredState): DesiredState =>
     reasons.size === 0 ? state : { ...state, roles: mapRoles(state.roles, (role) => withoutSkipped(role, isSkipped)) };
   const base = change.base && without(change.base);
+
   // Once the base has run a stack, the machines are known to work.
   const isProved = base !== null && resourcesOf(base, null).some(isStack);
-  const doubtful = resources.filter((one) => (isProved ? isSkipped(one) : isStack(one) || isEngine(one)));
+  const doubtful = resources.filter((resource) =>
+    isProved ? isSkipped(resource) : isStack(resource) || isEngine(resource),
+  );
+
   const all = [...reasons.values()];
   const skipped = [...new Set(all.map(({ why }) => why))].map((reason) => {
     const those = all.flatMap(({ one, why }) => (why === reason ? one : []));
     const checked = resources.filter(
-      ({ spec, role }) => isHealthCheck(spec) && those.some((one) => one.role === role && isStack(one)),
+      ({ spec, role }) => isHealthCheck(spec) && those.some((resource) => resource.role === role && isStack(resource)),
     );
     const names = [
       ...those.map(({ spec }) => spec.id),
@@ -58,6 +63,7 @@ export function rehearsedContainers(
     ];
     return `The machines skip ${abbreviateList([...new Set(names)], 8)}, because ${reason}.`;
   });
+
   return {
     base,
     head: without(change.head),
@@ -83,10 +89,12 @@ function whySkipped(
 }
 
 function withoutSkipped(role: RenderedRole, isSkipped: (resource: DeclaredResource) => boolean): RenderedRole {
-  const lacksStack = role.resources.some((one) => isSkipped(one) && isStack(one));
+  const lacksStack = role.resources.some((resource) => isSkipped(resource) && isStack(resource));
   return {
     ...role,
-    resources: role.resources.filter((one) => !isSkipped(one) && !(lacksStack && isHealthCheck(one.spec))),
+    resources: role.resources.filter(
+      (resource) => !isSkipped(resource) && !(lacksStack && isHealthCheck(resource.spec)),
+    ),
   };
 }
 

@@ -21,12 +21,14 @@ export function selectRehearsedParcels(base: DesiredState | null, head: DesiredS
     const parsed = parseUnit(unit);
     return parsed?.kind === "parcel" && obstacles.get(parsed.name) !== null;
   };
+
   // Each pass may leave out a parcel that a further one waits for.
   for (let pass = 0; pass < added.length; pass++)
     for (const { id, after } of added) {
       const missing = obstacles.get(id) === null ? after.find(isLeftOut) : undefined;
       if (missing !== undefined) obstacles.set(id, `it needs ${missing}, which the machines do not get`);
     }
+
   const runnable = added.filter(({ id }) => obstacles.get(id) === null);
   return {
     parcels: new Map(runnable.map((parcel) => [parcel.id, readyToRun(parcel, head, now)])),
@@ -53,6 +55,7 @@ function readyToRun({ window: _window, ...parcel }: Parcel, { nodes, roles, flee
     .filter((node) => parcel.selectors.some((selector) => selectorMatchesNode(selector, node, roles)))
     .map(({ name }) => name);
   const draft = { generation: fleet.generation, by: "rehearsal", targets, escapes: [] };
+
   return {
     ...parcel,
     risk: "safe",

@@ -100,6 +100,7 @@ class Selector {
       if (!all.has(peer)) queue.push(peer);
       all.add(peer);
     };
+
     for (const next of queue) {
       if (all.size > limit) break;
       for (const peer of this.peers.required(next)) enqueue(peer);

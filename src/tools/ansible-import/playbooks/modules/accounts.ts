@@ -17,10 +17,12 @@ import {
  * Ansible does. Declaring Ansible's default instead would change existing accounts.
  */
 function creation(args: ModuleArguments, name: string): readonly ImportedResourceFields[] {
-  const [group, shell] = [args.value("group"), args.value("shell")];
+  const group = args.value("group");
+  const shell = args.value("shell");
   const names = args.everyText("name", "user");
-  const hasNamesake = group === undefined && names.some((one) => args.earlier.createdGroups.has(one));
+  const hasNamesake = group === undefined && names.some((name) => args.earlier.createdGroups.has(name));
   if (shell !== undefined && !mayBeOmitted(shell) && !hasNamesake) return [];
+
   const choose = (value: TemplateValue, on: string, off: string): string =>
     containsJinja(value)
       ? withJinjaFilters(value, `bool | ternary('${on}', '${off}')`)
@@ -31,6 +33,7 @@ function creation(args: ModuleArguments, name: string): readonly ImportedResourc
     choose(args.valueOr(false, "system"), " -r", "") +
     choose(args.valueOr(true, "create_home", "createhome"), " -m", " -M") +
     shellOptions({ "-u": args.value("uid"), "-g": group, "-d": args.value("home"), "-s": shell });
+
   // Without -N, useradd fails if a group has the account's name.
   const existingGroup = group === undefined || mayBeOmitted(group) ? sh` $(getent group ${name} | sed 's/.*/-N/')` : "";
   return [
@@ -52,7 +55,7 @@ function rememberGroups(args: ModuleArguments): void {
 
 /** Reports a list of groups that replaces an earlier one, because rollcall merges the lists of several roles. */
 function rememberMemberships(args: ModuleArguments, groups: TemplateValue): void {
-  for (const name of args.everyText("name", "user").filter((one) => !one.includes("item"))) {
+  for (const name of args.everyText("name", "user").filter((text) => !text.includes("item"))) {
     if (args.flag("append") !== true && !isSameJson(args.earlier.memberships.get(name) ?? groups, groups))
       args.caveat("the account keeps the groups that an earlier task gives it", "List its groups in one place.");
     args.earlier.memberships.set(name, groups);
@@ -66,6 +69,7 @@ function passwordCommands(args: ModuleArguments, name: string): readonly Importe
   const isOnCreate = args.choice("update_password", ["always", "on_create"]) === "on_create";
   const isLocked = args.raw("password_lock") === undefined ? undefined : args.isOn("password_lock");
   if (isLocked === false) untranslatable("password_lock: false has no equivalent");
+
   const lock = isLocked ? [guardedCommandResource(sh`usermod -L ${name}`, `${stored} | grep -q '^!'`)] : [];
   // A new account has no password, so a lock that applies only to new accounts needs nothing.
   if (password === undefined || (/^[!*]+$/.test(password) && isOnCreate)) return lock;
@@ -73,6 +77,7 @@ function passwordCommands(args: ModuleArguments, name: string): readonly Importe
     args.caveat("the password is not managed", "Set it with a command that has the hash as a secret in env.");
     return lock;
   }
+
   const wanted = isLocked && !password.startsWith("!") ? `!${password}` : password;
   return [guardedCommandResource(sh`usermod -p ${wanted} ${name}`, stored + sh` | grep -qxF ${wanted}`)];
 }
@@ -103,21 +108,28 @@ function user(args: ModuleArguments): readonly ImportedResourceFields[] {
   const state = args.presence();
   args.allow({ move_home: false, local: false });
   args.ignore("force");
+
   if (args.flag("remove") && state !== undefined)
     args.caveat("the home directory of a removed account is kept", "Declare the directory absent, with purge.");
   if (state === "absent") {
     args.ignore("update_password", "password", "password_lock", "shell", "comment", "uid", "group", "groups", "append");
     return [{ type: "user", name, state }];
   }
-  const [system, home, groups] = [args.flag("system"), args.value("home"), args.list("groups")];
+
+  const system = args.flag("system");
+  const home = args.value("home");
+  const groups = args.list("groups");
   const hasHome = args.valueOr(true, "create_home", "createhome");
+
   const append = args.flag("append");
-  const [group, comment] = [args.value("group"), args.valueAsText("comment")];
+  const group = args.value("group");
+  const comment = args.valueAsText("comment");
   const when = state === undefined ? [] : [`${toJinjaExpression(state)} != 'absent'`];
   rememberGroups(args);
   if (groups !== undefined) rememberMemberships(args, groups);
+
   return [
-    ...creation(args, name).map((one) => ({ ...one, when })),
+    ...creation(args, name).map((resource) => ({ ...resource, when })),
     {
       type: "user",
       name,
@@ -136,7 +148,7 @@ function user(args: ModuleArguments): readonly ImportedResourceFields[] {
       append: groups && (append || undefined),
       state,
     },
-    ...[...passwordCommands(args, name), ...keyCommands(args, name)].map((one) => ({ ...one, when })),
+    ...[...passwordCommands(args, name), ...keyCommands(args, name)].map((resource) => ({ ...resource, when })),
   ];
 }
 
@@ -144,7 +156,8 @@ const KEY_LINES = "regex_findall('(?m)^[^#\\s].*')";
 
 /** Returns a shell command that prints the task's authorized_keys lines, with `key_options` and `comment` applied. */
 function printKeys(args: ModuleArguments, key: string): string {
-  const [options, comment] = [args.valueOr("", "key_options"), args.textOr("", "comment")];
+  const options = args.valueOr("", "key_options");
+  const comment = args.textOr("", "comment");
   const print = sh`printf '%s\\n' ${key} | sed -n 's/[[:space:]]*$//; /^[^#]/p'`;
   if (options === "" && comment === "") return print;
   const program = String.raw`s/^.*?(?=\S+ AAAA)/$ENV{OPTIONS} / if $ENV{OPTIONS}; s/ AAAA\S+\K.*/ $ENV{COMMENT}/ if $ENV{COMMENT}`;
@@ -159,24 +172,28 @@ function authorizedKey(args: ModuleArguments): readonly ImportedResourceFields[]
   args.allow({ manage_dir: true });
   const isAbsent = args.choice("state", ["present", "absent"]) === "absent";
   const name = args.text("user");
+
   const key = args.text("key").trim();
-  if (args.everyText("key").some((one) => one.startsWith("http")))
+  if (args.everyText("key").some((key) => key.startsWith("http")))
     untranslatable("the keys are fetched from a URL", "List them under authorized_keys of the user.");
   if (args.isOn("exclusive") && !isAbsent) {
     const keys = containsJinja(key) ? withJinjaFilters(key, KEY_LINES) : (key.match(/^[^#\s].*/gm) ?? []);
     return [{ type: "user", name, authorized_keys: keys }];
   }
+
   // Like Ansible, this identifies a key by its data, so that new options replace the line without them.
   const variables = `file=$HOME/.ssh/authorized_keys
 keys=$(${printKeys(args, key)})
 test -n "$keys" || exit 0
 data=$(printf '%s\\n' "$keys" | grep -oE ' AAAA[^ ]+') || exit 1
 `;
+
   const run = `# ${isAbsent ? "remove" : "add"} SSH keys of ${name}
 ${variables}umask 077
 mkdir -p "$HOME/.ssh" && touch "$file" &&
   { grep -vF "$data" "$file"; test $? -le 1${isAbsent ? "" : ` && printf '%s\\n' "$keys"`}; } >"$file.new" && mv "$file.new" "$file"
 `;
+
   const unless = isAbsent
     ? `! grep -v '^#' "$file" | grep -F "$data"`
     : `test "$(grep -F "$data" "$file" | sed -n 's/[[:space:]]*$//; /^[^#]/p' | sort -u)" = "$(printf '%s\\n' "$keys" | sort -u)"`;

@@ -13,16 +13,19 @@ export function composeModule(args: ModuleArguments): readonly ImportedResourceF
   // A Compose file with `build` is refused, and the two keys for removals apply only to `state: absent`.
   args.ignore("build", "wait", "remove_orphans", "remove_images", "remove_volumes", "check_files_existing");
   args.allow({ dependencies: true, renew_anon_volumes: false, assume_yes: false });
+
   const state = args.choice("state", ["present", "restarted"]);
   const isForced = args.choice("recreate", ["auto", "always"]) === "always";
   const pull = args.choice("pull", ["policy", "missing", "always", "never"]);
   if (pull === "always")
     args.caveat("a tag that has moved is no longer pulled by every run", "Give each release its own tag.");
+
   if (pull === "never") args.caveat("missing images are now pulled", "Give the services pull_policy: never.");
   if (args.raw("timeout") !== undefined)
     args.caveat("timeout is not applied", "Give the services a stop_grace_period.");
   if (args.user !== undefined)
     args.caveat("Compose now runs as root, with root's engine and logins", "Put the logins under registries.");
+
   const seconds = args.settled("wait_timeout") ?? "0";
   const definition = args.value("definition");
   return [

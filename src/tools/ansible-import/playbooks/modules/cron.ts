@@ -60,6 +60,7 @@ export function cronModule(args: ModuleArguments): readonly ImportedResourceFiel
   for (const key of ["special_time", "cron_file"])
     if (mayBeOmitted(args.value(key)))
       untranslatable(`${key} may be omitted`, "Write a cron resource, and remove the old job.");
+
   const state = args.choice("state", ["present", "absent"]);
   const isVariable = args.isOn("env");
   const name = isVariable ? `${args.text("name")}=` : `#Ansible: ${args.text("name")}`;
@@ -68,9 +69,11 @@ export function cronModule(args: ModuleArguments): readonly ImportedResourceFiel
   const edit = `table=$(${read} | awk '${EDITS[isVariable ? "variable" : "job"][state]}') || exit\n${write}\n`;
   const find = isVariable ? sh`cut -d= -f1 | grep -xF ${args.text("name")}` : sh`grep -A1 -xF ${name}`;
   if (state === "absent") return [guardedCommandResource(sh`export NAME=${name}\n` + edit, `! ${read} | ${find}`)];
+
   const line = isVariable
     ? `${name}"${args.text("job", "value")}"`
     : jobLine(args, args.raw("cron_file") === undefined ? undefined : user);
+
   // The substitution drops the final line break that a variable may bring.
   const word = line.endsWith("}") ? sh`"$(printf %s ${line})"` : sh`${line}`;
   return [

@@ -20,8 +20,9 @@ import { perlPattern, perlReplacement, translateLinePattern, withFinalLineStart 
 function perlEdit(args: ModuleArguments, program: string): readonly ImportedResourceFields[] {
   args.ignore("backup");
   const path = args.path(...PATH_ARGUMENT_NAMES);
-  if (args.everyPath(...PATH_ARGUMENT_NAMES).some((one) => args.earlier.writtenFiles.has(one)))
+  if (args.everyPath(...PATH_ARGUMENT_NAMES).some((path) => args.earlier.writtenFiles.has(path)))
     untranslatable("it edits a file whose whole content an earlier task writes", "Make the edit in that content.");
+
   return [
     guardedCommandResource(
       sh`perl -0777 -pi -e ${program} "$(readlink -f ${path})"`,
@@ -60,11 +61,15 @@ function lineWithBackrefs(args: ModuleArguments): readonly ImportedResourceField
 function edit(args: ModuleArguments, type: string, fields: ImportedResourceFields): readonly ImportedResourceFields[] {
   args.ignore("backup");
   const path = args.path(...PATH_ARGUMENT_NAMES);
-  const [after, before] = [translateLinePattern(args, "insertafter"), translateLinePattern(args, "insertbefore")];
+  const after = translateLinePattern(args, "insertafter");
+  const before = translateLinePattern(args, "insertbefore");
   const position = [after, before].includes("BOF")
     ? { before: "^" }
     : { after: after === "EOF" ? undefined : after, before };
-  const [create, validate, state] = [args.flag("create"), args.value("validate"), fields.state ?? args.presence()];
+  const create = args.flag("create");
+
+  const validate = args.value("validate");
+  const state = fields.state ?? args.presence();
   const attributes = attributeOnlyResources(args, path);
   if (state === "absent") {
     // The file may be missing, and then has no attributes to manage.
@@ -72,11 +77,12 @@ function edit(args: ModuleArguments, type: string, fields: ImportedResourceField
       args.caveat("the file's owner and mode are not managed", "Add a file resource if it always exists.");
     return [{ type, path, ...fields, validate, state }];
   }
+
   const mayBeAmbiguous = fields.match !== undefined || (position.before ?? "^") !== "^";
   const occurrence = args.isOn("firstmatch") ? "first" : mayBeAmbiguous ? "last" : undefined;
   const when = state === undefined ? [] : [`${toJinjaExpression(state)} != 'absent'`];
   return [
-    ...(create ? createdFile(args, path).map((one) => ({ ...one, when })) : []),
+    ...(create ? createdFile(args, path).map((resource) => ({ ...resource, when })) : []),
     {
       type,
       path,
@@ -87,7 +93,7 @@ function edit(args: ModuleArguments, type: string, fields: ImportedResourceField
       validate,
       state,
     },
-    ...attributes.map((one) => ({ ...one, when })),
+    ...attributes.map((resource) => ({ ...resource, when })),
   ];
 }
 
@@ -126,6 +132,7 @@ function blockinfile(args: ModuleArguments): readonly ImportedResourceFields[] {
     : slugify(marker.replace("{mark}", ""));
   const content = args.valueAsText("block", "content") ?? "";
   reportLiteral(args, "block", "content");
+
   // An empty block is removed together with its markers.
   const mayBeEmpty = [...args.possibleValues("block", "content"), ...args.everyText("block", "content")].includes("");
   return edit(args, "block", {

@@ -40,13 +40,15 @@ function createdDestination(args: ModuleArguments): readonly ImportedResourceFie
   args.ignore("directory_mode");
   if (
     !args.settled("dest")?.endsWith("/") ||
-    args.everyPath("dest").every((one) => args.earlier.providesDirectory(one))
+    args.everyPath("dest").every((path) => args.earlier.providesDirectory(path))
   )
     return [];
+
   const path = args.path("dest");
   const { owner, group } = newFileAttributes(args);
   const options = shellOptions({ "-o": owner, "-g": group, "-m": fileModeOf(args, "directory_mode", true) });
   const create = `create() { test -d "$1" || { create "$(dirname "$1")" && install -d${options} "$1"; }; }\n`;
+
   return [
     {
       type: "command",
@@ -60,6 +62,7 @@ function wholeFile(args: ModuleArguments, content: ImportedResourceFields): read
   args.ignore("backup", "unsafe_writes");
   for (const path of args.isOn("force", true) ? args.everyPath("dest") : []) args.earlier.writtenFiles.add(path);
   args.allow({ follow: false, decrypt: true, trim_blocks: true, lstrip_blocks: false });
+
   const path = taskDestinationPath(args, "src");
   const additions = args.isOn("force", true) ? addedPermissions(args, path) : [];
   return [
@@ -79,7 +82,9 @@ function wholeFile(args: ModuleArguments, content: ImportedResourceFields): read
 function remoteCopy(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("backup");
   if (args.settled("src")?.endsWith("/")) untranslatable("the source is a directory on the node");
-  const [source, path] = [args.path("src"), taskDestinationPath(args, "src")];
+
+  const source = args.path("src");
+  const path = taskDestinationPath(args, "src");
   const unless = args.isOn("force", true) ? sh`cmp -s ${source} ${path}` : sh`test -e ${path}`;
   return [
     ...createdDestination(args),
@@ -101,6 +106,7 @@ function copy(args: ModuleArguments): readonly ImportedResourceFields[] {
       ),
     );
   }
+
   if (typeof content === "string" && args.possibleResults("content").some(mayBeCollection)) {
     // Ansible's copy writes a list or map as JSON, where a template would print it in Python's notation.
     const value = toJinjaExpression(content.trimEnd());
@@ -113,6 +119,7 @@ function copy(args: ModuleArguments): readonly ImportedResourceFields[] {
   }
   if (content !== undefined) return wholeFile(args, inlineContent(content));
   if (args.isOn("remote_src")) return remoteCopy(args);
+
   const source = String(args.raw("src"));
   if (!args.files.isDirectory(source))
     return wholeFile(args, args.files.ship(source, "files", /0$/.test(args.settled("mode") ?? "")));
@@ -125,6 +132,7 @@ const MAX_LISTED_FILES = 30;
 function copiedTree(args: ModuleArguments, source: string): readonly ImportedResourceFields[] {
   args.allow({ force: true, follow: false });
   args.ignore("backup");
+
   const attributes = newFileAttributes(args);
   const { mode, ...owners } = attributes;
   const path = args.path("dest") + (source.endsWith("/") ? "" : `/${baseName(source)}`);
@@ -135,10 +143,12 @@ function copiedTree(args: ModuleArguments, source: string): readonly ImportedRes
     ...owners,
     mode: fileModeOf(args, "directory_mode", true),
   };
+
   const shipped = args.files.ship(source, "files");
   const names = [...args.files.files.keys()].flatMap((name) =>
     name.startsWith(`${String(shipped.source)}/`) ? name.slice(String(shipped.source).length) : [],
   );
+
   const statesNothing = isSameJson(attributes.preserve, FILE_ATTRIBUTES);
   if (!statesNothing && names.length > MAX_LISTED_FILES)
     args.caveat(
@@ -146,6 +156,7 @@ function copiedTree(args: ModuleArguments, source: string): readonly ImportedRes
       "Check that the destination and its subdirectories may get them.",
     );
   if (statesNothing || names.length > MAX_LISTED_FILES) return [{ ...directory, ...shipped, file_mode: mode }];
+
   return [
     ...[...new Set(["", ...names.map(parentDirectoryOf)])].map((name) => ({
       ...directory,
@@ -173,7 +184,7 @@ function reportInheritedGroup(args: ModuleArguments, { group, mode }: ImportedRe
   const isBelow = paths.some((path) => [...setGroupDirectories].some((parent) => path.startsWith(`${parent}/`)));
   if (isBelow && (group === undefined || mode === undefined))
     args.caveat("it no longer inherits the group and the set-group-ID bit of its parent", "State its group and mode.");
-  if (args.everyText("mode").some((one) => /^0?[2367]\d{3}$/.test(one)))
+  if (args.everyText("mode").some((mode) => /^0?[2367]\d{3}$/.test(mode)))
     for (const path of paths) setGroupDirectories.add(path);
 }
 
@@ -182,7 +193,7 @@ function directory(args: ModuleArguments, path: string, recurse: boolean): reado
   const stated = taskFileAttributes(args, true);
   const statesNothing = Object.values(stated).every((value) => value === undefined);
   reportInheritedGroup(args, stated);
-  if (statesNothing && args.everyPath(...PATH_ARGUMENT_NAMES).every((one) => STANDARD_DIRECTORY.test(one))) return [];
+  if (statesNothing && args.everyPath(...PATH_ARGUMENT_NAMES).every((path) => STANDARD_DIRECTORY.test(path))) return [];
   if (!recurse || statesNothing) return [{ type: "directory", path, parents: true, ...newFileAttributes(args, true) }];
   return [{ type: "directory", path, parents: true, ...taskFileAttributes(args), recurse }];
 }
@@ -203,9 +214,11 @@ function linkAttributeCommands(
     value === undefined ? [] : [{ program, test, value }],
   );
   if (stated.length === 0) return [];
+
   const run = stated
     .map(({ program, value }) => `${program}${isOwn ? " -h" : ""} ${shellWord([value, link])}`)
     .join(" && ");
+
   const tests = stated.map(({ test, value }) => `${test} ${shellWord(value)}`).join(" ");
   // A link without a target has no attributes to set.
   const find = isOwn
@@ -227,13 +240,15 @@ function linkAttributes(args: ModuleArguments, link: string): readonly ImportedR
     args.caveat("the owner and mode of the link are not managed", "Set them on the target's resource if they matter.");
     return own;
   }
+
   if (!args.isOn("follow", true))
     return linkAttributeCommands(
       link,
       { owner: stated.owner ?? creator.owner, group: stated.group ?? creator.group },
       true,
     );
-  return args.everyPath("src").every((one) => args.earlier.writtenFiles.has(one))
+
+  return args.everyPath("src").every((path) => args.earlier.writtenFiles.has(path))
     ? [...own, ...attributeOnlyResources(args, args.path("src"))]
     : [...own, ...linkAttributeCommands(link, stated, false, args.user)];
 }
@@ -245,9 +260,10 @@ function file(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("follow");
   for (const name of ["modification_time", "access_time"])
     args.choice(name, args.settled("state") === "touch" ? ["preserve", "now"] : ["preserve"]);
+
   const isDirectory = args
     .everyText(...PATH_ARGUMENT_NAMES)
-    .every((one) => one.endsWith("/") || args.earlier.isDirectory(one));
+    .every((path) => path.endsWith("/") || args.earlier.isDirectory(path));
   switch (
     args.choice("state", [
       recurse || isDirectory ? "directory" : "file",
@@ -268,7 +284,7 @@ function file(args: ModuleArguments): readonly ImportedResourceFields[] {
     case "absent":
       args.ignore("owner", "group", "mode", "src");
       return [
-        !isDirectory && args.everyText(...PATH_ARGUMENT_NAMES).every((one) => FILE_EXTENSION.test(one))
+        !isDirectory && args.everyText(...PATH_ARGUMENT_NAMES).every((path) => FILE_EXTENSION.test(path))
           ? { type: "file", path, state: "absent" }
           : { type: "directory", path, state: "absent", purge: true, force: true },
       ];

@@ -38,6 +38,7 @@ function followingCheckout(
     'elif commit refs/heads/ >/dev/null; then git checkout -q --force -B "$version" "origin/$version"',
     'else git checkout -q --force --detach "$wanted"; fi',
   ];
+
   const unless = [
     'test -e "$dest/.git" || exit',
     ...(isForced ? [`${changes} | grep . && exit 1`] : []),
@@ -50,18 +51,24 @@ export function gitModule(args: ModuleArguments): readonly ImportedResourceField
   // The import fetches the whole history, which gives the same working tree.
   args.ignore("depth", "single_branch");
   args.allow({ clone: true, bare: false });
-  const [repo, path, commit] = [args.text("repo", "name"), args.path("dest"), args.valueOr("HEAD", "version")];
+
+  const repo = args.text("repo", "name");
+  const path = args.path("dest");
+  const commit = args.valueOr("HEAD", "version");
   const version = args.settled("version") ?? "HEAD";
   const isRecursive = args.isOn("recursive", true);
+
   if (args.isOn("accept_hostkey") && !/^(https?|git|file):|^\//.test(args.settled("repo", "name") ?? ""))
     args.caveat(
       "an unknown host key of the git server is no longer accepted",
       "Add it to /etc/ssh/ssh_known_hosts with a line.",
     );
+
   if (!args.isOn("update", true)) {
     args.ignore("force");
     if (/^[0-9a-f]{7,}$/.test(version))
       untranslatable("the commit is checked out only once", "Write a git resource with the full hash as commit.");
+
     const options = shellOptions({
       "--recursive": isRecursive,
       "--depth": args.value("depth"),
@@ -70,15 +77,18 @@ export function gitModule(args: ModuleArguments): readonly ImportedResourceField
     const run = `git clone -q${options} -- ${shellWord([repo, path])}`;
     return [{ type: "command", run, creates: `${path}/.git`, user: args.user }];
   }
+
   const submodules = guardedCommandResource(
     sh`git -C ${path} submodule update --init --recursive`,
     // The check may run before the checkout exists, and must fail then.
     sh`test -e ${`${path}/.git`} && ! git -C ${path} submodule status --recursive 2>&1 | grep -v '^ '`,
     args.user,
   );
+
   const versions = containsJinja(version) ? args.possibleValues("version") : [version];
-  const isPinned = versions.every((one) => /^[0-9a-f]{40}$/.test(String(one)));
+  const isPinned = versions.every((version) => /^[0-9a-f]{40}$/.test(String(version)));
   if (isPinned) args.ignore("force");
+
   const pinned = { type: "git", repo, path, commit, owner: args.user, group: args.group };
   return [
     ...(isPinned ? [...createParentCommands(args, "dest"), pinned] : [followingCheckout(args, repo, path, commit)]),

@@ -39,21 +39,26 @@ elsif (!@own) { splice @lines, 1 + (grep { $lines[$_] !~ /^[ \t]*([#;].*)?$/ } @
 export function iniFileModule(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("backup");
   args.allow({ exclusive: true, allow_no_value: false });
+
   const path = args.path("path", "dest");
-  if (args.everyPath("path", "dest").some((one) => args.earlier.writtenFiles.has(one)))
+  if (args.everyPath("path", "dest").some((path) => args.earlier.writtenFiles.has(path)))
     untranslatable("it edits a file whose whole content an earlier task writes", "Make the edit in that content.");
   if (["option", "value"].some((name) => mayBeOmitted(args.value(name)) || isParsedByAnsible(args.raw(name))))
     untranslatable("the option or its value may not be text", "Manage the whole file.");
-  const [creates, sign] = [args.isOn("create", true), args.isOn("no_extra_spaces") ? "=" : " = "];
+
+  const creates = args.isOn("create", true);
+  const sign = args.isOn("no_extra_spaces") ? "=" : " = ";
   const isAbsent = args.choice("state", ["present", "absent"]) === "absent";
   const isSection = isAbsent && args.raw("option") === undefined;
   const variables =
     sh`SECTION=${isSection ? args.text("section") : args.textOr("", "section")}` +
     (isSection ? "" : sh` OPTION=${args.text("option")}`) +
     (isAbsent ? "" : sh` SIGN=${sign} VALUE=${args.text("value")}`);
+
   const program = READ + EDITS[isSection ? "removeSection" : isAbsent ? "removeOption" : "set"] + WRITE;
   const run = variables + sh` perl -0777 -pi -e ${program} ${path}`;
   const unless = variables + sh` perl -0777 -pe ${program} ${path} | cmp -s - ${path}`;
+
   const attributes = attributeOnlyResources(args, path);
   if (!isAbsent)
     return [
@@ -61,6 +66,7 @@ export function iniFileModule(args: ModuleArguments): readonly ImportedResourceF
       guardedCommandResource((creates ? sh`touch ${path} && ` : "") + run, unless, args.user),
       ...attributes,
     ];
+
   if (attributes.length > 0)
     args.caveat("the file's owner and mode are not managed", "Add a file resource if it always exists.");
   return [guardedCommandResource(run, sh`test ! -e ${path} || ` + unless, args.user)];

@@ -52,6 +52,7 @@ export class ModuleArguments {
     this.earlier = earlier;
     this.#iterations = iterations;
     this.user = user && scope.value(user);
+
     const name = scope.settled(String(user ?? ""));
     const group = earlier.groups.get(name) ?? name;
     this.group = group === name ? this.user : group;
@@ -105,7 +106,9 @@ export class ModuleArguments {
 
   /** Returns an argument that is a fixed list of strings. */
   words(name: string): readonly TemplateValue[] {
-    return ansibleList(this.raw(name)).map((one) => withBooleanAsText(this.#scope.value(one), this.#results.of(one)));
+    return ansibleList(this.raw(name)).map((entry) =>
+      withBooleanAsText(this.#scope.value(entry), this.#results.of(entry)),
+    );
   }
 
   possibleResults(...names: readonly string[]): readonly TemplateValue[] {
@@ -132,7 +135,7 @@ export class ModuleArguments {
     const text = this.settled(...names) ?? "";
     return this.#iterations.length === 0
       ? [text]
-      : this.#iterations.map((one) => this.#scope.settled(substituteLoopItem(text, one)));
+      : this.#iterations.map((map) => this.#scope.settled(substituteLoopItem(text, map)));
   }
 
   everyPath(...names: readonly string[]): readonly string[] {
@@ -174,17 +177,22 @@ export class ModuleArguments {
       return value;
     if (containsJinja(value)) {
       if (
-        this.possibleValues(...names).some((one) => typeof one === "string" && !containsJinja(one) && one.includes(","))
+        this.possibleValues(...names).some(
+          (value) => typeof value === "string" && !containsJinja(value) && value.includes(","),
+        )
       )
         return withJinjaFilters([value], "flatten | join(',') | split(',') | map('trim') | select | list");
+
       const flat = this.#scope.flatList(ansibleList(this.raw(...names)));
       if (flat !== undefined) return this.#scope.value(flat);
+
       const flattened = `${toJinjaExpression(ansibleList(value))} | flatten`;
       // Preserve `none`, because an omitted list leaves the current state alone while an empty list clears it.
       return /\bnone\b/.test(String(value))
         ? `{{ none if ${toJinjaExpression(value)} is none else ${flattened} }}`
         : `{{ ${flattened} }}`;
     }
+
     return String(value)
       .split(",")
       .map((item) => item.trim())

@@ -35,23 +35,27 @@ awk '${program}' "$old" >/etc/fstab || { cat "$old" >/etc/fstab; exit 1; }
 export function mountModule(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("backup");
   args.allow({ boot: true });
+
   const state = args.choice("state", ["mounted", "present", "unmounted", "absent"]);
   for (const names of [["path", "name"], ["src"], ["fstype"], ["opts"], ["dump"], ["passno"]]) {
     const texts = [maskJinjaTags(String(args.raw(...names))).masked, ...args.insertedTexts(...names)];
     if (texts.some((text) => /[\s\\&]|^~|\$[a-z_{]/i.test(text)))
       untranslatable(`${names[0]} has a character that Ansible escapes or expands`, "Write a line in /etc/fstab.");
   }
+
   const point = args.text("path", "name");
   const variables = sh`export POINT=${point} SOURCE=${args.valueOr("", "src")}`;
   const command = (start: string, run: string, unless: string): readonly ImportedResourceFields[] => [
     guardedCommandResource(`${start}\n${run}`, `${start}\n${unless}`),
   ];
   if (state === "unmounted") return command(variables, 'umount "$POINT"', `! ${IS_MOUNTED}`);
+
   if (state === "absent") {
     const { edit, isEdited } = editCommands(REMOVE);
     const remove = `if ${IS_MOUNTED}; then umount "$POINT"; fi\ntest ! -e "$POINT" || rmdir "$POINT"\n`;
     return command(variables, edit + remove, isEdited);
   }
+
   const numbers = [args.valueOr(0, "dump"), args.valueOr(0, "passno")];
   const line = [args.text("src"), point, args.text("fstype"), args.valueOr("defaults", "opts"), ...numbers].join(" ");
   const { edit, isEdited } = editCommands(SET);

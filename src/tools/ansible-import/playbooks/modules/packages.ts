@@ -37,8 +37,10 @@ function packages(args: ModuleArguments): readonly ImportedResourceFields[] {
     "allow_downgrade",
     "update_cache_retries",
   );
+
   rejectEvents(args);
   if (args.raw("deb") !== undefined) return packageFile(args);
+
   const written = args.value(...NAME);
   const names = /^\{\{\s*item[\w.]*\s*\}\}$|^\w[^,]*\{\{[^,]*$/.test(String(written))
     ? ansibleList(written)
@@ -48,23 +50,27 @@ function packages(args: ModuleArguments): readonly ImportedResourceFields[] {
     args.ignore("clean", "autoclean");
     return [];
   }
+
   const wanted = containsJinja(args.settled("state"))
     ? String(args.valueOr("present", "state"))
     : args.choice("state", ["present", "installed", "latest", "absent", "removed"]);
   const state = packageState(args, wanted);
   if (state !== "absent")
-    for (const name of args.everyText(...NAME).flatMap((one) => one.split(",")))
+    for (const name of args.everyText(...NAME).flatMap((list) => list.split(",")))
       args.earlier.packages.add(name.replace(/=.*/, "").trim());
+
   const options = {
     state,
     purge: purgeOption(args, state),
     recommends: args.flag("install_recommends", "install-recommends", "install_weak_deps"),
   };
+
   const upgrades = upgradeCommands(args, wanted, names);
   if (!isList(names) || (names.length > 1 && !names.join().includes("=")))
     return [{ type: "package", names, ...options }, ...upgrades];
-  const installed = names.map((one) => {
-    const [, name = one, version] = /^([^={]+)=(.*)$/.exec(String(one)) ?? [];
+
+  const installed = names.map((entry) => {
+    const [, name = entry, version] = /^([^={]+)=(.*)$/.exec(String(entry)) ?? [];
     return { type: "package", name, version, ...options };
   });
   return [...installed, ...upgrades];
@@ -73,8 +79,9 @@ function packages(args: ModuleArguments): readonly ImportedResourceFields[] {
 function mayBe(args: ModuleArguments, words: RegExp): boolean {
   const states = [...args.possibleValues("state"), ...args.everyText("state")];
   return states.some(
-    (one) =>
-      words.test(String(one)) || (containsJinja(one) && !/^\{\{ *'\w+' if .* else '\w+' *\}\}$/.test(String(one))),
+    (state) =>
+      words.test(String(state)) ||
+      (containsJinja(state) && !/^\{\{ *'\w+' if .* else '\w+' *\}\}$/.test(String(state))),
   );
 }
 
@@ -97,6 +104,7 @@ function upgradeCommands(
   names: TemplateValue,
 ): readonly ImportedResourceFields[] {
   if (containsJinja(wanted) ? !mayBe(args, /latest/) : wanted !== "latest") return [];
+
   const words = isList(names) ? shellWord(names) : withJinjaFilters(names, "map('quote') | join(' ')");
   const byManager = (apt: string, dnf: string): string =>
     `if command -v apt-get >/dev/null; then\n  ${apt}\nelse\n  ${dnf}\nfi\n`;
@@ -104,6 +112,7 @@ function upgradeCommands(
     byManager(`${APT_INSTALL} --only-upgrade ${words}`, `dnf -y upgrade ${words}`),
     byManager(`! apt-get -s install --only-upgrade ${words} | grep ^Inst`, `dnf -q -C check-update ${words}`),
   );
+
   const when = [
     ...(containsJinja(wanted) ? [`${toJinjaExpression(wanted)} == 'latest'`] : []),
     ...(isList(names) ? [] : [`${toJinjaExpression(names)} | length > 0`]),
@@ -114,12 +123,13 @@ function upgradeCommands(
 /** Translates `apt` with `deb`. As in Ansible, the check reads the package file, and downloads it if it is a URL. */
 function packageFile(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.choice("state", ["present"]);
-  const isUrl = args.everyText("deb").every((one) => /^\w+:\/\//.test(one));
-  if (!(isUrl || args.everyText("deb").every((one) => one.startsWith("/"))))
+  const isUrl = args.everyText("deb").every((source) => /^\w+:\/\//.test(source));
+  if (!(isUrl || args.everyText("deb").every((source) => source.startsWith("/"))))
     untranslatable(
       "it is not known whether deb is a URL or a path",
       "Write a download, and a command that installs it.",
     );
+
   const source = args.text("deb");
   const fetch = isUrl
     ? sh`file=$(mktemp --suffix=.deb) && trap 'rm -f "$file"' EXIT && curl -gfsSL -o "$file" ${source} || exit\n`
@@ -159,6 +169,7 @@ function aptKey(args: ModuleArguments): readonly ImportedResourceFields[] {
     !hasServer && (args.raw("id") === undefined || mayBeOmitted(args.value("id")))
       ? `id=$(${printKey(args)} | gpg --no-options --no-keyring --trust-model always --with-colons --show-keys | grep -m1 ^fpr: | cut -d: -f10) && test -n "$id"`
       : sh`id=${args.text("id")}`;
+
   // Listing a keyring creates it, and a check must change nothing.
   const isListed = `${keyring === undefined ? "" : sh`test -e ${keyring} && `}${program} list "$id" | grep -q ^pub`;
   if (args.choice("state", ["present", "absent"]) === "present") {
@@ -167,6 +178,7 @@ function aptKey(args: ModuleArguments): readonly ImportedResourceFields[] {
       : `${printKey(args)} | ${program} add -`;
     return [guardedCommandResource(add, `${findId} && ${isListed}`)];
   }
+
   args.ignore("url", "file", "data");
   return [guardedCommandResource(`${findId} && ${program} del "$id"`, `${findId} && ! { ${isListed}; }`)];
 }
@@ -181,6 +193,7 @@ for list in /etc/apt/sources.list /etc/apt/sources.list.d/*.list; do
   perl -ne 'exit 1 if ${isSource}' "$list" || ${action}
 done
 `;
+
   return guardedCommandResource(
     forEachList(`{\n    perl -i -ne 'print unless ${isSource}' "$list"\n    test -s "$list" || rm "$list"\n  }`),
     forEachList("exit 1"),
@@ -195,21 +208,29 @@ function aptRepository(args: ModuleArguments): readonly ImportedResourceFields[]
   args.ignore("update_cache", "validate_certs");
   if (/^0?644$/.test(String(args.raw("mode") ?? "644")) === false)
     untranslatable("the source list has a special mode", "Write it as a file.");
+
   const tidy = (text: string): string => text.replace(/ #.*/s, "").trim().replace(/\s+/g, " ");
   const written = tidy(args.text("repo"));
   const line = written.startsWith("{")
     ? withJinjaFilters(written, "split('#') | first | regex_findall('\\S+') | join(' ')")
     : written;
+
   const name = args.value("filename") ?? sourceListName(line, tidy(args.settled("repo") ?? ""));
-  if (name === undefined || mayBeOmitted(name) || args.everyText("repo").some((one) => one.startsWith("ppa:")))
+  if (
+    name === undefined ||
+    mayBeOmitted(name) ||
+    args.everyText("repo").some((repository) => repository.startsWith("ppa:"))
+  )
     untranslatable(
       "the name of the repository's file is not known",
       "Write a package_repository with its URL and key, and remove the old file.",
     );
+
   const present = { type: "line", path: `/etc/apt/sources.list.d/${String(name)}.list`, line, create: true };
   const state = args.presence();
   if (state === undefined) return [present];
   if (state === "absent") return [repositoryRemoval(line)];
+
   return [
     { ...present, when: `${toJinjaExpression(state)} != 'absent'` },
     { ...repositoryRemoval(line), when: `${toJinjaExpression(state)} == 'absent'` },
@@ -225,9 +246,10 @@ function pipRequirements(args: ModuleArguments): string {
     !known
       .join()
       .split(",")
-      .every((one) => /^\s*[\w.-]+(==([\w.+!-]+|\{\{.*\}\}))?$/.test(one))
+      .every((requirement) => /^\s*[\w.-]+(==([\w.+!-]+|\{\{.*\}\}))?$/.test(requirement))
   )
     untranslatable("only package names and exact versions can be checked with pip show");
+
   const version = args.value("version");
   if (mayBeOmitted(version)) untranslatable("the version may be omitted", "Write one command for each package.");
   const words = isList(names) ? shellWord(names) : withJinjaFilters(names, "map('quote') | join(' ')");
@@ -242,6 +264,7 @@ function pip(args: ModuleArguments): readonly ImportedResourceFields[] {
   const extra = args.settled("extra_args") ?? "";
   if (/[^\w\s=:/.,@+-]|(^|\s)(-[Utre]|--(upgrade|target|root|prefix|force|requirement|editable))/.test(extra))
     untranslatable("the result of extra_args cannot be checked with pip show");
+
   const verb = `${isAbsent ? "uninstall -y" : "install"} ${extra}`.trim().replace(/\s+/g, " ");
   const show = `${program} show "\${wanted%==*}"`;
   const check = isAbsent
@@ -250,6 +273,7 @@ function pip(args: ModuleArguments): readonly ImportedResourceFields[] {
   const unless = `for wanted in ${requirements}; do\n  ${check} || exit 1\ndone\n`;
   const install = guardedCommandResource(`${program} ${verb} ${requirements}`, unless, args.user);
   if (environment === undefined) return [install];
+
   const options = shellOptions({
     "--system-site-packages": args.isOn("virtualenv_site_packages"),
     "-p": args.value("virtualenv_python"),
@@ -260,10 +284,12 @@ function pip(args: ModuleArguments): readonly ImportedResourceFields[] {
 
 function debconf(args: ModuleArguments): readonly ImportedResourceFields[] {
   const type = args.choice("vtype", ["string", "boolean", "select", "multiselect"]);
-  const [name, question] = [args.text("name", "pkg"), args.text("question", "selection", "setting")];
+  const name = args.text("name", "pkg");
+  const question = args.text("question", "selection", "setting");
   const written = args.text("value", "answer");
   const value =
     type !== "boolean" ? written : containsJinja(written) ? withJinjaFilters(written, "lower") : written.toLowerCase();
+
   return [
     guardedCommandResource(
       sh`printf '%s\\n' ${`${name} ${question} ${type} ${value}`} | debconf-set-selections`,
@@ -276,7 +302,7 @@ function debconf(args: ModuleArguments): readonly ImportedResourceFields[] {
 function selection(args: ModuleArguments): readonly ImportedResourceFields[] {
   const name = args.text("name");
   const hold = args.choice("selection", ["hold", "install"]) === "hold";
-  if (args.everyText("name").every((one) => args.earlier.packages.has(one))) return [{ type: "package", name, hold }];
+  if (args.everyText("name").every((text) => args.earlier.packages.has(text))) return [{ type: "package", name, hold }];
   const isHeld = sh`dpkg --get-selections ${name} | grep -w hold$`;
   const run = sh`echo ${name} ${hold ? "hold" : "install"} | dpkg --set-selections`;
   return [guardedCommandResource(run, hold ? isHeld : `! ${isHeld}`)];

@@ -22,10 +22,12 @@ export function fileModeOf(args: ModuleArguments, key: string, isDirectory: bool
     );
     return octal;
   }
+
   if (containsJinja(mode) && args.possibleValues(key).some((value) => typeof value === "number"))
     untranslatable("the mode is a variable with a decimal number", "Quote it, with a leading zero.");
   if (typeof mode !== "string" || containsJinja(mode)) return mode;
   if (/^(0o)?[0-7]+$/.test(mode)) return mode.replace("o", "");
+
   const digits = new Map<string, number>();
   for (const clause of mode.split(",")) {
     const [, who = "?", rights = ""] =
@@ -33,6 +35,7 @@ export function fileModeOf(args: ModuleArguments, key: string, isDirectory: bool
     const digit = 4 * Number(rights.includes("r")) + 2 * Number(rights.includes("w")) + Number(rights.includes("x"));
     for (const letter of who.replace("a", "ugo")) digits.set(letter, digit);
   }
+
   if (digits.size !== 3 || digits.has("?"))
     untranslatable(`mode: ${mode} depends on the current mode`, "Write the mode in octal.");
   return `0${digits.get("u")}${digits.get("g")}${digits.get("o")}`;
@@ -56,6 +59,7 @@ export function newFileAttributes(args: ModuleArguments, isDirectory = false): I
   const optional = FILE_ATTRIBUTES.filter((key) => mayBeOmitted(stated[key])).map(
     (key) => ` + (['${key}'] if ${toJinjaExpression(stated[key] ?? null)} is none else [])`,
   );
+
   const fixed = kept.length === 0 ? undefined : kept;
   return {
     owner: owner === "root" ? undefined : owner,
@@ -71,6 +75,7 @@ export function mergedAttributes(
   later: ImportedResourceFields,
 ): ImportedResourceFields {
   if (typeof earlier.preserve === "string") return {};
+
   const states = (fields: ImportedResourceFields, key: string): boolean => {
     const hasDefaults = fields.type === "file" ? (fields.content ?? fields.source) !== undefined : !fields.recurse;
     return hasDefaults ? !ansibleList(fields.preserve).includes(key) : fields[key] !== undefined;
@@ -104,7 +109,7 @@ export function addedPermissions(args: ModuleArguments, path: string): readonly 
 /** Returns the path of the file that a task writes, appending the source's name if `dest` is a directory. */
 export function taskDestinationPath(args: ModuleArguments, sourceKey: "src" | "url"): string {
   const path = args.path("dest");
-  const isDirectory = (one: string): boolean => /(\/|\.d|\/sites-\w+)$/.test(one) || args.earlier.isDirectory(one);
+  const isDirectory = (path: string): boolean => /(\/|\.d|\/sites-\w+)$/.test(path) || args.earlier.isDirectory(path);
   if (!args.everyText("dest").every(isDirectory)) return path;
   let source = args.text(sourceKey);
   if (sourceKey === "url" && args.everyText("url").some((url) => url.includes("?")))

@@ -12,7 +12,7 @@ export function perlPattern(args: ModuleArguments, ...names: readonly string[]):
   return withPortableSyntax(text).replace(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|\$(?![|)]|$)|[@/]/gs, (part) => {
     if (part === "\\Z") return "\\z";
     if (part === "$") return "(?:$)";
-    return part.replace(/\\.|([$@/])/gs, (one, special) => (special ? `\\${one}` : one));
+    return part.replace(/\\.|([$@/])/gs, (match, special) => (special ? `\\${match}` : match));
   });
 }
 
@@ -46,6 +46,7 @@ function withEndOfLine(pattern: string): string {
     const next = parts.slice(index + 1).find(({ atom, count }) => !/^[$()]/.test(atom) && !/^([*?]|\{0)/.test(count));
     return next === undefined || next.atom === "|";
   };
+
   return parts
     .map(({ atom, count }, index) =>
       acceptsBreak(atom) && /^(\+\??)?$/.test(count) && isLast(index) ? `(?:${atom}${count}|$)` : atom + count,
@@ -66,7 +67,7 @@ export function translateLinePattern(args: ModuleArguments, ...names: readonly s
   if (typeof value !== "string") return value;
   if (
     containsJinja(value) &&
-    args.possibleResults(...names).some((one) => typeof one === "string" && forLines(one) !== one)
+    args.possibleResults(...names).some((result) => typeof result === "string" && forLines(result) !== result)
   )
     untranslatable("a variable holds a pattern that has another meaning in JavaScript", "Write a line with match.");
   return forLines(value);

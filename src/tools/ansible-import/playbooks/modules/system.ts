@@ -33,12 +33,15 @@ function service(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.ignore("no_block", "sleep", "use");
   const isMasked = args.raw("masked") === undefined ? undefined : args.isOn("masked");
   args.choice("scope", ["system"]);
+
   const reloadsManager = args.flag("daemon_reload", "daemon-reload");
-  const [name, enabled] = [args.value("name", "service", "unit"), args.flag("enabled")];
+  const name = args.value("name", "service", "unit");
+  const enabled = args.flag("enabled");
   const settled = args.settled("state");
   const state = settled === "restarted" || settled === "reloaded" ? settled : args.value("state");
   if (name === undefined || (state ?? enabled ?? isMasked) === undefined)
     return reloadsManager ? [{ type: "command", run: DAEMON_RELOAD }] : [];
+
   const unit = unitName(String(name), args.settled("name", "service", "unit") ?? "");
   const hasMask = sh`readlink ${`/etc/systemd/system/${unit}`} | grep -qx /dev/null`;
   if (isMasked) {
@@ -50,6 +53,7 @@ function service(args: ModuleArguments): readonly ImportedResourceFields[] {
       ...(state === undefined ? [] : [stop]),
     ];
   }
+
   // A `systemd_unit` resource refuses a masked unit with a clear error, so only a task without one needs a command.
   if ((state ?? enabled) === undefined) return [guardedCommandResource(sh`systemctl unmask ${unit}`, `! ${hasMask}`)];
   return [{ type: "systemd_unit", name: unit, state, enabled }];
@@ -65,10 +69,13 @@ function command(args: ModuleArguments, run: string): readonly ImportedResourceF
       untranslatable(`${name} has a wildcard, ~ or an environment variable`, "Write the check as unless.");
     return cwd === undefined || /^[/{]/.test(args.text(name)) ? args.path(name) : `${cwd}/${args.text(name)}`;
   };
-  const [creates, removes] = [path("creates"), path("removes")];
-  if (removes !== undefined && args.everyPath("removes").some((one) => args.earlier.writtenFiles.has(one)))
+  const creates = path("creates");
+
+  const removes = path("removes");
+  if (removes !== undefined && args.everyPath("removes").some((path) => args.earlier.writtenFiles.has(path)))
     untranslatable("it removes a file that an earlier task writes", "Let the command write that file itself.");
   if (removes === undefined) return [{ type: "command", run, creates, cwd, user: args.user }];
+
   return [
     {
       ...guardedCommandResource(
@@ -94,6 +101,7 @@ function withoutShell(args: ModuleArguments): string {
       );
     return sh`printf %s ${line} | xargs -x env`;
   }
+
   const escapeSpecial = (part: string, special: string | undefined): string => (special ? `\\${part}` : part);
   const escapeWord = (word: string): string =>
     word.replace(/"(?:\\.|[^"\\])*"|'[^']*'|\\.|([|&;<>()*?`#[]|\$(?![a-z_{]))/gis, (part, special) =>
@@ -157,6 +165,7 @@ function sysctl(args: ModuleArguments): readonly ImportedResourceFields[] {
   const isLive = [args.isOn("reload", true), args.isOn("sysctl_set")].includes(true);
   args.ignore("value");
   if (args.choice("state", ["present", "absent"]) === "absent") return [{ type: "line", path, match, state: "absent" }];
+
   const value = sysctlValue(args.text("value", "val"));
   const line = `${name}=${value}`;
   const live = guardedCommandResource(
@@ -178,7 +187,9 @@ function named(
 
 function alternatives(args: ModuleArguments): readonly ImportedResourceFields[] {
   args.choice("state", ["selected"]);
-  const [name, path] = [args.text("name"), args.path("path")];
+  const name = args.text("name");
+  const path = args.path("path");
+
   const link =
     args.raw("link") === undefined
       ? sh`"$(update-alternatives --query ${name} | sed -n 's/^Link: //p')"`
@@ -202,7 +213,8 @@ function capabilities(args: ModuleArguments): readonly ImportedResourceFields[] 
   const [, name, written = ""] =
     /^(cap_\w+)[+=]([eip]+)$/.exec(args.settled("capability", "cap")?.toLowerCase() ?? "") ??
     untranslatable("capability is not one fixed name with its flags");
-  const [path, flags] = [args.path("path", "key"), [...written].sort().join("")];
+  const path = args.path("path", "key");
+  const flags = [...written].sort().join("");
   const run = `${sh`file=${path}`} && old=$(getcap "$file") && setcap "\${old#"$file"} ${name}=${flags}" "$file"`;
   return [guardedCommandResource(run, sh`getcap ${path} | grep -qE ${`[ ,]${name}(,[a-z_,]+)?[=+]${flags}( |$)`}`)];
 }

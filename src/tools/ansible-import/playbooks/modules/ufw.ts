@@ -40,6 +40,7 @@ function rule(args: ModuleArguments): ImportedResourceFields {
   const direction = args.value("direction");
   if (mayBeOmitted(direction) || mayBeOmitted(args.value("rule")))
     untranslatable("the rule or its direction may be omitted", "Write one command for each rule.");
+
   // An empty argument counts as missing.
   const optional = (...names: readonly string[]): string | undefined =>
     args.raw(...names) === undefined || args.settled(...names) === "" ? undefined : String(args.valueAsText(...names));
@@ -62,6 +63,7 @@ function rule(args: ModuleArguments): ImportedResourceFields {
       app: optional("name", "app"),
       comment: optional("comment"),
     });
+
   return guardedCommandResource(
     `ufw${words}`,
     `answer=$(ufw --dry-run${words}) || exit\n${isDeleted ? KEEPS_ALL_RULES : SKIPS_RULE}`,

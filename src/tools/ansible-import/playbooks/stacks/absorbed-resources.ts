@@ -11,7 +11,9 @@ export function ownResources(
   { resources }: TaskTranslation,
   all: readonly TaskTranslation[],
 ): ImportedResourceFields[] {
-  return resources.filter((fields) => !all.some((one) => one.absorbed.has(fields) && isKept(one)));
+  return resources.filter(
+    (fields) => !all.some((translation) => translation.absorbed.has(fields) && isKept(translation)),
+  );
 }
 
 /** Returns the tasks whose resources a task's stack replaces. */

@@ -22,6 +22,7 @@ export function completeStacks(translations: readonly TaskTranslation[], context
   const declared = new Map<string, ImportedResourceFields>();
   for (const [index, translation] of translations.entries()) {
     if (translation.obstacle !== null || translation.resources[0]?.type !== "compose") continue;
+
     const earlier = translations.slice(0, index).filter(({ obstacle, triggers }) => obstacle === null && !triggers);
     const known = new Map(declared);
     const result = tryTranslate(() =>
@@ -68,7 +69,8 @@ function declareStack(
   const { files, env } =
     definition === undefined ? absorbFiles(draft, translation, earlier, context) : inlineFiles(definition);
   const { COMPOSE_PROJECT_NAME: nameInEnv, ...variables } = env;
-  const mainName = ansibleList(draft.files)[0] ?? MAIN_FILES.find((one) => files.has(one));
+
+  const mainName = ansibleList(draft.files)[0] ?? MAIN_FILES.find((file) => files.has(file));
   const main =
     files.get(String(mainName)) ??
     untranslatable(
@@ -77,6 +79,7 @@ function declareStack(
     );
   const name = draft.name ?? nameInEnv ?? projectNameIn(textOf(main, context)) ?? nameOfDirectory(draft, translation);
   const source = ship(`stack-${slugify(translation.settle(String(name)))}`, files, translation, context);
+
   if (translation.triggers !== undefined) {
     delete translation.triggers;
     context.project.note(translation.task, {
@@ -88,10 +91,12 @@ function declareStack(
       reason: "the stack is kept running, and no longer restarted by every run",
       instead: "Add restarts to what it reads without mounting it.",
     });
+
   const templates = [...files].flatMap(([file, { isTemplate }]) => (isTemplate ? file : []));
   const modes = [...files].flatMap(([file, { mode, isTemplate }]) =>
     mode === undefined || (!isTemplate && /^0?644$/.test(String(mode))) ? [] : [[file, mode] as const],
   );
+
   return {
     ...fields,
     name,
@@ -125,11 +130,13 @@ function absorbFiles(
     for (const name of from.reads) translation.reads.add(name);
     for (const [name, obstacle] of from.awaited) translation.awaited.set(name, obstacle);
   }
+
   if (altered.length > 0)
     addCaveat(translation, {
       reason: `the stack does not keep the owner, directory mode or validate of ${[...new Set(altered)].join(", ")}`,
       instead: "Its files belong to root, in directories of mode 0755. Check that the containers can use them.",
     });
+
   const envFile = files.get(".env");
   const env = envFile === undefined ? {} : envVariables(textOf(envFile, context), envFile.isTemplate);
   if (containsJinja(env))
@@ -163,7 +170,10 @@ function ship(
   translation: TaskTranslation,
   { shipped }: StackContext,
 ): string {
-  const source = availableName(wanted, (one) => ![...shipped.keys()].some((name) => `${name}/`.startsWith(`${one}/`)));
+  const source = availableName(
+    wanted,
+    (candidate) => ![...shipped.keys()].some((name) => `${name}/`.startsWith(`${candidate}/`)),
+  );
   const added = [...files].map(([name, { content }]): [string, ShippedSource] => [`${source}/${name}`, content]);
   for (const [name, content] of added) shipped.set(name, content);
   translation.files = new Map([...translation.files, ...added]);

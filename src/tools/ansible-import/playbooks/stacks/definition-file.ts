@@ -15,11 +15,14 @@ export function definitionFile(definition: TemplateValue): DefinitionFile {
   const tags: string[] = [];
   const placeholder = (text: string): string =>
     containsJinja(text) ? `rollcall-tag-${tags.push(withJinjaFilters(text, "to_json")) - 1}` : text;
+
   const convert = (value: TemplateValue): TemplateValue => {
     if (isList(value)) return value.map(convert);
     if (!isMap(value)) return typeof value === "string" ? placeholder(value) : value;
     if (!("secret_ref" in value))
-      return Object.fromEntries(Object.entries(mapValues(value, convert)).map(([key, one]) => [placeholder(key), one]));
+      return Object.fromEntries(
+        Object.entries(mapValues(value, convert)).map(([key, item]) => [placeholder(key), item]),
+      );
     const name = `SECRET_${Object.keys(env).length + 1}`;
     env[name] = value;
     return `\${${name}}`;

@@ -8,6 +8,7 @@ export function envVariables(text: string, isTemplate: boolean): Readonly<Record
   const instead = "Write a compose resource, with the variables under env.";
   if (isTemplate ? /\{%/.test(text) : /\{[{%#]/.test(text))
     untranslatable(`its .env has ${isTemplate ? "a {% … %} statement" : "braces that Jinja would read"}`, instead);
+
   const { masked, unmask } = maskJinjaTags(text.replace(/\{#.*?#\}/gs, (comment) => comment.replace(/[^\n]/g, "")));
   const entries = masked.split(/\r?\n/).flatMap((line, index) => {
     if (/^\s*(#|$)/.test(line)) return [];

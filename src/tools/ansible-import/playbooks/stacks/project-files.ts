@@ -52,26 +52,30 @@ export function findProjectFiles(
       return isInside ? { name: path.slice(directory.length + 1), fields, from } : [];
     }),
   );
+
   const isNeeded = (name: string): boolean => READ_BY_COMPOSE.test(name) || ansibleList(stack.files).includes(name);
   const files = new Map<string, ProjectFile>();
-  const absorbed = resources.filter((one) => {
-    const own = filesOf(one);
+  const absorbed = resources.filter((resource) => {
+    const own = filesOf(resource);
     const needed = [...own.keys()].find(isNeeded);
-    const obstacle = findObstacle(one, stack, resources);
+    const obstacle = findObstacle(resource, stack, resources);
     if (needed !== undefined && obstacle !== null)
       untranslatable(`${needed} ${obstacle}`, "Write a compose resource, with that file in its source.");
+
     const isAltering = resources.some(
-      (other) => other.name !== "" && contains(other, one.name) && hasOwnAttributes(other),
+      (other) => other.name !== "" && contains(other, resource.name) && hasOwnAttributes(other),
     );
     if (own.size === 0 || (needed === undefined && (obstacle !== null || isAltering))) return false;
+
     for (const [name, file] of own) files.set(name, file);
     return true;
   });
+
   const directories = resources.filter(
-    (one) =>
-      one.fields.type === "directory" &&
-      !absorbed.includes(one) &&
-      [...files.keys()].some((name) => contains(one, name)),
+    (resource) =>
+      resource.fields.type === "directory" &&
+      !absorbed.includes(resource) &&
+      [...files.keys()].some((name) => contains(resource, name)),
   );
   const all = [...directories, ...absorbed];
   return { files, absorbed: all, altered: all.filter(hasOwnAttributes).map(({ fields }) => String(fields.path)) };
@@ -94,7 +98,7 @@ function findObstacle(
 ): string | null {
   if (fields.for_each !== undefined || containsJinja(name) || containsJinja(fields.source))
     return "is chosen by a variable or a loop";
-  if (ansibleList(fields.when).some((one) => !ansibleList(stack.when).includes(one)))
+  if (ansibleList(fields.when).some((entry) => !ansibleList(stack.when).includes(entry)))
     return "has a condition of its own";
   if (fields.create_only !== undefined) return "is written only once";
   if (typeof fields.content === "object") return "is a secret as a whole";
@@ -109,6 +113,7 @@ function filesOf({ name, fields, from }: ProjectResource): ReadonlyMap<string, P
     const shipped = from.files.get(String(source)) ?? { text: String(content) };
     return new Map([[name, { content: shipped, isTemplate: template === true, mode }]]);
   }
+
   const tree = [...from.files].filter(([stored]) => stored.startsWith(`${String(source)}/`));
   return new Map(
     tree.map(([stored, shipped]) => [
