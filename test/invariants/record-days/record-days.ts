@@ -223,7 +223,6 @@ export class RecordDays {
     const answer = await command().catch((error) => {
       if (!(error instanceof ControllerKilled)) throw error;
     });
-    await restoreRecords?.();
 
     this.story.push(answer?.text ?? "killed");
     this.desk.faults = [];
@@ -235,8 +234,10 @@ export class RecordDays {
       expect(answer?.text ?? "", "a role without data got a question").not.toMatch(/step without rollback|older than/);
     if (this.isCopy) return answer;
 
-    await this.#checkReports();
+    // The advice is this version's, so it is tried on what this version has stored.
     for (const advised of advisedCommands(answer?.text ?? "")) await this.#followOnCopy(advised);
+    await restoreRecords?.();
+    await this.#checkReports();
     return answer;
   }
 
