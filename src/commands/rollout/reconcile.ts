@@ -52,7 +52,10 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
 }
 
 function missingReason({ takeOverLock, mainRewritten, stateLost, reason }: ReconcileOptions): Refusal | null {
-  if (!(takeOverLock || mainRewritten || stateLost) || (reason ?? "").trim() !== "") return null;
+  const overrides = takeOverLock || mainRewritten || stateLost;
+  const hasReason = (reason ?? "").trim() !== "";
+  if (!overrides || hasReason) return null;
+
   const flag = takeOverLock ? "--take-over-lock" : mainRewritten ? "--main-rewritten" : "--state-lost";
   return { code: "reason-missing", message: `${flag} needs --reason`, hint: `give a reason: ${flag} --reason "…"` };
 }

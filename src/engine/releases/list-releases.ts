@@ -164,19 +164,18 @@ class ReleaseReader {
   async #join(commits: readonly RecordedCommit[], nodes: readonly Node[]): Promise<readonly Commits[]> {
     const joined: Commits[] = [];
     for (const next of commits) {
+      const previous = joined.at(-1);
+      const hasSameFate = Boolean(rollbackOf(previous)) === Boolean(next.rolledBackBy);
       // After `start`, a release runs again, whether with its own commit or with a later one.
-      const last = [joined.at(-1)].find(
-        (release) => !rollbackOf(release) === !next.rolledBackBy || release?.at(-1)?.wasStarted,
-      );
+      const mayJoin = hasSameFate || previous?.at(-1)?.wasStarted === true;
+      const lastVerified = joined.findLast((release) => this.#stateOf(release) === "verified");
 
-      let same: Commits | undefined;
-      for (const release of [last, joined.findLast((other) => this.#stateOf(other) === "verified")])
-        if (
-          release &&
-          !same &&
-          (await declareAlike(this.#unit, nodes, [release[0].commit, next.commit], this.#commits))
-        )
-          same = release;
+      const ifAlike = async (release: Commits | undefined): Promise<Commits | undefined> => {
+        if (release === undefined) return undefined;
+        const isAlike = await declareAlike(this.#unit, nodes, [release[0].commit, next.commit], this.#commits);
+        return isAlike ? release : undefined;
+      };
+      const same = (await ifAlike(mayJoin ? previous : undefined)) ?? (await ifAlike(lastVerified));
 
       if (same === undefined) joined.push([next]);
       else joined[joined.indexOf(same)] = [...same, next];
@@ -216,7 +215,8 @@ class ReleaseReader {
     const [first] = attempts;
     const latest = attempts.findLast((attempt) => attempt.result === "verified") ?? attempts.at(-1);
     const result = this.#resultOf(commits);
-    if (first === undefined || latest === undefined || (result === "unfinished" && nodes.length === 0)) return [];
+    const hasLeftNothing = result === "unfinished" && nodes.length === 0;
+    if (first === undefined || latest === undefined || hasLeftNothing) return [];
 
     const { commit, generation, at } = first;
     const byNode = groupBy(

@@ -32,7 +32,10 @@ export async function describeReplacedMachines(
     const own = [...node.aliases, node.name].flatMap((name) => byName.get(name) ?? []);
     for (const [index, next] of own.entries()) {
       const last = own[index - 1];
-      if (last === undefined || last.machine === next.machine || next.generation <= target.latest.generation) continue;
+      const isNewMachine = last !== undefined && last.machine !== next.machine;
+      const isAfterTarget = next.generation > target.latest.generation;
+      if (!isNewMachine || !isAfterTarget) continue;
+
       if (await keepsOwnValues(unit, { node, target }, fleet)) break;
       if (await changesOwnValues(unit, node, [last, own.at(-1) ?? next], fleet))
         found.push(`${node.name} is another machine now, and would get the variables of the earlier one`);

@@ -89,7 +89,8 @@ async function tryChoices(
       const key = [...new Set(changes.map((change) => change.commit))].sort().join();
       // A single stage is another reading only if it undoes less.
       const isOffered = [asked.stage, stage].some((name) => steps.has(`${name} ${key}`));
-      if (key === "" || isOffered || (pull && !changes.some((change) => change.pull_request === pull))) continue;
+      const undoesPull = !pull || changes.some((change) => change.pull_request === pull);
+      if (changes.length === 0 || isOffered || !undoesPull) continue;
 
       const choice = { ...asked, to: await nameRelease(roles, commit), stage };
       const refusal = await trial(choice);

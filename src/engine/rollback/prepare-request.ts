@@ -25,11 +25,8 @@ export async function prepareRequest(
   fleet: MergedFleet,
 ): Promise<readonly PreparedRollback[] | AdvisedRefusal> {
   try {
-    const prepared = await prepareRoles(
-      await readRoles(asked, fleet, asked.to ? MAX_RELEASES : USUAL_DEPTH),
-      asked,
-      fleet,
-    );
+    const roles = await readRoles(asked, fleet, asked.to ? MAX_RELEASES : USUAL_DEPTH);
+    const prepared = await prepareRoles(roles, asked, fleet);
     if (!("code" in prepared)) return prepared;
 
     const { code, message, hint, alternative = [] } = prepared;
@@ -67,6 +64,8 @@ export async function adviseRevert(
 ): Promise<AdvisedRefusal> {
   let handover: Handover | undefined;
   for (const unit of units) handover ??= await findHandover(unit, fleet);
+
+  // The revert of the handover itself would not undo the change before it.
   const own = pullRequest && handover?.commit !== pullRequest.after ? pullRequest : null;
   const ownRevert = own === null ? [] : adviseTriedRevert("", `#${own.number}`, await fleet.main.tryRevert(own.after));
   const reverts =
@@ -151,6 +150,7 @@ async function prepareRole(
   if (damage !== undefined) return { code: "record-damaged", message: damage.detail, hint: damage.advice };
   if (!unit.enforced)
     return { code: NOTHING_TO_ROLL_BACK, message: `${unit.id} is only observed`, hint: [{ do: "revert-commit" }] };
+
   const scope = inStage(role, asked.stage);
   const targets = await (commit === null
     ? selectTargets(scope, asked.pullRequest)

@@ -42,12 +42,15 @@ export async function prepareRollback(
 
   const log = pins.find(({ from }) => from !== null)?.from?.unit_digest;
   if (log === undefined || targets.size === 0) return nothingToRollBack(unit.id, asked);
+
+  const isHeld = last?.endedBy === null;
   // During the hold, a script may repeat its command until that succeeds. Afterwards it can only be a new request.
-  if (last?.endedBy !== null && isFinished(role, moves, kept)) return alreadyReturned(unit.id, targets);
+  if (!isHeld && isFinished(role, moves, kept)) return alreadyReturned(unit.id, targets);
 
   const undone = [...targets].map(([stage, target]) => releasesAfter(stage, target));
   const isNew = undone.flat().some(({ state }) => state !== "rolled-back");
-  const earlier = kept.size > 0 && (last?.endedBy === null || !isNew) ? last : undefined;
+  const extendsLast = kept.size > 0 && (isHeld || !isNew);
+  const earlier = extendsLast ? last : undefined;
   const isContinued = earlier !== undefined && !isNew;
   const span = joinSpans(earlier?.span, await spanOf(unit.id, targets, fleet), role.stages);
   if (await goesTooFar(unit, targets, asked, fleet)) return refuseSeveral(span);
@@ -120,12 +123,12 @@ function isFinished({ stages }: RoleReleases, moves: readonly Move[], kept: Read
 
 /** Returns whether a node has nothing left to do for its pin. One that has been replaced gets the release like any new machine. */
 function hasReturned({ marker, commit }: RunningVersion, pin: RollbackPin | undefined): boolean {
-  return (
-    !pin?.from ||
-    (marker.result === "converged" &&
-      !marker.drained &&
-      (commit === pin.to.commit || (marker.digest === pin.to.digest && !changesOnlyRules(pin))))
-  );
+  if (!pin?.from) return true;
+
+  const isInService = marker.result === "converged" && !marker.drained;
+  // A change of the drain alone leaves the digest as it is.
+  const hasSameContent = marker.digest === pin.to.digest && !changesOnlyRules(pin);
+  return isInService && (commit === pin.to.commit || hasSameContent);
 }
 
 /** Returns the pins of the stages that have returned. They name the latest visits, so that failed nodes are tried again. */

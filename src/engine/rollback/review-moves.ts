@@ -130,7 +130,10 @@ const PURGED_LATER = "; purge removes it once main no longer declares it";
 
 /** Returns the paths of an addition that `purge` must spare. A directory may hold data, so it goes only if it is empty. */
 function pathsToKeep({ earlier, later }: ResourcePair, stays: boolean, purged: ReadonlySet<string>): readonly string[] {
-  if (earlier !== undefined || later === undefined || !(stays || resourceProvides(later.spec, "directory"))) return [];
+  const isAddition = earlier === undefined && later !== undefined;
+  if (!isAddition) return [];
+  if (!stays && !resourceProvides(later.spec, "directory")) return [];
+
   return pathsOf(later).filter((path) => directoriesAbove(path).some((directory) => purged.has(directory)));
 }
 
@@ -225,9 +228,10 @@ function whyUnrestorable({ id, earlier, later }: ResourcePair, { state }: Merged
 
 function whatStays({ id, earlier, later }: ResourcePair): string | null {
   if (earlier?.isWithheld) return `${id} is not restored, because that could bring back revoked access`;
-  if (later === undefined || isHealthCheck(later.spec) || (earlier !== undefined && !hasMoved(earlier, later)))
-    return null;
-  return isRemovedByRollback(later) ? null : `${id} is new in the release, and is not undone`;
+  if (later === undefined || isHealthCheck(later.spec)) return null;
+
+  const isRestoredInPlace = earlier !== undefined && !hasMoved(earlier, later);
+  return isRestoredInPlace || isRemovedByRollback(later) ? null : `${id} is new in the release, and is not undone`;
 }
 
 function describeSpared({ marker }: RunningVersion, loaded: LoadedVersion | undefined): readonly string[] {

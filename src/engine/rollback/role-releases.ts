@@ -55,6 +55,9 @@ export async function reverts(
   const states = await Promise.all(commits.map((commit) => fleet.commits.load(commit, unit, TODAY)));
   return nodes.every((node) => {
     const [earlier, release, later] = states.map((state) => state && renderingOf(state, unit, node));
-    return earlier && release && later && (earlier.key === release.key || isRevert(later, earlier, release));
+    if (!earlier || !release || !later) return false;
+
+    const wasUnchanged = earlier.key === release.key;
+    return wasUnchanged || isRevert(later, earlier, release);
   });
 }

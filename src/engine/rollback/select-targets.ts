@@ -24,8 +24,9 @@ export async function selectTargets(role: RoleReleases, pull: PullRequest | null
     return release === undefined ? [] : [[stage, release] as const];
   });
   const targets = await (pull === null ? undoLastChange(role, running) : undoPullRequest(role, running, pull));
-  const [stage, target] =
-    ("code" in targets ? undefined : [...targets].find(([, release]) => release.isDoubtful)) ?? [];
+  if ("code" in targets) return targets;
+
+  const [stage, target] = [...targets].find(([, release]) => release.isDoubtful) ?? [];
   if (stage === undefined || target === undefined) return targets;
 
   return ambiguous(
@@ -55,7 +56,9 @@ async function followReturned(
   for (const [stage, release] of running.filter(([stage]) => !returned.has(stage)))
     for (const [leader, target] of returned) {
       if (await isAlike(role, stage, release.commit, target.commit)) continue;
-      if (await findAlike(role, stage, leader.releases.slice(0, leader.releases.indexOf(target)), release.commit)) {
+
+      const rolledBack = leader.releases.slice(0, leader.releases.indexOf(target));
+      if (await findAlike(role, stage, rolledBack, release.commit)) {
         const verified = stage.releases.filter(({ state }) => state === "verified");
         const own = (await findAlike(role, stage, verified, target.commit)) ?? releaseBefore(stage, release);
         if (own !== undefined) targets.set(stage, own);
@@ -68,21 +71,25 @@ async function undoNewest(role: RoleReleases, running: readonly Running[]): Prom
   const [lead, ...others] = running.toSorted(([, a], [, b]) => b.generation - a.generation);
   if (lead === undefined) return new Map();
 
-  const before = releaseBefore(...lead);
-  const targets = new Map(before === undefined ? [] : [[lead[0], before]]);
+  const [leader, newest] = lead;
+  const before = releaseBefore(leader, newest);
+  const targets = new Map(before === undefined ? [] : [[leader, before]]);
   for (const [stage, release] of others) {
     const own = releaseBefore(stage, release);
-    if (await isAlike(role, stage, release.commit, lead[1].commit)) {
-      if (own === undefined || (before && (await isAlike(role, stage, release.commit, before.commit)))) continue;
+    if (await isAlike(role, stage, release.commit, newest.commit)) {
+      if (own === undefined) continue;
+      const isUnaffected = before !== undefined && (await isAlike(role, stage, release.commit, before.commit));
+      if (isUnaffected) continue;
+
       // An older release that changed nothing for the leading stage is another change.
       const isOther =
-        release.generation < lead[1].generation && (await isAlike(role, lead[0], own.commit, release.commit));
+        release.generation < newest.generation && (await isAlike(role, leader, own.commit, release.commit));
       if (!isOther) targets.set(stage, own);
       continue;
     }
 
     // A stage that runs the revert has already returned.
-    const hasReturned = own && (await reverts(role, stage, [own.commit, release.commit, lead[1].commit]));
+    const hasReturned = own && (await reverts(role, stage, [own.commit, release.commit, newest.commit]));
     return hasReturned ? undoNewest(role, others) : ambiguousStage(role, running);
   }
 
@@ -99,8 +106,9 @@ async function undoPullRequest(
   const failed: Running[] = [];
   for (const [stage, release] of running) {
     const [newest = release] = stage.releases;
-    if (!(await contains(role, newest, pull)) || (await isAlike(role, stage, pull.before ?? pull.after, pull.after)))
-      continue;
+    const hasArrived = await contains(role, newest, pull);
+    const hasChangedStage = hasArrived && !(await isAlike(role, stage, pull.before ?? pull.after, pull.after));
+    if (!hasChangedStage) continue;
 
     if (hasFailedSince([stage, release])) {
       if (!(await isAlike(role, stage, newest.commit, pull.after))) return refuseAfterFailure(role, [stage, release]);
@@ -126,7 +134,9 @@ async function releaseWithout(
   if (returned !== undefined && !(await contains(role, returned, pull))) return returned;
   if (target === undefined || !(await contains(role, release, pull))) return undefined;
   if (await reverts(role, stage, [before ?? after, after, release.commit])) return undefined;
-  if ((await isAlike(role, stage, release.commit, after)) && !(await contains(role, target, pull))) return target;
+
+  const isNewestChange = (await isAlike(role, stage, release.commit, after)) && !(await contains(role, target, pull));
+  if (isNewestChange) return target;
   return ambiguous(`#${number} is not the newest change of ${role.unit} that ${describeStage(stage)} runs`);
 }
 

@@ -41,7 +41,9 @@ export function commandsOfNodesThatStayOut(
   nodes: ReadonlyMap<string, Node>,
 ): DrainCommand[] {
   const { drainedNodes, versions } = availability;
-  return drainedNodes.flatMap(({ node: name, role: roleName, isOut, hasFailed, hosts }) => {
+  const stayingOut = drainedNodes.filter(({ isOut, hasFailed }) => isOut && !hasFailed);
+
+  return stayingOut.flatMap(({ node: name, role: roleName, hosts }) => {
     const node = nodes.get(name);
     const known = [
       versions.attempted(roleName, name),
@@ -49,7 +51,7 @@ export function commandsOfNodesThatStayOut(
       versions.verified(roleName, name),
     ];
     const role = known.find((version) => version?.drain);
-    return isOut && !hasFailed && node && role ? hosts.map((host) => ({ role, host, node })) : [];
+    return node && role ? hosts.map((host) => ({ role, host, node })) : [];
   });
 }
 

@@ -141,10 +141,13 @@ async function visitsOfDeployedVersion(
   context: DrainContext,
 ): Promise<Visits | null> {
   const { state, commits, allPlans } = context;
-  const plans = commits === undefined ? [] : allPlans();
+  if (commits === undefined) return null;
+
+  const plans = allPlans();
   const version = plans.find((plan) => plan.unit.id === unit)?.deployed.find((candidate) => candidate.node === node);
-  if (commits === undefined || version?.proof.digest !== proved?.digest || version?.condition === "partial")
-    return null;
+  const isWhollyVerified = version?.proof.digest === proved?.digest && version?.condition !== "partial";
+  if (!isWhollyVerified) return null;
+
   const fleet = await loadDeployedFleet(state, plans, new Set([node]), commits);
   return fleet.loaded.some((other) => other.version === version) ? visitsForDeployedFleet(fleet, context) : null;
 }

@@ -222,12 +222,15 @@ export class RunningWave {
     const { visits, run } = this.#context;
     const { node } = target;
     const unprepared = await visits.prepare(this.unit, target, run);
-    if (unprepared !== null || !this.#drains || marker === undefined || !this.drains(node)) return unprepared;
+    if (unprepared !== null) return unprepared;
+    if (!this.#drains || marker === undefined || !this.drains(node)) return null;
+
     const failure = await this.#drains.takeOut(node);
     if (failure === null) {
       this.#results.drainedNodes.add(node);
       return null;
     }
+
     const outcome = { node, outcome: "failed", message: failure.message, cause: failure.cause } as const;
     run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
     return { outcome, marker: failure.isUndone ? null : { ...marker, result: "differs" }, newReport: null, drift: [] };
@@ -283,7 +286,10 @@ export class RunningWave {
     if (!this.#results.recordIfConclusive(target.node, done)) return;
     const { node, action } = target;
     const isChanged = action === "converge" && this.#results.earlierMarkers.has(node);
-    if (!isChanged || !this.unit.pace.interrupts || done.isUnhealthy || done.marker?.result !== "converged") return;
+    const hasSucceeded = !done.isUnhealthy && done.marker?.result === "converged";
+    const canFailLate = isChanged && hasSucceeded && this.unit.pace.interrupts;
+    if (!canFailLate) return;
+
     const { visits, run } = this.#context;
     const { rollback = null, withheld, isolation = null } = done;
     this.#applied.push({

@@ -84,7 +84,9 @@ function openUnlessAnswered(ended: ConvergeResult): ConvergeResult {
 /** Has the node save the logs of a failure that it has not seen itself, and that is not rolled back. */
 export async function withSavedLogs(ended: ConvergeResult, run: RunContext): Promise<ConvergeResult> {
   const { outcome, after, acted, undo, isUnreachable } = ended;
-  if (outcome.outcome !== "not-converged" || after === null || !acted || undo !== null || isUnreachable) return ended;
+  const hasFailedAndStayed = outcome.outcome === "not-converged" && acted && undo === null;
+  if (!hasFailedAndStayed || after === null || isUnreachable) return ended;
+
   const saved = await applySteps(after, [], run, { savesLogs: true, queries: NO_QUERIES });
   if (saved.kind === "failure") return ended;
   const { fence, lastRun } = saved.after.facts;

@@ -75,8 +75,11 @@ export class Visits {
     if (unit.independent === true) return;
     await inParallel(names, run.parallel, async (name) => {
       const observed = this.checks.observedFor(unit, name);
-      const again = observed === null ? null : await uploadMissingPayloads(observed, run);
-      if (observed === null || again === null || (again.kind === "observed" && again.observed === observed)) return;
+      if (observed === null) return;
+
+      const again = await uploadMissingPayloads(observed, run);
+      const isUnchanged = again === null || (again.kind === "observed" && again.observed === observed);
+      if (isUnchanged) return;
       this.checks.store(name, again.kind === "left" ? again : this.checks.forAllUnits(again.observed), run);
     });
   }
@@ -270,11 +273,13 @@ export class Visits {
   interrupts(units: readonly Unit[], name: string): boolean {
     return units.some((unit) => {
       const observed = unit.repeats && unit.reboot === "never" ? this.checks.observedFor(unit, name) : null;
-      if (
-        observed === null ||
-        observed.entries.some(({ role, release }) => release !== undefined || role.name !== ownerOf(unit.id))
-      )
-        return true;
+      if (observed === null) return true;
+
+      const changesOnlyItself = observed.entries.every(
+        ({ role, release }) => release === undefined && role.name === ownerOf(unit.id),
+      );
+      if (!changesOnlyItself) return true;
+
       const services = observed.work.roles.flatMap(declaredServices);
       return services.some((service) => !service.state(observed.facts)?.isInactive);
     });

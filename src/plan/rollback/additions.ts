@@ -14,8 +14,10 @@ export function isRemovedByRollback(resource: DeclaredResource): boolean {
   const { spec } = resource;
   const type = resourceType(spec.type);
   const removal = type.removal(spec);
-  if (removal === null || removal === "stays" || ("create_only" in spec && spec.create_only === true)) return false;
-  if (type.provides === "package" || type.provides === "account" || type.provides === "group") return false;
+  const mayHoldData = "create_only" in spec && spec.create_only === true;
+  const isPackageOrAccount = type.provides === "package" || type.provides === "account" || type.provides === "group";
+  if (removal === null || removal === "stays" || mayHoldData || isPackageOrAccount) return false;
+
   return type.writes(resource).every(({ path }) => trustCodeOf(path) === null);
 }
 
@@ -40,8 +42,10 @@ export function withAdditionsRemoved(owned: OwnedFact, roles: readonly Applicabl
     const { resources: earlier = [], returnsFrom: later = [] } = roles.find(({ name }) => name === entry.role) ?? {};
     const added = later.find(({ spec }) => spec.id === entry.id);
     const before = earlier.find(({ spec }) => spec.id === entry.id);
-    if (added === undefined || (before !== undefined && !(hasMoved(before, added) && isEntryOf(added, entry))))
-      return entry;
+    if (added === undefined) return entry;
+
+    const isNewPlace = before === undefined || (hasMoved(before, added) && isEntryOf(added, entry));
+    if (!isNewPlace) return entry;
     if (entry.removal === null || !isRemovedByRollback(added)) return { ...entry, on_release: "keep" };
     return { ...entry, on_release: "remove", removal: { ...entry.removal, ...triggersOf(added, later, facts) } };
   });

@@ -12,9 +12,11 @@ export function pinnedVersion(
   seen: NodeObservedSummary | undefined,
   observedState: ObservedState,
 ): DeployedVersion | null {
-  const pin = seen && rollback?.pins.get(seen.node.name);
-  const marker = pin && seen?.state?.markers.find(({ unit }) => unit === rollback?.unit);
-  if (!rollback || !seen || !pin || !marker || marker.result === "released") return null;
+  if (rollback === undefined || seen === undefined) return null;
+
+  const pin = rollback.pins.get(seen.node.name);
+  const marker = seen.state?.markers.find(({ unit }) => unit === rollback.unit);
+  if (pin === undefined || marker === undefined || marker.result === "released") return null;
 
   const node = seen.node.name;
   const isAttempt = marker.digest === pin.to.digest && marker.result !== "converged";

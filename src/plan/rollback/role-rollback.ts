@@ -26,8 +26,10 @@ export function roleRollbacks(state: DesiredState, observedState: ObservedState)
 function evaluate(logged: LoggedRollback, state: DesiredState): Omit<RoleRollback, "history"> {
   const { unit, request, endedBy } = logged;
   const pins = byCurrentName(endedBy === "operator" ? [] : request.pins, state.nodes);
+
   // A request that arrives during a run has not been compared with main, and holds.
-  const check = [state.holdChecks?.get(unit)].find((candidate) => candidate?.number === request.number);
+  const lastCheck = state.holdChecks?.get(unit);
+  const check = lastCheck?.number === request.number ? lastCheck : undefined;
   const { remains = [], heirs = [], isUncompared = false } = check ?? {};
   return { ...logged, pins, remains, heirs, isUncompared, isHolding: endedBy === null && check?.isCorrected !== true };
 }

@@ -192,8 +192,10 @@ function becauseOf(due: readonly DueTarget[], rollout: Rollout | null): StartAct
 function openFirst(waves: WaveList["waves"], now: readonly DueTarget[], request: WaveRequest): WaveList["waves"] {
   const open = now.filter(({ isOpen, candidate }) => isOpen || (request.unit.yieldsToRoles && candidate.halfway));
   const hasCanaryWave = request.proved.length === 0 && request.unit.strategy !== "safe";
-  if (!isAction(request) && (hasCanaryWave || request.rollout?.forced || failureHold(open, request) === null))
-    return waves;
+  const blocksRollout = (): boolean =>
+    !hasCanaryWave && !request.rollout?.forced && failureHold(open, request) !== null;
+  if (!isAction(request) && !blocksRollout()) return waves;
+
   const names = new Set(open.map(({ candidate: { node } }) => node));
   const first = waves.flat().filter((node) => names.has(node));
   const ahead = isAction(request) ? [first.slice(0, 1), first.slice(1)] : [first];

@@ -54,7 +54,8 @@ export async function findChangeOutsideRoleFiles(
 ): Promise<RevertAmbiguity | null> {
   const { roles, groups } = readDraft(now);
   const isGiven = groups.some(({ value }) => value.roles.includes(ownerOf(unit)));
-  if (!isGiven && !roles.some(({ stem, value }) => stem === ownerOf(unit) && value.syntax === "jinja")) return null;
+  const readsVariables = roles.some(({ stem, value }) => stem === ownerOf(unit) && value.syntax === "jinja");
+  if (!isGiven && !readsVariables) return null;
 
   const nodesIn = (state: DesiredState | null) => state?.nodes.filter((node) => renderingOf(state, unit, node)) ?? [];
   for await (const { commit, before, after } of changesOf({ units: [unit] }, ports)) {
@@ -65,7 +66,8 @@ export async function findChangeOutsideRoleFiles(
     if (earlier.content(name, before) !== earlier.content(name, after)) return null;
     // A new peer or a rotated secret is no release.
     const states = [loadWithPeers(before, after, name)?.state ?? had, has] as const;
-    if (nodesIn(states[0]).length > 0 && nodesIn(has).length > 0 && !renderAlike(states, unit, nodesIn(has)))
+    const isAssignedInBoth = states.every((state) => nodesIn(state).length > 0);
+    if (isAssignedInBoth && !renderAlike(states, unit, nodesIn(has)))
       return { why: `the last change of ${unit} is a value outside the role`, commits: [commit] };
   }
   return null;

@@ -48,7 +48,8 @@ function partsOf(write: FileWrite, now: DesiredFiles): readonly Omission[] {
   const isManifest = fileKind(path).kind === "role";
   const main = now.read(path)?.bytes();
   const written = bytesOf(write);
-  if (main === undefined || written === null || !(isManifest || hasSettings(path))) return [];
+  const hasParts = isManifest || hasSettings(path);
+  if (main === undefined || written === null || !hasParts) return [];
 
   const edit =
     (change: (bytes: Uint8Array) => string | null): Omission =>

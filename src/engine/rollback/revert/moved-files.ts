@@ -49,7 +49,9 @@ function revertMovedFile(
   if (copy !== undefined && otherCopy === undefined) return [restored(copy)];
 
   const [heir, otherHeir] = heirs;
-  if (changed === undefined && !isManifest && heir !== undefined && otherHeir === undefined) {
+  const isDeletedFile = changed === undefined && !isManifest;
+  const hasOneHeir = heir !== undefined && otherHeir === undefined;
+  if (isDeletedFile && hasOneHeir) {
     const target = roleFilesDirectory(heir) + path.slice(roleFilesDirectory(roleOfFile(path) ?? "").length);
     return now.read(path) === undefined && now.read(target) === undefined ? [restored(target)] : null;
   }

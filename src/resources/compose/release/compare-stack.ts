@@ -370,13 +370,14 @@ function findDowngradedDatabase(
   planned: readonly PlannedContainer[],
 ): string | undefined {
   if (record === null) return undefined;
-  return modelOf(spec).services.find(
-    ({ name, holdsData, isJob }) =>
-      holdsData &&
-      !isJob &&
-      planned.some((container) => container.service === name && isCreating(container) && container.to === undefined) &&
-      containers.some(({ service, imageId }) => service === name && imageId !== record.services.get(name)?.imageId),
-  )?.name;
+
+  const getsRecordedImage = (name: string): boolean =>
+    planned.some((container) => container.service === name && isCreating(container) && container.to === undefined);
+  const runsOtherImage = (name: string): boolean =>
+    containers.some(({ service, imageId }) => service === name && imageId !== record.services.get(name)?.imageId);
+
+  const databases = modelOf(spec).services.filter(({ holdsData, isJob }) => holdsData && !isJob);
+  return databases.find(({ name }) => getsRecordedImage(name) && runsOtherImage(name))?.name;
 }
 
 function describeReplacedImage(service: string): string {

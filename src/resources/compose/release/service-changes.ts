@@ -212,7 +212,10 @@ function rescale(
   own: readonly ContainerFact[],
   isRestartDue: boolean,
 ): Change | null {
-  if (isJob || own.length === 0 || own.length === replicas || deployed?.firstDigest === first.digest) return null;
+  const hasOtherCount = own.length > 0 && own.length !== replicas;
+  const isNewlyDeclared = deployed?.firstDigest !== first.digest;
+  if (isJob || !hasOtherCount || !isNewlyDeclared) return null;
+
   return isRestartDue
     ? { action: "recreate", reason: "scaled" }
     : { action: "scale", reason: "scaled", replicas: [own.length, replicas] };
@@ -228,16 +231,16 @@ function repair(
   if (own.length === 0) return { action: "create", reason: "container-missing" };
 
   const hasOtherImage = own.some(({ imageId }) => imageId !== deployed?.imageId);
-  if (
-    (hasOtherImage && !holdsData) ||
-    (!hasOtherImage && !own.every((container) => container.hasRecordedConfiguration))
-  )
-    return { action: "recreate", reason: "replaced" };
+  const hasOtherSettings = own.some((container) => !container.hasRecordedConfiguration);
+  // A database keeps an image that someone has replaced, because that may have converted its data.
+  const mustRecreate = hasOtherImage ? !holdsData : hasOtherSettings;
+  if (mustRecreate) return { action: "recreate", reason: "replaced" };
 
   if (own.length !== replicas)
     return { action: "start", reason: own.length > replicas ? "extra" : "container-missing" };
-  if (own.some(({ status, health }) => status === "paused" || (status === "running" && health === "unhealthy")))
-    return { action: "restart", reason: own.some(({ status }) => status === "paused") ? "stopped" : "unhealthy" };
+  if (own.some(({ status }) => status === "paused")) return { action: "restart", reason: "stopped" };
+  if (own.some(({ status, health }) => status === "running" && health === "unhealthy"))
+    return { action: "restart", reason: "unhealthy" };
   return own.some(isStopped) ? { action: "start", reason: "stopped" } : null;
 }
 
