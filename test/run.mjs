@@ -13,7 +13,7 @@ import { bundleSource } from "./support/loader/bundle-source.mjs";
 import "./support/loader/register.mjs";
 
 // TypeScript can be imported only after the loader is registered.
-const { listTestFiles, SUITES, tierOf } = await import("./tiers.ts");
+const { dailySeed, listTestFiles, SUITES, tierOf } = await import("./tiers.ts");
 const { readCheckout } = await import("./runner/checkout.ts");
 const { suiteOf } = await import("./runner/costs.ts");
 const { selectFiles } = await import("./runner/select-files.ts");
@@ -39,6 +39,10 @@ const selected = paths.length === 0 ? selection.files : paths.flatMap(filesBelow
 const wanted = (named.length > 0 ? named : STAGES[tier]).filter(hasWork);
 
 process.env.ROLLCALL_TEST_TIER = tier;
+if (tier === "deep") {
+  process.env.ROLLCALL_TEST_SEED ??= String(dailySeed());
+  selection.description = `To repeat these searches, set ROLLCALL_TEST_SEED=${process.env.ROLLCALL_TEST_SEED}.`;
+}
 const listedFiles = Number(process.env.ROLLCALL_TEST_FILES ?? (tier === "quick" ? 0 : 10));
 // Node takes 0.1 s to read a bundle of certificates at each start. Only `slow` needs one, for npm's registry.
 if (!wanted.includes("slow")) delete process.env.NODE_EXTRA_CA_CERTS;

@@ -11,6 +11,13 @@ export const SUITES = ["unit", "integration", "invariants", "browser", "fleet", 
 /** Whether this run wants every case. A test under `if (isDeep)` does not exist in other runs, so it is not counted as skipped. */
 export const isDeep = process.env.ROLLCALL_TEST_TIER === "deep";
 
+/** Where the longest searches start. In the deep tier, that moves every day, so that their runs add up. */
+export const SEARCH_SEED = Number(process.env.ROLLCALL_TEST_SEED ?? (isDeep ? dailySeed() : 1));
+
+export function dailySeed(): number {
+  return Math.floor(Date.now() / 86_400_000) * 1000;
+}
+
 /** Returns all cases in the deep tier, and otherwise those that `isKept` accepts. */
 export function sampled<Case>(cases: readonly Case[], isKept: (one: Case, index: number) => boolean): readonly Case[] {
   const kept = cases.filter(isKept);

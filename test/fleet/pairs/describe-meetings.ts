@@ -1,13 +1,13 @@
 import { appendFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { isDeep } from "../../tiers.ts";
+import { isDeep, SEARCH_SEED } from "../../tiers.ts";
 import type { ParcelFleet } from "../parcels/parcel-fleet.ts";
 import { Judge } from "./judge.ts";
 import { MeetingFleet } from "./meeting-fleet.ts";
 import type { Meeting } from "./meetings.ts";
 import { Scenario } from "./scenario.ts";
 
-export const { PAIRS_SEED: seed = "1", PAIRS_COUNT: count = isDeep ? "all" : undefined } = process.env;
+export const { PAIRS_SEED: seed = String(SEARCH_SEED), PAIRS_COUNT: count = isDeep ? "60" : undefined } = process.env;
 const { PAIRS_LOG: log, PAIRS_PART = "1/1" } = process.env;
 const [part, parts] = PAIRS_PART.split("/").map(Number);
 /** Tells apart the fleets of runs that are started together. */

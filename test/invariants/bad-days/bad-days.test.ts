@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { isDeep } from "../../tiers.ts";
+import { isDeep, SEARCH_SEED } from "../../tiers.ts";
 import { People } from "./people.ts";
 
-const FIRST = Number(process.env.BAD_DAY_SEED ?? 1);
-const COUNT = Number(process.env.BAD_DAYS ?? (isDeep ? 500 : 8));
+const FIRST = Number(process.env.BAD_DAY_SEED ?? SEARCH_SEED);
+const COUNT = Number(process.env.BAD_DAYS ?? (isDeep ? 100 : 8));
 /** These seeds have found a fault, so they always run. */
 const REGRESSIONS = [44, 55, 68, 76];
 
