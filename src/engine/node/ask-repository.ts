@@ -1,3 +1,4 @@
+import { storageOf } from "../../resources/data/data-set.ts";
 import type { RepositoryAnswer } from "../../model/data/snapshot.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
@@ -43,18 +44,23 @@ export async function withRepositoryAnswer(work: NodeWork, facts: NodeFacts, run
 }
 
 /**
- * Notes that nobody can answer, if a unit is about to start data although the backup that precedes it is not installed.
+ * Notes that nobody can answer, if a unit is about to start data although the backup is not installed.
  * Returns null otherwise. A check alone must not say so, because a run installs the backup first.
  */
 export function withMissingBackup(unit: Unit, { node, everyRole }: NodeWork, facts: NodeFacts): NodeFacts | null {
   if (installedBackup(facts) !== null) return null;
 
-  const backup = everyRole.find((role) => unit.followsBackups?.includes(role.unit) && backupOf([role]) !== null);
+  const backup = everyRole.find((role) => backupOf([role]) !== null);
   const isLeftOut = [...node.declines, ...node.claims].some((entry) => entry.unit === backup?.unit);
   if (backup?.mode !== "enforce" || isLeftOut) return null;
 
-  const startsData = listUnstartedData(everyRole, facts).some(({ role }) => role.unit === unit.id);
-  return startsData ? withProblem(facts, `${backup.unit} is not applied`) : null;
+  const starting = listUnstartedData(everyRole, facts).filter(({ role }) => role.unit === unit.id);
+  if (unit.followsBackups?.includes(backup.unit))
+    return starting.length > 0 ? withProblem(facts, `${backup.unit} is not applied`) : null;
+
+  // Only a person can end this wait, so a stack that declares no storage is spared it.
+  const hasStorage = starting.some(({ set }) => storageOf(set, "covered", "possible").length > 0);
+  return hasStorage ? withProblem(facts, `${backup.unit} is applied only after this role`) : null;
 }
 
 function withProblem(facts: NodeFacts, problem: string): NodeFacts {

@@ -6,7 +6,8 @@ import { formatVersion } from "./stored-format.ts";
 const entrySchema = z.strictObject({
   /**
    * Such as `compose:shop` or `directory:/var/lib/notes`. `backup:node` says that the node had a `backup`, and
-   * `volumes:compose:shop` that the images of that stack declare volumes.
+   * `volumes:compose:shop` that the images of that stack declare volumes. `stateless:compose:shop` is `new` during
+   * the first rollout of a stack without known storage, and `held` once it has shown none.
    */
   data: storedMessage,
   node: name,

@@ -19,6 +19,9 @@ type Known = Pick<ObservedState, "states" | "reports" | "dataLedger">;
 /** Precedes the name of a stack in an entry that says that its images declare volumes. */
 const VOLUMES = "volumes:";
 
+/** The same for a stack without known storage. It is `new` on the nodes of its first rollout, and `held` once it has shown none. */
+const STATELESS = "stateless:";
+
 /** An entry, and whether main still gives the data to that node. */
 export interface DataHolder extends Entry {
   readonly isDeclared: boolean;
@@ -50,7 +53,7 @@ export function listDataHolders(
   const lasting = new Set(sets.filter(({ node, set }) => isLasting(node, set, known)).map(({ set }) => set.name));
   const isDisposable = (data: string): boolean => imageVolumes.get(data) === false && !lasting.has(data);
   const earlier = (known.dataLedger ?? []).map((entry) => ({ ...entry, ...placeOf(entry.node, entry) }));
-  earlier.filter(({ data }) => data !== BACKUP_ASSET && !data.startsWith(VOLUMES) && !isDisposable(data)).forEach(put);
+  earlier.filter(({ data }) => !isNote(data) && !isDisposable(data)).forEach(put);
 
   const stored = new Set([...entries.values()].map(({ data }) => data));
   const isListed = (data: string): boolean => lasting.has(data) || stored.has(data);
@@ -58,7 +61,9 @@ export function listDataHolders(
     .filter(({ set }) => isListed(set.name) || imageVolumes.get(set.name))
     .map(({ node, set }) => ({ data: set.name, ...placeOf(node.name) }));
   // An image's volume shows only after the first node of its rollout.
-  for (const entry of declared.filter(({ data }) => !isListed(data))) put({ ...entry, state: "new", machine_id: null });
+  const firstRollouts = listFirstRollouts(earlier);
+  for (const entry of declared)
+    if (!isListed(entry.data) && firstRollouts.has(keyOf(entry))) put({ ...entry, state: "new", machine_id: null });
 
   const names = new Set([...stored, ...declared.map(({ data }) => data)]);
   const wanted = new Set(declared.map(keyOf));
@@ -111,34 +116,81 @@ export function listDataHolders(
     .filter((holder) => holder.state === "held" && hasImageVolumes(holder))
     .map((holder) => ({ ...holder, data: VOLUMES + holder.data, isDeclared: false }));
 
-  return [...kept, ...coming, ...backups, ...volumes].sort((a, b) => compareText(keyOf(a), keyOf(b)));
+  const unlisted = sets
+    .filter(({ set }) => !names.has(set.name))
+    .map(({ node, set }) => ({ data: set.name, ...placeOf(node.name) }));
+  const stateless = listStateless(unlisted, { ...known, dataLedger: earlier }, imageVolumes);
+
+  return [...kept, ...coming, ...backups, ...volumes, ...stateless].sort((a, b) => compareText(keyOf(a), keyOf(b)));
 }
 
-interface UnlistedMove {
-  readonly source: Node;
-  readonly moving: readonly RoleData[];
+function isNote(data: string): boolean {
+  return data === BACKUP_ASSET || data.startsWith(VOLUMES) || data.startsWith(STATELESS);
 }
 
-/** Lists the active nodes that a stack without any known storage leaves, while it has yet to start on another. */
+function selectStateless(entries: readonly Entry[], state: Entry["state"]): readonly Entry[] {
+  return entries
+    .filter((entry) => entry.data.startsWith(STATELESS) && entry.state === state)
+    .map((entry) => ({ ...entry, data: entry.data.slice(STATELESS.length) }));
+}
+
+function listFirstRollouts(entries: readonly Entry[]): ReadonlySet<string> {
+  return new Set(selectStateless(entries, "new").map(keyOf));
+}
+
+function listStateless(
+  unlisted: readonly Omit<Entry, "state" | "machine_id">[],
+  known: Known,
+  imageVolumes: ReadonlyMap<string, boolean>,
+): readonly DataHolder[] {
+  const firstRollouts = listFirstRollouts(known.dataLedger ?? []);
+  const proven = new Set(selectStateless(known.dataLedger ?? [], "held").map(({ data }) => data));
+  const started = new Set(listVerified(known).map(({ data }) => data));
+  const isProven = (data: string): boolean => proven.has(data) || imageVolumes.get(data) === false;
+
+  return unlisted
+    .filter((place) => isProven(place.data) || !started.has(place.data) || firstRollouts.has(keyOf(place)))
+    .map((place) => ({
+      ...place,
+      data: STATELESS + place.data,
+      state: isProven(place.data) ? "held" : "new",
+      machine_id: null,
+      isDeclared: false,
+    }));
+}
+
+export interface UnlistedMove {
+  readonly data: RoleData;
+  /** The active nodes that can tell whether it has volumes. */
+  readonly sources: readonly Node[];
+  /** Whether an earlier run has seen it without any. */
+  readonly wasStateless: boolean;
+}
+
+/** Lists the stacks without any known storage that have run on some node, and have yet to start on one that has joined since. */
 export function listUnlistedMoves(state: DesiredState, known: Known): readonly UnlistedMove[] {
-  const listed = new Set(listDataHolders(state, known).map(({ data }) => data));
-  if (listed.size === 0) return [];
+  const holders = listDataHolders(state, known);
+  if (holders.length === 0) return [];
 
+  const listed = new Set(holders.map(({ data }) => data));
+  const stateless = new Set(selectStateless(holders, "held").map(({ data }) => data));
+  const firstRollouts = listFirstRollouts(holders);
   const verified = new Set(listVerified(known).map(keyOf));
-  const hasRun = ({ name }: Node, { set }: RoleData): boolean => verified.has(keyOf({ data: set.name, node: name }));
+  const isAmong = (keys: ReadonlySet<string>, { name, aliases }: Node, { set }: RoleData): boolean =>
+    [name, ...aliases].some((node) => keys.has(keyOf({ data: set.name, node })));
   const declaredOn = (node: Node): readonly RoleData[] => dataOf(assignmentsOf(node, state));
-  const leaves = (node: Node, data: RoleData): boolean =>
-    hasRun(node, data) && !declaredOn(node).some(({ set }) => set.name === data.set.name);
 
   const coming = new Map<string, RoleData>();
   for (const node of state.nodes)
-    for (const data of declaredOn(node))
-      if (!listed.has(data.set.name) && !hasRun(node, data)) coming.set(data.set.name, data);
+    for (const data of declaredOn(node).filter(({ set }) => !listed.has(set.name)))
+      if (!isAmong(verified, node, data) && !isAmong(firstRollouts, node, data)) coming.set(data.set.name, data);
 
-  return state.nodes
-    .filter(({ inactive }) => inactive === undefined)
-    .map((source) => ({ source, moving: [...coming.values()].filter((data) => leaves(source, data)) }))
-    .filter(({ moving }) => moving.length > 0);
+  return [...coming].map(([name, data]) => {
+    const having = state.nodes.filter((node) => node.inactive === undefined && isAmong(verified, node, data));
+    const leaving = having.filter((node) => !declaredOn(node).some(({ set }) => set.name === name));
+    const wasStateless = stateless.has(name);
+    return { data, sources: wasStateless ? leaving : having, wasStateless };
+  });
 }
 
 /** Lists the nodes with a `backup`, and those that had one when they left data behind. */

@@ -51,6 +51,8 @@ export class ShopFleet {
   /** Further keys of both roles. Only the shop gets `drain` and `health`. */
   keys: object = {};
   backup: object | null = { repository: "sftp:vault:backups", password: { secret_ref: "env:KEY" } };
+  /** Further keys of the role with the backup. */
+  backupKeys: object = {};
   /** Further resources of the role with the backup. */
   beside: object[] = [];
   /** Further resources above the shop's data. */
@@ -134,7 +136,7 @@ export class ShopFleet {
         description: "A role.",
         resources,
         ...this.keys,
-        ...(name === "backup" && { drain: undefined, health: undefined }),
+        ...(name === "backup" && { drain: undefined, health: undefined, ...this.backupKeys }),
       }),
     });
     const nodeFile = ({ name, aliases, stage, hasRole, lacksBackup }: ShopNode) => {

@@ -317,6 +317,66 @@ it.each(["reconcile", "audit"])(
   },
 );
 
+const OLD_NODES = Object.entries({
+  "keeps the role": () => {},
+  "is unreachable": ({ desk, nodes }: ShopFleet) => {
+    nodes[0].hasRole = false;
+    desk.faults = [{ node: "n1", fault: "unreachable" }];
+  },
+  "has left the roster": ({ nodes }: ShopFleet) => nodes.shift(),
+  "is another machine": (fleet: ShopFleet) => {
+    fleet.nodes[0].hasRole = false;
+    fleet.rebuild(fleet.nodes[0]);
+  },
+});
+
+describe.each(OLD_NODES)("if a stack's first node %s", (_, change) => {
+  async function startsOnSecondNode(fleet: ShopFleet): Promise<boolean> {
+    const target = fleet.add("n2", true);
+    change(fleet);
+    fleet.backup = new ShopFleet().backup;
+    fleet.merge();
+    await fleet.desk.reconcile();
+    await fleet.desk.reconcile();
+    return fleet.serves(target);
+  }
+
+  it("the second waits for an image's volume that no run has recorded, until --empty", async () => {
+    const { fleet, desk } = await start("an image's volume", { backup: null });
+    expect(await startsOnSecondNode(fleet)).toBe(false);
+
+    await exits(0, desk.restore("n2", { unit: "role:app", isEmpty: true }));
+    expect(fleet.serves(fleet.nodes.at(-1))).toBe(true);
+  });
+
+  it("the second starts if a run has seen the stack without storage", async () => {
+    const { fleet } = await start("no storage");
+    expect(await startsOnSecondNode(fleet)).toBe(true);
+  });
+});
+
+it("a stack that the backup follows starts only with --empty, and can then be restored", async () => {
+  const { fleet, desk, node } = await start("a named volume");
+  fleet.save(node);
+  fleet.rebuild(node);
+  fleet.loseObservedState();
+  fleet.backupKeys = { rollout: { after: ["role:app"] } };
+
+  const waiting = await ship(fleet, 1);
+  expect(waiting).toContain("role:backup is applied only after this role");
+  expect(fleet.serves(node)).toBe(false);
+
+  await exits(0, fleet.type(/rollcall restore \S+ n1 --empty/.exec(waiting)[0]));
+  await exits(0, desk.reconcile());
+  await exits(0, desk.restore("n1", { unit: "role:app", snapshot: "latest" }));
+  expect(fleet.orders(node)).toBe("orders");
+});
+
+it("a stack without storage that the backup follows waits for nothing", async () => {
+  const { fleet, node } = await start("no storage", { backupKeys: { rollout: { after: ["role:app"] } } });
+  expect(fleet.serves(node)).toBe(true);
+});
+
 it("a backup follows an earlier role that it needs without requires, also on a new machine", async () => {
   const others = { apt: [{ type: "directory", path: "/etc/vault" }] };
   const beside = [{ type: "file", path: "/etc/vault/key", content: "" }];
