@@ -140,6 +140,7 @@ export class NodeRestore {
     await this.#request(due, observed, repository);
     const after = await withRestoreProgress(observed.work.target, this.#run, this.#start(due));
     const result = this.#result(due, after);
+    if (after !== null) await this.#verifyUnchangedRoles(result.data, after);
     const shared = source?.isAnswering ? source.sharedUnits : [];
     const warnings = shared.map(
       (unit) => `${unit} runs again on ${this.#order.from} for its other roles, and can still write to the old copy`,
@@ -394,6 +395,15 @@ export class NodeRestore {
     this.#outcomes.push(...outcomes);
     if (stopped !== null)
       this.#causes.add(`the run ended early: ${stopped.reason === "unrecorded" ? stopped.message : stopped.reason}`);
+  }
+
+  /** A role has not failed if its node has withdrawn the request, and runs as declared. A visit without steps records that. */
+  async #verifyUnchangedRoles(data: readonly RestoredData[], { entries }: ObservedNode): Promise<void> {
+    const differing = entries.filter(({ finding }) => finding.verb !== "noop" || finding.severity !== "warn");
+    const units = data
+      .filter(({ hasArrived, unit }) => !hasArrived && !differing.some(({ role }) => role.unit === unit))
+      .map(({ unit }) => unit);
+    if (units.length > 0) await this.#visits.visit(new Set(units), new Set());
   }
 
   /** The repository learns of the new ID only from a snapshot. Until then, those of an old machine would count as the newest. */

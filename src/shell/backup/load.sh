@@ -2,7 +2,8 @@
 # which shows in a dump that is larger than that of empty storage. A server such as Redis saves its own state over a loaded file
 # when it stops, so a second attempt kills it instead.
 load_dump() {
-  local root="$1" key="$2" dump="$3" service="$4" command="$5" path="$6" dumper saved empty needed found ending
+  local root="$1" key="$2" dump="$3" service="$4" command="$5" path="$6" dumper saved empty needed found ending began
+  began=$(date +%s)
   dumper=$(declared_dump "$key" | cut -d ' ' -f 2)
   saved=$(values_of dump "$work/record" | awk -F "$tab" -v dump="$dump" '$3 == dump { printf "%.0f", $5; exit }')
 
@@ -23,7 +24,7 @@ load_dump() {
       found=$needed
       note_result "unconfirmed $service"
     fi
-    if [ -n "$found" ] && has_dropped_expired_keys "$service"; then found=$needed; fi
+    if [ -n "$found" ] && has_read_earlier_file "$service" "$began"; then found=$needed; fi
     [ "${found:-0}" -lt "$needed" ] || break
     # Only storage that is as empty as before can be loaded again.
     [ "${found:-0}" -lt "$(count_needed_bytes '' "${empty:-0}" "$saved")" ] || break
@@ -35,11 +36,14 @@ load_dump() {
     fail "the load of $service does not last: after a restart, its dump has $found bytes instead of $saved; let load pass all data through the server, into $key, as in rollcall manual reference/dumps"
 }
 
-# No size tells expired records from lost ones. Redis and Valkey log those that they have found in their file, which they read
-# either whole or not at all.
-has_dropped_expired_keys() {
-  local service="$1"
-  timeout 60 docker logs "rollcall-drill-$service" 2>&1 | grep -q 'Done loading RDB.*keys expired: [1-9]'
+# No size tells expired records from lost ones. Redis and Valkey read their file either whole or not at all, and log its age.
+# One from before the copy's first start can only be the dump.
+has_read_earlier_file() {
+  local service="$1" began="$2" logged age
+  read -r logged age <<END
+$(timeout 60 docker logs -t "rollcall-drill-$service" 2>&1 | sed -n 's/ .* RDB age \([0-9]*\) seconds.*/ \1/p')
+END
+  [ -n "$age" ] && logged=$(date -d "$logged" +%s) && [ $((logged - age)) -lt "$began" ]
 }
 
 is_drill_root() {

@@ -53,10 +53,11 @@ list_filled_keys() {
 # Prints `identity INODE.BIRTH KEY` for each directory with data.
 list_identities() {
   local key path
-  while IFS=$tab read -r key _ _ path; do
+  list_subpaths | cat -- "$work/covered" - | while IFS=$tab read -r key _ _ path; do
     has_identity "$path" || continue
-    if is_filled "$path" || is_dumpable "$key"; then printf 'identity %s %s\n' "$(print_identity "$path")" "$key"; fi
-  done <"$work/covered" | sort -u
+    is_filled "$path" || is_dumpable "$key" || cut -f 5 "$work/dumpable" 2>/dev/null | grep -qxF -- "$path" || continue
+    printf 'identity %s %s\n' "$(print_identity "$path")" "$key"
+  done | sort -u
 }
 
 # An overlay may number a directory again at any time, so only its birth time counts there.
@@ -76,7 +77,7 @@ has_identity() {
 # Prints the storage whose directory is no longer that of the last backup. A database fills a new volume with files at once.
 find_recreated() {
   local key path former
-  while IFS=$tab read -r key _ _ path; do
+  list_subpaths | cat -- "$work/covered" - | while IFS=$tab read -r key _ _ path; do
     has_identity "$path" || continue
     former=$(values_of identity "$own/saved-record" | key=$key awk 'substr($0, length($1) + 2) == ENVIRON["key"] { print $1; exit }')
     if [ -n "$former" ]; then
@@ -85,7 +86,7 @@ find_recreated() {
       # Version 0.7.0 recorded no identity. A copy of the whole machine renews the record's ctime too, unlike its mtime.
       [ "$(stat -c %W -- "$path")" -le "$(stat -c %Z -- "$own/saved-record")" ] || printf '%s\n' "$key"
     fi
-  done <"$work/covered"
+  done
 }
 
 # Succeeds if the newest listed backup is later than any that this node has begun. Version 0.7.0 notes only its result.

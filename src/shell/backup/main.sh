@@ -113,8 +113,9 @@ main() {
     # Another run may have finished the restore since this one read the node, and nothing would release the services.
     hold) select_data "$1" && { [ ! -f "$own/request" ] || hold_services; } ;;
     prepare-restore) begin_step && prepare_restore "$@" ;;
-    put-back) begin_step && select_data "$1" && put_back ;;
+    put-back) begin_step && put_back_in_turn "$1" ;;
     finish-restore) finish_restore "$@" ;;
+    resume-others) select_data "$1" && { [ ! -f "$own/restored" ] || resume_other_containers; } ;;
     begin-release) begin_step && select_data "$1" && shift && begin_release "$@" ;;
     close-release) open_own_repository && select_data "$1" && shift && close_release "$@" ;;
     open-release) select_data "$1" && open_release "$2" ;;

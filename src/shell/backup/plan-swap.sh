@@ -19,6 +19,18 @@ plan_swap() {
   fi
 }
 
+# Not even root can rename an immutable or append-only entry, or any in such a directory. lsattr comes with chattr.
+need_movable_files() {
+  [ -s "$work/before" ] || list_files "$work/roots" "$work/now" || return
+  list_awk 'file == "same" { same[path]; next }
+    type == "d" { directories[path] }
+    type == "k" || (path in same) { next }
+    type == "f" || type == "d" { print path }
+    (parent(path) in directories) && (parent(path) in same) && !seen[parent(path)]++ { print parent(path) }' "$work/same" "$work/now" |
+    decode_paths | xargs -0 -r lsattr -d -- 2>/dev/null | grep -a '^[-A-Za-z]*[ia][-A-Za-z]* /' >"$home/immutable" || return 0
+  fail "some of its files are immutable or append-only; run chattr -ia on those that $home/immutable on the node lists"
+}
+
 list_mount_points() { cut -d ' ' -f 2 /proc/self/mounts | sed 's/\\040/ /g; s/\\134/\\/g' >"$work/mount-points" || fail_to_write; }
 
 list_parts() {

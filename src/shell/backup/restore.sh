@@ -63,6 +63,7 @@ stage_while_running() {
   # What an earlier attempt has learned from the repository may be out of date.
   rm -f -- "$own/yielded" "$own/listed" "$own/stages-later"
   if has_begun; then return 0; fi
+  rm -f -- "$own/preceding"
   list_target || return
   fits_present_containers || return 0
   plan_restore || return
@@ -117,7 +118,7 @@ stop_and_save() {
 stage_while_stopped() {
   if for_all needs_no_later_stage "$@"; then return 0; fi
   if [ $# != 1 ]; then
-    for_all close_unbegun_swap "$@" && for_all prove_restore "$@"
+    for_all close_unbegun_swap "$@" && prove_in_turn "$@"
     return
   fi
 
@@ -130,8 +131,24 @@ needs_no_later_stage() { [ ! -f "$own/stages-later" ]; }
 
 close_unbegun_swap() { has_begun || close_swap; }
 
-prove_restore() {
+# DATA...: what shrinks most goes first, because it leaves room for the rest. `preceding` lists the data that goes before each.
+prove_in_turn() {
+  local name preceding=''
+  true >"$work/growth" && for_all note_growth "$@" || return
+  for name in $(sort -s -n -k 1,1 "$work/growth" | cut -d ' ' -f 2); do
+    select_data "$name" && prove_restore && store "$own/preceding" "$preceding" || return
+    preceding="$preceding $name"
+  done
+}
+
+note_growth() {
   if has_begun; then return 0; fi
+  list_target && plan_restore && list_files "$work/roots" "$work/now" || return
+  list_demands "$work/now" |
+    awk -v name="$data" '{ sum += $1 == "needed" ? $4 : -$4 } END { printf "%.0f %s\n", sum, name }' >>"$work/growth" || fail_to_write
+}
+
+prove_restore() {
   list_target && plan_restore || return
   if has_room_for_both; then read_back_with_dumps "$wanted"; else prove_both_snapshots && choose_deletable; fi || return
   note_demands
@@ -165,7 +182,9 @@ plan_restore() {
 
   # A person's restore trusts no list, because a disk can lose content without changing a timestamp.
   if undoes_release; then list=$own/lists/$wanted; fi
-  plan_swap "$list" && estimate_needs
+  plan_swap "$list" && estimate_needs || return
+  # What was checked before its staging need not be read again during the outage.
+  [ -f "$swap/staged" ] || need_movable_files
 }
 
 # What the snapshot has left out stays, even if it counts as data by now.
@@ -173,6 +192,16 @@ exclude_spared_paths() {
   cut -f 6 "$work/loads" | escape_patterns >"$work/loaded" && list_declared keep >"$work/kept-files" || fail_to_write || return
   { values_of exclude "$work/record" | grep -vxFf "$work/loaded"; escape_patterns <"$work/kept-files"; } | cat >>"$work/excluded" ||
     fail_to_write
+}
+
+put_back_in_turn() {
+  local name="$1" earlier
+  select_data "$name" || return
+  for earlier in $(cat -- "$own/preceding" 2>/dev/null); do
+    select_data "$earlier" || return
+    [ ! -f "$own/begun" ] || put_back || return
+  done
+  select_data "$name" && put_back
 }
 
 # Replaces the content of the storage. The stack's containers must exist, and must not have started since they were created.
@@ -227,7 +256,7 @@ note_restored() {
 end_swap() {
   close_swap
   forget_file_lists
-  rm -f -- "$own/begun" "$own/disks" "$own/yielded" "$own/listed" "$own/stages-later" "$(pending_file)" "$(pending_file).new"
+  rm -f -- "$own/begun" "$own/disks" "$own/yielded" "$own/listed" "$own/stages-later" "$own/preceding" "$(pending_file)" "$(pending_file).new"
 }
 
 # Gives up a restore that has not changed the storage, as when its snapshot cannot be read.

@@ -1,12 +1,13 @@
 # Writes one line for each mount of each container to $work/mounts, with tabs between the fields:
-# CONTAINER PID STACK SERVICE TYPE IS_WRITABLE VOLUME SOURCE TARGET. A one-off container has no stack.
+# CONTAINER PID STACK SERVICE TYPE IS_WRITABLE VOLUME SOURCE TARGET. A one-off container has no stack. $work/subpaths gets VOLUME SUBPATH.
 list_mounts() {
   local ids template
   template='{{$c := .}}{{$l := .Config.Labels}}{{range .Mounts}}{{$c.ID}}{{"\t"}}{{$c.State.Pid}}{{"\t" -}}
 {{if eq (index $l "com.docker.compose.oneoff") "False"}}{{index $l "com.docker.compose.project"}}{{else}}-{{end}}{{"\t" -}}
 {{or (index $l "com.docker.compose.service") "-"}}{{"\t"}}{{.Type}}{{"\t"}}{{.RW}}{{"\t"}}{{or .Name "-"}}{{"\t" -}}
-{{or .Source "-"}}{{"\t"}}{{.Destination}}{{"\n"}}{{end}}'
+{{or .Source "-"}}{{"\t"}}{{.Destination}}{{"\n"}}{{end}}{{range .HostConfig.Mounts}}{{json .}}{{"\n"}}{{end}}'
   : >"$work/mounts"
+  : >"$work/subpaths"
   if [ -z "$stack" ] && ! systemctl -q is-active docker.service; then return 0; fi
   # A container may be removed between the two calls.
   for _ in 1 2 3; do
@@ -14,7 +15,8 @@ list_mounts() {
     [ -n "$ids" ] || return 0
     # shellcheck disable=SC2086 # One word for each container.
     timeout 60 docker container inspect -f "$template" $ids >"$work/listed" 2>/dev/null || continue
-    sort -t "$tab" -k3,4 -k9,9 "$work/listed" | sed '/^$/d' >"$work/mounts"
+    sort -t "$tab" -k3,4 -k9,9 "$work/listed" | sed '/^$/d; /^{/d' >"$work/mounts"
+    sed -n 's/^{.*"Source":"\([^"]*\)".*"Subpath":"\([^"]*\)".*/\1\t\2/p' "$work/listed" >"$work/subpaths"
     return 0
   done
   fail "Docker does not answer"
@@ -194,6 +196,13 @@ find_mounted_path() {
 
   part=$(readlink -m -- "$path/$subpath")
   is_within "$part" "$path" && printf '%s\n' "$part"
+}
+
+# Prints the parts of covered volumes that containers mount, like the lines of $work/covered.
+list_subpaths() {
+  awk -F "$tab" -v OFS="$tab" 'FILENAME == ARGV[1] { paths[$1] = $4; next }
+    { gsub(/^\.\/|\/+$/, "", $2) }
+    $1 in paths { print $1 "/" $2, "-", "-", paths[$1] "/" $2 }' "$work/covered" "$work/subpaths"
 }
 
 is_storage() {

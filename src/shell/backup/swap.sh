@@ -31,6 +31,7 @@ list_pins() {
   {
     sed "s/^/mount$tab/" "$work/mount-points"
     { cat -- "$work/roots" && list_declared directory && cut -f 8 "$work/mounts" | resolve_paths; } | sed "s/^/directory$tab/"
+    list_subpaths | cut -f 4 | sed "s/^/directory$tab/"
     awk -F "$tab" '$2 != 0 { print $8 }' "$work/mounts" | resolve_paths | sed "s/^/file$tab/"
     list_bind_sources | sed "h; s/^/directory$tab/p; g; s/^/file$tab/"
   } | select_within "$work/roots"

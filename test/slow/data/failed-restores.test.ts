@@ -42,15 +42,16 @@ beforeAll(async () => {
 afterAll(() => data?.stop());
 
 describe("a dump of Redis", () => {
-  it("is drilled and restored after all of its keys have expired", async () => {
-    const redis = "docker exec sessions-db-1 redis-cli";
-    await deployRedis("sessions", "no");
-    await onNode(`${redis} set session clerk ex 45; ${SCRIPT} save compose:sessions`);
+  it.each(["no", "yes"])("is drilled and restored after all keys have expired (appendonly %s)", async (appendOnly) => {
+    const name = `sessions-${appendOnly}`;
+    const redis = `docker exec ${name}-db-1 redis-cli`;
+    await deployRedis(name, appendOnly);
+    await onNode(`${redis} set session clerk ex 45; ${SCRIPT} save compose:${name}`);
     expect(await onNode(`${SCRIPT} restic dump --tag dump latest /dump`)).toContain("clerk");
     await onNode(`while ${redis} get session | grep -q clerk; do sleep 3; done; ${redis} set later 1`);
 
-    await onNode(`${SCRIPT} drill compose:sessions`);
-    await restore(0, "sessions");
+    await onNode(`${SCRIPT} drill compose:${name}`);
+    await restore(0, name);
     expect(await onNode(`${redis} dbsize`)).toBe("0");
   });
 
@@ -70,8 +71,7 @@ rm ${REPOSITORY}/n1/data/*/"\${pack:?}"*`);
     expect(await restore(1, "queue")).toMatch(/missing or corrupt.*nothing was changed/);
     expect(await data.run(1, "backup", "role:queue", "--drill")).toContain("run restic's check and repair");
 
-    // The failure stays on record until a retry, which does not repeat the restore.
-    await data.run(0, "rollout", "retry", "role:queue");
+    // The restore has changed nothing, so the role has not failed.
     await data.run(0, "reconcile");
   });
 
@@ -89,6 +89,9 @@ rm ${REPOSITORY}/n1/data/*/"\${pack:?}"*`);
     const saved = await onNode(`${SCRIPT} save compose:parts && ${SCRIPT} restic ls --tag complete latest`);
     expect(saved).toContain(`${root}/acl/users`);
     expect(saved).toContain(`${root}/data/appendonlydir`);
+
+    await onNode(`cd ${root}; mv acl old; mkdir acl; echo nobody >acl/users`);
+    expect((await data.nodes[0].exec(`${SCRIPT} save compose:parts`)).stderr).toContain("parts/acl has been created again");
   });
 });
 
@@ -118,6 +121,7 @@ describe("the services in a tunnel's network are joined again", () => {
     expect(await restore(1, "vpn")).toContain("still has a file of it open");
     await onNode("systemctl stop upload");
     await expectOneNetwork("site", "admin", "writer");
+    await data.run(0, "reconcile");
   });
 
   it("after a restore that has stopped one of them as a writer", async () => {
@@ -128,6 +132,6 @@ describe("the services in a tunnel's network are joined again", () => {
   it("after a restore whose data leaves the tunnel unhealthy", async () => {
     await onNode(`touch ${state}/broken; ${SCRIPT} save compose:vpn; rm ${state}/broken`);
     expect(await restore(1, "vpn")).toContain("unhealthy");
-    await expectOneNetwork("site", "admin");
+    await expectOneNetwork("site", "admin", "writer");
   });
 });

@@ -2,7 +2,8 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
 import { sh } from "../compose/support/docker-node.ts";
-import { backupRole, DataFleet } from "./support/data-fleet.ts";
+import { backupRole, DataFleet, SCRIPT } from "./support/data-fleet.ts";
+import { notesFiles } from "./support/notes.ts";
 
 let data: DataFleet;
 let node: FleetNode;
@@ -62,4 +63,20 @@ it("during an outage, a role waits, and its empty start supersedes no backup", a
   expect(await data.run(1, "backup", "role:vpn")).toContain("from another machine");
   await data.run(0, "restore", "role:vpn", "n1", "--snapshot", "latest", "--reason", "it answers again");
   expect(await sh(node, "cat /srv/vpn/record")).toBe("saved");
+});
+
+it("a stack's added volume waits for nothing, even during an outage, and is in the next backup", async () => {
+  await data.fleet.registry.pushApp("1.0");
+  data.commit(notesFiles(), { n1: ["app", "vpn", "backup", "notes"] });
+  await data.run(0, "reconcile");
+  await sh(node, `${SCRIPT} save compose:notes`);
+
+  const path = "host-roles/notes/files/notes/compose.yaml";
+  data.commit({ [path]: notesFiles("", '"added:/added"')[path].replace("notes: {}", "notes: {}, added: {}") });
+  await sh(data.vault, "mv ~deploy/backups ~deploy/away");
+  await data.run(0, "reconcile");
+  await sh(data.vault, "mv ~deploy/away ~deploy/backups");
+
+  await sh(node, `docker exec notes-app-1 sh -c 'echo new >/added/record' && ${SCRIPT} save compose:notes`);
+  expect(await sh(node, `${SCRIPT} restic ls --tag complete latest`)).toContain("notes_added/_data/record");
 });

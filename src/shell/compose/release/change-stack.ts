@@ -57,7 +57,6 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     const created = groups.flat().filter(isCreated);
     const change = (group: readonly ServiceChange[]): string => inTurn(changeGroup(group, sources, leftovers, adopts));
     const steps = groups.map((group) => sparing(groups.flat(), changeValidated(group, change)));
-    const staysAfterFailure = irreversible !== null || data === "restored";
     const commands = [
       open(stack),
       ...(switches.size > 0 ? ["rc_sw_lock"] : []),
@@ -83,7 +82,10 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
         : [`rm -f -- ${renderDataFile(dataName, "accepted")}`, "rc_st_remove_closed_networks"]),
       "rc_st_rejoin_followers",
     ];
-    return staysAfterFailure ? inTurnOrRejoin(commands) : inTurn(commands);
+    if (data !== "restored") return irreversible === null ? inTurn(commands) : inTurnOrRejoin(commands);
+
+    // The data is complete, so the writers of other stacks need not wait for this one to be healthy.
+    return inTurnOrRejoin([`{ ${inTurn(commands)} || { rc_my_backup resume-others ${quote(dataName)}; false; }; }`]);
   },
   functions: [...CHANGE_FUNCTIONS, BACKUP_STEPS],
   simulate: simulateStackChange,

@@ -37,6 +37,34 @@ save_and_request $site/a; save_and_request $site/b; write_random 20M a/f`);
   expect(await run("restore $name/a $name/b; describe")).toBe(saved);
 });
 
+it("a directory that fits only once a later one has shrunk is restored after it", async () => {
+  const saved = await run(`mount_disk 30M $site; mark_as_data $site/a; mark_as_data $site/b; rm -r $own
+write_random 20M $site/a/f; unique $site/b/f; describe
+save_and_request $site/a; save_and_request $site/b; unique a/f; write_random 20M b/f`);
+  expect(await run("restore $name/a $name/b; describe")).toBe(saved);
+});
+
+it.each([
+  ["restore", "+i database"],
+  ["restore", "+a conf"],
+  ["rollback", "+a database"],
+  ["rollback", "+i conf"],
+] as const)("a %s changes nothing after chattr %s, until that is undone", async (caller, attribute) => {
+  await site.arrange(caller, { changed: `chattr ${attribute}` });
+  const before = await run("describe");
+  const { stderr } = await site.restore();
+  await run("cd $site; chattr -ia database conf");
+  expect(await run("describe")).toBe(before);
+  expect(stderr).toContain("immutable or append-only");
+
+  if (caller === "rollback") await site.expectRestored();
+});
+
+it("a rollback leaves an immutable file that has not changed", async () => {
+  await site.arrange("rollback", { filled: "chattr +i uploads/untouched" });
+  await site.expectRestored().finally(() => run("chattr -i $site/uploads/untouched"));
+});
+
 it.each([
   ["has another name outside the storage", "write_random 12M a/f; ln a/f outside"],
   [
