@@ -28,7 +28,7 @@ list_added_storage() {
     [ -n "$source" ] && ! cut -f 1,4 "$work/covered" | tr '\t' '\n' | grep -qxF -- "$source" || continue
     case $source in /*) path=$source ;; *) path='' ;; esac
     if grep -qxF -- "$source" "$work/volumes"; then
-      path=$(volume_path "$source") && [ -e "$path" ] || fail "the files of $source cannot be found" || return
+      path=$(echo "$source" | locate_volumes | cut -f 2) && [ -e "$path" ] || fail "the files of $source cannot be found" || return
     fi
     if [ -e "$path" ]; then printf 'extra %s\t%s\n' "$source" "$path"; else printf 'fresh %s\n' "$source"; fi
   done <"$work/sources"

@@ -211,6 +211,7 @@ put_back() {
     can_resume_swap && exclude_spared_paths || begin_swap || return
     note_begun && run_swap || return
     if [ -z "$stack" ] && has_selinux; then restorecon -R -- "$(readlink -m -- "${data#directory:}")" 2>/dev/null; fi
+    touch -- "$own/swap-ended"
     note_restored || return
   fi
   rm -f -- "$work/added" "$own/mark" "$own/handed-over"

@@ -161,8 +161,7 @@ take_snapshot() {
 take_first_pass() {
   local restic_frame='env GODEBUG=netdns=2' status
   [ ! -f "$own/mark" ] || renew_changed_files
-  # After a flush, the next write through a mapping changes the file's ctime. One that has begun may be older than now.
-  touch -d '-60 seconds' "$own/mark"
+  set_mark
   flush_storage
   write_record || return
 
@@ -171,6 +170,13 @@ take_first_pass() {
   [ "$status" = 0 ] || [ "$status" = 3 ] || return 1
   remember_hosts || return
   return "$status"
+}
+
+# After a flush, the next write through a mapping changes the file's ctime. One that has begun may be older than now, but not
+# older than the last swap, during which the writers were stopped. Otherwise all restored files would be read in a stall.
+set_mark() {
+  touch -d '-60 seconds' "$own/mark"
+  [ -z "$(find "$own/swap-ended" -newer "$own/mark" ! -newermt now 2>/dev/null)" ] || touch -r "$own/swap-ended" "$own/mark"
 }
 
 take_second_pass() {

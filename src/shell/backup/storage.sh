@@ -139,6 +139,8 @@ classify_mounts() {
   directory=$(values_of path "$state/stack-$stack")
   list_shipped "$stack" >"$work/shipped"
   cat -- "$work/shipped" >>"$work/others"
+  awk -F "$tab" -v stack="$stack" '$3 == stack && $5 == "volume" && !seen[$7]++ { print $7 }' "$work/mounts" |
+    locate_volumes >"$work/volume-paths" || fail "Docker does not answer" || return
   while IFS=$tab read -r _ _ project service type is_writable volume source target; do
     [ "$project" = "$stack" ] || continue
     key=$source path=$source use=uncovered
@@ -146,7 +148,7 @@ classify_mounts() {
       volume)
         key=$volume
         if printf '%s\n' "$volume" | grep -qE '^[0-9a-f]{64}$'; then key=$service:$target; fi
-        path=$(volume_path "$volume") || fail "Docker does not answer" || return
+        path=$(awk -F "$tab" -v volume="$volume" '$1 "" == volume { print $2 }' "$work/volume-paths")
         [ "$path" != "$source" ] || use=include
         ;;
       bind)
@@ -179,10 +181,9 @@ is_mounted_writable() {
   cut -f 6,8 "$work/mounts" | grep -qxF -- "true$tab$source"
 }
 
-# Prints where a volume keeps its files on this node, or nothing for a share.
-volume_path() {
-  local volume="$1"
-  timeout 60 docker volume inspect -f '{{if eq .Driver "local"}}{{if not .Options}}{{.Mountpoint}}{{else if eq (index .Options "type") "none" "bind"}}{{index .Options "device"}}{{end}}{{end}}' "$volume" </dev/null
+# Reads the names of volumes, and prints NAME PATH. A share has no path on this node.
+locate_volumes() {
+  xargs -r timeout 60 docker volume inspect -f '{{.Name}}{{"\t"}}{{if eq .Driver "local"}}{{if not .Options}}{{.Mountpoint}}{{else if eq (index .Options "type") "none" "bind"}}{{index .Options "device"}}{{end}}{{end}}'
 }
 
 # Prints the part of a volume's path that a container has at a target. Docker lists a `subpath` only among the container's

@@ -379,9 +379,10 @@ rc_st_store() {
 
 # SERVICE...: Compose's hash of the same files can differ from the recorded one, for example after its upgrade.
 rc_st_note_configurations() {
-  local service found
+  local service found containers
+  containers=$(rc_st_containers "$@")
   for service; do
-    found=$(rc_st_containers "$service" | rc_st_containers_awk '{ print image, configuration; exit }')
+    found=$(printf '%s\n' "$containers" | rc_st_containers_awk 'service == name { print image, configuration; exit }' name="$service")
     [ -n "$found" ] || continue
     rc_st_set_line "$service" "$(rc_st_service_awk "$service" '{ $6 = "'"${found% *}"'"; $8 = "'"${found#* }"'"; print }')" || return
   done

@@ -55,7 +55,7 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     const switches = new Set([...leftovers, ...groups.flat().flatMap(({ name, switched }) => (switched ? name : []))]);
     const serving = new Set(groups.flat().flatMap((one) => (keepsRunning(one) ? one.name : [])));
     const created = groups.flat().filter(isCreated);
-    const change = (group: readonly ServiceChange[]): string => inTurn(changeGroup(group, sources, leftovers, adopts));
+    const change = (group: readonly ServiceChange[]): string => inTurn(changeGroup(group, { sources, leftovers, adopts }, data === "restored"));
     const steps = groups.map((group) => sparing(groups.flat(), changeValidated(group, change)));
     const commands = [
       open(stack),
@@ -194,9 +194,8 @@ function pinImage({ name, keepsImage }: ServiceChange): readonly string[] {
 /** Compose is always given the services by name and `--no-deps`, because it would otherwise start finished jobs again. */
 function changeGroup(
   services: readonly ServiceChange[],
-  sources: readonly string[],
-  leftovers: readonly string[],
-  adopts: boolean,
+  { sources, leftovers, adopts }: Pick<StackChange, "sources" | "leftovers" | "adopts">,
+  isRestored: boolean,
 ): readonly string[] {
   const having = (...actions: ServiceChange["action"][]): readonly ServiceChange[] =>
     services.filter(({ action }) => actions.includes(action));
@@ -205,11 +204,13 @@ function changeGroup(
   const jobs = services.filter(({ isJob }) => isJob);
   const started = services.filter(({ isJob, isRun, action }) => (isJob ? isRun : action !== "reload"));
   const reloaded = having("reload");
+  // A restore has just created the containers. Compose replaces one again only if restored files change its settings.
+  const creations = isRestored ? created.map((service) => ({ ...service, action: "adopt" as const })) : created;
   return [
     ...services.flatMap((one) => (created.includes(one) || one.switched ? pinImage(one) : [])),
     ...services.flatMap((one) => (adopts && one.action === "adopt" ? prepareAdoption(one) : startSwitch(one))),
     ...claimNames(created),
-    ...createAll(created, adopts),
+    ...createAll(creations, adopts),
     ...note(created.filter(({ isJob }) => !isJob)),
     ...checkRestarts(
       having("restart"),

@@ -121,3 +121,9 @@ it("a snapshot with a file in place of a declared file's directory is refused be
   await run("unique $site/conf; save_and_request $site; rm $site/conf; mkdir $site/conf; unique $site/conf/declared");
   expect((await site.exec("restore $name")).stderr).toMatch(/has to stay.*nothing was changed/);
 });
+
+it("the backup after a restore reads again only what has been written since", async () => {
+  await run("fill; save_and_request $site; restore $name; unique removed");
+  const renewed = "touch /data/disk; backup save $name; find $site -type f -cnewer /data/disk";
+  expect(await run(renewed)).toBe("/data/site/removed");
+});
