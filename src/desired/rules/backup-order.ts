@@ -35,7 +35,7 @@ export const checkBackupOrder: ValidationRule = (draft) =>
 
     const diagnostic = diagnosticAtEntry(entry, place, {
       code: "backup-needs-data",
-      message: `the backup follows role ${followed.role}, so a new machine cannot ask it for ${followed.name}, and waits for restore --empty`,
+      message: `the backup follows role ${followed.role}, but on a new machine, ${followed.name} waits for the backup`,
       hint: "Remove that order from rollout.after. A backup also covers what is applied later.",
     });
     return { ...diagnostic, severity: "warning" };

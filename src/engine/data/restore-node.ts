@@ -1,3 +1,4 @@
+import { ownerOf } from "../../model/unit.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Snapshot } from "../../model/data/snapshot.ts";
@@ -401,7 +402,7 @@ export class NodeRestore {
   async #verifyUnchangedRoles(data: readonly RestoredData[], { entries }: ObservedNode): Promise<void> {
     const differing = entries.filter(({ finding }) => finding.verb !== "noop" || finding.severity !== "warn");
     const units = data
-      .filter(({ hasArrived, unit }) => !hasArrived && !differing.some(({ role }) => role.unit === unit))
+      .filter(({ hasArrived, unit }) => !hasArrived && !differing.some(({ role }) => role.name === ownerOf(unit)))
       .map(({ unit }) => unit);
     if (units.length > 0) await this.#visits.visit(new Set(units), new Set());
   }

@@ -1,8 +1,8 @@
-import { storageOf } from "../../resources/data/data-set.ts";
 import type { RepositoryAnswer } from "../../model/data/snapshot.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { probeAnswerLines } from "../../model/node/probe.ts";
+import { storageOf } from "../../resources/data/data-set.ts";
 import { BACKUP_ENV_FILE, installedBackup } from "../../resources/data/node-records.ts";
 import { REPOSITORY_READING } from "../../shell/backup/backup-queries.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -48,19 +48,18 @@ export async function withRepositoryAnswer(work: NodeWork, facts: NodeFacts, run
  * Returns null otherwise. A check alone must not say so, because a run installs the backup first.
  */
 export function withMissingBackup(unit: Unit, { node, everyRole }: NodeWork, facts: NodeFacts): NodeFacts | null {
-  if (installedBackup(facts) !== null) return null;
+  if (installedBackup(facts) !== null || facts.repository !== undefined) return null;
 
   const backup = everyRole.find((role) => backupOf([role]) !== null);
   const isLeftOut = [...node.declines, ...node.claims].some((entry) => entry.unit === backup?.unit);
   if (backup?.mode !== "enforce" || isLeftOut) return null;
 
   const starting = listUnstartedData(everyRole, facts).filter(({ role }) => role.unit === unit.id);
-  if (unit.followsBackups?.includes(backup.unit))
-    return starting.length > 0 ? withProblem(facts, `${backup.unit} is not applied`) : null;
-
-  // Only a person can end this wait, so a stack that declares no storage is spared it.
-  const hasStorage = starting.some(({ set }) => storageOf(set, "covered", "possible").length > 0);
-  return hasStorage ? withProblem(facts, `${backup.unit} is applied only after this role`) : null;
+  // A stack that the backup follows keeps its place, unless it declares storage.
+  const mustWait = starting.some(
+    ({ set }) => unit.followsBackups?.includes(backup.unit) || storageOf(set, "covered", "possible").length > 0,
+  );
+  return mustWait ? withProblem(facts, `${backup.unit} is not applied`) : null;
 }
 
 function withProblem(facts: NodeFacts, problem: string): NodeFacts {

@@ -81,7 +81,7 @@ export class RunningWave {
       return null;
     }
     const checks = await visits.checks.checkForUnit(this.unit, this.#announced.nodes, run);
-    const nodeChecks = new Map(checks.map((check) => [check.node, visits.requireBackup(this.unit, check, run)]));
+    const nodeChecks = new Map(checks.map((check) => [check.node, this.#requireBackup(check)]));
     const reachable = this.#targets()
       .filter(({ node }) => !this.#failIfUnusable(nodeChecks.get(node)))
       .filter(
@@ -125,6 +125,15 @@ export class RunningWave {
   #targets(): readonly RolloutTarget[] {
     const names = new Set(this.#announced.nodes);
     return this.#plan.next.targets.filter(({ node }) => names.has(node));
+  }
+
+  /** A node that begins to wait for a backup that comes later gets another turn in this run. */
+  #requireBackup(check: NodeCheckResult): NodeCheckResult {
+    const { visits, visited, run } = this.#context;
+    const required = visits.requireBackup(this.unit, check, run);
+    const beginsToWait = required !== check && findAwaitingItem(this.unit.id, required.newReport?.report);
+    if (beginsToWait) visited.delete(visitKey(this.unit.id, check.node));
+    return required;
   }
 
   /** Records a node as failed if it is unreachable or is the wrong machine. Returns whether it did. */

@@ -62,8 +62,8 @@ export function listDataHolders(
     .map(({ node, set }) => ({ data: set.name, ...placeOf(node.name) }));
   // An image's volume shows only after the first node of its rollout.
   const firstRollouts = listFirstRollouts(earlier);
-  for (const entry of declared)
-    if (!isListed(entry.data) && firstRollouts.has(keyOf(entry))) put({ ...entry, state: "new", machine_id: null });
+  const revealed = declared.filter((entry) => !isListed(entry.data) && firstRollouts.has(keyOf(entry)));
+  for (const entry of revealed) put({ ...entry, state: "new", machine_id: null });
 
   const names = new Set([...stored, ...declared.map(({ data }) => data)]);
   const wanted = new Set(declared.map(keyOf));

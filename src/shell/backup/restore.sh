@@ -19,6 +19,7 @@ open_source() {
 # replaced, everything runs as before, and the requests are withdrawn.
 prepare_restore() {
   local cause
+  restored_count=$#
   if for_all stage_while_running "$@" && for_all stop_and_save "$@" && stage_while_stopped "$@"; then
     # Once one of several may have been replaced, none can be canceled, and the next run finishes all.
     if [ $# != 1 ]; then for_each note_begun "$@"; elif is_rollback; then note_begun intact; fi
@@ -72,7 +73,8 @@ stage_while_running() {
   if [ ! -s "$work/before" ]; then
     if is_staged; then return 0; fi
     close_swap
-    has_room_for_both || need_room_for_one || return
+    # One of several may get its room from another.
+    has_room_for_both || [ "$restored_count" != 1 ] || need_room_for_one || return
     if can_stage_live; then
       stage_snapshot && need_no_conflict
       return

@@ -91,7 +91,9 @@ rm ${REPOSITORY}/n1/data/*/"\${pack:?}"*`);
     expect(saved).toContain(`${root}/data/appendonlydir`);
 
     await onNode(`cd ${root}; mv acl old; mkdir acl; echo nobody >acl/users`);
-    expect((await data.nodes[0].exec(`${SCRIPT} save compose:parts`)).stderr).toContain("parts/acl has been created again");
+    expect((await data.nodes[0].exec(`${SCRIPT} save compose:parts`)).stderr).toContain(
+      "parts/acl has been created again",
+    );
   });
 });
 

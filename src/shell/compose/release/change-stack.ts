@@ -55,7 +55,8 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     const switches = new Set([...leftovers, ...groups.flat().flatMap(({ name, switched }) => (switched ? name : []))]);
     const serving = new Set(groups.flat().flatMap((one) => (keepsRunning(one) ? one.name : [])));
     const created = groups.flat().filter(isCreated);
-    const change = (group: readonly ServiceChange[]): string => inTurn(changeGroup(group, { sources, leftovers, adopts }, data === "restored"));
+    const change = (group: readonly ServiceChange[]): string =>
+      inTurn(changeGroup(group, { sources, leftovers, adopts }, data === "restored"));
     const steps = groups.map((group) => sparing(groups.flat(), changeValidated(group, change)));
     const commands = [
       open(stack),

@@ -62,7 +62,8 @@ it.each([
 
 it("a rollback leaves an immutable file that has not changed", async () => {
   await site.arrange("rollback", { filled: "chattr +i uploads/untouched" });
-  await site.expectRestored().finally(() => run("chattr -i $site/uploads/untouched"));
+  await site.expectRestored();
+  await run("chattr -i $site/uploads/untouched");
 });
 
 it.each([

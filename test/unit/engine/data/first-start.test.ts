@@ -355,26 +355,37 @@ describe.each(OLD_NODES)("if a stack's first node %s", (_, change) => {
   });
 });
 
-it("a stack that the backup follows starts only with --empty, and can then be restored", async () => {
-  const { fleet, desk, node } = await start("a named volume");
-  fleet.save(node);
-  fleet.rebuild(node);
-  fleet.loseObservedState();
-  fleet.backupKeys = { rollout: { after: ["role:app"] } };
+describe("a stack that the backup follows", () => {
+  const backupKeys = { rollout: { after: ["role:app"] } };
 
-  const waiting = await ship(fleet, 1);
-  expect(waiting).toContain("role:backup is applied only after this role");
-  expect(fleet.serves(node)).toBe(false);
+  it.each(["no storage", "a named volume"] as const)("waits for nothing in a first rollout with %s", async (storage) => {
+    const { fleet, desk } = declare(storage, { backupKeys });
+    fleet.add("n2", true);
+    fleet.merge();
 
-  await exits(0, fleet.type(/rollcall restore \S+ n1 --empty/.exec(waiting)[0]));
-  await exits(0, desk.reconcile());
-  await exits(0, desk.restore("n1", { unit: "role:app", snapshot: "latest" }));
-  expect(fleet.orders(node)).toBe("orders");
-});
+    await exits(0, desk.reconcile());
+    expect(fleet.nodes.filter((node) => fleet.serves(node))).toHaveLength(2);
+  });
 
-it("a stack without storage that the backup follows waits for nothing", async () => {
-  const { fleet, node } = await start("no storage", { backupKeys: { rollout: { after: ["role:app"] } } });
-  expect(fleet.serves(node)).toBe(true);
+  it("waits without observed state, and is restored once a run has installed the backup", async () => {
+    const { fleet, desk, node } = await start("a named volume", { backupKeys });
+    fleet.save(node);
+    fleet.rebuild(node);
+    fleet.loseObservedState();
+    expect(await exits(1, desk.restore("n1"))).toContain("next: rollcall reconcile");
+    expect(await ship(fleet, 1)).toContain("it has a backup");
+    expect(fleet.serves(node)).toBe(false);
+
+    await exits(0, desk.restore("n1"));
+    expect(fleet.orders(node)).toBe("orders");
+  });
+
+  it("starts with the printed --empty if the backup fails without it", async () => {
+    const { fleet, node } = declare("a named volume", { backupKeys, beside: BACKUP_FAILS });
+    const [command] = /rollcall restore \S+ n1 --empty/.exec(await ship(fleet, 1));
+    await exits(0, fleet.type(command));
+    expect(fleet.serves(node)).toBe(true);
+  });
 });
 
 it("a backup follows an earlier role that it needs without requires, also on a new machine", async () => {
