@@ -1,4 +1,3 @@
-import { ownerOf } from "../../model/unit.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { ExpectedError } from "../../kit/expected-error.ts";
 import type { Snapshot } from "../../model/data/snapshot.ts";
@@ -7,6 +6,7 @@ import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { DataLedgerEntry } from "../../model/observed/data-ledger.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { actionUnitId } from "../../model/operator-action.ts";
+import { ownerOf } from "../../model/unit.ts";
 import { chooseSnapshot, LATEST, parseSnapshotChoice } from "../../plan/data/choose-snapshot.ts";
 import { ledgerEntriesOf, listDataHolders } from "../../plan/data/data-ledger.ts";
 import { markerOf } from "../../plan/fleet/plan-context.ts";

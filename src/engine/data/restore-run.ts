@@ -50,6 +50,8 @@ export class RestoreRun {
   readonly #run: RunContext;
   /** The last reading, until a visit may have changed the node. */
   #lastRead: ObservedNode | null = null;
+  /** The reading with which a successful restore has ended. It serves the next `observe`. */
+  #afterVisit: ObservedNode | null = null;
 
   constructor(node: string, fleet: RestoreFleet, run: RunContext) {
     const { state } = fleet;
@@ -62,7 +64,11 @@ export class RestoreRun {
   /** Reads the node, and compares it with the releases that it gets. */
   async observe(): Promise<ObservedNode> {
     const { state, secrets, recorder, commits } = this.#fleet;
-    const asMain = await this.#check(new CheckCache(this.#checked(state, secrets)));
+    const first = new CheckCache(this.#checked(state, secrets));
+    if (this.#afterVisit !== null) first.reuse(this.#afterVisit, this.#run);
+    this.#afterVisit = null;
+
+    const asMain = await this.#check(first);
     recorder.recordCheck(asMain.result);
     this.#lastRead = asMain.observed;
 
@@ -77,7 +83,7 @@ export class RestoreRun {
   }
 
   /** Installs the roles that the machine lacks, except the `later` ones, and visits `units`, whose data has been requested. */
-  visit(units: ReadonlySet<string>, later: ReadonlySet<string>): Promise<ReconcileResult> {
+  async visit(units: ReadonlySet<string>, later: ReadonlySet<string>): Promise<ReconcileResult> {
     const { state, secrets } = this.#fleet;
     const planner: Planner = (...input) => {
       const plan = planFleet(...input);
@@ -89,7 +95,7 @@ export class RestoreRun {
     if (units.size === 0 && this.#lastRead !== null) visits.checks.reuse(this.#lastRead, this.#run);
     this.#lastRead = null;
 
-    return reconcile(
+    const result = await reconcile(
       {
         ...this.#fleet,
         planner,
@@ -103,6 +109,11 @@ export class RestoreRun {
       },
       this.#run,
     );
+
+    const last = visits.checks.observation(this.#node);
+    const isRestored = units.size > 0 && result.outcomes.every(({ outcome }) => outcome === "converged");
+    this.#afterVisit = isRestored && last?.kind === "observed" ? last.observed : null;
+    return result;
   }
 
   /**

@@ -136,7 +136,7 @@ cancel_release() {
 save_failed_release() {
   local tries=0
   timeout 60 docker ps -q --filter "label=com.docker.compose.project=$stack" | xargs -r docker stop -t 0 >/dev/null
-  stop_writers || return
+  stop_listed_writers || return
   until recall_snapshots && number_snapshot && save_still replaced; do
     tries=$((tries + 1))
     [ "$tries" -lt 6 ] && [ "$(cut -d . -f 1 /proc/uptime)" -lt 300 ] || return 1

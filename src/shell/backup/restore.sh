@@ -209,7 +209,7 @@ put_back_in_turn() {
 # Replaces the content of the storage. The stack's containers must exist, and must not have started since they were created.
 put_back() {
   if [ ! -f "$own/restored" ]; then
-    list_target && need_same_disks && stop_writers && note_begun intact || return
+    list_target && need_same_disks && stop_listed_writers && note_begun intact || return
     can_resume_swap && exclude_spared_paths || begin_swap || return
     note_begun && run_swap || return
     if [ -z "$stack" ] && has_selinux; then restorecon -R -- "$(readlink -m -- "${data#directory:}")" 2>/dev/null; fi

@@ -1,9 +1,10 @@
 # `stopped` lists the writers that have been stopped, and `held` keeps services from starting.
 
 # Stops the stack and every other writer. The containers of others lose their restart policy, so that no boot starts them.
-stop_writers() {
+stop_writers() { list_mounts && stop_listed_writers; }
+
+stop_listed_writers() {
   local id pid project unit containers='' others='' policy
-  list_mounts || return
   [ -z "$stack" ] || containers=$(timeout 60 docker ps -q --no-trunc --filter "label=com.docker.compose.project=$stack")
   for id in $containers; do echo "own $id" >>"$own/stopped"; done
   list_writers | cut -d ' ' -f 1-3 | sort -u >"$work/writers"

@@ -205,13 +205,11 @@ function changeGroup(
   const jobs = services.filter(({ isJob }) => isJob);
   const started = services.filter(({ isJob, isRun, action }) => (isJob ? isRun : action !== "reload"));
   const reloaded = having("reload");
-  // A restore has just created the containers. Compose replaces one again only if restored files change its settings.
-  const creations = isRestored ? created.map((service) => ({ ...service, action: "adopt" as const })) : created;
   return [
     ...services.flatMap((one) => (created.includes(one) || one.switched ? pinImage(one) : [])),
     ...services.flatMap((one) => (adopts && one.action === "adopt" ? prepareAdoption(one) : startSwitch(one))),
     ...claimNames(created),
-    ...createAll(creations, adopts),
+    ...(isRestored ? createIfOutdated(created) : createAll(created, adopts)),
     ...note(created.filter(({ isJob }) => !isJob)),
     ...checkRestarts(
       having("restart"),
@@ -292,6 +290,11 @@ function call(command: string, services: readonly ServiceChange[], rest = ""): r
 function pointTag({ image, foundImageId }: ServiceChange): readonly string[] {
   if (buildHashOf(image) !== null) return [`rc_st_use_build ${quoteWords(image, foundImageId ?? image)}`];
   return foundImageId === undefined ? [] : [`rc_st_use_found ${quoteWords(image, foundImageId)}`];
+}
+
+/** A restore has just created the containers, but may have changed a file of their variables since. */
+function createIfOutdated(services: readonly ServiceChange[]): readonly string[] {
+  return call("rc_st_are_current", services, ` || { ${inTurn(createAll(services, false))}; }`);
 }
 
 function createAll(services: readonly ServiceChange[], adopts: boolean): readonly string[] {

@@ -1,6 +1,15 @@
 # Sets rc_st_hashes. A change asks before it stops anything, because the answer would lengthen the interruption.
 rc_st_ask_hashes() { rc_st_hashes=$(rc_st_ask_compose config --hash '*') || rc_st_hashes=''; }
 
+# SERVICE...: succeeds if each has containers that have never run, and that have the hash of the present files.
+rc_st_are_current() {
+  { printf '%s\n' "$rc_st_hashes" && rc_st_containers "$@"; } | rc_st_containers_awk '
+    NF == 2 { hashes[$1] = $2; next }
+    status != "created" || index(configuration, hashes[service] "/") != 1 { differs = 1 }
+    !seen[service]++ { count++ }
+    END { exit differs || count != wanted }' wanted="$#"
+}
+
 # CREATED SOURCE...: records Compose's hash of each service, so that a check can tell when new files change one. A
 # service that they have changed already keeps its old hash, unless it is among those that were just created.
 rc_st_note_hashes() {

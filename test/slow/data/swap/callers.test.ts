@@ -122,9 +122,12 @@ docker run -d --name reader -v /srv/shop/single:/single:ro --entrypoint sleep ${
   const restore = data.run(0, ...RESTORE);
   await trap.reached();
   expect(await startedAt()).toBe(before);
+  const since = await sh(node, "date +%s");
   await trap.release();
 
   const result = await restore;
+  const created = `docker events --since ${since} --until 0s -f type=container -f event=create | wc -l`;
+  expect(await sh(node, created), "each container is created once").toBe("2");
   expect(await sh(node, `cat ${FILES}/note; docker exec reader cat /single; docker rm -f reader >/dev/null`)).toBe(
     "saved\nsaved",
   );

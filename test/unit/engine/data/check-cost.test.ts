@@ -16,7 +16,7 @@ it("checks a node with 20 backed-up stacks in one request", async () => {
   expect(observe).toHaveBeenCalledTimes(1);
 });
 
-it("reads the stacks of a node six times in a restore", async () => {
+it("reads the stacks of a node five times in a restore", async () => {
   const fleet = new MigratingFleet();
   fleet.merge();
   await fleet.desk.reconcile();
@@ -24,5 +24,5 @@ it("reads the stacks of a node six times in a restore", async () => {
   onTestFinished(() => observe.mockRestore());
 
   expect(await fleet.desk.restore("n1", { unit: "role:shop", snapshot: "latest" })).toMatchObject({ exit: 0 });
-  expect(observe.mock.calls.filter(([, queries]) => queries.stacks?.length > 0).length).toBe(6);
+  expect(observe.mock.calls.filter(([, queries]) => queries.stacks?.length > 0).length).toBe(5);
 });

@@ -358,14 +358,17 @@ describe.each(OLD_NODES)("if a stack's first node %s", (_, change) => {
 describe("a stack that the backup follows", () => {
   const backupKeys = { rollout: { after: ["role:app"] } };
 
-  it.each(["no storage", "a named volume"] as const)("waits for nothing in a first rollout with %s", async (storage) => {
-    const { fleet, desk } = declare(storage, { backupKeys });
-    fleet.add("n2", true);
-    fleet.merge();
+  it.each(["no storage", "a named volume"] as const)(
+    "waits for nothing in a first rollout with %s",
+    async (storage) => {
+      const { fleet, desk } = declare(storage, { backupKeys });
+      fleet.add("n2", true);
+      fleet.merge();
 
-    await exits(0, desk.reconcile());
-    expect(fleet.nodes.filter((node) => fleet.serves(node))).toHaveLength(2);
-  });
+      await exits(0, desk.reconcile());
+      expect(fleet.nodes.filter((node) => fleet.serves(node))).toHaveLength(2);
+    },
+  );
 
   it("waits without observed state, and is restored once a run has installed the backup", async () => {
     const { fleet, desk, node } = await start("a named volume", { backupKeys });
