@@ -399,10 +399,11 @@ export class NodeRestore {
   }
 
   /** A role has not failed if its node has withdrawn the request, and runs as declared. A visit without steps records that. */
-  async #verifyUnchangedRoles(data: readonly RestoredData[], { entries }: ObservedNode): Promise<void> {
+  async #verifyUnchangedRoles(data: readonly RestoredData[], { entries, facts }: ObservedNode): Promise<void> {
     const differing = entries.filter(({ finding }) => finding.verb !== "noop" || finding.severity !== "warn");
     const units = data
-      .filter(({ hasArrived, unit }) => !hasArrived && !differing.some(({ role }) => role.name === ownerOf(unit)))
+      .filter(({ name, hasArrived }) => !hasArrived && dataStatusOf(name, facts).request === undefined)
+      .filter(({ unit }) => !differing.some(({ role }) => role.name === ownerOf(unit)))
       .map(({ unit }) => unit);
     if (units.length > 0) await this.#visits.visit(new Set(units), new Set());
   }
