@@ -119,6 +119,7 @@ export const PATHS: Readonly<Record<Tier, readonly string[]>> = {
     "slow/library/roles/postgresql",
     "slow/library/roles/sshd",
     "slow/library/roles/wireguard",
+    "slow/renovate/",
     "slow/rollback/stack",
     "slow/server-in-use/import-projects",
     "slow/server-in-use/isolation",

@@ -85,9 +85,9 @@ export class Registry {
   }
 
   /** Pushes PostgreSQL 17 as `postgres:TAG`. Each tag is another image, with the same programs. */
-  pushPostgres(tag: string): Promise<PushedImage> {
+  pushPostgres(tag: string, version = tag): Promise<PushedImage> {
     const data = "/var/lib/postgresql/data";
-    const Env = ["PATH=/bin", `PGDATA=${data}`, `PG_TAG=${tag}`];
+    const Env = ["PATH=/bin", `PGDATA=${data}`, `PG_TAG=${version}`];
     return this.#push("postgres", tag, { Cmd: ["start-postgres"], Env, Volumes: { [data]: {} }, StopSignal: "SIGINT" });
   }
 
