@@ -16,7 +16,8 @@ class Days {
   #count = 0;
   #isFrozen = false;
 
-  constructor(seed: number) {
+  constructor(seed: number, isReferenced = false) {
+    this.#fleet.desk.isReferenced = isReferenced;
     this.#random = randomNumbers(seed * 7919);
     this.#fleet.storage = SAVED_STORAGE[seed % SAVED_STORAGE.length];
     this.story.push(`the orders are in ${this.#fleet.storage}`);
@@ -174,5 +175,16 @@ it.each(Array.from({ length: isDeep ? 200 : 12 }, (_, index) => index + 1))(
       error.message += `\n${days.story.join("\n")}`;
       throw error;
     });
+  },
+);
+
+it.each(Array.from({ length: isDeep ? 40 : 2 }, (_, index) => index + 1))(
+  "history %i is the same with a referenced stack",
+  async (seed) => {
+    const copied = new Days(seed);
+    const referenced = new Days(seed, true);
+    await copied.play();
+    await referenced.play();
+    expect(referenced.story).toEqual(copied.story);
   },
 );

@@ -1,6 +1,6 @@
 // The law of Preservation for releases: a stack that takes requests runs the version that has written its data, and data that
 // has been open goes back only by a person's command.
-import { it } from "vitest";
+import { expect, it } from "vitest";
 import { isDeep } from "../../tiers.ts";
 import { randomNumbers } from "../laws/days.ts";
 import { EVENTS, FLEETS, type History, ReleaseDays, ROLES } from "./release-days.ts";
@@ -54,4 +54,16 @@ it.each<[string, History]>([
 it.each(Array.from({ length: isDeep ? 200 : 10 }, (_, index) => index + 1))(
   "history %i never runs a version on the data of another",
   (seed) => play(generateHistory(seed)),
+);
+
+it.each(Array.from({ length: isDeep ? 40 : 2 }, (_, index) => index + 1))(
+  "history %i is the same with a referenced stack",
+  async (seed) => {
+    const copied = new ReleaseDays(generateHistory(seed));
+    const referenced = new ReleaseDays(generateHistory(seed));
+    referenced.desk.isReferenced = true;
+    await copied.play();
+    await referenced.play();
+    expect(referenced.story).toEqual(copied.story);
+  },
 );

@@ -19,3 +19,13 @@ export function repositoryFiles(texts: Readonly<Record<string, string | Uint8Arr
     read: (path) => all.read(files.get(path) ?? ""),
   };
 }
+
+/** Moves the stack `shop` out of the role that has it, to `/stacks/ROLE`. Manifests may be YAML or JSON. */
+export function withReferencedShop(texts: Readonly<Record<string, string>>): Record<string, string> {
+  const entries = Object.entries(texts).map(([path, text]) => {
+    const [, role] = /^host-roles\/([^/]+)\.yaml$/.exec(path) ?? [];
+    if (role !== undefined) return [path, text.replace(/(source"?: ?"?)shop\b/, `$1/stacks/${role}`)];
+    return [path.replace(/^host-roles\/([^/]+)\/files\/shop\//, "stacks/$1/"), text];
+  });
+  return Object.fromEntries(entries);
+}

@@ -6,7 +6,8 @@ import { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { loadRehearsalSources } from "../../../../src/tools/rehearsal/commands/load-rehearsal.ts";
 import { runRehearse } from "../../../../src/tools/rehearsal/commands/rehearse.ts";
 import type { MachineProvider, NetworkProblem } from "../../../../src/tools/rehearsal/ports/rehearsal.ts";
-import { FLEET, textFiles } from "../../desired/text-files.ts";
+import { repositoryFiles } from "../../desired/repository-files.ts";
+import { FLEET } from "../../desired/text-files.ts";
 
 type Files = Readonly<Record<string, string | null>>;
 
@@ -55,7 +56,7 @@ export async function rehearseInMemory(main: Files, edits: Files, simulation: Si
 
 function fleetFiles(files: Files) {
   const all = Object.entries({ "roster/fleet.yaml": FLEET, ...files });
-  return textFiles(Object.fromEntries(all.filter(([, text]) => text !== null)));
+  return repositoryFiles(Object.fromEntries(all.filter(([, text]) => text !== null)));
 }
 
 function memoryProvider({ onBoot = () => {}, network = [], allowsContainers = true }: Simulation): MachineProvider {

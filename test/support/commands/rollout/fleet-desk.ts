@@ -50,6 +50,7 @@ import { PLAIN } from "../../../../src/render/text/colour.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import type { SentSteps } from "../../../invariants/laws/foresight.ts";
 import { copyOf } from "../../../invariants/laws/world/machines.ts";
+import { repositoryFiles, withReferencedShop } from "../../desired/repository-files.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";
 import { linearHistory } from "../../git-remote/linear-history.ts";
@@ -60,8 +61,8 @@ type Files = Readonly<Record<string, string>>;
 const FILES = new WeakMap<Files, DesiredFiles>();
 
 /** Identical files share one object, so only the first command parses them. */
-function parsedOnce(files: Files): DesiredFiles {
-  const parsed = FILES.get(files) ?? textFiles(files);
+function parsedOnce(files: Files, isReferenced: boolean): DesiredFiles {
+  const parsed = FILES.get(files) ?? (isReferenced ? repositoryFiles(withReferencedShop(files)) : textFiles(files));
   FILES.set(files, parsed);
   return parsed;
 }
@@ -108,6 +109,8 @@ export class FleetDesk {
   isMerged = true;
   /** Names the nth commit. By default, all have the same short id, which keeps expected texts simple. */
   commitOf = (count: number): string => String(count).padStart(40, "c");
+  /** Whether commands find the stack `shop` outside its role. Set it before the first one. */
+  isReferenced = false;
   nowMs = Date.parse("2026-11-30T10:00:00Z");
   readonly #clock = { now: () => new Date(this.nowMs) };
   #commits = 1;
@@ -126,6 +129,7 @@ export class FleetDesk {
     for (const [name, node] of this.nodes) copy.nodes.set(name, copyOf(node));
     Object.assign(copy, {
       commitOf: this.commitOf,
+      isReferenced: this.isReferenced,
       faults: this.faults,
       earlier: this.earlier,
       nowMs: this.nowMs,
@@ -397,12 +401,13 @@ export class FleetDesk {
   }
 
   #repository(): Repository {
-    const files = parsedOnce(this.files);
     const commit = this.commitOf(this.#commits);
+    const files = parsedOnce(this.files, this.isReferenced);
     const main = { branch: "origin/main", commit };
     return {
       workingTree: async () => files,
-      at: async (ref) => (ref === commit ? files : parsedOnce(this.earlier ?? this.#history.get(ref) ?? this.files)),
+      at: async (ref) =>
+        ref === commit ? files : parsedOnce(this.earlier ?? this.#history.get(ref) ?? this.files, this.isReferenced),
       status: async () => ({
         git: this.hasHistory,
         head: this.hasHistory ? commit : null,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { putFile } from "../../../../../src/simulation/files/file-operations.ts";
 import { rehearseInMemory } from "../../../../support/commands/rehearse/simulated-rehearsal.ts";
+import { withReferencedShop } from "../../../../support/desired/repository-files.ts";
 import { FLEET, node, role } from "../../../../support/desired/text-files.ts";
 
 const FLEET_FILE = "roster/fleet.yaml";
@@ -77,9 +78,11 @@ describe("a failure on a machine with a dummy secret", () => {
     expect(results.map(({ code }) => code)).toEqual([1, 1, 1]);
   });
 
-  it("is inconclusive if a committed certificate does not fit the dummy key", async () => {
-    const path = "host-roles/web/files/site.crt";
-    const resources = [secret("age:site_key"), "{ type: file, path: /etc/site.crt, source: site.crt }"];
+  it.each([
+    ["host-roles/web/files/site.crt", "site.crt"],
+    ["tls/site.crt", "/tls/site.crt"],
+  ])("is inconclusive if the certificate %s does not fit the dummy key", async (path, source) => {
+    const resources = [secret("age:site_key"), `{ type: file, path: /etc/site.crt, source: ${source} }`];
     const attempt = (listed) =>
       rehearse(resources, {
         [path]: "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n",
@@ -245,6 +248,18 @@ describe("a Compose stack", () => {
     "host-roles/web/files/shop/compose.yaml": "services: { app: { image: images.example.org/app:1, restart: always } }",
   });
   const LOGIN = 'registries: { images.example.org: { user: ci, password: { secret_ref: "env:SITE_KEY" } } }';
+
+  it("is rehearsed alike as a copy and as a reference, if only its Compose file changes", async () => {
+    const path = "host-roles/web/files/shop/compose.yaml";
+    const main = { ...NODES, ...shop() };
+    const edits = { [path]: main[path].replace("app:1", "app:2") };
+    const simulation = { onBoot: (machine) => Object.assign(machine.engine, { state: "running" }) };
+
+    const copied = await rehearseInMemory(main, edits, simulation);
+    const referenced = await rehearseInMemory(withReferencedShop(main), withReferencedShop(edits), simulation);
+    expect(referenced.phases, referenced.text).toContain(UNTIL_REBOOT);
+    expect(referenced).toEqual(copied);
+  });
 
   it.each([
     ["the engine allows no inner container", "", false, "this engine lets no container start inside a machine"],
