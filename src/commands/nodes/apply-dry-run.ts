@@ -10,6 +10,7 @@ import type { Repository } from "../../ports/repository.ts";
 import { renderCheck } from "../../render/run/fleet-result.ts";
 import { checkJson } from "../json/checks.ts";
 import { pickJsonFields, withHint } from "../json/fields.ts";
+import { referencedFilesJson } from "../json/referenced-files.ts";
 import type { AppliedFiles } from "../locked-run.ts";
 import { openLockedRun } from "../locked-run.ts";
 import type { CommandResult } from "../result.ts";
@@ -50,6 +51,7 @@ export async function runApplyDryRun(request: DryRunRequest): Promise<CommandRes
     exitCode: result.isRefused ? EXIT.refused : applyExitCode(result.outcomes),
     document: {
       ...checkJson(result, fleet.view.leftOut),
+      ...referencedFilesJson(result.reports, fleet.files),
       held: result.held.map((unit) => pickJsonFields(withHint(unit), "node", "unit", "why", "hint")),
       drains: result.drains.map((command) => pickJsonFields(command, "on", "what")),
       escapes: [],

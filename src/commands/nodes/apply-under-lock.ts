@@ -15,6 +15,7 @@ import type { ShownOverride } from "../../render/text/overrides.ts";
 import { checkMergeFence } from "../check-merge-fence.ts";
 import { uncheckedScopeJson } from "../json/checks.ts";
 import { pickJsonFields } from "../json/fields.ts";
+import { referencedFilesJson } from "../json/referenced-files.ts";
 import { applyJson } from "../json/runs.ts";
 import type { AppliedFiles } from "../locked-run.ts";
 import { openLockedRun } from "../locked-run.ts";
@@ -102,6 +103,7 @@ async function run(apply: LockedApply, { fleet, source }: Current, held: Held): 
     exitCode: recordedExit(result),
     document: {
       ...applyJson(applied),
+      ...referencedFilesJson(applied.reports, files),
       escapes: escapes.map((override) => pickJsonFields(override, "gate", "reason", "by")),
       left_out: uncheckedScopeJson(view.leftOut),
     },

@@ -13,6 +13,7 @@ import { overdueByKind } from "../../render/text/aging-lines.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { createAncestorReader } from "../earlier-commits.ts";
 import { auditJson } from "../json/checks.ts";
+import { referencedFilesJson } from "../json/referenced-files.ts";
 import { howToReachMainHint } from "../next-step-to-main.ts";
 import { Notifier } from "../notifier.ts";
 import type { Ports } from "../ports.ts";
@@ -63,7 +64,7 @@ export async function runAudit(
     };
     const answer = {
       exitCode: auditExit(status, result),
-      document: auditJson(result, view.leftOut),
+      document: { ...auditJson(result, view.leftOut), ...referencedFilesJson(result.reports, files) },
       text: (paint: Paint) => renderAudit(audited, view, paint),
     };
     const notifier = new Notifier(state.fleet, run);

@@ -6,6 +6,7 @@ import { withUpgradePaths } from "../../plan/upgrades/recorded-paths.ts";
 import { renderCheck } from "../../render/run/fleet-result.ts";
 import { upgradesByProfile } from "../../units/earlier-upgrades.ts";
 import { checkJson } from "../json/checks.ts";
+import { referencedFilesJson } from "../json/referenced-files.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 import { checkSelectedNodes } from "./check-selected-nodes.ts";
@@ -32,7 +33,7 @@ export async function runCheck(ports: NodePorts & Pick<Ports, "store">, options:
     const isOld = exitCode === EXIT.failed && (await ports.repository.status(fleet.files)).behind;
     return {
       exitCode,
-      document: checkJson(result, view.leftOut),
+      document: { ...checkJson(result, view.leftOut), ...referencedFilesJson(result.reports, fleet.files) },
       text: (paint) =>
         `${renderCheck(result, view, paint)}${isOld ? "this directory is older than main: git pull\n" : ""}`,
     };

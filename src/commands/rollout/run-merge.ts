@@ -8,9 +8,11 @@ import type { WaveShardSet } from "../../engine/shards/sharded-wave.ts";
 import { Visits } from "../../engine/visit/visits.ts";
 import type { Notification } from "../../plan/rollout/notifications.ts";
 import { withRecordedRounds } from "../../plan/rounds/recorded-rounds.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
 import { renderReconcile, type ShardedWaveSummary } from "../../render/run/reconcile.ts";
+import { referencedFilesJson } from "../json/referenced-files.ts";
 import { reconcileJson, shardedWaveJson } from "../json/runs.ts";
 import { openLockedRun } from "../locked-run.ts";
 import type { MergedState } from "../merged-state.ts";
@@ -102,20 +104,26 @@ export async function runMerge(
 
   const mayHandOver = shards !== undefined && result.stopped === null;
   const left = mayHandOver ? await handWaveToJobs(handedWaves, shards, lock, run.clock) : null;
-  return notifier.withDeliveryResult(commandResultOf(result, left, locked));
+  return notifier.withDeliveryResult(commandResultOf(result, left, locked, merged.files));
 }
 
 function commandResultOf(
   result: ReconcileResult,
   left: ShardedWaveSummary | null,
   { tookOver, repositoryStatus }: LockedRun,
+  files: DesiredFiles,
 ): CommandResult {
   // While other jobs hold the lock, a suggested command would only be refused.
   const units = left === null ? result.units : result.units.map((unit) => ({ ...unit, advice: [] }));
   const toMain = howToReachMainHint(repositoryStatus);
   return {
     exitCode: left === null ? reconcileExitCode(result) : EXIT.ok,
-    document: { ...reconcileJson({ ...result, units }), left_to_jobs: shardedWaveJson(left), took_over: tookOver },
+    document: {
+      ...reconcileJson({ ...result, units }),
+      ...referencedFilesJson(result.reports, files),
+      left_to_jobs: shardedWaveJson(left),
+      took_over: tookOver,
+    },
     text: (paint) => renderReconcile({ ...result, units, left, tookOver, toMain }, paint),
   };
 }

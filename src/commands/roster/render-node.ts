@@ -11,6 +11,7 @@ import { bindResource } from "../../resources/marked-secrets.ts";
 import { MAX_TEMPLATE_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import { nodeTemplateScope } from "../../templates/node-scope.ts";
 import { roleOnNode } from "../../units/role.ts";
+import { findReferencedSource } from "../json/referenced-files.ts";
 import { loadState } from "../load-state.ts";
 import type { CommandResult } from "../result.ts";
 import { didYouMeanHint, EXIT, refused } from "../result.ts";
@@ -41,7 +42,7 @@ export function runRender(files: DesiredFiles, name: string, only: string | unde
   }
   const roles = all
     .filter((role) => role.name === (only ?? role.name))
-    .map((role) => described(roleOnNode(role, node, state), node));
+    .map((role) => described(roleOnNode(role, node, state), node, files));
   const text = roles.map((role) => stringify(role, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n");
   return { exitCode: EXIT.ok, document: { node: node.name, roles }, text: () => text };
 }
@@ -57,7 +58,7 @@ export function refuseUnknownNode(name: string, names: readonly string[]): Comma
   );
 }
 
-function described({ name, resources, rendering }: Role, node: Node): object {
+function described({ name, resources, rendering }: Role, node: Node, files: DesiredFiles): object {
   if (resources === undefined) return { role: name, blocked: rendering?.blockedBy, health: [], resources: [] };
   return {
     role: name,
@@ -67,6 +68,7 @@ function described({ name, resources, rendering }: Role, node: Node): object {
       .map((resource) => bindResource(resource, { secrets: BY_REFERENCE, scope: nodeTemplateScope(node) }))
       .map(({ spec, content }) => ({
         ...spec,
+        referenced_file: findReferencedSource(files, name, spec),
         template: undefined,
         derived: undefined,
         ...(content === null ? {} : { content: undefined, ...shownContent(content) }),
