@@ -29,6 +29,7 @@ export const RESOURCE_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "A stack's data cannot go back with its release. That needs a backup with a repository, health checks, and a stack that nothing reaches except by its ports and networks.",
   "start-first":
     "A service cannot be under a stack's `start_first`, because a second container could not serve in its place. As a warning: a Compose file asks for that order, which has no effect without the key.",
+  "mount-unshipped": "A referenced stack reads a file that git tracks and no role ships, so its edits reach no node.",
   "mount-missing": "A stack mounts a relative path that nothing provides. The engine would create an empty directory.",
   "stack-collision":
     "Two services of a node have the same published port, container name, or router or service of Traefik.",

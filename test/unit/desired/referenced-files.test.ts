@@ -24,6 +24,7 @@ function load(entries: string, files: Record<string, string> = {}, more = "") {
   return {
     web,
     problems: diagnostics.map(({ file, line, message }) => `${file}:${line} ${message}`),
+    hints: diagnostics.map(({ hint }) => hint),
     paths: specs.filter(({ type }) => type === "file").map(({ path }) => path),
     variables: specs.find(({ type }) => type === "env")?.vars,
   };
@@ -55,6 +56,39 @@ it("a referenced template is rendered, and includes its neighbor", () => {
   const { web } = load(stack("source: /stacks/wiki, templates: [conf/b.conf]"), files, JINJA);
   const { content } = web.resources.find(({ spec }) => spec.path === "/srv/wiki/conf/b.conf");
   expect(new TextDecoder().decode(content.bytes())).toBe("/stacks/wiki a");
+});
+
+it.each(["../common:/common", "../common/a.conf:/a.conf:ro"])(
+  "the tracked mount %s is reported until its advice is followed",
+  (mount) => {
+    const files = { "stacks/wiki/compose.yaml": COMPOSE.replace("./conf:/conf:ro", mount), "stacks/common/a.conf": "" };
+    const { problems, hints } = load(WIKI, files);
+    expect(problems).toEqual([expect.stringMatching(/mounts \/stacks\/common.*, whose edits in git reach no node/)]);
+
+    const advised = load(`${/\{.*/.exec(hints[0])[0]}, ${WIKI}`, files);
+    expect(advised).toMatchObject({ problems: [], paths: expect.arrayContaining(["/srv/common/a.conf"]) });
+  },
+);
+
+it.each(["../data", "../../../common"])("the writable mount %s has no tracked file, and is data", (path) => {
+  const compose = COMPOSE.replace("./conf:/conf:ro", `${path}:/data`);
+  const files = { "stacks/wiki/compose.yaml": compose, "stacks/data/.gitkeep": "", "common/a": "" };
+  expect(load(stack("source: /stacks/wiki, path: /opt/git/stacks/wiki"), files).problems).toEqual([]);
+});
+
+it("a new file of a build's context that ship leaves out is reported, unless the build ignores it", () => {
+  const files = {
+    "app/compose.yaml": "services: { app: { build: ., restart: always } }",
+    "app/Dockerfile": "FROM app:1\nCOPY . /site\n",
+    "app/.dockerignore": "*.md\n",
+    "app/README.md": "",
+    "app/new.html": "",
+  };
+  const { problems } = load(
+    stack("source: /app, build: [app], ship: [compose.yaml, Dockerfile, .dockerignore]"),
+    files,
+  );
+  expect(problems).toEqual([expect.stringContaining("a build reads new.html, which")]);
 });
 
 const VENDORED = { "roster/vendor.yaml": "roles:\n  web: { source: 'https://example.org/roles.git', ref: main }\n" };

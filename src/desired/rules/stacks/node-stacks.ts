@@ -27,7 +27,7 @@ const CHECKS: readonly ((node: NodeDeclarations) => readonly StackProblem[])[] =
 export const checkNodeStacks: ValidationRule = (draft) => {
   const found = new Map<string, { readonly problem: StackProblem; readonly nodes: string[] }>();
   for (const { resources, nodes } of groupNodesWithStacks(draft)) {
-    const declarations = { resources, services: resources.flatMap(servicesOf), roles: draft.roles };
+    const declarations = { resources, services: resources.flatMap(servicesOf), roles: draft.roles, files: draft.files };
     for (const problem of CHECKS.flatMap((check) => check(declarations))) {
       const key = `${problem.at.role.stem} ${problem.at.index} ${problem.message}`;
       cached(found, key, () => ({ problem, nodes: [] })).nodes.push(...nodes);

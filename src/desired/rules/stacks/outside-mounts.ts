@@ -1,15 +1,19 @@
-import { isWithin } from "../../../kit/paths.ts";
+import { isWithin, relativePath } from "../../../kit/paths.ts";
+import { keepsEmptyDirectory, readReferences } from "../../../model/desired-paths.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import { isUnshippedFile } from "../../../resources/compose/data/mounted-files.ts";
+import { resolvePath } from "../../../resources/compose/project/compose-value.ts";
 import type { Mount } from "../../../resources/compose/project/stack-model.ts";
 import { resourceProvides } from "../../../resources/index.ts";
 import { declaredPath } from "../../../resources/paths/declared-path.ts";
-import type { NodeDeclarations, StackProblem } from "./placed-service.ts";
+import { roleManifestPath } from "../../layout.ts";
+import type { NodeDeclarations, PlacedService, StackProblem } from "./placed-service.ts";
 
 /**
  * Finds mounts such as `../shared/app.conf`, which look like files of the repository but are not shipped. Another role of
- * the node may provide them, and a writable directory is data.
+ * the node may provide them, and a writable directory is data unless git tracks files in it.
  */
-export function findMissingMounts({ resources, services }: NodeDeclarations): readonly StackProblem[] {
+export function findMissingMounts({ resources, services, files }: NodeDeclarations): readonly StackProblem[] {
   const isData = (mount: Mount): boolean => mount.isWritable && !isUnshippedFile(mount);
   const isDeclared = (source: string): boolean =>
     resources.some(({ declared }) => {
@@ -22,14 +26,50 @@ export function findMissingMounts({ resources, services }: NodeDeclarations): re
     });
   const isWritten = (source: string): boolean =>
     services.some(({ model }) => model.mounts.some((one) => isData(one) && isWithin(source, one.source)));
-  return services.flatMap(({ at, label, claims }) =>
-    claims.outsideMounts
-      .filter(({ source }) => !isDeclared(source) && !isWritten(source))
-      .map(({ source }) => ({
-        at,
-        code: "mount-missing",
-        message: `${label} mounts ${source} by a path that leaves source, and nothing provides it`,
-        hint: "Move it into source, or declare it in a role. If the node has it otherwise, write its absolute path.",
-      })),
+
+  return services.flatMap((service) =>
+    service.claims.outsideMounts
+      .filter(({ source }) => !isDeclared(source))
+      .flatMap(
+        ({ source }) =>
+          describeTrackedMount(service, source, files) ?? (isWritten(source) ? [] : describeMount(service, source)),
+      ),
   );
+}
+
+function describeMount({ at, label }: PlacedService, path: string): StackProblem {
+  return {
+    at,
+    code: "mount-missing",
+    message: `${label} mounts ${path} by a path that leaves source, and nothing provides it`,
+    hint: "Move it into source, or declare it in a role. If the node has it otherwise, write its absolute path.",
+  };
+}
+
+/** Returns null unless a referenced stack would find tracked files at this mount in a checkout. */
+function describeTrackedMount(
+  { at, label, stack }: PlacedService,
+  path: string,
+  files: DesiredFiles,
+): StackProblem | null {
+  const manifest = roleManifestPath(at.role.stem);
+  const reference = readReferences(manifest, files.read(manifest)).find(({ index }) => index === at.index);
+  if (reference === undefined || files.repository === undefined) return null;
+
+  // The repository gets a directory of its own, so that a path which leaves it matches no file.
+  const top = "/repository/";
+  const target = resolvePath(relativePath(`${stack.directory}/`, path), top + reference.source);
+  const tracked = files.repository
+    .listTracked()
+    .find((file) => isWithin(top + file, target) && !keepsEmptyDirectory(file));
+  if (tracked === undefined || !target.startsWith(top)) return null;
+
+  const source = target.replace(top, "/");
+  const type = top + tracked === target ? "file" : "directory";
+  return {
+    at,
+    code: "mount-unshipped",
+    message: `${label} mounts ${source}, whose edits in git reach no node`,
+    hint: `Declare it above the stack: { type: ${type}, path: ${JSON.stringify(path)}, source: ${JSON.stringify(source)} }`,
+  };
 }

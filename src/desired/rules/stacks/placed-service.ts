@@ -1,3 +1,4 @@
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
 import type { ComposeSpec } from "../../../resources/compose/compose-spec.ts";
 import type { ServiceClaims, ServiceModel } from "../../../resources/compose/project/stack-model.ts";
 import type { DraftEntry } from "../../draft.ts";
@@ -22,6 +23,7 @@ export interface NodeDeclarations {
   readonly resources: readonly PlacedResource[];
   readonly services: readonly PlacedService[];
   readonly roles: readonly DraftEntry<RoleFile>[];
+  readonly files: DesiredFiles;
 }
 
 export interface StackProblem {

@@ -1,3 +1,4 @@
+import type { Diagnostic } from "../../../kit/diagnostic.ts";
 import { isWithin } from "../../../kit/paths.ts";
 import { abbreviateList } from "../../../kit/text.ts";
 import {
@@ -7,6 +8,7 @@ import {
   type SourceReference,
 } from "../../../model/desired-paths.ts";
 import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { parseDockerIgnore } from "../../../resources/compose/build/docker-ignore.ts";
 import { type ComposeSpec, modelOf } from "../../../resources/compose/compose-spec.ts";
 import { presentStack } from "../../../resources/compose/find-stack.ts";
 import { REFUSED_IF_NEW } from "../../../resources/compose/project/compose-value.ts";
@@ -17,7 +19,7 @@ import { diagnosticAtEntry, type ValidationRule } from "../rule.ts";
 
 /**
  * Refuses a `ship` that leaves out a tracked file which a container would read in a checkout. That file is no desired
- * state, so once it is on main it only causes a warning.
+ * state, so once it is on main it only causes a warning. So does one that a build would get, which may not need it.
  */
 export const checkUnshippedMounts: ValidationRule = ({ roles, files }) =>
   roles.flatMap((role) => {
@@ -31,33 +33,57 @@ export const checkUnshippedMounts: ValidationRule = ({ roles, files }) =>
     return partial.flatMap((reference) => {
       const parts = resources.filter(({ index }) => index === reference.index);
       const stacks = parts.map(({ declared }) => presentStack(declared)).filter((stack) => stack !== undefined);
-      const names = stacks.flatMap((stack) => listUnshippedFiles(stack, reference, resources, files));
-      if (names.length === 0) return [];
+      const report = (readersOf: typeof mountReaders, who: string, hint: string): readonly Diagnostic[] => {
+        const names = stacks.flatMap((stack) =>
+          listUnshippedFiles(stack, readersOf(stack), reference, resources, files),
+        );
+        if (names.length === 0) return [];
 
-      const diagnostic = diagnosticAtEntry(role, ["resources", reference.index, "ship"], {
-        code: "mount-missing",
-        message: `a service reads ${abbreviateList(names)}, which git tracks and ship leaves out`,
-        hint: "Add each file or its directory to ship.",
-      });
-      return { ...diagnostic, ...REFUSED_IF_NEW, occurrences: names.length };
+        const message = `${who} reads ${abbreviateList(names)}, which git tracks and ship leaves out`;
+        const problem = { code: "mount-unshipped", severity: "warning", message, hint } as const;
+        return [
+          { ...diagnosticAtEntry(role, ["resources", reference.index, "ship"], problem), occurrences: names.length },
+        ];
+      };
+
+      const mounted = report(mountReaders, "a service", "Add each file or its directory to ship.");
+      const built = report(buildReaders, "a build", "Add each file to ship, or to a shipped .dockerignore.");
+      return [...mounted.map((diagnostic) => ({ ...diagnostic, ...REFUSED_IF_NEW })), ...built];
     });
   });
 
+/** Returns whether a mount or a build would read a path on the node. */
+type Reader = (path: string) => boolean;
+
+function mountReaders(stack: ComposeSpec): readonly Reader[] {
+  const { services, variableFiles } = modelOf(stack);
+  const mounts = services.flatMap((service) => service.mounts).filter(({ kind }) => kind === "path");
+  return [...mounts.map(({ source }) => source), ...variableFiles]
+    .filter((root) => isWithin(root, stack.directory))
+    .map((root) => (path) => isWithin(path, root));
+}
+
+function buildReaders(stack: ComposeSpec): readonly Reader[] {
+  const builds = modelOf(stack)
+    .services.map(({ build }) => build)
+    .filter((build) => build !== null);
+  return builds.map(({ context }) => {
+    const isIgnored = parseDockerIgnore(context.ignoreList);
+    return (path) => isWithin(path, context.path) && !isIgnored(path.slice(context.path.length + 1));
+  });
+}
+
 function listUnshippedFiles(
   stack: ComposeSpec,
+  readers: readonly Reader[],
   reference: SourceReference,
   resources: readonly IndexedResource[],
   { repository }: DesiredFiles,
 ): readonly string[] {
-  const { services, variableFiles } = modelOf(stack);
-  const mounts = services.flatMap((service) => service.mounts).filter(({ kind }) => kind === "path");
-  const read = [...mounts.map(({ source }) => source), ...variableFiles].filter((path) =>
-    isWithin(path, stack.directory),
-  );
-  if (read.length === 0 || repository === undefined) return [];
+  if (readers.length === 0 || repository === undefined) return [];
 
   const declared = new Set(resources.map((resource) => declaredPath(resource.declared)));
-  const isMissed = (path: string): boolean => !declared.has(path) && read.some((root) => isWithin(path, root));
+  const isMissed = (path: string): boolean => !declared.has(path) && readers.some((reads) => reads(path));
   const directory = reference.source === "" ? "" : `${reference.source}/`;
   return repository
     .listTracked()

@@ -131,7 +131,8 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
       const content = files.get(path)?.content;
       return content === undefined ? [] : { name: path.slice(context.length + 1), content };
     });
-  const { paths, emptyDirectories } = selectContext(context, dockerfilePath, project, parseDockerIgnore);
+  const ignoreList = readIgnoreList(context, dockerfilePath, project);
+  const { paths, emptyDirectories } = selectContext(context, project, parseDockerIgnore(ignoreList));
   const shipped = filesAt(paths);
   if (paths.length > MAX_FILES || shipped.reduce((sum, one) => sum + one.content.size, 0) > MAX_MEBIBYTES * 2 ** 20)
     return {
@@ -159,7 +160,7 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
     return builtImageName(composeImageName(spec.name, service, definition), hash);
   };
   const image = imageOf(shipped, emptyDirectories);
-  const former = imageOf(filesAt(selectContext(context, dockerfilePath, project, parseFormerDockerIgnore).paths), []);
+  const former = imageOf(filesAt(selectContext(context, project, parseFormerDockerIgnore(ignoreList)).paths), []);
   return {
     service,
     image,
@@ -169,19 +170,23 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
     emptyDirectories,
     settings,
     platform,
+    context: { path: context, ignoreList },
     paths: inline === undefined ? [...paths, dockerfilePath] : paths,
   };
 }
 
-/** Returns what is not ignored of a context's shipped files and directories. A Dockerfile can have its own list. */
+/** A Dockerfile can have its own list. */
+function readIgnoreList(context: string, dockerfile: string, { files }: Project): string {
+  const list = files.get(`${dockerfile}.dockerignore`) ?? files.get(`${context}/.dockerignore`);
+  return list === undefined ? "" : contentText(list.content);
+}
+
+/** Returns what is not ignored of a context's shipped files and directories. */
 function selectContext(
   context: string,
-  dockerfile: string,
   { files }: Project,
-  parse: typeof parseDockerIgnore,
+  isIgnored: (name: string) => boolean,
 ): { readonly paths: readonly string[]; readonly emptyDirectories: readonly string[] } {
-  const list = files.get(`${dockerfile}.dockerignore`) ?? files.get(`${context}/.dockerignore`);
-  const isIgnored = parse(list === undefined ? "" : contentText(list.content));
   const names = [...files.keys()].flatMap((path) => (isWithin(path, context) ? path.slice(context.length + 1) : []));
   const sent = selectEntries(names, isIgnored);
   return { paths: sent.files.map((name) => `${context}/${name}`), emptyDirectories: sent.emptyDirectories };

@@ -100,6 +100,8 @@ export interface StackBuild extends ImageBuild {
   readonly image: string;
   /** The tag that version 0.6.0 gave it, if that version read its `.dockerignore` differently. */
   readonly formerImage: string | null;
+  /** Its directory on the node, and the text of its `.dockerignore`. */
+  readonly context: { readonly path: string; readonly ignoreList: string };
   /** The paths on the node of the files that go into it. */
   readonly paths: readonly string[];
 }
