@@ -58,9 +58,7 @@ export function reportWorkloads(
         projects.find((project) => project.name === name) ??
         entry("project", name, `compose:${name}`, directory, formatCommand("node import", address, "--stacks")),
     ),
-    ...(containers ?? [])
-      .filter((one) => isRunning(one) && UPDATER_IMAGE.test(one.image))
-      .map(({ name, image }) => entry("updater", name, "", image, NEXT.updater)),
+    ...(containers ?? []).filter(isUpdater).map(({ name, image }) => entry("updater", name, "", image, NEXT.updater)),
     ...updaters.map((name) => entry("updater", name, "", "pulls images", NEXT.updater)),
     ...others.map(({ name, image, status }) => entry("container", name, "", `${image}, ${status}`, NEXT.container)),
     ...sites.map(({ path, names }) => entry("site", path, `file:${path}`, names.join(", "), NEXT.site)),
@@ -77,7 +75,12 @@ export function reportWorkloads(
   ];
 }
 
-const UPDATER_IMAGE = /(^|\/)(watchtower|ouroboros|wud|whats-up-docker|shepherd|doco-cd)(:|@|$)/;
+const UPDATER_IMAGE = /(^|\/)(watchtower|ouroboros|wud|whats-up-docker|shepherd|doco-cd|komodo-periphery)(:|@|$)/;
+
+/** Returns whether a container runs a tool that replaces other containers. */
+export function isUpdater(container: NonNullable<Workloads["containers"]>[number]): boolean {
+  return isRunning(container) && UPDATER_IMAGE.test(container.image);
+}
 
 const NEXT = {
   updater:

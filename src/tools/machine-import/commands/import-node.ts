@@ -148,11 +148,12 @@ async function importMachine(
   if (own !== null && "exitCode" in own) return own;
   const before = own === null ? first : await loadValidDraft(own.draft, run);
   if ("exitCode" in before) return before;
-  const { networks, updaters } = machine.needs;
+  const { networks, updaters, checkouts } = machine.needs;
   const projects = await importProjects(own?.draft ?? start, before, readings, {
     run,
     cipher,
     networks,
+    checkouts,
     sources: wanted.sources,
   });
   if ("exitCode" in projects) return projects;

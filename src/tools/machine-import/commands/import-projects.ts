@@ -1,6 +1,7 @@
 import type { CommandResult } from "../../../commands/result.ts";
 import { recipientsOf } from "../../../commands/secrets/secret.ts";
 import { toValidName } from "../../../desired/edit/imported-node.ts";
+import { referencesOf } from "../../../desired/edit/referenced-writes.ts";
 import { roleFilesDirectory, roleManifestPath } from "../../../desired/layout.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
@@ -36,7 +37,7 @@ import {
   withoutTrackedSecrets,
   withTrackedSource,
 } from "../projects/tracked-source.ts";
-import type { ReportedWorkload } from "../reported-workloads.ts";
+import { isUpdater, type ReportedWorkload } from "../reported-workloads.ts";
 import {
   checkDraft,
   draftFiles,
@@ -52,6 +53,7 @@ interface ImportContext {
   readonly cipher: SecretCipher;
   readonly node: NodeFiles;
   readonly networks: readonly FoundNetwork[];
+  readonly checkouts: readonly string[];
   readonly sources: TrackedFiles | undefined;
   /** All projects that could be read. */
   readonly all: readonly ReadProject[];
@@ -72,13 +74,14 @@ export async function importProjects(
   start: ImportDraft,
   before: LoadedDraft,
   { node, projects }: ProjectReadings,
-  { run, cipher, networks, sources }: Pick<ImportContext, "run" | "cipher" | "networks" | "sources">,
+  given: Omit<ImportContext, "node" | "all" | "before">,
 ): Promise<{ readonly draft: ImportDraft; readonly reports: readonly ReportedWorkload[] } | CommandResult> {
+  const { run, networks } = given;
   const outcomes: ProjectOutcome[] = [];
   let [draft, loaded] = [start, before];
   const all = projects.flatMap(({ project }) => (isObstacle(project) ? [] : project));
   for (const reading of withNetworkCreatorsFirst(projects, networks)) {
-    const outcome = await importProject(reading, draft, { run, cipher, node, networks, sources, all, before });
+    const outcome = await importProject(reading, draft, { ...given, node, all, before });
     ({ draft, loaded } = outcome.added ?? { draft, loaded });
     outcomes.push(outcome);
   }
@@ -125,18 +128,37 @@ async function importProject(
 ): Promise<ProjectOutcome> {
   if (isObstacle(project)) return left(name, project);
   if (misread !== null) return left(name, misread);
+
+  const { sources, node, checkouts } = context;
+  const { repository } = draft.files;
+  const updater = sources && project.running.containers.find(isUpdater);
+  if (updater) return left(name, updaterObstacle(updater.name));
+  const tracked = sources && repository && findTrackedSource(project, node, sources, repository, checkouts);
+
   const notes: string[] = [];
   for (const role of rolesWithStack(name, context.before)) {
-    const match = await compareWithRole(project, role, draft, context);
+    const match = await compareWithRole(project, role, draft, context, tracked);
     if (isObstacle(match)) return left(name, match);
     if ("differences" in match)
       notes.push(`Not shared with role:${role}, which differs in ${listNames(match.differences)}.`);
     else if (findDifferingContainers(project.running, modelOf(match.stack).services, preview) === null)
       return { report: report(name, "shared", role, "it equals this role's stack"), added: match };
   }
-  const outcome = await writeReferenceOrCopy(project, preview, draft, context);
+  const outcome = await writeReferenceOrCopy(project, preview, draft, context, tracked);
   return { ...outcome, report: { ...outcome.report, notes: [...notes, ...outcome.report.notes] } };
 }
+
+/** A role would start the old tool again after its owner has stopped it, and both would deploy the same files. */
+function updaterObstacle(container: string): ProjectObstacle {
+  return {
+    reason: "updater",
+    detail: `its container ${container} deploys or updates stacks, and a role would keep it running`,
+    next: "Remove that container. If the project has other services, delete this one from its Compose file, and import again.",
+  };
+}
+
+/** A project's directory among `--sources`, or why it has none. It is undefined without that flag. */
+type SourceSearch = TrackedSource | string | undefined;
 
 function rolesWithStack(name: string, { state }: LoadedDraft): readonly string[] {
   return [...declarationsOf(state).values()].flatMap((unit) =>
@@ -153,10 +175,22 @@ async function compareWithRole(
   role: string,
   start: ImportDraft,
   { run, node }: ImportContext,
+  tracked: SourceSearch,
 ): Promise<RoleMatch | ProjectObstacle> {
+  // If twins shared a role, one machine would get the edits of the other's directory, and miss its own.
+  const listed = roleFilesDirectory(role) + project.running.name;
+  const reference = referencesOf(start.files).find((candidate) => candidate.listed === listed);
+  const own = typeof tracked === "object" ? tracked : undefined;
+  if (reference !== undefined && tracked !== undefined && own?.source !== `/${reference.source}`)
+    return { differences: [`its source (/${reference.source})`] };
+
   const draft = withRole(start, role);
   const loaded = await loadDraft(draft, run);
-  if ("work" in loaded) return matchLoadedRole(project, role, draft, loaded, node);
+  if ("work" in loaded) {
+    const equalFiles = await findEqualFiles(role, project, reference && own, loaded, run);
+    return matchLoadedRole(project, role, draft, loaded, node, equalFiles);
+  }
+
   const lacksRole = loaded.diagnostics.some(({ code }) => code === "requires-missing");
   return { differences: [lacksRole ? "the roles that it requires" : "its variables"] };
 }
@@ -167,7 +201,7 @@ function matchLoadedRole(
   draft: ImportDraft,
   loaded: LoadedDraft,
   node: NodeFiles,
-  equalFiles: readonly string[] = [],
+  equalFiles: readonly string[],
 ): RoleMatch | ProjectObstacle {
   const resources = loaded.work.roles.find(({ name }) => name === role)?.resources ?? [];
   const stack = findStack(resources, project.running.name);
@@ -190,18 +224,16 @@ async function writeReferenceOrCopy(
   preview: readonly string[] | null,
   draft: ImportDraft,
   context: ImportContext,
+  tracked: SourceSearch,
 ): Promise<ProjectOutcome> {
-  const { sources, node } = context;
-  const { repository } = draft.files;
-  if (sources === undefined || repository === undefined) return writeRole(project, preview, draft, context);
+  if (tracked === undefined) return writeRole(project, preview, draft, context);
 
-  const tracked = findTrackedSource(project, node, sources, repository);
   const referenced = typeof tracked === "string" ? null : await writeRole(project, preview, draft, context, tracked);
   if (referenced?.added !== undefined) return referenced;
 
   const copied = await writeRole(project, preview, draft, context);
   if (copied.added === undefined) return copied;
-  const note = `Copied, because ${referenced?.report.detail ?? tracked}.`;
+  const note = `Copied, because ${referenced?.report.detail ?? tracked}. Only the copy is deployed, until you replace it with source: /PATH.`;
   return { ...copied, report: { ...copied.report, notes: [note, ...copied.report.notes] } };
 }
 
@@ -259,7 +291,7 @@ async function addStack(
   const own = loaded.diagnostics.filter((one) => !before.diagnostics.some((old) => isSameDiagnostic(old, one)));
   const error = own.find(({ severity }) => severity === "error") ?? own.find(({ isErrorIfNew }) => isErrorIfNew);
   if (error !== undefined || !("work" in loaded)) return left(name, invalidStackObstacle(stack, error));
-  const equalFiles = await findEqualFiles(stack, loaded, run);
+  const equalFiles = await findEqualFiles(role, project, stack.tracked, loaded, run);
   const match = matchLoadedRole(project, role, draft, loaded, node, equalFiles);
   if (!("stack" in match)) return left(name, isObstacle(match) ? match : unfaithfulObstacle(stack, match.differences));
 
@@ -268,7 +300,10 @@ async function addStack(
   const needs = findStackNeeds(match.stack, loaded.work.roles, networks, all);
   const findings = toStackFindings(services, needs, differing === null ? "enforce" : "observe");
   const warnings = own.flatMap(({ code, message }) => (code === "compose-unsupported" ? `Warning: ${message}.` : []));
-  const notes = [...stackNotes(stack, findings, guessable), ...buildNotes(project), ...warnings];
+  const unshipped = own
+    .filter(({ code }) => code === "mount-unshipped")
+    .map(({ message, hint }) => `Warning: ${message}. ${hint}`);
+  const notes = [...stackNotes(stack, findings, guessable), ...buildNotes(project), ...warnings, ...unshipped];
   const imported = { ...report(name, "imported", role, summarizeStack(stack)), notes };
   return {
     report: differing === null ? imported : observed(imported, differing),
@@ -279,7 +314,9 @@ async function addStack(
 
 /** A reference also ships files that the import does not read, such as those in writable mounts. A check compares them. */
 async function findEqualFiles(
-  { role, directory, tracked }: ProposedStack,
+  role: string,
+  { running: { directory } }: ReadProject,
+  tracked: TrackedSource | undefined,
   loaded: LoadedDraft,
   run: RunContext,
 ): Promise<readonly string[]> {
@@ -287,7 +324,9 @@ async function findEqualFiles(
   const entries = await checkDraft(loaded, [role], run);
   if ("exitCode" in entries) return [];
   const differing = new Set(entries.map(({ resource }) => declaredPath(resource)));
-  return [...tracked.files.keys()].filter((name) => !differing.has(`${directory}/${name}`));
+  const declared = new Set(loaded.work.roles.find(({ name }) => name === role)?.resources.map(declaredPath));
+  const isEqual = (path: string): boolean => declared.has(path) && !differing.has(path);
+  return [...tracked.files.keys()].filter((name) => isEqual(`${directory}/${name}`));
 }
 
 async function withSecrets(draft: ImportDraft, { secrets }: ProposedStack, cipher: SecretCipher): Promise<ImportDraft> {

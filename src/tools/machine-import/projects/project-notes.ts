@@ -103,6 +103,10 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
   );
   return [
     ...note(
+      stack.tracked?.omitsDotenv ? [".env"] : [],
+      "The tracked % does not give the node's values, so its edits are not deployed. Edit env in the role instead.",
+    ),
+    ...note(
       tracked.filter((name) => writable.some((mount) => isWithin(name, mount))),
       "A container can write to %. Its edits count as drift, and the next change of the role replaces them.",
     ),

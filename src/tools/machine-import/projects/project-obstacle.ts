@@ -13,6 +13,7 @@ export interface ProjectObstacle {
     | "variables-differ"
     | "differs"
     | "not-compared"
+    | "updater"
     | "blocked";
   readonly detail: string;
   readonly next: string;

@@ -16,6 +16,8 @@ export interface TrackedSource {
   readonly source: string;
   readonly ship: readonly string[];
   readonly files: ReadonlyMap<string, FileContent>;
+  /** Whether the directory has a `.env` that `ship` leaves out. */
+  readonly omitsDotenv: boolean;
 }
 
 /** A role with one `compose` resource. Paths are relative to `directory`. */

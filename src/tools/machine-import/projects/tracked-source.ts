@@ -16,30 +16,35 @@ export type TrackedFiles = ReadonlyMap<string, FileContent>;
 
 /**
  * Finds the one directory that has a project's Compose files, and no other version of any file that the import has read.
- * Otherwise it returns the reason.
+ * Otherwise it returns the reason. `checkouts` are the git checkouts on the node.
  */
 export function findTrackedSource(
   project: ReadProject,
   node: NodeFiles,
   tracked: TrackedFiles,
   repository: SurroundingRepository,
+  checkouts: readonly string[],
 ): TrackedSource | string {
   const { directory, files, name: projectName } = project.running;
   const main = nameWithin(files[0] ?? "", directory);
   const read = hashReadFiles(project);
-  const candidates = [...tracked.keys()]
+  const prefixes = [...tracked.keys()]
     .filter((path) => `/${path}`.endsWith(`/${main}`) && !isInDesiredDirectory(relativePath(repository.prefix, path)))
-    .map((path) => path.slice(0, -main.length))
-    .map((prefix) => {
-      const differing = read.filter(({ name, sha256, isCompose }) =>
-        tracked.has(prefix + name) ? tracked.get(prefix + name)?.sha256 !== sha256 : isCompose,
-      );
-      return { prefix, differing: differing.map(({ name }) => name) };
-    });
+    .map((path) => path.slice(0, -main.length));
 
-  const equal = candidates.filter(({ differing }) => differing.length === 0).map(({ prefix }) => prefix);
-  if (equal.length > 1)
-    return `${listNames(equal.map(toSource))} have the same files. Give --sources only this machine's directory`;
+  // A project's place in a checkout identifies its directory, even if another machine's has the same files.
+  const placed = prefixes.filter((prefix) => checkouts.some((checkout) => checkout + toSource(prefix) === directory));
+  const candidates = (placed.length > 0 ? placed : prefixes).map((prefix) => {
+    const differing = read.filter(({ name, sha256, isCompose }) =>
+      tracked.has(prefix + name) ? tracked.get(prefix + name)?.sha256 !== sha256 : isCompose,
+    );
+    return { prefix, differing: differing.map(({ name }) => name) };
+  });
+
+  const matching = candidates.filter(({ differing }) => differing.length === 0).map(({ prefix }) => prefix);
+  const withDotenv = matching.filter((prefix) => hasSameDotenv(project, node, tracked.get(`${prefix}.env`)));
+  const equal = withDotenv.length > 0 ? withDotenv : matching;
+  if (equal.length > 1) return `${listNames(equal.map(toSource))} have the same files, and --sources covers them all`;
   if (equal[0] !== undefined) return selectFiles(project, node, equal[0], tracked, repository);
 
   const isNamedAlike = (prefix: string): boolean =>
@@ -103,7 +108,12 @@ function selectFiles(
     if (content === undefined) return `/${prefix}${name} is no regular file as git stores it`;
     files.set(name, content);
   }
-  return { source: toSource(prefix), ship: prefix !== "" && shipped.length === names.length ? [] : ship, files };
+  return {
+    source: toSource(prefix),
+    ship: prefix !== "" && shipped.length === names.length ? [] : ship,
+    files,
+    omitsDotenv: names.includes(".env") && !files.has(".env"),
+  };
 }
 
 /** Another tracked `.env` has the values of some other place, and one that uses the shell's variables cannot give defaults. */
@@ -133,15 +143,19 @@ export function withoutTrackedSecrets(
 }
 
 /**
- * Lets a stack reference its tracked files. Their modes and owners are stated only if not everybody may read them, so
- * that deleting a file needs no edit of the role.
+ * Lets a stack reference its tracked files. Their modes and owners are stated only if not everybody may read them, or
+ * only the node may execute them, so that deleting a file needs no edit of the role.
  */
 export function withTrackedSource(stack: ProposedStack, tracked: TrackedSource): ProposedStack {
   const names = [...tracked.files.keys()];
   const isTracked = (path: string): boolean => names.some((name) => isWithin(name, path));
-  const isPublic = (path: string): boolean => (Number.parseInt(stack.modes.get(path) ?? "0644", 8) & 0o004) !== 0;
+  const hasBit = (path: string, bit: number): boolean =>
+    (Number.parseInt(stack.modes.get(path) ?? "0644", 8) & bit) !== 0;
+  const isPublic = (path: string): boolean => hasBit(path, 0o004);
+  const lacksBitInGit = (path: string): boolean =>
+    hasBit(path, 0o100) && tracked.files.has(path) && !tracked.files.get(path)?.isExecutable;
   const isStated = ([path]: readonly [string, string]): boolean =>
-    path === ".env" || !isTracked(path) || !isPublic(path);
+    path === ".env" || !isTracked(path) || !isPublic(path) || lacksBitInGit(path);
   return {
     ...stack,
     tracked,

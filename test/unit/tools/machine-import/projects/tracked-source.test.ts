@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { loadDesired } from "../../../../../src/desired/load-desired.ts";
 import { textContent } from "../../../../../src/model/text-content.ts";
 import { repositoryFiles } from "../../../../support/desired/repository-files.ts";
-import { composeFile, importMachine, NEW_FLEET, type Repository } from "./imported-machine.ts";
+import { composeFile, importMachine, type Machine, NEW_FLEET, type Repository } from "./imported-machine.ts";
 
 const FILES = {
   "compose.yaml": composeFile('volumes: ["./conf:/conf:ro", "./site.ini:/site.ini", "./data:/data"]'),
@@ -71,4 +71,69 @@ it.each([
   const { stack, projects } = await importWith(files, tracked);
   expect(stack().source).toBe("shop");
   expect(projects[0].notes[0]).toMatch(new RegExp(`^Copied, because .*${reason}`));
+});
+
+/** Imports a machine into a repository, with all files below `directory` as its sources. */
+function importInto(repository: Repository, machine: Machine, directory = "") {
+  const tracked = Object.entries(repository).filter(([path]) => path.startsWith(directory));
+  const sources = new Map(tracked.map(([path, text]) => [path, textContent(text)]));
+  return importMachine(machine, { ...NEW_FLEET, ...repository }, { sources });
+}
+
+it("a second machine shares the role of the same directory, unless its file in a writable mount differs", async () => {
+  const { after } = await importInto(below("shop/", FILES), { files: FILES });
+  const equal = await importInto(after, { name: "n2", files: FILES });
+  expect(equal.projects[0]).toMatchObject({ status: "shared", role: "shop" });
+
+  const edited = await importInto(after, { name: "n2", files: { ...FILES, "site.ini": "edited\n" } });
+  expect(edited.projects[0]).toMatchObject({ status: "imported", role: "shop-n2" });
+});
+
+it.each([
+  ["n2/", "/n2/shop"],
+  ["", "shop"],
+])(
+  "a machine with its own twin of a directory does not get the other's role (--sources /%s)",
+  async (directory, source) => {
+    const files = { "compose.yaml": composeFile() };
+    const { after } = await importInto({ ...below("n1/shop/", files), ...below("n2/shop/", files) }, { files }, "n1/");
+    const { projects, stack } = await importInto(after, { name: "n2", files }, directory);
+    expect(projects[0].role).toBe("shop-n2");
+    expect(stack("shop-n2").source).toBe(source);
+  },
+);
+
+it("twins are told apart by their .env", async () => {
+  const live = { ...FILES, ".env": "TAG=1\n" };
+  const { stack } = await importWith(live, {
+    ...below("live/", live),
+    ...below("test/", { ...FILES, ".env": "TAG=2\n" }),
+  });
+  expect(stack().source).toBe("/live");
+});
+
+it.each([
+  ["is equal", FILES, "/shop"],
+  ["is ahead", { ...FILES, "conf/a.conf": "newer\n" }, "shop"],
+])("a project in a checkout does not get a twin if its own directory %s", async (_state, own, source) => {
+  const { stack } = await importWith(FILES, { ...below("shop/", own), ...below("twin/", FILES) }, ["checkout /opt"]);
+  expect(stack().source).toBe(source);
+});
+
+it("the report names the tracked files whose edits will not be deployed", async () => {
+  const files = { "compose.yaml": composeFile("volumes: [../common:/common]"), ".env": "TAG=1\n" };
+  const { projects } = await importWith(files, { ...below("shop/", { ...files, ".env": "TAG=2\n" }), "common/a": "" });
+  expect(projects[0].notes.join("\n")).toMatch(/The tracked \.env .* not deployed.*mounts \/common, whose edits/s);
+});
+
+it("a script that is executable only on the node keeps that mode for a rebuild", async () => {
+  const modes = { "conf/a.conf": "0755", "compose.yaml": "0664" };
+  const { stack } = await importInto(below("shop/", FILES), { files: FILES, modes });
+  expect(stack().modes).toEqual({ ".env": "0664", "conf/a.conf": "0755" });
+});
+
+it.each(["kimdre/doco-cd:1", "moghtech/komodo-periphery:1"])("no role would start %s again", async (image) => {
+  const files = { "compose.yaml": composeFile().replace("app:1", image) };
+  const { projects } = await importInto(below("shop/", files), { files, containers: [{ service: "app", image }] });
+  expect(projects[0]).toMatchObject({ status: "left", reason: "updater" });
 });
