@@ -27,9 +27,10 @@ export async function findComparisonBase(
 }
 
 /** Reports an unmerged branch that lacks newer changes from main, because the result of its merge is then unknown. */
-export function checkBehindMain({ behind, merged, mainBranch, dirty }: RepositoryStatus): readonly Diagnostic[] {
+export function checkBehindMain(status: RepositoryStatus): readonly Diagnostic[] {
+  const { behind, merged, mainBranch, dirty } = status;
   if (behind === null || (merged && dirty.length === 0)) return [];
-  const commit = dirty.length === 0 ? "" : `${commitCommand({ dirty })} && `;
+  const commit = dirty.length === 0 ? "" : `${commitCommand(status)} && `;
   const message = `${mainBranch} has newer changes of the fleet, which are missing here`;
   return [fileDiagnostic(FLEET_FILE, { code: "behind-main", message, hint: `Run: ${commit}git merge ${mainBranch}` })];
 }

@@ -15,18 +15,20 @@ export function howToReachMainHint({ dirty, merged, mainBranch, unpushed, behind
 }
 
 /** Returns the git command that commits the changed files, or null if there are none. */
-export function commitCommand({ dirty }: Pick<RepositoryStatus, "dirty">): string | null {
-  return dirty.length === 0 ? null : [...stageCommands(dirty), "git commit"].join(" && ");
+export function commitCommand({ dirty, listUnstaged }: RepositoryStatus): string | null {
+  if (dirty.length === 0) return null;
+
+  // git refuses the name of a file whose deletion is staged already.
+  const paths = dirty.filter((path) => isInDesiredDirectory(path) || (listUnstaged?.().has(path) ?? true));
+  return [...stageCommands(paths), "git commit"].join(" && ");
 }
 
-/** Returns the commands that stage real paths. Outside the fleet's directories, an untracked file may be a decrypted secret. */
+/** Returns the commands that stage real paths. Outside the fleet's directories, any other file may be a decrypted secret. */
 export function stageCommands(paths: readonly string[]): readonly string[] {
   const directories = new Set(paths.filter(isInDesiredDirectory).map((path) => path.split("/", 1)[0]));
   const referenced = paths.filter((path) => !isInDesiredDirectory(path));
-  // git refuses the name of a file whose deletion is staged already.
-  const roots = new Set(referenced.map((path) => /^(\.\.\/)*[^/]*/.exec(path)?.[0] ?? path));
   return [
     ...(directories.size === 0 ? [] : [`git add -A ${[...directories].join(" ")}`]),
-    ...(roots.size === 0 ? [] : [`git add -u -- ${[...roots].map(quote).join(" ")}`]),
+    ...(referenced.length === 0 ? [] : [`git add -u -- ${referenced.map(quote).join(" ")}`]),
   ];
 }

@@ -73,6 +73,8 @@ export interface RepositoryStatus {
   readonly head: string | null;
   /** The desired-state files that differ from HEAD, including untracked ones. */
   readonly dirty: readonly string[];
+  /** Lists the tracked files that differ from git's index. Only the first call asks git. */
+  readonly listUnstaged?: () => ReadonlySet<string>;
   /** The branch that counts as merged, such as `origin/main`, or null if it is unknown. */
   readonly mainBranch: string | null;
   /** True if HEAD is contained in the main branch. */

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
+import { once } from "../../kit/cached.ts";
 import { parseJson } from "../../kit/parse-json.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -13,7 +14,7 @@ import { listTree, readBlobs, resolveCommit } from "./git-objects.ts";
 import { gitLine, runGit, tryGit } from "./git-process.ts";
 import { deepenOnce, hasRemote, REMOTE } from "./git-remote.ts";
 import { readGitSetting } from "./git-settings.ts";
-import { desiredPathspecsAt } from "./referenced-paths.ts";
+import { desiredPathspecsAt, listUnstagedFiles } from "./referenced-paths.ts";
 import { readOrigin } from "./remote-origin.ts";
 
 /**
@@ -119,6 +120,7 @@ async function readStatus(
     merged,
     behind,
     unpushed,
+    listUnstaged: once(() => new Set(listUnstagedFiles(root))),
     get dirty() {
       return dirty();
     },

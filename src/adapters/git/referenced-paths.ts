@@ -78,6 +78,15 @@ export function listTrackedFiles(root: string, commit?: string): readonly string
     commit === undefined
       ? ["-c", "core.fsmonitor=false", "ls-files", "-z", "--full-name", "--", ":/"]
       : ["--no-replace-objects", "ls-tree", "-r", "-z", "--name-only", "--full-tree", commit];
+  return listPaths(root, words);
+}
+
+/** Lists the tracked files that differ from the index, by their paths from the fleet's directory. */
+export function listUnstagedFiles(root: string): readonly string[] {
+  return listPaths(root, ["-c", "core.fsmonitor=false", "ls-files", "-z", "--modified", "--", ":/"]);
+}
+
+function listPaths(root: string, words: readonly string[]): readonly string[] {
   const { code, out, err } = runGitSync(root, words);
   if (code !== 0) throw gitError(root, err);
   return out.toString("utf8").split("\0").filter(Boolean);

@@ -5,6 +5,7 @@ import { armor, Encrypter, generateIdentity, identityToRecipient } from "age-enc
 import { RefusedError } from "../../kit/expected-error.ts";
 import { RECIPIENTS_FILE } from "../../model/secret/managed-secret.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
+import { workTreeOf } from "../git/git-directory.ts";
 import type { AgeSourceOptions } from "./age.ts";
 import { ageSource } from "./age.ts";
 import { readAgeKeys } from "./age-keys.ts";
@@ -18,7 +19,9 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
       const file = resolve(named ?? join(homedir(), ".config", "rollcall", `${basename(options.root)}.agekey`));
       await mkdir(dirname(file), { recursive: true, mode: 0o700 });
       const hint = "name a new file outside the repository with --output";
-      if (`${await realpath(dirname(file))}${sep}`.startsWith(`${await realpath(options.root)}${sep}`))
+      // A home directory can be a repository too, and the default must still work there.
+      const repository = named === null ? options.root : workTreeOf(options.root);
+      if (`${await realpath(dirname(file))}${sep}`.startsWith(`${await realpath(repository)}${sep}`))
         throw new RefusedError({
           code: "no-key",
           message: `${file} is in the repository, where it could be committed`,

@@ -50,6 +50,7 @@ export async function runInit(options: NewRepository): Promise<CommandResult> {
   const { created, tracked } = answer.result;
   const existing = {
     ownPaths: [...new Set([...created.map((path) => path.replace(/\/.*/, "")), ...[".gitattributes"].filter(exists)])],
+    hasRemote: home !== null,
     hasStacks: tracked.some((path) => MAIN_FILES.includes(baseName(path))),
   };
   return {

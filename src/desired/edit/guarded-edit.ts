@@ -9,7 +9,7 @@ import { loadDesired } from "../load-desired.ts";
 import { problemAt } from "../problem-at.ts";
 import { ensureFleetIdentity } from "./fleet-identity.ts";
 import { overlayWrites } from "./overlay.ts";
-import { toRealWrites } from "./referenced-writes.ts";
+import { checkOccupiedSources, toRealWrites } from "./referenced-writes.ts";
 import { setScalar } from "./yaml-text.ts";
 
 /**
@@ -87,6 +87,9 @@ export function guardedEdit(
     (write) => !isAlready(files, write),
   );
   const edited = overlayWrites(files, writes);
+  const occupied = checkOccupiedSources(files, edited, writes);
+  if (occupied.length > 0) return refusal(current.generation, occupied);
+
   const after = loadDesired(edited).diagnostics;
   const fresh = hasErrors(after) ? newErrors(loadDesired(files).diagnostics, after) : [];
   if (fresh.some((error) => !guard.tolerates?.(error, files))) return refusal(current.generation, fresh);

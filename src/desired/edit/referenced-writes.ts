@@ -1,3 +1,4 @@
+import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { relativePath } from "../../kit/paths.ts";
 import {
   isRoleManifest,
@@ -11,8 +12,9 @@ import {
 } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
-import { type DesiredFiles, realPathOf, referencedPathOf } from "../../ports/desired-files.ts";
+import { type DesiredFiles, findListedPaths, realPathOf, referencedPathOf } from "../../ports/desired-files.ts";
 import { roleManifestPath, roleOfFile } from "../layout.ts";
+import { fileDiagnostic } from "../problem-at.ts";
 
 // Edits are computed on listed paths, as if each role had its own copy of every file. This module finds the real files.
 
@@ -88,6 +90,31 @@ function isAddedByRole(files: DesiredFiles, path: string, references: readonly S
 export function placeOfFile(then: DesiredFiles, path: string): Pick<FileWrite, "staysInRole"> {
   const manifest = roleManifestPath(roleOfFile(path) ?? "");
   return isAddedByRole(then, path, readReferences(manifest, then.read(manifest))) ? { staysInRole: true } : {};
+}
+
+/** Refuses to take a role's files to a source from which another role or stack ships other content by now. */
+export function checkOccupiedSources(
+  files: DesiredFiles,
+  after: DesiredFiles,
+  writes: readonly FileWrite[],
+): readonly Diagnostic[] {
+  const written = new Set(writes.map(({ path }) => path));
+  return after.paths.flatMap((path) => {
+    const real = referencedPathOf(after, path);
+    if (real === undefined || real === referencedPathOf(files, path)) return [];
+
+    const other = findListedPaths(files, real)
+      .filter((listed) => !written.has(listed) && referencedPathOf(after, listed) === real)
+      .find((listed) => files.read(listed)?.sha256 !== after.read(path)?.sha256);
+    if (other === undefined) return [];
+
+    const role = roleOfFile(path) ?? "";
+    return fileDiagnostic(real, {
+      code: "edit-not-possible",
+      message: `role:${role} would bring its version of this file back, but role:${roleOfFile(other)} ships another one now`,
+      hint: `Edit ${roleManifestPath(role)} yourself, and either share today's file or give the role its own source.`,
+    });
+  });
 }
 
 /**

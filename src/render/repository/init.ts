@@ -18,6 +18,8 @@ interface ExistingRepository {
   /** What to commit. Other untracked files may be decrypted secrets. */
   readonly ownPaths: readonly string[];
   readonly hasStacks: boolean;
+  /** Runs apply the remote's main branch, if there is one. */
+  readonly hasRemote: boolean;
 }
 
 const EXAMPLE_NODES = [
@@ -45,7 +47,7 @@ export function renderInit(
     ...(directory === "." ? [] : [`cd ${quote(directory.replace(/^-/, "./-"))}`]),
     ...(importsStacks ? RUNNING_STACKS : firstSteps),
     "rollcall check --diff                                  # what would change; nothing is changed",
-    `git add ${existing?.ownPaths.join(" ") ?? "-A"} && git commit -m "first machine"`,
+    `git add ${existing?.ownPaths.join(" ") ?? "-A"} && git commit -m "first machine"${existing?.hasRemote ? " && git push" : ""}`,
     "rollcall reconcile && rollcall board",
   ];
   const fresh = "rollcall bootstrap NAME > ../user-data.yaml";

@@ -201,9 +201,15 @@ it("init in a repository of stacks changes no file, and its commands commit only
   symlinkSync("../keys", join(root, "roster/known_hosts"));
   const before = commit();
   write({ "stacks/wiki/.env": "KEY=decrypted\n" });
+  const remote = join(directory, "stacks.git");
+  git("clone", "--quiet", "--bare", ".", remote);
+  git("remote", "add", "origin", remote);
+  git("push", "--quiet", "--set-upstream", "origin", "main");
 
   const { text } = rollcall(".", "init", root);
   expect(text).toContain("--stacks --sources /");
   execFileSync("sh", ["-c", /git add .*/.exec(text)[0]], { cwd: root });
-  expect(git("diff", "--name-status", before)).toBe("A\tAGENTS.md\nA\thost-roles/host.yaml\nA\troster/fleet.yaml\n");
+  expect(git("diff", "--name-status", before, "origin/main")).toBe(
+    "A\tAGENTS.md\nA\thost-roles/host.yaml\nA\troster/fleet.yaml\n",
+  );
 });

@@ -6,7 +6,9 @@ import { branchEditor } from "../../../../src/adapters/git/branch-editor.ts";
 import { gitHistory } from "../../../../src/adapters/git/git-history.ts";
 import { MemoryRefs } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
+import { ageCipher } from "../../../../src/adapters/secrets/age-cipher.ts";
 import { openFleetRepository } from "../../../../src/cli/fleet-repository.ts";
+import { commitCommand } from "../../../../src/commands/next-step-to-main.ts";
 import { pathFilterFindings } from "../../../../src/commands/repository/workflow-findings.ts";
 import { runWorkflows } from "../../../../src/commands/repository/workflows.ts";
 import { runRevert } from "../../../../src/commands/revert/revert.ts";
@@ -104,13 +106,30 @@ describe.each(["", "infra/"])("a fleet in %j", (prefix) => {
     expect((await repository.status()).behind).toBe(commits.at(-2).id);
   });
 
-  it("reverts each file in its own place, and the printed commands commit no untracked file", async () => {
+  it("the advised commit has exactly the referenced changes, whether or not they are staged", async () => {
+    const { commit, write, git, root, repository } = createRepository(prefix);
+    const gone = ["stacks/wiki/deleted", "stacks/wiki/removed", "stacks/wiki/untracked"];
+    commit(Object.fromEntries([...gone, "stacks/sops.env"].map((path) => [path, "old"])));
+    write({ [COMPOSE]: compose(2), [gone[0]]: null, "stacks/sops.env": "KEY=decrypted" });
+    git("rm", gone[1]);
+    git("rm", "--cached", gone[2]);
+
+    execSync(`${commitCommand(await repository.status())} -m change`, { cwd: root });
+    expect(git("diff", "--name-only", "HEAD^", "HEAD").trim().split("\n")).toEqual([COMPOSE, ...gone]);
+  });
+
+  it("gets no private key beside its stacks", async () => {
+    const { root, file } = createRepository(prefix);
+    await expect(ageCipher({ root, environment: {} }).generateKey(file("key"))).rejects.toThrow("is in the repository");
+  });
+
+  it("reverts each file in its own place, and the printed commands commit no decrypted file", async () => {
     const { commit, write, revert, git, real } = createRepository(prefix);
     const added = `${prefix}${LISTED}db.env`;
-    const good = commit({ "stacks/wiki/conf/old": "old", [added]: "A=1\n" });
+    const good = commit({ "stacks/wiki/conf/old": "old", [added]: "A=1\n", "stacks/sops.env": "KEY=ENC" });
     const edits = { [COMPOSE]: compose(2), "stacks/wiki/conf/old": null, [added]: null, "stacks/wiki/new": "" };
     const bad = commit(edits);
-    write({ "stacks/wiki/.env": "KEY=decrypted" });
+    write({ "stacks/wiki/.env": "KEY=decrypted", "stacks/sops.env": "KEY=decrypted" });
 
     expect(await revert(bad)).toEqual(Object.keys(edits).map(real));
     expect(git("diff", "--stat", good, "HEAD")).toBe("");
@@ -146,6 +165,18 @@ it.each([
   await revert(commit(manifest(to)));
   expect(git("diff", "--stat", good)).toBe("");
 });
+
+it.each(["HEAD^", "role:web"])(
+  "the revert of %s does not downgrade the role that has its former source",
+  async (what) => {
+    const { commit, manifest, revert, git } = createRepository();
+    commit(manifest("/stacks/wiki", "staging"));
+    commit({ ...manifest("/live"), "live/compose.yaml": compose(1) });
+    commit({ [COMPOSE]: compose(2) });
+    await expect(revert(what)).rejects.toThrow("role:staging ships another one now");
+    expect(git("status", "--porcelain")).toBe("");
+  },
+);
 
 it("the revert of a move takes the files back", async () => {
   const { commit, manifest, revert, git, first } = createRepository();
