@@ -91,6 +91,12 @@ it("a new file of a build's context that ship leaves out is reported, unless the
   expect(problems).toEqual([expect.stringContaining("a build reads new.html, which")]);
 });
 
+it("a sops file is reported if a service mounts it", () => {
+  const text = "key: ENC[AES256_GCM,data:abc]\n";
+  const { problems } = load(WIKI, { "stacks/wiki/conf/users.yml": text, "stacks/wiki/unused.yml": text });
+  expect(problems).toEqual([expect.stringContaining("stacks/wiki/conf/users.yml is encrypted with sops")]);
+});
+
 const VENDORED = { "roster/vendor.yaml": "roles:\n  web: { source: 'https://example.org/roles.git', ref: main }\n" };
 
 it.each([

@@ -8,6 +8,7 @@ import { roleNamesOf } from "../../roles/roles-of.ts";
 import { resourceAppliesToNode } from "../../selectors.ts";
 import { diagnosticAtEntry, type ValidationRule } from "../rule.ts";
 import { findContainerNameCollisions, findPortCollisions, findTraefikCollisions } from "./collisions.ts";
+import { findEncryptedMounts } from "./encrypted-mounts.ts";
 import { findAmbiguousNames, findNetworkProblems } from "./networks.ts";
 import { findMissingMounts } from "./outside-mounts.ts";
 import type { NodeDeclarations, PlacedResource, PlacedService, StackProblem } from "./placed-service.ts";
@@ -20,6 +21,7 @@ const CHECKS: readonly ((node: NodeDeclarations) => readonly StackProblem[])[] =
   findNetworkProblems,
   findAmbiguousNames,
   findMissingMounts,
+  findEncryptedMounts,
   findUnreturnableData,
 ];
 
