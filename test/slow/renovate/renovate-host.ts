@@ -53,8 +53,7 @@ async function installRenovate(PATH: string): Promise<string> {
 export async function startRenovateHost() {
   const tools = await installCondaPackages(["gitea=1.25.5", "nodejs=24"]);
   if (tools === null) throw new Error("could not install Gitea and Node.js from conda-forge with micromamba or conda");
-  const PATH = `${tools}/bin:${process.env.PATH}`;
-  const programs = await installRenovate(PATH);
+  const programs = await installRenovate(`${tools}/bin:${process.env.PATH}`);
 
   const fleet = await startComposeFleet("renovate", 0, ["git"]);
   const node = fleet.registryNode;
@@ -83,8 +82,11 @@ export async function startRenovateHost() {
     gitAuthor: "Bot <bot@example.org>",
     fetchChangeLogs: "off",
   };
+
+  // The git that comes with Gitea drops Renovate's token in a push, so only Node.js is taken from there.
+  const { PATH } = process.env;
   const runOffline = (program: string, words: readonly string[], env = {}) =>
-    run(["nsenter", `--net=${dirname(node.root)}/ns/net`, join(programs, program), ...words], {
+    run(["nsenter", `--net=${dirname(node.root)}/ns/net`, `${tools}/bin/node`, join(programs, program), ...words], {
       PATH,
       HOME: home,
       ...env,
