@@ -3,8 +3,11 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ImageUpdate } from "./image-updates.ts";
 
-/** A tag is one word together with the digest behind it, so that pinning it replaces one word. */
-const WORD = /([\w.-]+(?:@sha256:[0-9a-f]{64})?)/;
+/**
+ * A tag is one word together with the digest behind it, so that pinning it replaces one word. The dash in `${TAG:-1.4}`
+ * is no part of it.
+ */
+const WORD = /(?!(?<=:)-)([\w.-]+(?:@sha256:[0-9a-f]{64})?)/;
 
 /** Splits an image's name. The colon before a registry's port starts no tag, because a slash follows it. */
 export function parseImage(image: string): {

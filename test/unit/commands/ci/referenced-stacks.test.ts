@@ -79,6 +79,18 @@ it("a bot releases a tag in a tracked .env, where another default uses a secret"
   expect(text + team.plan(number)).not.toContain("s3cret-value");
 });
 
+it.each([
+  ["a default", (tag: string) => ({ [REFERENCE.file]: compose(`\${TAG:-${tag}}`) })],
+  ["a .env", (tag: string) => ({ "stacks/shop/.env": `# renovate: shop/app\nTAG="${tag}"\n` })],
+])("Renovate's new tag and digest in %s are safe unattended", async (_place, withTag) => {
+  const pinned = (minor: string) => withTag(`1.${minor}@sha256:${minor.repeat(64)}`);
+  const files = all(cart(REFERENCE.source), { [REFERENCE.file]: compose("$TAG") }, pinned("1"));
+  const team = await shop({ fleet: FLEET, files });
+
+  await team.open(pinned("2"), BOT);
+  expect(team.world.statuses.at(-1)).toMatchObject({ context: "rollcall unattended", state: "success" });
+});
+
 it("keep writes a node's edit to the referenced file", async () => {
   const team = await teamWith(REFERENCE);
   team.write("web-01", "/srv/shop/compose.yaml", compose("1.3"));
