@@ -111,7 +111,7 @@ export function checkOccupiedSources(
     const role = roleOfFile(path) ?? "";
     return fileDiagnostic(real, {
       code: "edit-not-possible",
-      message: `role:${role} would bring its version of this file back, but role:${roleOfFile(other)} ships another one now`,
+      message: `the role ${role} would bring its version of this file back, but ${roleOfFile(other)} ships another one now`,
       hint: `Edit ${roleManifestPath(role)} yourself, and either share today's file or give the role its own source.`,
     });
   });

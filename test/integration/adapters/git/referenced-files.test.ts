@@ -173,7 +173,7 @@ it.each(["HEAD^", "role:web"])(
     commit(manifest("/stacks/wiki", "staging"));
     commit({ ...manifest("/live"), "live/compose.yaml": compose(1) });
     commit({ [COMPOSE]: compose(2) });
-    await expect(revert(what)).rejects.toThrow("role:staging ships another one now");
+    await expect(revert(what)).rejects.toThrow("but staging ships another one now");
     expect(git("status", "--porcelain")).toBe("");
   },
 );
