@@ -100,7 +100,7 @@ export async function startRenovateHost() {
       const baseDir = mkdtempSync(join(home, "run-"));
       const RENOVATE_CONFIG = JSON.stringify({ ...settings, baseDir });
       const log = await runOffline("renovate", repositories, { RENOVATE_CONFIG, LOG_LEVEL: "debug" });
-      onTestFailed(() => console.error(log));
+      onTestFailed(() => void process.stderr.write(log));
     },
 
     validate(configuration: object): Promise<string> {
