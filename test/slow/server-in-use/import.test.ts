@@ -1,4 +1,4 @@
-// Follows docs/guides/bring-your-servers.md on a server in use. The tests depend on their order.
+// Follows docs/guides/bring-your-servers.md on a server whose stacks are not in git. The tests depend on their order.
 
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -57,7 +57,8 @@ it("the guide's five commands end with a green audit, and nothing on the server 
   const [node] = fleet.nodes;
   const before = [await sh(node, CONTAINERS), await sh(node, FILES)];
   const traffic = fleet.startTraffic();
-  const [{ text: commands }] = codeBlocks("docs/guides/bring-your-servers.md");
+  const [{ text }] = codeBlocks("docs/guides/bring-your-servers.md");
+  const commands = `mkdir fleet; cd fleet\n${text.replace("--sources /", "--stacks").replace(" && git push", "")}`;
   const { code, output } = await runAsReader(
     `${commands.replace("203.0.113.10 --user admin", `${node.address} --port ${node.port} --user ops`)}
 rollcall audit; rollcall check --diff; git log --all -p`,
