@@ -91,7 +91,8 @@ test("backups, restores and stalls", { timeout: BENCH_TIMEOUT_MS }, async () => 
         (name) => `${name} ${median(runs.map((one) => one[name])).toFixed(1)} s`,
       );
       console.log(`${megabytes} MB: ${figures.join(", ")}`);
-      if (megabytes !== SIZES[0]) continue;
+      // With more data, the longer stall could exceed `max_stall`.
+      if (megabytes !== 100) continue;
       copyFileSync(`${prefix}/bin/traefik`, `${node.root}/usr/local/bin/traefik`);
       const options =
         "--entrypoints.web.address=:81 --providers.docker.exposedbydefault=false --global.checknewversion=false";
@@ -139,7 +140,7 @@ sleep 60`;
 
 test("releases whose data goes back", { timeout: BENCH_TIMEOUT_MS }, async () => {
   const orders = await Orders.start("bench-releases", { hasDefaultWaits: true });
-  onTestFinished(() => orders.data.stop());
+  onTestFinished(() => orders.data.stop(), BENCH_TIMEOUT_MS);
 
   let version = 1;
   const release =
