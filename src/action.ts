@@ -1,7 +1,7 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { getInput, getMultilineInput, setOutput } from "@actions/core";
+import { getBooleanInput, getInput, getMultilineInput, setOutput } from "@actions/core";
 
 /** Maps each action input that the CLI reads from the environment to its variable. */
 const IN_ENVIRONMENT = {
@@ -17,19 +17,32 @@ const IN_ENVIRONMENT = {
  */
 const OPTIONS = ["accept_escalation", "take_over_lock", "main_rewritten", "instead", "answer_to"];
 
-// This is the entry point of the GitHub action. It turns the inputs into arguments of `rollcall ci` without using a
-// shell.
+// This is the entry point of the GitHub action. It turns the inputs into arguments of rollcall without using a shell.
 for (const [input, variable] of Object.entries(IN_ENVIRONMENT)) {
   const value = getInput(input);
   if (value !== "") process.env[variable] = value;
 }
-const directory = mkdtempSync(join(process.env.RUNNER_TEMP || tmpdir(), "rollcall-"));
-setOutput("folder", directory);
-const options = OPTIONS.flatMap((input) => {
-  const value = getInput(input);
-  return value === "" ? [] : [`--${input.replaceAll("_", "-")}=${value}`];
-});
-const words = ["ci", getInput("command"), "--output", directory, ...getMultilineInput("arguments"), ...options];
+const words = getInput("command") === "release" ? releaseArguments() : ciArguments();
 process.argv.splice(2, Number.POSITIVE_INFINITY, "-C", getInput("directory") || ".", ...words);
 await import("./main.ts");
 setOutput("exit-code", process.exitCode ?? 0);
+
+function ciArguments(): readonly string[] {
+  const directory = mkdtempSync(join(process.env.RUNNER_TEMP || tmpdir(), "rollcall-"));
+  setOutput("folder", directory);
+  return ["ci", getInput("command"), "--output", directory, ...getMultilineInput("arguments"), ...toOptions(OPTIONS)];
+}
+
+function releaseArguments(): readonly string[] {
+  const values = getMultilineInput("set").map((line) => `--set=${line}`);
+  const flags = ["merge", "dry-run"]
+    .filter((input) => getInput(input) !== "" && getBooleanInput(input))
+    .map((input) => `--${input}`);
+  return ["release", ...values, ...toOptions(["files", "stack", "timeout"]), ...flags, "--", getInput("role")];
+}
+
+function toOptions(inputs: readonly string[]): readonly string[] {
+  return inputs
+    .filter((input) => getInput(input) !== "")
+    .map((input) => `--${input.replaceAll("_", "-")}=${getInput(input)}`);
+}

@@ -2,7 +2,7 @@ name: rollcall
 description: Runs one rollcall command on a fleet repository that is already checked out.
 inputs:
   command:
-    description: 'The command of "rollcall ci": pull-request, rehearse, reconcile, audit or comment.'
+    description: 'The command of "rollcall ci": pull-request, rehearse, reconcile, audit or comment. Or release.'
     required: true
   directory:
     description: Folder of the fleet repository in the workspace.
@@ -30,6 +30,20 @@ inputs:
     description: 'Of reconcile, not the merge run but this command: apply UNIT|NODE…, or check UNIT|NODE….'
   answer_to:
     description: Of reconcile with "instead", the issue, the comment and its author that asked.
+  role:
+    description: Of release, the role.
+  set:
+    description: Of release, NAME=VALUE, one per line.
+  files:
+    description: Of release, the directory to copy.
+  stack:
+    description: Of release, the stack.
+  merge:
+    description: Of release, whether to merge and wait.
+  timeout:
+    description: Of release, how long to wait.
+  dry-run:
+    description: Of release, whether to change nothing.
 outputs:
   exit-code:
     description: Exit code of the command.
@@ -37,6 +51,8 @@ outputs:
     description: Folder with the full documents, for an artifact.
   live:
     description: For comment, "true" when someone with write permission requested a live plan.
+  state:
+    description: For release, its result.
 runs:
   using: node24
   main: main.mjs

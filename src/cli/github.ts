@@ -7,6 +7,7 @@ import { EXIT, type Refusal, refused } from "../commands/result.ts";
 import { RefusedError } from "../kit/expected-error.ts";
 import { recommendCommand } from "../model/next-step.ts";
 import type { FleetContext } from "./fleet.ts";
+import { parseWholeNumber } from "./options.ts";
 import type { ActionWrapper } from "./output.ts";
 import { directoryWriter } from "./repository.ts";
 
@@ -19,15 +20,17 @@ export function addWorkflows(program: Command, run: ActionWrapper): void {
     .description("show the fleet repository's GitHub workflows, for this version of rollcall")
     .option("--write", "write them into .github/workflows, keeping your changes", false)
     .option("--rehearse", "add the workflows that rehearse each pull request; later calls keep them", false)
+    .option("--release", "add the action with which applications release from their CI; later calls keep it", false)
     .option(
       "--action <action>",
       "OWNER/rollcall@COMMIT to use (default: this version's published action, or else a copy pushed to your repository)",
     )
     .action(
-      run(async (fleet, options: { write: boolean; rehearse: boolean; action?: string }) => {
+      run(async (fleet, options: { write: boolean; rehearse: boolean; release: boolean; action?: string }) => {
         const { runWorkflows } = await import("../commands/repository/workflows.ts");
         const { workflowFiles } = await import("../adapters/files/workflow-files.ts");
         const { repositoryPrefixOf, workTreeOf } = await import("../adapters/git/git-directory.ts");
+        const { RELEASE_LAUNCHER } = await import("../render/workflows/release-launcher.ts");
         const { directory, repository } = fleet;
         const version = program.version() ?? "";
         const hasOrigin = (await repository.remote()) !== null;
@@ -37,10 +40,12 @@ export function addWorkflows(program: Command, run: ActionWrapper): void {
           version,
           named: options.action ?? null,
           rehearses: options.rehearse,
+          releases: options.release,
+          home: await repositoryName(fleet),
           released: bundled?.action ?? __ROLLCALL_ACTION__,
           branch: await defaultBranch(fleet, options.write && bundled !== null),
           directory: repositoryPrefixOf(directory).slice(0, -1),
-          present: await workflowFiles(directory),
+          present: await workflowFiles(directory, [RELEASE_LAUNCHER]),
           write: options.write ? directoryWriter(`${workTreeOf(directory)}/.github/workflows`) : null,
           async publish(observedBranch) {
             const { resolveCommit } = await import("../adapters/git/git-objects.ts");
@@ -83,7 +88,7 @@ async function defaultBranch({ directory, repository }: FleetContext, online: bo
 }
 
 /** Returns the repository's `OWNER/NAME`, even behind an SSH host alias or on GitHub Enterprise. */
-async function repositoryName({ repository }: FleetContext): Promise<string> {
+export async function repositoryName({ repository }: FleetContext): Promise<string> {
   return ((await repository.remote()) ?? "").split("/").slice(-2).join("/");
 }
 
@@ -92,6 +97,7 @@ interface SetupFlags {
   readonly sshKey?: string;
   readonly ageKey?: string;
   readonly approvals?: number;
+  readonly releaseApp?: number;
   readonly adminPush?: boolean;
   readonly commentSigning: boolean;
 }
@@ -109,6 +115,11 @@ export function addGitHubSetup(program: Command, run: ActionWrapper): void {
       "--approvals <n>",
       "approvals that a pull request needs; 0 if you work alone (default: as it is, or 1)",
       approvalCount,
+    )
+    .option(
+      "--release-app <id>",
+      "let this GitHub App merge without an approval, which gives it root on the fleet",
+      parseWholeNumber,
     )
     .option("--admin-push", "let administrators roll back, freeze and apply from a clone (default: as it is, or yes)")
     .option("--no-admin-push", "let only the workflows write observed state")

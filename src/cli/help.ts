@@ -43,6 +43,7 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
       "secret",
       "plan",
       "rehearse",
+      "release",
       "reconcile",
       "apply",
       "restart",

@@ -18,6 +18,7 @@ import { type ActionWrapper, printFailure, printResult } from "./output.ts";
 import { addParcelCommands } from "./parcel.ts";
 import { addPlanCommands } from "./plan.ts";
 import { addRehearse } from "./rehearse.ts";
+import { addReleaseCommand } from "./release.ts";
 import { addExplain, addGeneratedCommands, addInit, addValidate } from "./repository.ts";
 import { addRollbackCommand } from "./rollback.ts";
 import { addRolloutCommands } from "./rollout.ts";
@@ -111,6 +112,7 @@ export function commandLine(version: string, run: ActionWrapper): Command {
   addRehearse(program, run);
   addRolloutCommands(program, run);
   addActionCommands(program, run);
+  addReleaseCommand(program, run);
   addRollbackCommand(program, run);
   addFreezeCommands(program, run);
   addRosterCommands(program, run);

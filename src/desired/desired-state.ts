@@ -109,6 +109,7 @@ export interface Fleet {
     readonly deployments?: boolean | undefined;
     readonly statuses?: boolean | undefined;
     readonly unattended?: readonly string[] | undefined;
+    readonly direct_pushes?: "restart" | undefined;
     readonly allow_comments?: readonly ("restart" | "reboot" | "rollback" | "rollback-to")[] | undefined;
   };
   readonly drift: {

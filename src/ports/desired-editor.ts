@@ -51,3 +51,14 @@ export interface FileWrite {
   /** Set once `path` is the real path of a referenced file. */
   readonly isReferenced?: boolean;
 }
+
+/** Makes commits and branches without a checkout. */
+export interface BranchWriter {
+  /** Creates a local commit on no branch. Equal arguments give the same commit. */
+  commit(parent: string, writes: readonly FileWrite[], message: string, at: Date): Promise<string>;
+  /** Moves a branch of the remote forward, or deletes it if `commit` is null. Returns null if that has succeeded. */
+  push(
+    branch: string,
+    commit: string | null,
+  ): Promise<{ readonly code: string; readonly message: string; readonly hint: string } | null>;
+}

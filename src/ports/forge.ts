@@ -23,7 +23,7 @@ export interface StageDeployment {
  * The interface to the git hosting service, currently GitHub. Methods return failures instead of throwing. A comment or
  * issue counts as rollcall's only if it starts with the marker and this run's identity wrote it.
  */
-export interface Forge extends RepositoryAdmin {
+export interface Forge extends RepositoryAdmin, ReleaseForge {
   /** Returns what the last response said is left of the hourly limit, or infinity before the first. */
   requestsLeft(): number;
   setCommitStatus(
@@ -81,4 +81,21 @@ export interface Forge extends RepositoryAdmin {
 
   /** Starts a workflow by its file name. The request is never retried. */
   dispatch(workflow: string, ref: string, inputs: forge.WorkflowInputs): forge.ForgeResponse<forge.StartedRun>;
+}
+
+/** The requests that only `release` makes. */
+export interface ReleaseForge {
+  createPullRequest(
+    request: Readonly<Record<"head" | "base" | "title" | "body", string>>,
+  ): forge.ForgeResponse<forge.PullRequest>;
+  closePullRequest(number: number): forge.ForgeResponse<unknown>;
+  /** Merges only the commit `head`. Returns false if GitHub does not confirm that, as when a rule forbids it. */
+  mergePullRequest(
+    number: number,
+    commit: Readonly<Record<"head" | "title" | "body", string>>,
+  ): forge.ForgeResponse<boolean>;
+  /** Lists the latest runs, newest first. Unlike checks, they can be read with a fine-grained token. */
+  workflowRuns(
+    search: { readonly commit: string } | { readonly workflow: string; readonly branch: string },
+  ): forge.ForgeResponse<readonly forge.ForgeRun[]>;
 }

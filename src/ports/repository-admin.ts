@@ -19,6 +19,8 @@ export interface RulesetChange {
   readonly approvals?: number;
   readonly deployKeysBypass?: boolean;
   readonly adminsBypass?: boolean;
+  /** The id of a GitHub App that may bypass it when it merges a pull request. */
+  readonly app?: number | undefined;
 }
 
 /** Changes the settings of a repository. Rulesets that others created are never changed. */

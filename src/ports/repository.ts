@@ -7,6 +7,8 @@ export interface Repository {
   workingTree(): Promise<DesiredFiles>;
   /** Reads the desired-state files at a commit, branch or tag. Returns undefined if the ref does not exist. */
   at(ref: string): Promise<DesiredFiles | undefined>;
+  /** Reads a commit's files at or below a path in the fleet's directory, which need not be desired state. */
+  readCommitted?(ref: string, path: string): Promise<ReadonlyMap<string, FileContent>>;
   /** Compares the working tree and HEAD with main. Pass `tree` to reuse a working tree that was already read. */
   status(tree?: DesiredFiles): Promise<RepositoryStatus>;
   /** Fetches the main branch and returns its tip, or null if there is no main branch. */

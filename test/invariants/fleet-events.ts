@@ -71,6 +71,11 @@ export const FLEET_EVENTS = {
     means: "a release converts its data, and fails before or after it has opened",
     playedIn: ["data-days/release-days.test.ts"],
   },
+  builds: {
+    means: "the CI of an application releases a commit, early, late or again",
+    commands: ["release"],
+    playedIn: ["build-days/build-days.test.ts"],
+  },
   compactions: { means: "observed state is compacted", commands: ["observed compact"], unrelated: true },
 
   killed: { means: "a run is killed" },

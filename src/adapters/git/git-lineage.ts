@@ -87,7 +87,7 @@ export async function lineageOf(
   return { shallow, descends, same, newest: newest === "cut" ? null : newest, recordedFleetFile };
 }
 
-async function isAncestor(directory: string, older: string, newer: string): Promise<boolean> {
+export async function isAncestor(directory: string, older: string, newer: string): Promise<boolean> {
   return (await tryGit(directory, "merge-base", "--is-ancestor", older, newer)) !== undefined;
 }
 
@@ -115,7 +115,7 @@ async function newestChange(
  * Returns true if some history of `head` is missing. `--is-shallow-repository` is not used, because it is also true
  * when only another branch is shallow.
  */
-async function lacksHistory(directory: string, head: string): Promise<boolean> {
+export async function lacksHistory(directory: string, head: string): Promise<boolean> {
   const ends = (await runGitOrThrow(directory, ["rev-list", "--max-parents=0", head]))
     .toString()
     .split("\n")

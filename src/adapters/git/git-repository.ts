@@ -38,6 +38,7 @@ export function gitRepository(directory: string): Repository {
   return {
     workingTree,
     at,
+    readCommitted: (ref, path) => readCommitted(root, ref, path),
     status: async (files) => {
       if (!inGit(root)) return OUTSIDE;
       const here = files ?? (await workingTree());
@@ -74,6 +75,16 @@ const OUTSIDE: RepositoryStatus = {
   behind: null,
   unpushed: false,
 };
+
+async function readCommitted(root: string, ref: string, path: string): Promise<ReadonlyMap<string, FileContent>> {
+  const commit = await resolveCommit(root, ref);
+  const entries = commit === undefined ? [] : await listTree(root, commit, [path]);
+
+  const files = new Map<string, FileContent>();
+  for (const entry of entries.filter(({ type }) => type === "blob"))
+    for (const content of (await readBlobs(root, [entry.id])).values()) files.set(entry.path, content);
+  return files;
+}
 
 async function convertsLineEndings(root: string, path: string): Promise<boolean> {
   const [, , text, , , eol] = (await gitLine(root, "check-attr", "-z", "text", "eol", "--", path)).split("\0");

@@ -41,7 +41,7 @@ export function gitHubClient({ apiUrl, token, timeoutMs = 30_000, waits }: Clien
     request: { ...defaults.request, log: SILENT },
     authStrategy: () => ({ hook: authenticatedRequestHook(token, timeoutMs) }),
     // The retry plugin skips status 429 because the throttling plugin handles it.
-    retry: { doNotRetry: [400, 401, 403, 404, 410, 413, 422, 429, 451], ...waits?.retry },
+    retry: { doNotRetry: [400, 401, 403, 404, 405, 409, 410, 413, 422, 429, 451], ...waits?.retry },
     throttle: { onRateLimit: isNear, onSecondaryRateLimit: isNear, ...waits?.throttle },
   });
 }

@@ -7,6 +7,7 @@ import { gitHubCommentsApi } from "./comments.ts";
 import { gitHubDeploymentsApi } from "./deployments.ts";
 import { gitHubIssuesApi } from "./issues.ts";
 import { gitHubPullRequestsApi } from "./pull-requests.ts";
+import { gitHubReleasesApi } from "./releases.ts";
 import { type GitHubRepo, userLogin } from "./repo.ts";
 import { repositoryAdmin } from "./repository-admin.ts";
 import { gitHubSettingsApi } from "./settings.ts";
@@ -34,6 +35,7 @@ export function gitHubForge(options: GitHubForgeOptions): Forge {
     ...gitHubChecksApi(repo),
     ...gitHubIssuesApi(repo),
     ...gitHubPullRequestsApi(repo),
+    ...gitHubReleasesApi(repo),
     ...gitHubSettingsApi(repo),
     ...repositoryAdmin(repo),
     ...gitHubDeploymentsApi(repo),

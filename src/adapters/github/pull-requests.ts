@@ -134,7 +134,7 @@ function forgeCommit({
   return { id: sha, verifiedAuthor: isVerified ? login : null };
 }
 
-function pullRequest(
+export function pullRequest(
   raw: GitHubResponseData<"pulls", "list">[number] | GitHubResponseData<"pulls", "get">,
 ): PullRequest {
   // Octokit's types do not include stacks yet.

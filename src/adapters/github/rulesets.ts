@@ -52,6 +52,7 @@ function ownRuleset({ id, name, enforcement, rules = [], bypass_actors: actors =
     name: name.slice(PREFIX.length),
     isActive: enforcement === "active",
     approvals: ruleOf(rules, "pull_request")?.parameters?.required_approving_review_count ?? null,
+    apps: actors.filter(({ actor_type }) => actor_type === "Integration").map(({ actor_id }) => Number(actor_id)),
     adminsBypass: actors.some((actor) => isSameActor(actor, ADMINS) && actor.bypass_mode !== "pull_request"),
   };
 }
@@ -78,13 +79,16 @@ function amendedRefs(
 
 function amendedActors(
   before: readonly BypassActor[],
-  { deployKeysBypass, adminsBypass }: RulesetChange,
+  { deployKeysBypass, adminsBypass, app }: RulesetChange,
 ): BypassActor[] {
   const amend = (actors: readonly BypassActor[], actor: BypassActor, isListed: boolean | undefined): BypassActor[] =>
     isListed === undefined
       ? [...actors]
       : [...actors.filter((other) => !isSameActor(other, actor)), ...(isListed ? [actor] : [])];
-  return amend(amend(before, DEPLOY_KEYS, deployKeysBypass), ADMINS, adminsBypass);
+  const actors = amend(amend(before, DEPLOY_KEYS, deployKeysBypass), ADMINS, adminsBypass);
+  return app === undefined
+    ? actors
+    : amend(actors, { actor_type: "Integration", actor_id: app, bypass_mode: "pull_request" }, true);
 }
 
 function amendedRules(before: readonly Rule[], { restricts = [], check, approvals }: RulesetChange): Rule[] {

@@ -58,6 +58,13 @@ export const GITHUB_CODE_EXPLANATIONS: Readonly<Record<string, string>> = {
     "Everyone with write permission can push to the branches of the observed state. Run rollcall github setup --apply.",
   "free-plan": "A private repository on GitHub's free plan has no rulesets or environments, so they are not checked.",
   "record-signed": "Observed state is not signed, so anyone who can push to it decides what counts as applied.",
+  "no-application":
+    "A release runs in a clone of the application that has the remote origin. Name the fleet's clone with -C.",
+  "release-files": "A release copies regular, committed files into the source of one stack. Check --files and --stack.",
+  "release-fleet": "A release needs a valid main branch in the fleet's repository. Run rollcall validate there.",
+  "release-record": "The file in .releases/ that names the last build is damaged. Restore it from git.",
+  "release-variable":
+    "--set replaces one plain value that the role declares once: in vars, or in a stack's env or .env.",
   "required-check": "A pull request can be merged while its plan is blocked. Require the check rollcall.",
   "runner-reach": "GitHub's runners have no IPv6 and no route to private addresses. Use a jump host or a VPN.",
   "secret-everywhere":

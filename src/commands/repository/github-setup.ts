@@ -25,6 +25,7 @@ export interface SetupOptions {
   readonly sshKey: string | null;
   readonly ageKey?: AgeKey | null;
   readonly approvals?: number | null;
+  readonly releaseApp?: number;
   readonly adminPush?: boolean | null;
   /** Creates the key with which `/rollcall register` signs. */
   readonly commentSigning?: boolean;
@@ -52,7 +53,7 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
     ...sshKeySteps(forge, stored, state.fleet, options.sshKey),
     ...ageKeySteps(forge, stored, files, ageKey),
     ...tokenSteps(forge, settings),
-    ...(await defaultBranchSteps(ports, own, { branch: defaultBranch, check, approvals })),
+    ...(await defaultBranchSteps(ports, own, { branch: defaultBranch, check, approvals, app: options.releaseApp })),
     ...(await observedSteps(ports, environments, own, { observed: state.fleet.observedBranch, adminPush })),
     ...(options.commentSigning ? await commentSigningSteps(ports, environments, files) : []),
   ];

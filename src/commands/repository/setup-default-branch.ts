@@ -9,6 +9,7 @@ import { requiredApprovals, reviewFindings } from "./review-findings.ts";
 import { refuseSetup, requireReadable, type SetupPorts, type SetupStep } from "./setup-step.ts";
 
 const BRANCH_FINDINGS = ["required-check", "pull-request-required", "stale-approvals", "no-force-push"];
+const APPROVALS_RULESET = "approvals";
 const MAIN_RULESET = "default branch";
 
 interface BranchRequest {
@@ -16,19 +17,72 @@ interface BranchRequest {
   readonly check: RequiredCheck;
   /** Null keeps the number that the branch requires. A branch without such a rule then needs one approval. */
   readonly approvals: number | null;
+  /** The id of a GitHub App that shall merge without them. */
+  readonly app: number | undefined;
 }
 
 /** Returns the steps that protect the default branch, or complete its protection. */
 export async function defaultBranchSteps(
-  { forge, mergedWorkflow }: SetupPorts,
+  ports: SetupPorts,
   own: readonly OwnRuleset[],
   request: BranchRequest,
 ): Promise<readonly SetupStep[]> {
-  const { branch, check } = request;
+  const { forge } = ports;
+  const { branch } = request;
   const guard = await forge.guard(branch);
   const hasNumber = requireReadable(guard.rules).pullRequest || requiredApprovals(guard) > 0;
-  const approvals = request.approvals ?? (hasNumber ? requiredApprovals(guard) : 1);
-  const outdated = request.approvals === null ? [] : await rulesetsToRenumber(forge, own, branch, approvals);
+  const required = request.approvals ?? (hasNumber ? requiredApprovals(guard) : 1);
+
+  // An App bypasses a whole ruleset, so the approvals then have their own, and no other one requires any.
+  const separate = own.find(({ name }) => name === APPROVALS_RULESET);
+  const hasApp = request.app !== undefined || (separate?.apps.length ?? 0) > 0;
+  const approvals = hasApp ? 0 : required;
+  const isRenumbered = request.approvals !== null || request.app !== undefined;
+  const differing = isRenumbered ? await rulesetsToRenumber(forge, own, branch, approvals) : [];
+  const outdated = differing.filter((ruleset) => !hasApp || ruleset !== separate);
+
+  return [
+    ...(hasApp ? releaseAppSteps(forge, separate, request, required) : []),
+    ...(await protectionSteps(ports, guard, request, { approvals, outdated, hasApp })),
+  ];
+}
+
+function releaseAppSteps(
+  forge: Forge,
+  ruleset: OwnRuleset | undefined,
+  { branch, app }: BranchRequest,
+  approvals: number,
+): readonly SetupStep[] {
+  const isNewApp = app !== undefined && !ruleset?.apps.includes(app);
+  if (!isNewApp && ruleset?.isActive && ruleset.approvals === approvals) return [];
+
+  const apps = [...(ruleset?.apps ?? []), ...(isNewApp ? [app] : [])];
+  return [
+    {
+      what: `require ${describeApprovals(approvals)} on ${branch}, except from the App ${apps.join(", ")}, in the ruleset "rollcall: ${APPROVALS_RULESET}"`,
+      run: () => forge.saveRuleset({ name: APPROVALS_RULESET, branches: "default", approvals, app }),
+      ...(isNewApp && {
+        warning: `whoever has the key of the App ${app} can merge alone, and so has root on every node`,
+      }),
+    },
+  ];
+}
+
+interface SharedApprovals {
+  /** The approvals that nobody may bypass. */
+  readonly approvals: number;
+  /** The rulesets that require another number. */
+  readonly outdated: readonly OwnRuleset[];
+  readonly hasApp: boolean;
+}
+
+async function protectionSteps(
+  { forge, mergedWorkflow }: SetupPorts,
+  guard: EffectiveBranchProtection,
+  request: BranchRequest,
+  { approvals, outdated, hasApp }: SharedApprovals,
+): Promise<readonly SetupStep[]> {
+  const { branch, check } = request;
   const renumber = ({ name }: Pick<OwnRuleset, "name">): SetupStep => ({
     what: `require ${describeApprovals(approvals)} on ${branch}, in the ruleset "rollcall: ${name}"`,
     run: () => forge.saveRuleset({ name, branches: "default", approvals }),
@@ -36,10 +90,10 @@ export async function defaultBranchSteps(
   if (defaultBranchFindings(guard).every(({ code, level }) => level === "fine" || !BRANCH_FINDINGS.includes(code))) {
     const open = reviewFindings(guard).flatMap(({ code, level }) => (level === "problem" ? code : []));
     const isLax = open.includes("last-push-approval") || open.includes("code-owner-review");
-    const needsRuleset = outdated.length === 0 && (isLax || approvals > requiredApprovals(guard));
+    const needsRuleset = !hasApp && outdated.length === 0 && (isLax || approvals > requiredApprovals(guard));
     return [
       ...(open.includes("check-source") && check.app !== null ? [bindCheckStep(forge, request)] : []),
-      ...(needsRuleset ? [{ name: "approvals" }] : outdated).map(renumber),
+      ...(needsRuleset ? [{ name: APPROVALS_RULESET }] : outdated).map(renumber),
     ];
   }
   if (isForeignWorkflow(await mergedWorkflow("pull-request.yml")))

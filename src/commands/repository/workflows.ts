@@ -7,6 +7,7 @@ import { renderWorkflows, type WorkflowChange } from "../../render/repository/wo
 import { EVERY_BOT } from "../../render/workflows/comment.ts";
 import { ALL_PATHS, type WorkflowSetup } from "../../render/workflows/parts.ts";
 import { REHEARSAL_WORKFLOW } from "../../render/workflows/rehearsal.ts";
+import { RELEASE_LAUNCHER, UNPACKED_ACTION } from "../../render/workflows/release-launcher.ts";
 import { HOURLY, type ScheduleInterval } from "../../render/workflows/schedule.ts";
 import {
   isForeignWorkflow,
@@ -26,6 +27,10 @@ interface Options extends Pick<WorkflowSetup, "branch" | "directory" | "rehearse
   /** Pushes what the workflows need to the remote before any file is written, and returns one line per action taken. */
   readonly publish?: (observedBranch: string) => Promise<readonly string[]>;
   readonly version: string;
+  /** Adds the launcher of `release`. */
+  readonly releases?: boolean;
+  /** The fleet's repository, as `OWNER/NAME`. */
+  readonly home?: string;
   /** The action given with `--action` as `OWNER/rollcall@COMMIT`, or null to use the released one. */
   readonly named: string | null;
   /** The action of this release, or an empty string for an unreleased build. */
@@ -43,7 +48,19 @@ const REPORTS = ["deployments", "statuses"] as const;
  */
 export async function runWorkflows(
   { repository, history }: Pick<Ports, "repository" | "history">,
-  { version, named, released, present, write, publish, rehearses = false, branch = "main", directory = "" }: Options,
+  {
+    version,
+    named,
+    released,
+    present,
+    write,
+    publish,
+    home,
+    releases = false,
+    rehearses = false,
+    branch = "main",
+    directory = "",
+  }: Options,
 ): Promise<CommandResult> {
   const action = named ?? released;
   if (!/^[\w.-]+(\/[\w.-]+)+@[0-9a-f]{40}$/.test(action)) return noAction(action);
@@ -57,6 +74,8 @@ export async function runWorkflows(
   const { sshSigner: signer, shardSize } = state.fleet;
   const changes: WorkflowChange[] = [];
   const reports = REPORTS.filter((name) => state.fleet.github?.[name]);
+  const isGenerated = (name: string): boolean =>
+    present.some(({ file, text }) => file === name && readVersionStamp(text) !== null);
   const setup: WorkflowSetup = {
     controller: { kind: "released", action, version },
     secrets,
@@ -69,8 +88,8 @@ export async function runWorkflows(
     judgesUnattended: (state.fleet.github?.unattended ?? []).length > 0,
     schedule: neededSchedule(state),
     rehearsesOnArm: isMostlyArm(state.nodes.map(({ facts }) => facts.architecture)),
-    rehearses:
-      rehearses || present.some(({ file, text }) => file === REHEARSAL_WORKFLOW && readVersionStamp(text) !== null),
+    rehearses: rehearses || isGenerated(REHEARSAL_WORKFLOW),
+    launcher: releases || isGenerated(RELEASE_LAUNCHER) ? locateAction(action, home) : undefined,
   };
   for (const [file, text] of workflowTexts(setup)) {
     const before = present.find((one) => one.file === file)?.text ?? null;
@@ -88,8 +107,7 @@ export async function runWorkflows(
     published.push(...((await publish?.(state.fleet.observedBranch)) ?? []));
     await writeChanged(changes, write);
   }
-  const flags = [...(rehearses ? ["--rehearse"] : []), ...(named === null ? [] : ["--action", named])];
-  const again = formatCommand("workflows", "--write", ...flags);
+  const again = formatWriteCommand({ rehearses, releases, named });
   const asked = { write: write !== null, again, inSubdirectory: directory !== "" };
   return {
     exitCode: stuck ? EXIT.failed : EXIT.ok,
@@ -102,7 +120,21 @@ export async function runWorkflows(
   };
 }
 
+function locateAction(action: string, home = ""): WorkflowSetup["launcher"] {
+  return action.toLowerCase().startsWith(`${home.toLowerCase()}@`) ? "stored" : "published";
+}
+
+function formatWriteCommand({ rehearses, releases, named }: Pick<Options, "rehearses" | "releases" | "named">): string {
+  const flags = [
+    ...(rehearses ? ["--rehearse"] : []),
+    ...(releases ? ["--release"] : []),
+    ...(named === null ? [] : ["--action", named]),
+  ];
+  return formatCommand("workflows", "--write", ...flags);
+}
+
 function suggestRename(file: string, text: string | null, present: readonly WorkflowFile[]): string | null {
+  if (file === RELEASE_LAUNCHER) return text !== null && isForeignWorkflow(text) ? "../actions/own-release" : null;
   return text !== null && isForeignWorkflow(text) ? findUnusedName(file, present) : null;
 }
 
@@ -160,7 +192,7 @@ const VALUE_BREAK = "\n\u001f";
 
 /** Recovers the settings from which a workflow file was generated. */
 function setupIn(text: string): WorkflowSetup | null {
-  const [, action, version] = /uses: (\S+@\S+) # v(\S+)\n +with:\n +command: /.exec(text) ?? [];
+  const [, action, version] = /(?:uses|action): (\S+@\S+) # v(\S+)\n +(?:with:\n +command|run): /.exec(text) ?? [];
   if (action === undefined || version === undefined) return null;
   const mentioned = [...text.matchAll(/^ +(\w+): \$\{\{ secrets\.\1 \}\}$/gm)].map(([, name = ""]) => name);
   const secrets = [...new Set(mentioned)];
@@ -183,6 +215,7 @@ function setupIn(text: string): WorkflowSetup | null {
     reports,
     judgesUnattended: reports.includes("statuses"),
     rehearsesOnArm,
+    launcher: text.includes(UNPACKED_ACTION) ? "stored" : "published",
     isBefore04: /^0\.[0-3]\./.test(version) && !/--after-cancel|--overlapping/.test(text),
     isBefore05: /^0\.[0-4]\./.test(version) && !/, rollcall reconcile\]|pull-requests: read/.test(text),
     isBefore06:

@@ -7,6 +7,7 @@ import type { ReleaseRow } from "../../render/run/releases.ts";
 import { pickJsonFields } from "../json/fields.ts";
 import { type MainCommitPorts, readMainCommits } from "../main-commits.ts";
 import type { RecordedFleet } from "../plan/read-board.ts";
+import { listBuildsOf } from "../release/build-records.ts";
 
 /** Returns the releases of a role for `history`, stage by stage and newest first. */
 export async function readReleaseRows(
@@ -21,12 +22,14 @@ export async function readReleaseRows(
   for (const stage of await listReleases(unit, fleet))
     for (const release of stage.releases) {
       const changes = await changesOf(unit, stage, release, fleet);
+      const builds = await Promise.all(changes.map((change) => listBuildsOf(ports.repository, change.commit)));
       rows.push({
         stage: stage.name,
         version: release.version,
         commit: release.commit,
         pull_requests: [...new Set(changes.flatMap(({ pull_request }) => pull_request ?? []))],
         title: await fleet.main.titleOf(changes.at(-1)?.commit ?? release.commit),
+        builds: builds.flat().filter(({ role }) => role === ownerOf(unit)),
         images: await changedImages(unit, stage, release, fleet),
         at: release.at,
         state: release.state,
@@ -53,6 +56,7 @@ export function releaseJson(row: ReleaseRow): object {
       "nodes",
       "uncertain_nodes",
     ),
+    builds: row.builds.map((build) => pickJsonFields(build, "application", "commit", "title")),
     images: row.images.map((one) => pickJsonFields(one, "service", "from", "to")),
   };
 }

@@ -138,7 +138,7 @@ function textOf(text: string | Uint8Array): string {
   return typeof text === "string" ? text : new TextDecoder("utf-8", { ignoreBOM: true }).decode(text);
 }
 
-function isAlready(files: DesiredFiles, { path, text, isExecutable }: FileWrite): boolean {
+export function isAlready(files: DesiredFiles, { path, text, isExecutable }: FileWrite): boolean {
   if (isExecutable !== undefined && isExecutable !== (files.read(path)?.isExecutable ?? false)) return false;
   const bytes = files.read(path)?.bytes();
   if (bytes === undefined || text === null) return bytes === undefined && text === null;

@@ -177,6 +177,10 @@ const fleetKeys = z.strictObject({
         .describe(
           "The authors whose pull requests get the commit status [`rollcall unattended`](../guides/image-updates.md).",
         ),
+      direct_pushes: z
+        .enum(["restart"])
+        .optional()
+        .describe("`restart`: a commit without a reviewed plan [may restart services](releases.md#direct-pushes)."),
       allow_comments: z
         .array(z.enum(["restart", "reboot", "rollback", "rollback-to"]))
         .optional()

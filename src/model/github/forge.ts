@@ -174,6 +174,8 @@ export interface OwnRuleset {
   /** The approvals that it requires, or null if it requires no pull request. */
   readonly approvals: number | null;
   readonly adminsBypass: boolean;
+  /** The ids of the GitHub Apps that may bypass it. */
+  readonly apps: readonly number[];
 }
 
 /** An active policy that limits who and what may start workflows. */
@@ -255,4 +257,12 @@ export type WorkflowInputs = Readonly<Record<string, string>>;
 export interface StartedRun {
   /** The id of the workflow run, or null if the forge did not return one. */
   readonly run: number | null;
+}
+
+export interface ForgeRun {
+  /** The file name of its workflow. */
+  readonly workflow: string;
+  readonly commit: string;
+  /** GitHub's word, such as `success` or `cancelled`. It is null until the run has ended. */
+  readonly conclusion: string | null;
 }

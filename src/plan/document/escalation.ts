@@ -139,7 +139,7 @@ interface RiskyEffect {
 }
 
 /** Lists the removals and restarts that a planned item causes. One item may cause both. */
-function riskyEffects({ unit, node, item }: PlannedVisit): RiskyEffect[] {
+export function riskyEffects({ unit, node, item }: PlannedVisit): RiskyEffect[] {
   const { resource: subject, kind, verb, params } = item;
   const unavailable = kind === "remove" || verb === "stop" || (verb === "upgrade" && params.downgrade === true);
   const restarts = restartKindOf(item) === "restart";

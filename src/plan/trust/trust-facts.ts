@@ -94,6 +94,7 @@ export function fleetFacts(fleet: Fleet): readonly TrustFact[] {
     ...(fleet.rehearsal?.hosts ?? []).flatMap((host) => fact("setting", host, "rehearsal.hosts")),
     ...fact("setting", fleet.rehearsal?.image ?? null, "rehearsal.image"),
     ...(fleet.github?.unattended ?? []).flatMap((author) => fact("setting", author, "github.unattended")),
+    ...(fleet.github?.direct_pushes ? fact("setting", fleet.github.direct_pushes, "github.direct_pushes") : []),
     ...(fleet.github?.allow_comments ?? []).flatMap((command) => fact("setting", command, "github.allow_comments")),
     ...drift.ignore.map(({ host, resource, reason, until }) => ({
       code: "ignore" as const,

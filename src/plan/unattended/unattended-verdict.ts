@@ -3,11 +3,10 @@ import type { UnattendedObstacle, UnattendedVerdict } from "../../model/document
 import { unitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { realPathOf } from "../../ports/desired-files.ts";
-import { nameChanges } from "../rollback/role-rollback.ts";
-import { rollbacksByUnit } from "../rollback/rollback-log.ts";
 import { mountGrantsAccess } from "../trust/container-facts.ts";
 import type { TrustSource } from "../trust/trust-changes.ts";
 import { findImageUpdates, findOtherDifference, type ImageUpdate } from "./image-updates.ts";
+import { needsPerson } from "./needs-person.ts";
 import { editsOnlyVersions, findChangedPaths, parseImage } from "./version-edits.ts";
 
 /** These describe the shape of the fleet, and every change of a role has them alike. */
@@ -23,11 +22,13 @@ export function judgeUnattended(
   const updates = findImageUpdates(base.state, head.state);
   if (updates.length === 0) return null;
   const paths = findChangedPaths(base.files, head.files);
+  const units = updates.map(({ role }) => unitId("role", role));
+  const objections = needsPerson(plan, observedState, { units });
   const obstacles = [
     ...updates.flatMap(serviceObstacles),
-    ...rollbackObstacles(updates, observedState),
     ...otherChanges(base, head, paths, updates),
-    ...planObstacles(plan, new Set(updates.map(({ role }) => unitId("role", role)))),
+    ...objections.map(({ message }): UnattendedObstacle => ({ kind: "plan", message })),
+    ...planObstacles(plan, new Set(units)),
   ];
   return {
     safe: obstacles.length === 0,
@@ -73,18 +74,6 @@ function majorVersionOf(tag: string, hasTwoNumbers: boolean): string {
   return [...(numbers.length < length ? [] : numbers.slice(0, length)), ...(/pg\d+/.exec(tag) ?? [])].join(" ");
 }
 
-/** A newer image may contain the release that was rolled back, and would end its hold. */
-function rollbackObstacles(
-  updates: readonly ImageUpdate[],
-  observedState: ObservedState,
-): readonly UnattendedObstacle[] {
-  const rollbacks = rollbacksByUnit(observedState);
-  return updates
-    .map(({ role }) => unitId("role", role))
-    .filter((unit) => rollbacks.get(unit)?.[0]?.endedBy === null)
-    .map((unit) => ({ kind: "plan", message: `${unit} is rolled back` }));
-}
-
 function otherChanges(
   base: TrustSource,
   head: TrustSource,
@@ -100,17 +89,12 @@ function otherChanges(
 }
 
 function planObstacles(
-  { blocks, trust, decisions, units }: PlanDocument,
+  { blocks, decisions, units }: PlanDocument,
   updated: ReadonlySet<string>,
 ): readonly UnattendedObstacle[] {
   const own = units.filter(({ unit }) => updated.has(unit));
   const messages = [
     ...blocks.map(({ code }) => `the plan is blocked by ${code}`),
-    ...trust.map(({ code, subject }) => `trust changes: ${code} ${subject}`.trim()),
-    ...units.flatMap(({ brings_back: restored = [] }) =>
-      restored.map(({ changes }) => `it brings back ${nameChanges(changes)}, which was rolled back`),
-    ),
-    ...own.filter(({ below_data }) => below_data).map(({ unit }) => `${unit} may be older than its data`),
     // A new version would also restart a change that has failed, or that someone has paused.
     ...own.flatMap(({ unit, carries, supersedes }) =>
       carries !== undefined || supersedes.length > 0 ? `an earlier change of ${unit} is unfinished` : [],

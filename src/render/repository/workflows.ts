@@ -1,6 +1,7 @@
 import { unifiedDiff } from "../../plan/drift/unified-diff.ts";
 import type { Paint } from "../text/colour.ts";
 import { renderContentComparison } from "../text/content-diff.ts";
+import { RELEASE_LAUNCHER } from "../workflows/release-launcher.ts";
 
 const DIRECTORY = ".github/workflows";
 
@@ -39,7 +40,7 @@ export function renderWorkflows(changes: readonly WorkflowChange[], asked: Asked
 
 function linesOf(change: WorkflowChange, written: boolean, paint: Paint): readonly string[] {
   const { file, before, after, fresh, isOurs, isNewer } = change;
-  const path = `${DIRECTORY}/${file}`;
+  const path = pathOf(file);
   if (change.renameTo !== null) return [`${paint.red("name taken")} ${path}`];
   if (after === null) return [`${paint.red("changed by hand")} ${path}`, ...differences(path, before, fresh, paint)];
   const what = after === before ? "up to date" : written ? "wrote" : "would write";
@@ -60,11 +61,11 @@ function endOf(
   paint: Paint,
 ): readonly string[] {
   // For git, a path that starts with :/ is relative to the repository's root.
-  const directory = inSubdirectory ? `:/${DIRECTORY}` : DIRECTORY;
+  const root = inSubdirectory ? ":/" : "";
 
   const moves = stuck
     .filter(({ renameTo }) => renameTo !== null)
-    .map(({ file, renameTo }) => `git mv ${DIRECTORY}/${file} ${DIRECTORY}/${renameTo}`)
+    .map(({ file, renameTo }) => `git mv ${pathOf(file).replace(/\/action\.yml$/, "")} ${pathOf(renameTo ?? "")}`)
     .join(" && ");
   // `git mv` takes no such paths.
   const rename = inSubdirectory ? `(cd "$(git rev-parse --show-toplevel)" && ${moves})` : moves;
@@ -75,7 +76,7 @@ function endOf(
       `next: ${paint.cyan(`${rename} && ${again}`)}`,
     ];
 
-  const paths = stuck.map(({ file }) => `${directory}/${file}`).join(" ");
+  const paths = stuck.map(({ file }) => root + pathOf(file)).join(" ");
   if (stuck.length > 0)
     return [
       "",
@@ -85,8 +86,13 @@ function endOf(
   if (changes.every(({ before, after }) => before === after)) return [];
   // The push of the first workflows would start a run before GitHub has the keys.
   const skip = changes.every(({ before }) => before === null) ? " [skip ci]" : "";
-  const commit = `git add ${directory} && git commit -m "ci: rollcall's workflows${skip}"`;
+  const launcher = changes.some(({ file }) => file === RELEASE_LAUNCHER) ? ` ${root}${pathOf(RELEASE_LAUNCHER)}` : "";
+  const commit = `git add ${root}${DIRECTORY}${launcher} && git commit -m "ci: rollcall's workflows${skip}"`;
   return ["", `next: ${paint.cyan(write ? commit : again)}`];
+}
+
+function pathOf(file: string): string {
+  return `${DIRECTORY}/${file}`.replace("workflows/../", "");
 }
 
 function differences(path: string, before: string | null, after: string, paint: Paint): readonly string[] {

@@ -15,6 +15,8 @@ export interface ReleaseRow {
   readonly pull_requests: readonly number[];
   /** The title of its last pull request, or else the subject of its commit. */
   readonly title: string;
+  /** The commits of applications that `release` has brought, oldest first. */
+  readonly builds: readonly { readonly application: string; readonly commit: string; readonly title: string }[];
   /** The images that differ from those of the release before. */
   readonly images: readonly { readonly service: string; readonly from: string; readonly to: string }[];
   readonly at: string;
@@ -42,8 +44,10 @@ export function releaseLines(rows: readonly ReleaseRow[]): readonly string[] {
       describeNodes(nodes, uncertain_nodes),
     ]),
   );
-  return rows.flatMap(({ title, images, reason }, index) => {
-    const words = [title, abbreviateList(images.map(describeImage)), reason === null ? "" : `rolled back: ${reason}`];
+  return rows.flatMap(({ title, builds, images, reason }, index) => {
+    const build = builds.at(-1);
+    const name = build === undefined ? title : `${build.application}@${build.commit.slice(0, 12)} ${build.title}`;
+    const words = [name, abbreviateList(images.map(describeImage)), reason === null ? "" : `rolled back: ${reason}`];
     const text = words.flatMap((one) => (one === "" ? [] : truncateText(escapeUnprintable(one), MAX_TEXT))).join(" · ");
     return [lines[index] ?? "", ...(text === "" ? [] : [`  ${text}`])];
   });

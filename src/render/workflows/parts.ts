@@ -34,6 +34,8 @@ export interface WorkflowSetup {
   readonly rehearsesOnArm?: boolean;
   /** Whether pull requests are rehearsed, which takes two more workflows. */
   readonly rehearses?: boolean;
+  /** Set if applications release from their CI. It says whether the action is stored in the fleet's own repository. */
+  readonly launcher?: "stored" | "published" | undefined;
 }
 
 export type ActionSource =

@@ -304,3 +304,31 @@ it("github setup --comment-signing stores a separate key, and lists it for parce
   expect(stored("rollcall")).toBeUndefined();
   expect((await setup({ commentSigning: true, sshKey: null })).document).toMatchObject({ changes: [] });
 });
+
+it.each([false, true])(
+  "--release-app exempts only that App, and only from approvals (set up before: %s)",
+  async (isSetUp) => {
+    const { setup, world } = await newRepository();
+    world.apps.set("shipper[bot]", 7).set("other[bot]", 8);
+    const { number } = world.pull("shipper[bot]");
+    const obstacles = (actor: string) => mergeObstacles(world, number, actor, actor).sort();
+    const check = "the check rollcall has not passed";
+    if (isSetUp) {
+      await setup();
+      world.onRulesetChange = () => expect(obstacles("octocat")).toContain("an approval is missing");
+    }
+
+    const { document } = await setup({ releaseApp: 7 });
+    expect(document.warnings.join()).toContain("has root on every node");
+    for (const options of [{}, { releaseApp: 7 }, { approvals: 1 }])
+      expect((await setup({ ...options, sshKey: null })).document).toMatchObject({ changes: [] });
+
+    await setup({ approvals: 2 });
+    expect(branchRules(world, "main").map(({ parameters }) => parameters?.required_approving_review_count)).toContain(
+      2,
+    );
+    expect(obstacles("shipper[bot]")).toEqual([check]);
+    for (const actor of ["octocat", "other[bot]"]) expect(obstacles(actor)).toEqual(["an approval is missing", check]);
+    expect(mayPush(world, "shipper[bot]", "main", "update")).toBe(false);
+  },
+);

@@ -34,20 +34,6 @@ async function startReader() {
   return { ...host, github, home, run };
 }
 
-it("the release script opens a pull request that changes only the tag of the README's role", async () => {
-  const { run, remote, pulls } = await startReader();
-  const role = findExample("README.md", "role: shop");
-  await run(
-    `git init -q first; cd first; mkdir host-roles; cat >host-roles/shop.yaml
-${COMMIT}; git push -q '${remote.path}' HEAD:refs/heads/main`,
-    role,
-  );
-  await run(`VERSION=1.5\n${findExample("docs/guides/releases.md", "gh pr create")}`);
-  expect(pulls).toMatchObject([{ title: "Release shop 1.5", baseRefName: "main", headRefName: "shop-1.5" }]);
-  expect(remote.git("diff", "--numstat", "main", "shop-1.5")).toBe("1\t1\thost-roles/shop.yaml");
-  expect(remote.file("shop-1.5", "host-roles/shop.yaml")).toBe(role.replace('"1.4"', '"1.5"').trim());
-});
-
 it("the commands for the free plan store each secret, and doctor then finds no problem", async () => {
   const { run, github, home, secrets } = await startReader();
   const message = "Upgrade to GitHub Pro or make this repository public to enable this feature.";

@@ -9,6 +9,12 @@ const LONG = { timeoutMs: 1_500_000 };
 
 /** Each case names a script, the last of its steps to run, and further arguments. */
 const WHOLE = [
+  [
+    "take the commits of an application to a node, and fail its job with a release",
+    "guide-scenario.ts",
+    "applicationReleases",
+    "team",
+  ],
   ["take one person through the guide, an incident and the files of 0.5.0", "guide-scenario.ts", "earlierWorkflows"],
   ["take a team through the guide and two incidents", "guide-scenario.ts", "membersIncident", "team"],
   ["take a fleet with written counters through five merged pull requests", "scenario.ts", "cancelledRun"],

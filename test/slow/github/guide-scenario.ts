@@ -8,11 +8,12 @@ import { setTimeout } from "node:timers/promises";
 import { MAIN } from "../../fleet/command-line.ts";
 import { startFleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
-import { codeBlocks } from "../../support/docs/code-blocks.ts";
-import type { Files } from "../../support/git-remote/pushed-commits.ts";
+import { codeBlocks, findExample } from "../../support/docs/code-blocks.ts";
+import { type Files, pushedCommits } from "../../support/git-remote/pushed-commits.ts";
 import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
+import { RELEASE_APP, RELEASE_PERMISSIONS } from "../../support/github/release-routes.ts";
 import { releasedWorkflows } from "../../support/workflows/written-workflows.ts";
-import { BRANCH, Hub, type Played } from "./hub.ts";
+import { BRANCH, gitIn, Hub, type Played } from "./hub.ts";
 
 assert.equal(execFileSync("ip", ["route"], { encoding: "utf8" }), "", "this must run without a route");
 
@@ -201,13 +202,90 @@ async function earlierWorkflows(): Promise<void> {
   assert.equal(await released(), "fixed");
 }
 
+const SHOP = `role: shop
+description: An application that is healthy unless the node says otherwise.
+syntax: jinja
+vars: { TAG: none }
+resources:
+  - { type: file, path: /etc/shop, template: true, content: "{{ TAG }}", validate: "test ! -e /etc/broken -a -e %s" }
+`;
+
+/** Pushes a commit of the application, and plays its job beside the runs that it starts in the fleet. */
+async function buildApplication(parents: readonly string[]): Promise<Played & { readonly commit: string }> {
+  const ref = `refs/heads/${BRANCH}`;
+  const [commit] = pushedCommits(join(home, "acme/shop.git"), [
+    { ref, message: "Fix $(prices) [skip ci]", parents, files: { "main.c": "" } },
+  ]);
+  const text = `on: push
+jobs:
+  release:
+    runs-on: ubuntu-24.04
+    steps:
+      - { uses: actions/checkout@v7 , with: { fetch-depth: 0 } }
+${findExample("docs/guides/releases.md", "FLEET_TOKEN").trimEnd().replace(/^/gm, "      ")}
+        id: deploy
+      - if: always()
+        run: echo "the state is \${{ steps.deploy.outputs.state }}"
+`;
+  const secrets = {
+    GITHUB_TOKEN: hub.world.token("shop-token", { permissions: [] }),
+    FLEET_TOKEN: hub.world.token("fleet-token", { login: RELEASE_APP, permissions: RELEASE_PERMISSIONS }),
+  };
+  const job = hub.runWorkflow({
+    name: "acme/shop",
+    file: "ci.yml",
+    text,
+    event: "push",
+    payload: {},
+    ref,
+    actor: "octocat",
+    secrets,
+  });
+
+  while ((await Promise.race([job, setTimeout(500, null)])) === null) {
+    for (const { number, pull, state } of hub.world.issues.values()) {
+      if (pull === null || state !== "open" || hub.world.checksOf(pull.headSha).length > 0) continue;
+      hub.synchronize(number);
+      await green(hub.check(number));
+    }
+    await hub.playStarted();
+  }
+  return { ...(await job), commit };
+}
+
+async function applicationReleases(): Promise<void> {
+  gitIn(home, "init", "--quiet", "--bare", "-b", BRANCH, "acme/shop.git");
+  hub.world.apps.set(RELEASE_APP, 7);
+  writeFileSync(join(home, "fleet/host-roles/shop.yaml"), SHOP);
+  await shell(`GITHUB_TOKEN=$(gh auth token) rollcall github setup --release-app 7 --apply
+rollcall workflows --write --release
+rollcall node set ${node.name} roles+=shop
+git add --all && git commit --quiet -m "Add the shop" && git push --quiet origin HEAD:shop`);
+  await merge("shop", {});
+  await greenRuns();
+
+  const good = await buildApplication([]);
+  assert.equal(good.code, 0, good.log);
+  assert.match(good.log, /the state is applied/);
+  assert.equal((await node.exec("cat /etc/shop")).stdout, good.commit);
+  assert.ok(
+    (await shell("rollcall history role:shop")).includes(`acme/shop@${good.commit.slice(0, 12)} Fix $(prices)`),
+  );
+
+  await node.exec("touch /etc/broken");
+  const bad = await buildApplication([good.commit]);
+  assert.notEqual(bad.code, 0, bad.log);
+  assert.match(bad.log, /role:shop failed: its rollout has failed.*the state is failed/s);
+  assert.equal((await node.exec("cat /etc/shop")).stdout, good.commit);
+  assert.doesNotMatch(good.log + bad.log, new RegExp(`\\b${node.name}\\b|${node.address}|/etc/shop|fleet-token`));
+}
+
+const incidents = [protectedBranches, administratorsIncident, isTeam ? membersIncident : earlierWorkflows];
 try {
   for (const step of [
     localFleet,
     guide,
-    protectedBranches,
-    administratorsIncident,
-    isTeam ? membersIncident : earlierWorkflows,
+    ...(lastStep === applicationReleases.name ? [applicationReleases] : incidents),
   ]) {
     await step();
     process.stdout.write(`passed: ${step.name}\n`);

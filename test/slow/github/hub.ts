@@ -83,6 +83,13 @@ export class Hub {
     this.remote = join(directory, "acme/fleet.git");
     this.world.defaultBranch = BRANCH;
     gitIn(directory, "init", "--quiet", "--bare", "-b", BRANCH, this.remote);
+    this.world.git = {
+      tipOf: (branch) => this.git("rev-parse", branch),
+      merge: (...request) => {
+        this.merge(...request);
+        return true;
+      },
+    };
     enforceRulesets(this.world, this.remote);
     writeFileSync(join(this.remote, "hooks/post-receive"), LOG_PUSHES, { mode: 0o755 });
     writeFileSync(join(this.remote, "pushes"), "");
@@ -167,11 +174,6 @@ export class Hub {
     ref = `refs/heads/${BRANCH}`,
     actor = "octocat",
   ): Promise<Played> {
-    const id = this.world.id();
-    const directory = join(this.#directory, `run-${id}`);
-    // The real checkout brings github.com's host key. This file does the same for the test server.
-    mkdirSync(join(directory, ".ssh"), { recursive: true });
-    writeFileSync(join(directory, ".ssh/known_hosts"), `${this.#sshd?.knownHost}\n`);
     // act does not know these two keys.
     const text = this.git("show", `${ref}:.github/workflows/${file}`).replace(
       /^ +(queue: max|deployment: false)\n/gm,
@@ -190,19 +192,33 @@ export class Hub {
     const granted = Object.entries(permissions).map((entry) => entry.join(":").replace("-", "_"));
     const secrets = {
       ...this.world.secretValues.get(environment),
-      GITHUB_TOKEN: this.world.token(`job-token-${id}`, { permissions: ["metadata:read", ...granted] }),
+      GITHUB_TOKEN: this.world.token(`job-token-${this.world.id()}`, { permissions: ["metadata:read", ...granted] }),
     };
-    const repository = { id: 1, full_name: "acme/fleet", default_branch: BRANCH, private: true };
+    const run = { workflow: file, commit: this.git("rev-parse", ref.replace(/\/merge$/, "/head")), conclusion: null };
+    this.world.runs.push(run);
+    const played = await this.runWorkflow({ name: "acme/fleet", file, text, event, payload, ref, actor, secrets });
+    run.conclusion = played.code === 0 ? "success" : "failure";
+    return played;
+  }
+
+  /** Runs the text of a workflow in the repository `name`, which is the fleet's or one beside it. */
+  async runWorkflow({ name, file, text, event, payload, ref, actor, secrets }): Promise<Played> {
+    const id = this.world.id();
+    const directory = join(this.#directory, `run-${id}`);
+    // The real checkout brings github.com's host key. This file does the same for the test server.
+    mkdirSync(join(directory, ".ssh"), { recursive: true });
+    writeFileSync(join(directory, ".ssh/known_hosts"), `${this.#sshd?.knownHost}\n`);
+    const repository = { id: 1, full_name: name, default_branch: BRANCH, private: true };
     writeFileSync(join(directory, file), text);
     writeFileSync(join(directory, "event.json"), JSON.stringify({ ref, repository, ...payload }));
     const variables = {
       GITHUB_SERVER_URL: `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`,
       GITHUB_API_URL: this.apiUrl,
       GITHUB_GRAPHQL_URL: `${this.apiUrl}/graphql`,
-      GITHUB_REPOSITORY: "acme/fleet",
+      GITHUB_REPOSITORY: name,
       GITHUB_REF: ref,
       GITHUB_RUN_ID: id,
-      SHA_REF: this.git("rev-parse", ref),
+      SHA_REF: gitIn(join(this.#directory, `${name}.git`), "rev-parse", ref),
       ARTIFACT: join(directory, "artifact"),
     };
     const words = [
@@ -218,7 +234,7 @@ export class Hub {
       "--cache-server-addr=127.0.0.1",
       "--artifact-server-addr=127.0.0.1",
       "--container-daemon-socket=-",
-      ...[...new Set(text.match(/(?<= uses: )\S+/g))].map(
+      ...[...new Set(text.match(/(?<= uses: )\w\S+/g))].map(
         (uses) => `--local-repository=${uses}=${this.#action(uses, directory)}`,
       ),
       ...Object.entries(secrets).map(([name, value]) => `--secret=${name}=${value}`),
@@ -325,9 +341,9 @@ export class Hub {
   }
 
   /** Lists the reasons why the merge button is disabled. */
-  mergeObstacles(number: number): readonly string[] {
+  mergeObstacles(number: number, actor = "octocat"): readonly string[] {
     const pusher = this.#pusherOf(this.#pull(number).headBranch, this.world.issues.get(number).author);
-    return mergeObstacles(this.world, number, "octocat", pusher);
+    return mergeObstacles(this.world, number, actor, pusher);
   }
 
   command(number: number, body: string, login = "octocat"): Promise<Played> {
@@ -343,8 +359,8 @@ export class Hub {
   }
 
   /** Merges a pull request and deletes its branch. */
-  merge(number: number, method: MergeMethod): void {
-    assert.deepEqual(this.mergeObstacles(number), [], `#${number} cannot be merged`);
+  merge(number: number, method: MergeMethod, message = `Merge #${number}`, actor = "octocat"): void {
+    assert.deepEqual(this.mergeObstacles(number, actor), [], `#${number} cannot be merged`);
     const pull = this.#pull(number);
     const before = this.git("rev-parse", BRANCH);
     const clone = join(this.#directory, `merge-${number}`);
@@ -352,13 +368,13 @@ export class Hub {
     if (method === "rebase") gitIn(clone, "cherry-pick", `${before}..${pull.headSha}`);
     else {
       gitIn(clone, "merge", "--no-commit", method === "merge" ? "--no-ff" : "--squash", pull.headSha);
-      gitIn(clone, "commit", "-m", `Merge #${number}`);
+      gitIn(clone, "commit", "-m", message);
     }
     this.git("fetch", "--quiet", clone, `${BRANCH}:${BRANCH}`);
     this.git("update-ref", "-d", `refs/heads/${pull.headBranch}`);
     appendFileSync(
       join(this.remote, "pushes"),
-      `octocat ${before} ${this.git("rev-parse", BRANCH)} refs/heads/${BRANCH}\n`,
+      `${actor} ${before} ${this.git("rev-parse", BRANCH)} refs/heads/${BRANCH}\n`,
     );
     const commits = this.git("rev-list", `${before}..${BRANCH}`).split("\n");
     Object.assign(this.world.issues.get(number) ?? {}, { state: "closed", pull: { ...pull, merged: true, commits } });

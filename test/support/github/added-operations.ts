@@ -8,6 +8,10 @@ const schema = (name: string): Json => ({ $ref: `#/components/schemas/${name}` }
 const listOf = (items: Json): Json => ({ type: "array", items });
 const objectWith = (...required: string[]): Json => ({ type: "object", required });
 const idInPath = (name: string): Json => ({ name, in: "path", required: true, schema: { type: "integer" } });
+const inQuery = (name: string): Json => ({ name, in: "query", schema: { type: "string" } });
+const asJson = (described: Json): Json => ({ content: { "application/json": { schema: described } } });
+const bodyOf = (...names: string[]): Json =>
+  asJson({ ...objectWith(...names), properties: Object.fromEntries(names.map((name) => [name, { type: "string" }])) });
 
 function operation(operationId: string, parameters: readonly Json[], response: Json): Json & { operationId: string } {
   return { operationId, parameters, responses: { 200: { content: { "application/json": { schema: response } } } } };
@@ -17,7 +21,31 @@ function operation(operationId: string, parameters: readonly Json[], response: J
 export function addedOperations(saved: Paths): Paths {
   const parents = { name: "includes_parents", in: "query", schema: { type: "boolean" } };
   const ruleset = schema("repository-ruleset");
+  const pull = schema("pull-request");
+  const runs = objectWith("total_count", "workflow_runs");
   return {
+    [`${REPO}/pulls`]: {
+      post: {
+        operationId: "pulls/create",
+        requestBody: bodyOf("head", "base", "title", "body"),
+        responses: { 201: asJson(pull) },
+      },
+    },
+    [`${REPO}/pulls/{pull_number}`]: {
+      patch: { ...operation("pulls/update", [idInPath("pull_number")], pull), requestBody: bodyOf("state") },
+    },
+    [`${REPO}/pulls/{pull_number}/merge`]: {
+      put: {
+        ...operation("pulls/merge", [idInPath("pull_number")], objectWith("sha", "merged", "message")),
+        requestBody: bodyOf("sha", "merge_method", "commit_title", "commit_message"),
+      },
+    },
+    [`${REPO}/actions/runs`]: {
+      get: operation("actions/list-workflow-runs-for-repo", [...PAGES, inQuery("head_sha")], runs),
+    },
+    [`${REPO}/actions/workflows/{workflow_id}/runs`]: {
+      get: operation("actions/list-workflow-runs", [...PAGES, inQuery("branch")], runs),
+    },
     [`${REPO}/keys`]: { get: operation("repos/list-deploy-keys", PAGES, listOf(schema("deploy-key"))) },
     [`${REPO}/rulesets`]: { get: operation("repos/get-repo-rulesets", [...PAGES, parents], listOf(ruleset)) },
     [`${REPO}/rulesets/{ruleset_id}`]: {

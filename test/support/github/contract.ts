@@ -20,7 +20,9 @@ export interface Operation {
   readonly pointer: string;
 }
 
-const contract = JSON.parse(readFileSync(new URL("contract.json", import.meta.url), "utf8")) as {
+/** GITHUB_OPENAPI names the whole description (npm @octokit/openapi), which then also replaces the added operations. */
+const source = process.env.GITHUB_OPENAPI ?? new URL("contract.json", import.meta.url);
+const contract = JSON.parse(readFileSync(source, "utf8")) as {
   paths: Record<string, Record<string, Json & { operationId: string }>>;
   components: Record<string, Record<string, Json>>;
 };

@@ -27,16 +27,11 @@ const REPOSITORY = {
  */
 export async function startGhHost(world: World, token: string) {
   const remote = bareRemote("acme/fleet.git");
-  const pulls: object[] = [];
   const secrets: Record<string, string> = {};
 
-  function answerQuery({ query, variables }): object {
+  function answerQuery({ query }): object {
     if (query.includes("query RepositoryInfo")) return { data: { repository: REPOSITORY } };
-    if (query.includes("query PullRequestForBranch")) return { data: { repository: { pullRequests: { nodes: [] } } } };
-    if (query.includes("__type")) return { data: {} };
-    if (!query.includes("createPullRequest")) return { errors: [{ message: `unknown query: ${query}` }] };
-    const url = `https://${HOST}/acme/fleet/pull/${pulls.push(variables.input)}`;
-    return { data: { createPullRequest: { pullRequest: { id: "2", url } } } };
+    return { errors: [{ message: `unknown query: ${query}` }] };
   }
 
   function answer(path: string, body: string): object | undefined {
@@ -78,7 +73,7 @@ export async function startGhHost(world: World, token: string) {
     SSL_CERT_FILE: file,
     GIT_SSL_CAINFO: file,
   };
-  return { remote, pulls, secrets, environment };
+  return { remote, secrets, environment };
 }
 
 function createCertificate() {

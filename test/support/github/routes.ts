@@ -13,6 +13,7 @@ import {
   userOf,
 } from "./answers.ts";
 import { exampleOf, type Operation } from "./contract.ts";
+import { releaseRoutes } from "./release-routes.ts";
 import { settingsRoutes } from "./settings-routes.ts";
 import type { Issue, Token, World } from "./world.ts";
 
@@ -38,6 +39,7 @@ const READ = ["issues:read", "pull_requests:read"];
 export const ROUTES: Readonly<Record<string, Route>> = {
   ...settingsRoutes,
   ...adminRoutes,
+  ...releaseRoutes,
   "repos/create-commit-status": {
     needs: ["statuses:write"],
     answer: ({ world, operation, body }) => {

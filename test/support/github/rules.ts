@@ -42,11 +42,12 @@ export function branchRules(world: World, branch: string): Ruleset["rules"] {
 }
 
 /** Each ruleset has its own bypass list, and an administrator is not on it by default. A job's token cannot be on one. */
-function rulesFor(world: World, actor: string, ref: string): Ruleset["rules"] {
+function rulesFor(world: World, actor: string, ref: string, isMerge = false): Ruleset["rules"] {
   const role = ROLE_IDS[world.roles.get(actor)?.role_name ?? ""];
+  const ids = { RepositoryRole: role, Integration: world.apps.get(actor) };
   const bypasses = ({ actor_type, actor_id, bypass_mode }: Ruleset["bypass_actors"][number]): boolean =>
-    bypass_mode !== "pull_request" &&
-    (actor === DEPLOY_KEY ? actor_type === "DeployKey" : actor_type === "RepositoryRole" && actor_id === role);
+    (isMerge || bypass_mode !== "pull_request") &&
+    (actor === DEPLOY_KEY ? actor_type === "DeployKey" : actor_type in ids && actor_id === ids[actor_type]);
   return rulesetsOf(world, ref).flatMap(({ bypass_actors, rules }) => (bypass_actors.some(bypasses) ? [] : rules));
 }
 
@@ -64,17 +65,19 @@ export function mergeObstacles(world: World, number: number, actor: string, last
       .filter((by) => by !== author && world.roles.get(by)?.role_name in ROLE_IDS);
   const passed = (context: string): boolean =>
     world.checksOf(pull.headSha).findLast(({ name }) => name === context)?.conclusion === "success";
-  return rulesFor(world, actor, `refs/heads/${pull.stackBase ?? pull.baseBranch}`).flatMap(({ type, parameters }) => {
-    if (type === "required_status_checks")
-      return parameters.required_status_checks.flatMap(({ context }: { context: string }) =>
-        passed(context) ? [] : `the check ${context} has not passed`,
-      );
-    if (type !== "pull_request") return type === "update" ? ["the branch cannot be updated"] : [];
-    if (approvers(parameters.dismiss_stale_reviews_on_push).length < parameters.required_approving_review_count)
-      return ["an approval is missing"];
-    const isPushApproved = approvers(true).some((by) => by !== lastPusher);
-    return parameters.require_last_push_approval && !isPushApproved ? ["the latest push is not approved"] : [];
-  });
+  return rulesFor(world, actor, `refs/heads/${pull.stackBase ?? pull.baseBranch}`, true).flatMap(
+    ({ type, parameters }) => {
+      if (type === "required_status_checks")
+        return parameters.required_status_checks.flatMap(({ context }: { context: string }) =>
+          passed(context) ? [] : `the check ${context} has not passed`,
+        );
+      if (type !== "pull_request") return type === "update" ? ["the branch cannot be updated"] : [];
+      if (approvers(parameters.dismiss_stale_reviews_on_push).length < parameters.required_approving_review_count)
+        return ["an approval is missing"];
+      const isPushApproved = approvers(true).some((by) => by !== lastPusher);
+      return parameters.require_last_push_approval && !isPushApproved ? ["the latest push is not approved"] : [];
+    },
+  );
 }
 
 /** Returns whether a job on this ref may use an environment. One that does not exist yet admits every ref. */

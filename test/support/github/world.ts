@@ -98,6 +98,16 @@ export class World {
   readonly comments = new Map<number, Comment>();
   readonly reactions: { comment: number; login: string; content: string }[] = [];
   readonly checks: Check[] = [];
+  /** The workflow runs, oldest first. One without a conclusion has not ended. */
+  readonly runs: { workflow: string; commit: string; conclusion: string | null }[] = [];
+  /** The ids of GitHub Apps, by the logins of their bots. */
+  readonly apps = new Map<string, number>();
+  mergeMethods = ["merge", "squash", "rebase"];
+  /** The git repository, for the requests that open and merge pull requests. `merge` returns false after a conflict. */
+  git: {
+    tipOf(branch: string): string | undefined;
+    merge(number: number, method: string, message: string, actor: string): boolean;
+  };
   readonly labels = new Set<string>();
   readonly dispatches: Made[] = [];
   readonly protections = new Map<string, Made>();

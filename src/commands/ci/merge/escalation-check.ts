@@ -9,6 +9,7 @@ import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
 import { type PlanCommits, recomputePlan } from "../plan/recomputed-plan.ts";
 import { findUnreviewedCombinations, type ShownCommit } from "./combined-results.ts";
 import { type ReviewPorts, type Reviews, reviewsOf } from "./reviews.ts";
+import { allowDirectPushes, findUnreadBuilds } from "./unread-changes.ts";
 import { findUnreviewedHold } from "./unreviewed-hold.ts";
 
 /** The result of comparing what a merge would do with the plans that were reviewed. */
@@ -16,6 +17,8 @@ export interface EscalationCheck {
   /** What the comparison was based on. `nothing-new` means that an earlier run already started on this content. */
   readonly kind: "nothing-new" | "first-run" | "reviewed" | "partly-reviewed" | "not-reviewed" | "not-known";
   readonly escalations: readonly Escalation[];
+  /** What `github.direct_pushes` has to do with the escalations, if anything. */
+  readonly remedy?: string;
   /** Other differences from the reviewed plans. It is empty unless every change has a reviewed plan. */
   readonly moved: readonly PlanDifference[];
   readonly pullRequests: Reviews["pullRequests"];
@@ -57,10 +60,11 @@ export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): 
   ];
   const reviews = await reviewsOf(ports, since, commit, branch.replace(/^origin\//, ""));
   const compared = await compareWithReviews(ports, merge, fresh, reviews, admitted);
+  const found = [...(await findUnreadBuilds(ports, merge, fresh, reviews)), ...compared.escalations];
   const escalations =
     compared.kind === "reviewed" || held === undefined
-      ? compared.escalations
-      : [...compared.escalations, ...(await stillUnreviewed(ports, merge, held, compared.escalations))];
+      ? found
+      : [...found, ...(await stillUnreviewed(ports, merge, held, found))];
   const excess = { since, commits: reviews.commits, escalations };
   const hold = escalations.length === 0 ? null : await findUnreviewedHold(ports, merge, excess);
   return {
@@ -76,11 +80,12 @@ export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): 
 
 async function compareWithReviews(
   ports: ReviewPorts,
-  { state, observedState }: CheckedMerge,
+  merge: CheckedMerge,
   fresh: PlanDocument,
   { plans, unknown, unreachable }: Reviews,
   admitted: readonly Required<ShownCommit>[],
-): Promise<Pick<EscalationCheck, "kind" | "escalations" | "moved">> {
+): Promise<Pick<EscalationCheck, "kind" | "escalations" | "remedy" | "moved">> {
+  const { state, observedState } = merge;
   const before: PlanDocument[] = [];
   for (const [index, { commit, covers }] of admitted.entries()) {
     const base = index === 0 ? null : commit;
@@ -95,7 +100,11 @@ async function compareWithReviews(
   if (unknown.length > 0 || plans.length === 0) {
     const seen = mergeReviewedPlans([...plans, unreviewedBaseline(fresh), ...before]) ?? fresh;
     const kind = plans.length > 0 ? "partly-reviewed" : "not-reviewed";
-    return { kind, escalations: seriousEscalations(seen, fresh), moved: [] };
+
+    const changed = { ...fresh, units: fresh.units.filter(({ unrelated }) => !unrelated) };
+    const escalations = seriousEscalations(seen, fresh);
+    const unshown = seriousEscalations(mergeReviewedPlans([...plans, unreviewedBaseline(fresh)]) ?? fresh, changed);
+    return { kind, ...(await allowDirectPushes(ports, merge, fresh, { escalations, unshown })), moved: [] };
   }
   const seen = mergeReviewedPlans([...plans, ...before]) ?? fresh;
   const shown = [...plans.flatMap(({ head: { commit } }) => (commit === null ? [] : { commit })), ...admitted];

@@ -317,12 +317,13 @@ function concernedPullRequests({ pullRequests, hold }: EscalationCheck): Escalat
 function refusalOf(check: EscalationCheck, objection: string | null): Refusal {
   const { escalations, kind } = check;
   const [first] = escalations;
+  const remark = objection ?? check.remedy;
   const more = escalations.length > 1 ? `, and ${escalations.length - 1} more` : "";
   const numbers = concernedPullRequests(check).map(({ number }) => `#${number}`);
   const origin = numbers.length === 0 ? "" : ` (merged: ${abbreviateList(numbers)})`;
   return {
     code: ESCALATION,
-    message: `this run would make changes that nobody reviewed: ${first?.text ?? kind}${more}${origin}${objection === null ? "" : `; ${objection}`}`,
+    message: `this run would make changes that nobody reviewed: ${first?.text ?? kind}${more}${origin}${remark === undefined ? "" : `; ${remark}`}`,
     hint: [
       { do: "accept", before: "review the combined plan and comment " },
       { do: "revert-commit", before: "start this workflow again with a reason in accept_escalation. Or revert it: " },

@@ -16,7 +16,7 @@ const BROAD_CALLS: CommandGroups = [
 /** Add a new command here. Each group starts from the same state. */
 const NEWER_CALLS: CommandGroups = [
   ["vars n3", "ask updates", "unfreeze", "restart role:store", "apply"],
-  ["revert role:front"],
+  ["release role:store --set TAG=2 --dry-run", "revert role:front"],
   ["secret import --prefix shop"],
   ["backup role:store --list", "backup role:store", "restore n3 --dry-run"],
   ["agent status", "agent doctor", "agent verify", "rollback parcel:api-2 --reason back"],

@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
 import { CounterHistory } from "../../../../src/commands/counter-history.ts";
 import { cached } from "../../../../src/kit/cached.ts";
+import { isWithin } from "../../../../src/kit/paths.ts";
+import { textContent } from "../../../../src/model/text-content.ts";
 import type { CommitLog } from "../../../../src/ports/commit-log.ts";
 import type { BranchEditor } from "../../../../src/ports/desired-editor.ts";
 import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
@@ -25,6 +27,7 @@ export class MemoryGit {
   main = "";
   readonly branches = new Map<string, string>();
   readonly subjects = new Map<string, string>();
+  readonly bodies = new Map<string, string>();
   readonly #commits = new Map<string, Commit>();
   readonly #loaded = new Map<string, DesiredFiles>();
 
@@ -68,6 +71,10 @@ export class MemoryGit {
       this.#firstParents(head).filter(({ id, parents }) => this.#changedListed(parents[0] ?? "", id).length > 0);
     const plain: Repository = {
       at,
+      readCommitted: async (ref, root) => {
+        const files = Object.entries(this.files(resolve(ref)?.id ?? "")).filter(([path]) => isWithin(path, root));
+        return new Map(files.map(([path, text]) => [path, textContent(text)]));
+      },
       workingTree: async () => (await at("HEAD")) ?? textFiles({}),
       main: async () => ({ branch: MAIN, commit: this.main }),
       remote: async () => "github.com/acme/fleet",
@@ -111,16 +118,24 @@ export class MemoryGit {
       commit: async (ref) => {
         const commit = resolve(ref);
         return (
-          commit && { id: commit.id, firstParent: commit.parents[0] ?? null, subject: this.subjects.get(commit.id) }
+          commit && {
+            id: commit.id,
+            firstParent: commit.parents[0] ?? null,
+            subject: this.subjects.get(commit.id),
+            body: this.bodies.get(commit.id),
+          }
         );
       },
       before: async () => null,
       newestChange: async (paths, head = checkout) => {
         const isNamed = (path: string) =>
           paths.some((one) => path === one || path.startsWith(one.replace(/\/?$/, "/")));
+        const changed = ({ id, parents: [parent = ""] }: Commit) => [
+          ...this.#changedListed(parent, id),
+          ...this.#changed(parent, id),
+        ];
         let commit = resolve(head);
-        while (commit && !this.#changedListed(commit.parents[0] ?? "", commit.id).some(isNamed))
-          commit = this.#commits.get(commit.parents[0] ?? "");
+        while (commit && !changed(commit).some(isNamed)) commit = this.#commits.get(commit.parents[0] ?? "");
         return commit?.id ?? null;
       },
       changes: async (since, head, max) => {

@@ -3,7 +3,9 @@
 # settings and credential files. The inputs are variables (see action.yml); REMOTE replaces the repository's HTTP address.
 set -euo pipefail
 
-url=${REMOTE:-$GITHUB_SERVER_URL/$GITHUB_REPOSITORY}
+mkdir -p "${CHECKOUT_PATH:-.}"
+cd "${CHECKOUT_PATH:-.}"
+url=${REMOTE:-$GITHUB_SERVER_URL/${CHECKOUT_REPOSITORY:-$GITHUB_REPOSITORY}}
 server=$GITHUB_SERVER_URL
 if [[ $url =~ ^https?://[^/]+ ]]; then server=${BASH_REMATCH[0]}; fi
 if [[ -n $SSH_KEY ]]; then
@@ -33,6 +35,11 @@ if [[ -n $SSH_KEY ]]; then
   git config core.sshCommand "\"$(command -v ssh)\" -i \"$stored\" $strict -o \"UserKnownHostsFile=${stored}_known_hosts\""
 else
   rm "$key"
+fi
+
+# Another repository is checked out at its default branch.
+if [[ -z $REF && -n ${CHECKOUT_REPOSITORY:-} && $CHECKOUT_REPOSITORY != "$GITHUB_REPOSITORY" ]]; then
+  REF=$(git ls-remote --symref origin HEAD | awk '/^ref:/ { print $2 }')
 fi
 
 # Without the input, the event's commit counts even if its ref has moved since.

@@ -1,0 +1,144 @@
+import { ExpectedError, RefusedError } from "../../kit/expected-error.ts";
+import type { PullRequest } from "../../model/github/forge.ts";
+import { formatCommand } from "../../model/next-step.ts";
+import { ReleaseError } from "../../model/release-error.ts";
+import { escapeUnprintable } from "../../render/text/printable.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
+
+// The application's log may be public, so a result consists of fixed sentences, the caller's own arguments and a link.
+
+const EXIT_CODES = {
+  applied: EXIT.ok,
+  superseded: EXIT.ok,
+  waiting: EXIT.ok,
+  opened: EXIT.ok,
+  ready: EXIT.ok,
+  failed: EXIT.failed,
+  held: EXIT.failed,
+  "timed-out": EXIT.failed,
+  "needs-person": EXIT.refused,
+  unreachable: EXIT.notObserved,
+} as const;
+
+export type ReleaseState = keyof typeof EXIT_CODES;
+
+const REVIEW = "read the plan in the pull request, and merge it if it is right";
+const READ_STATUS = "read the status in the pull request";
+
+const ENDINGS = {
+  applied: ["applied", "every node of the role has this build"],
+  superseded: ["superseded", "a newer build has taken its place"],
+  staged: ["waiting", "it is merged, and waits for a stage or for the hours of its rollout"],
+  opened: ["opened", "its pull request is open", REVIEW],
+  ready: ["ready", "its plan needs no review"],
+  merged: ["ready", "it is already merged"],
+
+  "plan-failed": ["failed", "its plan is blocked or has failed", "read the plan's check in the pull request"],
+  "rollout-failed": [
+    "failed",
+    "its rollout has failed",
+    "release a correction, or comment /rollcall retry on the pull request",
+  ],
+  "no-nodes": ["failed", "it is merged, but no node has verified the role", READ_STATUS],
+  unreachable: ["unreachable", "some nodes did not answer, and later runs try them again", READ_STATUS],
+
+  frozen: ["held", "the fleet is frozen", "run this again after the freeze"],
+  stopped: [
+    "held",
+    "the role's rollout is stopped",
+    "see the fleet's board, and run this again once the role continues",
+  ],
+  "earlier-change": [
+    "held",
+    "no run has admitted an earlier change of the role",
+    "see the fleet's last merge run, and then run this again",
+  ],
+  closed: ["held", "someone has closed its pull request", "run this again to open another one"],
+  reverted: ["held", "it was merged, and then reverted or edited", "release a newer commit"],
+  "plan-timeout": [
+    "timed-out",
+    "it is not merged, because a run in the fleet has not ended",
+    "check the fleet's workflows, and run this again",
+  ],
+  "rollout-timeout": ["timed-out", "it is merged, and its rollout has not ended", "run this again to keep waiting"],
+
+  "after-rollback": ["needs-person", "it is the first release after a rollback, and may have the same fault", REVIEW],
+  "rolled-back": ["needs-person", "it contains a release that was rolled back", REVIEW],
+  "below-data": ["needs-person", "it may be older than its data", REVIEW],
+  trust: ["needs-person", "it changes access or trust", REVIEW],
+  storage: ["needs-person", "it changes storage", REVIEW],
+  "other-role": ["needs-person", "it also changes another role", REVIEW],
+  removal: ["needs-person", "it removes something", REVIEW],
+  diverged: ["needs-person", "its commit does not descend from the one that was released last", REVIEW],
+  edited: ["needs-person", "someone else has pushed to its pull request", REVIEW],
+  "merge-refused": [
+    "needs-person",
+    "GitHub has refused the merge, as it does without a required approval or check",
+    `${REVIEW}. To merge without an approval, see rollcall manual releases`,
+  ],
+} as const satisfies Readonly<Record<string, readonly [state: ReleaseState, message: string, next?: string]>>;
+
+export type ReleaseEnding = keyof typeof ENDINGS;
+
+export interface ReleaseResult extends CommandResult {
+  readonly state: ReleaseState;
+}
+
+interface ReleaseSubject {
+  readonly unit: string;
+  readonly pull: PullRequest | null;
+  /** The files that a dry run would write, or null in a real run. */
+  readonly preview: readonly string[] | null;
+}
+
+export function describeEnding(ending: ReleaseEnding): { state: ReleaseState; message: string; next: string | null } {
+  const [state, message, next = null] = ENDINGS[ending];
+  return { state, message, next };
+}
+
+export function releaseResult(ending: ReleaseEnding, { unit, pull, preview }: ReleaseSubject): ReleaseResult {
+  const { state, message, next } = describeEnding(ending);
+  const exitCode = EXIT_CODES[state];
+  const hint = preview !== null && preview.length > 0 ? "run it without --dry-run to open the pull request" : next;
+
+  const lines = [
+    ...(preview ?? []).map((path) => `would change ${path}`),
+    `${unit} ${state}: ${message}`,
+    ...(pull === null ? [] : [pull.url]),
+    ...(hint === null ? [] : [`next: ${hint}`]),
+  ];
+  return {
+    state,
+    exitCode,
+    document: {
+      ok: exitCode === EXIT.ok,
+      unit,
+      state,
+      reason: ending,
+      message,
+      hint,
+      pull_request: pull && { number: pull.number, url: pull.url },
+      dry_run: preview !== null,
+      ...(preview !== null && { changed: preview }),
+    },
+    text: () => `${lines.map(escapeUnprintable).join("\n")}\n`,
+  };
+}
+
+export function releaseFailure(error: unknown): ReleaseResult {
+  const result = refused(describeError(error), EXIT.failed);
+  return { ...result, state: "failed", document: { ...(result.document as object), state: "failed" } };
+}
+
+/** Any other error may quote the fleet's files or its observed state, so only its code is shown. */
+function describeError(error: unknown): Refusal {
+  if (error instanceof ReleaseError) return error;
+
+  const known = error instanceof RefusedError ? error.refusal : error instanceof ExpectedError ? error : null;
+  const code = known?.code ?? "internal-error";
+  return {
+    code,
+    message: "the release has stopped, and the details are withheld because this log may be public",
+    hint: `see ${formatCommand("explain", code)}, or repeat it in private with --dry-run and ROLLCALL_DEBUG=1`,
+  };
+}

@@ -1,0 +1,100 @@
+import { isWithin } from "../../kit/paths.ts";
+import { repositoryPathOf } from "../../model/desired-paths.ts";
+import type { FileContent } from "../../model/file-content.ts";
+import { ReleaseError } from "../../model/release-error.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { isDevelopmentFile, listWrittenStacks, type WrittenStack } from "../../resources/compose/written-stacks.ts";
+import { readRoleEntry } from "../draft.ts";
+import { guardedEdit, isAlready } from "../edit/guarded-edit.ts";
+import { incrementVersions } from "../edit/increment-versions.ts";
+import { overlayWrites } from "../edit/overlay.ts";
+import { referencesOf, toRealWrites } from "../edit/referenced-writes.ts";
+import { roleFilesDirectory, roleManifestPath } from "../layout.ts";
+import { setValue, TEMPLATE_SYNTAX } from "./set-value.ts";
+
+/** What one commit of an application brings to a role. */
+export interface BuildContent {
+  readonly role: string;
+  /** The only stack that it concerns, or null for any. */
+  readonly stack: string | null;
+  readonly values: ReadonlyMap<string, string>;
+  /** The files for the stack's source, or null to leave that alone. Links and submodules have no content. */
+  readonly files: ReadonlyMap<string, FileContent | undefined> | null;
+}
+
+export interface BuildEdit {
+  /** The writes to real paths, with the counters. There are none if the role already declares the build. */
+  readonly writes: readonly FileWrite[];
+  /** The listed paths that releases have copied, and so may delete. */
+  readonly copied: readonly string[];
+}
+
+/** Writes a build into its role. The result is not validated here, because only the pull request may show the errors. */
+export function editForBuild(files: DesiredFiles, build: BuildContent, copiedBefore: readonly string[]): BuildEdit {
+  const stacks = selectStacks(files, build);
+  const copies = build.files === null ? [] : copyFiles(files, build, stacks, copiedBefore);
+
+  const writes = new Map(copies.map((write) => [write.path, write]));
+  for (const [name, value] of build.values) {
+    const write = setValue(overlayWrites(files, [...writes.values()]), { role: build.role, stacks, name, value });
+    writes.set(write.path, write);
+  }
+
+  const known = new Set([...copiedBefore, ...copies.map(({ path }) => path)]);
+  const copied = [...known].filter((path) => writes.get(path)?.text !== null).sort();
+  const changes = [...writes.values()].filter((write) => !isAlready(files, write));
+  if (changes.length === 0) return { writes: [], copied };
+
+  const generation = guardedEdit(files, { generation: null }, () => ({ writes: [] }), "").writes;
+  const counted = [...generation, ...incrementVersions(files, changes)];
+  return { writes: toRealWrites(files, overlayWrites(files, counted), counted), copied };
+}
+
+function selectStacks(files: DesiredFiles, { role, stack }: BuildContent): readonly WrittenStack[] {
+  const entry = readRoleEntry(files, role).value;
+  if (entry === null)
+    throw new ReleaseError(`the fleet has no role ${role}`, {
+      code: "unknown-role",
+      hint: `check the name, or merge ${roleManifestPath(role)} first`,
+    });
+
+  const stacks = listWrittenStacks(entry.source.value.resources).filter(({ name }) => name === (stack ?? name));
+  if (stack !== null && stacks.length === 0)
+    refuseFiles(`the role ${role} has no stack ${stack}`, `use a name from ${roleManifestPath(role)}`);
+  return stacks;
+}
+
+function copyFiles(
+  files: DesiredFiles,
+  build: BuildContent,
+  [stack, other]: readonly WrittenStack[],
+  copiedBefore: readonly string[],
+): readonly FileWrite[] {
+  if (other !== undefined) refuseFiles(`the role ${build.role} has several stacks`, "choose one with --stack");
+  if (stack === undefined || TEMPLATE_SYNTAX.test(stack.source))
+    refuseFiles(`the role ${build.role} has no stack with a literal source`, "declare one, or leave out --files");
+
+  const directory = roleFilesDirectory(build.role) + stack.source;
+  const references = referencesOf(files);
+  const isShipped = (name: string): boolean =>
+    !stack.isReferenced || repositoryPathOf(references, `${directory}/${name}`) !== undefined;
+  const wanted = [...(build.files ?? [])].filter(([name]) => isShipped(name) && !isDevelopmentFile(stack, name));
+  if (wanted.length === 0)
+    refuseFiles(
+      "the directory of --files has no committed file to copy",
+      "name the directory of the Compose file, from the root of the application's repository",
+    );
+
+  const copies = wanted.map(([name, content]): FileWrite => {
+    if (content === undefined) refuseFiles(`${name} is a link or a submodule`, "commit the file itself");
+    return { path: `${directory}/${name}`, text: content.bytes(), isExecutable: content.isExecutable === true };
+  });
+  const present = new Set(copies.map(({ path }) => path));
+  const deleted = copiedBefore.filter((path) => isWithin(path, directory) && !present.has(path));
+  return [...deleted.map((path) => ({ path, text: null })), ...copies];
+}
+
+function refuseFiles(message: string, hint: string): never {
+  throw new ReleaseError(message, { code: "release-files", hint });
+}

@@ -1,0 +1,80 @@
+import { isMap, isScalar } from "yaml";
+import { ReleaseError } from "../../model/release-error.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { replaceDotenvValue, type WrittenStack } from "../../resources/compose/written-stacks.ts";
+import { readDraft } from "../draft.ts";
+import { findYamlPair, formatYamlString, parseYamlRoot, replaceValue } from "../edit/yaml-text.ts";
+import { roleFilesDirectory, roleManifestPath } from "../layout.ts";
+
+export const TEMPLATE_SYNTAX = /\{[{%#]/;
+
+interface Assignment {
+  readonly role: string;
+  readonly stacks: readonly WrittenStack[];
+  readonly name: string;
+  readonly value: string;
+}
+
+/** Returns the write that sets a value in the one place where a role declares it: `vars`, or a stack's `env` or `.env`. */
+export function setValue(files: DesiredFiles, assignment: Assignment): FileWrite {
+  const { role, stacks, name } = assignment;
+  const inVars = editManifest(files, ["vars"], assignment) ?? [];
+  const inStacks = stacks.flatMap(
+    (stack) =>
+      editManifest(files, ["resources", stack.index, "env"], assignment) ?? editDotenv(files, stack, assignment),
+  );
+
+  const [write, other] = [...inVars, ...inStacks];
+  if (write === undefined)
+    throw new ReleaseError(`the role ${role} declares no plain value ${name}`, {
+      code: "release-variable",
+      hint: `check the name, or declare it in ${roleManifestPath(role)}, under vars or a stack's env. Secrets, expressions and YAML anchors are not replaced`,
+    });
+  if (other !== undefined)
+    throw new ReleaseError(`the role ${role} declares ${name} in several places`, {
+      code: "release-variable",
+      hint: "declare it once under vars, or choose a stack with --stack",
+    });
+  if (inVars.length > 0 && isSetInRoster(files, name))
+    throw new ReleaseError(`the roster also sets ${name}, which would override the value of the role ${role}`, {
+      code: "release-variable",
+      hint: "remove it from the vars of the fleet, its groups and nodes, or give the role's variable another name",
+    });
+  return write;
+}
+
+/** Returns null if the map at `keys` lacks the name, and no write if its value cannot be replaced. */
+function editManifest(
+  files: DesiredFiles,
+  keys: readonly (string | number)[],
+  { role, name, value }: Assignment,
+): readonly FileWrite[] | null {
+  const path = roleManifestPath(role);
+  const before = readText(files, path);
+  const map = parseYamlRoot(before)?.getIn(keys);
+  if (map === undefined) return null;
+  if (!isMap(map)) return [];
+
+  const pair = findYamlPair(map, name);
+  if (pair === undefined) return map.has("<<") ? [] : null;
+
+  const isPlain = isScalar(pair.value) && !TEMPLATE_SYNTAX.test(String(pair.value.value));
+  const text = isPlain ? replaceValue(before, pair, value, formatYamlString(value)) : null;
+  return text === null ? [] : [{ path, text }];
+}
+
+function editDotenv(files: DesiredFiles, stack: WrittenStack, { role, name, value }: Assignment): readonly FileWrite[] {
+  const path = `${roleFilesDirectory(role)}${stack.source}/.env`;
+  const text = replaceDotenvValue(readText(files, path), name, value);
+  return text === null ? [] : [{ path, text }];
+}
+
+function readText(files: DesiredFiles, path: string): string {
+  return new TextDecoder().decode(files.read(path)?.bytes() ?? new Uint8Array());
+}
+
+function isSetInRoster(files: DesiredFiles, name: string): boolean {
+  const { fleet, groups, nodes } = readDraft(files);
+  return [fleet, ...groups, ...nodes].some((entry) => Object.hasOwn(Object(entry?.source.value.vars), name));
+}

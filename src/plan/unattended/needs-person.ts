@@ -1,0 +1,81 @@
+import type { DecisionCode, PlanDocument, PlannedUnit } from "../../model/document/plan-document.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { FORMER_PART } from "../../plan/drift/release-drift.ts";
+import { riskyEffects } from "../document/escalation.ts";
+import { plannedVisits } from "../document/planned-visits.ts";
+import { planOfUnits } from "../document/reviewed-plan.ts";
+import { nameChanges } from "../rollback/role-rollback.ts";
+import { rollbacksByUnit } from "../rollback/rollback-log.ts";
+import { verifiedProof } from "../stages/carried-change.ts";
+
+export interface Objection {
+  readonly kind: "after-rollback" | "rolled-back" | "below-data" | "trust" | "storage" | "other-role" | "removal";
+  /** It may name nodes and resources. */
+  readonly message: string;
+}
+
+export interface UnreadChange {
+  /** The roles that it is meant to change. */
+  readonly units: readonly string[];
+  /** For a build of an application: the last rollback after which a person has merged one, or null if there is none. */
+  readonly reviewedRollback?: string | null;
+}
+
+const STORAGE_DECISIONS: readonly DecisionCode[] = ["other-storage", "data-missing", "not-backed-up", "backed-up"];
+
+/** Lists the reasons why a change must not reach the nodes before a person has read its plan. */
+export function needsPerson(
+  plan: PlanDocument,
+  observedState: ObservedState,
+  change: UnreadChange,
+): readonly Objection[] {
+  const own = planOfUnits(plan, (unit) => change.units.includes(unit));
+  const rolledBack = change.units.filter((unit) => followsRollback(observedState, unit, change));
+  const belowData = own.units.filter(({ below_data }) => below_data !== undefined);
+  const others = plan.units.filter(({ unit, unrelated }) => !unrelated && !change.units.includes(unit));
+
+  const found: readonly (readonly [Objection["kind"], readonly string[]])[] = [
+    ["after-rollback", rolledBack.map((unit) => `${unit} is rolled back`)],
+    ["rolled-back", own.units.flatMap(describeRolledBack)],
+    ["below-data", belowData.map(({ unit }) => `${unit} may be older than its data`)],
+    ["trust", plan.trust.map(({ code, subject }) => `trust changes: ${code} ${subject}`.trim())],
+    ["storage", own.decisions.filter(({ code }) => STORAGE_DECISIONS.includes(code)).map(({ text }) => text)],
+    ["other-role", others.map(({ unit }) => `it also changes ${unit}`)],
+    ["removal", describeRemovals(own)],
+  ];
+  return found.flatMap(([kind, messages]) => [...new Set(messages)].map((message) => ({ kind, message })));
+}
+
+/** Identifies the last rollback that a person has requested for a role, or returns null if there was none. */
+export function lastRollbackOf(observedState: ObservedState, unit: string): string | null {
+  return rollbacksByUnit(observedState).get(unit)?.[0]?.request.at ?? null;
+}
+
+/** A newer version may contain the fault, also after a revert has ended the hold. */
+function followsRollback(observedState: ObservedState, unit: string, { reviewedRollback }: UnreadChange): boolean {
+  const [last] = rollbacksByUnit(observedState).get(unit) ?? [];
+  if (last === undefined) return false;
+  if (last.endedBy === null) return true;
+
+  // No change in the fleet's repository shows that the application has been corrected.
+  if (reviewedRollback !== undefined) return reviewedRollback !== lastRollbackOf(observedState, unit);
+
+  const pins = last.request.pins.map((pin) => ({ ...pin, now: verifiedProof(observedState, unit, pin.node)?.digest }));
+  const hasLaterRelease = pins.some(({ now, from, to }) => ![undefined, from?.digest, to.digest].includes(now));
+  return last.endedBy === "merge" && !hasLaterRelease && pins.some(({ now, to }) => now === to.digest);
+}
+
+function describeRolledBack({ unit, held, brings_back: restored = [] }: PlannedUnit): readonly string[] {
+  return [
+    ...restored.map(({ changes }) => `it brings back ${nameChanges(changes)}, which was rolled back`),
+    ...(held === undefined || held.unit === unit ? [] : [`${held.unit} is rolled back`]),
+  ];
+}
+
+function describeRemovals(plan: PlanDocument): readonly string[] {
+  return [...plannedVisits(plan)]
+    .filter(({ item }) => !item.reasons.includes(FORMER_PART))
+    .flatMap(riskyEffects)
+    .filter(({ code }) => code === "destructive")
+    .map(({ subject, what }) => `${subject} ${what}`);
+}

@@ -1,0 +1,71 @@
+import { expect, it } from "vitest";
+import { closeServers } from "../../../support/github/forge-fixture.ts";
+import { ApplicationCi, COMPOSE, fleetSettings, MANIFEST, SHOP } from "../../../support/github/team/application-ci.ts";
+import type { Edits } from "../../../support/github/team/memory-git.ts";
+import { role } from "../../../support/github/team/shop.ts";
+
+closeServers();
+const ALLOWED = fleetSettings({}, { direct_pushes: "restart" });
+const tag = (number: number, more = ""): Edits => ({ [MANIFEST]: SHOP.replace('"0"', `"${number}"`) + more });
+const stack = (text: string): Edits => ({ "host-roles/shop/files/shop/compose.yaml": text });
+
+async function push({ team }: ApplicationCi, edits: Edits): Promise<string> {
+  team.push(edits);
+  return (await team.reconcile()).text;
+}
+
+it("a pushed tag is held without the key, which the refusal names", async () => {
+  const ci = await ApplicationCi.start();
+  expect(await push(ci, tag(1))).toContain("set github.direct_pushes to restart");
+  expect(ci.tags()).toEqual([0, 0]);
+});
+
+it("the key counts for later pushes, and not for its own", async () => {
+  const ci = await ApplicationCi.start();
+  await push(ci, { ...ALLOWED, ...tag(1) });
+  await ci.team.reconcile();
+  expect(ci.tags()).toEqual([0, 0]);
+
+  await push(ci, tag(0));
+  await push(ci, { ...tag(2), ...role("api", { limit: "2" }) });
+  expect(ci.tags()).toEqual([2, 2]);
+});
+
+it.each([
+  ["instead of", COMPOSE.replaceAll("data:", "other:")],
+  ["lose its service", COMPOSE.replace("  app:", "  web:")],
+  ["trust changes", COMPOSE.replace("restart:", "privileged: true\n    restart:")],
+])("a push is still held with the reason: %s", async (reason, text) => {
+  const ci = await ApplicationCi.start(ALLOWED);
+  expect(await push(ci, { ...tag(1), ...stack(text) })).toMatch(
+    new RegExp(`direct_pushes does not cover this: .*${reason}`),
+  );
+  expect(ci.tags()).toEqual([0, 0]);
+});
+
+it("neither a build nor a push starts older code on newer data", async () => {
+  const holding = "    holds_data: [app]\n";
+  const ci = await ApplicationCi.start({ ...ALLOWED, ...tag(1, holding) });
+  await push(ci, tag(2, holding));
+  expect((await ci.release(1)).ending).toBe("2 needs-person below-data");
+  expect(await push(ci, tag(1, holding))).toContain("older than its data");
+  expect(ci.tags()).toEqual([2, 2]);
+});
+
+it.each([false, true])(
+  "after a rollback, pushes and unattended updates wait for a person (reverted: %s)",
+  async (isReverted) => {
+    const ci = await ApplicationCi.start(ALLOWED);
+    await ci.rollBack(await ci.team.land(tag(1)));
+    if (isReverted) expect(await push(ci, tag(0))).not.toContain("nobody reviewed");
+    const { document } = await ci.team.check(await ci.team.open(tag(2)));
+    expect(document.plan.unattended.obstacles).toContainEqual({ kind: "plan", message: "role:shop is rolled back" });
+
+    for (const number of [2, 3]) expect(await push(ci, tag(number))).toContain("role:shop is rolled back");
+    expect(ci.tags()).toEqual([0, 0]);
+
+    await ci.team.reconcile({ accept: "3 is corrected" });
+    await push(ci, tag(4));
+    expect(ci.tags()).toEqual([4, 4]);
+  },
+);
