@@ -46,9 +46,10 @@ beforeAll(async () => {
 afterAll(() => data?.stop());
 
 it("a stack that exceeds its stall does not keep other data from being saved", async () => {
+  // A pass over files prints a line once it has opened the repository, and one over a stream does not.
   await sh(
     node,
-    `printf '#!/bin/sh\\n[ "$1" = backup ] && grep -q stall /proc/self/cgroup || exec /usr/bin/restic "$@"\\nsleep 100 | exec /usr/bin/restic backup --stdin\\n' >/usr/local/sbin/restic; chmod +x /usr/local/sbin/restic`,
+    `printf '#!/bin/sh\\n[ "$1" = backup ] && grep -q stall /proc/self/cgroup || exec /usr/bin/restic "$@"\\necho using parent snapshot\\nsleep 100 | exec /usr/bin/restic backup --stdin\\n' >/usr/local/sbin/restic; chmod +x /usr/local/sbin/restic`,
   );
   expect(await data.night(node)).toBe("exit-code");
   await sh(node, "rm /usr/local/sbin/restic");
