@@ -8,7 +8,7 @@ import { isDeep } from "../../tiers.ts";
 import { randomNumbers } from "../laws/days.ts";
 
 closeServers();
-const SEEDS = Array.from({ length: Number(process.env.BUILD_DAYS ?? (isDeep ? 100 : 4)) }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: Number(process.env.BUILD_DAYS ?? (isDeep ? 100 : 5)) }, (_, index) => index + 1);
 const FAULTS = [[], [], [], [failsOn("stg-01")], [{ node: "web-01", fault: "unreachable" }]];
 
 it.each(SEEDS)(
@@ -69,6 +69,9 @@ it.each(SEEDS)(
       await events[name]();
       judge();
     }
+
+    // A rollback needs a release to undo.
+    await ci.release(++newest);
 
     const { mergePullRequest } = ci.api.forge;
     ci.api.forge.mergePullRequest = async (...request) => {
