@@ -15,12 +15,13 @@ export interface SettingsCheck {
   describe(lines: readonly string[]): readonly string[];
 }
 
-export function settingsCheckOf(resource: DeclaredResource): SettingsCheck | null {
+export function settingsCheckOf(resource: DeclaredResource, hasSecret: boolean): SettingsCheck | null {
   const key = declaredPath(resource);
   if (key === null || !isDeclaredPresent(resource)) return null;
 
-  if (UNIT_FILE.test(key)) return { query: { probe: UNIT_COMPLAINTS, key }, describe: quoteAs("systemd") };
-  if (LOGROTATE_FILE.test(key)) return { query: { probe: SKIPPED_LOGS, key }, describe: quoteAs("logrotate") };
+  const reportAs = (program: string) => (hasSecret ? namePlaces(program, key) : quoteAs(program));
+  if (UNIT_FILE.test(key)) return { query: { probe: UNIT_COMPLAINTS, key }, describe: reportAs("systemd") };
+  if (LOGROTATE_FILE.test(key)) return { query: { probe: LOGROTATE_COMPLAINTS, key }, describe: reportAs("logrotate") };
   return key === DOCKER_SETTINGS ? containerLogCheck(resource) : null;
 }
 
@@ -28,8 +29,17 @@ function quoteAs(program: string): SettingsCheck["describe"] {
   return (lines) => lines.slice(0, 3).map((line) => `${program} says: ${line}`);
 }
 
+/** A program may quote a part of a secret, which masking would not recognize. */
+function namePlaces(program: string, path: string): SettingsCheck["describe"] {
+  return (lines) => {
+    const places = new Set(lines.map((line) => path + (/^\/[^\s:]+(:\d+)/.exec(line)?.[1] ?? "")));
+    const reason = "its message is withheld, because the file has a secret";
+    return places.size === 0 ? [] : [`${program} reports a problem in ${abbreviateList([...places])} (${reason})`];
+  };
+}
+
 const UNIT_FILE =
-  /^\/(etc|(usr\/(local\/)?)?lib)\/systemd\/system\/[^/]+\.(service|socket|timer|path|mount|target)(\.d\/[^/]+\.conf)?$/;
+  /^\/(etc|(usr\/(local\/)?)?lib)\/systemd\/system\/[^/]+\.(service|socket|timer|path|(auto)?mount|swap|slice|target)(\.d\/[^/]+\.conf)?$/;
 
 /** systemd also reports on the units that these need, and may spell `/lib` as `/usr/lib`. */
 const UNIT_COMPLAINTS = defineProbe({
@@ -51,16 +61,21 @@ done`,
   simulate: () => [],
 });
 
-/** An error counts only if the whole configuration has it too, because that may set `su` for all files. */
-const SKIPPED_LOGS = defineProbe({
-  name: "skipped-logs",
+/** A skipped log counts only if the whole configuration skips it too, because that may set `su` for all files. */
+const LOGROTATE_COMPLAINTS = defineProbe({
+  name: "logrotate-complaints",
   script: `command -v logrotate >/dev/null || return 0
 rc_complaints=$(exec timeout 20 logrotate -d /etc/logrotate.conf 2>&1 </dev/null)
-case $rc_complaints in *'error: skipping '*) ;; *) return 0 ;; esac
-rc_complaints=$(printf '%s\\n' "$rc_complaints" | grep '^error: skipping ') || return 0
+case $rc_complaints in *'error: '* | *ignoring*) ;; *) return 0 ;; esac
 for rc_key; do
-timeout 20 logrotate -d "$rc_key" 2>&1 </dev/null | grep -xF -- "$rc_complaints" |
-while IFS= read -r rc_line; do rc_answer "$rc_key" "\${rc_line#error: }"; done
+timeout 20 logrotate -d "$rc_key" 2>&1 </dev/null | while IFS= read -r rc_line; do
+case $rc_line in
+'error: skipping '*) case $rc_complaints in *"$rc_line"*) ;; *) continue ;; esac ;;
+'error: '*"$rc_key"* | "warning: $rc_key:"*) ;;
+*) continue ;;
+esac
+rc_answer "$rc_key" "\${rc_line#*: }"
+done
 done`,
   simulate: () => [],
 });

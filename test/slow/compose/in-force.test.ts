@@ -8,6 +8,7 @@ import { logIn, REGISTRY } from "./support/registry.ts";
 
 const UNITS = "/etc/systemd/system";
 const SERVICE = "[Service]\nExecStart=/bin/sleep infinity\n";
+const ROLE = { role: "work", description: "Test.", syntax: "jinja", vars: { key: { secret_ref: "env:KEY" } } };
 let fleet: ComposeFleet;
 let node: FleetNode;
 let repository: FleetRepository;
@@ -17,7 +18,7 @@ beforeAll(async () => {
   fleet = await startComposeFleet("in-force", 1, ["nginx", "haproxy", "apache2", "logrotate"]);
   [node] = fleet.nodes;
   await Promise.all([fleet.registry.pushApp("1"), logIn(node)]);
-  repository = new FleetRepository(fleet);
+  repository = new FleetRepository(fleet, { KEY: "correct horse battery" });
   repository.writeFleet({ work: "" });
 });
 afterAll(async () => {
@@ -30,8 +31,8 @@ const file = (path: string, content: string) => ({ type: "file", path, content }
 async function run(command: string, ...resources: object[]): Promise<string> {
   generation++;
   repository.write({
-    "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\ndefaults: { user: ops }\nrollout: { health_wait: 1s }\n`,
-    "host-roles/work.yaml": JSON.stringify({ role: "work", description: "Test.", version: generation, resources }),
+    "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\ndefaults: { user: ops }\nrollout: { health_wait: 1s }\nsecrets: { env: [KEY] }\n`,
+    "host-roles/work.yaml": JSON.stringify({ ...ROLE, version: generation, resources }),
   });
   repository.commit();
 
@@ -47,11 +48,13 @@ it("quotes the lines that systemd ignores in a unit, a template and a drop-in", 
     file(`${UNITS}/worker@.service`, `${SERVICE}[Install]\nUser=nobody\n`),
     { type: "directory", path: `${UNITS}/limit.service.d` },
     file(`${UNITS}/limit.service.d/more.conf`, "[Service]\nRestart=allways\n"),
+    file(`${UNITS}/apps.slice`, "[Slice]\nMemoryMax=2GB\n"),
   );
   for (const place of [
     "limit.service:3: Unknown key",
     "worker@.service:4: Unknown key",
     "limit.service.d/more.conf:2:",
+    "apps.slice:2:",
   ])
     expect(result).toContain(`systemd says: ${UNITS}/${place}`);
 
@@ -78,6 +81,22 @@ it("quotes why logrotate will skip logs that do not exist yet", async () => {
   expect(await run("reconcile", rotation("su root adm"), directory)).not.toContain("logrotate says");
 });
 
+it("quotes the lines and files that logrotate ignores", async () => {
+  const rotation = (name: string, line: string) =>
+    file(`/etc/logrotate.d/${name}`, `/var/log/${name}.log {\n ${line}\n}\n`);
+  const result = await run(
+    "reconcile",
+    rotation("typo", "dayly"),
+    rotation("size", "size 10MB"),
+    { ...rotation("open", "daily"), mode: "0664" },
+    rotation("sound", "daily"),
+  );
+
+  for (const complaint of ["typo:2 unknown option", "size:2 unknown unit", "open because it is writable"])
+    expect(result).toContain(`/etc/logrotate.d/${complaint}`);
+  expect(result).not.toContain("sound.log");
+});
+
 it("names the containers that lack a new limit of their logs", async () => {
   const start = (options: string) =>
     sh(node, `docker run -d --init --entrypoint sleep ${options} ${REGISTRY}/app:1 9999`);
@@ -99,4 +118,13 @@ it("warns of a directory that a reboot removes, unless systemd creates it again"
     file(`${UNITS}/carbon.service`, `${SERVICE}RuntimeDirectory=carbon\n`),
   ];
   for (const remedy of remedies) expect(await run("validate", directory, remedy)).not.toContain("lost-at-boot");
+});
+
+// It comes last, because a node that may still hold a former secret has all output withheld.
+it("names only the line of a unit that has a secret, because systemd quotes single words of it", async () => {
+  const unit = file(`${UNITS}/private.service`, `${SERVICE}Environment=KEY={{ key }}\n`);
+  const result = await run("reconcile", { ...unit, template: true, mode: "0600" });
+
+  expect(result).not.toMatch(/horse|battery/);
+  expect(result).toContain(`${UNITS}/private.service:3`);
 });
