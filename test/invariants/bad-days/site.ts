@@ -110,10 +110,10 @@ export function rebuild(team: Team, name: string): void {
   team.nodes.set(name, debianNode({ name: `${name}-${team.world.now}` }));
 }
 
-export function encrypted(team: Team, value: string): Edits {
+export function encrypted(team: Team, value: string, name = "password"): Edits {
   const text = `-----BEGIN AGE ENCRYPTED FILE-----\n${btoa(`age-encryption.org/v1\n${value}`)}\n-----END AGE ENCRYPTED FILE-----\n`;
-  team.secrets[`age:password@${sha256Hex(text).slice(0, 12)}`] = value;
-  return { "roster/secrets/password.age": text };
+  team.secrets[`age:${name}@${sha256Hex(text).slice(0, 12)}`] = value;
+  return { [`roster/secrets/${name}.age`]: text };
 }
 
 function fleetFile(stages: readonly object[], allowed: readonly string[]): Edits {

@@ -305,6 +305,7 @@ export class RecordDays {
     try {
       const answer = await copy.type(command);
       expect(answer.document.error, "an advised command was refused").toBeUndefined();
+      if (command.startsWith("rollcall revert")) expect(answer.exit, "an advised revert wrote nothing").toBe(0);
     } catch (error) {
       this.story.push("== on a copy", ...copy.story);
       throw error;

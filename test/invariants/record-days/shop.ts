@@ -29,7 +29,6 @@ export function isStack(converter: Converter): boolean {
 
 export function filesOf(release: Release, converter: Converter, fleet: keyof typeof FLEETS, generation: number) {
   const { role } = release;
-  const version = String(generation);
   const stages = [
     { name: "staging", match: ["label:env=staging"] },
     { name: "production", approval: "manual" },
@@ -43,7 +42,7 @@ export function filesOf(release: Release, converter: Converter, fleet: keyof typ
   const documents = {
     "roster/fleet.yaml": {
       version: "2",
-      generation: version,
+      generation,
       signatures: "off",
       drift: { heal: "true" },
       secrets: { env: ["KEY"] },
@@ -53,7 +52,7 @@ export function filesOf(release: Release, converter: Converter, fleet: keyof typ
     "host-roles/backup.yaml": { role: "backup", version: "1", description: "A role.", resources: [backup] },
     [`host-roles/${role}.yaml`]: {
       role,
-      version,
+      version: generation,
       description: "A role.",
       on_release: "remove",
       // A check that has already failed before a change is no reason to roll it back, whereas a new one is.
@@ -62,7 +61,14 @@ export function filesOf(release: Release, converter: Converter, fleet: keyof typ
     },
     ...(isStack(converter) && { [`host-roles/${role}/files/shop/compose.yaml`]: stackOf(release, converter) }),
   };
-  return Object.fromEntries(Object.entries(documents).map(([path, value]) => [path, JSON.stringify(value)]));
+  return Object.fromEntries(Object.entries(documents).map(([path, value]) => [path, editableText(value)]));
+}
+
+/** `revert` can increment only a counter that is on a line of its own. */
+export function editableText(document: object): string {
+  return Object.entries(document)
+    .map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`)
+    .join("");
 }
 
 function resourcesOf({ code, setting, extras }: Release, converter: Converter): readonly object[] {

@@ -28,6 +28,7 @@ import { runRevert } from "../../../../src/commands/revert/revert.ts";
 import { type RollbackOptions, runRollbackCommand } from "../../../../src/commands/rollback/rollback.ts";
 import { runEvents, runLog } from "../../../../src/commands/rollout/log.ts";
 import { runMetrics } from "../../../../src/commands/rollout/metrics.ts";
+import { runCompact } from "../../../../src/commands/rollout/observed.ts";
 import { runReconcile } from "../../../../src/commands/rollout/reconcile.ts";
 import {
   runRolloutGet,
@@ -285,6 +286,7 @@ export class FleetDesk {
   async mergeRevert(what: string): Promise<Answer> {
     const tree = new MemoryTree(this.files);
     const answer = await this.#answer(runRevert({ ...this.#doors(), editor: tree.editor }, { what, generation: null }));
+    expect(answer.text, "the test has written a counter that revert cannot edit").not.toContain("edit-not-possible");
     if (answer.exit !== 0) return answer;
 
     this.merge({});
@@ -317,6 +319,15 @@ export class FleetDesk {
 
   events(about: string | null): Promise<Answer> {
     return this.#answer(runEvents(this.#doors(), about));
+  }
+
+  /** Drops every log that may go. A branch in memory has no history to cut. */
+  compact(): Promise<Answer> {
+    const ports = this.#doors();
+    const store = ports.store();
+    const compacting = Object.assign(store, { reroot: store.record });
+    const options = { keepMs: 0, holder: "octocat", runId: "compaction", takeOver: null };
+    return this.#answer(runCompact({ ...ports, store: () => compacting }, options));
   }
 
   metrics(): Promise<Answer> {
