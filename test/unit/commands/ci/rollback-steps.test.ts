@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { encrypted } from "../../../invariants/bad-days/site.ts";
 import { all, node, PRODUCTION, ROLES, role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
 
 const ROLLBACK = '/rollcall rollback --reason "checkout is broken"';
@@ -119,4 +120,27 @@ resources:
   const { reply } = await team.command(added, ROLLBACK);
   expect(reply).toContain("role:mail");
   expect(reply).not.toContain("role:api");
+});
+
+it("a revert that needs a deleted secret advises secret set in its plan and its status, which then works", async () => {
+  const using = (name) => `  - { type: file, path: /etc/key, mode: "0600", template: true, content: "{{ key }}" }
+syntax: jinja
+vars: { key: { secret_ref: "age:${name}" } }
+`;
+  const team = await shop({ fleet: { stages: [] } });
+  await team.land(all(cart("1", { more: using("password") }), encrypted(team, "first-value")));
+  const replaced = all(encrypted(team, "second-value", "token"), { "roster/secrets/password.age": null });
+  const bad = await team.land(all(cart("2", { more: using("token") }), replaced));
+  expect(team.read(STAGING, "/etc/key")).toBe("second-value");
+
+  const { branch } = await team.comment(bad, "/rollcall revert role:cart");
+  const revert = await team.openBranch(team.git.branches.get(branch));
+  expect(team.plan(revert)).toContain("secret set password");
+  team.merge(revert);
+  await team.reconcile();
+  expect(team.status(revert)).toContain("secret set password");
+  expect(team.status(revert)).not.toContain("workflow's environment");
+
+  await team.land(encrypted(team, "third-value"));
+  expect([team.read(STAGING, "/etc/key"), limits(team)]).toEqual(["third-value", ["1", "1", "1"]]);
 });
