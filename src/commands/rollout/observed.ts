@@ -33,7 +33,8 @@ export async function runCompact(
   if ("exitCode" in merged) return merged;
 
   const { state } = merged;
-  const nodes = new Set(state.nodes.map(({ name }) => name));
+  // A renamed node has its files under its former name until a run has moved them.
+  const nodes = new Set(state.nodes.flatMap(({ name, aliases }) => [name, ...aliases]));
   const store = ports.store(state.fleet.observedBranch);
   return withFleetLock(store, options, async (lock, tookOver) => {
     const before = new Date(ports.clock.now().getTime() - options.keepMs);

@@ -14,7 +14,7 @@ import { assignmentIn } from "../../units/assignment-in.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
 import type { FleetHistory } from "./fleet-history.ts";
 import { findRevertedRelease } from "./list-releases.ts";
-import { findCommitOfWriter } from "./place-writer.ts";
+import { findCommitOfWriter, findMainAtVisit } from "./place-writer.ts";
 
 /** Each earlier commit has to be rendered, so only this many of those that runs have applied are compared. */
 const MAX_APPLIED_COMMITS = 30;
@@ -173,9 +173,9 @@ async function readEarlierCommits(
   const attempts = units
     .flatMap((id) => attemptsOf(observedState.rollouts, id))
     .sort((a, b) => a.generation - b.generation);
-  const candidates = [...new Set(attempts.map(({ commit }) => commit))].slice(-MAX_APPLIED_COMMITS);
-  for (const head of new Set(writers.map((writer) => commitOfWriter(writer, state)?.commit ?? TODAY.peers)))
-    candidates.push(...((await commits.listFrom?.(head, MAX_PRECEDING_COMMITS + 1)) ?? []));
+  const applied = [...new Set(attempts.map(({ commit }) => commit))].slice(-MAX_APPLIED_COMMITS);
+  // The order of a writer's ancestors survives the sort if they share a generation.
+  const candidates = [...(await listPrecedingCommits(writers, fleet)), ...applied];
 
   const read: CommitCode[] = [];
   for (const commit of new Set(candidates)) {
@@ -187,6 +187,19 @@ async function readEarlierCommits(
     if (declared !== null) read.push(declared);
   }
   return read.sort((a, b) => a.generation - b.generation);
+}
+
+/** Lists the place of each writer on main, after the commits just before it. */
+async function listPrecedingCommits(writers: readonly Writer[], fleet: FleetHistory): Promise<readonly string[]> {
+  const distinct = new Map(writers.map((writer) => [`${writer.commit} ${writer.generation}`, writer]));
+
+  const listed: string[] = [];
+  for (const writer of distinct.values()) {
+    const head = commitOfWriter(writer, fleet.state)?.commit ?? (await findMainAtVisit(writer, fleet));
+    const newestFirst = await fleet.commits.listFrom?.(head ?? TODAY.peers, MAX_PRECEDING_COMMITS + 1);
+    listed.push(...(newestFirst ?? []).toReversed());
+  }
+  return listed;
 }
 
 function describeCommit(

@@ -1,7 +1,8 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Writer } from "../../model/node/release-record.ts";
 import { isVerifiedWriter } from "../../plan/record/release-on.ts";
 import { codeOfRole, convertAlike, partsFor } from "../../plan/record/role-code.ts";
-import { assignmentIn } from "../../units/assignment-in.ts";
+import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
 import type { FleetHistory } from "./fleet-history.ts";
@@ -12,17 +13,40 @@ const MIN_COMMITS = 10;
 
 /** Finds the newest commit of main that has a writer's release, as after a trial that was merged, or a squashed history. */
 export async function findCommitOfWriter(node: string, writer: Writer, fleet: FleetHistory): Promise<string | null> {
-  const commits = (await fleet.commits.listFrom?.(TODAY.peers, MAX_COMMITS)) ?? [];
+  const names = [node, ...(nodeIn(fleet.state, node)?.aliases ?? [])];
+  // A commit from before a trial is not its merge: main may have had that code, and reverted it.
+  const isRewritten = writer.commit !== null || fleet.state.fleet.generation < writer.generation;
+  const alwaysCompared = isRewritten ? MIN_COMMITS : 0;
 
-  for (const [index, commit] of commits.entries()) {
-    const then = await fleet.commits.load(commit, writer.unit);
-    if (then === null) continue;
-    if (index >= MIN_COMMITS && then.fleet.generation < writer.generation) break;
+  for await (const { index, commit, state } of readMain(writer.unit, fleet)) {
+    if (index >= alwaysCompared && state.fleet.generation < writer.generation) break;
 
-    const role = assignmentIn(then, writer.unit, node);
-    if (role !== undefined && isReleaseOf(role, node, writer, fleet)) return commit;
+    const roles = names.flatMap((name) => assignmentIn(state, writer.unit, name) ?? []);
+    if (roles.some((role) => isReleaseOf(role, node, writer, fleet))) return commit;
   }
   return null;
+}
+
+/** Finds the commit that main had when a writer that it lacks reached the data. */
+export async function findMainAtVisit(writer: Writer, fleet: FleetHistory): Promise<string | null> {
+  for await (const { commit, state } of readMain(writer.unit, fleet))
+    if (state.fleet.generation <= writer.generation) return commit;
+  return null;
+}
+
+interface MainCommit {
+  readonly index: number;
+  readonly commit: string;
+  readonly state: DesiredState;
+}
+
+/** Yields the readable commits of main, newest first. */
+async function* readMain(unit: string, { commits }: FleetHistory): AsyncGenerator<MainCommit> {
+  const listed = (await commits.listFrom?.(TODAY.peers, MAX_COMMITS)) ?? [];
+  for (const [index, commit] of listed.entries()) {
+    const state = await commits.load(commit, unit);
+    if (state !== null) yield { index, commit, state };
+  }
 }
 
 function isReleaseOf(role: Assignment, node: string, writer: Writer, { observedState }: FleetHistory): boolean {

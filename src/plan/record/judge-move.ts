@@ -157,8 +157,10 @@ function isBelow(move: Move, { writer }: Conflict, state: DesiredState): boolean
   const hadIt = (earlier: readonly CodePart[]): boolean =>
     convertAlike(earlier, wanted) || withoutParts(added, earlier).length < added.length;
 
-  return earlierCommits(move, state)
-    .filter(({ generation }) => generation < since)
+  const commits = earlierCommits(move, state);
+  const position = commits.findIndex(({ commit }) => commit === writer.commit);
+  return commits
+    .filter(({ generation }, index) => generation < since || index < position)
     .some((commit) => hadIt(partsAt(commit, move, data)));
 }
 

@@ -3,104 +3,12 @@ import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { dataFilePath } from "../../../../src/model/data/data-status.ts";
 import { putFile } from "../../../../src/simulation/files/file-operations.ts";
 import { MigratingFleet } from "../../../invariants/data-days/migrating-fleet.ts";
-import {
-  type Converter,
-  filesOf,
-  inspect,
-  newMachine,
-  type Release,
-  readFile,
-  savedRecords,
-} from "../../../invariants/record-days/shop.ts";
-import { type Answer, FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+import { newMachine, readFile, savedRecords } from "../../../invariants/record-days/shop.ts";
+import { forgetRecords, heal, Shop } from "./changing-shop.ts";
 
 const UNIT = "role:shop";
 const WARNING = "May start older code on newer data";
 const JOIN = 'join {% for peer in nodes("role:backup") %}{{ peer.name }} {% endfor %}';
-const SPACES_OUTSIDE_TAGS = / (?![^{]*})/g;
-const REWRITTEN = { mainRewritten: true, reason: "squashed" };
-
-interface Declaration extends Release {
-  /** Further commands without `undo`, by their ids. */
-  readonly commands: Readonly<Record<string, string>>;
-  /** The keys of each node that differ from the usual ones. */
-  readonly nodes: Readonly<Record<string, object>>;
-  readonly hasStages?: true;
-}
-
-class Shop {
-  readonly desk = new FleetDesk([], {});
-  generation = 0;
-  #main: Declaration = { code: 1, setting: "good", role: "shop", extras: 0, commands: {}, nodes: { n1: {} } };
-  readonly #converter: Converter;
-
-  constructor(converter: Converter = "command") {
-    this.#converter = converter;
-    this.desk.secrets = { "env:KEY": "correct-horse" };
-    for (const name of ["n1", "n2"]) this.desk.nodes.set(name, newMachine(name));
-  }
-
-  inspect(name = "n1") {
-    return inspect(this.desk.nodes.get(name), this.#converter);
-  }
-
-  merge(change: Partial<Declaration> = {}): void {
-    this.#main = { ...this.#main, ...change };
-    this.desk.merge({});
-    this.desk.files = this.#filesOf(this.#main, ++this.generation);
-  }
-
-  ship(change: Partial<Declaration> = {}): Promise<Answer> {
-    this.merge(change);
-    return this.desk.reconcile();
-  }
-
-  async applyUnmerged(change: Partial<Declaration>): Promise<void> {
-    const { desk } = this;
-    const { files } = desk;
-    Object.assign(desk, { isMerged: false, files: this.#filesOf({ ...this.#main, ...change }, this.generation + 1) });
-    await desk.apply({ allowUnmerged: true, reason: "a trial" });
-    Object.assign(desk, { isMerged: true, files });
-  }
-
-  /** Replaces the history with one commit that has the same files. */
-  async squash(): Promise<void> {
-    for (let back = 0; back <= this.generation; back++) this.desk.foreign.add(this.desk.commitBefore(back));
-    this.desk.merge({});
-    await this.desk.reconcile(false, REWRITTEN);
-  }
-
-  #filesOf(declared: Declaration, generation: number): Record<string, string> {
-    const all = filesOf(declared, this.#converter, declared.hasStages ? "stages" : "one node", generation);
-    const { "roster/nodes/n1.yaml": usual, ...files } = all;
-    for (const [name, keys] of Object.entries(declared.nodes))
-      files[`roster/nodes/${name}.yaml`] = JSON.stringify({
-        ...JSON.parse(usual),
-        name,
-        address: `${name}.test`,
-        ...keys,
-      });
-
-    const path = `host-roles/${declared.role}.yaml`;
-    const role = JSON.parse(files[path]);
-    for (const [id, run] of Object.entries(declared.commands))
-      role.resources.push({ type: "command", id, run, creates: `/etc/done-${run.replace(SPACES_OUTSIDE_TAGS, "-")}` });
-    return { ...files, [path]: JSON.stringify({ ...role, syntax: "jinja" }) };
-  }
-}
-
-/** Removes what version 0.7.0 would not have written. */
-async function forgetRecords(desk: FleetDesk): Promise<void> {
-  for (const path of desk.refs.observed.files.keys())
-    if (/(releases|causes)\.json$/.test(path)) await desk.editObserved(path, null);
-  for (const node of desk.nodes.values()) node.releases.clear();
-}
-
-async function heal(desk: FleetDesk): Promise<Answer> {
-  desk.nowMs += 86_400_000;
-  await desk.audit();
-  return desk.reconcile(true);
-}
 
 describe.each(["with records", "without records"])("a good change is applied %s", (state) => {
   const upgrade = ({ desk }: Shop) => state === "without records" && forgetRecords(desk);
@@ -141,6 +49,16 @@ describe.each(["with records", "without records"])("a good change is applied %s"
 });
 
 describe("a good change is applied", () => {
+  it("without a warning if its node is renamed after a merged trial", async () => {
+    const shop = new Shop();
+    await shop.ship();
+    await shop.applyUnmerged({ code: 2 });
+    await shop.ship({ code: 2 });
+
+    shop.merge({ code: 3, nodes: { n2: { aliases: ["n1"], address: "n1.test" } } });
+    expect((await shop.desk.plan()).text).not.toContain(WARNING);
+  });
+
   it("if six other commits follow it in a squashed history", async () => {
     const shop = new Shop();
     await shop.ship();
@@ -263,6 +181,19 @@ it.each([true, false])("history knows what runs after two rollbacks (first has a
 });
 
 describe("the plan warns of a return", () => {
+  it("between two releases with the same generation, and not of the step forward", async () => {
+    const shop = new Shop();
+    await shop.ship();
+    await shop.ship({ code: 2 });
+    shop.generation--;
+    shop.merge({ code: 3 });
+    expect((await shop.desk.plan()).text).not.toContain(WARNING);
+    await shop.desk.reconcile();
+
+    shop.merge({ code: 2 });
+    expect((await shop.desk.plan()).text).toContain(WARNING);
+  });
+
   it("on a node that joined after the later release", async () => {
     const shop = new Shop();
     await shop.ship();
@@ -318,6 +249,28 @@ describe("the plan warns of a return", () => {
 });
 
 describe("old code does not start", () => {
+  it.each(["command", "job"] as const)("after an unmerged trial of a %s that main has reverted", async (converter) => {
+    const shop = new Shop(converter);
+    await shop.ship();
+    shop.merge({ code: 2 });
+    await shop.ship({ code: 1 });
+    await shop.applyUnmerged({ code: 2 });
+
+    const { text } = await shop.ship({ setting: "better" });
+    expect(shop.inspect().code, text).toBe(2);
+  });
+
+  it("after an unmerged release, if main's code was merged before it and many commits follow", async () => {
+    const shop = new Shop();
+    await shop.ship();
+    shop.merge({ code: 2 });
+    await shop.applyUnmerged({ code: 3 });
+    for (let count = 0; count < 7; count++) shop.merge({ setting: `good ${count}` });
+
+    const { text } = await shop.desk.reconcile();
+    expect(shop.inspect().code, text).toBe(3);
+  });
+
   it("after an unmerged migration, if a merge only adds another command", async () => {
     const shop = new Shop();
     await shop.ship();
