@@ -36,7 +36,9 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
   const remaining = new Map<string, readonly string[]>();
   for (const drained of availability.drainsOf(node)) {
     const { role, idleHosts } = drained;
-    const versions = versionsToTry(drained, availability.versions, context);
+    const hasLeft = hasLeftRole(drained, availability.versions);
+    const versions = hasLeft ? [] : versionsToTry(drained, availability.versions, context);
+    if (versions.length === 0 && drained.isOut && !hasLeft) attempts.push(withoutCommand(drained));
     if (versions.length === 0) remaining.set(role, []);
     if (versions.length === 0 || !(await isHealthy(node, drained.servedRole, context))) continue;
 
@@ -49,25 +51,43 @@ export async function putBackNode(name: string, context: DrainContext): Promise<
     remaining.set(role, isLast ? [] : drainEntries(record));
   }
 
+  recordRemainingDrains(name, remaining, context);
+  return attempts;
+}
+
+/** Replaces the drain entries of these roles in all markers of a node. */
+function recordRemainingDrains(
+  name: string,
+  remaining: ReadonlyMap<string, readonly string[]>,
+  { recorder }: DrainContext,
+): void {
   for (const { drained = [], ...marker } of recorder.observedState.states.get(name)?.markers ?? []) {
     const left = [...new Set(drained.flatMap((entry) => remaining.get(roleOfDrainEntry(entry)) ?? entry))];
     if (left.join() !== drained.join()) recorder.mark(name, left.length === 0 ? marker : { ...marker, drained: left });
   }
-  return attempts;
+}
+
+/** A node that has released the role rightly stays out. */
+function hasLeftRole({ node, role, servedRole }: DrainedNode, versions: RoleVersions): boolean {
+  const isReleased = servedRole === role && versions.markerOf(role, node)?.result === "released";
+  return isReleased && !versions.isOnlyForgotten(role, node);
+}
+
+function withoutCommand(drained: DrainedNode): PutBack {
+  const { node, role } = drained;
+  const cause = { kind: "drain", direction: "in", role, host: node } as const;
+  return { drained, failure: { message: `${node} is still out of service`, wasSent: false, cause }, isLast: true };
 }
 
 /**
  * Returns the versions whose `in` may put the node back, starting with the one that took it out. That of a failed change
- * may need a file which the rollback has removed. A node that has released the role rightly stays out.
+ * may need a file which the rollback has removed.
  */
 function versionsToTry(
   { node, role, servedRole, markers }: DrainedNode,
   versions: RoleVersions,
   { owner }: DrainContext,
 ): readonly Role[] {
-  const isReleased = servedRole === role && versions.markerOf(role, node)?.result === "released";
-  if (isReleased && !versions.isOnlyForgotten(role, node)) return [];
-
   const candidates = [
     markers.some(({ unit }) => unit === unitOfOwner(role)) ? versions.attempted(role, node) : undefined,
     versions.running(role, node),
@@ -84,11 +104,14 @@ function canBeCorrected({ node, servedRole }: DrainedNode, versions: RoleVersion
   return (versions.running(servedRole, node)?.drain ?? versions.attempted(servedRole, node)?.drain) !== undefined;
 }
 
-/** Returns the versions that the drained nodes run, by node and role. A change of this run may remove their `drain`. */
+/** Returns the versions that can put the drained nodes back, by node and role. A change of this run may remove their `drain`. */
 export function versionsOfDrainedNodes({ drainedNodes, versions }: Availability): DrainOwner["versionsAtStart"] {
+  const drainingVersion = (role: string, node: string): Role | undefined =>
+    [versions.running(role, node), versions.verified(role, node)].find((version) => version?.drain);
+
   const byNode = [...groupBy(drainedNodes, ({ node }) => node)];
   return new Map(
-    byNode.map(([node, own]) => [node, new Map(own.map(({ role }) => [role, versions.running(role, node)]))]),
+    byNode.map(([node, own]) => [node, new Map(own.map(({ role }) => [role, drainingVersion(role, node)]))]),
   );
 }
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import { RULES_BASELINE_FILE } from "../../../../src/model/observed/observed-layout.ts";
 import { carriesChange } from "../../../../src/plan/stages/carried-change.ts";
+import { readFile } from "../../../invariants/record-days/shop.ts";
 import { textFiles } from "../../../support/desired/text-files.ts";
 import { flat } from "../../../support/units/upgrade-desk.ts";
 import { file, Staged } from "./staged-fleet.ts";
@@ -98,6 +99,36 @@ it("a node is put back by the command of a release that has stayed, after a late
   await release("2", drain("v2"));
   const commands = await fleet.commandsOf(() => release("3", { drain: { out: "out v3", in: "typo" } }));
   expect(commands).toBe("s: out v3, s: typo, s: in v2");
+});
+
+describe("a node that is out and unhealthy while a release removes its drain", () => {
+  async function releaseCorrection(checkOfRemoval) {
+    const fleet = await Drained.start({ ...drain("v1"), health: ["answers"] });
+    const node = fleet.desk.nodes.get("s");
+    const { program } = node;
+    const fails = (run) => run.startsWith("answers") && readFile(node, "/etc/a")?.startsWith("sick");
+    node.program = (machine, run) => (fails(run) ? { exitCode: 1, output: "500" } : program(machine, run));
+    const release = (name, more = {}) => {
+      const migration = { type: "command", id: "migrate", run: `migrate ${name}`, creates: `/etc/${name}` };
+      const resources = [migration, file("/etc/a", name, { restarts: ["app.service"] }), ...SERVICE];
+      return fleet.stage(fleet.role(resources, { health: ["answers"], ...more }));
+    };
+
+    await release("sick", drain("v1"));
+    await release("sicker", { health: [...new Set(["answers", checkOfRemoval])] });
+    expect(fleet.commands).toEqual(["s: out v1"]);
+    return { ...(await release("cured")), commands: fleet.commands };
+  }
+
+  it("is put back by the verified version if that release has failed and stayed", async () => {
+    const { commands } = await releaseCorrection("answers 2");
+    expect(commands).toEqual(["s: out v1", "s: in v1"]);
+  });
+
+  it("is reported if that release was verified, so that no command is known any more", async () => {
+    const { exit, text } = await releaseCorrection("answers");
+    expect([exit, flat(text)]).toEqual([1, expect.stringContaining("put it back by hand")]);
+  });
 });
 
 describe("a node whose drain.in fails", () => {
