@@ -225,6 +225,7 @@ export class RecordDays {
     });
 
     this.story.push(answer?.text ?? "killed");
+    expect(answer?.text ?? "", "the files of the fleet are invalid").not.toMatch(/^\S+:\d+:\d+ error /m);
     this.desk.faults = [];
     this.desk.nowMs += 3 * 3_600_000;
     for (const node of this.desk.nodes.values()) node.undoFails = false;

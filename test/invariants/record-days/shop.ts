@@ -56,7 +56,11 @@ export function filesOf(release: Release, converter: Converter, fleet: keyof typ
       description: "A role.",
       on_release: "remove",
       // A check that has already failed before a change is no reason to roll it back, whereas a new one is.
-      health: [release.setting.includes("with a new check") ? `answers ${release.setting}` : "answers"],
+      health: [
+        release.setting.includes("with a new check")
+          ? `answers --like=${release.setting.replaceAll(" ", "-")}`
+          : "answers",
+      ],
       resources: resourcesOf(release, converter),
     },
     ...(isStack(converter) && { [`host-roles/${role}/files/shop/compose.yaml`]: stackOf(release, converter) }),
