@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { sha256Hex } from "../../../../src/kit/digest.ts";
 import { simulatedImageId } from "../../../../src/simulation/stacks/memory-engine.ts";
 import { MigratingFleet } from "../../../invariants/data-days/migrating-fleet.ts";
-import { savedRecords } from "../../../invariants/record-days/shop.ts";
+import { readFile, savedRecords } from "../../../invariants/record-days/shop.ts";
 import { typeCommand } from "../../../support/commands/rollout/type-command.ts";
 import { role, STAGING, shop, valuesOn } from "../../../support/github/team/shop.ts";
 
@@ -124,4 +124,20 @@ it("a restore does not verify an unhealthy release to which a later one was roll
   const { exit, text } = await desk.restore("n1", { unit: "role:shop", snapshot: "latest" });
   expect([exit, fleet.tagOn("n1")], text).toEqual([1, "2"]);
   expect(inOneLine(text)).toContain("keeps a release that had already failed");
+});
+
+it.each([{}, { stack: {} }])("a typo in a database's configuration is rolled back (%j)", async (options) => {
+  const fleet = new MigratingFleet();
+  const node = fleet.desk.nodes.get("n1");
+  const hasTypo = () => readFile(node, "/srv/shop/compose.yaml")?.includes("fsnyc");
+  const { program } = node;
+  node.program = (machine, run) =>
+    run === "answers" && hasTypo() ? { exitCode: 1, output: "no" } : program(machine, run);
+  fleet.merge(options);
+  await fleet.desk.reconcile();
+
+  fleet.merge({ services: { db: { command: "postgres -c fsnyc=off" } } });
+  const { text } = await fleet.desk.reconcile();
+  expect(hasTypo(), text).toBe(false);
+  expect(text).toMatch(/\[rolled-back\].*rollcall revert/s);
 });
