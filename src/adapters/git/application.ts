@@ -27,7 +27,7 @@ export async function openApplication(directory: string, fleetDirectory: string)
 
   const described = await gitLine(root, "rev-list", "--max-count=1", "--no-commit-header", "--format=%cI%n%s", commit);
   const [date = "", title = ""] = described.split("\n");
-  const name = origin.names[0].split("/").slice(-2).join("/").toLowerCase();
+  const name = posix.resolve("/", origin.names[0]).split("/").filter(Boolean).slice(-2).join("/").toLowerCase();
   return {
     name: name.replace(/[^\w./-]/g, "-"),
     commit,

@@ -16,7 +16,7 @@ export function gitHistory(directory: string): History {
     async commit(ref) {
       const id = await resolveCommit(root, ref);
       if (id === undefined) return undefined;
-      const [, subject = "", body = ""] = /\n\n(.*)\n*(.*)/.exec((await commitText(root, id)).toString()) ?? [];
+      const [, subject = "", body = ""] = /\n\n(.*)[\r\n]*(.*)/.exec((await commitText(root, id)).toString()) ?? [];
       return { id, firstParent: (await parentsOf(root, id))[0] ?? null, subject, body };
     },
     before: (head, moment) => newestCommitBefore(root, head, moment),

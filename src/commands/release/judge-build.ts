@@ -1,16 +1,16 @@
-import { roleOfFile } from "../../desired/layout.ts";
+import { roleManifestPath, roleOfFile } from "../../desired/layout.ts";
 import { needsPerson } from "../../plan/unattended/needs-person.ts";
 import { recomputePlan } from "../ci/plan/recomputed-plan.ts";
 import { type RecordedFleet, readBoard } from "../plan/read-board.ts";
 import type { Build, BuildBase } from "./build.ts";
-import { buildRecordPath } from "./build-records.ts";
+import { buildRecordPath, readBuildRecords } from "./build-records.ts";
 import { type ReleasePorts, requireAnswer, requireValidFleet } from "./release-ports.ts";
 import type { ReleaseEnding } from "./release-result.ts";
 
 /** Plans the commit that a merge would give. Returns why `release` must not merge it, or null if it may. */
 export async function judgeMerge(
   ports: ReleasePorts,
-  { unit, role }: Build,
+  { unit, role, application }: Build,
   { commit: base, record }: BuildBase,
   merge: string,
 ): Promise<ReleaseEnding | null> {
@@ -21,6 +21,7 @@ export async function judgeMerge(
 
   const order = record === undefined ? "older" : await ports.application.orderOf(record.commit);
   if (order === "diverged" || order === "newer") return "diverged";
+  if (record === undefined && (await hasFormerRole(ports, application, base))) return "former-role";
 
   const [objection] = needsPerson(plan, observedState, { units: [unit], reviewedRollback: record?.rollback ?? null });
   const obstacle = objection?.kind ?? findHold(fleet, unit);
@@ -29,6 +30,15 @@ export async function judgeMerge(
   // This plan would count as the review of a push that no run has judged yet.
   const unjudged = await ports.history.changedPaths(observedState.reconciled?.commit ?? base, base);
   return unjudged?.some((path) => roleOfFile(path) === role) ? "earlier-change" : null;
+}
+
+/** A renamed role leaves its rollbacks and the order of its builds under its former name. */
+async function hasFormerRole({ repository }: ReleasePorts, application: string, commit: string): Promise<boolean> {
+  const files = await repository.at(commit);
+  const records = [...(await readBuildRecords(repository, commit)).values()];
+  return records
+    .filter((record) => record.application === application)
+    .some(({ role }) => files?.read(roleManifestPath(role)) === undefined);
 }
 
 /** Returns the result of a build that main declares, or null while runs may still change it. */

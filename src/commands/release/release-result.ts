@@ -26,7 +26,7 @@ const REVIEW = "read the plan in the pull request, and merge it if it is right";
 const READ_STATUS = "read the status in the pull request";
 
 const ENDINGS = {
-  applied: ["applied", "every node of the role has this build"],
+  applied: ["applied", "every node of the role has these values and files"],
   superseded: ["superseded", "a newer build has taken its place"],
   staged: ["waiting", "it is merged, and waits for a stage or for the hours of its rollout"],
   opened: ["opened", "its pull request is open", REVIEW],
@@ -70,6 +70,11 @@ const ENDINGS = {
   "other-role": ["needs-person", "it also changes another role", REVIEW],
   removal: ["needs-person", "it removes something", REVIEW],
   diverged: ["needs-person", "its commit does not descend from the one that was released last", REVIEW],
+  "former-role": [
+    "needs-person",
+    "it is the role's first build, and earlier ones went to a role that is renamed or gone",
+    REVIEW,
+  ],
   edited: ["needs-person", "someone else has pushed to its pull request", REVIEW],
   "merge-refused": [
     "needs-person",

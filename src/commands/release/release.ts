@@ -1,3 +1,4 @@
+import { ExpectedError } from "../../kit/expected-error.ts";
 import type { PullRequest } from "../../model/github/forge.ts";
 import { lastRollbackOf } from "../../plan/unattended/needs-person.ts";
 import { loadMergedState, type MergedState } from "../merged-state.ts";
@@ -27,6 +28,8 @@ const POLL_MS = 10_000;
 
 /** GitHub also refuses a merge for some seconds after another one. */
 const MAX_REFUSALS = 4;
+
+const OUTAGE_CODES: readonly string[] = ["server", "network", "remote-unreachable"];
 
 interface Main extends BuildBase {
   readonly branch: string;
@@ -62,7 +65,7 @@ class Release {
 
     const { head } = await this.#commit(main);
     const ending = (await judgeMerge(this.#ports, this.#build, main, head)) ?? "ready";
-    const preview = [...main.writes.map(({ path }) => path), buildRecordPath(this.#build)];
+    const preview = [...main.names, buildRecordPath(this.#build)];
     return releaseResult(ending, { ...subject, preview });
   }
 
@@ -70,10 +73,10 @@ class Release {
     const { clock, sleep, openForge } = this.#ports;
     const deadline = clock.now().getTime() + this.#options.timeoutMs;
 
-    let ending = await this.#advance();
+    let ending = await this.#tryAdvance(deadline);
     while (ending === null && clock.now().getTime() < deadline) {
       await sleep(POLL_MS);
-      ending = await this.#advance();
+      ending = await this.#tryAdvance(deadline);
     }
     ending ??= this.#isMerged ? "rollout-timeout" : "plan-timeout";
 
@@ -82,6 +85,21 @@ class Release {
     if (state === "needs-person" && this.#pull !== null)
       await openForge().createComment(this.#pull.number, `This release needs a person: ${message}.`);
     return releaseResult(ending, { unit: this.#build.unit, pull: this.#pull, preview: null });
+  }
+
+  /** A job that waits anyway also waits for the end of an outage, because the rollout continues without it. */
+  async #tryAdvance(deadline: number): Promise<ReleaseEnding | null> {
+    const { clock, report } = this.#ports;
+    try {
+      return await this.#advance();
+    } catch (error) {
+      const isOutage = error instanceof ExpectedError && OUTAGE_CODES.includes(error.code);
+      const canWait = this.#options.merge && clock.now().getTime() < deadline;
+      if (!isOutage || !canWait) throw error;
+
+      report(`GitHub is unavailable (${error.code}); trying again`);
+      return null;
+    }
   }
 
   /** Takes the next step. Returns null if there is something to wait for. */
@@ -146,9 +164,12 @@ class Release {
 
     const isGivenUp = earlier?.number === this.#pull?.number;
     const resumed = earlier === undefined || isGivenUp ? null : await this.#reproduce(earlier, main);
-    this.#proposal = resumed ?? (await this.#commit(main));
-    this.#pull = (resumed && earlier) ?? (await openPullRequest(this.#ports, this.#build, this.#proposal, main.branch));
+    const proposal = resumed ?? (await this.#commit(main));
+    this.#pull = (resumed && earlier) ?? (await openPullRequest(this.#ports, this.#build, proposal, main.branch));
+    this.#proposal = proposal;
     this.#ports.report(`${resumed === null ? "opened" : "resumed"} ${this.#pull.url}`);
+    if (main.writes.length === 0)
+      this.#ports.report("this build changes nothing in the role; a new image needs a new tag or digest");
 
     const replaced = open.filter(({ order, pull }) => order !== "diverged" && pull !== this.#pull);
     for (const { pull } of replaced) await closePullRequest(this.#ports, pull);

@@ -3,7 +3,7 @@ import { repositoryPathOf } from "../../model/desired-paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { ReleaseError } from "../../model/release-error.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
-import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { type DesiredFiles, referencedPathOf } from "../../ports/desired-files.ts";
 import { isDevelopmentFile, listWrittenStacks, type WrittenStack } from "../../resources/compose/written-stacks.ts";
 import { readRoleEntry } from "../draft.ts";
 import { guardedEdit, isAlready } from "../edit/guarded-edit.ts";
@@ -26,6 +26,8 @@ export interface BuildContent {
 export interface BuildEdit {
   /** The writes to real paths, with the counters. There are none if the role already declares the build. */
   readonly writes: readonly FileWrite[];
+  /** The changed files, for a public log. These are no real paths, because a referenced source may name a node. */
+  readonly names: readonly string[];
   /** The listed paths that releases have copied, and so may delete. */
   readonly copied: readonly string[];
 }
@@ -44,11 +46,12 @@ export function editForBuild(files: DesiredFiles, build: BuildContent, copiedBef
   const known = new Set([...copiedBefore, ...copies.map(({ path }) => path)]);
   const copied = [...known].filter((path) => writes.get(path)?.text !== null).sort();
   const changes = [...writes.values()].filter((write) => !isAlready(files, write));
-  if (changes.length === 0) return { writes: [], copied };
+  if (changes.length === 0) return { writes: [], names: [], copied };
 
   const generation = guardedEdit(files, { generation: null }, () => ({ writes: [] }), "").writes;
   const counted = [...generation, ...incrementVersions(files, changes)];
-  return { writes: toRealWrites(files, overlayWrites(files, counted), counted), copied };
+  const names = counted.map(({ path }) => path.replace(roleFilesDirectory(build.role), ""));
+  return { writes: toRealWrites(files, overlayWrites(files, counted), counted), names, copied };
 }
 
 function selectStacks(files: DesiredFiles, { role, stack }: BuildContent): readonly WrittenStack[] {
@@ -88,7 +91,20 @@ function copyFiles(
 
   const copies = wanted.map(([name, content]): FileWrite => {
     if (content === undefined) refuseFiles(`${name} is a link or a submodule`, "commit the file itself");
-    return { path: `${directory}/${name}`, text: content.bytes(), isExecutable: content.isExecutable === true };
+
+    // An application's file of the same name is usually for development.
+    const path = `${directory}/${name}`;
+    const existing = files.read(path);
+    const isReplaced = existing !== undefined && existing.sha256 !== content.sha256;
+    const isAddition = stack.isReferenced && referencedPathOf(files, path) === undefined;
+    const belongsToFleet = (isAddition || stack.templates.includes(name)) && !copiedBefore.includes(path);
+    if (isReplaced && belongsToFleet)
+      refuseFiles(
+        `${name} would replace the fleet's own version, which no release has copied`,
+        "move it out of the directory of --files, or release it once with the fleet's content",
+      );
+
+    return { path, text: content.bytes(), isExecutable: content.isExecutable === true };
   });
   const present = new Set(copies.map(({ path }) => path));
   const deleted = copiedBefore.filter((path) => isWithin(path, directory) && !present.has(path));

@@ -8,11 +8,17 @@ export const UNPACKED_ACTION = ".rollcall-action";
 
 const INPUTS = ["token", "role", "set", "files", "stack", "merge", "timeout", "dry-run"];
 
+// A checkout with the whole history would print every branch, and those of `down` and `keep` are named after nodes.
+const FETCH_HISTORY = `
+        fleet() { git -c safe.directory="$root" -C "$root" "$@"; }
+        if [ "$(fleet rev-parse --is-shallow-repository)" = true ]; then
+          fleet fetch --quiet --unshallow --tags origin '+refs/heads/*:refs/remotes/origin/*'
+        fi`;
+
 // A public application cannot use the action of a private repository, but the checkout of the fleet has its commit.
 const UNPACK = `
-        fleet() { git -c safe.directory="$root" -C "$root" "$@"; }
         if ! fleet cat-file -e "\${action#*@}" 2>/dev/null; then
-          echo "::error title=rollcall::the clone of the fleet lacks the action; add fetch-depth: 0 to its checkout"
+          echo "::error title=rollcall::the fleet's repository lacks the commit of the action; push its branch or tag"
           exit 1
         fi
         mkdir -p ${UNPACKED_ACTION}
@@ -24,7 +30,7 @@ export function releaseLauncher({ controller, directory = "", launcher }: Workfl
   const isStored = launcher === "stored";
 
   return `name: Release with rollcall
-description: Releases the application's commit to a role of this fleet. Check out both with fetch-depth 0.
+description: Releases the application's commit to a role of this fleet. Check out the application with fetch-depth 0.
 inputs:
   token:
     description: A token for the fleet's repository that may write contents and pull requests, and read actions.
@@ -58,7 +64,7 @@ runs:
         directory: ${JSON.stringify(directory)}${isStored ? `\n        action: ${pin}` : ""}
       run: |
         root=$(cd "$GITHUB_ACTION_PATH/../../.." && pwd -P)
-        echo "directory=$root/$directory" >>"$GITHUB_OUTPUT"${isStored ? UNPACK : ""}
+        echo "directory=$root/$directory" >>"$GITHUB_OUTPUT"${FETCH_HISTORY}${isStored ? UNPACK : ""}
     - id: release
       uses: ${isStored ? `./${UNPACKED_ACTION}` : pin}
       with:

@@ -13,6 +13,7 @@ export interface WrittenStack {
   readonly source: string;
   readonly isReferenced: boolean;
   readonly composeFiles: readonly unknown[];
+  readonly templates: readonly unknown[];
 }
 
 export function listWrittenStacks(resources: unknown): readonly WrittenStack[] {
@@ -25,6 +26,7 @@ export function listWrittenStacks(resources: unknown): readonly WrittenStack[] {
       source: listedSourceOf(entry, String(entry.source)),
       isReferenced: isRepositorySource(entry.source),
       composeFiles: Array.isArray(entry.files) ? entry.files : [],
+      templates: Array.isArray(entry.templates) ? entry.templates : [],
     }));
 }
 

@@ -264,6 +264,7 @@ git add --all && git commit --quiet -m "Add the shop" && git push --quiet origin
   await merge("shop", {});
   await greenRuns();
 
+  await shell(`git push --quiet origin HEAD:rollcall/down-${node.name}-1`);
   const good = await buildApplication([]);
   assert.equal(good.code, 0, good.log);
   assert.match(good.log, /the state is applied/);

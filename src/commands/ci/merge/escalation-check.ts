@@ -37,7 +37,7 @@ const NONE = { escalations: [], moved: [], pullRequests: [], notes: [], fresh: n
 /**
  * Compares this run's plan with the reviewed plans. Work left over from the last reconciled commit counts as reviewed,
  * unless it is held. Unreviewed commits are escalations only for removals, restarts and new access; if GitHub is
- * unreachable, restarts are allowed too.
+ * unreachable, restarts are allowed too, within the limits of `github.direct_pushes` if that is set.
  */
 export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): Promise<EscalationCheck> {
   const { recorded, lineage, commit, branch, observedState } = merge;
@@ -60,7 +60,7 @@ export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): 
   ];
   const reviews = await reviewsOf(ports, since, commit, branch.replace(/^origin\//, ""));
   const compared = await compareWithReviews(ports, merge, fresh, reviews, admitted);
-  const found = [...(await findUnreadBuilds(ports, merge, fresh, reviews)), ...compared.escalations];
+  const found = [...(await findUnreadBuilds(ports, merge, fresh, since)), ...compared.escalations];
   const escalations =
     compared.kind === "reviewed" || held === undefined
       ? found
@@ -92,19 +92,23 @@ async function compareWithReviews(
     const plan = await recomputePlan(ports, { merge: commit, base, observed: observedState.commit });
     if (!("gone" in plan)) before.push(planOfUnits(plan, covers));
   }
+
+  const judgeAsPushes = (escalations: readonly Escalation[]): ReturnType<typeof allowDirectPushes> => {
+    const changed = { ...fresh, units: fresh.units.filter(({ unrelated }) => !unrelated) };
+    const unshown = seriousEscalations(mergeReviewedPlans([...plans, unreviewedBaseline(fresh)]) ?? fresh, changed);
+    return allowDirectPushes(ports, merge, fresh, { escalations, unshown });
+  };
+
   if (unreachable !== null) {
     const known = mergeReviewedPlans([unreviewedBaseline(fresh), ...before]) ?? fresh;
     const found = findEscalations(known, fresh).filter(({ code }) => code === "destructive" || code === "trust");
-    return { kind: "not-known", escalations: found, moved: [] };
+    const verdict = state.fleet.github?.direct_pushes ? await judgeAsPushes(found) : { escalations: found };
+    return { kind: "not-known", ...verdict, moved: [] };
   }
   if (unknown.length > 0 || plans.length === 0) {
     const seen = mergeReviewedPlans([...plans, unreviewedBaseline(fresh), ...before]) ?? fresh;
     const kind = plans.length > 0 ? "partly-reviewed" : "not-reviewed";
-
-    const changed = { ...fresh, units: fresh.units.filter(({ unrelated }) => !unrelated) };
-    const escalations = seriousEscalations(seen, fresh);
-    const unshown = seriousEscalations(mergeReviewedPlans([...plans, unreviewedBaseline(fresh)]) ?? fresh, changed);
-    return { kind, ...(await allowDirectPushes(ports, merge, fresh, { escalations, unshown })), moved: [] };
+    return { kind, ...(await judgeAsPushes(seriousEscalations(seen, fresh))), moved: [] };
   }
   const seen = mergeReviewedPlans([...plans, ...before]) ?? fresh;
   const shown = [...plans.flatMap(({ head: { commit } }) => (commit === null ? [] : { commit })), ...admitted];

@@ -7,20 +7,24 @@ import { needsPerson } from "../../../plan/unattended/needs-person.ts";
 import { buildRecordPath, listBuildsOf, MERGED_BY_RELEASE, readBuildRecords } from "../../release/build-records.ts";
 import type { CheckedMerge } from "../../rollout/reconcile-options.ts";
 import { recomputePlan } from "../plan/recomputed-plan.ts";
-import type { ReviewPorts, Reviews } from "./reviews.ts";
+import type { ReviewPorts } from "./reviews.ts";
+
+/** The largest count that git accepts. Unlike reviews, marks cost no request to GitHub. */
+const ALL_COMMITS = 2 ** 31 - 1;
 
 /** Judges the builds that `release` has merged again, because a rollback may have come between its verdict and this run. */
 export async function findUnreadBuilds(
   ports: ReviewPorts,
   { commit: head, recorded, observedState }: CheckedMerge,
   fresh: PlanDocument,
-  { commits }: Reviews,
+  since: string,
 ): Promise<readonly Escalation[]> {
   const { repository, history } = ports;
   const unjudged = new Map(await readBuildRecords(repository, head));
-  const escalations: Escalation[] = [];
+  if (unjudged.size === 0) return [];
 
-  for (const { commit } of unjudged.size === 0 ? [] : (commits ?? [])) {
+  const escalations: Escalation[] = [];
+  for (const commit of await history.changes(since, head, ALL_COMMITS)) {
     const merge = await history.commit(commit);
     const [build] = merge?.body === MERGED_BY_RELEASE ? await listBuildsOf(repository, commit) : [];
     const newest = build && unjudged.get(buildRecordPath(build));

@@ -2,9 +2,15 @@
 import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { parse } from "yaml";
+import { openApplication } from "../../../../src/adapters/git/application.ts";
+import { gitHistory } from "../../../../src/adapters/git/git-history.ts";
+import { MERGED_BY_RELEASE } from "../../../../src/commands/release/build-records.ts";
+import { releaseLauncher } from "../../../../src/render/workflows/release-launcher.ts";
 import { MAIN } from "../../../fleet/command-line.ts";
 import { runProcess } from "../../../fleet/run-process.ts";
 import { gitFleet, temporaryDirectory } from "../../../support/desired/git-fleet.ts";
+import { findExample } from "../../../support/docs/code-blocks.ts";
 import { gitIn } from "../../../support/git-remote/git-in.ts";
 import { closeServers, trial } from "../../../support/github/forge-fixture.ts";
 import { RELEASE_PERMISSIONS } from "../../../support/github/release-routes.ts";
@@ -70,7 +76,7 @@ it(
     shop.write({ "deploy/untracked": "1" });
 
     const words = "release role:shop --set TAG=2 --files ./deploy/";
-    const changed = ["../stacks/shop/start.sh", MANIFEST, ".releases/shop/acme/shop.json"];
+    const changed = ["shop/start.sh", MANIFEST, ".releases/shop/acme/shop.json"];
     expect(JSON.parse((await run(`${words} --dry-run --json`)).log)).toMatchObject({ state: "ready", changed });
     github.fault({ on: "pulls/create", kind: "reset" });
     expect(await run(words)).toMatchObject({ code: 1, state: "failed" });
@@ -136,3 +142,35 @@ it.each(["acme/fleet", "acme/rollcall"])(
   },
   LONG,
 );
+
+it.each(["\n", "\r\n"])("the mark of a merge is read before GitHub's trailers, with %j between lines", async (end) => {
+  const fleet = gitFleet();
+  const message = ["Release (#1)", "", MERGED_BY_RELEASE, "", "Co-authored-by: A <a@example.org>"].join(end);
+  fleet.git("commit", "--allow-empty", "--cleanup=verbatim", "-m", message);
+  expect((await gitHistory(fleet.root).commit("HEAD")).body).toBe(MERGED_BY_RELEASE);
+});
+
+it("a relative origin gives a name that stays in the directory of the role's records", async () => {
+  const shop = gitFleet();
+  const fleet = gitFleet();
+  for (const clone of [shop, fleet]) clone.commit({ file: "1" });
+  shop.git("remote", "add", "origin", "/srv/git/clone/../shop.git");
+  expect((await openApplication(shop.root, fleet.root)).name).toBe("git/shop");
+});
+
+it("the guide's steps get the fleet's history without printing its branches", async () => {
+  const [checkout] = parse(findExample("docs/guides/releases.md", "FLEET_TOKEN"));
+  expect(checkout.with).not.toHaveProperty("fetch-depth");
+
+  const { home, remote } = await startClones();
+  remote("branch", "rollcall/down-web-01-7");
+  gitIn(home, "clone", "--quiet", "--depth=1", `file://${home}/acme/fleet.git`);
+  const action = join(home, "fleet/.github/actions/release");
+  mkdirSync(action, { recursive: true });
+
+  const [step] = parse(releaseLauncher({ controller: { kind: "released", action: "a/b@1", version: "1" } })).runs.steps;
+  const env = { PATH: process.env.PATH, GITHUB_ACTION_PATH: action, GITHUB_OUTPUT: join(home, "output") };
+  const result = await runProcess("bash", ["--norc", "-ec", step.run], { env, timeoutMs: LONG });
+  expect(result).toMatchObject({ code: 0, stdout: "", stderr: "" });
+  expect(gitIn(action, "rev-parse", "--is-shallow-repository")).toBe("false");
+});

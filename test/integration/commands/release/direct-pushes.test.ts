@@ -69,3 +69,15 @@ it.each([false, true])(
     expect(ci.tags()).toEqual([4, 4]);
   },
 );
+
+it("the key's limits also hold while GitHub is down", async () => {
+  const ci = await ApplicationCi.start(ALLOWED);
+  ci.team.push(tag(1));
+  await ci.team.reconcile({ forge: null });
+  expect(ci.tags()).toEqual([1, 1]);
+
+  await ci.rollBack(await ci.team.land(tag(2)));
+  ci.team.push(tag(3));
+  const { text } = await ci.team.reconcile({ forge: null });
+  expect([ci.tags(), text]).toEqual([[1, 1], expect.stringContaining("role:shop is rolled back")]);
+});

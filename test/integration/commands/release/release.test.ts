@@ -11,7 +11,7 @@ import {
   MANIFEST,
   SHOP,
 } from "../../../support/github/team/application-ci.ts";
-import { failsOn, role } from "../../../support/github/team/shop.ts";
+import { failsOn, node, role } from "../../../support/github/team/shop.ts";
 
 closeServers();
 const APPLIED = "0 applied applied";
@@ -38,6 +38,11 @@ describe("the result", () => {
     expect((await ci.team.comment(number, "/rollcall history role:shop")).reply).toContain(
       "acme/shop@1aaaaaaaaaaa Fixes",
     );
+  });
+
+  it("says so if a build repeats a tag, which deploys no image", async () => {
+    const ci = await ApplicationCi.start();
+    expect((await ci.release(1, { set: ["TAG=0"], merge: false })).text).toContain("needs a new tag or digest");
   });
 
   it("is applied although another role is held, and another merge precedes the run", async () => {
@@ -165,6 +170,36 @@ describe("after a rollback", () => {
     expect(ci.tags()).toEqual([2, 2]);
   });
 
+  it("that a merge has overtaken, the build is held although a hundred commits follow it", async () => {
+    const ci = await ApplicationCi.start();
+    const { number } = await ci.release(1);
+    const { mergePullRequest } = ci.api.forge;
+    ci.api.forge.mergePullRequest = (...request) => ci.rollBack(number).then(() => mergePullRequest(...request));
+    await expect(ci.release(2, { pauses: [null, kill] })).rejects.toBe(KILLED);
+
+    for (let count = 0; count < 101; count++) ci.team.push(role("api", { more: `# ${count}\n` }));
+    const { text } = await ci.team.reconcile();
+    expect([ci.tags(), text]).toEqual([[0, 0], expect.stringContaining("a release needs a person")]);
+  });
+
+  it("and a rename of the role, the first build still waits for a person", async () => {
+    const ci = await ApplicationCi.start(REFERENCED);
+    const { number } = await ci.release(1);
+    await ci.rollBack(number);
+    await ci.mergeAsPerson(await ci.team.openRevert(number));
+    await ci.team.land({
+      [MANIFEST]: null,
+      "host-roles/store.yaml": REFERENCED[MANIFEST].replace("role: shop", "role: store"),
+      ...node("stg-01", ["api", "store"]),
+      ...node("web-01", ["api", "store"]),
+    });
+
+    const next = await ci.release(2, { role: "store" });
+    expect([next.ending, ci.tags()]).toEqual(["2 needs-person former-role", [0, 0]]);
+    await ci.mergeAsPerson(next.number);
+    expect((await ci.release(3, { role: "store" })).ending).toBe(APPLIED);
+  });
+
   it("that comes between the merge and its run, the build is held", async () => {
     const ci = await ApplicationCi.start();
     const { number } = await ci.release(1);
@@ -242,6 +277,35 @@ describe("the edit", () => {
     expect(ci.team.read("web-01", "/srv/shop/conf/old")).toBeUndefined();
     const paths = Object.keys(ci.team.git.files()).filter((path) => /^(stacks|host-roles)\/shop\//.test(path));
     expect(paths.sort()).toEqual([`${directory}/compose.yaml`, `${directory}/conf/own`]);
+  });
+
+  const WITH_ENV_FILE = COMPOSE.replace("restart:", "env_file: app.env\n    restart:");
+  it.each([
+    [
+      "a template",
+      { [MANIFEST]: `${SHOP}    templates: [app.env]\nsyntax: jinja\n`, [`${COPY}/compose.yaml`]: WITH_ENV_FILE },
+    ],
+    ["an addition to a referenced stack", { ...REFERENCED, "stacks/shop/compose.yaml": WITH_ENV_FILE }],
+  ])("replaces the fleet's own file, %s, only after the application has taken it over", async (_kind, files) => {
+    const ci = await ApplicationCi.start({ ...files, [`${COPY}/app.env`]: "MODE=production\n" });
+    const release = async (build: number, mode: string) => {
+      const { ending } = await ci.release(build, { tree: { "app.env": `MODE=${mode}\n` } });
+      return [ending, ci.team.read("web-01", "/srv/shop/app.env")];
+    };
+
+    expect(await release(1, "debug")).toEqual(["1 failed release-files", "MODE=production\n"]);
+    expect(await release(2, "production")).toEqual([APPLIED, "MODE=production\n"]);
+    expect(await release(3, "fast")).toEqual([APPLIED, "MODE=fast\n"]);
+  });
+
+  it("is previewed without a source that is named after a node", async () => {
+    const ci = await ApplicationCi.start({
+      [MANIFEST]: SHOP.replace("source: shop", "source: /hosts/web-01/shop"),
+      [`${COPY}/compose.yaml`]: null,
+      "hosts/web-01/shop/compose.yaml": COMPOSE,
+    });
+    const { text } = await ci.release(1, { tree: { "compose.yaml": `${COMPOSE}# New.\n` }, dryRun: true });
+    expect(text).toContain("would change shop/compose.yaml");
   });
 
   const JINJA = { [MANIFEST]: `${SHOP.replace('"0"', '"{{ TAG }}"')}syntax: jinja\nvars: { TAG: "0" }\n` };
@@ -322,6 +386,21 @@ describe("GitHub", () => {
     ci.team.world.token("first-token", { permissions: RELEASE_PERMISSIONS.filter((name) => name !== missing) });
     expect(await ci.release(1)).toMatchObject({ ending: "1 failed forbidden", text: expect.stringContaining(words) });
     expect(ci.team.git.main).toBe(main);
+  });
+
+  it("may be down for some rounds, which fails the job only at its timeout", async () => {
+    const ci = await ApplicationCi.start();
+    const outage = (on: string, times: number) =>
+      ci.api.github.fault({ on, kind: "answer", status: 502, message: "Bad Gateway", times });
+    outage("pulls/create", 1);
+    outage("actions/list-workflow-runs", 9);
+    expect([(await ci.release(1)).ending, ci.tags()]).toEqual([APPLIED, [1, 1]]);
+
+    ci.api.github.fault({ on: "pulls/create", kind: "lost" });
+    expect([(await ci.release(2)).ending, ci.openPulls()]).toEqual([APPLIED, []]);
+
+    outage("pulls/create", 99);
+    expect((await ci.release(3, { timeoutMs: 20_000 })).ending).toBe("1 failed server");
   });
 
   it("may refuse a merge for a moment, lose its answer, or allow only some methods", async () => {
