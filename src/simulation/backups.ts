@@ -127,6 +127,7 @@ export function simulateCommand(node: MemoryNode, { command, names }: BackupComm
 }
 
 export function simulateRequest(node: MemoryNode, request: RestoreRequest): OperationResult {
+  forget(node, request.name, "replaced");
   putFile(node, dataFilePath(request.name, "request"), requestText(request));
   return null;
 }
@@ -163,6 +164,9 @@ export function simulateRestore(node: MemoryNode, name: string): OperationResult
     const restored = releases.findIndex((line) => line.startsWith(`${requestOf(node, name)} `));
     putFile(node, dataFilePath(name, "releases"), restored < 0 ? "" : releases.slice(restored + 1).join("\n"));
   }
+
+  const overwrites = textOf(node, dataFilePath(name, "request"))?.includes("overwrites yes");
+  if (overwrites) putFile(node, dataFilePath(name, "replaced"), `${sha256Hex(`replaced ${name}`)}\n`);
   forget(node, name, "request", "begun", "saved", "drilled", "handed-over");
   return null;
 }
@@ -213,5 +217,7 @@ export function readRepository(node: MemoryNode, key: string): readonly string[]
   const ids = [sha256Hex(name), ...releasesOf(node, name).map((line) => line.slice(0, 64))];
   const closed = textOf(node, dataFilePath(name, "request"))?.includes(IS_CLOSED) ? [requestOf(node, name)] : [];
   const snapshots = [...ids, ...closed].map((id) => `snapshot ${id} 1-00000000 1 complete 0 0`);
+  const replaced = textOf(node, dataFilePath(name, "replaced"))?.trim();
+  if (replaced !== undefined) snapshots.push(`snapshot ${replaced} 1-00000000 1 replaced 0 0`);
   return [`repository ${repository ?? repositoryOf(node)}`, ...snapshots, "done"];
 }

@@ -23,6 +23,7 @@ export const CORE = [
   "unit/engine/data/",
   "unit/resources/compose/data/",
   "invariants/data-days/",
+  "invariants/record-days/",
   // Checks that an edit of any page, script or test can fail.
   "unit/runner/",
   "unit/docs/",

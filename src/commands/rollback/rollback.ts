@@ -152,9 +152,11 @@ async function runOpened(
   const asked = { ...PLAIN_REQUEST, units, allowsSeveral, dryRun: preview !== null };
   const further = isRepetition(own, ran, observedState) ? await listChoices(asked, history) : null;
 
+  // After a repetition, the data may have returned with the first request.
+  const leavesData = returned.data.length === 0 && further === null;
   const offersData = rollbacks
-    .filter((rollback) => returned.data.length === 0 && crossesSavedData(rollback, state))
-    .map((rollback) => rollback.unit);
+    .filter((rollback) => leavesData && crossesSavedData(rollback, state))
+    .map(({ unit }) => unit);
   const result = rollbackResult(own, ran, { preview, preparesRevert, further, data: returned.data, offersData });
   if (result.exitCode === EXIT.ok) notify("completed");
   return notifier.withDeliveryResult(result);

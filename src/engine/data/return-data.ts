@@ -1,10 +1,12 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { isWithin } from "../../kit/paths.ts";
+import { IS_CLOSED } from "../../model/data/data-status.ts";
 import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { describeOtherImages } from "../../plan/data/choose-snapshot.ts";
-import { redirectToRollback, restoreStep } from "../../plan/record/return-advice.ts";
+import { describeObjections } from "../../plan/record/judge-move.ts";
+import { adviseRollbackWithoutData, restoreStep } from "../../plan/record/return-advice.ts";
 import type { RoleRollback } from "../../plan/rollback/role-rollback.ts";
 import { type DataSet, isSavedBefore, storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
@@ -14,6 +16,7 @@ import { dataOf, type RoleData, sparedPathsOf } from "../../units/node-data.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { unreadableVersion } from "../rollback/rollback-request.ts";
+import { judgeSnapshot } from "./judge-snapshot.ts";
 import { NodeRepository, type SnapshotContents } from "./node-repository.ts";
 import { type RestoreOrder, refusal } from "./restore-order.ts";
 import { type RestoreFleet, RestoreRun } from "./restore-run.ts";
@@ -39,7 +42,9 @@ export async function planDataRollback(
   const generations: number[] = [];
   for (const { commit } of span.changes) generations.push((await load(commit))?.fleet.generation ?? 0);
   const oldest = generations.length === 0 ? 0 : Math.min(...generations);
+
   const planned: ReturningData[] = [];
+  let crossesRelease = false;
   for (const [name, { from, to }] of pins) {
     const node = nodeIn(fleet.state, name);
     if (from === null || node === undefined) continue;
@@ -48,12 +53,14 @@ export async function planDataRollback(
     const since = Math.max(oldest, earlier.fleet.generation + 1);
     for (const { set } of dataIn(later, unit, name)) {
       const target = dataIn(earlier, unit, name).find((one) => one.set.name === set.name);
-      if (target && isSavedBefore(target.set, set)) planned.push(...(await planOne(node, target, since, fleet, run)));
+      if (target === undefined || !isSavedBefore(target.set, set)) continue;
+      crossesRelease = true;
+      planned.push(...(await planOne(node, target, since, fleet, run)));
     }
   }
   if (planned.length > 0) return planned;
   const message = `${unit} has no data to roll back: it is back already, or no release since has saved it with rollback_data`;
-  throw refusal("nothing-to-restore", message, [{ ...redirectToRollback(unit), effect: "leaves the data as it is" }]);
+  throw refusal("nothing-to-restore", message, [adviseRollbackWithoutData(unit, crossesRelease)]);
 }
 
 /** Returns the image that rollcall has last given each service on the node. */
@@ -76,8 +83,10 @@ async function planOne(
 ): Promise<readonly ReturningData[]> {
   const { work, facts } = await new RestoreRun(node.name, fleet, run).observe();
   const status = dataStatusOf(set.name, facts);
-  const undone = status.releases?.filter((line) => Number(line.slice(65)) >= since) ?? [];
-  const wanted = undone.at(-1)?.slice(0, 64);
+  const oldestUndone = parseSavedReleases(status.releases).findLast(({ generation }) => generation >= since);
+  // A release that is still closed has its snapshot only in its request.
+  const wanted =
+    oldestUndone?.snapshotId ?? (status.request?.includes(IS_CLOSED) ? requestedSnapshot(status) : undefined);
   const listing = {
     ...recommendCommand("backup", role.unit, node.name, "--list"),
     effect: "lists what restore can bring",
@@ -95,7 +104,12 @@ async function planOne(
     const message = `the repository of ${node.name} no longer has snapshot ${shortSnapshotId(wanted)} of ${set.name}, from before the release`;
     throw refusal("unknown-snapshot", message, [listing]);
   }
-  const misfit = describeMisfit(set, await repository.readContents(set.name, list.repository, wanted));
+
+  const contents = await repository.readContents(set.name, list.repository, wanted);
+  const history = { ...fleet, observedState: fleet.recorder.observedState };
+  const judgment = await judgeSnapshot(node.name, { role, set }, contents.records, history);
+  const isBelowSnapshot = judgment !== null && judgment.verdict !== "allowed";
+  const misfit = describeMisfit(set, contents) ?? (isBelowSnapshot ? describeObjections(judgment) : null);
   if (misfit !== null)
     throw refusal(
       "other-images",
@@ -117,7 +131,12 @@ async function planOne(
   ];
 }
 
-/** The second guard, besides the node's list: the earlier release must be what wrote the snapshot. */
+/** A node lists the snapshot that each closed release began with, newest first. */
+function parseSavedReleases(lines: readonly string[] = []): readonly { snapshotId: string; generation: number }[] {
+  return lines.map((line) => ({ snapshotId: line.slice(0, 64), generation: Number(line.slice(65)) }));
+}
+
+/** No job runs in a rollback, so the snapshot must have exactly the images and the storage of the earlier release. */
 function describeMisfit(set: DataSet, { images, storage }: SnapshotContents): string | null {
   const changes = describeOtherImages(images, set.images);
   if (changes.length > 0) return changes.join(", ");

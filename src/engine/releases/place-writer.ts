@@ -2,6 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Writer } from "../../model/node/release-record.ts";
 import { isVerifiedWriter } from "../../plan/record/release-on.ts";
 import { codeOfRole, convertAlike, partsFor } from "../../plan/record/role-code.ts";
+import { attemptsOf } from "../../plan/releases/attempts.ts";
 import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { TODAY } from "../deployed/earlier-commits.ts";
@@ -18,8 +19,13 @@ export async function findCommitOfWriter(node: string, writer: Writer, fleet: Fl
   const isRewritten = writer.commit !== null || fleet.state.fleet.generation < writer.generation;
   const alwaysCompared = isRewritten ? MIN_COMMITS : 0;
 
+  // Neither is a commit that the node got earlier, as after a force-push that has dropped a second attempt.
+  const attempts = attemptsOf(fleet.observedState.rollouts, writer.unit);
+  const applied = new Set(attempts.filter((attempt) => names.includes(attempt.node)).map(({ commit }) => commit));
+
   for await (const { index, commit, state } of readMain(writer.unit, fleet)) {
-    if (index >= alwaysCompared && state.fleet.generation < writer.generation) break;
+    const mayBeRewritten = index < alwaysCompared && !applied.has(commit);
+    if (!mayBeRewritten && state.fleet.generation < writer.generation) break;
 
     const roles = names.flatMap((name) => assignmentIn(state, writer.unit, name) ?? []);
     if (roles.some((role) => isReleaseOf(role, node, writer, fleet))) return commit;

@@ -36,7 +36,9 @@ export function suggestRemedies(
 ): Advice {
   const failures = failed.flatMap(({ candidate: { node } }) => rollout?.failures.get(node) ?? []);
   if (failures.some(({ cause }) => cause.kind === "below-data")) return adviseBelowData(unit.id);
-  if (failures.some(({ cause }) => cause.hasOpened)) return adviseAfterOpening(unit.id);
+
+  const opened = failures.find(({ cause }) => cause.hasOpened);
+  if (opened !== undefined) return adviseAfterOpening(unit.id, opened.node, surroundings);
 
   const steps = usualRemedies(unit, failed, rollout, surroundings);
   const retry = steps.find((step) => step.do === "retry");

@@ -1,4 +1,4 @@
-import { stageOf } from "../../desired/stage-of.ts";
+import { stageNameOf, stageOf } from "../../desired/stage-of.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import {
   type Advice,
@@ -9,7 +9,7 @@ import {
 } from "../../model/next-step.ts";
 import type { Writer } from "../../model/node/release-record.ts";
 import { ownerOf, parseUnit } from "../../model/unit.ts";
-import { assignmentIn } from "../../units/assignment-in.ts";
+import { assignmentIn, nodeIn } from "../../units/assignment-in.ts";
 import { attemptsOf } from "../releases/attempts.ts";
 import { moveTo } from "./fleet-moves.ts";
 import { judgeMove, type Move } from "./judge-move.ts";
@@ -69,10 +69,14 @@ export function adviseRevertOfHeld(unit: string, changes: string): NextStep {
 }
 
 /** Advises on a release with `rollback_data` that has failed after it took requests. */
-export function adviseAfterOpening(unit: string): Advice {
+export function adviseAfterOpening(unit: string, name: string, { state }: RecordedFleet): Advice {
+  // The other stages run another release, or have no reason to lose their writes.
+  const node = state.fleet.stages.length > 1 ? nodeIn(state, name) : undefined;
+  const stage = node && stageNameOf(node, state);
+
   return [
     { do: "follow", text: "merge a corrected release, which keeps the data" },
-    { do: "roll-back-role", unit, withData: true, effect: DISCARDS_WRITES },
+    { do: "roll-back-role", unit, ...(stage && { stage }), withData: true, effect: DISCARDS_WRITES },
     { do: "retry", unit },
   ];
 }
@@ -94,6 +98,14 @@ export function adviseRestOfRollback(unit: string, without: readonly string[]): 
 export function adviseRollbackWithData(unit: string): NextStep {
   const before = "its data stays as it is; to restore it too: ";
   return { do: "roll-back-role", unit, withData: true, dryRun: true, before };
+}
+
+/** Offers a rollback that was accepted with its data, without that. The judge then asks about each closed release. */
+export function adviseRollbackWithoutData(unit: string, crossesRelease: boolean): NextStep {
+  const step = { do: "roll-back-role", unit, effect: "leaves the data as it is" } as const;
+  return crossesRelease
+    ? { ...step, allowsIrreversible: true, before: "if the earlier version can work with the data: " }
+    : step;
 }
 
 /** Corrects a request to go back. The command itself asks the judge before it changes anything. */

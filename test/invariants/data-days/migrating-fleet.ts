@@ -1,7 +1,9 @@
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { dataFilePath } from "../../../src/model/data/data-status.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
 import { FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
+import { editableText } from "../record-days/shop.ts";
 
 /** What a test changes. `stack` has further keys of the resource, and `services` further services or keys of them. */
 export interface MigratingOptions {
@@ -19,7 +21,7 @@ const CHECKED = { restart: "always", healthcheck: { test: "ready" } };
 
 /** A fleet in memory whose stack has a database, a job that migrates it, and an application. Tags are numbers. */
 export class MigratingFleet {
-  readonly desk = new FleetDesk([], {});
+  desk = new FleetDesk([], {});
   readonly options: MigratingOptions = {
     tag: "1",
     databaseTag: "17",
@@ -42,11 +44,23 @@ export class MigratingFleet {
     for (const name of Object.keys(stages)) {
       const node = debianNode({ name });
       node.engine.state = "running";
-      node.journal = [];
-      node.program = (_node, run) =>
-        run === "answers" && this.late.has(this.tagOn(name)) ? { exitCode: 1, output: "500" } : undefined;
-      this.desk.nodes.set(name, node);
+      this.#adopt(name, node);
     }
+  }
+
+  #adopt(name: string, node: MemoryNode): void {
+    node.journal = [];
+    node.program = (_node, run) =>
+      run === "answers" && this.late.has(this.tagOn(name)) ? { exitCode: 1, output: "500" } : undefined;
+    this.desk.nodes.set(name, node);
+  }
+
+  clone(): MigratingFleet {
+    const copy = new MigratingFleet({});
+    Object.assign(copy, { desk: this.desk.clone(), options: this.options, late: this.late });
+    for (const [id, tag] of this.#tags) copy.#tags.set(id, tag);
+    for (const [name, node] of copy.desk.nodes) copy.#adopt(name, node);
+    return copy;
   }
 
   crashes(tag: string): void {
@@ -80,9 +94,9 @@ export class MigratingFleet {
     const env = { TOKEN: { secret_ref: "env:TOKEN" } };
     const resource = { type: "compose", name: "shop", source: "shop", jobs: ["migrate"], env, ...stack };
     const manifest = (name: string, keys: object, resources: readonly object[]) => ({
-      [`host-roles/${name}.yaml`]: JSON.stringify({
+      [`host-roles/${name}.yaml`]: editableText({
         role: name,
-        version: name === "shop" ? String(this.#generation) : "1",
+        version: name === "shop" ? this.#generation : 1,
         description: "A role.",
         resources,
         ...keys,
@@ -96,9 +110,9 @@ export class MigratingFleet {
     this.desk.merge({});
     this.#generation++;
     this.desk.files = {
-      "roster/fleet.yaml": JSON.stringify({
+      "roster/fleet.yaml": editableText({
         version: "2",
-        generation: String(this.#generation),
+        generation: this.#generation,
         signatures: "off",
         drift: { heal: "true" },
         secrets: { env: ["KEY", "TOKEN"] },

@@ -9,6 +9,7 @@ import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { simulatedImageId } from "../../../src/simulation/stacks/memory-engine.ts";
 import { stopStack } from "../../../src/simulation/stacks/stack-operations.ts";
 import type { Answer } from "../../support/commands/rollout/fleet-desk.ts";
+import { advisedCommands, typeCommand } from "../../support/commands/rollout/type-command.ts";
 import { MigratingFleet, type MigratingOptions } from "./migrating-fleet.ts";
 
 const [UNIT, STACK] = ["role:shop", "compose:shop"];
@@ -30,27 +31,42 @@ class Data {
   readonly #snapshots = new Map<string, number>();
   #requested: string | undefined;
 
-  constructor(node: MemoryNode) {
+  readonly #refusingTags = new Set<number>();
+
+  constructor(node: MemoryNode, original?: Data) {
     this.#node = node;
     afterPush(node.engine.jobRuns, () => this.#migrate());
     afterPush(node.journal, ({ operation }) => operation.do === "own" && this.#follow(operation));
-    this.backUp();
+    if (original === undefined) this.backUp();
+    else this.#copy(original);
   }
 
-  backUp(): void {
-    this.#snapshots.set(sha256Hex(STACK), this.version);
-    this.#node.values.set(`images ${sha256Hex(STACK)}`, `image app app:${this.version}`);
+  #copy(original: Data): void {
+    Object.assign(this, original);
+    this.#requested = original.#requested;
+    for (const [id, version] of original.#snapshots) this.#snapshots.set(id, version);
+    for (const tag of original.#refusingTags) this.crashOnNewer(tag);
+  }
+
+  backUp(id = sha256Hex(STACK)): void {
+    this.#snapshots.set(id, this.version);
+    this.#node.values.set(`images ${id}`, `image app app:${this.version}`);
   }
 
   /** A request that has gone without an opening has been restored. */
   readRequest(): void {
     const file = this.#node.files.get(dataFilePath(STACK, "request"));
-    if (file === undefined) this.version = this.#snapshots.get(this.#requested) ?? this.version;
+    const restored = file === undefined ? this.#snapshots.get(this.#requested) : undefined;
+    if (restored !== undefined) {
+      this.backUp(sha256Hex(`replaced ${STACK}`));
+      this.version = restored;
+    }
     this.#requested = file && contentText(file.content).split(/\s/)[1];
   }
 
   /** Makes a version refuse a later schema. */
   crashOnNewer(tag: number): void {
+    this.#refusingTags.add(tag);
     const { crashing } = this.#node.engine;
     const get = crashing.get.bind(crashing);
     crashing.get = (id) => {
@@ -156,12 +172,17 @@ export class ReleaseDays {
   /** The tags of the commits whose rollout has completed. A revert returns to the newest before main. */
   readonly #verified = new Map<string, number>();
 
-  constructor(history: History) {
+  readonly #followed = new Set<string>();
+  readonly #isCopy: boolean;
+
+  constructor(history: History, original?: ReleaseDays) {
+    this.#isCopy = original !== undefined;
     this.#history = history;
-    this.fleet = new MigratingFleet(FLEETS[history[0]]);
+    this.fleet = original?.fleet.clone() ?? new MigratingFleet(FLEETS[history[0]]);
     this.desk = this.fleet.desk;
+    this.desk.commitOf = (count) => sha256Hex(String(count)).slice(0, 40);
     this.lastNode = [...this.desk.nodes.values()].at(-1);
-    for (const [name, node] of this.desk.nodes) this.#data.set(name, new Data(node));
+    for (const [name, node] of this.desk.nodes) this.#data.set(name, new Data(node, original?.#data.get(name)));
   }
 
   async play(): Promise<void> {
@@ -260,7 +281,39 @@ export class ReleaseDays {
       runAutomaticRollback(node);
     }
     for (const name of this.#data.keys()) this.#check(name, text);
+    if (!this.#isCopy) for (const advised of advisedCommands(text)) await this.#followOnCopy(advised);
     return text;
+  }
+
+  /** Runs an advised command once for each state of main and the machines. */
+  async #followOnCopy(command: string): Promise<void> {
+    const key = [command, this.desk.commitBefore(0), ...this.story.slice(-this.#data.size)].join();
+    if (this.#followed.has(key)) return;
+    this.#followed.add(key);
+
+    const copy = new ReleaseDays(this.#history, this);
+    const answer = await typeCommand(copy.desk, command);
+    try {
+      // Only a restore can read its snapshot, so it may still ask which images shall run. Each answer must then work.
+      if (
+        /^rollcall restore (?!.*--(to|keep-images) )/.test(command) &&
+        answer.document.error?.code === "other-images"
+      ) {
+        const choices = advisedCommands(answer.text);
+        expect(choices).not.toEqual([]);
+        for (const choice of choices) await this.#followOnCopy(choice);
+        return;
+      }
+      expect(answer.document.error, "an advised command was refused").toBeUndefined();
+      // The advice for these flags says that they start a release on other data.
+      if (/--allow-irreversible|--keep-images/.test(command)) return;
+
+      await copy.run(Promise.resolve(answer));
+      if (/^rollcall (rollout|revert) /.test(command)) await copy.run(copy.desk.reconcile());
+    } catch (error) {
+      this.story.push(`== on a copy: ${command}`, answer.text, ...copy.story);
+      throw error;
+    }
   }
 
   #check(name: string, text: string): void {
@@ -282,7 +335,7 @@ export class ReleaseDays {
       String(tag) === this.fleet.options.tag
     )
       this.#verified.set(main, tag);
-    if (!text.includes(`rollcall revert ${UNIT}`)) return;
+    if (this.#isCopy || !text.includes(`rollcall revert ${UNIT}`)) return;
     const earlier = [...this.#verified].flatMap(([commit, one]) => (commit === main ? [] : one));
     expect(Math.max(1, ...earlier), "a downgrade was advised").toBeGreaterThanOrEqual(data.version);
   }

@@ -19,6 +19,7 @@ export const EVENTS = {
   "failing new check": (days) => days.ship(days.newSetting("sick with a new check")),
   "unhealthy removal": (days) => days.ship({ ...days.newSetting("sick"), extras: Math.max(0, days.head.extras - 1) }),
   "earlier code": (days) => days.mergeEarlierCode(),
+  "newest code": (days) => days.shipNewestCode(),
   "renamed role": (days) => days.ship({ role: `${days.head.role}x` }),
   "unmerged release": (days) => days.applyUnmerged(),
   "force-push": (days) => days.dropLastCommit(),
@@ -137,6 +138,15 @@ export class RecordDays {
     if (this.#converter === "nothing") expect(hasWarned, "a role without data got a warning").toBe(false);
     if (hasWarned) this.#accept([earlier.code]);
     await this.#run(() => this.#reconcile());
+  }
+
+  /** Releases reverted code again. Once all nodes run it, the word for that revert no longer counts. */
+  async shipNewestCode(): Promise<void> {
+    const code = Math.max(...[...this.main.values()].map((release) => release.code));
+    if (code === this.head.code || code !== this.#newestCode) return;
+
+    await this.ship({ ...this.newSetting("good"), code });
+    if ([...this.running.values()].every((running) => running === code)) this.accepted.clear();
   }
 
   async applyUnmerged(): Promise<void> {

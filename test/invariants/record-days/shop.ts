@@ -71,6 +71,7 @@ export function filesOf(release: Release, converter: Converter, fleet: keyof typ
 /** `revert` can increment only a counter that is on a line of its own. */
 export function editableText(document: object): string {
   return Object.entries(document)
+    .filter(([, value]) => value !== undefined)
     .map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`)
     .join("");
 }

@@ -5,7 +5,8 @@ import type { Answer, FleetDesk } from "./fleet-desk.ts";
 export function advisedCommands(text: string): readonly string[] {
   const changing =
     /rollcall (?:revert|rollback|restore|apply|reconcile|rollout (?:retry|start|resume|promote))\b[^,;(\n]*/g;
-  return [...new Set(Array.from(text.matchAll(changing), ([command]) => command.split("  ")[0].trim()))];
+  const unwrapped = text.replace(/(rollcall rollout \w+)\n +/g, "$1 ");
+  return [...new Set(Array.from(unwrapped.matchAll(changing), ([command]) => command.split("  ")[0].trim()))];
 }
 
 const WITH_VALUE = ["reason", "to", "stage", "snapshot", "from", "unit"];
@@ -17,6 +18,7 @@ const SWITCHES = [
   "empty",
   "as-is",
   "main-rewritten",
+  "dry-run",
 ];
 const OPTIONS = Object.fromEntries([
   ...WITH_VALUE.map((name) => [name, { type: "string" }]),
@@ -48,6 +50,7 @@ export function typeCommand(desk: FleetDesk, command: string): Promise<Answer> {
         to,
         stage,
         allowsIrreversible: values["allow-irreversible"],
+        dryRun: values["dry-run"],
         withData: values["with-data"],
       });
     default:
