@@ -155,7 +155,7 @@ async function runOpened(
   // After a repetition, the data may have returned with the first request.
   const leavesData = returned.data.length === 0 && further === null;
   const offersData = rollbacks
-    .filter((rollback) => leavesData && crossesSavedData(rollback, state))
+    .filter((rollback) => leavesData && rollback.request.irreversible.length > 0 && crossesSavedData(rollback, state))
     .map(({ unit }) => unit);
   const result = rollbackResult(own, ran, { preview, preparesRevert, further, data: returned.data, offersData });
   if (result.exitCode === EXIT.ok) notify("completed");

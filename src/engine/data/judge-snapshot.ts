@@ -50,3 +50,16 @@ export async function judgeCommands(
 export function declaredRole(role: RoleData["role"], { work }: ObservedNode): RoleData["role"] {
   return work.everyRole.find(({ unit }) => unit === role.unit) ?? role;
 }
+
+/** Asks the judge whether the earlier release that a node is to get may start on the data that it has now. */
+export async function judgePresentData(
+  role: RoleData["role"],
+  observed: ObservedNode,
+  fleet: FleetHistory,
+): Promise<Judgment> {
+  const move = {
+    ...moveTo(declaredRole(role, observed), observed.work.node.name, "return", fleet.state),
+    generation: 0,
+  };
+  return judgeMove(move, await withHistoryOfMove(move, fleet), observed.facts);
+}

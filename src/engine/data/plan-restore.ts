@@ -20,7 +20,7 @@ import { dataOf, firstStartOf, type RoleData } from "../../units/node-data.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { FleetHistory } from "../releases/fleet-history.ts";
 import type { DataSource } from "./data-source.ts";
-import { declaredRole, judgeCommands, judgeSnapshot } from "./judge-snapshot.ts";
+import { declaredRole, judgeCommands, judgePresentData, judgeSnapshot } from "./judge-snapshot.ts";
 import type { NodeRepository } from "./node-repository.ts";
 import { type PlannedRestore, type RestoreOrder, refusal, stepAfterFailure, stepOf } from "./restore-order.ts";
 import { needsSnapshot, refuseEmptySelection } from "./select-data.ts";
@@ -249,6 +249,27 @@ export async function refuseLaterCommands(
     "starts the earlier release, which must be able to work with the rest",
   );
   throw refusal("other-images", `${describeObjections(judgment)}, and only ${set.name} goes back`, [accept]);
+}
+
+/** Canceling only the restore of a rollback would start its earlier release on the later data. */
+export async function refuseHalfRollback(
+  order: RestoreOrder,
+  { role, set }: RoleData,
+  { observed, history }: Pick<RestoreSetting, "observed" | "history">,
+): Promise<void> {
+  if (!dataStatusOf(set.name, observed.facts).request?.includes(IS_ROLLBACK)) return;
+
+  const judgment = await judgePresentData(role, observed, history);
+  if (judgment.verdict === "allowed") return;
+
+  throw refusal(
+    "other-images",
+    `${role.unit} is returning to an earlier release, but ${describeObjections(judgment)}`,
+    [
+      stepOf({ ...order, isEmpty: false }, "finishes the rollback with its data"),
+      { do: "start", unit: role.unit, effect: "gives up the rollback; then repeat your command" },
+    ],
+  );
 }
 
 function refuseUnknownSnapshot(order: RestoreOrder, { role, set }: RoleData, { repository }: SnapshotList): Error {

@@ -22,7 +22,13 @@ import { SourceDrain } from "./drain-source.ts";
 import { chooseRestoredRelease, type SavedCode } from "./find-release.ts";
 import { isWrittenByCommands } from "./judge-snapshot.ts";
 import { NodeRepository } from "./node-repository.ts";
-import { planRestore, type RestoreSetting, refuseLaterCommands, withoutSnapshot } from "./plan-restore.ts";
+import {
+  planRestore,
+  type RestoreSetting,
+  refuseHalfRollback,
+  refuseLaterCommands,
+  withoutSnapshot,
+} from "./plan-restore.ts";
 import { previewRoom } from "./preview-room.ts";
 import {
   orderWords,
@@ -271,6 +277,9 @@ export class NodeRestore {
     repository: NodeRepository,
   ): Promise<RestoreResult> {
     this.#refuseHeldRoles(selected, observed, true);
+    const history = { ...this.#fleet, observedState: this.#fleet.recorder.observedState };
+    for (const data of selected) await refuseHalfRollback(this.#order, data, { observed, history });
+
     await this.#logRequest();
     await repository.send(selected.map(({ set }) => runBackupCommand({ command: "accept", names: [set.name] })));
     const planned = selected.map(withoutSnapshot);

@@ -5,8 +5,9 @@ import { type Snapshot, shortSnapshotId } from "../../model/data/snapshot.ts";
 import { recommendCommand } from "../../model/next-step.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { describeOtherImages } from "../../plan/data/choose-snapshot.ts";
+import { markerOf } from "../../plan/fleet/plan-context.ts";
 import { describeObjections } from "../../plan/record/judge-move.ts";
-import { adviseRollbackWithoutData, restoreStep } from "../../plan/record/return-advice.ts";
+import { restoreStep } from "../../plan/record/return-advice.ts";
 import type { RoleRollback } from "../../plan/rollback/role-rollback.ts";
 import { type DataSet, isSavedBefore, storageOf } from "../../resources/data/data-set.ts";
 import { dataStatusOf, requestedSnapshot } from "../../resources/data/node-records.ts";
@@ -44,7 +45,7 @@ export async function planDataRollback(
   const oldest = generations.length === 0 ? 0 : Math.min(...generations);
 
   const planned: ReturningData[] = [];
-  let crossesRelease = false;
+  let hasUnfinishedRelease = false;
   for (const [name, { from, to }] of pins) {
     const node = nodeIn(fleet.state, name);
     if (from === null || node === undefined) continue;
@@ -54,13 +55,16 @@ export async function planDataRollback(
     for (const { set } of dataIn(later, unit, name)) {
       const target = dataIn(earlier, unit, name).find((one) => one.set.name === set.name);
       if (target === undefined || !isSavedBefore(target.set, set)) continue;
-      crossesRelease = true;
+      hasUnfinishedRelease ||= markerOf(unit, name, fleet.recorder)?.result === "begun";
       planned.push(...(await planOne(node, target, since, fleet, run)));
     }
   }
-  if (planned.length > 0) return planned;
+
+  // A node may have undone such a release by itself, so that only its role has to return.
+  if (planned.length > 0 || hasUnfinishedRelease) return planned;
+
   const message = `${unit} has no data to roll back: it is back already, or no release since has saved it with rollback_data`;
-  throw refusal("nothing-to-restore", message, [adviseRollbackWithoutData(unit, crossesRelease)]);
+  throw refusal("nothing-to-restore", message, "to leave the data as it is, repeat the command without --with-data");
 }
 
 /** Returns the image that rollcall has last given each service on the node. */

@@ -45,7 +45,10 @@ export async function listChoices(asked: RollbackAsked, fleet: MergedFleet): Pro
   return offerChoices(roles, asked, async (choice) => {
     const own = roles.filter(({ unit }) => choice.units.includes(unit));
     const result = await prepareRoles(own, choice, fleet).catch(refusalOf);
-    return "code" in result ? result : null;
+    if ("code" in result) return result;
+
+    const lacksData = choice.withData === true && !result.some(({ canReturnData }) => canReturnData);
+    return lacksData ? { code: "nothing-to-restore", message: "no data goes back" } : null;
   });
 }
 

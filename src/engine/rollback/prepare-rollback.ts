@@ -20,6 +20,8 @@ export interface PreparedRollback {
   readonly event: Extract<RolloutEventBody, { event: "rollback-requested" }>;
   /** Set if it only finishes a rollback whose hold has already ended. */
   readonly hasEnded: boolean;
+  /** Whether it undoes a release whose data can go back. */
+  readonly canReturnData: boolean;
 }
 
 /**
@@ -72,6 +74,7 @@ export async function prepareRollback(
     unit: unit.id,
     log,
     hasEnded: isContinued && earlier.endedBy !== null,
+    canReturnData: canReturnData(reviewed),
     event: {
       event: "rollback-requested",
       number: (last?.request.number ?? 0) + 1,
@@ -255,13 +258,17 @@ function irreversibleSteps({ withData }: RollbackAsked, reviewed: ReviewedMoves)
   return withData ? reviewed.irreversibleWithData : reviewed.irreversible;
 }
 
+function canReturnData({ irreversible, irreversibleWithData }: ReviewedMoves): boolean {
+  return irreversibleWithData.length < irreversible.length;
+}
+
 function refuseUnsafe(
   unit: string,
   asked: RollbackAsked,
   reviewed: ReviewedMoves,
   isContinued: boolean,
 ): RollbackRefusal | null {
-  const { unrestorable, irreversibleWithData, stays } = reviewed;
+  const { unrestorable, stays } = reviewed;
   const irreversible = irreversibleSteps(asked, reviewed);
   if (unrestorable.length > 0)
     return {
@@ -275,14 +282,18 @@ function refuseUnsafe(
     return { code: NOTHING_TO_ROLL_BACK, message: `nothing of ${unit} can go back: ${stays.join("; ")}` };
   if (irreversible.length === 0 || asked.allowsIrreversible) return null;
 
-  const override = commandOf({ ...asked, allowsIrreversible: true });
+  const override = commandOf({
+    ...asked,
+    allowsIrreversible: true,
+    withData: asked.withData === true && canReturnData(reviewed),
+  });
   const withData = { ...commandOf({ ...asked, withData: true }), effect: DISCARDS_WRITES };
   return {
     code: "irreversible-release",
     message: `the release of ${unit} has a step without rollback: ${irreversible.join("; ")}`,
     hint: [
       { ...override, before: "if the earlier version can work with the result: " },
-      ...(irreversibleWithData.length < irreversible.length ? [withData] : []),
+      ...(!asked.withData && canReturnData(reviewed) ? [withData] : []),
     ],
   };
 }

@@ -5,6 +5,7 @@ import { type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts"
 import { isAwaiting } from "../../resources/data/awaited-data.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import { restoreStep } from "../record/return-advice.ts";
+import { rollbacksByUnit } from "../rollback/rollback-log.ts";
 import type { PendingCause } from "../status/pending-target-context.ts";
 
 /** Returns the item for whose data a unit waits on the reported node, whatever version it was compared with. */
@@ -26,15 +27,39 @@ export function awaitsData({ next, cells }: Pick<UnitPlan, "next" | "cells">): b
   return isIdle && cells.some((cell) => cell.state === "pending" && cell.reason === "data-missing");
 }
 
-export function awaitingCause(unit: string, node: string, item: RecordedItem): PendingCause {
-  const { awaits_data: name, reasons, from } = item.action_to_apply.params ?? {};
+export function awaitingCause(
+  unit: string,
+  node: string,
+  item: RecordedItem,
+  observedState: ObservedState,
+): PendingCause {
+  const params = item.action_to_apply.params ?? {};
+  const { awaits_data: name, reasons, from } = params;
+  // The earlier release cannot keep the data that is there.
+  const mustFinish = params.has_files === true && isReturning(unit, node, observedState);
   const why = Array.isArray(reasons) ? `: ${reasons[1]}` : "";
   return {
     reason: "data-missing",
     since: item.discovered_at ?? null,
     detail: `waits for the data of ${name}${why}`,
-    advice: awaitingAdvice(unit, node, item.action_to_apply.params ?? {}, typeof from === "string" ? from : null),
+    advice: awaitingAdvice(
+      unit,
+      node,
+      { ...params, ...(mustFinish && { is_unfinished: true }) },
+      typeof from === "string" ? from : null,
+    ),
   };
+}
+
+function isReturning(unit: string, node: string, observedState: ObservedState): boolean {
+  const [last] = rollbacksByUnit(observedState).get(unit) ?? [];
+  const pin =
+    last?.endedBy === "operator" ? undefined : last?.request.pins.find((candidate) => candidate.node === node);
+  const marker = observedState.states.get(node)?.markers.find((candidate) => candidate.unit === unit);
+  if (!pin?.from || marker === undefined) return false;
+
+  const isUnfinished = marker.digest === pin.to.digest && marker.result !== "converged";
+  return marker.run_id === pin.visit || isUnfinished;
 }
 
 function awaitingAdvice(

@@ -69,14 +69,34 @@ export function adviseRevertOfHeld(unit: string, changes: string): NextStep {
 }
 
 /** Advises on a release with `rollback_data` that has failed after it took requests. */
-export function adviseAfterOpening(unit: string, name: string, { state }: RecordedFleet): Advice {
-  // The other stages run another release, or have no reason to lose their writes.
-  const node = state.fleet.stages.length > 1 ? nodeIn(state, name) : undefined;
-  const stage = node && stageNameOf(node, state);
+export function adviseAfterOpening(unit: string, name: string, { state, observedState }: RecordedFleet): Advice {
+  const node = nodeIn(state, name);
+  const stage = node === undefined ? null : stageNameOf(node, state);
+  const verifiedOn = (other: string): string | undefined =>
+    observedState.states.get(other)?.markers.find((marker) => marker.unit === unit)?.proved?.unit_digest;
 
+  // A restore may have brought the earlier release back since.
+  const declared = state.roles.get(ownerOf(unit))?.digest;
+  const hasRelease = releaseOn(name, unit, observedState).present?.digest === assignmentIn(state, unit, name)?.digest;
+
+  // A node that has missed its stage's last release has no snapshot of that.
+  const known = [undefined, verifiedOn(name), declared];
+  const peers = state.nodes.filter(
+    (peer) => stageNameOf(peer, state) === stage && assignmentIn(state, unit, peer.name),
+  );
+  const hasSnapshot = peers.every((peer) => known.includes(verifiedOn(peer.name)));
+
+  // The other stages run another release, or have no reason to lose their writes.
+  const rollback: NextStep = {
+    do: "roll-back-role",
+    unit,
+    ...(stage !== null && { stage }),
+    withData: true,
+    effect: DISCARDS_WRITES,
+  };
   return [
     { do: "follow", text: "merge a corrected release, which keeps the data" },
-    { do: "roll-back-role", unit, ...(stage && { stage }), withData: true, effect: DISCARDS_WRITES },
+    ...(hasRelease && hasSnapshot ? [rollback] : []),
     { do: "retry", unit },
   ];
 }
@@ -98,14 +118,6 @@ export function adviseRestOfRollback(unit: string, without: readonly string[]): 
 export function adviseRollbackWithData(unit: string): NextStep {
   const before = "its data stays as it is; to restore it too: ";
   return { do: "roll-back-role", unit, withData: true, dryRun: true, before };
-}
-
-/** Offers a rollback that was accepted with its data, without that. The judge then asks about each closed release. */
-export function adviseRollbackWithoutData(unit: string, crossesRelease: boolean): NextStep {
-  const step = { do: "roll-back-role", unit, effect: "leaves the data as it is" } as const;
-  return crossesRelease
-    ? { ...step, allowsIrreversible: true, before: "if the earlier version can work with the data: " }
-    : step;
 }
 
 /** Corrects a request to go back. The command itself asks the judge before it changes anything. */

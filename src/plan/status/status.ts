@@ -147,7 +147,7 @@ function pendingCell(
   // Avoid object spread here, because this runs for every node of every unit and spreading would dominate the cost.
   const awaiting = target.action === "converge" && findAwaitingItem(unit.id, observedState.reports.get(node.name));
   const { reason, since, detail, advice } = awaiting
-    ? awaitingCause(unit.id, node.name, awaiting)
+    ? awaitingCause(unit.id, node.name, awaiting, observedState)
     : withUnrepairableCause(pendingCause(known), proof, node.name);
   return { node: node.name, unit: unit.id, state: "pending", reason, since, detail, advice };
 }

@@ -67,3 +67,15 @@ it.each(Array.from({ length: isDeep ? 40 : 2 }, (_, index) => index + 1))(
     expect(referenced.story).toEqual(copied.story);
   },
 );
+
+it("the restore of an interrupted rollback can be canceled only together with that rollback", async () => {
+  const days = new ReleaseDays(["one node", "plain"]);
+  await days.ship({});
+  for (const event of ["good release", "script dies at step 1", "rollback --with-data"]) await EVENTS[event](days);
+  const keepData = () => days.run(days.desk.restore("n1", { unit: "role:shop", isEmpty: true }));
+
+  expect(await keepData()).toContain("gives up the rollback");
+  await days.desk.signal("start", "role:shop", { reason: "it is correct" });
+  await keepData();
+  expect([days.fleet.tagOn("n1"), days.fleet.hasRequest("n1")], days.story.join("\n")).toEqual(["2", false]);
+});

@@ -169,7 +169,7 @@ export class ReleaseDays {
   readonly #history: History;
   readonly #data = new Map<string, Data>();
   #count = 1;
-  /** The tags of the commits whose rollout has completed. A revert returns to the newest before main. */
+  /** The tags of the commits whose rollout has completed. */
   readonly #verified = new Map<string, number>();
 
   readonly #followed = new Set<string>();
@@ -263,7 +263,8 @@ export class ReleaseDays {
       if (!this.fleet.hasRequest(name)) continue;
       const text = await this.run(this.desk.restore(name));
       // A rollback that was killed before it was recorded has changed nothing, and can be given up.
-      if (text.includes("other-images") && this.fleet.tagOn(name) !== undefined)
+      const hasBegun = this.desk.nodes.get(name).files.get(dataFilePath(STACK, "begun")) !== undefined;
+      if (text.includes("other-images") && !hasBegun)
         await this.run(this.desk.restore(name, { unit: UNIT, isEmpty: true }));
     }
   }
@@ -307,6 +308,9 @@ export class ReleaseDays {
       expect(answer.document.error, "an advised command was refused").toBeUndefined();
       // The advice for these flags says that they start a release on other data.
       if (/--allow-irreversible|--keep-images/.test(command)) return;
+      // Stages can return to different releases. The revert then only writes files, and warns against their merge.
+      if (/may start older code on newer data.*which was rolled back/s.test(answer.text)) return;
+      if (command === `rollcall revert ${UNIT}`) copy.#checkRevert();
 
       await copy.run(Promise.resolve(answer));
       if (/^rollcall (rollout|revert) /.test(command)) await copy.run(copy.desk.reconcile());
@@ -335,8 +339,12 @@ export class ReleaseDays {
       String(tag) === this.fleet.options.tag
     )
       this.#verified.set(main, tag);
-    if (this.#isCopy || !text.includes(`rollcall revert ${UNIT}`)) return;
-    const earlier = [...this.#verified].flatMap(([commit, one]) => (commit === main ? [] : one));
-    expect(Math.max(1, ...earlier), "a downgrade was advised").toBeGreaterThanOrEqual(data.version);
+  }
+
+  /** Reads the tag that a revert has written. */
+  #checkRevert(): void {
+    const tag = Number(/app:(\d+)/.exec(this.desk.files["host-roles/shop/files/shop/compose.yaml"])[1]);
+    for (const [name, { version }] of this.#data)
+      if (!this.fleet.hasRequest(name)) expect(tag, "a downgrade was advised").toBeGreaterThanOrEqual(version);
   }
 }
