@@ -26,6 +26,7 @@ export function adviseRevertOfFailure(unit: string, fleet: RecordedFleet): NextS
   if (hasOnlyFailedBefore(unit, fleet)) return { do: "follow", text: "merge a corrected release" };
 
   const reverted = fleet.state.codeHistories?.get(unit)?.reverted;
+  if (reverted === null && repeatsEarlierVersion(unit, fleet)) return CORRECT_RELEASE;
   if (!reverted) return hasUnverifiedWriter(unit, fleet) ? CORRECT_RELEASE : { do: "revert", unit };
 
   const { generation, byNode } = reverted;
@@ -151,6 +152,14 @@ function hasOnlyFailedBefore(unit: string, { state, observedState }: RecordedFle
   const lastStage = byStage.get(Math.max(...byStage.keys())) ?? [];
   const names = new Set(lastStage.flatMap(({ name, aliases }) => [name, ...aliases]));
   return !earlier.some(({ node, result }) => result === "verified" && names.has(node));
+}
+
+/** `revert` refuses to undo a revert, unless there is a verified release to return to. */
+function repeatsEarlierVersion(unit: string, { state, observedState }: RecordedFleet): boolean {
+  const declared = state.roles.get(ownerOf(unit))?.digest;
+  return attemptsOf(observedState.rollouts, unit)
+    .filter(({ result, unitDigest }) => result === "verified" && unitDigest !== declared)
+    .some(({ node, digest }) => assignmentIn(state, unit, node)?.digest === digest);
 }
 
 /** If the release that a revert restores is unknown, as in a shallow clone or after a rename, it counts as below such a writer. */
