@@ -73,8 +73,9 @@ describe("a release that also changes its storage", () => {
     ...more,
   });
 
-  async function release(code: number, services: object, keys: object = {}, more: object = {}): Promise<string> {
-    const resources = [{ type: "compose", name: "wiki", source: "wiki", rollback_data: true, ...keys }];
+  async function release(code: number, services: object, uses: object = {}, more: object = {}): Promise<string> {
+    const storage = { "/mnt/media": "external", ...uses };
+    const resources = [{ type: "compose", name: "wiki", source: "wiki", rollback_data: true, data: storage }];
     const role = { role: "wiki", description: "A wiki.", rollout: { health_timeout: "1s" }, resources };
     const compose = { services, volumes: { pages: {}, redis: {}, valkey: {}, index: {} } };
     const own = {
@@ -105,7 +106,7 @@ describe("a release that also changes its storage", () => {
     const added = ["./old:/data/old", "./plugins:/data/plugins", "index:/data/index"];
     const services = { app: service("bad", [...FIRST, ...added], named), redis: service("1", ["redis:/data/cache"]) };
     const shipped = { "host-roles/wiki/files/wiki/plugins/settings": "on\n" };
-    expect(await release(1, services, { data: { "/mnt/media": "include" } }, shipped)).toContain("and was rolled back");
+    expect(await release(1, services, { "/mnt/media": "include" }, shipped)).toContain("and was rolled back");
     expect((await schemas()).split("\n")).toEqual([
       "wiki_index/_data",
       "wiki_pages/_data 1 1",
@@ -118,7 +119,7 @@ describe("a release that also changes its storage", () => {
 
   it("does not begin if a new mount contains existing data", async () => {
     const services = { app: service("2", [...FIRST, "/var/lib/docker/volumes:/volumes"], named) };
-    const refusal = await release(1, services, { data: { "/var/lib/docker/volumes": "include" } });
+    const refusal = await release(1, services, { "/var/lib/docker/volumes": "include" });
     expect(refusal).toContain("a new mount contains wiki_pages");
   });
 
