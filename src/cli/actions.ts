@@ -43,6 +43,7 @@ export function addActionCommands(program: Command, run: ActionWrapper): void {
         return runAction(fleet, { action: restartAction(flags.service ?? []), unit, nodes }, flags);
       }),
     );
+
   withActionOptions(program.command("reboot"))
     .description("reboot nodes in waves, with drains and health checks; applies nothing")
     .argument("<nodes...>", "node names or aliases")
@@ -109,6 +110,7 @@ function addDataCommands(program: Command, run: ActionWrapper): void {
           allowsMissing: flags.allowMissing,
           keepsImages: flags.keepImages,
         };
+
         const caller = await fleet.caller();
         return fleet.untilInterrupted((ports) => runRestore({ ...fleet, ...ports }, { ...options, ...caller }));
       }),

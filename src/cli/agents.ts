@@ -89,12 +89,15 @@ export function addAgentEdits(node: Command, run: ActionWrapper): void {
       run(async ({ editor }, host: string, which: string, ...rest: unknown[]) => {
         const { runAgentEdit } = await import("../commands/roster/agent-edit.ts");
         const words = Array.isArray(rest[0]) ? (rest[0] as string[]) : word === undefined ? [] : [word];
-        const { generation = null } = rest.find((one) => !Array.isArray(one)) as { generation?: number | null };
+        const { generation = null } = rest.find((argument) => !Array.isArray(argument)) as {
+          generation?: number | null;
+        };
         return runAgentEdit(editor, does, { node: host, agent: which, words, generation });
       }),
     );
   };
   verb("add", "add", "add an agent: launch.command=… is how it is started");
+
   verb("set", "set", "change fields of an agent");
   verb("remove", "remove", "remove an agent: the next run stops it and removes its files");
   verb("start", "set", "declare it running, also after a reboot", "desired_state=running");

@@ -62,6 +62,7 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
         return runCiPullRequest(await inWorkflow(fleet, command), { fromRun, scheduleMs: schedule, ...rehearsal });
       }),
     );
+
   verb("rehearse", "try a pull request on throwaway machines, in a job without keys")
     .addOption(engineOption())
     .action(
@@ -75,6 +76,7 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
         );
       }),
     );
+
   verb("reconcile", "the merge run: compare with the reviewed plan, apply, report on GitHub")
     .option(...BUDGET_OPTION)
     .option("--accept-escalation <reason>", "allow changes that were not reviewed")
@@ -102,12 +104,14 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
           const { runCiAfterCancel } = await import("../commands/ci/merge/after-cancel.ts");
           return runCiAfterCancel(ports, options.schedule ?? null);
         }
+
         if (options.shard !== undefined) {
           const { runShard } = await import("../commands/ci/shards/shard.ts");
           const { readJobArtifact } = await import("../adapters/files/job-artifacts.ts");
           const text = await readJobArtifact(handed, options.shard);
           return ports.untilInterrupted((nodes) => runShard({ ...ports, ...nodes }, text));
         }
+
         const replan = async (units: readonly string[]): Promise<void> => {
           if (!options.replan) return;
           const { replanInRun } = await import("../commands/ci/plan/replan-overlaps.ts");
@@ -119,11 +123,13 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
           const asked = { instead: options.instead, answerTo: options.answerTo ?? null, actor };
           return runRequestedCommand({ ...ports, replan }, asked, ports);
         }
+
         const { runCiReconcile } = await import("../commands/ci/merge/reconcile.ts");
         const { requestAuthorOf } = await import("../commands/ci/comment/requested-command.ts");
         const { budget = null, mainRewritten: rewritten } = options;
         const acceptEscalation =
           options.acceptEscalation ?? deprecatedVariable("ROLLCALL_ACCEPT_ESCALATION", "--accept-escalation") ?? null;
+
         const takeOver = options.takeOverLock ?? deprecatedVariable("ROLLCALL_TAKE_OVER_LOCK", "--take-over-lock");
         const reasons = { takeOverLock: takeOver !== undefined, mainRewritten: rewritten !== undefined };
         const lock = { ...reasons, reason: takeOver ?? rewritten ?? null, ...(await fleet.caller()) };
@@ -143,6 +149,7 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
         return ports.untilInterrupted((nodes) => runCiReconcile({ ...ports, ...nodes, replan }, request));
       }),
     );
+
   verb("audit", "check the whole fleet, read-only, and report in one issue").action(
     run(async (fleet, _options: object, command: Command) => {
       const { runCiAudit } = await import("../commands/ci/audit.ts");
@@ -150,6 +157,7 @@ export function addCiCommands(program: Command, run: ActionWrapper): void {
       return ports.overNodes((open) => runCiAudit({ ...ports, open }));
     }),
   );
+
   verb("comment", "run the /rollcall command in the event's comment, and reply to it")
     .option(...SCHEDULE)
     .option("--live", "post a live plan (second job, with the key to the nodes)", false)
@@ -203,12 +211,14 @@ async function inWorkflow(fleet: FleetContext, command: Command) {
   const { eventDefaultBranch, workflowEvent, workflowRun } = await import("../adapters/github/workflow-run.ts");
   const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
   const { output = null, json } = command.optsWithGlobals<{ output?: string; json: boolean }>();
+
   const setup = forgeFromEnvironment(originalEnvironment());
   const { repositoryPrefixOf } = await import("../adapters/git/git-directory.ts");
   const { setOriginHead } = await import("../adapters/git/git-lineage.ts");
   const { trustWorkspace } = await import("../adapters/git/trust-workspace.ts");
   trustWorkspace(fleet.directory, process.env);
   await setOriginHead(fleet.directory, eventDefaultBranch() ?? "main");
+
   const run = workflowRun({ directory: output, quiet: json, prefix: repositoryPrefixOf(fleet.directory) });
   return {
     ...createFleetContext(fleet.directory, run.mask, command),

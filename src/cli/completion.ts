@@ -102,6 +102,7 @@ function fish(commands: readonly CompletionCommand[]): string {
     const names = next.map(({ name }) => name).join(" ");
     const first = path.length === 0 ? ["__fish_use_subcommand"] : [...seen, `not __fish_seen_subcommand_from ${names}`];
     const when = quoted(first.join("; and "));
+
     return [
       ...next.map(({ name, description }) => `complete -c rollcall -f -n ${when} -a ${name} -d ${quoted(description)}`),
       ...lists.map((list) => `complete -c rollcall -n ${quoted(seen.join("; and "))} -a ${quoted(`(${list})`)}`),

@@ -70,6 +70,7 @@ export function createFleetContext(
     const secrets = createRunSecrets({ root: directory, environment: originalEnvironment(), onSecret }, commits);
     const progress = await terminalProgress(process.stderr);
     const fetcher = createDownloader();
+
     const way = { knownHostsFile: `${directory}/roster/known_hosts`, environment: originalEnvironment(), ...more };
     const transport = withMaskedFailures(await sshTransport(way), secrets);
     try {

@@ -14,11 +14,15 @@ function textAt(path: string): string | undefined {
 export function readForeignManifest(path: string, templates: string | undefined): ForeignManifest | undefined {
   const text = textAt(path);
   if (text === undefined) return undefined;
+
   const beside = dirname(resolve(path));
   const root = join(beside, "../..");
   const above = basename(dirname(beside)) === "upgrades" ? [join(root, basename(beside)), root] : [];
   const directories =
-    templates === undefined ? [beside, ...above].flatMap((one) => [join(one, "templates"), one]) : [templates];
+    templates === undefined
+      ? [beside, ...above].flatMap((directory) => [join(directory, "templates"), directory])
+      : [templates];
+
   return {
     path,
     content: textContent(text),

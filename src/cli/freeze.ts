@@ -26,6 +26,7 @@ export function addFreezeCommands(program: Command, run: ActionWrapper): void {
         const { runFreeze } = await import("../commands/freeze/freeze.ts");
         const { mergedWorkflowFiles } = await import("../adapters/git/git-repository.ts");
         const workflows = () => mergedWorkflowFiles(fleet.directory);
+
         const request = {
           reason: reason ?? null,
           until: until ?? null,

@@ -34,6 +34,7 @@ export function addWorkflows(program: Command, run: ActionWrapper): void {
         const { directory, repository } = fleet;
         const version = program.version() ?? "";
         const hasOrigin = (await repository.remote()) !== null;
+
         const bundled =
           options.action === undefined && __ROLLCALL_ACTION__ === "" ? await bundledAction(fleet, version) : null;
         return runWorkflows(fleet, {
@@ -52,11 +53,13 @@ export function addWorkflows(program: Command, run: ActionWrapper): void {
             const isLocal = async () => (await resolveCommit(directory, `refs/heads/${observedBranch}`)) !== undefined;
             const notes = bundled === null ? [] : [`the action is on origin as the tag ${await bundled.push()}`];
             if (!hasOrigin || !(await isLocal())) return notes;
+
             // In an empty repository, GitHub would make the observed branch the default one.
             if ((await repository.main()) === null) {
               const hint = "run git push -u origin HEAD, then this command again";
               throw new RefusedError({ code: "no-main-branch", message: "origin has no default branch yet", hint });
             }
+
             // Reading the store has the side effect of moving local-only observed state to the remote.
             await fleet.store(observedBranch).read();
             const both = `origin has its own branch ${observedBranch}, which runs will use; the local one was not pushed`;
@@ -133,12 +136,15 @@ export function addGitHubSetup(program: Command, run: ActionWrapper): void {
         const { repository, editor, directory } = fleet;
         const sshKey = options.sshKey === undefined ? null : await readSshKey(options.sshKey);
         if (sshKey !== null && typeof sshKey !== "string") return refused(sshKey, EXIT.usage);
+
         const ageKey = options.ageKey === undefined ? null : await readAgeKey(options.ageKey);
         if (ageKey !== null && "code" in ageKey) return refused(ageKey, EXIT.usage);
+
         // The full remote name is used, so that a key never goes to a repository of the same name on another host.
         const GITHUB_REPOSITORY = originalEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
         const setup = forgeFromEnvironment({ ...originalEnvironment(), GITHUB_REPOSITORY });
         if (setup.kind === "problem") return refused(setup, EXIT.failed);
+
         const main = await repository.main();
         const mergedWorkflow = async (file: string) =>
           (main && (await tryGit(directory, "cat-file", "blob", `${main.commit}:.github/workflows/${file}`))) ?? "";

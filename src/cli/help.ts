@@ -80,6 +80,7 @@ export function addHelp(program: Command): void {
       if (options.all) program.configureHelp(FULL_HELP);
       findCommand(program, names).help();
     });
+
   groupCommands(program);
   program.configureHelp({ formatHelp: formatEverydayHelp });
 }
@@ -87,7 +88,7 @@ export function addHelp(program: Command): void {
 /** Follows the names down the tree of commands. Words after a command without subcommands are its arguments. */
 function findCommand(command: Command, [name, ...rest]: readonly string[]): Command {
   if (name === undefined || command.commands.length === 0) return command;
-  const next = command.commands.find((one) => [one.name(), ...one.aliases()].includes(name));
+  const next = command.commands.find((command) => [command.name(), ...command.aliases()].includes(name));
   return next === undefined ? command.error(`unknown command '${name}'`) : findCommand(next, rest);
 }
 

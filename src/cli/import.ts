@@ -58,14 +58,17 @@ export function addImportCommands(program: Command, run: ActionWrapper): void {
         if (paths[0] === undefined) return usage("specify a playbook or a role");
         if (missing !== undefined) return usage(`${missing} does not exist`);
         if (settings.some((setting) => setting.length === 0)) return usage("-e takes NAME=VALUE");
+
         const { DISTRIBUTION_NAMES, factsOfSystem } = await import("../tools/ansible-import/playbooks/systems.ts");
         if (flags.system?.some((name) => factsOfSystem(name) === undefined))
           return usage(`--system takes NAME or NAME-VERSION, where NAME is one of ${DISTRIBUTION_NAMES.join(", ")}`);
+
         const { ansibleSource } = await import("../adapters/files/ansible-source.ts");
         const { readInventoryFiles } = await import("../adapters/files/inventory-files.ts");
         const { runImportPlaybooks } = await import("../tools/ansible-import/commands/import-playbooks.ts");
         const { vaultReader } = await import("../adapters/files/ansible-vault.ts");
         const { variableNames } = await import("../tools/ansible-import/inventory/vault-names.ts");
+
         const source = ansibleSource(dirname(paths[0]), [...(flags.rolesPath ?? []), ...new Set(roles.map(dirname))]);
         const configured = playbooks.length === 0 ? [] : (source.settings.get("inventory")?.split(",") ?? []);
         const inventories = flags.inventory ?? configured.map((path) => resolve(source.root, path.trim()));

@@ -16,6 +16,7 @@ export function addNodeCommands(program: Command, run: ActionWrapper): void {
         return fleet.overNodes((open) => runCheck({ ...fleet, open }, wanted));
       }),
     );
+
   addAsk(program, run);
   addKeep(program, run);
   addKey(program, run);
@@ -47,11 +48,13 @@ export function addNodeCommands(program: Command, run: ActionWrapper): void {
           reason,
           waitMs,
         };
+
         const { repository, store } = allowUnrecorded ? await fleet.unrecorded() : fleet;
         const record = { store, signatures: fleet.signatures, ...(await fleet.caller()) };
         return fleet.overNodes((open) => runApply(repository, open, wanted, record));
       }),
     );
+
   addNodeSelectingCommand(
     program,
     "audit",
@@ -93,16 +96,16 @@ function addKey(program: Command, run: ActionWrapper): void {
         const { controllerPublicKeys } = await import("../adapters/ssh/keys/private-keys.ts");
         const { runRotateKey } = await import("../commands/nodes/rotate-key.ts");
         const environment = { ROLLCALL_SSH_KEY_FILE: file };
-        const [old, renewed] = [
-          await controllerPublicKeys(originalEnvironment()),
-          await controllerPublicKeys(environment),
-        ];
+        const old = await controllerPublicKeys(originalEnvironment());
+        const renewed = await controllerPublicKeys(environment);
         if ("message" in old) return unusableKey(old.message);
         if ("message" in renewed) return unusableKey(renewed.message);
+
         const [added = ""] = renewed;
         const rotation = { added: `${added} rollcall`, removed: old.filter((key) => key !== added).map(blobOf) };
         if (old.includes(added) && rotation.removed.length === 0)
           return unusableKey(`${file} is the same key that rollcall uses now; create a new one with ssh-keygen`);
+
         const { holder } = await fleet.caller();
         // The SSH agent is disabled, because its other keys would hide whether the old key still works.
         return fleet.overNodes(

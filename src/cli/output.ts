@@ -27,6 +27,7 @@ export function printFailure(error: unknown, json: boolean): void {
   const message = error instanceof Error ? error.message : String(error);
   const hint = "this is a bug in rollcall or a problem of this machine; set ROLLCALL_DEBUG=1 to see where";
   if (process.env.ROLLCALL_DEBUG !== undefined) writeText(process.stderr, `${inspect(error)}\n`);
+
   const fault = { code: "internal-error", message: message.split("\n")[0] ?? "", hint };
   const known = error instanceof ExpectedError ? { code: error.code, message, hint: error.hint } : refusedFile(error);
   const result =

@@ -53,11 +53,13 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
               );
             return runParcelConvert(editor, manifest, { id: id ?? null, profile: profile ?? null, generation });
           }
+
           if (id === undefined)
             return refused(
               { code: "usage", message: "the parcel's id is missing", hint: [{ do: "create-parcel" }] },
               EXIT.usage,
             );
+
           return runParcelNew(editor, {
             id,
             generation,
@@ -66,6 +68,7 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
         },
       ),
     );
+
   defineRegister(parcel.command("register"), run);
   defineProof(parcel.command("proof"), run);
   parcel
@@ -85,6 +88,7 @@ export function addParcelCommands(program: Command, run: ActionWrapper): void {
         });
       }),
     );
+
   defineRegister(program.command("register", FORMER_SPELLING), run);
   defineProof(program.command("proof", FORMER_SPELLING), run);
 }
@@ -108,7 +112,10 @@ function defineRegister(register: Command, run: ActionWrapper): void {
         const { registrationOptions } = await import("../commands/parcels/register-flags.ts");
         const { parcelSigner } = await import("../adapters/signatures/sign-parcel.ts");
         const ports = { ...fleet, signer: parcelSigner(originalEnvironment()) };
-        const allowed = allowances.filter((one) => flags[one.attributeName()] === true).map(({ flags: flag }) => flag);
+
+        const allowed = allowances
+          .filter((option) => flags[option.attributeName()] === true)
+          .map(({ flags: flag }) => flag);
         return runRegister(
           ports,
           registrationOptions(id, { ...flags, allowed }, await currentAuthorAndTime(fleet, undefined)),

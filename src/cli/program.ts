@@ -41,6 +41,7 @@ interface GlobalOptions {
 export async function runProgram(argv: readonly string[], version: string): Promise<void> {
   resetCommandState();
   isolateEnvironment();
+
   const json = argv.slice(0, argv.includes("--") ? argv.indexOf("--") : undefined).includes("--json");
   const run: ActionWrapper =
     (verb) =>
@@ -54,6 +55,7 @@ export async function runProgram(argv: readonly string[], version: string): Prom
       if (note !== null) process.stderr.write(`note: ${note}\n`);
     };
   process.stdout.on("error", endQuietlyWhenReaderLeft);
+
   const program = commandLine(version, run);
   try {
     await program.parseAsync(
@@ -81,7 +83,7 @@ function namesUnknownCommand(command: Command, [word, ...rest]: readonly string[
     const takesValue = word === "-C" || command.options.some((option) => option.long === word && !option.isBoolean());
     return namesUnknownCommand(command, rest.slice(Number(takesValue)));
   }
-  const next = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
+  const next = command.commands.find((command) => [command.name(), ...command.aliases()].includes(word));
   return next === undefined || namesUnknownCommand(next, rest);
 }
 
@@ -89,7 +91,7 @@ function namesUnknownCommand(command: Command, [word, ...rest]: readonly string[
 function commandPath(command: Command, words: readonly string[]): readonly string[] {
   const [word, ...rest] = words;
   if (word === undefined) return [];
-  const next = command.commands.find((one) => one.name() === word && word !== "help");
+  const next = command.commands.find((command) => command.name() === word && word !== "help");
   return next === undefined ? commandPath(command, rest) : [word, ...commandPath(next, rest)];
 }
 
@@ -105,12 +107,14 @@ export function commandLine(version: string, run: ActionWrapper): Command {
     .exitOverride()
     .configureOutput({ writeErr: () => {} });
   addInit(program, run);
+
   addValidate(program, run);
   addNodeCommands(program, run);
   addSessionCommands(program, run);
   addPlanCommands(program, run);
   addRehearse(program, run);
   addRolloutCommands(program, run);
+
   addActionCommands(program, run);
   addReleaseCommand(program, run);
   addRollbackCommand(program, run);
@@ -118,6 +122,7 @@ export function commandLine(version: string, run: ActionWrapper): Command {
   addRosterCommands(program, run);
   addSecretCommands(program, run);
   addVendorCommands(program, run);
+
   addBootstrap(program, run);
   addImportCommands(program, run);
   addParcelCommands(program, run);
@@ -125,6 +130,7 @@ export function commandLine(version: string, run: ActionWrapper): Command {
   addWorkflows(program, run);
   addGitHubSetup(program, run);
   addMigrate(program, run);
+
   addCiCommands(program, run);
   addAgentCommands(program, run);
   addCompletion(program, run);

@@ -55,9 +55,11 @@ export async function rehearseInContainers(
   const rehearse = async (): Promise<RehearsalCommandResult> => {
     const sources = await loadRehearsalSources(fleet.repository, { base: flags.base ?? null, keep }, dummyOf);
     if ("exitCode" in sources) return sources;
+
     const secretVariables = [sources.real, sources.main].flatMap((state) => state?.fleet.secrets.env ?? []);
     const unsafe = refuseUnsafeHost({ engine: engine.name, isRootlessPodman, variables }, secretVariables);
     if (unsafe !== null && !trust) return refused(unsafe, EXIT.refused);
+
     const announce = (phase: string, activity: string): void => writeText(process.stderr, `${phase}: ${activity}\n`);
     const images = new MachineImages(engine, cache, sessions);
     const services = { engine, cache, sessions, images, login: await cache.remember("login", newKeyPair) };
@@ -87,9 +89,11 @@ export async function openShell(
 ): Promise<CommandResult> {
   const found = await findContainerEngine(flags.engine ?? null, originalEnvironment());
   if (found.kind === "missing") return refused(missingEngineRefusal(found.problems), EXIT.notObserved);
+
   const cache = new RehearsalCache(originalEnvironment());
   const sessions = new ContainerSessions(found.engine, cache, keptSessionOf(fleet, found.engine));
   await sessions.removeAbandoned();
+
   const machines = (await cache.read<KeptRecord>("kept", sessions.id))?.machines ?? [];
   const machine = machines.find(({ names }) => names.includes(node));
   if (machine === undefined) {
@@ -100,6 +104,7 @@ export async function openShell(
       EXIT.usage,
     );
   }
+
   const terminal = process.stdin.isTTY && process.stdout.isTTY ? ["--tty"] : [];
   const words = command.length === 0 ? ["sh", "-c", "cd && exec $(command -v bash || echo sh) -l"] : command;
   const container = machineContainerName(sessions, machine);
@@ -111,10 +116,12 @@ export async function openShell(
 export async function removeRehearsals(flags: RehearseFlags): Promise<CommandResult> {
   const found = await findContainerEngine(flags.engine ?? null, originalEnvironment());
   if (found.kind === "missing") return refused(missingEngineRefusal(found.problems), EXIT.notObserved);
+
   const cache = new RehearsalCache(originalEnvironment());
   const sessions = new ContainerSessions(found.engine, cache, null);
   const containers = await sessions.removeAbandoned({ keptToo: true });
   const images = await new MachineImages(found.engine, cache, sessions).removeAll();
+
   return {
     exitCode: EXIT.ok,
     document: { ok: true, containers, images },

@@ -26,6 +26,7 @@ export function addRehearse(program: Command, run: ActionWrapper): void {
         (await machines()).rehearseInContainers(fleet, flags, program.version() ?? ""),
       ),
     );
+
   rehearse
     .command("shell")
     .description("open a root shell on a kept machine, or run a command there")
@@ -36,6 +37,7 @@ export function addRehearse(program: Command, run: ActionWrapper): void {
         (await machines()).openShell(fleet, rehearse.opts<RehearseFlags>(), node, command),
       ),
     );
+
   rehearse
     .command("clean")
     .description("remove the kept machines and cached images of all your rehearsals")

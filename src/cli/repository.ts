@@ -22,6 +22,7 @@ export function addInit(program: Command, run: ActionWrapper): void {
           const hint = "name the file that ssh-keygen wrote beside the CA's key: FILE.pub";
           return refused({ code: "key", message: keys.message, hint }, EXIT.usage);
         }
+
         const [authority = null] = keys;
         const { runInit } = await import("../commands/repository/init.ts");
         const { initRepository } = await import("../adapters/git/new-repository.ts");
@@ -29,6 +30,7 @@ export function addInit(program: Command, run: ActionWrapper): void {
         const directory = resolve(program.opts<{ C: string }>().C, dir);
         const { directory: around } = findFleetContext(directory);
         if (around === directory) await initRepository(directory);
+
         return runInit({
           ...createFleetContext(directory),
           directory: dir,
@@ -52,6 +54,7 @@ export function addValidate(program: Command, run: ActionWrapper): void {
         return runValidate(fleet, { base });
       }),
     );
+
   program
     .command("render")
     .description("print a node's resources after variables, loops and templates")
@@ -63,6 +66,7 @@ export function addValidate(program: Command, run: ActionWrapper): void {
         return runRender(await fleet.repository.workingTree(), node, role);
       }),
     );
+
   program
     .command("vars")
     .description("print a node's variables, each with its file and line")

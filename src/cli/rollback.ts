@@ -37,6 +37,7 @@ async function rollBack(fleet: FleetContext, units: readonly string[], flags: Ro
     const hasRoleFlags = Object.values(roleFlags).some((value) => value !== false);
     return runUpgradeRollback(fleet, { units, reason, hasRoleFlags, by: actor, runId: fleet.runId });
   }
+
   const { runRollbackCommand } = await import("../commands/rollback/rollback.ts");
   const { dryRun, reason = dryRun ? "dry run" : "", to = null, stage = null, without = [], allowIrreversible } = flags;
   const options = {

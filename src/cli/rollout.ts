@@ -19,6 +19,7 @@ export function addRolloutCommands(program: Command, run: ActionWrapper): void {
         return runRolloutList(fleet, options);
       }),
     );
+
   addReader(rollout, run, "get", "print the whole state as one document");
   addStatus(rollout, run);
   addReader(rollout, run, "nodes", "list its nodes");
@@ -93,6 +94,7 @@ function addReconcile(program: Command, run: ActionWrapper): void {
             reason = null,
             scheduled: isScheduled,
           } = options;
+
           const request = {
             budgetMs: budget,
             takeOverLock,
@@ -173,6 +175,7 @@ function addSignalCommand(
   if (say === "skip" || say === "retry") command.argument(say === "skip" ? "<nodes...>" : "[nodes...]", "node names");
   if (say === "start")
     command.option("--allow-irreversible", "start a release that may be older than its data; needs --reason");
+
   if (say === "resume")
     command.option("--accept-already-true", "accept nodes that needed no change; needs --reason", false);
   command

@@ -25,6 +25,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
   addNodeFactsCommand(node, run);
   addWriter(node, run, "add", "add a node");
   addWriter(node, run, "set", "change fields of a node: key=value, labels.key=value, list+=item, list-=item");
+
   node
     .command("remove")
     .description("remove a node from the roster")
@@ -36,6 +37,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
         return runNodeRemove(editor, { name, generation });
       }),
     );
+
   node
     .command("rename")
     .description("rename a node; the old name stays as an alias")
@@ -48,6 +50,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
         return runNodeRename(editor, { from, to, generation });
       }),
     );
+
   addStatements(node, run);
   addAdopt(node, run);
   addAgentEdits(node, run);
@@ -64,6 +67,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
         return runNewIdentity(fleet, { generation });
       }),
     );
+
   program
     .command("revert")
     .description("prepare a revert in the working tree and increment the generation")
@@ -75,6 +79,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
         return runRevert(fleet, { what, generation });
       }),
     );
+
   const counter = program
     .command("generation")
     .description("show or increment the counter that rises with every change");
@@ -87,6 +92,7 @@ export function addRosterCommands(program: Command, run: ActionWrapper): void {
         return runGenerationShow(repository);
       }),
     );
+
   counter
     .command("bump")
     .description("increment the generation, and the version of each role that changed")
@@ -170,6 +176,7 @@ function addStatements(node: Command, run: ActionWrapper): void {
   addUnitStatement(node, run, "claim", "confirm by hand that the current version is in place")
     .option("--note <text>", "what was done, shown on the board")
     .option("--remove", "undo it", false);
+
   node
     .command("down")
     .description("mark a node down: runs skip it until node up, a passing recheck or 30 days")
@@ -194,6 +201,7 @@ function addStatements(node: Command, run: ActionWrapper): void {
         });
       }),
     );
+
   node
     .command("up")
     .description("mark a node up: runs include it again")

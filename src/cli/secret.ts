@@ -28,6 +28,7 @@ export function addSecretCommands(program: Command, run: ActionWrapper): void {
         (await commands()).runSecretKeygen({ ...fleet, cipher: await fleet.openCipher() }, output, { generation }),
       ),
     );
+
   secret
     .command("set")
     .description("store or rotate a secret, read from standard input")
@@ -41,6 +42,7 @@ export function addSecretCommands(program: Command, run: ActionWrapper): void {
         });
       }),
     );
+
   secret
     .command("import")
     .description("store each value of a .env file, read from standard input as Compose reads it")
@@ -54,6 +56,7 @@ export function addSecretCommands(program: Command, run: ActionWrapper): void {
         return runSecretImport(ports, readSecretFileInput, { prefix, generation });
       }),
     );
+
   secret
     .command("generate")
     .description("store a random password or key pair, unless it exists")
@@ -69,10 +72,12 @@ export function addSecretCommands(program: Command, run: ActionWrapper): void {
         return runSecretGenerate(ports, { name, type, perNode, rotate, generation });
       }),
     );
+
   secret
     .command("list")
     .description("list secrets and the roles that use them, without values")
     .action(run(async (fleet) => (await commands()).runSecretList(fleet)));
+
   secret
     .command("rekey")
     .description("encrypt all secrets again for the current recipients")

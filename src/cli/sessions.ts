@@ -52,6 +52,7 @@ export function addSessionCommands(program: Command, run: ActionWrapper): void {
         const config = originalEnvironment().ROLLCALL_SSH_CONFIG;
         const { refuseCommitted } = await import("../adapters/ssh/openssh/connect.ts");
         if (config) await refuseCommitted(config);
+
         return runSshConfig(fleet, {
           config: config ? resolve(config) : null,
           knownHosts: knownHostsFileOf(fleet),
@@ -94,6 +95,7 @@ function addLogs(program: Command, run: ActionWrapper): void {
             runFailedLogs({ ...ports, secrets }, { unit: role, nodes }),
           );
         }
+
         const { runLogs } = await import("../commands/sessions/logs.ts");
         const { service: services = [], since: sinceMs = null, follow: follows } = flags;
         const lines = flags.lines ?? (sinceMs === null ? DEFAULT_LOG_LINES : null);
@@ -120,6 +122,7 @@ function addSsh(program: Command, run: ActionWrapper): void {
         // Before `--`, rollcall would take the command's options for its own.
         if (words.length !== wordsAfterDashes(program).length)
           command.error(`write the command after --, as in ${formatCommand("ssh", "NODE", "--", "df", "-h")}`);
+
         const request = {
           node,
           command: words,
@@ -162,6 +165,7 @@ function addExec(program: Command, run: ActionWrapper): void {
           parallel: flags.parallel ?? null,
           timeoutMs: flags.timeout ?? null,
         };
+
         const knownFreeze = (branch: string): Promise<Freeze | null> => readKnownFreeze(fleet, branch);
         return withSessionPorts(fleet, command, (ports) => runExec({ ...ports, knownFreeze }, request));
       }),

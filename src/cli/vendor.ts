@@ -38,6 +38,7 @@ export function addVendorCommands(program: Command, run: ActionWrapper): void {
         return (await commands()).runVendorAdd(await withSources(fleet), options, { generation });
       }),
     );
+
   vendor
     .command("update")
     .description("copy vendored roles and trees again, unless they were edited")
@@ -49,6 +50,7 @@ export function addVendorCommands(program: Command, run: ActionWrapper): void {
         (await commands()).runVendorUpdate(await withSources(fleet), { names, ref }, { generation }),
       ),
     );
+
   vendor
     .command("remove")
     .description("forget where roles or trees came from; their files stay")
@@ -59,6 +61,7 @@ export function addVendorCommands(program: Command, run: ActionWrapper): void {
         (await commands()).runVendorRemove(fleet, names, { generation }),
       ),
     );
+
   vendor
     .command("list")
     .description("list what is vendored, and the roles of the library")

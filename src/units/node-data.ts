@@ -73,8 +73,10 @@ export function backupOf(roles: readonly Assignment[]): BackupSettings | null {
 
 /** Gives the resources of a node what they must know about its data. Without a backup or a data directory, nothing changes. */
 export function withDataContext(roles: readonly Assignment[], node: Node, state: DesiredState): readonly Assignment[] {
-  const [backup, all] = [backupOf(roles), dataOf(roles)];
+  const backup = backupOf(roles);
+  const all = dataOf(roles);
   if (backup === null && all.length === 0) return roles;
+
   const data: DataContext | null = backup && {
     backup,
     names: [node.name, ...node.aliases],
@@ -83,6 +85,7 @@ export function withDataContext(roles: readonly Assignment[], node: Node, state:
     isRestoring: state.restoring === node.name,
     readsOwnRepository: state.restoring === node.name && state.readsOwnRepository === true,
   };
+
   return roles.map((role) => {
     const isEarlier = "pinned" in state && role.unitDigest !== state.roles.get(role.name)?.digest;
     const own = data !== null && isEarlier ? { ...data, generation: 0 } : data;
@@ -94,6 +97,6 @@ export function withDataContext(roles: readonly Assignment[], node: Node, state:
       const completed = resourceType(resource.spec.type).data?.withSiblings?.(known, role.resources) ?? known;
       return data === null && role.mode === "observe" ? { ...completed, isDataUndeclared: true as const } : completed;
     });
-    return resources.every((one, index) => one === role.resources[index]) ? role : { ...role, resources };
+    return resources.every((resource, index) => resource === role.resources[index]) ? role : { ...role, resources };
   });
 }

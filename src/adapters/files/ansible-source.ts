@@ -9,12 +9,13 @@ import { workTreeOf } from "../git/git-directory.ts";
 export function ansibleSource(directory: string, extraRolePaths: readonly string[]): AnsibleSource {
   const candidates = [directory, dirname(directory), dirname(dirname(directory))];
   const root =
-    candidates.find((one) => existsSync(join(one, "ansible.cfg"))) ??
+    candidates.find((candidate) => existsSync(join(candidate, "ansible.cfg"))) ??
     (/^(playbooks|roles)$/.test(basename(directory)) ? dirname(directory) : directory);
   const config = existsSync(join(root, "ansible.cfg")) ? readFileSync(join(root, "ansible.cfg"), "utf8") : "";
   const settings = new Map(
     [...config.matchAll(/^(\w+)[ \t]*[=:][ \t]*(.*?)\s*$/gm)].map(([, key = "", value = ""]) => [key, value]),
   );
+
   const configured = (
     settings.get("roles_path") ?? "~/.ansible/roles:/usr/share/ansible/roles:/etc/ansible/roles"
   ).split(":");
@@ -22,6 +23,7 @@ export function ansibleSource(directory: string, extraRolePaths: readonly string
     ...extraRolePaths.map((path) => resolve(path)),
     ...[...configured, "roles"].map((path) => resolve(root, path.replace(/^~/, homedir()))),
   ];
+
   // A task may copy any file of the operator's machine, such as a private key, which must not end up in git.
   const allowed = [workTreeOf(root), ...rolePaths].filter(existsSync).map((path) => realpathSync(path) + sep);
   const kinds = new Map<string, ReturnType<AnsibleSource["kind"]>>();
@@ -34,11 +36,14 @@ export function ansibleSource(directory: string, extraRolePaths: readonly string
     if (stats.isDirectory()) return "directory";
     return stats.isFile() ? "file" : null;
   };
+
   // Ansible follows links to directories. `above` has the real paths of the enclosing ones, which a link may lead back to.
   const listBelow = (path: string, above: readonly string[]): string[] => {
     if (kind(path) !== "directory") return [];
+
     const real = realpathSync.native(path) + sep;
     if (above.some((outer) => outer.startsWith(real))) return [];
+
     return readdirSync(path)
       .filter((name) => name !== ".git")
       .flatMap((name) =>
@@ -47,6 +52,7 @@ export function ansibleSource(directory: string, extraRolePaths: readonly string
           : listBelow(join(path, name), [...above, real]).map((inner) => `${name}/${inner}`),
       );
   };
+
   const listings = new Map<string, readonly string[]>();
   const list: AnsibleSource["list"] = (path) => cached(listings, path, () => listBelow(path, []).sort());
   const isSame = (path: string, other: string): boolean =>

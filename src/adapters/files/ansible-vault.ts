@@ -36,12 +36,14 @@ function decrypt(path: string, text: string, passwords: readonly Buffer[]): stri
       code: "inventory-unread",
       hint: "check the file with ansible-vault view",
     });
+
   for (const password of passwords) {
     const keys = pbkdf2Sync(password, salt, 10_000, 80, "sha256");
     if (!createHmac("sha256", keys.subarray(32, 64)).update(data).digest().equals(signature)) continue;
     const padded = createDecipheriv("aes-256-ctr", keys.subarray(0, 32), keys.subarray(64)).update(data);
     return new TextDecoder().decode(padded.subarray(0, padded.length - (padded.at(-1) ?? 0)));
   }
+
   throw new ExpectedError(`the vault password is wrong for ${path}`, {
     code: "inventory-unread",
     hint: "give --vault-password-file once for each password; the file is read and never run, so pass the output of a script",

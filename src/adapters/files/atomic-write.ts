@@ -28,6 +28,7 @@ export async function writeFileAtomically(path: string, text: string): Promise<v
         hint: DISK_FULL_HINT,
         cause: error,
       });
+
     const hint = "name a file in an existing, writable directory";
     throw new ExpectedError(`${path} cannot be written: ${(error as Error).message}`, {
       code: "file-unwritable",

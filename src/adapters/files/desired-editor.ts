@@ -47,6 +47,7 @@ export function desiredEditor(directory: string, options: EditorOptions = {}): D
     async exclusively(edit) {
       const lock = await takeEditLock(root, options.patience ?? LOCK_TIMEOUT_MS);
       if ("kind" in lock) return lock;
+
       try {
         await removeLeftovers(root);
         const tree = await workingTreeFiles(root);
@@ -136,11 +137,13 @@ async function removeEmptyDirectories(root: string, directory: string): Promise<
 function stage(root: string, { path, text, isExecutable }: FileWrite): Staged {
   const named = join(root, path);
   mkdirSync(dirname(named), { recursive: true });
+
   const existing = existingFile(named);
   const target = existing?.target ?? named;
   const old = existing === null ? null : stagingPathFor(target);
   if (old !== null) writeSynced(old, existing?.bytes ?? new Uint8Array(), existing?.mode ?? 0o644);
   if (text === null) return { target: named, fresh: null, old: existing?.target === named ? old : null };
+
   const fresh = stagingPathFor(target);
   const bytes = typeof text === "string" ? new TextEncoder().encode(text) : text;
   writeSynced(fresh, bytes, withExecutableBits(existing?.mode ?? 0o644, isExecutable));

@@ -57,6 +57,7 @@ export function resolveEntries(entries: ReadonlyMap<string, DesiredEntry>): Reso
     storedAs.set(listed, name);
     return listed;
   });
+
   for (const name of names.sort()) {
     const found = followLinks(storedAs.get(name) ?? name, entries);
     if ("path" in found) files.set(name, found.path);
@@ -107,6 +108,7 @@ export function followLinks(
   entries: ReadonlyMap<string, DesiredEntry>,
 ): { path: string } | { reason: string } {
   if (name.includes("\ufffd")) return { reason: "the name is not UTF-8" };
+
   let at = name;
   for (let links = 0; links <= MAX_LINKS; links++) {
     const entry = entries.get(at);

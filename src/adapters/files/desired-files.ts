@@ -94,6 +94,7 @@ export async function readTrackedFiles(root: string, directory: string): Promise
 
 async function ignoredPaths(root: string): Promise<readonly string[]> {
   if (gitDirectoryOf(root) === null || !existsSync(root)) return [];
+
   const listed = await tryGit(
     root,
     "-c",
@@ -119,6 +120,7 @@ async function list(root: string, directory: string, entries: Map<string, Desire
     entries.set(directory, { kind: "other", what: "a submodule" });
     return;
   }
+
   for (const child of inside) {
     const path = `${directory}/${child.name}`;
     if (child.isDirectory()) await list(root, path, entries);
@@ -149,6 +151,7 @@ async function markFilteredEntries(root: string, entries: Map<string, DesiredEnt
   const paths = [...entries.keys()];
   const input = paths.map((path) => `${path}\0`).join("");
   const answer = await runGitOrThrow(root, ["check-attr", "-z", "--stdin", "filter"], { input });
+
   // The output has three NUL-terminated fields for each file: the path, `filter` and the attribute's value.
   const words = answer.toString().split("\0");
   for (const [index, path] of paths.entries()) {

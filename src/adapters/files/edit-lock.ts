@@ -32,12 +32,14 @@ export async function takeEditLock(
 ): Promise<{ release(): Promise<void> } | EditorBusy> {
   const path = lockPath(root);
   await mkdir(dirname(path), { recursive: true });
+
   const own: Holder = {
     pid: process.pid,
     host: hostname(),
     began: beginOf(process.pid),
     token: randomBytes(8).toString("hex"),
   };
+
   const ticket = `${path}.${own.token}`;
   try {
     await writeFile(ticket, JSON.stringify(own), { flag: "wx" });
@@ -65,6 +67,7 @@ async function takeOver(ticket: string, path: string, dead: Holder): Promise<voi
     else await delay(5 + Math.random() * 20);
     return;
   }
+
   try {
     await release(path, dead);
     await rm(`${path}.${dead.token}`, { force: true });
@@ -111,7 +114,8 @@ function isDead({ pid, host, began }: Holder): boolean {
 
 /** Returns the boot ID and start time of a process, or null on systems without /proc. */
 function beginOf(pid: number): string | null {
-  const [boot, begin] = [bootId(), processStartTime(pid)];
+  const boot = bootId();
+  const begin = processStartTime(pid);
   return boot === null || begin === null ? null : `${boot}/${begin}`;
 }
 

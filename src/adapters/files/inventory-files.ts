@@ -31,15 +31,18 @@ export function readInventoryFiles(paths: readonly string[], playbookDirectories
     const all = [...directories, ...playbookDirectories];
     const position = (directory: string): number => all.findIndex((other) => resolve(other) === resolve(directory));
     const lists = paths.flatMap((path) => filesUnder(path, (file) => !IGNORED.test(file), ignored));
+
     const variables = all.flatMap((directory, index) =>
       position(directory) < index
         ? []
         : variableFiles(directory, ignored).map((file) => ({ ...file, isBesidePlaybook: index >= directories.length })),
     );
+
     const above =
       playbookDirectories.length > 0
         ? []
         : directories.flatMap((directory) => [join(directory, ".."), join(directory, "../..")]);
+
     return {
       files: [...lists.map((file) => ({ ...file, about: null })), ...variables],
       ignored,
@@ -61,7 +64,7 @@ function variableFiles(dir: string, ignored: string[]): InventoryFile[] {
     return names.flatMap((entry) => {
       const path = join(dir, directory, entry);
       const name = entry.replace(/\.(ya?ml|json)$/, "");
-      if (EXTENSIONS.map((extension) => name + extension).find((one) => names.includes(one)) === entry)
+      if (EXTENSIONS.map((extension) => name + extension).find((file) => names.includes(file)) === entry)
         return filesUnder(path, isRead, ignored).map((file) => ({ ...file, about: { kind, name } }));
       ignored.push(path);
       return [];

@@ -17,6 +17,7 @@ function convertedPaths(root: string, selection: readonly string[]): ReadonlySet
     runGitSync(root, ["-c", "core.fsmonitor=false", ...words]).out.toString("utf8");
   const isAutomatic = /^(true|yes|on|1|input|)\n$/i.test(git("config", "core.autocrlf"));
   const rows = git("ls-files", "-z", "--eol", "--cached", ...selection).split("\0");
+
   return new Set(
     rows.flatMap((row) => {
       const [, index = "", tree, attribute = "", path = ""] =

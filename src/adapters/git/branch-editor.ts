@@ -59,6 +59,7 @@ export function branchWriter(directory: string, repository: Pick<Repository, "at
         text,
         isExecutable: isExecutable ?? files.read(path)?.isExecutable,
       }));
+
       const commit = {
         message,
         at,

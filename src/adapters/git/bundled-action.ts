@@ -36,6 +36,7 @@ export async function pushBundledAction(directory: string, commit: string): Prom
     `${commit}:refs/tags/${tag}`,
   ]);
   if (pushed.code === 0) return tag;
+
   const refusal = classifyGitFailure(pushed);
   throw new ExpectedError(`the action could not be pushed, so no workflow was written: ${refusal.message}`, refusal);
 }

@@ -147,9 +147,11 @@ async function diffCommits(
     ...DESIRED_DIRECTORIES,
     ...referenced.map(toPathspec),
   ];
+
   const fields = (await runGitOrThrow(root, words, { input })).toString().split("\0");
   const diffs = new Map<string, DiffEntry[]>();
   let entries: DiffEntry[] = [];
+
   // A commit ID is followed by two fields for each file: `:OLD-MODE NEW-MODE OLD-ID NEW-ID STATUS` and the path.
   for (let index = 0; index < fields.length; index += 1) {
     const field = fields[index] ?? "";
@@ -172,6 +174,7 @@ async function readContents(
   const ids = [...new Set(files.map(({ id }) => id))].filter((id) => id !== undefined);
   const contents = new Map<string, FileContent>();
   if (ids.length === 0) return contents;
+
   const words = ["--no-replace-objects", "cat-file", "--batch", "--buffer"];
   let rest = await runGitOrThrow(root, words, { input: `${ids.join("\n")}\n` });
   for (const id of ids) {
@@ -202,11 +205,13 @@ class ReplayedTree {
   /** Applies one commit, and returns the files whose content or executable bit changed. */
   apply(entries: readonly Entry[]): readonly ChangedFile[] {
     if (entries.length === 0) return [];
+
     const candidates = [...entries.map(({ path }) => path), ...this.#links];
     const before = new Map<string, Partial<Entry> | undefined>();
     for (const candidate of candidates)
       for (const path of this.#namesOf(candidate)) before.set(path, this.#blobAt(path));
     for (const entry of entries) this.#set(entry);
+
     return [...before].flatMap(([path, old]) => {
       const now = this.#blobAt(path);
       const hasSameContent = now?.id === old?.id;

@@ -44,6 +44,7 @@ async function listFirstParents(root: string, head: string, max: number): Promis
     return { id, parent };
   });
   const last = commits.at(-1);
+
   // git presents the oldest commit of a shallow clone as a root, although the commit itself names a parent.
   const isCut = last?.parent === null && (await parentsOf(root, last.id)).length > 0;
   return isCut ? commits.slice(0, -1) : commits;

@@ -46,6 +46,7 @@ export class DesiredCommits {
       if (here !== undefined && contentBlobId(here, id) === id) this.#contents.set(id, here);
       else missing.add(id);
     }
+
     const read = await readBlobs(this.#root, [...missing]);
     for (const [id, content] of read) this.#contents.set(id, content);
     return {
@@ -73,10 +74,12 @@ export class DesiredCommits {
     const listed = await this.list(commit);
     const { ids, executables } = listed;
     const isSame = (path: string) => {
-      const [id, content] = [ids.get(path), tree.read(path)];
+      const id = ids.get(path);
+      const content = tree.read(path);
       if (id === undefined || content === undefined) return false;
       return contentBlobId(content, id) === id && executables.has(path) === (content.isExecutable ?? false);
     };
+
     return once(() => {
       const paths = [...new Set([...ids.keys(), ...tree.paths])].filter((path) => !isSame(path)).sort();
       return [...new Set(paths.map((path) => realPathOf(tree.read(path) === undefined ? listed : tree, path)))];

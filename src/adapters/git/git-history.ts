@@ -75,8 +75,10 @@ async function changedFiles(
 ): Promise<readonly ChangedFile[] | null> {
   const base = await tryGit(root, "merge-base", since, head);
   if (base === undefined) return null;
+
   const names = await tryGit(workTreeOf(root), "diff-tree", "-r", "-z", "--name-only", base, head, "--", directory);
   if (names === undefined) return null;
+
   const files: ChangedFile[] = [];
   for (const path of names.split("\0").filter(Boolean)) {
     const textAt = async (commit: string) => (await tryGit(root, "cat-file", "blob", `${commit}:${path}`)) ?? null;
@@ -110,7 +112,9 @@ export async function oldestCommitOf(directory: string, head: string): Promise<{
 async function merge(root: string, { base, ours, theirs }: MergeTexts): Promise<Uint8Array | null> {
   const directory = await mkdtemp(join(tmpdir(), "rollcall-merge-"));
   try {
-    const [first, second, third] = [join(directory, "ours"), join(directory, "base"), join(directory, "theirs")];
+    const first = join(directory, "ours");
+    const second = join(directory, "base");
+    const third = join(directory, "theirs");
     await Promise.all([writeFile(first, ours), writeFile(second, base), writeFile(third, theirs)]);
     const { code, out } = await runGit(root, ["merge-file", "-p", first, second, third]);
     return code === 0 ? out : null;

@@ -25,15 +25,19 @@ export async function fetchMainBranch(
     const main = await localMain();
     return main && { branch: main.ref.replace(/^refs\/(heads|remotes)\//, ""), commit: main.commit };
   }
+
   const main = await remoteMain(directory);
   if (main === null) return null;
+
   const tracking = `refs/remotes/${REMOTE}/${main.branch}`;
   if ((await resolveCommit(directory, tracking)) !== main.commit) {
     const answer = await fetchRefs(directory, [`+refs/heads/${main.branch}:${tracking}`]);
     if (answer.code !== 0) throw trouble(classifyGitFailure(answer));
   }
+
   const commit = await resolveCommit(directory, tracking);
   if (commit === undefined) throw new Error(`git fetched ${tracking} and does not have it`);
+
   await setOriginHead(directory, main.branch);
   return { branch: `${REMOTE}/${main.branch}`, commit };
 }
@@ -47,6 +51,7 @@ async function remoteMain(directory: string): Promise<{ readonly branch: string;
   const names = ["HEAD", "refs/heads/main", "refs/heads/master"];
   const answer = await runRemoteGit(directory, ["ls-remote", "--quiet", "--symref", REMOTE, ...names]);
   if (answer.code !== 0) throw trouble(classifyGitFailure(answer));
+
   const lines = answer.out.toString("utf8").split("\n");
   const head = lines.flatMap((line) => /^ref: refs\/heads\/(\S+)\tHEAD$/.exec(line)?.[1] ?? [])[0];
   const tips = new Map(lines.map((line) => line.split("\t", 2).reverse() as [string, string]));
@@ -73,6 +78,7 @@ export async function lineageOf(
 ): Promise<Lineage> {
   if (recorded === head)
     return { shallow: false, descends: true, same: true, newest: null, recordedFleetFile: undefined };
+
   const known = recorded === null || (await hasCommit(directory, recorded));
   const descends = recorded === null || (known && (await isAncestor(directory, recorded, head)));
   const paths = await desiredPathspecsAt(directory, head);
@@ -80,6 +86,7 @@ export async function lineageOf(
     recorded !== null &&
     known &&
     (await tryGit(directory, "diff-tree", "-r", "--quiet", recorded, head, "--", ...paths)) !== undefined;
+
   const newest = await newestChange(directory, head, paths, filesAt);
   const shallow = (!descends && (await lacksHistory(directory, head))) || (!same && newest === "cut");
   const recordedFleetFile =
@@ -101,9 +108,11 @@ async function newestChange(
   const words = ["rev-list", "--first-parent", "--max-count=1", head, "--", ...paths];
   const commit = (await runGitOrThrow(directory, words)).toString().trim();
   if (commit === "") return (await lacksHistory(directory, head)) ? "cut" : null;
+
   const [parent] = await parentsOf(directory, commit);
   // The oldest commit of a shallow clone appears to add every file, so it cannot be trusted as the newest change.
   if (parent !== undefined && !(await hasCommit(directory, parent))) return "cut";
+
   return {
     commit,
     fleetFile: await fleetFileAt(directory, commit, filesAt),
@@ -146,7 +155,7 @@ export async function fleetFileEdits(
   const edits: FleetFileEdit[] = [];
   for (const commit of (listed ?? "").split("\n").filter(Boolean)) {
     const commits = [commit, ...(await parentsOf(directory, commit))];
-    const [after, ...parents] = await Promise.all(commits.map((one) => fleetFileAt(directory, one, filesAt)));
+    const [after, ...parents] = await Promise.all(commits.map((commit) => fleetFileAt(directory, commit, filesAt)));
     if (parents.length > 0 && !parents.includes(undefined)) edits.push({ after, parents });
   }
   return edits;

@@ -51,6 +51,7 @@ export async function listTree(
   const below = async (tree: string, prefix: string, only?: readonly string[]): Promise<TreeEntry[]> => {
     const bytes = (await reader.ask("contents", tree))?.bytes;
     if (bytes === undefined) return [];
+
     const lists = entriesOf(bytes, commit.length).map(({ mode, id, name }) => {
       const path = prefix + name;
       const parts = only?.filter((each) => each.startsWith(`${name}/`)).map((each) => each.slice(name.length + 1));
@@ -77,7 +78,8 @@ export async function listDirectory(directory: string, commit: string, path: str
 function entriesOf(tree: Buffer, digits: number): { mode: string; id: string; name: string }[] {
   const entries = [];
   for (let at = 0; at < tree.length; ) {
-    const [blank, zero] = [tree.indexOf(32, at), tree.indexOf(0, at)];
+    const blank = tree.indexOf(32, at);
+    const zero = tree.indexOf(0, at);
     const end = zero + 1 + digits / 2;
     entries.push({
       mode: tree.toString("latin1", at, blank),
@@ -103,16 +105,19 @@ export async function readBlobs(
   const sizes = new Map(
     await Promise.all([...new Set(ids)].map(async (id) => [id, (await reader.ask("info", id))?.size ?? 0] as const)),
   );
+
   let left = budget;
   const eager = [...sizes].flatMap(([id, size]) => {
     if (size > BLOB_LIMIT || size > left) return [];
     left -= size;
     return id;
   });
+
   const read = new Map(
     await Promise.all(eager.map(async (id) => [id, (await reader.ask("contents", id))?.bytes] as const)),
   );
   const later = lazyBlobReader(directory, new Map([...sizes].filter(([id]) => read.get(id) === undefined)));
+
   return new Map(
     [...sizes].map(([id, size]) => {
       if (size > GROUP) return [id, largeBlob(directory, id, size)];
@@ -168,6 +173,7 @@ function lazyBlobReader(directory: string, sizes: ReadonlyMap<string, number>): 
     groups.set(id, group);
     bytes += size;
   }
+
   let last: ReadonlyMap<string, Uint8Array> = new Map();
   return (id) => {
     if (!last.has(id)) last = new Map(readBlobBatch(directory, groups.get(id) ?? []));
@@ -183,6 +189,7 @@ function readBlobBatch(directory: string, ids: readonly string[]): [string, Uint
     input,
   });
   if (code !== 0) throw gitError(directory, err);
+
   let rest = out;
   return ids.flatMap((id) => {
     const answer = parseCatFileResponse(rest, true);

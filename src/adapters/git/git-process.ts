@@ -21,11 +21,13 @@ export async function runGit(
     child.on("error", reject);
     child.on("close", resolve);
   });
+
   // git may exit before it has read all input. The exit code reports any failure.
   child.stdin.on("error", () => {});
   child.stdin.end(input ?? "");
   try {
-    const [out, err] = [chunksOf(child.stdout), chunksOf(child.stderr)];
+    const out = chunksOf(child.stdout);
+    const err = chunksOf(child.stderr);
     const code = await exit;
     return { code, out: Buffer.concat(out), err: Buffer.concat(err).toString("utf8"), timedOut: false };
   } catch (error) {
@@ -90,10 +92,12 @@ export function summarizeGitError(stderr: string): string {
     (kind) => lines.find((line) => kind.test(line)) ?? [],
   );
   const first = telling[0] ?? lines[0] ?? "";
+
   // git's "Could not read from remote" only means that ssh exited. The preceding lines from ssh or the server give the
   // cause.
   const beforeIt = /^fatal: Could not read from remote/.test(first) ? lines.slice(0, lines.indexOf(first)) : [];
   if (beforeIt.length > 0) return [...new Set(beforeIt)].slice(-3).join(" ").slice(-400);
+
   // A line that ends in a colon has its cause on the next one.
   const cause = first.endsWith(":") ? (lines[lines.indexOf(first) + 1] ?? "") : "";
   return `${first} ${cause}`

@@ -148,6 +148,7 @@ export function classifyGitFailure({ code, err, timedOut }: GitResult, extraOutp
     ? KINDS.findLast((each) => each.code === "remote-unreachable")
     : KINDS.find(({ says }) => says.test(output));
   const silence = timedOut ? "the remote did not answer in time" : `git ended with ${code}`;
+
   return {
     kind: "failed",
     code: kind?.code ?? "git-failed",

@@ -30,10 +30,12 @@ export function gitRepository(directory: string): Repository {
     tree = await workingTreeFiles(root);
     return tree;
   };
+
   const at = async (ref: string) => {
     const commit = inGit(root) ? await resolveCommit(root, ref) : undefined;
     return commit === undefined ? undefined : commits.at(commit, ref, tree);
   };
+
   const origin = async () => (inGit(root) ? readOrigin(root) : null);
   return {
     workingTree,
@@ -110,11 +112,13 @@ async function readStatus(
     (await gitLine(root, "rev-list", "--max-count=1", ...range)) === "";
   const apart = head !== null && main !== null && head !== main.commit;
   const merged = head !== null && main !== null && (!apart || (await none(head, "--not", main.ref)));
+
   // HEAD is behind if the main branch has desired-state changes that it lacks.
   const isBehind =
     apart && !(await none(main.ref, "--not", head, "--", ...(await desiredPathspecsAt(root, main.commit))));
   // Unrelated histories have no merge base, so the tip of main is used instead.
   const behind = isBehind ? ((await tryGit(root, "merge-base", head, main.ref)) ?? main.commit) : null;
+
   // `unpushed` requires a fast-forward, because git rejects a push from a branch that lacks remote commits.
   const isLocalMain = async () =>
     main?.ref === `refs/remotes/origin/${await gitLine(root, "branch", "--show-current")}`;
@@ -122,6 +126,7 @@ async function readStatus(
     main === null
       ? head !== null && (await hasRemote(root))
       : apart && !merged && (await isLocalMain()) && (await none(main.ref, "--not", head));
+
   const dirty = head === null ? () => tree.paths : await differing(head);
   const mainBranch = main === null ? null : main.ref.replace(/^refs\/(remotes|heads)\//, "");
   return {
@@ -151,6 +156,7 @@ export async function mainBranchOf(root: string): Promise<{ readonly ref: string
     const commit = await resolveCommit(root, ref);
     if (commit !== undefined) return { ref, commit };
   }
+
   const ref = await otherDefaultBranch(root, isRemote);
   const commit = ref === null ? undefined : await resolveCommit(root, ref);
   return ref === null || commit === undefined ? null : { ref, commit };
@@ -226,6 +232,7 @@ export async function mergedWorkflowFiles(
     directory,
     files.map(({ id }) => id),
   );
+
   return files.map(({ id, path }) => ({
     file: basename(path),
     text: new TextDecoder().decode(blobs.get(id)?.bytes()),

@@ -22,6 +22,7 @@ export function largeBlob(directory: string, id: string, size: number): FileCont
     descriptor ??= extract(directory, id);
     return readRange(descriptor, offset, length);
   };
+
   const key = `${id} ${directory}`;
   const content: FileContent = blobs.get(key) ?? {
     get sha256(): string {

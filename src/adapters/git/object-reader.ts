@@ -54,6 +54,7 @@ class GitObjectReader {
 
   constructor(directory: string, closed: () => void) {
     this.#closed = closed;
+
     // Replacement objects are ignored because they are not what was signed or reviewed.
     const words = ["--no-replace-objects", "cat-file", "--batch-command"];
     this.#child = startGit(directory, words);
@@ -61,6 +62,7 @@ class GitObjectReader {
     this.#child.stderr.setEncoding("utf8").on("data", (text: string) => {
       this.#stderr = `${this.#stderr}${text}`.slice(0, 4000);
     });
+
     // git may exit before it has read all input. The `close` handler reports the failure.
     this.#child.stdin.on("error", () => {});
     this.#child.on("error", (error) => this.#end(error));
@@ -91,6 +93,7 @@ class GitObjectReader {
     this.#have += piece.length;
     // Chunks are concatenated only once the response is complete, to avoid repeated copying.
     if (this.#have < this.#need) return;
+
     let rest = Buffer.concat(this.#pieces);
     this.#need = 0;
     for (let next = this.#waiting[this.#answered]; next !== undefined; next = this.#waiting[this.#answered]) {
@@ -103,9 +106,11 @@ class GitObjectReader {
       next.resolve(answer.object);
       rest = rest.subarray(answer.length);
     }
+
     this.#pieces = [rest];
     this.#have = rest.length;
     if (this.#answered < this.#waiting.length) return;
+
     this.#waiting = [];
     this.#answered = 0;
     this.#hold(false);
@@ -148,11 +153,14 @@ export function parseCatFileResponse(
 ): { object: GitObject | undefined; length: number } | number {
   const end = bytes.indexOf(10);
   if (end === -1) return 0;
+
   const header = /^([0-9a-f]+) ([a-z]+) (\d+)$/.exec(bytes.toString("latin1", 0, end));
   if (header === null) return { object: undefined, length: end + 1 };
+
   const [, id = "", type = "", written = ""] = header;
   const size = Number(written);
   if (!withContents) return { object: { id, type, size, bytes: Buffer.alloc(0) }, length: end + 1 };
+
   const length = end + 1 + size + 1;
   return bytes.length < length
     ? length

@@ -61,7 +61,7 @@ async function fetchCommit(
     return { code: "vendor-not-found", message: "it has no default branch", hint: "Name a tag or branch with --ref." };
   const names = new Set(listing.split("\n").map((line) => line.split("\t")[1]));
   const [name, ambiguous] = [ref, `refs/tags/${ref}`, `refs/heads/${ref}`].filter(
-    (one) => one.startsWith("refs/") && names.has(one),
+    (reference) => reference.startsWith("refs/") && names.has(reference),
   );
   if (ambiguous !== undefined)
     return {
@@ -94,7 +94,13 @@ async function fetchCommit(
   ];
   const fetched =
     sourceKind(address) === "local"
-      ? await runGit(directory, [...SETTINGS.flatMap((one) => ["-c", one]), "fetch", ...options, LOCAL_UPLOAD, ...what])
+      ? await runGit(directory, [
+          ...SETTINGS.flatMap((setting) => ["-c", setting]),
+          "fetch",
+          ...options,
+          LOCAL_UPLOAD,
+          ...what,
+        ])
       : await runGitWithTimeout(directory, ["fetch", ...options, ...what], SETTINGS, FETCH_TIMEOUT_MS);
   if (fetched.code !== 0) return unreachable(fetched);
   // While it knows the remote, git fetches any object that it lacks.
@@ -122,6 +128,7 @@ async function readEntries(
 ): Promise<SourceCommit["entries"] | SourceFailure> {
   const listed = await listFiles(directory, commit, paths);
   if (listed === null) return TOO_LARGE;
+
   const input = listed.flatMap(({ type, id }) => (type === "blob" ? `${id}\n` : [])).join("");
   const sizes = await runGitOrThrow(directory, ["cat-file", "--batch-check=%(objectsize)"], { input });
   // The line of a file that the filter left out is no number.
@@ -130,6 +137,7 @@ async function readEntries(
     .split("\n")
     .reduce((sum, size) => sum + Number(size), 0);
   if (!(total <= MAX_VENDORED_BYTES)) return TOO_LARGE;
+
   let rest = await runGitOrThrow(directory, ["cat-file", "--batch"], { input });
   return new Map(
     listed.map(({ mode, type, path }): [string, SourceEntry] => {
@@ -149,6 +157,7 @@ async function listFiles(directory: string, commit: string, paths: readonly stri
   const git = startGit(directory, ["--literal-pathspecs", "ls-tree", "-r", "-z", commit, "--", ...paths]);
   const exit = new Promise<number | null>((done) => git.on("close", done));
   const rows: string[] = [];
+
   let pending = "";
   for await (const text of git.stdout.setEncoding("utf8")) {
     const complete = `${pending}${text}`.split("\0");
@@ -158,6 +167,7 @@ async function listFiles(directory: string, commit: string, paths: readonly stri
     return null;
   }
   if ((await exit) !== 0) throw new Error(`git cannot list the files of ${commit}`);
+
   return rows.map((row) => {
     const [, mode = "", type, id = "", path = ""] = /^(\d+) (\w+) (\w+)\t(.*)$/s.exec(row) ?? [];
     return { mode, type: type === "blob" ? "blob" : "commit", id, path };

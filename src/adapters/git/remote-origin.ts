@@ -23,11 +23,13 @@ export async function readOrigin(directory: string): Promise<Origin | null> {
 async function resolveHost(directory: string, { destination, port }: SshTarget): Promise<string | null> {
   // ssh would parse a destination that starts with a dash as an option.
   if (destination.startsWith("-")) return null;
+
   const env = gitProcessEnvironment();
   const command = env.GIT_SSH_COMMAND || (await readGitSetting(directory, "core.sshcommand"));
   const words = ["-G", ...(port === null ? [] : ["-p", port]), destination];
   const program = command ? "sh" : env.GIT_SSH || "ssh";
   const programWords = command ? ["-c", `${command} "$@"`, "ssh", ...words] : words;
+
   return new Promise((resolve) => {
     const child = execFile(program, programWords, { cwd: directory, env, timeout: LOOKUP_LIMIT_MS }, (error, stdout) =>
       resolve(error === null ? (/^hostname (\S+)/m.exec(stdout)?.[1] ?? null) : null),

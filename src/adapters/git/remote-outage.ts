@@ -27,10 +27,12 @@ export async function retryDuringOutage<Answer>(
       deadlines.delete(directory);
       return answer;
     }
+
     const deadline = deadlines.get(directory) ?? started + 1000 * (await retrySeconds(directory));
     deadlines.set(directory, deadline);
     const left = deadline - performance.now();
     if (left <= 0) return answer;
+
     if (pause === FIRST_PAUSE_MS)
       writeText(
         process.stderr,

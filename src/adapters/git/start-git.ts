@@ -60,6 +60,7 @@ export async function runGitWithTimeout(
   const { simpleGit } = await import("simple-git");
   const environment = gitProcessEnvironment();
   let answer: GitResult | undefined;
+
   const git = simpleGit({
     baseDir: directory,
     allowEnvironment: Object.keys(environment),

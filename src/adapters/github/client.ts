@@ -63,6 +63,7 @@ function authenticatedRequestHook(source: ClientOptions["token"], timeoutMs: num
       if (response.status === 204 || typeof response.data !== "string") return response;
       throw Object.assign(new Error("the answer was cut off"), { status: 500, request: options });
     };
+
     token ??= await source();
     try {
       return await once();

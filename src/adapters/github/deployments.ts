@@ -19,6 +19,7 @@ export function gitHubDeploymentsApi({ client, place }: GitHubRepo): Deployments
     if (!("id" in data)) throw new Error("no deployment was created");
     return Number(data.id);
   }
+
   const setState = (
     id: number | bigint,
     { state, description, url }: ReportedState<DeploymentState>,
@@ -32,6 +33,7 @@ export function gitHubDeploymentsApi({ client, place }: GitHubRepo): Deployments
       log_url: url ?? "",
       auto_inactive: replaces,
     });
+
   return {
     setCommitStatus: (sha, { context, state, description, url }) =>
       callGitHub(() =>

@@ -33,6 +33,7 @@ export async function readExecutionPolicies({ client, place }: GitHubRepo): Forg
   // Older servers and private repositories on the Free and Pro plans have no policies.
   if (listed.kind === "failed")
     return listed.code === "not-found" || listed.isPlanLimit ? { kind: "ok", value: [] } : listed;
+
   const policies: ExecutionPolicy[] = [];
   for (const { id, name, source } of listed.value.filter(({ enforcement }) => enforcement === "active")) {
     const rules = await callGitHub(async () =>

@@ -29,6 +29,7 @@ export function gitHubForge(options: GitHubForgeOptions): Forge {
   client.hook.after("request", ({ headers }) => {
     requestsLeft = Number(headers["x-ratelimit-remaining"] ?? requestsLeft);
   });
+
   return {
     requestsLeft: () => requestsLeft,
     ...gitHubCommentsApi(repo),
@@ -67,6 +68,7 @@ export function forgeFromEnvironment(environment: NodeJS.ProcessEnv): ForgeSetup
       "GITHUB_REPOSITORY names no repository",
       "Set it to OWNER/NAME. For a host other than github.com, also set GITHUB_API_URL.",
     );
+
   if (!/^(https:\/\/|http:\/\/(127\.0\.0\.1|localhost)(:|$))/.test(apiUrl))
     return problem(
       "api-url",
@@ -75,6 +77,7 @@ export function forgeFromEnvironment(environment: NodeJS.ProcessEnv): ForgeSetup
     );
   if (token.trim() === "" && file === "")
     return problem("no-token", "there is no token", "Set GITHUB_TOKEN, in a workflow from `github.token`.");
+
   const source = async () => (file === "" ? token : await readFile(file, "utf8").catch(() => "")).trim() || undefined;
   const login = environment.ROLLCALL_GITHUB_LOGIN;
   return { kind: "ready", forge: gitHubForge({ apiUrl, place: { owner, repo }, token: source, login }) };

@@ -32,6 +32,7 @@ export function gitHubPullRequestsApi(repo: GitHubRepo): PullRequests {
     const answer = await callGitHub(async () => permissionOf((await ask()).data));
     return answer.kind === "failed" && answer.code === "not-found" ? { kind: "ok", value: "none" } : answer;
   };
+
   return {
     pullRequest: (number) =>
       callGitHub(async () => pullRequest((await pulls.get({ ...place, pull_number: number })).data)),
@@ -46,10 +47,12 @@ export function gitHubPullRequestsApi(repo: GitHubRepo): PullRequests {
         client.paginate(pulls.listReviews, { ...place, ...PAGE_SIZE, pull_number: number }),
       );
       if (reviews.kind === "failed") return reviews;
+
       // Only each reviewer's latest review counts, and a comment does not withdraw an approval.
       const last = new Map(
-        reviews.value.filter(({ state }) => state !== "COMMENTED").map((one) => [one.user?.login, one]),
+        reviews.value.filter(({ state }) => state !== "COMMENTED").map((review) => [review.user?.login, review]),
       );
+
       const found: Approval[] = [];
       for (const [by, { state, commit_id: commit }] of last) {
         if (by === undefined || state !== "APPROVED") continue;
@@ -97,12 +100,14 @@ async function pullRequestsOfCommit(
   };
   const found = await indexed(commit);
   if (found.length > 0) return found;
+
   const { data: closed } = await pulls.list({ ...place, state: "closed", sort: "updated", direction: "desc" });
-  const own = closed.filter((one) => one.merged_at !== null && one.merge_commit_sha === commit);
-  const recent = closed.flatMap((one) =>
-    now() - Date.parse(one.merged_at ?? "") < INDEX_DELAY_MS ? (one.merge_commit_sha ?? []) : [],
+  const own = closed.filter((pull) => pull.merged_at !== null && pull.merge_commit_sha === commit);
+  const recent = closed.flatMap((pull) =>
+    now() - Date.parse(pull.merged_at ?? "") < INDEX_DELAY_MS ? (pull.merge_commit_sha ?? []) : [],
   );
   if (own.length > 0 || recent.length === 0) return own.map(pullRequest);
+
   // A rebase merge names only its last commit, so the earlier ones have to wait for the index.
   let waits = 0;
   for (const last of recent)
@@ -118,7 +123,7 @@ async function pullRequestsOfCommit(
  * `permission`.
  */
 function permissionOf(raw: { permission: string; role_name: string }): ForgePermission {
-  const known = (name: string) => FORGE_PERMISSIONS.find((one) => one === name);
+  const known = (name: string) => FORGE_PERMISSIONS.find((permission) => permission === name);
   return known(raw.role_name) ?? known(raw.permission) ?? "none";
 }
 

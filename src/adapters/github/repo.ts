@@ -63,12 +63,14 @@ export async function createExactlyOnce<T extends AuthoredItem>(
     } catch (error) {
       if ((error as { status?: number }).status !== undefined && (error as { status: number }).status < 500)
         throw error;
+
       await setTimeout(settleMs);
       const login = await me();
-      const isIt = (one: T) =>
-        one.user?.login === login &&
-        new Date(one.created_at) >= since &&
-        Object.entries(words).every(([key, value]) => one[key as keyof T] === value);
+      const isIt = (item: T) =>
+        item.user?.login === login &&
+        new Date(item.created_at) >= since &&
+        Object.entries(words).every(([key, value]) => item[key as keyof T] === value);
+
       const found = await list(since.toISOString()).catch(() => {
         throw error;
       });

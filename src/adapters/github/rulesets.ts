@@ -24,6 +24,7 @@ export function gitHubRulesetsApi({ client, place }: GitHubRepo): Pick<Repositor
       found.push((await repos.getRepoRuleset({ ...place, ruleset_id: id })).data);
     return found;
   }
+
   return {
     ownRulesets: () => callGitHub(async () => (await read((name) => name.startsWith(PREFIX))).map(ownRuleset)),
     saveRuleset: (change) =>
@@ -39,6 +40,7 @@ export function gitHubRulesetsApi({ client, place }: GitHubRepo): Pick<Repositor
           bypass_actors: amendedActors(before?.bypass_actors ?? [], change),
           rules: amendedRules(before?.rules ?? [], change),
         } as const;
+
         return before === undefined
           ? repos.createRepoRuleset(ruleset)
           : repos.updateRepoRuleset({ ...ruleset, ruleset_id: before.id });

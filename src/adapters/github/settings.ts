@@ -63,6 +63,7 @@ export function gitHubSettingsApi(repo: GitHubRepo): Settings {
       const protection = await callGitHub(async () =>
         protectionOf((await repos.getBranchProtection({ ...place, branch })).data),
       );
+
       // GitHub returns 404 for an unprotected, missing or hidden branch. Only the message tells them apart.
       const none = protection.kind === "failed" && /Branch not protected/i.test(protection.message);
       return {
@@ -115,9 +116,9 @@ function protectionOf(raw: GitHubResponseData<"repos", "getBranchProtection">): 
       restrictions === undefined
         ? null
         : [
-            ...restrictions.users.flatMap((one) => one.login ?? []),
-            ...restrictions.teams.map((one) => `team ${one.slug}`),
-            ...restrictions.apps.map((one) => `app ${one.slug ?? one.name}`),
+            ...restrictions.users.flatMap((user) => user.login ?? []),
+            ...restrictions.teams.map((team) => `team ${team.slug}`),
+            ...restrictions.apps.map((app) => `app ${app.slug ?? app.name}`),
           ],
   };
 }
@@ -128,18 +129,19 @@ function rulesOf(rules: readonly Rule[]): BranchRules {
   const of = <Type extends string>(type: Type) =>
     rules.filter((rule): rule is Extract<Rule, { type: Type }> => rule.type === type);
   const checks = of("required_status_checks").flatMap((rule) => rule.parameters ?? []);
-  const required = checks.flatMap((one) => one.required_status_checks);
+  const required = checks.flatMap((check) => check.required_status_checks);
   const pullRequests = of("pull_request").flatMap((rule) => rule.parameters ?? []);
   const has = (type: Rule["type"]) => rules.some((rule) => rule.type === type);
+
   return {
     checks: [...new Set(required.map(({ context }) => context))].sort(),
     boundChecks: required.flatMap(({ context, integration_id }) => (integration_id ? context : [])),
-    upToDate: checks.some((one) => one.strict_required_status_checks_policy),
+    upToDate: checks.some((check) => check.strict_required_status_checks_policy),
     pullRequest: has("pull_request"),
-    reviews: Math.max(0, ...pullRequests.map((one) => one.required_approving_review_count)),
-    dismissesStale: pullRequests.some((one) => one.dismiss_stale_reviews_on_push),
-    lastPushApproval: pullRequests.some((one) => one.require_last_push_approval),
-    codeOwnerReview: pullRequests.some((one) => one.require_code_owner_review),
+    reviews: Math.max(0, ...pullRequests.map((request) => request.required_approving_review_count)),
+    dismissesStale: pullRequests.some((request) => request.dismiss_stale_reviews_on_push),
+    lastPushApproval: pullRequests.some((request) => request.require_last_push_approval),
+    codeOwnerReview: pullRequests.some((request) => request.require_code_owner_review),
     mergeQueue: has("merge_queue"),
     noUpdate: has("update"),
     noDeletion: has("deletion"),

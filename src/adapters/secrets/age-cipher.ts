@@ -19,6 +19,7 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
       const file = resolve(named ?? join(homedir(), ".config", "rollcall", `${basename(options.root)}.agekey`));
       await mkdir(dirname(file), { recursive: true, mode: 0o700 });
       const hint = "name a new file outside the repository with --output";
+
       // A home directory can be a repository too, and the default must still work there.
       const repository = named === null ? options.root : workTreeOf(options.root);
       if (`${await realpath(dirname(file))}${sep}`.startsWith(`${await realpath(repository)}${sep}`))
@@ -27,6 +28,7 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
           message: `${file} is in the repository, where it could be committed`,
           hint,
         });
+
       await writeFile(file, `# public key: ${recipient}\n${identity}\n`, { mode: 0o600, flag: "wx" }).catch(
         ({ code }: NodeJS.ErrnoException) => {
           throw new RefusedError({
@@ -48,6 +50,7 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
           message: `key ${wrong + 1} of ${RECIPIENTS_FILE} is not an age public key`,
           hint: "each line is a comment or begins with age1",
         });
+
       // A newline is appended because reading a secret strips one.
       return armor.encode(await encrypter.encrypt(`${value}\n`));
     },

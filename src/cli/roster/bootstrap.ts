@@ -21,6 +21,7 @@ export function addBootstrap(program: Command, run: ActionWrapper): void {
       run(async (fleet, name: string, { publicKey, generation = null }: BootstrapFlags) => {
         const { newKeyPair, controllerPublicKeys } = await import("../../adapters/ssh/keys/private-keys.ts");
         const { runBootstrap } = await import("../../commands/roster/bootstrap.ts");
+
         const opens = await (publicKey === undefined
           ? controllerPublicKeys(originalEnvironment())
           : readPublicKeyFile(publicKey));

@@ -59,6 +59,7 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
           ];
           return refused({ code: "usage", message: "specify an address or an inventory", hint }, EXIT.usage);
         }
+
         if (ansible !== undefined && (flags.scan || flags.stacks)) {
           const hint = [recommendCommand("node import", "ADDRESS", "--scan", "--stacks")];
           return refused(
@@ -66,6 +67,7 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
             EXIT.usage,
           );
         }
+
         if (ansible !== undefined) {
           const { readInventoryFiles } = await import("../../adapters/files/inventory-files.ts");
           const { runImportAnsible } = await import("../../tools/ansible-import/commands/import-ansible.ts");
@@ -75,11 +77,13 @@ export function addNodeImportCommand(node: Command, run: ActionWrapper): void {
             generation,
           });
         }
+
         const { runImportNode } = await import("../../tools/machine-import/commands/import-node.ts");
         const { name = null, role = null, port = null, user = null, become = null, jump = null } = flags;
         const way = { address: address ?? "", port, user, become, jump };
         const sources = flags.sources === undefined ? undefined : await readSources(fleet.directory, flags.sources);
         const wanted = { ...way, name, role, class: classes.at(-1) ?? null, stacks: flags.stacks, sources, generation };
+
         return runImportNode(
           {
             ...fleet,

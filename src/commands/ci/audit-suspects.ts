@@ -15,15 +15,16 @@ import { isUnhealthy, type Suspect } from "../../render/audit/suspects.ts";
 
 /** Finds the release that each unhealthy role runs on its nodes, newest first. A first version is none to go back from. */
 export async function findSuspects(fleet: MergedFleet, findings: readonly NodeFinding[]): Promise<readonly Suspect[]> {
-  const unhealthy = findings.filter((one) => isUnhealthy(one) && parseUnit(one.unit)?.kind === "role");
+  const unhealthy = findings.filter((finding) => isUnhealthy(finding) && parseUnit(finding.unit)?.kind === "role");
   const suspects = new Map<string, Suspect>();
-  for (const [unit, own] of groupBy(unhealthy, (one) => one.unit)) {
+  for (const [unit, own] of groupBy(unhealthy, (finding) => finding.unit)) {
     const names = new Set(own.map(({ node }) => node));
     const stages = await listReleases(unit, fleet, 2);
     for (const stage of stages)
       for (const release of stage.releases) {
         const nodes = release.nodes.flatMap(({ node }) => (names.has(node.name) ? node.name : []));
         if (nodes.length === 0 || releaseBefore(stage, release) === undefined) continue;
+
         const change = (await changesOf(unit, stage, release, fleet)).at(-1);
         const commit = change?.commit ?? release.commit;
         const known = suspects.get(`${unit} ${commit}`);

@@ -90,6 +90,7 @@ async function reportAudit(
           body: auditIssue(view, frame, FORGE_BODY_LIMIT - 4096),
         }
       : { title: null, body: closedAuditIssueBody(view, frame) };
+
     const body =
       AUDIT_ISSUE_MARKER +
       redact(issue.body.slice(AUDIT_ISSUE_MARKER.length)).slice(0, FORGE_BODY_LIMIT - AUDIT_ISSUE_MARKER.length);

@@ -36,12 +36,14 @@ export class GitHubReporter {
       this.#skipped += 1;
       return null;
     }
+
     const answer = await ask(this.#forge);
     if (answer.kind === "ok") {
       this.#failed = 0;
       this.#problems.delete(what);
       return answer.value;
     }
+
     this.#failed += 1;
     const { code, message, hint } = answer;
     this.#problems.set(what, { what, code, message, hint: code === "unauthorized" ? EXPIRED : hint });

@@ -79,14 +79,17 @@ export class IssueSync {
   async #edit(there: ForgeIssue, { mark, body, state, what, ...issue }: ManagedIssue, last: boolean): Promise<boolean> {
     const title = issue.title ?? there.title;
     if (there.body === body && there.title === title && there.state === state) return true;
+
     const now = this.#clock.now().getTime();
     if (!last && now - (this.#edited.get(mark) ?? Number.NEGATIVE_INFINITY) < EDIT_EVERY) return true;
+
     this.#edited.set(mark, now);
     const changed = await this.#reporter.report<ForgeIssue | "ended">(what, async (forge) => {
       const answer = await forge.updateIssue(there.number, { title, body, state });
       return answer.kind === "failed" && ENDED.has(answer.code) ? { kind: "ok", value: "ended" } : answer;
     });
     if (changed === null) return true;
+
     const own = this.#known?.get(mark) ?? [];
     own.splice(own.indexOf(there), 1, ...(changed === "ended" ? [] : [changed]));
     return changed !== "ended";
@@ -95,22 +98,27 @@ export class IssueSync {
   async #create(issue: ManagedIssue): Promise<void> {
     const { mark, title, body, what } = issue;
     if (title === null) return;
+
     const labels = [...new Set([ROLLCALL_LABEL, this.#kind.label])];
     for (const label of this.#labelled ? [] : labels)
       await this.#reporter.report(`the label ${label.name}`, (forge) => forge.ensureLabel(label));
     this.#labelled = true;
+
     const names = labels.map(({ name }) => name);
     const made = await this.#reporter.report(what, (forge) => forge.createIssue({ title, body, labels: names }));
     if (made === null) return;
+
     this.#edited.set(mark, this.#clock.now().getTime());
     this.#known = null;
     const known = await this.#load();
     if (known === null) return;
+
     const others = (known.get(mark) ?? []).filter(({ number }) => number !== made.number);
     known.set(mark, [...others, made]);
+
     // Two concurrent runs may both have created the issue. The older one is kept, and the newer is closed as a
     // duplicate.
-    for (const older of others.filter((one) => isOpen(one) && one.number < made.number)) {
+    for (const older of others.filter((issue) => isOpen(issue) && issue.number < made.number)) {
       if (!(await this.#edit(older, issue, true))) continue;
       await this.#edit(made, { ...issue, body: `${mark}\nThe same as #${older.number}.\n`, state: "closed" }, true);
       return;
@@ -119,10 +127,12 @@ export class IssueSync {
 
   async #load(): Promise<Map<string, ForgeIssue[]> | null> {
     if (this.#known !== null) return this.#known;
+
     const { label, reopens } = this.#kind;
     const search = { label: label.name, mark: null, state: reopens ? "all" : "open" } as const;
     const found = await this.#reporter.report("reading the issues", (forge) => forge.findIssues(search));
     if (found === null) return null;
+
     this.#known = new Map();
     for (const issue of found) {
       const [mark = ""] = issue.body.split(/\r?\n/, 1);

@@ -17,9 +17,11 @@ export async function runListSnapshots(
 ): Promise<CommandResult> {
   const main = await loadMainRun(ports);
   if ("exitCode" in main) return main;
+
   const { state } = main.merged;
   const subject = resolveDataSubject(state, unit, names);
   if ("code" in subject) return refused(subject, EXIT.refused);
+
   const listed: ListedData[] = [];
   for (const node of subject.nodes) {
     const repository = new NodeRepository(nodeTarget(state, node), main.run);
@@ -27,13 +29,18 @@ export async function runListSnapshots(
       const place = { node: node.name, name: set.name };
       try {
         const { snapshots } = await repository.listSnapshots(set.name);
-        listed.push({ ...place, snapshots: snapshots.filter((one) => one.state !== "unfinished"), error: null });
+        listed.push({
+          ...place,
+          snapshots: snapshots.filter((snapshot) => snapshot.state !== "unfinished"),
+          error: null,
+        });
       } catch (error) {
         if (!(error instanceof ExpectedError)) throw error;
         listed.push({ ...place, snapshots: [], error: error.message });
       }
     }
   }
+
   return {
     exitCode: listed.some(({ error }) => error !== null) ? EXIT.failed : EXIT.ok,
     document: snapshotsJson(listed),

@@ -43,10 +43,13 @@ const INSTALL_BACKUP = { do: "reconcile", effect: "installs main's backup, or sa
 export async function runRestore(ports: RollbackPorts, options: RestoreOptions): Promise<CommandResult> {
   const wrong = checkOptions(options, ports.clock.now());
   if (wrong !== null) return refused(wrong, EXIT.usage);
+
   const main = await loadMainRun(ports);
   if ("exitCode" in main) return main;
+
   const copied = await refuseCopiedFleet(main.merged.state.fleet, ports.repository);
   if (copied !== null) return refused(copied, EXIT.refused);
+
   const store = options.dryRun ? unwrittenStore(await main.store.read()) : main.store;
   const holder = options.dryRun ? null : `${options.holder}, restore`;
   return runOnMain(ports, { ...main, store }, { actor: options.actor, holder }, (opened) =>
@@ -59,15 +62,18 @@ function checkOptions(
   now: Date,
 ): Refusal | null {
   const usage = (message: string, hint: string): Refusal => ({ code: "usage", message, hint });
-  if (isEmpty && (snapshot !== null || from !== null || keepsImages || to !== null))
+  const choosesData = snapshot !== null || from !== null || keepsImages || to !== null;
+  if (isEmpty && choosesData)
     return usage("--empty and --as-is restore nothing, so they take no other option", "leave one of them out");
   if (keepsImages && to !== null) return usage("--keep-images and --to contradict each other", "leave one out");
   if (to !== null && unit === null) return usage("--to needs a role", "write role:NAME before the node");
+
   if (snapshot !== null && parseSnapshotChoice(snapshot) === null)
     return usage(
       `${snapshot} is neither a snapshot's id nor a time`,
       "write at least 8 digits of the id, or a time such as 2026-12-30T02:30Z",
     );
+
   if (snapshot !== null && isFutureTime(snapshot, now))
     return usage(
       `${snapshot} is in the future; it is now ${formatTimestamp(now.toISOString())}`,
@@ -85,8 +91,10 @@ async function runOpened(
   const { merged, run, state, recorder, notifier, commits } = opened;
   const subject = resolveDataSubject(state, options.unit, [options.node]);
   if ("code" in subject) return refused(subject, EXIT.refused);
+
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
+
   const order = { ...options, node: subject.nodes[0] as Node, reason: options.reason ?? "" };
   const fleet = {
     state,
@@ -98,6 +106,7 @@ async function runOpened(
     history: ports.history,
     interrupted: ports.interrupted,
   };
+
   try {
     const releases = await earlierReleases(ports, order, state, opened);
     return notifier.withDeliveryResult(
@@ -124,6 +133,7 @@ async function earlierReleases(
 ): Promise<EarlierReleases> {
   const record = async (target: ObservedStore): Promise<void> => {
     if (unit === null || to === null) return;
+
     const asked = {
       units: [unit],
       to,
@@ -132,6 +142,7 @@ async function earlierReleases(
       without: [],
       dryRun: false,
     };
+
     const allowed = { allowsIrreversible: true, allowsSeveral: true, comment: null, pullRequest: null };
     const recorded = await recordRollback(ports, merged, target, {
       ...asked,
@@ -142,6 +153,7 @@ async function earlierReleases(
     if ("code" in recorded) throw refusal(recorded.code, recorded.message, recorded.hint);
   };
   if (to !== null) await record(unwrittenStore(await store.read()));
+
   const history = { state, observedState: recorder.observedState, commits };
   return {
     findRelease: (data, images) => findReleaseWithImages(node, data, images, history),
@@ -151,7 +163,7 @@ async function earlierReleases(
 
 function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: RestoreResult): CommandResult {
   const failures = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
-  const isDone = order.dryRun || (data.every((one) => one.isDone) && failures.length === 0);
+  const isDone = order.dryRun || (data.every((data) => data.isDone) && failures.length === 0);
   const undo = data.flatMap(({ unit, name, replaced }) => {
     const back = {
       ...order,
@@ -164,6 +176,7 @@ function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: Res
     };
     return replaced === null ? [] : stepOf(back, `brings back what ${name} had`);
   });
+
   const view: RestoreView = {
     node: order.node.name,
     from: order.from,
@@ -183,6 +196,7 @@ function resultOf(order: RestoreOrder, { data, visits, notes, lacksBackup }: Res
           ),
         ],
   };
+
   return {
     exitCode: isDone ? EXIT.ok : EXIT.failed,
     document: restoreJson(view),

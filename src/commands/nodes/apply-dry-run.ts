@@ -40,6 +40,7 @@ export async function runApplyDryRun(request: DryRunRequest): Promise<CommandRes
   const { fleet, selection } = request;
   const recurring = refuseRecurringUnit(fleet, selection);
   if (recurring !== null) return recurring;
+
   const result = (await preview(request)) ?? {
     ...(await checkSelectedNodes(fleet, request, selection)),
     held: [],
@@ -47,6 +48,7 @@ export async function runApplyDryRun(request: DryRunRequest): Promise<CommandRes
     isRefused: false,
   };
   const drains = result.drains.map(({ on, what }) => `would run ${what} on ${on}\n`).join("");
+
   return {
     exitCode: result.isRefused ? EXIT.refused : applyExitCode(result.outcomes),
     document: {
@@ -67,6 +69,7 @@ async function preview(
   const { run, secrets } = fleet;
   const stored = source && (await readIfReachable(request.store(fleet.state.fleet.observedBranch)));
   if (source === null || stored === null) return null;
+
   const opened = await openLockedRun(request, {
     source,
     store: unwrittenStore(stored),

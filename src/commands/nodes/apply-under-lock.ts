@@ -83,20 +83,24 @@ async function run(apply: LockedApply, { fleet, source }: Current, held: Held): 
   const { files, commit } = source;
   const request = { source, store: held.store, run: locked, actor, named: selection.unit };
   const { recorder, notifier, commits, ...opened } = await openLockedRun(apply, request);
+
   // `apply` enforces the same checks as `reconcile`, or it could revert the fleet to an older state.
   const stale =
     commit === null
       ? newerStateRefusal(recorder.observedState, fleet.state.fleet.observedBranch)
       : (await checkMergeFence(repository, { state: fleet.state, commit, files }, recorder.observedState)).refusal;
   if (stale !== null) return refused(stale, EXIT.refused);
+
   const state = withRecordedRounds(opened.state, recorder.observedState);
   const barred = refusedParcel(selection.unit, state);
   if (barred !== null) return refused(barred, EXIT.refused);
+
   const result = await applyRecorded(
     { state, secrets, commits, ...selectedWork(selection, fleet), commit, actor, recorder },
     locked,
   );
   if (result.kind === "refused") return refused(tooEarly(result), EXIT.refused);
+
   const applied = withoutExcludedFindings(result, state, locked.clock.now());
   const shown = { ...applied, escapes, tookOver: held.tookOver };
   return notifier.withDeliveryResult({
@@ -148,11 +152,11 @@ function recordedExit({ outcomes, held, stopped }: RecordedApply): number {
 }
 
 function tooEarly({ held, first }: RefusedApply): Refusal {
-  const [one] = held;
+  const [unit] = held;
   const more = held.length > 1 ? ` (and ${held.length - 1} more)` : "";
   return {
     code: "wave",
-    message: one === undefined ? "" : `${one.unit} on ${one.node}: ${one.why}${more}`,
+    message: unit === undefined ? "" : `${unit.unit} on ${unit.node}: ${unit.why}${more}`,
     hint: [{ do: "apply", nodes: first }],
   };
 }

@@ -38,12 +38,14 @@ export async function runAudit(
   return runOverNodes(ports, selection, EXIT.notObserved, async (fleet) => {
     const recurring = refuseRecurringUnit(fleet, selection);
     if (recurring !== null) return recurring;
+
     const { files, works, run, view, state, secrets } = fleet;
     const repositoryStatus = await repository.status(files);
     const objection = refuseUnmergedCheckout(repositoryStatus);
     const store = repositoryStatus.head === null ? null : ports.store(state.fleet.observedBranch);
     const locked = objection === null ? ((await store?.objection()) ?? null) : null;
     if (locked !== null) return refused(locked, EXIT.notObserved);
+
     const { mainBranch: branch, head: commit } = repositoryStatus;
     const pages = (state: DesiredState, observedState: ObservedState) =>
       renderBoardAndMetricsFiles(
@@ -53,6 +55,7 @@ export async function runAudit(
       );
     const main: AuditScope["main"] =
       objection === null ? { is: true, recheck, pages } : { is: false, why: objection.message };
+
     const commits = createAncestorReader(repository, { commit, files }, ports.signatures, run.clock.now());
     const result = await audit(works, run, { state, secrets, commits, store, main });
     const status = auditStatus(works, result);
@@ -62,11 +65,13 @@ export async function runAudit(
       generation: state.fleet.generation,
       toMain: howToReachMainHint(repositoryStatus),
     };
+
     const answer = {
       exitCode: auditExit(status, result),
       document: { ...auditJson(result, view.leftOut), ...referencedFilesJson(result.reports, files) },
       text: (paint: Paint) => renderAudit(audited, view, paint),
     };
+
     const notifier = new Notifier(state.fleet, run);
     notifier.notify([auditNotification(audited, answer.exitCode, run)]);
     return notifier.withDeliveryResult(await report({ view: audited, answer, run, ofMain: objection === null }));
@@ -82,6 +87,7 @@ function auditNotification(view: FinishedAudit["view"], exitCode: number, { runI
       overdue.map(({ node, name }) => `${node}: the ${kind.noun} ${name} was ${kind.lapse}`),
     ),
   ];
+
   const data = {
     run_id: runId,
     nodes: outcomes.length,
@@ -116,11 +122,13 @@ function auditStatus(works: readonly NodeWork[], result: AuditResult): AuditStat
   const unread = outcomes.filter(
     ({ node, outcome }) => !OUTCOMES[outcome].observed && outcome !== "unsupported-os" && !down.has(node),
   );
+
   const read = outcomes.filter(({ outcome }) => OUTCOMES[outcome].observed && outcome !== "skipped");
   const names = new Set(read.map(({ node }) => node));
   const enforced = works.some(
     ({ node, roles }) => names.has(node.name) && roles.some(({ mode }) => mode === "enforce"),
   );
+
   const isAllAtWork = atWork.length > 0 && atWork.length === works.length;
   const nothing = isAllAtWork
     ? null
@@ -139,6 +147,7 @@ function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): numbe
     [corrective, result.drained, result.revoked, result.failedJobs, result.behind].some(({ length }) => length > 0) ||
     (!hadObservedState && intentional.length > 0);
   if (drift && recorded.ok === false) return EXIT.unreported;
+
   // Damaged files on `observed-live` are ignored because this audit has rewritten them.
   const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));
   if (unread.length > 0 || nothing !== null || broken || recorded.ok === false) return EXIT.notObserved;

@@ -26,9 +26,11 @@ export async function runCheck(ports: NodePorts & Pick<Ports, "store">, options:
   return runOverNodes(ports, options, EXIT.notObserved, async (fleet) => {
     const recurring = refuseRecurringUnit(fleet, options);
     if (recurring !== null) return recurring;
+
     const { view } = fleet;
     const result = await checkSelectedNodes(await onUpgradePaths(fleet, ports), ports, options);
     const exitCode = checkExitCode(result.outcomes);
+
     // If this checkout is behind main, the apparent drift may be a newer merged change.
     const isOld = exitCode === EXIT.failed && (await ports.repository.status(fleet.files)).behind;
     return {

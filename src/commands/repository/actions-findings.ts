@@ -37,11 +37,13 @@ function findingsOf(
   const finding = (words: string, advice: boolean): RepoFinding =>
     ruleFinding({ ...POLICY_RULE, advice }, false, `the policy "${name}" of ${source} ${words}`);
   if (rules === null) return [finding("cannot be read with this token", true)];
+
   const covered = workflows.filter(({ file }) => covers(rules, `.github/workflows/${file}`));
   const refused = covered.flatMap(({ file, events }) =>
     events.flatMap((event) => (rules.events?.includes(event) === false ? `${event} for ${file}` : [])),
   );
   const stopsComments = rules.admitsJobs !== true && covered.some(({ file }) => STARTED_BY_JOBS.includes(file));
+
   const isUnsure = rules.admitsJobs === null;
   const words = `${isUnsure ? "may" : "does"} not admit github-actions[bot], as which commands in comments start runs`;
   return [

@@ -26,9 +26,12 @@ export async function readDeployKeyState(
 ): Promise<ForgeAnswer<DeployKeyState>> {
   const keys = await forge.deployKeys();
   if (keys.kind === "failed") return keys;
+
   const withoutSecret: string[] = [];
   for (const name of GITHUB_ENVIRONMENTS) {
-    const secrets = environments.some((one) => one.name === name) ? await forge.environmentSecrets(name) : null;
+    const secrets = environments.some((environment) => environment.name === name)
+      ? await forge.environmentSecrets(name)
+      : null;
     if (secrets?.kind === "failed") return secrets;
     if (!secrets?.value.includes(PUSH_SECRET)) withoutSecret.push(name);
   }
@@ -64,6 +67,7 @@ export function deployKeyFindings(
 ): readonly RepoFinding[] {
   const state = answer.kind === "ok" ? answer.value : null;
   if (state !== null && !needsDeployKey(state, isProtected, workflow)) return [];
+
   const rule = {
     code: "deploy-key",
     about: "the workflows have a deploy key that can push",
@@ -71,6 +75,7 @@ export function deployKeyFindings(
     // A key that an administrator added under another title may be the one in the secret.
     advice: state?.withoutSecret.length === 0 && state.keys.some(({ isEnabled }) => isEnabled),
   };
+
   const problem = state && deployKeyProblem(state);
   const holds = evaluateForgeCondition(answer, () => problem === null);
   return [ruleFinding(rule, holds, problem ?? "", "ok, until the token that created it is revoked")];

@@ -42,21 +42,25 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
     const { code, message, hint } = settings.repository;
     return refused({ code, message: `the repository cannot be read: ${message}`, hint }, EXIT.failed);
   }
+
   const { name, defaultBranch } = settings.repository.value;
   const files = await repository.workingTree();
   const { state } = loadDesired(files);
   const fleet = state?.fleet;
   const observed = fleet?.observedBranch ?? "observed";
+
   const main = await forge.guard(defaultBranch);
   const queue = main.rules.kind === "ok" ? main.rules.value.mergeQueue : null;
   const observedFindings: RepoFinding[] = [];
   for (const branch of [observed, `${observed}-live`, `${observed}-lock`])
     observedFindings.push(observedBranchFinding(await forge.guard(branch)));
+
   const present = await workflows();
   const reconcile = present.find(({ file }) => file === "reconcile.yml")?.text ?? "";
   const isFree = main.rules.kind === "failed" && main.rules.isPlanLimit === true;
   const unlessFree = (those: readonly RepoFinding[]): readonly RepoFinding[] => (isFree ? [] : those);
   const secrets = isFree ? null : await forge.environmentSecrets(SSH_KEY_ENVIRONMENT);
+
   const isSigned = Boolean(fleet?.sshSigner);
   const findings: readonly RepoFinding[] = [
     ...unlessFree([...defaultBranchFindings(main), ...reviewFindings(main)]),
@@ -85,6 +89,7 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
     ...(referencesOf(files).length > 0 ? pathFilterFindings(present) : []),
   ];
   const bad = findings.some(({ level }) => level === "problem" || level === "unknown");
+
   return {
     exitCode: bad ? EXIT.failed : EXIT.ok,
     document: {

@@ -32,6 +32,7 @@ export async function environmentFindings(
     };
     findings.push(ruleFinding(rule, holds, found, defaultBranch));
   }
+
   for (const name of OTHER_KEYS) {
     const rule = {
       code: "secret-everywhere",
@@ -51,8 +52,9 @@ async function admitsOnly(
   branch: string,
 ): Promise<{ readonly holds: ConditionResult; readonly found: string }> {
   if (environments.kind === "failed") return { holds: evaluateForgeCondition(environments, () => false), found: "" };
+
   // GitHub creates a missing environment at its first use, for all branches.
-  const policy = environments.value.find((one) => one.name === name)?.branches ?? "all";
+  const policy = environments.value.find((environment) => environment.name === name)?.branches ?? "all";
   if (policy === "all")
     return { holds: false, found: "any branch can: everyone who can push one can read its secrets" };
   if (policy === "protected")
@@ -60,6 +62,7 @@ async function admitsOnly(
       holds: false,
       found: "any protected branch can, and every branch while no classic protection rule exists",
     };
+
   const patterns = await forge.environmentBranches(name);
   const others = patterns.kind === "ok" ? patterns.value.filter((pattern) => pattern !== branch) : [];
   return {

@@ -39,6 +39,7 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
   const files = await ports.repository.workingTree();
   const state = loadState(files);
   if ("exitCode" in state) return state;
+
   const { forge } = ports;
   const settings = await forge.settings();
   const { name, defaultBranch, actionsApp } = requireReadable(settings.repository);
@@ -46,6 +47,7 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
   const { ageKey = null, approvals = null, adminPush = null } = options;
   const restricting = await environmentSteps(forge, environments, defaultBranch);
   const stored = await storedSecrets(forge, environments);
+
   const own = requireReadable(await forge.ownRulesets());
   const check = { name: REQUIRED_CHECK, app: actionsApp };
   const steps = [
@@ -57,6 +59,7 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
     ...(await observedSteps(ports, environments, own, { observed: state.fleet.observedBranch, adminPush })),
     ...(options.commentSigning ? await commentSigningSteps(ports, environments, files) : []),
   ];
+
   let done = 0;
   for (const step of options.apply ? steps : []) {
     const answer = await step.run();
@@ -67,10 +70,12 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
     }
     done += 1;
   }
+
   const heading = steps.length === 0 ? "nothing to change" : options.apply ? "done" : "would";
   const next = done < steps.length ? "run the same command with --apply" : formatCommand("doctor", "--repo");
   const changes = steps.map(({ what }) => what);
   const workflow = await ports.mergedWorkflow("reconcile.yml");
+
   const secrets = { kind: "ok", value: ageKey === null ? stored : [...stored, AGE_SECRET] } as const;
   const left = [
     ...(await secretFindings(forge, settings, secrets, state, workflow)),
@@ -80,6 +85,7 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
     ...steps.flatMap(({ warning }) => warning ?? []),
     ...left.flatMap(({ level, found, change }) => (level === "fine" ? [] : `${found}; ${change}`)),
   ];
+
   return {
     exitCode: EXIT.ok,
     document: { ok: true, repository: name, applied: options.apply, changes, warnings },
@@ -102,7 +108,7 @@ async function environmentSteps(
 ): Promise<readonly SetupStep[]> {
   const steps: SetupStep[] = [];
   for (const name of GITHUB_ENVIRONMENTS) {
-    const found = present.find((one) => one.name === name);
+    const found = present.find((environment) => environment.name === name);
     const admitted = found?.branches === "named" ? requireReadable(await forge.environmentBranches(name)) : [];
     const others = admitted.filter((pattern) => pattern !== branch);
     if (others.length > 0)
@@ -111,6 +117,7 @@ async function environmentSteps(
         `remove these under Settings → Environments → ${name}`,
       );
     if (admitted.length > 0) continue;
+
     steps.push({
       what: `${found ? "restrict" : "create"} the environment ${name}, for the branch ${branch} only`,
       run: () => forge.restrictEnvironment(name, branch),
@@ -133,11 +140,13 @@ async function commentSigningSteps(
     environments.some(({ name }) => name === COMMENT_ENVIRONMENT) &&
     requireReadable(await forge.environmentSecrets(COMMENT_ENVIRONMENT)).includes(PARCEL_SECRET);
   if (isStored && hasCommentSigner(files)) return [];
+
   if (!(await mergedWorkflow("comment.yml")).includes(PARCEL_SECRET))
     refuseSetup(
       `comment.yml on the default branch does not use ${PARCEL_SECRET}`,
       `run ${formatCommand("workflows", "--write")} and merge`,
     );
+
   const pair = newKeyPair();
   async function listKey(): ForgeResponse<null> {
     const edited = await runEdit(editor, { generation: null }, (now) => ({
@@ -147,6 +156,7 @@ async function commentSigningSteps(
     const message = `${ALLOWED_SIGNERS} could not be edited: ${edited.text(PLAIN).trim()}`;
     throw new RefusedError({ code: "setup-blocked", message, hint: "fix that, and run the command again" });
   }
+
   return [
     {
       what: `store a new signing key as the secret ${PARCEL_SECRET} in ${COMMENT_ENVIRONMENT}`,

@@ -33,6 +33,7 @@ export async function runInit(options: NewRepository): Promise<CommandResult> {
     // The files lack links and ignored paths, and the disk may have a manifest under another extension.
     const isTaken = (path: string): boolean => exists(path) || files.read(path) !== undefined;
     if (isTaken(FLEET_FILE)) return { writes: [], result: null };
+
     const writes = [
       ...newFleetFiles(freshId, home, authority, example).filter(({ path }) => !isTaken(path)),
       ...(exists(ASSISTANT_NOTES_FILE) ? [] : [{ path: ASSISTANT_NOTES_FILE, text: ASSISTANT_NOTES }]),

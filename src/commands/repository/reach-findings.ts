@@ -16,10 +16,12 @@ const PRIVATE_NAME = /^[^.]+$|\.(local|localhost|localdomain|internal|lan|home\.
  */
 export function reachFindings({ nodes }: DesiredState, workflow: string): readonly RepoFinding[] {
   if (!/^ +runs-on: ubuntu-/m.test(workflow)) return [];
+
   const jumps = new Set(nodes.map(({ jump }) => jump));
   const direct = nodes.filter(
     ({ name, jump, inactive }) => jump === null && (inactive === undefined || jumps.has(name)),
   );
+
   const rule = {
     code: "runner-reach",
     about: "GitHub's runners can reach the nodes",
@@ -27,6 +29,7 @@ export function reachFindings({ nodes }: DesiredState, workflow: string): readon
       "use a jump host with a public IPv4 address, or connect a VPN in the workflows; see rollcall manual github#network-access",
     advice: true,
   };
+
   return [...groupBy(direct, ({ address }) => obstacleOf(address))].flatMap(([obstacle, those]) => {
     const names = abbreviateList(those.map(({ name }) => name));
     return obstacle === "" ? [] : ruleFinding(rule, false, `GitHub's runners cannot reach ${names} at ${obstacle}`);

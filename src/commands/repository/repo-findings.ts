@@ -30,6 +30,7 @@ export function ruleFinding(rule: Rule, holds: ConditionResult, found: string, f
   const { code, about, change } = rule;
   if (holds === true) return { code, level: "fine", about, found: fine, change: "" };
   if (holds === false) return { code, level: rule.advice === true ? "advice" : "problem", about, found, change };
+
   return {
     code,
     level: "unknown",
@@ -64,6 +65,7 @@ export function defaultBranchFindings({
       evaluateForgeCondition(protection, (value) => value !== null && a(value)),
       evaluateForgeCondition(rules, b),
     );
+
   return [
     ruleFinding(
       {
@@ -146,11 +148,12 @@ export function defaultBranchFindings({
 /** Checks that write permission is not enough to push to an observed-state branch. */
 export function observedBranchFinding({ branch, protection, rules }: EffectiveBranchProtection): RepoFinding {
   const pushers = protection.kind === "ok" ? (protection.value?.pushers ?? null) : null;
-  const people = (pushers ?? []).filter((one) => !one.startsWith("app "));
+  const people = (pushers ?? []).filter((pusher) => !pusher.startsWith("app "));
   const holds = eitherCondition(
     evaluateForgeCondition(protection, (value) => value !== null && value.pushers !== null && people.length === 0),
     evaluateForgeCondition(rules, ({ noUpdate, noDeletion }) => noUpdate && noDeletion),
   );
+
   const who =
     people.length > 0 ? `${people.join(", ")} can push to it` : "everyone with write permission can push to it";
   return ruleFinding(

@@ -26,6 +26,7 @@ export function reviewFindings(guard: EffectiveBranchProtection): readonly RepoF
       evaluateForgeCondition(protection, (value) => value !== null && test(value)),
       evaluateForgeCondition(rules, test),
     );
+
   const pullRequests = `${RULES_SETTINGS_PATH} → ${branch} → Require a pull request before merging`;
   const checkSource = ruleFinding(
     {
@@ -36,6 +37,7 @@ export function reviewFindings(guard: EffectiveBranchProtection): readonly RepoF
     holds(({ boundChecks }) => boundChecks.includes(REQUIRED_CHECK)),
     "anyone with write permission can post a passing status with that name",
   );
+
   const lastPush = ruleFinding(
     {
       code: "last-push-approval",
@@ -45,6 +47,7 @@ export function reviewFindings(guard: EffectiveBranchProtection): readonly RepoF
     holds(({ lastPushApproval }) => lastPushApproval),
     "a writer can push to a colleague's pull request and approve that push",
   );
+
   const codeOwners = ruleFinding(
     {
       code: "code-owner-review",
@@ -54,6 +57,7 @@ export function reviewFindings(guard: EffectiveBranchProtection): readonly RepoF
     holds(({ codeOwnerReview }) => codeOwnerReview),
     "a code owner for .github/ is only asked, and any writer's approval is enough",
   );
+
   return [
     ...(holds(({ checks }) => checks.includes(REQUIRED_CHECK)) === true ? [checkSource] : []),
     ...(requiredApprovals(guard) > 0 ? [lastPush, codeOwners] : []),

@@ -29,6 +29,7 @@ export async function secretFindings(
       const change = `run ${formatCommand("workflows", "--write")}, and merge the result`;
       findings.push(ruleFinding({ ...rule, change }, false, `reconcile.yml does not pass ${name}`));
     }
+
     // An edited workflow may take the value from elsewhere.
     if (!new RegExp(`secrets\\.${name}\\b`).test(workflow)) continue;
     const isIn = (answer: ForgeAnswer<readonly string[]>) =>
@@ -36,6 +37,7 @@ export async function secretFindings(
     const isOwn = eitherCondition(inEnvironment !== null && isIn(inEnvironment), isIn(settings.secrets));
     // GitHub refuses that list for a repository without an organization.
     const holds = isOwn !== true && isIn(await forge.organizationSecrets()) === true ? true : isOwn;
+
     const inOwnPlace = isAge ? AGE_KEY_RECIPE : `run gh secret set ${name} --env ${SSH_KEY_ENVIRONMENT}`;
     const change = inEnvironment === null ? `run gh secret set ${name}` : inOwnPlace;
     findings.push(ruleFinding({ ...rule, change }, holds, `the fleet needs ${name}, which GitHub does not have`));

@@ -96,11 +96,13 @@ async function protectionSteps(
       ...(needsRuleset ? [{ name: APPROVALS_RULESET }] : outdated).map(renumber),
     ];
   }
+
   if (isForeignWorkflow(await mergedWorkflow("pull-request.yml")))
     refuseSetup(
       `${branch} has no workflow for the required check`,
       `run ${formatCommand("workflows", "--write")}, then commit and push`,
     );
+
   const restricts = ["deletion", "force-push"] as const;
   return [
     {
@@ -125,6 +127,7 @@ async function rulesetsToRenumber(
   const ids = own.map(({ id }) => id);
   const others = await forge.guard(branch, ids);
   requireReadable(others.rules);
+
   const required = Math.max(requiredApprovals(others), Number(needsSecondPerson(others)));
   if (required > approvals)
     refuseSetup(

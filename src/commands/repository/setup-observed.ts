@@ -31,9 +31,11 @@ export async function observedSteps(
   const open: string[] = [];
   for (const branch of branchesOf(request))
     if (observedBranchFinding(await forge.guard(branch)).level !== "fine") open.push(branch);
+
   const rules = ruleSteps(forge, own, open, request);
   const key = requireReadable(await readDeployKeyState(forge, environments));
   if (open.length === 0 && !needsDeployKey(key, true, await mergedWorkflow("reconcile.yml"))) return rules;
+
   if (isDisabled(key.keys)) refuseSetup("the deploy keys of this repository are disabled", ORGANIZATION_SETTING);
   for (const file of open.length === 0 ? [] : ["reconcile.yml", "audit.yml", "comment.yml"])
     if (!(await mergedWorkflow(file)).includes(PUSH_SECRET))
@@ -67,6 +69,7 @@ function ruleSteps(
       "change their bypass list under Settings → Rules → Rulesets",
     );
   }
+
   const history = own.find(({ name }) => name === `history of ${observed}`);
   const adminsBypass = request.adminPush ?? (history === undefined || guards.every((guard) => guard.adminsBypass));
   const pushers = adminsBypass ? "deploy keys and administrators" : "deploy keys";
@@ -75,11 +78,13 @@ function ruleSteps(
     run: () =>
       forge.saveRuleset({ name, branches, restricts: ["update", "deletion"], deployKeysBypass: true, adminsBypass }),
   });
+
   const changeBypass = ({ name }: OwnRuleset): SetupStep => ({
     what: `${adminsBypass ? "add administrators to" : "remove administrators from"} the bypass list of the ruleset "rollcall: ${name}"`,
     run: () => forge.saveRuleset({ name, branches: [], adminsBypass }),
     hint: `add ${adminsBypass ? "--admin-push" : "--no-admin-push"} to the command`,
   });
+
   return [
     ...(history?.isActive ? [] : [historyStep(forge, observed)]),
     ...guards.filter((guard) => guard.adminsBypass !== adminsBypass).map(changeBypass),

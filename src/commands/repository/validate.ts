@@ -23,6 +23,7 @@ export async function runValidate(
   const tree = await repository.workingTree();
   const draft = readDraft(tree);
   const { state, generation, diagnostics } = validateDraft(draft);
+
   let asked: ReturnType<Repository["status"]> | undefined;
   const readStatus = () => {
     asked ??= repository.status(tree);
@@ -32,6 +33,7 @@ export async function runValidate(
   const baseFiles = unmergedBase ?? (await lastReconciledFiles(repository, await readStatus()));
   if (baseFiles === undefined) return validationResult(generation, diagnostics);
   if ("refusal" in baseFiles) return refused(baseFiles.refusal, baseFiles.exitCode);
+
   const stage = unmergedBase === undefined ? "merged" : "proposed";
   const against = await validateAgainstBase(repository, baseFiles, { draft, state }, signatures, stage);
   const behind = base === null ? checkBehindMain(await readStatus()) : [];
@@ -39,6 +41,7 @@ export async function runValidate(
   const found = [...behind, ...own, ...against];
   if (state === null || base !== null || stage === "merged")
     return validationResult(generation, sortDiagnostics(found));
+
   const commit = await findEarlierReconciled(repository, await readStatus(), state.fleet.observedBranch);
   const reconciled = commit === undefined ? null : { commit };
   const all = await checkImmutableContent(repository, { files: tree, state }, { reconciled }, found);

@@ -42,7 +42,8 @@ export function workflowFindings(files: readonly WorkflowFile[], mergeQueue: boo
   const read = files.map((file) => ({ file: file.file, workflow: workflowOf(file) }));
   const workflows = read.flatMap(({ workflow }) => workflow ?? []);
   const broken = read.filter(({ workflow }) => workflow === null).map(({ file }) => file);
-  const ours = VERBS.map((verb) => ({ verb, workflow: workflows.find((one) => calls(one, verb)) }));
+  const ours = VERBS.map((verb) => ({ verb, workflow: workflows.find((workflow) => calls(workflow, verb)) }));
+
   return [
     ...ours.map(({ verb, workflow }) =>
       ruleFinding(
@@ -131,6 +132,7 @@ function calls(workflow: Workflow, verb: string): boolean {
 /** Checks the pull request workflow's name and events, on which comment.yml and the merge queue depend. */
 function chained(workflow: Workflow | undefined, mergeQueue: boolean | null): readonly RepoFinding[] {
   if (workflow === undefined) return [];
+
   const events = eventsOf(workflow.on);
   return [
     ruleFinding(
@@ -184,6 +186,7 @@ function keyOutside(workflow: Workflow): readonly RepoFinding[] {
     (name) => name === "pull_request" || name === "pull_request_target",
   );
   if (!mentions || events.length === 0) return [];
+
   return [
     ruleFinding(
       {
@@ -206,6 +209,6 @@ function filesWith(workflows: readonly Workflow[], event: string): string {
 
 function eventsOf(on: unknown): Readonly<Record<string, unknown>> {
   if (typeof on === "string") return { [on]: null };
-  if (Array.isArray(on)) return Object.fromEntries(on.map((one) => [String(one), null]));
+  if (Array.isArray(on)) return Object.fromEntries(on.map((event) => [String(event), null]));
   return typeof on === "object" && on !== null ? (on as Record<string, unknown>) : {};
 }

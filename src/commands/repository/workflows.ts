@@ -64,16 +64,20 @@ export async function runWorkflows(
 ): Promise<CommandResult> {
   const action = named ?? released;
   if (!/^[\w.-]+(\/[\w.-]+)+@[0-9a-f]{40}$/.test(action)) return noAction(action);
+
   const newer = write && newerWorkflow(present, version);
   if (newer !== null) return newer;
+
   const files = await repository.workingTree();
   const state = loadState(files);
   if ("exitCode" in state) return state;
+
   // A secret that is not set arrives empty, so the first encrypted value needs no change to the workflows.
   const secrets = [...state.fleet.secrets.env, "ROLLCALL_AGE_KEY"];
   const { sshSigner: signer, shardSize } = state.fleet;
   const changes: WorkflowChange[] = [];
   const reports = REPORTS.filter((name) => state.fleet.github?.[name]);
+
   const isGenerated = (name: string): boolean =>
     present.some(({ file, text }) => file === name && readVersionStamp(text) !== null);
   const setup: WorkflowSetup = {
@@ -91,8 +95,9 @@ export async function runWorkflows(
     rehearses: rehearses || isGenerated(REHEARSAL_WORKFLOW),
     launcher: releases || isGenerated(RELEASE_LAUNCHER) ? locateAction(action, home) : undefined,
   };
+
   for (const [file, text] of workflowTexts(setup)) {
-    const before = present.find((one) => one.file === file)?.text ?? null;
+    const before = present.find((other) => other.file === file)?.text ?? null;
     const fresh = withVersionStamp(text, version);
     const isOurs = before === null || isUneditedWorkflow(before);
     const own = isOurs
@@ -101,12 +106,14 @@ export async function runWorkflows(
     const renameTo = suggestRename(file, before, present);
     changes.push({ file, before, fresh, isOurs, renameTo, ...own });
   }
+
   const stuck = changes.some(({ after }) => after === null);
   const published: string[] = [];
   if (write !== null && !stuck) {
     published.push(...((await publish?.(state.fleet.observedBranch)) ?? []));
     await writeChanged(changes, write);
   }
+
   const again = formatWriteCommand({ rehearses, releases, named });
   const asked = { write: write !== null, again, inSubdirectory: directory !== "" };
   return {
@@ -161,8 +168,10 @@ async function withTheirChanges(
   { setup, version }: { readonly setup: WorkflowSetup; readonly version: string },
   history: Pick<History, "merge">,
 ): Promise<Pick<WorkflowChange, "after" | "isNewer">> {
-  const [stamp, oldSetup] = [readVersionStamp(mine), setupIn(mine)];
+  const stamp = readVersionStamp(mine);
+  const oldSetup = setupIn(mine);
   if (stamp === null || oldSetup === null) return { after: null, isNewer: true };
+
   const textOf = (from: WorkflowSetup, schedule: ScheduleInterval): string =>
     workflowTexts({ ...from, schedule, rehearses: true }).get(file) ?? "";
   // The user may have edited the schedule, so the digest decides which one was generated.
@@ -170,6 +179,7 @@ async function withTheirChanges(
   const base = textOf(oldSetup, oldSchedule);
   const mergeWith = (schedule: ScheduleInterval): Promise<string | null> =>
     mergeYaml(history, stamp.line + base, mine, withVersionStamp(textOf(setup, schedule), version));
+
   // A new schedule that conflicts with the user's own gives way to it.
   const after = (await mergeWith(setup.schedule ?? HOURLY)) ?? (await mergeWith(oldSchedule));
   return { after, isNewer: workflowDigestOf(base) !== stamp.digest };
@@ -194,16 +204,19 @@ const VALUE_BREAK = "\n\u001f";
 function setupIn(text: string): WorkflowSetup | null {
   const [, action, version] = /(?:uses|action): (\S+@\S+) # v(\S+)\n +(?:with:\n +command|run): /.exec(text) ?? [];
   if (action === undefined || version === undefined) return null;
+
   const mentioned = [...text.matchAll(/^ +(\w+): \$\{\{ secrets\.\1 \}\}$/gm)].map(([, name = ""]) => name);
   const secrets = [...new Set(mentioned)];
   const [, signer = null] = /^ +ssh-signer: (\S+)$/m.exec(text) ?? [];
   const [, size] = /^ +--shard-size\n +(\d+)$/m.exec(text) ?? [];
   const shardSize = size === undefined ? null : Number(size);
+
   const nameIn = (pattern: RegExp): string => String(parse(pattern.exec(text)?.[1] ?? '""', { schema: "failsafe" }));
   const branch = nameIn(/^ +branches: \[([\w./-]+|"[^"\\]*")\]$/m) || "main";
   const directory = nameIn(/^ +directory: ([\w./-]+|"[^"\\]*")$/m);
   const reports = REPORTS.filter((name) => text.includes(` ${name}: write\n`));
   const rehearsesOnArm = text.includes("runs-on: ubuntu-24.04-arm\n");
+
   return {
     controller: { kind: "released", action, version },
     secrets,
@@ -227,8 +240,8 @@ function setupIn(text: string): WorkflowSetup | null {
 }
 
 function isMostlyArm(architectures: readonly (string | number | undefined)[]): boolean {
-  const known = architectures.filter((one) => one !== undefined);
-  return known.filter((one) => one === "aarch64").length > known.length / 2;
+  const known = architectures.filter((architecture) => architecture !== undefined);
+  return known.filter((architecture) => architecture === "aarch64").length > known.length / 2;
 }
 
 async function writeChanged(changes: readonly WorkflowChange[], write: NonNullable<Options["write"]>): Promise<void> {

@@ -17,6 +17,7 @@ export async function readReleaseRows(
 ): Promise<readonly ReleaseRow[]> {
   const { branch, commit } = board.desired;
   if (branch === null || commit === null) return [];
+
   const fleet = { state, observedState, commits, main: readMainCommits(ports, { branch, commit }, observedState) };
   const rows: ReleaseRow[] = [];
   for (const stage of await listReleases(unit, fleet))
@@ -57,7 +58,7 @@ export function releaseJson(row: ReleaseRow): object {
       "uncertain_nodes",
     ),
     builds: row.builds.map((build) => pickJsonFields(build, "application", "commit", "title")),
-    images: row.images.map((one) => pickJsonFields(one, "service", "from", "to")),
+    images: row.images.map((image) => pickJsonFields(image, "service", "from", "to")),
   };
 }
 
@@ -69,11 +70,10 @@ async function changedImages(
   { commits }: MergedFleet,
 ): Promise<ReleaseRow["images"]> {
   const earlier = releaseBefore(stage, release);
-  const [before, after] = [
-    earlier && (await commits.load(earlier.commit, unit, TODAY)),
-    await commits.load(release.commit, unit, TODAY),
-  ];
+  const before = earlier && (await commits.load(earlier.commit, unit, TODAY));
+  const after = await commits.load(release.commit, unit, TODAY);
   if (!before || !after) return [];
+
   const names = new Set(stage.nodes.map(({ name }) => name));
   const inStage = { ...after, nodes: after.nodes.filter(({ name }) => names.has(name)) };
   const updates = findImageUpdates(before, inStage, ownerOf(unit)).map(({ service, from, to }) => ({
@@ -81,5 +81,5 @@ async function changedImages(
     from,
     to: to.image,
   }));
-  return [...new Map(updates.map((one) => [JSON.stringify(one), one])).values()];
+  return [...new Map(updates.map((update) => [JSON.stringify(update), update])).values()];
 }

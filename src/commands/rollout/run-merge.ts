@@ -69,7 +69,7 @@ export async function runMerge(
   recorder.holdUnreviewed(approval?.unreviewed);
   // While units are held, every run reads the same reviews again.
   const reviews = [...(approval?.reviews ?? []), ...(recorded?.pull_requests ?? [])].filter(
-    ({ number }, index, all) => all.findIndex((one) => one.number === number) === index,
+    ({ number }, index, all) => all.findIndex((pull) => pull.number === number) === index,
   );
 
   // The job that ends a sharded run only records results.

@@ -22,12 +22,14 @@ const BY_REFERENCE: SecretValues = { valueOf: secretPlaceholder, hash: () => "hi
 export function runRender(files: DesiredFiles, name: string, only: string | undefined): CommandResult {
   const state = loadState(files);
   if ("exitCode" in state) return state;
-  const node = state.nodes.find((one) => one.name === name || one.aliases.includes(name));
+
+  const node = state.nodes.find((candidate) => candidate.name === name || candidate.aliases.includes(name));
   if (node === undefined)
     return refuseUnknownNode(
       name,
-      state.nodes.map((one) => one.name),
+      state.nodes.map((node) => node.name),
     );
+
   const all = rolesOf(node, state);
   if (only !== undefined && !all.some((role) => role.name === only)) {
     const names = all.map((role) => role.name);
@@ -40,6 +42,7 @@ export function runRender(files: DesiredFiles, name: string, only: string | unde
       EXIT.refused,
     );
   }
+
   const roles = all
     .filter((role) => role.name === (only ?? role.name))
     .map((role) => described(roleOnNode(role, node, state), node, files));

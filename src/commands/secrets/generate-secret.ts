@@ -40,6 +40,7 @@ export async function runSecretGenerate(
   const files = await repository.workingTree();
   const slots = findSlots(files, options);
   if ("code" in slots) return refused(slots, EXIT.failed);
+
   const due = slots.filter(({ isFilled }) => rotate || !isFilled);
   const recipients = recipientsOf(files);
   const secrets = await Promise.all(
@@ -48,6 +49,7 @@ export async function runSecretGenerate(
       return { ...slot, publicHalf, encrypted: await cipher.encrypt(value, recipients) };
     }),
   );
+
   const edit = (tree: DesiredFiles): EditRequest => {
     if (stableJson(findSlots(tree, options)) !== stableJson(slots)) {
       const problem = { code: "changed-meanwhile", message: "the secrets changed meanwhile", hint: "Run it again." };
@@ -55,9 +57,11 @@ export async function runSecretGenerate(
     }
     return secrets.length === 0 ? NO_CHANGE : storeGeneratedSecrets(tree, name, secrets);
   };
+
   return runEdit(editor, { generation, tolerates: isUndefinedVariable }, edit, (outcome) => {
     const result = editCommandResult(outcome);
     if (!outcome.ok) return result;
+
     const kept = slots.filter((slot) => !due.includes(slot));
     return {
       ...result,
@@ -80,8 +84,10 @@ function findSlots(files: DesiredFiles, { name, type, perNode }: GenerateOptions
       message: `${JSON.stringify(name)} cannot be the name of ${isVariable ? "a variable" : "a secret"}`,
       hint: isVariable ? "Use at most 40 letters, digits and _, with a letter first." : "Use letters, digits, _ and -.",
     };
+
   const slots = perNode === null ? [fleetSlot(files, name)] : selectSlots(files, name, perNode);
   if ("code" in slots || isPair || !slots.some(({ hasPublicHalf }) => hasPublicHalf)) return slots;
+
   return {
     code: "invalid-value",
     message: `${name} is a key pair, because ${publicVariable(name)} is set`,

@@ -44,12 +44,14 @@ export async function runSecretKeygen(
   const next = hasSecrets
     ? [`${formatCommand("secret rekey")}, with a key that can already read the secrets`]
     : [`export ROLLCALL_AGE_KEY_FILE=${quote(file)}`, formatCommand("secret set", "NAME")];
+
   const result = await runEdit(
     editor,
     guard,
     (files) => ({ writes: [{ path: RECIPIENTS_FILE, text: `${recipientsText(files).trimEnd()}\n${recipient}\n` }] }),
     (outcome) => editCommandResult(outcome, next),
   );
+
   const note = `private key: ${escapeUnprintable(file)} (keep a copy: secrets cannot be read without one)\n`;
   return {
     ...result,
@@ -71,6 +73,7 @@ export async function runSecretSet(
       message: "a secret's name has only letters, digits, _ and -",
       hint: "give the name as the argument, and the value on standard input",
     });
+
   const recipients = recipientsOf(await repository.workingTree());
   const text = await cipher.encrypt(await readValue(), recipients);
   const result = await runEdit(editor, guard, () => ({ writes: [{ path: secretFile(name), text }] }));
@@ -103,11 +106,13 @@ export async function runSecretList({ repository }: Pick<Ports, "repository">): 
   const files = await repository.workingTree();
   const state = loadState(files);
   if ("exitCode" in state) return state;
+
   const uses = secretUses(state);
   const all = new Set([
     ...secretNames(files).map((name) => `age:${name}`),
     ...uses.flatMap(({ references }) => references),
   ]);
+
   const secrets = [...all].sort().map((reference) => {
     const content = files.read(secretFile(managedSecret(reference)?.name ?? ""));
     return {
@@ -116,6 +121,7 @@ export async function runSecretList({ repository }: Pick<Ports, "repository">): 
       used_by: uses.filter(({ references }) => references.includes(reference)).map(({ unit }) => unit),
     };
   });
+
   const width = Math.max(0, ...secrets.map(({ reference }) => reference.length));
   const lines = secrets.map(
     ({ reference, revision, used_by }) =>

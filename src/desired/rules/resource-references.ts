@@ -26,6 +26,7 @@ export const checkRestartTargets: ValidationRule = (draft) => {
           );
           const lacking = nodesOf(declared).filter((node) => !having.has(node));
           if (lacking.length === 0 || draft.roles.some(({ value }) => !value.complete)) return [];
+
           return diagnosticAtEntry(entry, ["resources", index, key, place], {
             code: "unknown-resource",
             message: `no role of ${abbreviateList(lacking)} declares ${name} as started`,
@@ -45,11 +46,13 @@ export const checkEditsOfManagedFiles: ValidationRule = (draft) => {
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       if (resourceType(declared.spec.type).edits === undefined) return [];
+
       const path = declaredPath(declared);
       const owner = everyResource(draft)
         .filter((other) => (declaredPath(other) === path && ownsContent(other)) || generatesFile(other, path))
         .find((other) => shareNode(other, declared, nodesOf));
       if (owner === undefined) return [];
+
       if (generatesFile(owner, path))
         return diagnosticAtEntry(entry, ["resources", index, "path"], {
           code: "conflicting-resources",
@@ -58,6 +61,7 @@ export const checkEditsOfManagedFiles: ValidationRule = (draft) => {
           message: `${owner.spec.id} of the role ${owner.role} decides the whole content of ${path}`,
           hint: `Make the change in ${owner.spec.id}, or in another file.`,
         });
+
       return diagnosticAtEntry(entry, ["resources", index, "path"], {
         code: "conflicting-resources",
         message: `the role ${owner.role} declares the whole content of ${path}`,
@@ -85,14 +89,17 @@ export const checkConflictingEdits: ValidationRule = (draft) => {
       return lines === undefined ? [] : { entry, index, declared, assets: type.assets(declared.spec), ...lines };
     }),
   );
+
   return [...groupBy(edits, ({ declared }) => declaredPath(declared)).values()].flatMap((ofFile) =>
     ofFile.flatMap(({ entry, index, declared, assets, displaces }) => {
       if (displaces === null) return [];
+
       const opposed = ofFile
         // Resources with the same asset are already reported as a conflict.
         .filter((other) => !other.assets.some((asset) => assets.includes(asset)) && other.wanted.some(displaces))
         .find((other) => shareNode(other.declared, declared, nodesOf))?.declared;
       if (opposed === undefined) return [];
+
       return diagnosticAtEntry(entry, ["resources", index], {
         code: "conflicting-resources",
         message: `this would replace or delete what ${opposed.spec.id} of the role ${opposed.role} writes`,
@@ -114,6 +121,7 @@ export const checkPathsBelowLinks: ValidationRule = (draft) => {
     return { link, prefix: `${path}/`, target: linkTarget(path, String(link.spec.target)) };
   });
   if (links.length === 0) return [];
+
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       const path = declaredPath(declared) ?? "";
@@ -135,15 +143,18 @@ export const checkPathsBelowLinks: ValidationRule = (draft) => {
 export const checkPurgedDirectories: ValidationRule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const fillers = everyResource(draft).filter(
-    (one) => resourceType(one.spec.type).fillsPath?.(one.spec) === true && isDeclaredPresent(one),
+    (resource) => resourceType(resource.spec.type).fillsPath?.(resource.spec) === true && isDeclaredPresent(resource),
   );
+
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
       if (!("purge" in declared.spec) || declared.spec.purge !== true) return [];
+
       const filler = fillers.find(
-        (one) => declaredPath(one) === declaredPath(declared) && shareNode(one, declared, nodesOf),
+        (resource) => declaredPath(resource) === declaredPath(declared) && shareNode(resource, declared, nodesOf),
       );
       if (filler === undefined) return [];
+
       return diagnosticAtEntry(entry, ["resources", index, "purge"], {
         code: "conflicting-resources",
         message: `purge would delete the files of ${filler.spec.id} of the role ${filler.role}`,

@@ -42,14 +42,17 @@ async function runScript(
   };
   if (installedBackup(current.facts) === null)
     return { outcome: outcome("failed", "it takes no backups; give it a role with a backup resource"), after: current };
+
   const names = dataOf(work.roles).map(({ set }) => set.name);
   const step = backupStep([runBackupCommand({ command: isDrill ? "drill" : "save", names })]);
   const patient = { ...current, work: { ...current.work, target: { ...work.target, visitTimeoutMs: TRANSFER_MS } } };
   const done = await applySteps(patient, [step], run);
   if (done.kind === "failure") return { outcome: outcome("unknown", done.message), after: null };
+
   const after = compareWithFacts(work, done.after.facts, done.after.startedAt, done.after.finishedAt);
   const [result] = done.results;
   if (result?.state !== "done") return { outcome: outcome("failed", result?.detail || "it was interrupted"), after };
+
   const unsaved = names.filter((name) => dataStatusOf(name, after.facts).saved === undefined);
   const gaps = isDrill ? describeSkippedDrills(after) : describeUnsaved(unsaved, after);
   const hasFailed = isDrill ? gaps !== "" : unsaved.length === names.length;

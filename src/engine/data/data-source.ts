@@ -39,17 +39,21 @@ export async function openDataSource(
   const stage = stageNameOf(node, state);
   const [holder] = selected.map(({ set: { name }, role }) => {
     const found = holders.find(
-      (one) =>
-        one.data === name && ["held", "succeeded"].includes(one.state) && [one.node, ...one.aliases].includes(from),
+      (holder) =>
+        holder.data === name &&
+        ["held", "succeeded"].includes(holder.state) &&
+        [holder.node, ...holder.aliases].includes(from),
     );
     if (found === undefined || found.node === node.name)
       throw refusal("unknown-source", `${from} is no other node that has held ${name}`, [{ do: "show-board" }]);
+
     if (!sharesStage(found, { stage }))
       throw refusal(
         "other-stage",
         `${from} is in ${found.stage}, and ${node.name} in ${stage}`,
         "data moves only within a stage",
       );
+
     if (found.isDeclared)
       throw refusal(
         "source-in-use",
@@ -58,17 +62,21 @@ export async function openDataSource(
       );
     return found;
   });
+
   const names = [holder?.node ?? from, ...(holder?.aliases ?? [])];
   const without = (obstacle: string): DataSource => ({ names, isAnswering: false, obstacle });
   const source = state.nodes.find(({ name }) => name === holder?.node);
   if (source === undefined || source.inactive !== undefined) return without("does not answer");
+
   const target = nodeTarget(state, source);
   const stacks = selected.flatMap(({ set }) => /^compose:(.*)/.exec(set.name)?.[1] ?? []);
   const read = await run.transport.observe(target, { ...NO_QUERIES, stacks, probes: [DATA_STATUSES] });
   if (read.kind === "failure") return without("does not answer");
+
   const { facts } = read;
   if ((holder?.machine_id ?? facts.identity.machineId) !== facts.identity.machineId)
     return without("is another machine now");
+
   // Only containers say where a stack's data is.
   const removed = stacks.find(
     (name) =>
@@ -76,10 +84,12 @@ export async function openDataSource(
       !dataStatusOf(`compose:${name}`, facts)["handed-over"],
   );
   if (removed !== undefined) return without(`no longer has the containers of ${removed}`);
+
   const imagesOf = (data: string): ReadonlyMap<string, string> => {
     const services = facts.stacks?.records.get(data.replace("compose:", ""))?.services ?? [];
     return new Map([...services].map(([service, { image }]) => [service, image]));
   };
+
   const roles = assignmentsOf(source, state);
   const needed = new Set([
     ...roles.flatMap(({ resources }) => resources.flatMap(({ spec }) => serviceNames(spec))),
@@ -88,6 +98,7 @@ export async function openDataSource(
   const sharedUnits = selected.flatMap(({ set }) =>
     set.writers.filter((name) => name.endsWith(".service") && needed.has(name)),
   );
+
   const hasHandedOver = selected.every(({ set }) => dataStatusOf(set.name, facts)["handed-over"] !== undefined);
   return {
     names,

@@ -85,9 +85,9 @@ export async function planRestore(
   if (unsaved.length > 0 && !order.allowsMissing) throw refuseUnsaved(order, unsaved);
 
   const planned: PlannedRestore[] = [];
-  for (const one of due) {
-    const isMissing = named.length === 0 && missing.includes(one);
-    planned.push(isMissing ? { ...withoutSnapshot(one[0]), isMissing } : await planOne(order, ...one, setting));
+  for (const entry of due) {
+    const isMissing = named.length === 0 && missing.includes(entry);
+    planned.push(isMissing ? { ...withoutSnapshot(entry[0]), isMissing } : await planOne(order, ...entry, setting));
   }
   if (isRepeatedMove) setting.refuseHeldRoles(chosen);
   return planned;
@@ -124,17 +124,20 @@ async function planOne(
   const { observed, source } = setting;
   const { name } = data.set;
   const status = dataStatusOf(name, observed.facts);
+
   const choice = order.snapshot === null ? null : parseSnapshotChoice(order.snapshot);
   const snapshot = chooseSnapshot(list.snapshots, choice) ?? null;
   const requested = requestedSnapshot(status);
   const base = { data, repository: list.repository, snapshot, isRequested: false };
   if (requested !== undefined && (choice === null || snapshot?.id === requested))
     return planRequested(order, data, list, setting);
+
   const overwrites = hasData(data, observed);
   const own = { ...order, unit: data.role.unit };
   const takesLastBackup = source?.isAnswering === true && (choice === null || order.snapshot === LATEST);
   if (snapshot === null && !takesLastBackup) throw refuseUnknownSnapshot(order, data, list);
   if (status["handed-over"] !== undefined && source === null && choice === null) throw refuseOutdated(own, data);
+
   const hasOthers = dataOf([data.role]).length > 1;
   if (choice === null) refuseUnnamed(own, { name, list, overwrites, hasOthers }, source);
   if (takesLastBackup) await refuseOtherImages(order, data, source.imagesOf(name), setting);
@@ -168,7 +171,8 @@ async function planRequested(
 /** Storage may have been added since the backup, or may have had no container then. */
 function refuseLackingStorage(order: RestoreOrder, { set }: RoleData, saved: readonly string[]): void {
   const lacking = storageOf(set, "covered").filter(
-    ({ source, places }) => !saved.some((one) => places.includes(one) || (source !== null && isWithin(source, one))),
+    ({ source, places }) =>
+      !saved.some((storage) => places.includes(storage) || (source !== null && isWithin(source, storage))),
   );
   if (lacking.length === 0 || order.allowsMissing) return;
   const keys = abbreviateList(lacking.map(({ key }) => key));
@@ -198,12 +202,15 @@ async function refuseOtherImages(
 ): Promise<void> {
   const changes = describeOtherImages(images, data.set.images);
   if (changes.length === 0 || order.keepsImages) return;
+
   const release = await setting.findRelease(data, images);
   if (order.to !== null && order.to === release) return;
+
   const keep = stepOf(
     { ...order, to: null, keepsImages: true },
     "keeps the present images, which must be able to read that data, and runs their jobs",
   );
+
   const back =
     release && stepOf({ ...order, unit: data.role.unit, to: release }, "returns to those images, and holds the role");
   throw refusal(
@@ -309,6 +316,7 @@ function refuseUnnamed(
     hasOthers
       ? [stepOf({ ...order, snapshot: LATEST }, "the newest backups of all its data; a time selects earlier ones")]
       : offerBackups(order, list, count);
+
   const newest = chooseSnapshot(list.snapshots, null);
   if (overwrites) {
     const message = `${order.node.name} has data in ${name}, so the snapshot that replaces it must be named`;
@@ -321,13 +329,16 @@ function refuseUnnamed(
       source.hasHandedOver ? again : [last(`takes a last backup on ${order.from}`)],
     );
   }
+
   if (newest === undefined || source?.isAnswering) return;
   if (source !== null) {
     const message = `${order.from} ${source.obstacle}, so what it has written since its ${describeSnapshot(newest)} would be missing`;
     throw refusal("source-unreachable", message, offer(1));
   }
+
   const later = list.snapshots.slice(0, list.snapshots.indexOf(newest)).find(({ state }) => state === "emptied");
   if (later === undefined) return;
+
   const message = `${name} has a later snapshot than its newest backup, in which some storage had become empty`;
   const emptied = stepOf({ ...order, snapshot: shortSnapshotId(later.id) }, describeSnapshot(later));
   throw refusal("later-snapshot", message, [...offer(1), emptied]);
@@ -345,6 +356,7 @@ function refuseMissing(
     missing.length < count
       ? stepOf({ ...order, allowsMissing: true }, `restores the rest, and starts ${names} without data`)
       : stepOf({ ...order, from: null, snapshot: null, isEmpty: true }, "starts without the data");
+
   const text = "check the repository's address, or name the node that had it with --from";
   const message = `the repository of ${missing[0]?.[1].repository} has no backup of ${names}`;
   return unsaved.length === 0
@@ -353,7 +365,7 @@ function refuseMissing(
 }
 
 function offerBackups(order: RestoreOrder, { snapshots }: SnapshotList, count: number): Advice {
-  const offer = (one: Snapshot): Advice[number] =>
-    stepOf({ ...order, snapshot: shortSnapshotId(one.id) }, describeSnapshot(one));
+  const offer = (snapshot: Snapshot): Advice[number] =>
+    stepOf({ ...order, snapshot: shortSnapshotId(snapshot.id) }, describeSnapshot(snapshot));
   return countingBackups(snapshots).slice(0, count).map(offer);
 }

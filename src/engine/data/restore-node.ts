@@ -75,6 +75,19 @@ export interface EarlierReleases extends Pick<RestoreSetting, "findRelease"> {
   requestRollback(): Promise<void>;
 }
 
+/** A node that has its prerequisites, compared with the releases that it gets. */
+interface PreparedNode {
+  readonly selected: readonly RoleData[];
+  readonly observed: ObservedNode;
+  readonly repository: NodeRepository;
+}
+
+interface ChosenSnapshots {
+  readonly planned: readonly PlannedRestore[];
+  readonly source: DataSource | null;
+  readonly secretNotes: readonly string[];
+}
+
 const UNKNOWN_CODE: SavedCode = { images: new Map(), records: [] };
 
 /** Carries out `rollcall restore`. Until the data is requested, a refusal is thrown, and no data has changed. */
@@ -101,66 +114,86 @@ export class NodeRestore {
 
   async run(): Promise<RestoreResult> {
     const { dryRun, isEmpty } = this.#order;
-    let observed = await this.#visits.observe();
-    let selected = this.#select(observed);
-    if (isEmpty || installedBackup(observed.facts) === null) {
-      this.#refuseHeldRoles(selected, observed, false);
-      if (dryRun) return this.#previewWithoutList(this.#withUnasked(selected, observed));
-    }
-    if (!dryRun) {
-      await this.#visit(
-        [],
-        selected.map(({ role }) => role.unit),
-      );
-      if (this.#outcomes.length > 0) observed = await this.#visits.observe();
-    }
-    const repository = new NodeRepository(observed.work.target, this.#run);
-    if (!isEmpty && installedBackup(observed.facts) === null) return this.#endWithoutBackup(selected, observed);
+    const found = await this.#visits.observe();
+    const selected = this.#select(found);
 
-    // The repository can be asked by now. An empty start keeps to what the operator could know.
-    if (!isEmpty) selected = this.#select(observed);
-    if (await this.#chooseReleases(selected, observed, repository)) {
-      observed = await this.#visits.observe();
-      selected = this.#select(observed);
-    }
-    if (isEmpty) return this.#startEmpty(selected, observed, repository);
+    const lacksList = isEmpty || installedBackup(found.facts) === null;
+    if (lacksList) this.#refuseHeldRoles(selected, found, false);
+    if (lacksList && dryRun) return this.#previewWithoutList(this.#withUnasked(selected, found));
+
+    const prepared = dryRun ? found : await this.#installPrerequisites(selected, found);
+    // An empty start keeps to what the operator could know.
+    if (isEmpty) return this.#startEmpty(await this.#withReleases(selected, prepared));
+    if (installedBackup(prepared.facts) === null) return this.#endWithoutBackup(selected, prepared);
+
+    // The repository can be asked by now, and may have more data.
+    const node = await this.#withReleases(this.#select(prepared), prepared);
+    const choice = await this.#chooseSnapshots(node);
+    return dryRun ? this.#preview(node, choice) : this.#restore(node, choice);
+  }
+
+  async #installPrerequisites(selected: readonly RoleData[], observed: ObservedNode): Promise<ObservedNode> {
+    const later = selected.map(({ role }) => role.unit);
+    await this.#visit([], later);
+    return this.#outcomes.length > 0 ? this.#visits.observe() : observed;
+  }
+
+  async #withReleases(selected: readonly RoleData[], observed: ObservedNode): Promise<PreparedNode> {
+    const repository = new NodeRepository(observed.work.target, this.#run);
+    const keepsFailedRelease = await this.#chooseReleases(selected, observed, repository);
+    if (!keepsFailedRelease) return { selected, observed, repository };
+
+    const compared = await this.#visits.observe();
+    return { selected: this.#select(compared), observed: compared, repository };
+  }
+
+  async #chooseSnapshots({ selected, observed, repository }: PreparedNode): Promise<ChosenSnapshots> {
     const source = await this.#openSource(selected);
     const history = { ...this.#fleet, observedState: this.#fleet.recorder.observedState };
-    const refuseHeldRoles = (roles: readonly RoleData[]): void => this.#refuseHeldRoles(roles, observed, !dryRun);
-    const planned = await planRestore(this.#order, selected, {
-      ...this.#fleet,
-      history,
-      observed,
-      repository,
-      source,
-      refuseHeldRoles,
-    });
-    const chosen = planned.map(({ data }) => data);
-    await Promise.all(chosen.map((data) => refuseLaterCommands(this.#order, data, { observed, history })));
-    const secrets = await this.#describeSecrets(planned);
-    if (dryRun)
-      return { ...this.#result(planned, null), notes: [...(await previewRoom(planned, repository)), ...secrets] };
+    const refuseHeldRoles = (roles: readonly RoleData[]): void =>
+      this.#refuseHeldRoles(roles, observed, !this.#order.dryRun);
+    const setting = { ...this.#fleet, history, observed, repository, source, refuseHeldRoles };
 
+    const planned = await planRestore(this.#order, selected, setting);
+    await Promise.all(planned.map(({ data }) => refuseLaterCommands(this.#order, data, setting)));
+    return { planned, source, secretNotes: await this.#describeSecrets(planned) };
+  }
+
+  async #preview({ repository }: PreparedNode, { planned, secretNotes }: ChosenSnapshots): Promise<RestoreResult> {
+    return { ...this.#result(planned, null), notes: [...(await previewRoom(planned, repository)), ...secretNotes] };
+  }
+
+  async #restore(
+    { observed, repository }: PreparedNode,
+    { planned, source, secretNotes }: ChosenSnapshots,
+  ): Promise<RestoreResult> {
     await this.#logRequest();
     const due = await this.#handOver(planned, source, repository);
     await this.#noteSource(due);
     await this.#request(due, observed, repository);
+
     const after = await withRestoreProgress(observed.work.target, this.#run, this.#start(due));
     const result = this.#result(due, after);
     if (after !== null) await this.#verifyUnchangedRoles(result.data, after);
+
+    const warnings = this.#describeRisks(result, source);
+    const backupNotes = await this.#backUp(result.data, repository);
+    return { ...result, notes: [...result.notes, ...secretNotes, ...warnings, ...backupNotes] };
+  }
+
+  #describeRisks(result: RestoreResult, source: DataSource | null): readonly string[] {
     const shared = source?.isAnswering ? source.sharedUnits : [];
-    const warnings = shared.map(
-      (unit) => `${unit} runs again on ${this.#order.from} for its other roles, and can still write to the old copy`,
-    );
-    const failing = [...this.#visits.unverified.keys()]
-      .filter((unit) => result.data.some((one) => one.unit === unit && !one.isDone))
-      .map(
+    const isUnfinished = (unit: string): boolean => result.data.some((data) => data.unit === unit && !data.isDone);
+    const failing = [...this.#visits.unverified.keys()].filter(isUnfinished);
+
+    return [
+      ...shared.map(
+        (unit) => `${unit} runs again on ${this.#order.from} for its other roles, and can still write to the old copy`,
+      ),
+      ...failing.map(
         (unit) => `${unit} keeps a release that had already failed; if only its checks fail, merge a corrected release`,
-      );
-    return {
-      ...result,
-      notes: [...result.notes, ...secrets, ...warnings, ...failing, ...(await this.#backUp(result.data, repository))],
-    };
+      ),
+    ];
   }
 
   #withUnasked(selected: readonly RoleData[], observed: ObservedNode): readonly RoleData[] {
@@ -188,10 +221,12 @@ export class NodeRestore {
     const held = this.#listHeldRoles(units, observed, isPrepared);
     const first = held.find(({ unit }) => units.includes(unit)) ?? held[0];
     if (first === undefined) return;
+
     const free = units.filter((unit) => this.#listHeldRoles([unit], observed, true).length === 0);
-    const failures = this.#outcomes.flatMap(({ unit, outcome, message }) =>
-      OUTCOMES[outcome].good ? [] : `${unit}: ${message}`,
-    );
+    const failures = this.#outcomes
+      .filter(({ outcome }) => !OUTCOMES[outcome].good)
+      .map(({ unit, message }) => `${unit}: ${message}`);
+
     const effect = this.#order.from === null ? "no data was changed" : "nothing was moved";
     throw refusal("restore-held", [first.cause, ...failures, effect].join("; "), [
       ...free.map((unit) => stepOf({ ...this.#order, unit }, "is not held")),
@@ -202,7 +237,7 @@ export class NodeRestore {
   /** The role with the backup counts too, if the restore has to install it. */
   #listHeldRoles(units: readonly string[], { work, facts }: ObservedNode, isPrepared: boolean) {
     const lacksBackup = !this.#order.isEmpty && installedBackup(facts) === null;
-    const backup = work.everyRole.flatMap((role) => (lacksBackup && backupOf([role]) !== null ? role.unit : []));
+    const backup = work.everyRole.filter((role) => lacksBackup && backupOf([role]) !== null).map((role) => role.unit);
     return this.#visits.listHeldRoles(new Set([...backup, ...units]), isPrepared);
   }
 
@@ -214,6 +249,7 @@ export class NodeRestore {
   ): Promise<boolean> {
     const { node, from, to, isEmpty, keepsImages } = this.#order;
     if (from !== null || to !== null) return false;
+
     const history = { ...this.#fleet, observedState: this.#fleet.recorder.observedState };
     for (const data of selected) {
       const marker = markerOf(data.role.unit, node.name, history);
@@ -241,10 +277,10 @@ export class NodeRestore {
     const { from, node } = this.#order;
     const { state, recorder } = this.#fleet;
     if (from === null) return;
-    const isMoved = (one: DataLedgerEntry): boolean =>
-      one.node === node.name && one.state === "awaited" && planned.some(({ data }) => data.set.name === one.data);
+    const isMoved = (entry: DataLedgerEntry): boolean =>
+      entry.node === node.name && entry.state === "awaited" && planned.some(({ data }) => data.set.name === entry.data);
     const entries = ledgerEntriesOf(listDataHolders(state, recorder.observedState));
-    recorder.setDataLedger(entries.map((one) => (isMoved(one) ? { ...one, from } : one)));
+    recorder.setDataLedger(entries.map((entry) => (isMoved(entry) ? { ...entry, from } : entry)));
     await this.#flush();
   }
 
@@ -271,11 +307,7 @@ export class NodeRestore {
     return { ...this.#result(selected.map(withoutSnapshot), null), notes: this.#order.isEmpty ? [] : [note] };
   }
 
-  async #startEmpty(
-    selected: readonly RoleData[],
-    observed: ObservedNode,
-    repository: NodeRepository,
-  ): Promise<RestoreResult> {
+  async #startEmpty({ selected, observed, repository }: PreparedNode): Promise<RestoreResult> {
     this.#refuseHeldRoles(selected, observed, true);
     const history = { ...this.#fleet, observedState: this.#fleet.recorder.observedState };
     for (const data of selected) await refuseHalfRollback(this.#order, data, { observed, history });
@@ -312,23 +344,31 @@ export class NodeRestore {
     await this.#stopSource(planned, source);
 
     const due: PlannedRestore[] = [];
-    for (const one of planned) {
+    for (const restore of planned) {
       // The other node may have run again since an earlier attempt.
-      const wantsLast = one.isRequested ? (this.#order.snapshot ?? LATEST) === LATEST : one.snapshot === null;
-      const list = wantsLast ? await repository.listSnapshots(one.data.set.name, source.names) : null;
+      const wantsLast = restore.isRequested ? (this.#order.snapshot ?? LATEST) === LATEST : restore.snapshot === null;
+      const list = wantsLast ? await repository.listSnapshots(restore.data.set.name, source.names) : null;
       const last = list && chooseSnapshot(list.snapshots, null);
+
       // The two nodes may see different storage at one address, as with a directory of their own.
-      const own = list && chooseSnapshot((await source.repository.listSnapshots(one.data.set.name)).snapshots, null);
-      const hasNoData = last === undefined && own === undefined && storageOf(one.data.set, "covered").length === 0;
+      const own =
+        list && chooseSnapshot((await source.repository.listSnapshots(restore.data.set.name)).snapshots, null);
+      const hasNoData = last === undefined && own === undefined && storageOf(restore.data.set, "covered").length === 0;
       if (hasNoData) {
-        due.push({ ...withoutSnapshot(one.data), isMissing: true });
+        due.push({ ...withoutSnapshot(restore.data), isMissing: true });
         continue;
       }
+
       if (last === undefined || last?.id !== own?.id) {
-        const message = `${this.#order.from} has stopped ${one.data.set.name}, but ${this.#order.node.name} does not see its last backup`;
+        const message = `${this.#order.from} has stopped ${restore.data.set.name}, but ${this.#order.node.name} does not see its last backup`;
         throw refusal("no-backup", message, "give both nodes the same repository, and repeat the command");
       }
-      due.push(last === null || last.id === one.snapshot?.id ? one : { ...one, snapshot: last, isRequested: false });
+
+      due.push(
+        last === null || last.id === restore.snapshot?.id
+          ? restore
+          : { ...restore, snapshot: last, isRequested: false },
+      );
     }
     return due;
   }
@@ -376,11 +416,13 @@ export class NodeRestore {
             accounts: declaredAccountsOf(data, work.everyRole),
           }),
     );
-    const accepted = planned.flatMap(({ data, isMissing }) =>
-      isMissing ? runBackupCommand({ command: "accept", names: [data.set.name] }) : [],
-    );
+
+    const accepted = planned
+      .filter(({ isMissing }) => isMissing)
+      .map(({ data }) => runBackupCommand({ command: "accept", names: [data.set.name] }));
     if (requests.length + accepted.length > 0) await node.send([...accepted, ...requests]);
     if (this.#order.to === null) return;
+
     await this.#fleet.requestRollback();
     await this.#flush();
   }
@@ -388,7 +430,8 @@ export class NodeRestore {
   async #start(planned: readonly PlannedRestore[]): Promise<ObservedNode | null> {
     const units = planned.map(({ data }) => data.role.unit);
     await this.#visit(units);
-    const unvisited = new Set(units.filter((unit) => !this.#outcomes.some((one) => one.unit === unit)));
+
+    const unvisited = new Set(units.filter((unit) => !this.#outcomes.some((outcome) => outcome.unit === unit)));
     if (unvisited.size > 0)
       for (const { cause } of this.#visits.listHeldRoles(unvisited, true)) this.#causes.add(cause);
     try {
@@ -419,7 +462,7 @@ export class NodeRestore {
 
   /** The repository learns of the new ID only from a snapshot. Until then, those of an old machine would count as the newest. */
   async #backUp(data: readonly RestoredData[], repository: NodeRepository): Promise<readonly string[]> {
-    const names = data.flatMap(({ name, isDone, snapshot }) => (isDone && snapshot !== null ? name : []));
+    const names = data.filter(({ isDone, snapshot }) => isDone && snapshot !== null).map(({ name }) => name);
     try {
       if (names.length > 0) await repository.send([runBackupCommand({ command: "save", names })]);
       if (names.length > 0) await this.#visits.observe();
@@ -443,10 +486,12 @@ export class NodeRestore {
       return { name: set.name, unit: role.unit, snapshot, overwrites, replaced, swap, isMissing, hasArrived, isDone };
     });
     if (after !== null && data.every(({ isDone }) => isDone)) this.#log({ event: "completed" });
-    const lastVisits = new Map(this.#outcomes.map((one) => [one.unit, one]));
+
+    const lastVisits = new Map(this.#outcomes.map((outcome) => [outcome.unit, outcome]));
     const visits = [...lastVisits.values()];
-    if (after === null || this.#causes.size > 0 || visits.some(({ outcome }) => !OUTCOMES[outcome].good))
-      return { data, visits, notes: [...this.#causes] };
+    const hasKnownCause = this.#causes.size > 0 || visits.some(({ outcome }) => !OUTCOMES[outcome].good);
+    if (after === null || hasKnownCause) return { data, visits, notes: [...this.#causes] };
+
     const notes = data.flatMap(({ name, unit, isDone }) => {
       if (isDone) return [];
       return lastVisits.has(unit)

@@ -18,6 +18,7 @@ export async function withRestoreProgress<Result>(
     for (const line of read.kind === "failure" ? [] : probeAnswerLines(RESTORE_PROGRESS, read.facts)) {
       const [, name, written, total] = /^([\w:%.@+-]{1,220}) (\d{1,15}) (\d{1,15})$/.exec(line) ?? [];
       if (name === undefined) continue;
+
       const [done, all] = [Math.min(Number(written), Number(total)), Number(total)].map((kilobytes) =>
         Math.round(kilobytes / 1024),
       );
@@ -29,6 +30,7 @@ export async function withRestoreProgress<Result>(
     }
     reading = null;
   };
+
   const timer = setInterval(() => {
     reading ??= report();
   }, INTERVAL_MS);

@@ -87,7 +87,7 @@ export class RestoreRun {
     const { state, secrets } = this.#fleet;
     const planner: Planner = (...input) => {
       const plan = planFleet(...input);
-      return { ...plan, units: plan.units.map((one) => this.#withoutOthers(one, units)) };
+      return { ...plan, units: plan.units.map((plan) => this.#withoutOthers(plan, units)) };
     };
 
     // A reading from before the request for data would lack that request.
@@ -128,12 +128,13 @@ export class RestoreRun {
       const { unit, next, repairs } = plan;
       const visited = [...attemptedWaves(plan).flat(), ...repairs.map(({ node }) => node)];
       if (!units.has(unit.id) || visited.includes(this.#node)) return [];
-      if (
-        next.kind === "waiting" &&
-        next.stage === undefined &&
-        (!isPrepared || blockerNames(next.on, "unit").some((id) => units.has(id)))
-      )
-        return [];
+
+      // The restore itself brings the roles that this one requires.
+      const waitsWithinStage = next.kind === "waiting" && next.stage === undefined;
+      const waitsForRestore =
+        waitsWithinStage && (!isPrepared || blockerNames(next.on, "unit").some((id) => units.has(id)));
+      if (waitsForRestore) return [];
+
       if (this.#runsUnmergedRelease(unit.id))
         return {
           unit: unit.id,
@@ -145,6 +146,7 @@ export class RestoreRun {
             },
           ],
         };
+
       const { standing, detail, advice } = rolloutStatus(plan);
       const cause = `${unit.id} cannot start on ${this.#node}: ${detail || `its status is ${standing}`}`;
       return { unit: unit.id, cause, advice: advice.length > 0 ? advice : [{ do: "show-board" }] };
@@ -155,7 +157,7 @@ export class RestoreRun {
     const { state, recorder } = this.#fleet;
     const node = state.nodes.find(({ name }) => name === this.#node);
     const seen = node && summarizeObservedNode(node, recorder.observedState);
-    const marker = seen?.state?.markers.find((one) => one.unit === unit);
+    const marker = seen?.state?.markers.find((candidate) => candidate.unit === unit);
     return marker?.proved?.commit === null && marker.machine_id === seen?.machine;
   }
 
@@ -173,7 +175,7 @@ export class RestoreRun {
   #withoutOthers(plan: UnitPlan, units: ReadonlySet<string>): UnitPlan {
     return {
       ...plan,
-      repairs: plan.repairs.filter((one) => !isReturning(one) || units.has(one.unit)),
+      repairs: plan.repairs.filter((version) => !isReturning(version) || units.has(version.unit)),
       unread: plan.repairs.length > 0 || plan.next.kind === "start" ? plan.unread : [],
     };
   }

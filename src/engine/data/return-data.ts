@@ -49,11 +49,14 @@ export async function planDataRollback(
   for (const [name, { from, to }] of pins) {
     const node = nodeIn(fleet.state, name);
     if (from === null || node === undefined) continue;
-    const [later, earlier] = [await load(from.commit), await load(to.commit)];
+
+    const later = await load(from.commit);
+    const earlier = await load(to.commit);
     if (earlier === null) throw unreadableVersion(unit, to.commit);
+
     const since = Math.max(oldest, earlier.fleet.generation + 1);
     for (const { set } of dataIn(later, unit, name)) {
-      const target = dataIn(earlier, unit, name).find((one) => one.set.name === set.name);
+      const target = dataIn(earlier, unit, name).find((data) => data.set.name === set.name);
       if (target === undefined || !isSavedBefore(target.set, set)) continue;
       hasUnfinishedRelease ||= markerOf(unit, name, fleet.recorder)?.result === "begun";
       planned.push(...(await planOne(node, target, since, fleet, run)));
@@ -145,10 +148,10 @@ function describeMisfit(set: DataSet, { images, storage }: SnapshotContents): st
   const changes = describeOtherImages(images, set.images);
   if (changes.length > 0) return changes.join(", ");
   const saved = storageOf(set, "covered", "possible").filter(({ source, places }) =>
-    storage.some((one) => one === source || places.includes(one)),
+    storage.some((storage) => storage === source || places.includes(storage)),
   );
   const lacking = storageOf(set, "covered").find(
-    (one) => !saved.some((other) => other === one || isWithin(one.source ?? "-", other.source ?? "+")),
+    (storage) => !saved.some((other) => other === storage || isWithin(storage.source ?? "-", other.source ?? "+")),
   );
   return lacking === undefined ? null : `it lacks ${lacking.key}`;
 }

@@ -80,6 +80,7 @@ export class RunningWave {
       await this.record("ends");
       return null;
     }
+
     const checks = await visits.checks.checkForUnit(this.unit, this.#announced.nodes, run);
     const nodeChecks = new Map(checks.map((check) => [check.node, this.#requireBackup(check)]));
     const reachable = this.#targets()
@@ -89,8 +90,10 @@ export class RunningWave {
           !this.#postponeIfUntouched(target) && !this.#postponeIfAwaitingData(target, nodeChecks.get(target.node)),
       );
     if (this.#plan.next.together && reachable.length < checks.length) return [];
+
     const names = reachable.map(({ node }) => node);
     await visits.uploadPayloads(this.unit, names, run);
+
     const changing = reachable.filter((target) =>
       visits.hasSteps(this.unit, target, recorder.markerOn(target.node, this.unit.id)),
     );
@@ -110,6 +113,7 @@ export class RunningWave {
     const { stopCheck } = this.#context;
     // The other jobs know nothing about earlier canaries, so those are checked before the wave instead of after it.
     await this.recheckCanaries();
+
     const targets = this.#targets();
     if (!this.isHeld && (await stopCheck.mayContinue())) {
       this.#markBegun(targets, () => null);
@@ -117,6 +121,7 @@ export class RunningWave {
       this.applySignals();
       if (isRecorded && !this.isHeld) return true;
     }
+
     this.close(targets);
     await this.record("ends");
     return false;
@@ -187,12 +192,15 @@ export class RunningWave {
       targets.map(({ node }) => node),
       nodes,
     );
+
     for (const target of targets) {
       const node = nodes.get(target.node);
       if (node === undefined) continue;
+
       const visited = { unit, target, node, machineId: machineOn(target), at: run.clock.now(), run };
       const before = recorder.markerOn(target.node, unit.id);
       this.#results.earlierMarkers.set(target.node, before);
+
       // What was verified on a replaced machine must not make an interrupted first install look like a later change.
       const kept = before && this.#plan.next.together ? { ...before, proved: null } : before;
       const record = this.#moves.beginRecord(target);
@@ -201,6 +209,7 @@ export class RunningWave {
         ...visits.noteBeforeVisit(target, before),
         ...(record && { record }),
       };
+
       const drained = [...new Set([...(marker.drained ?? []), ...(this.#drains?.markerEntries(target.node) ?? [])])];
       recorder.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });
       this.#results.append(nodeStartedEvent(target.node, marker));
@@ -255,12 +264,14 @@ export class RunningWave {
     const earlier = recorder.markerOn(node, this.unit.id);
     if (!visits.hasSteps(this.unit, target, earlier) && earlier?.result !== "begun") return null;
     if (this.#moves.findRefusal(target) !== null) return null;
+
     this.#markBegun([target], () => visits.checks.latest(node, run).machineId);
     const attempt = { ...this.#attemptWithCompanions(target), asCompanion: request };
     if (!(await this.record("continues"))) {
       this.close([target]);
       return null;
     }
+
     const done =
       (await this.#prepareAndDrain(target, attempt)) ?? (await visits.apply(this.unit, target, attempt, run));
     // Checks that failed before this role was applied say nothing against it, so only the first role counts as failed.
@@ -279,6 +290,7 @@ export class RunningWave {
     const isBegun = this.#results.earlierMarkers.has(node);
     this.#stageResults ??=
       this.#plan.stageResults ?? stageResults(unit, state, (name, id) => recorder.markerOn(name, id));
+
     return {
       commit,
       earlierResults: resultsBefore(node, this.#stageResults, state),
@@ -319,16 +331,20 @@ export class RunningWave {
     this.#results.recordAlreadyTrue();
     const { appliedVisits, stopCheck, visits, run } = this.#context;
     const { id } = this.unit;
+
     // Nodes that were rolled back meanwhile should no longer have this version.
     const asked = new Set(this.unit.targets.map(({ digest }) => digest));
     const earlier = (appliedVisits.get(id) ?? []).filter(({ target }) => asked.has(target.digest));
     const applied = [...earlier, ...this.#applied];
     appliedVisits.set(id, applied);
+
     const canaries = earlier.filter(({ attempt }) => attempt.othersFollow).slice(0, run.parallel);
     const mayContinue = (): Promise<boolean> => stopCheck.mayContinue();
     if (canaries.length === 0 || !(await mayContinue())) return;
+
     const results = await visits.recheckAndRollBack(this.unit, { canaries, applied, alreadyRead, mayContinue }, run);
-    for (const one of results) this.#results.record(one.outcome.node, one);
+    for (const result of results) this.#results.record(result.outcome.node, result);
+
     const failed = new Set(results.map(({ outcome }) => outcome.node));
     appliedVisits.set(
       id,
@@ -341,12 +357,14 @@ export class RunningWave {
     const { visited } = this.#context;
     const { stop } = this.#context.stopCheck;
     if (stop?.reason === "lock-lost") return;
+
     for (const { node } of postponed) {
       this.#results.unmarkBegun(node);
       if (this.#isOutdated) visited.delete(visitKey(this.unit.id, node));
       this.#postpone(node);
     }
     if (stop?.reason === "unrecorded") return;
+
     if (stop !== null) this.#results.append({ event: "run-ended", reason: stop.reason });
     else if (postponed.length === 0 && this.#isComplete()) this.#results.append({ event: "completed" });
   }
@@ -370,12 +388,14 @@ export class RunningWave {
   async record(what: string, others = ""): Promise<boolean> {
     const { recorder, stopCheck } = this.#context;
     if (stopCheck.stop?.reason === "lock-lost" || stopCheck.stop?.reason === "unrecorded") return false;
+
     while (this.#push !== null) await this.#push;
     const flushed = recorder.flush(
       `chore(rollout): ${rolloutId(this.unit.id, this.unit.digest)}: wave ${this.#announced.number}${others} ${what}`,
       what === "ends" ? "any" : "interim",
     );
     this.#push = flushed.then((answer) => stopCheck.recorded(answer));
+
     try {
       return await this.#push;
     } finally {

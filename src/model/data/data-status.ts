@@ -50,7 +50,8 @@ export function parseDataStatuses(lines: readonly string[]): ReadonlyMap<string,
   const statuses = new Map<string, Partial<Record<DataFile, string[]>>>();
   for (const line of lines) {
     const [directory = "", word, ...text] = line.split(" ");
-    const [name, file] = [directory.replaceAll("%", "/"), DATA_FILES.find((one) => one === word)];
+    const name = directory.replaceAll("%", "/");
+    const file = DATA_FILES.find((file) => file === word);
     if (file === undefined || name.length > 220 || !DATA_NAME.test(name)) continue;
     const status = statuses.get(name) ?? {};
     status[file] = [...(status[file] ?? []), text.join(" ")].slice(0, 50);

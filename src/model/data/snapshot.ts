@@ -32,7 +32,7 @@ export function parseSnapshotList(lines: readonly string[]): SnapshotList | null
   const repository = /^repository ([a-z0-9][\w.-]{0,99})$/i.exec(lines[0] ?? "")?.[1];
   const snapshots = lines.flatMap((line) => {
     const [, id, dataId = "", word, seconds, bytes] = LINE.exec(line) ?? [];
-    const state = SNAPSHOT_STATES.find((one) => one === word);
+    const state = SNAPSHOT_STATES.find((candidate) => candidate === word);
     if (id === undefined || state === undefined) return [];
     return { id, dataId, state, at: new Date(Number(seconds) * 1000).toISOString(), bytes: Number(bytes) };
   });

@@ -47,10 +47,12 @@ export function describeSwap({ aside, madeRoom, renumbered, unconfirmed }: SwapR
     sentences.push(
       "the disk had no room for both copies, so files were deleted once their snapshot had been read back",
     );
+
   for (const { kind, name, formerNumber } of renumbered)
     sentences.push(
       `the files of ${kind} ${name} keep the number ${formerNumber}, which is not ${name} on this machine`,
     );
+
   for (const service of unconfirmed)
     sentences.push(`the dump of ${service} fails on the loaded data, as with an earlier password; check that data`);
   return sentences;

@@ -35,6 +35,7 @@ export function awaitingCause(
 ): PendingCause {
   const params = item.action_to_apply.params ?? {};
   const { awaits_data: name, reasons, from } = params;
+
   // The earlier release cannot keep the data that is there.
   const mustFinish = params.has_files === true && isReturning(unit, node, observedState);
   const why = Array.isArray(reasons) ? `: ${reasons[1]}` : "";

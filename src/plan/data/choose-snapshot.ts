@@ -50,9 +50,9 @@ function parsePeriod(text: string): { readonly first: number; readonly last: num
  */
 export function countingBackups(snapshots: readonly Snapshot[]): readonly Snapshot[] {
   const counting: Snapshot[] = [];
-  for (const one of snapshots.filter(({ state }) => state === "complete")) {
+  for (const snapshot of snapshots.filter(({ state }) => state === "complete")) {
     const later = counting.at(-1);
-    if (later === undefined || later.dataId === one.dataId || one.at <= later.at) counting.push(one);
+    if (later === undefined || later.dataId === snapshot.dataId || snapshot.at <= later.at) counting.push(snapshot);
   }
   return counting;
 }
@@ -73,7 +73,7 @@ export function describeOtherImages(
   then: ReadonlyMap<string, string>,
   now: ReadonlyMap<string, string>,
 ): readonly string[] {
-  return [...then].flatMap(([service, image]) =>
-    (now.get(service) ?? image) === image ? [] : `${service} ${image} → ${now.get(service)}`,
-  );
+  return [...then]
+    .filter(([service, image]) => (now.get(service) ?? image) !== image)
+    .map(([service, image]) => `${service} ${image} → ${now.get(service)}`);
 }

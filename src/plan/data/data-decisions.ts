@@ -24,6 +24,7 @@ export function dataDecisions(units: readonly PlannedUnit[], change: DataChange)
     const before = [node.name, ...node.aliases].flatMap((name) => former.get(name) ?? [])[0];
     return reached.has(node.name) ? decisionsOn(node, before, change) : [];
   });
+
   const alike = groupBy(found, ({ code, unit, subject, text }) => JSON.stringify([code, unit, subject, text]));
   return [...alike.values()].flatMap((those) =>
     those.slice(0, 1).map((first) => ({ ...first, nodes: those.flatMap(({ nodes }) => nodes).sort() })),
@@ -33,10 +34,12 @@ export function dataDecisions(units: readonly PlannedUnit[], change: DataChange)
 function decisionsOn(node: Node, before: Node | undefined, change: DataChange): readonly PlanDecision[] {
   const roles = assignmentsOf(node, change.state);
   if (dataOf(roles).length === 0) return [];
+
   const formerRoles = before && change.baseState ? assignmentsOf(before, change.baseState) : [];
-  const [backup, formerBackup] = [backupOf(roles), backupOf(formerRoles)];
+  const backup = backupOf(roles);
+  const formerBackup = backupOf(formerRoles);
   return dataOf(roles).flatMap(({ role, set }) => {
-    const former = dataOf(formerRoles).find((one) => one.set.name === set.name)?.set;
+    const former = dataOf(formerRoles).find((data) => data.set.name === set.name)?.set;
     const isSaved = backup !== null && !("external" in backup);
     const wasSaved = formerBackup !== null && !("external" in formerBackup);
     const statements = [
@@ -50,13 +53,16 @@ function decisionsOn(node: Node, before: Node | undefined, change: DataChange): 
 }
 
 function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement[] {
-  const isKept = (one: DeclaredStorage, place: string): boolean =>
-    set.storage.some(({ source, places }) => source === one.source && (source !== null || places.includes(place)));
-  return storageOf(former, "covered", "uncovered", "external").flatMap((one) =>
-    one.places.flatMap((place): Statement[] => {
+  const isKept = (storage: DeclaredStorage, place: string): boolean =>
+    set.storage.some(({ source, places }) => source === storage.source && (source !== null || places.includes(place)));
+  return storageOf(former, "covered", "uncovered", "external").flatMap((storage) =>
+    storage.places.flatMap((place): Statement[] => {
       const now = set.storage.find(({ places }) => places.includes(place));
-      if (now === undefined ? isKept(one, place) : now.source === one.source) return [];
-      const [from, to] = [one.source ?? one.key, now?.source ?? now?.key];
+      if (now === undefined ? isKept(storage, place) : now.source === storage.source) return [];
+
+      const from = storage.source ?? storage.key;
+      const to = now?.source ?? now?.key;
+
       const service = place.replace(/:.*/s, "");
       const loaded = findLoadedStorage(former, set).find(({ dump }) => dump?.service === service);
       if (loaded !== undefined && (now ?? loaded) === loaded)
@@ -66,6 +72,7 @@ function describeOtherStorage(former: DataSet, set: DataSet): readonly Statement
             `${service} gets ${loaded.source ?? loaded.key}, loaded from a dump of ${from}, which stays on the node`,
           ],
         ];
+
       const change = to === undefined ? `no longer gets ${from}` : `gets ${to} instead of ${from}`;
       return [["other-storage", `${place} ${change}, whose data stays on the node, and is not copied`]];
     }),
@@ -80,6 +87,7 @@ function describeMissingData(node: string, set: DataSet, hasBackup: boolean, cha
       ? [["data-missing", `a new machine starts with empty ${keys}, because the node has no backup`]]
       : [];
   if (expected === undefined || (expected.from === null && !change.replaced.has(node))) return [];
+
   const source = expected.from === null ? "" : ` from ${expected.from.node}`;
   const need = hasBackup ? "" : "; the node has no backup to restore with";
   return [
@@ -91,17 +99,23 @@ function describeMissingData(node: string, set: DataSet, hasBackup: boolean, cha
 }
 
 function describeCoverage(former: DataSet | undefined, set: DataSet): readonly Statement[] {
-  const isNew = (one: DeclaredStorage): boolean =>
+  const isNew = (storage: DeclaredStorage): boolean =>
     !former?.storage.some(
-      ({ key, use, dump }) => key === one.key && use === one.use && dump?.service === one.dump?.service,
+      ({ key, use, dump }) => key === storage.key && use === storage.use && dump?.service === storage.dump?.service,
     );
+
   const keysOf = (...uses: readonly DeclaredStorage["use"][]): string =>
-    abbreviateList(storageOf(set, ...uses).flatMap((one) => (isNew(one) ? one.key : [])));
+    abbreviateList(
+      storageOf(set, ...uses)
+        .filter((storage) => isNew(storage))
+        .map((storage) => storage.key),
+    );
+
   const covered = storageOf(set, "covered").filter(isNew);
-  const dumped = abbreviateList(covered.flatMap(({ key, dump }) => (dump ? key : [])));
+  const dumped = abbreviateList(covered.filter(({ dump }) => dump).map(({ key }) => key));
   const stall = set.writers.length === 0 ? "" : `; each backup stalls ${abbreviateList(set.writers)} for a moment`;
   const statements: readonly (readonly [...Statement, keys: string])[] = [
-    ["backed-up", stall, abbreviateList(covered.flatMap(({ key, dump }) => (dump ? [] : key)))],
+    ["backed-up", stall, abbreviateList(covered.filter(({ dump }) => !dump).map(({ key }) => key))],
     ["backed-up", ", as a dump without a stall; it and the other files do not show one moment", dumped],
     ["backed-up", `, if it gets files that git does not have${stall}`, keysOf("possible")],
     ["not-backed-up", "; to decide that, name it under data", keysOf("uncovered")],

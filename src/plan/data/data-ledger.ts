@@ -69,7 +69,7 @@ export function listDataHolders(
   const wanted = new Set(declared.map(keyOf));
   listAbandonedMoves([...entries.values()], wanted).forEach(put);
   const arrived: Entry[] = [];
-  for (const { data, node, machine_id } of listVerified(known).filter((one) => names.has(one.data))) {
+  for (const { data, node, machine_id } of listVerified(known).filter((holder) => names.has(holder.data))) {
     const before = entries.get(keyOf({ data, node }));
     if (before?.state === "succeeded" && !wanted.has(keyOf(before))) continue;
     // A node keeps its marker until its role is released, which may be after the role has come back.
@@ -79,9 +79,9 @@ export function listDataHolders(
     put({ data, ...placeOf(node, before), state, machine_id, ...from });
   }
   const listed = (): readonly DataHolder[] =>
-    [...entries.values()].map((one) => ({ ...one, isDeclared: wanted.has(keyOf(one)) }));
-  for (const one of arrived) {
-    const source = findPredecessor(one, listed());
+    [...entries.values()].map((entry) => ({ ...entry, isDeclared: wanted.has(keyOf(entry)) }));
+  for (const holder of arrived) {
+    const source = findPredecessor(holder, listed());
     if (source !== undefined) put({ ...source, state: "succeeded" });
   }
   const kept = listed().filter(({ state, isDeclared }) => state === "held" || (state === "succeeded" && !isDeclared));
@@ -89,12 +89,12 @@ export function listDataHolders(
     kept.filter(({ state }) => state === "held"),
     ({ data }) => data,
   );
-  const coming = declared.flatMap((one): DataHolder | [] => {
-    const { state: before, from } = entries.get(keyOf(one)) ?? {};
+  const coming = declared.flatMap((holder): DataHolder | [] => {
+    const { state: before, from } = entries.get(keyOf(holder)) ?? {};
     if (before === "held") return [];
-    const others = holders.get(one.data)?.filter((other) => sharesStage(one, other)) ?? [];
+    const others = holders.get(holder.data)?.filter((other) => sharesStage(holder, other)) ?? [];
     const state = isAwaited(before, others) ? "awaited" : "new";
-    return { ...one, state, machine_id: null, ...(from !== undefined && { from }), isDeclared: true };
+    return { ...holder, state, machine_id: null, ...(from !== undefined && { from }), isDeclared: true };
   });
 
   const withBackup = [...roles].filter(([, own]) => backupOf(own) !== null);
@@ -204,6 +204,7 @@ function listBackups(
   );
   const former = earlier.filter(({ data, node }) => data === BACKUP_ASSET && left.has(node));
   const places = new Map([...former, ...present].map((place) => [place.node, place]));
+
   return [...places.values()].map((place) => ({
     ...place,
     data: BACKUP_ASSET,
@@ -218,9 +219,10 @@ function listAbandonedMoves(entries: readonly Entry[], wanted: ReadonlySet<strin
   return entries.flatMap(({ from, ...target }): readonly Entry[] => {
     if (from === undefined || target.state !== "awaited" || wanted.has(keyOf(target))) return [];
     const sources = entries.filter(
-      (one) => one.data === target.data && [one.node, ...one.aliases].includes(from) && !wanted.has(keyOf(one)),
+      (entry) =>
+        entry.data === target.data && [entry.node, ...entry.aliases].includes(from) && !wanted.has(keyOf(entry)),
     );
-    return [{ ...target, state: "held" }, ...sources.map((one): Entry => ({ ...one, state: "succeeded" }))];
+    return [{ ...target, state: "held" }, ...sources.map((source): Entry => ({ ...source, state: "succeeded" }))];
   });
 }
 
@@ -233,7 +235,10 @@ function isAwaited(before: Entry["state"] | undefined, holders: readonly DataHol
 /** Each node that has waited takes the place of one that has left: the one that its restore named, or else the one that was offered. */
 function findPredecessor(arrived: Entry, all: readonly DataHolder[]): DataHolder | undefined {
   return all
-    .filter((one) => one.data === arrived.data && one.state === "held" && !one.isDeclared && sharesStage(arrived, one))
+    .filter(
+      (holder) =>
+        holder.data === arrived.data && holder.state === "held" && !holder.isDeclared && sharesStage(arrived, holder),
+    )
     .sort((a, b) => compareText(a.node, b.node))
     .find(({ node, aliases }) => [node, ...aliases].includes(arrived.from ?? node));
 }
@@ -282,14 +287,18 @@ function listVerified({ states }: Known): readonly Pick<Entry, "data" | "node" |
 /** Returns the data that each node must not start without, by node and name. It or the other holder must have a `backup`. */
 export function expectedDataOf(holders: readonly DataHolder[]): ReadonlyMap<string, ReadonlyMap<string, ExpectedData>> {
   const byData = groupBy(holders, ({ data }) => data);
-  const expectation = (one: DataHolder): readonly [string, ExpectedData] => {
-    const others = (byData.get(one.data) ?? []).filter(
-      (other) => other !== one && other.state === "held" && sharesStage(one, other),
+  const expectation = (holder: DataHolder): readonly [string, ExpectedData] => {
+    const others = (byData.get(holder.data) ?? []).filter(
+      (other) => other !== holder && other.state === "held" && sharesStage(holder, other),
     );
     const source = others.find(({ isDeclared }) => !isDeclared) ?? others[0];
     const other = source === undefined ? null : { node: source.node, hasLeft: !source.isDeclared };
-    const hasImageVolumes = byData.has(VOLUMES + one.data);
-    return [one.data, { machineId: one.machine_id, from: one.state === "held" ? null : other, other, hasImageVolumes }];
+
+    const hasImageVolumes = byData.has(VOLUMES + holder.data);
+    return [
+      holder.data,
+      { machineId: holder.machine_id, from: holder.state === "held" ? null : other, other, hasImageVolumes },
+    ];
   };
   const byNode = groupBy(
     holders.filter(({ state, isDeclared }) => state !== "new" && isDeclared),

@@ -41,6 +41,7 @@ export function findEscalations(reviewed: PlanDocument, whole: PlanDocument): re
       found.push({ code: "unit", unit, nodes, subject: "", text: `${unit} was not in the reviewed plan` });
       continue;
     }
+
     const action = (of: typeof targets, node: string) => of.find((target) => target.node === node)?.action;
     const added = nodes.filter((node) => action(before.targets, node) !== action(targets, node));
     if (added.length > 0) {
@@ -52,10 +53,12 @@ export function findEscalations(reviewed: PlanDocument, whole: PlanDocument): re
         text: `${unit} would change nodes that were not reviewed`,
       });
     }
+
     if (risk === "risky" && before.risk === "safe") {
       found.push({ code: "risk", unit, nodes: [], subject: "", text: `${unit} was reviewed as safe` });
     }
   }
+
   return [
     ...trustEscalations(reviewed, fresh),
     ...found,
@@ -102,7 +105,7 @@ function trustMovement({ code, subject, from, to }: TrustChange): string {
 
 function scheduleEscalations(reviewed: PlanDocument, { schedules = [] }: PlanDocument): readonly Escalation[] {
   return schedules.flatMap(({ unit, digest, is_new, nodes: added }): Escalation[] => {
-    const seen = (reviewed.schedules ?? []).filter((one) => one.unit === unit && one.digest === digest);
+    const seen = (reviewed.schedules ?? []).filter((schedule) => schedule.unit === unit && schedule.digest === digest);
     if (is_new && seen.length === 0)
       return [{ code: "unit", unit, nodes: added, subject: "", text: `${unit} was not in the reviewed plan` }];
     const known = new Set(seen.flatMap(({ nodes }) => nodes));
@@ -116,9 +119,9 @@ function itemEscalations(reviewed: PlanDocument, fresh: PlanDocument): Escalatio
   const units = new Set(reviewed.units.map(({ unit }) => unit));
   const seen = new Set([...plannedVisits(reviewed)].flatMap(riskyEffects).map(({ key }) => key));
   const found = new Map<string, { readonly escalation: Escalation; readonly nodes: Set<string> }>();
-  for (const one of [...plannedVisits(fresh)].filter(({ unit }) => units.has(unit)).flatMap(riskyEffects)) {
-    if (seen.has(one.key)) continue;
-    const { unit, subject, code, node, what } = one;
+  for (const effect of [...plannedVisits(fresh)].filter(({ unit }) => units.has(unit)).flatMap(riskyEffects)) {
+    if (seen.has(effect.key)) continue;
+    const { unit, subject, code, node, what } = effect;
     const place = `${what} ${unit} ${subject}`;
     const nodes = (found.get(place)?.nodes ?? new Set<string>()).add(node);
     found.set(place, {
@@ -143,7 +146,7 @@ export function riskyEffects({ unit, node, item }: PlannedVisit): RiskyEffect[] 
   const { resource: subject, kind, verb, params } = item;
   const unavailable = kind === "remove" || verb === "stop" || (verb === "upgrade" && params.downgrade === true);
   const restarts = restartKindOf(item) === "restart";
-  const one = (code: RiskyEffect["code"], what: string): RiskyEffect => ({
+  const effect = (code: RiskyEffect["code"], what: string): RiskyEffect => ({
     code,
     unit,
     node,
@@ -151,10 +154,11 @@ export function riskyEffects({ unit, node, item }: PlannedVisit): RiskyEffect[] 
     what,
     key: `${what} ${unit} ${node} ${subject}`,
   });
+
   return [
-    ...(unavailable ? [one("destructive", "would be removed")] : []),
-    ...(isPurging(item) ? [one("destructive", "would be purged")] : []),
-    ...removedServices(item).map((service) => one("destructive", `would lose its service ${service}`)),
-    ...(restarts ? [one("restart", "would be restarted")] : []),
+    ...(unavailable ? [effect("destructive", "would be removed")] : []),
+    ...(isPurging(item) ? [effect("destructive", "would be purged")] : []),
+    ...removedServices(item).map((service) => effect("destructive", `would lose its service ${service}`)),
+    ...(restarts ? [effect("restart", "would be restarted")] : []),
   ];
 }

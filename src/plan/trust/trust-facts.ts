@@ -84,6 +84,7 @@ export function fleetFacts(fleet: Fleet): readonly TrustFact[] {
     notify: notify === null ? "none" : `${notify.url} on ${[...notify.on].sort().join(", ")}`,
     ...rolloutSettings(rollout),
   };
+
   return [
     ...fact("fleet-id", identity?.id ?? null),
     ...fact("fleet-home", identity?.home ?? null),
@@ -126,6 +127,7 @@ function rolloutSettings(rollout: Fleet["rollout"]): Readonly<Record<string, str
     hours,
     ...rest
   } = rollout;
+
   // This fails to compile when a rollout setting is added, so that plans never omit one.
   rest satisfies Record<string, never>;
   return {
@@ -174,9 +176,11 @@ export function unrevokedGrantFacts(base: DesiredState, head: DesiredState): rea
       const account = resourceName(spec, spec);
       const now = declared.get(account) ?? [];
       const unless = now.length === 0 && onRelease === "remove" ? " unless rollcall created the account" : "";
+
       return (type.access?.grants(spec) ?? [])
         .filter(
-          (grant) => !now.some((one) => type.access?.revokes(one, grant) || type.access?.grants(one).includes(grant)),
+          (grant) =>
+            !now.some((spec) => type.access?.revokes(spec, grant) || type.access?.grants(spec).includes(grant)),
         )
         .map(
           (grant): TrustFact => ({

@@ -28,11 +28,15 @@ export function findImageUpdates(base: DesiredState, head: DesiredState, only?: 
   const roles = [...head.roles.values()].flatMap((role) =>
     role.name === (only ?? role.name) && hasStacks(role) ? role.name : [],
   );
+
   return pairRoles(base, head, roles).flatMap(([before, after]) => {
     if (!isRendered(after)) return [];
-    const [old, services] = [servicesOf(before), servicesOf(after)];
+
+    const old = servicesOf(before);
+    const services = servicesOf(after);
     // Nothing says which service a role's check reaches, unless there is only one.
     const isCheckedByRole = services.size === 1 && after.resources.some(({ spec }) => isHealthCheck(spec));
+
     return [...services].flatMap(([service, to]) => {
       const from = old.get(service)?.image ?? to.image;
       const isChecked = to.hasHealthCheck || isCheckedByRole;
@@ -49,11 +53,13 @@ export function findOtherDifference(base: DesiredState, head: DesiredState): str
     [...declarationsOf(state)].flatMap(([name, { resources }]) =>
       state.roles.has(name) ? [] : entriesOfResources(resources),
     );
+
   const pairs = [
     [roster(base), roster(head)],
     [otherUnits(base), otherUnits(head)],
     ...pairRoles(base, head, [...head.roles.keys()]).map((pair) => pair.map(entriesOfRole)),
   ];
+
   for (const [before = [], after = []] of pairs) {
     const changed = after.find(([, value], index) => before[index]?.[1] !== value) ?? before[after.length];
     if (changed !== undefined) return changed[0];
@@ -71,6 +77,7 @@ function pairRoles(
   names: readonly string[],
 ): readonly (readonly [Role, Role])[] {
   if (names.length === 0) return [];
+
   const earlierNodes = new Map(base.nodes.map((node) => [node.name, node]));
   const pairs = new Map<Role, Set<Role>>();
   for (const node of head.nodes) {
@@ -119,7 +126,7 @@ function entriesOfRole({
 
 function entriesOfResources(resources: readonly DeclaredResource[]): Entries {
   const images = imagesOf(resources);
-  const sources = new Set([...images.values()].flatMap((one) => one.sources));
+  const sources = new Set([...images.values()].flatMap((images) => images.sources));
   return resources.map((resource) => {
     const { spec, content, files = [], only } = resource;
     // The stack's own entry covers what these files say.

@@ -21,6 +21,7 @@ export function judgeUnattended(
 ): UnattendedVerdict | null {
   const updates = findImageUpdates(base.state, head.state);
   if (updates.length === 0) return null;
+
   const paths = findChangedPaths(base.files, head.files);
   const units = updates.map(({ role }) => unitId("role", role));
   const objections = needsPerson(plan, observedState, { units });
@@ -30,6 +31,7 @@ export function judgeUnattended(
     ...objections.map(({ message }): UnattendedObstacle => ({ kind: "plan", message })),
     ...planObstacles(plan, new Set(units)),
   ];
+
   return {
     safe: obstacles.length === 0,
     images: distinct(
@@ -41,13 +43,16 @@ export function judgeUnattended(
 }
 
 function serviceObstacles({ service, from, to, isChecked }: ImageUpdate): readonly UnattendedObstacle[] {
-  const [before, after] = [parseImage(from).repository, parseImage(to.image).repository];
+  const before = parseImage(from).repository;
+  const after = parseImage(to.image).repository;
   if (before !== after) return [{ kind: "repository", message: `${service} moves from ${before} to ${after}` }];
+
   const risks = [
     ...to.risks,
     ...majorVersionRisks(from, to),
     ...to.mounts.filter(mountGrantsAccess).map(({ source }) => `mounts ${source}`),
   ];
+
   return [
     ...risks.slice(0, 1).map((risk) => ({ kind: "service" as const, message: `${service} ${risk}` })),
     ...(isChecked ? [] : [{ kind: "unchecked" as const, message: `${service} has no healthcheck` }]),
@@ -57,12 +62,16 @@ function serviceObstacles({ service, from, to, isChecked }: ImageUpdate): readon
 /** A tag without a version, such as `latest` or a commit, may hide any. Another variant may sort text differently. */
 function majorVersionRisks(from: string, { image, holds }: ImageUpdate["to"]): readonly string[] {
   if (holds === null) return [];
-  const [old, now] = [parseImage(from).tag, parseImage(image).tag];
+
+  const old = parseImage(from).tag;
+  const now = parseImage(image).tag;
+
   // MySQL 8.4 and MariaDB 10.11 are major versions, and PostgreSQL 17.2 is not.
   const hasTwoNumbers = holds === "database" && !/postgres[^/]*$/.test(image);
   const [before, after] = [old, now].map((tag) => majorVersionOf(tag, hasTwoNumbers));
   if (before === "" || after === "") return ["holds data, and its tag names no major version"];
   if (before !== after) return ["holds data, and gets another major version"];
+
   const variantOf = (tag: string): string => tag.replace(/[\d.]/g, "");
   return holds === "database" && variantOf(old) !== variantOf(now) ? ["holds data, and gets another variant"] : [];
 }

@@ -38,8 +38,11 @@ export function editsOnlyVersions(
   const { kind } = fileKind(path);
   const own = updates.filter(({ role }) => kind === "group" || kind === "node" || role === roleOfFile(path));
   if (own.length === 0) return false;
-  const [before, after] = [wordsOf(base.read(path)), wordsOf(head.read(path))];
+
+  const before = wordsOf(base.read(path));
+  const after = wordsOf(head.read(path));
   if (before === null || after === null || before.length !== after.length) return false;
+
   return before.every((old, index) => {
     const now = after[index] ?? "";
     const isWord = index % 2 === 1;
@@ -56,12 +59,14 @@ function wordsOf(content: FileContent | undefined): readonly string[] | null {
 /** A variable may hold a part of the tag, as `1.4` in `v1.4-alpine`, but never a part of a number. */
 function replacesVersion(old: string, now: string, { from, to }: ImageUpdate): boolean {
   const word = new RegExp(`(?<![\\d.])${old.replaceAll(".", "\\.")}(?![\\d.])`, "g");
-  const [before, after] = [parseImage(from), parseImage(to.image)];
+  const before = parseImage(from);
+  const after = parseImage(to.image);
   const parts = [
     [from, to.image],
     [before.tag, after.tag],
     [before.digest, after.digest],
   ] as const;
+
   return parts.some(([was, is]) =>
     [...was.matchAll(word)].some(({ index }) => was.slice(0, index) + now + was.slice(index + old.length) === is),
   );

@@ -35,7 +35,7 @@ export interface RestoreView {
 
 export function renderRestore(view: RestoreView, paint: Paint): string {
   const { node, from, data, visits, notes, undo, next, isDryRun } = view;
-  const verified = [...new Set(visits.flatMap(({ unit, outcome }) => (OUTCOMES[outcome].good ? unit : [])))];
+  const verified = [...new Set(visits.filter(({ outcome }) => OUTCOMES[outcome].good).map(({ unit }) => unit))];
   const failed = visits.filter(({ outcome }) => !OUTCOMES[outcome].good);
   const lines = [
     paint.bold(`restore ${node}${from === null ? "" : ` from ${from}`}`),
@@ -58,16 +58,16 @@ function describeSource({ snapshot }: DataView, { from }: RestoreView): string {
   return from === null ? "its backup" : `a last backup, for which it is stopped on ${from}`;
 }
 
-function describePlanned(one: DataView, view: RestoreView): string {
-  if (view.isEmpty || one.isMissing) return "would start with its storage as it is";
-  return `would get ${describeSource(one, view)}${one.overwrites ? "; its present data would be saved, and then replaced" : ""}`;
+function describePlanned(data: DataView, view: RestoreView): string {
+  if (view.isEmpty || data.isMissing) return "would start with its storage as it is";
+  return `would get ${describeSource(data, view)}${data.overwrites ? "; its present data would be saved, and then replaced" : ""}`;
 }
 
-function describeResult(one: DataView, view: RestoreView, paint: Paint): string {
-  const saved = one.replaced === null ? "" : `; what it had is in snapshot ${shortSnapshotId(one.replaced)}`;
-  if (!one.hasArrived) return `${paint.red("not finished")}${saved}`;
-  if (!one.isDone) return `restored from ${describeSource(one, view)}, but ${paint.red("not verified")}${saved}`;
-  return view.isEmpty || one.isMissing
+function describeResult(data: DataView, view: RestoreView, paint: Paint): string {
+  const saved = data.replaced === null ? "" : `; what it had is in snapshot ${shortSnapshotId(data.replaced)}`;
+  if (!data.hasArrived) return `${paint.red("not finished")}${saved}`;
+  if (!data.isDone) return `restored from ${describeSource(data, view)}, but ${paint.red("not verified")}${saved}`;
+  return view.isEmpty || data.isMissing
     ? "runs with its storage as it was"
-    : `${paint.green("restored")} from ${describeSource(one, view)}${saved}`;
+    : `${paint.green("restored")} from ${describeSource(data, view)}${saved}`;
 }

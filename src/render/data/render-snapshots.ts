@@ -22,10 +22,10 @@ const STATE_WORDS: Readonly<Record<Snapshot["state"], string>> = {
 export function renderSnapshots(unit: string, listed: readonly ListedData[], paint: Paint): string {
   const lines = listed.flatMap(({ node, name, snapshots, error }) => {
     const backups = countingBackups(snapshots);
-    const remark = (one: Snapshot): string =>
-      one === backups[0] ? "newest" : backups.includes(one) ? "" : STATE_WORDS[one.state];
-    const rows = snapshots.map((one) =>
-      `  ${shortSnapshotId(one.id)}  ${formatTimestamp(one.at)}  ${formatSize(one.bytes).padStart(9)}  ${remark(one)}`.trimEnd(),
+    const remark = (snapshot: Snapshot): string =>
+      snapshot === backups[0] ? "newest" : backups.includes(snapshot) ? "" : STATE_WORDS[snapshot.state];
+    const rows = snapshots.map((snapshot) =>
+      `  ${shortSnapshotId(snapshot.id)}  ${formatTimestamp(snapshot.at)}  ${formatSize(snapshot.bytes).padStart(9)}  ${remark(snapshot)}`.trimEnd(),
     );
     const problem = error === null ? "  no snapshot" : paint.red(`  ${escapeUnprintable(error)}`);
     return [paint.bold(`${name} on ${node}`), ...(rows.length === 0 ? [problem] : rows)];

@@ -50,6 +50,7 @@ export function renderInit(
     `git add ${existing?.ownPaths.join(" ") ?? "-A"} && git commit -m "first machine"${existing?.hasRemote ? " && git push" : ""}`,
     "rollcall reconcile && rollcall board",
   ];
+
   const fresh = "rollcall bootstrap NAME > ../user-data.yaml";
   return [
     ...created.map((path) => `  ${paint.green("wrote")} ${path}`),

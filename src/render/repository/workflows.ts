@@ -43,10 +43,12 @@ function linesOf(change: WorkflowChange, written: boolean, paint: Paint): readon
   const path = pathOf(file);
   if (change.renameTo !== null) return [`${paint.red("name taken")} ${path}`];
   if (after === null) return [`${paint.red("changed by hand")} ${path}`, ...differences(path, before, fresh, paint)];
+
   const what = after === before ? "up to date" : written ? "wrote" : "would write";
   const kept = isOurs ? "" : ", with your changes";
   const line = `${after === before ? paint.dim(what) : paint.green(what)} ${path}${kept}`;
   if (isOurs || !isNewer) return [line];
+
   return [
     line,
     "  rollcall's own text has changed since; take over what you need:",

@@ -48,7 +48,9 @@ export function releaseLines(rows: readonly ReleaseRow[]): readonly string[] {
     const build = builds.at(-1);
     const name = build === undefined ? title : `${build.application}@${build.commit.slice(0, 12)} ${build.title}`;
     const words = [name, abbreviateList(images.map(describeImage)), reason === null ? "" : `rolled back: ${reason}`];
-    const text = words.flatMap((one) => (one === "" ? [] : truncateText(escapeUnprintable(one), MAX_TEXT))).join(" · ");
+    const text = words
+      .flatMap((word) => (word === "" ? [] : truncateText(escapeUnprintable(word), MAX_TEXT)))
+      .join(" · ");
     return [lines[index] ?? "", ...(text === "" ? [] : [`  ${text}`])];
   });
 }
@@ -64,7 +66,8 @@ function describeNodes(nodes: readonly string[], uncertain: readonly string[]): 
 /** Names only the tags if the repository is the same, as in `shop/app 1.4.1 → 1.4.2`. */
 function describeImage({ service: id, from, to }: ReleaseRow["images"][number]): string {
   const service = id.replace(/^compose:/, "");
-  const [before, after] = [parseImage(from), parseImage(to)];
+  const before = parseImage(from);
+  const after = parseImage(to);
   const isNewTag = before.repository === after.repository && before.tag !== after.tag;
   return isNewTag ? `${service} ${before.tag || "latest"} → ${after.tag || "latest"}` : `${service} → ${to}`;
 }

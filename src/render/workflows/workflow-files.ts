@@ -19,6 +19,7 @@ export function workflowTexts(setup: WorkflowSetup): ReadonlyMap<string, string>
   ]);
   if (setup.launcher !== undefined) texts.set(RELEASE_LAUNCHER, releaseLauncher(setup));
   if (!setup.rehearses) return texts;
+
   return texts
     .set(REHEARSAL_WORKFLOW, rehearsalWorkflow(setup))
     .set("rehearsal-comment.yml", rehearsalCommentWorkflow(setup));

@@ -48,6 +48,7 @@ export function expandBackup(spec: BackupSpec): readonly WrittenResource[] | nul
       ...[TIMER_FILE, SERVICE_FILE, BACKUP_ENV_FILE].map((path): WrittenResource => ({ type: "file", path, state })),
     ];
   if (repository === undefined || password === undefined || spec.external !== undefined) return null;
+
   const vars = { ...env, RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: password };
   const asText = (ms: number | undefined): string | undefined => (ms === undefined ? undefined : `${ms}ms`);
   return [

@@ -106,7 +106,8 @@ function problems({ spec }: Backup, siblings: readonly DeclaredResource[]): read
     return stated.map((key) =>
       resourceError("invalid-value", key, `${key} does not go with external`, "Remove one of them."),
     );
-  const hasSecrets = spec.password !== undefined || siblings.some((one) => declaredPath(one) === BACKUP_ENV_FILE);
+  const hasSecrets =
+    spec.password !== undefined || siblings.some((resource) => declaredPath(resource) === BACKUP_ENV_FILE);
   if (spec.repository === undefined || !hasSecrets) {
     const key = spec.repository === undefined ? "repository" : "password";
     return [

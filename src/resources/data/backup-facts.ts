@@ -31,14 +31,11 @@ export function backupFacts(
   ];
   const claim = (note: string): readonly StatedFact[] => fact({ ...NO_BACKUP, state: "claimed", note });
   if ("external" in backup) return has("covered", "uncovered", "external") ? claim(backup.external) : [];
+
   const keys = status.uncovered?.filter(Boolean) ?? storageOf(set, "uncovered").map(({ key }) => key);
   const uncovered = [...new Set(keys)].map(limited);
-  if (
-    has("covered") ||
-    status.saved !== undefined ||
-    status.failure !== undefined ||
-    hasUnseenVolume(set.name, status, facts)
-  ) {
+  const wasTried = status.saved !== undefined || status.failure !== undefined;
+  if (has("covered") || wasTried || hasUnseenVolume(set.name, status, facts)) {
     const recorded = recordedDetails(status);
     const details = {
       ...recorded,
@@ -61,7 +58,9 @@ function hasUnseenVolume(name: string, { uncovered }: DataStatus, { stacks }: No
 
 /** The node lists the mounts of a service without any file as `SERVICE:TARGET (empty)`. */
 function describeEmptyHolder(holders: readonly string[], listed: readonly string[]): string | null {
-  const holder = holders.find((name) => listed.some((one) => one.startsWith(`${name}:`) && one.endsWith(" (empty)")));
+  const holder = holders.find((name) =>
+    listed.some((line) => line.startsWith(`${name}:`) && line.endsWith(" (empty)")),
+  );
   return holder === undefined
     ? null
     : `its backup has no file of ${holder}; check where that service writes its data, or mark its storage disposable`;
@@ -75,6 +74,7 @@ function recordedDetails(status: DataStatus): Omit<BackupDetails, "note" | "unco
   const proof = drilled?.text.split(" ")[1] === "checked" ? "checked" : "drilled";
   const isProven = saved && drilled && !failedDrill;
   const unproven = saved ? "backed-up" : "not-backed-up";
+
   return {
     state: isProven ? proof : unproven,
     backed_up_at: saved?.at ?? null,

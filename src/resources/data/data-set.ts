@@ -97,7 +97,7 @@ export function findLoadedStorage(earlier: DataSet, later: DataSet): readonly De
     ({ dump, source }) =>
       dump !== undefined &&
       earlier.images.get(dump.service) !== later.images.get(dump.service) &&
-      !earlier.storage.some((one) => one.source === source),
+      !earlier.storage.some((storage) => storage.source === source),
   );
 }
 

@@ -8,18 +8,22 @@ export function declaredFilesIn(
   directories: readonly string[],
   resources: readonly DeclaredResource[],
 ): readonly string[] {
-  return pathsIn(directories, resources, (one) => isWholeFile(one) && isDeclaredPresent(one));
+  return pathsIn(directories, resources, (resource) => isWholeFile(resource) && isDeclaredPresent(resource));
 }
 
 /** Returns the paths that roles decide, and that a restore must therefore leave as they are, be they present or absent. */
 export function sparedPathsIn(directories: readonly string[], resources: readonly DeclaredResource[]): SparedPaths {
-  const isDecided = (one: DeclaredResource): boolean =>
-    isWholeFile(one) ||
-    one.spec.type === "link" ||
-    (!isDeclaredPresent(one) && ["file", "directory"].includes(one.spec.type));
+  const isDecided = (resource: DeclaredResource): boolean =>
+    isWholeFile(resource) ||
+    resource.spec.type === "link" ||
+    (!isDeclaredPresent(resource) && ["file", "directory"].includes(resource.spec.type));
   return {
     whole: pathsIn(directories, resources, isDecided).filter((path) => !directories.includes(path)),
-    directories: pathsIn(directories, resources, (one) => one.spec.type === "directory" && isDeclaredPresent(one)),
+    directories: pathsIn(
+      directories,
+      resources,
+      (resource) => resource.spec.type === "directory" && isDeclaredPresent(resource),
+    ),
   };
 }
 
@@ -31,11 +35,13 @@ function isWholeFile({ spec, content }: DeclaredResource): boolean {
 function pathsIn(
   directories: readonly string[],
   resources: readonly DeclaredResource[],
-  isWanted: (one: DeclaredResource) => boolean,
+  isWanted: (resource: DeclaredResource) => boolean,
 ): readonly string[] {
-  return resources.flatMap((one) => {
-    const path = declaredPath(one);
-    return path !== null && directories.some((directory) => isWithin(path, directory)) && isWanted(one) ? path : [];
+  return resources.flatMap((resource) => {
+    const path = declaredPath(resource);
+    return path !== null && directories.some((directory) => isWithin(path, directory)) && isWanted(resource)
+      ? path
+      : [];
   });
 }
 
@@ -44,7 +50,7 @@ export function editedPathsIn(
   directories: readonly string[],
   resources: readonly DeclaredResource[],
 ): readonly string[] {
-  const isHarmless = (one: DeclaredResource): boolean =>
-    ["file", "env", "directory", "compose"].includes(one.spec.type) && isDeclaredPresent(one);
-  return pathsIn(directories, resources, (one) => !isHarmless(one));
+  const isHarmless = (resource: DeclaredResource): boolean =>
+    ["file", "env", "directory", "compose"].includes(resource.spec.type) && isDeclaredPresent(resource);
+  return pathsIn(directories, resources, (resource) => !isHarmless(resource));
 }

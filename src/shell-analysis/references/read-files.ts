@@ -24,6 +24,7 @@ export function filesUsedByProgram(name: string, args: readonly string[]): Progr
   if (READS_FIRST.test(name))
     return { read: args.includes("-c") || args.includes("-m") ? [] : operands.slice(0, 1), written: saved };
   if (READS_ALL.test(name)) return { read: operands, written: saved };
+
   const own = new Set(saved);
   const given = TAKES_FILE.test(name) ? args.filter((_, at) => FILE_OPTION.test(args[at - 1] ?? "")) : [];
   return { read: [...marked, ...given].filter((file) => !own.has(file)), written: saved };

@@ -74,13 +74,16 @@ function redirected(redirection: Redirection, place: Place, found: CollectedRefe
 function call(words: readonly string[], place: Place, found: CollectedReferences): void {
   const [first, ...args] = words;
   if (first === undefined) return;
+
   const name = first.replace(ON_PATH, "");
   if (name === "cd") {
     place.directory = args[0]?.startsWith("$PAYLOAD") ? "payload" : "elsewhere";
     return;
   }
+
   if (!isBuiltin(name) && !place.own.has(name) && !name.startsWith("$")) found.programs.add(name);
   if (name.includes("/")) readFile(name, place, found);
+
   const inner = place.callers < MAX_CALLERS ? innerCommand(name, args) : undefined;
   const inside = { ...place, callers: place.callers + 1 };
   if (inner?.kind === "text") inText(inner.text, inside, found);
@@ -89,6 +92,7 @@ function call(words: readonly string[], place: Place, found: CollectedReferences
     place.directory = inside.directory;
     return;
   }
+
   const { read, written } = filesUsedByProgram(name, args);
   for (const file of read) readFile(file, place, found);
   for (const file of written) place.own.add(file);
@@ -144,6 +148,7 @@ function innerCommand(name: string, args: readonly string[]): InnerCommand | und
   if (name === "eval") return { kind: "text", text: args.join(" ") };
   if (name === "exec" || name === "command")
     return { kind: "words", words: args.filter((arg) => !arg.startsWith("-")) };
+
   const call = readArguments(name, args);
   const { behaviour } = findProgramRule(call);
   const option = args.findIndex((arg) => /^(-[a-z]*c|--command)$/.test(arg));

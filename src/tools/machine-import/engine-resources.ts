@@ -18,7 +18,9 @@ export function engineResourcesOf(resources: readonly ProposedResource[]): reado
   const isTied = resources.some(({ id, keys }) =>
     keys.some(
       ([key, ids]) =>
-        key === "restart_on" && Array.isArray(ids) && ids.some((one) => isEngineResource(one) !== isEngineResource(id)),
+        key === "restart_on" &&
+        Array.isArray(ids) &&
+        ids.some((other) => isEngineResource(other) !== isEngineResource(id)),
     ),
   );
   return isTied ? [] : resources.filter(({ id }) => isEngineResource(id));

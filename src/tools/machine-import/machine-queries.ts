@@ -17,6 +17,7 @@ export function machineQueries(survey: MachineSurvey, read: Pick<NodeFacts, "tex
   );
   const files = [...new Set([...survey.conffiles, ...ofPackages, ...findMentionedPaths(read), ...survey.unitFiles])];
   const directories = [...new Set([...files.flatMap(ancestorsOf), ...serviceHomeDirectories(survey.unitFiles, read)])];
+
   return {
     ...NO_QUERIES,
     paths: [...files, ...directories].map((path) => ({ path, hash: false, entries: false })),

@@ -66,6 +66,7 @@ export function proposedRole(
   const hasPackageList = facts.identity.has.has("dpkg") || survey.packages.length > 0;
   const missed: OmittedMachineItem[] = hasPackageList ? [] : [{ what: "packages", reason: "no-dpkg", detail: "" }];
   const packages = survey.packages.map((name) => resource("package", "name", name, []));
+
   const paths = [...facts.texts.keys()].filter((path) => facts.paths.get(path)?.found?.type === "file");
   const files = paths.filter(isOwn).flatMap((path) => {
     const file = fileResource(path, facts, projects.secrets);
@@ -75,11 +76,13 @@ export function proposedRole(
   });
   for (const what of survey.localFiles ?? [])
     if (!paths.includes(what) && isOwn(what)) missed.push({ what, reason: "local", detail: "" });
+
   const shipped = new Set(survey.conffiles);
   const dirs = files.flatMap(({ id }) => {
     const path = id.slice("file:".length);
     return shipped.has(path) || EVERYWHERE.has(directoryOf(path)) ? [] : directoryOf(path);
   });
+
   const units = [...new Map([...facts.units.values()].map((unit) => [unit.id, unit])).values()];
   const services = units.flatMap((unit) => {
     if (unit.activeState === "failed") missed.push({ what: unit.id, reason: "failing", detail: unit.result });
@@ -87,6 +90,7 @@ export function proposedRole(
     const own = files.map(({ id }) => id).filter((id) => isConfigurationOf(unit.id, id) || read.has(id.slice(5)));
     return unitResource(unit, own, survey) ?? [];
   });
+
   const homes = serviceHomeDirectories(survey.unitFiles, facts).filter(
     (path) => facts.paths.get(path)?.found?.type === "directory",
   );
@@ -99,7 +103,7 @@ export function proposedRole(
 
 /** A directory that is only known as data keeps the attributes that its package or systemd gives it. */
 function directoryResource(path: string, facts: NodeFacts, writers: RebuildNeeds["writers"]): ProposedResource {
-  const units = writers.flatMap((one) => (one.path === path ? one.unit : []));
+  const units = writers.flatMap((writer) => (writer.path === path ? writer.unit : []));
   const kept: Keys = facts.paths.has(path)
     ? ownership(path, facts, "0755")
     : [["preserve", ["mode", "owner", "group"]]];
@@ -190,13 +194,16 @@ function ownership(path: string, facts: NodeFacts, mode: string): Keys {
  */
 function unitResource(unit: UnitFact, own: readonly string[], survey: MachineSurvey): ProposedResource | null {
   if (!unit.reachable || unit.loadState !== "loaded") return null;
+
   const isUp = unit.activeState === "active";
   const isEnabled = unit.unitFileState === "enabled";
+
   // A unit that a timer or socket starts is often inactive, which does not mean that it should be stopped.
   const isOff = unit.activeState === "inactive" && unit.unitFileState === "disabled" && !unit.referenced;
   // A package would start its service again on a rebuilt machine.
   const wasTurnedOff = isOff && survey.packages.includes(unit.id.replace(/\.service$/, ""));
   if (!isUp && !wasTurnedOff && !survey.unitFiles.includes(unit.fragmentPath)) return null;
+
   const state = isUp ? "started" : isOff ? "stopped" : null;
   const keys: Keys = [
     ...(state === null ? [] : [["state", state] as const]),
@@ -249,6 +256,7 @@ export function roleWrites(
     ...(lines.length === 0 ? ["resources: []"] : ["resources:", ...lines]),
     "",
   ].join("\n");
+
   const files = resources.flatMap(({ keys, bytes }) => {
     const source = keys.find(([key]) => key === "source")?.[1];
     return bytes === null || typeof source !== "string"

@@ -69,6 +69,7 @@ export function findRebuildGaps(state: ImportedState): readonly RebuildGap[] {
     ...state.leftOut.flatMap((item) => leftOutGap(item) ?? []),
     ...named("program", undeclared(needs.programs)),
   ];
+
   const ranked = GAP_KINDS.flatMap((kind) => gaps.filter((gap) => gap.kind === kind));
   const key = ({ kind, name }: RebuildGap): string => (name.startsWith("/") ? name : `${kind} ${name}`);
   const firsts = new Map(ranked.toReversed().map((gap) => [key(gap), gap]));
@@ -89,7 +90,7 @@ function undeclaredDirectories({ needs, filledPaths, stacks }: ImportedState): r
     ...needs.databases,
     ...mounted,
   ];
-  const left = needs.contents.filter((path) => !covered.some((one) => isWithin(path, one)));
+  const left = needs.contents.filter((path) => !covered.some((directory) => isWithin(path, directory)));
   const found = needs.directories.filter((directory) => left.some((path) => isWithin(path, directory)));
   return found.filter((directory) => !found.some((other) => other !== directory && isWithin(directory, other)));
 }
@@ -100,7 +101,7 @@ const OWN_PATH =
 
 function mountGap(mount: FoundMount, { containers, declaredPaths }: ImportedState): RebuildGap | null {
   const { container, volume, source, target, isWritable } = mount;
-  if (!containers?.some((one) => one.name === container && isRunning(one))) return null;
+  if (!containers?.some((other) => other.name === container && isRunning(other))) return null;
   const detail = `${target} of ${container}`;
   if (volume !== null)
     return { kind: "data", name: `volume ${isAnonymousVolume(volume) ? volume.slice(0, 12) : volume}`, detail };
@@ -119,6 +120,7 @@ function imageGaps({ needs, stacks }: ImportedState): readonly RebuildGap[] {
       return isStored && login === undefined ? [{ kind: "login", name: host, detail: stack.name }] : [];
     }),
   );
+
   return lacking.map((gap) => {
     const users = new Set(lacking.flatMap(({ name, detail }) => (name === gap.name ? detail : [])));
     return { ...gap, detail: `for ${[...users].join(", ")}` };

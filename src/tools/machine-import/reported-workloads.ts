@@ -39,8 +39,12 @@ export function reportWorkloads(
     const outcome = owner === undefined ? { status: "left" as const, role: null, next } : { ...owner, next: "" };
     return { kind, name, reason: null, detail, notes: [], ...outcome };
   };
+
   const running = findRunningProjects(containers ?? []);
-  const others = (containers ?? []).filter((one) => !running.some((project) => project.containers.includes(one)));
+  const others = (containers ?? []).filter(
+    (container) => !running.some((project) => project.containers.includes(container)),
+  );
+
   return [
     ...(containers === null
       ? [

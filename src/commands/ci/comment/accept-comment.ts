@@ -29,6 +29,7 @@ export async function acceptPlan(
       message: "no plan here is waiting for acceptance",
       hint: "comment where the refused run posted its plan, or start a run with /rollcall reconcile",
     });
+
   const { main } = await pinMain(ports);
   if (offer.commit !== main.commit)
     return refusedOutcome({
@@ -36,6 +37,7 @@ export async function acceptPlan(
       message: `the plan here is for ${offer.commit.slice(0, 12)}, but main is at ${main.commit.slice(0, 12)}`,
       hint: "wait for the run of that commit, read its plan, then comment again",
     });
+
   // GitHub gives the time of a comment in whole seconds.
   if (!(Date.parse(offer.at) < Date.parse(writtenAt ?? "") + 1000))
     return refusedOutcome({
@@ -43,6 +45,7 @@ export async function acceptPlan(
       message: "the current plan was not there yet when you commented",
       hint: "read that plan, then comment again",
     });
+
   const ownChange = await findSelfApproval(forge, main.branch, await newestMerge(ports, event, main), author);
   if (ownChange !== null)
     return refusedOutcome({
@@ -50,6 +53,7 @@ export async function acceptPlan(
       message: ownChange,
       hint: "ask another person with write access to comment /rollcall accept",
     });
+
   const inputs = { accept_escalation: formatAcceptance(offer, reason), answer_to: `${number} ${comment} ${author}` };
   return dispatchFromComment(
     ports,
@@ -68,7 +72,7 @@ async function findOffer({ forge, number, onPullRequest }: CommentEvent): Promis
   if (found.kind === "failed") throw new ExpectedError(found.message, found);
   const { value } = found;
   return readPlanOffer(
-    (value === null || "body" in value ? value : value.find((one) => one.number === number))?.body ?? "",
+    (value === null || "body" in value ? value : value.find((issue) => issue.number === number))?.body ?? "",
   );
 }
 
@@ -81,6 +85,7 @@ async function newestMerge(ports: CiCommentPorts, { forge }: CommentEvent, main:
     if (pull?.kind === "failed") throw new ExpectedError(pull.message, pull);
     return pull?.value;
   }
+
   const commit = await ports.history.newestChange(DESIRED_DIRECTORIES, main.commit);
   const pulls = commit === null ? null : await forge.pullRequestsOf(commit);
   if (pulls?.kind === "failed") throw new ExpectedError(pulls.message, pulls);

@@ -34,6 +34,7 @@ export async function forwardAction(
   const writtenAt = event.writtenAt ?? ports.clock.now().toISOString();
   const refusal = await refuseUnlistedOrLate(ports, command, writtenAt);
   if (refusal !== null) return printedOutcome("Nothing was done.", refusal);
+
   const { kind, unit, nodes, services, reason } = command;
   const words = [kind, ...(unit === null ? [] : [unit]), ...nodes, ...services.map((name) => `--service ${name}`)].join(
     " ",
@@ -64,6 +65,7 @@ export async function runRequestedAction(
     const hint = `write /rollcall ${kind} as a comment on an issue or pull request`;
     return refused({ code: "usage", message: `${kind} runs here only for a comment`, hint }, EXIT.usage);
   }
+
   const options = {
     action: ACTIONS[kind](command),
     unit,
@@ -92,6 +94,7 @@ export async function refuseUnlistedOrLate(
     return refused({ code: "comment-not-allowed", message, hint }, EXIT.refused);
   }
   if (!isExpired(Date.parse(writtenAt), clock.now())) return null;
+
   const message = `the comment is more than ${ACTION_WINDOW_MS / 3_600_000} hours old`;
   return refused(
     { code: "request-expired", message, hint: `write a new comment if the ${kind} is still needed` },

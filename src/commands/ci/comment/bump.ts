@@ -21,6 +21,7 @@ export async function bumpPullRequest(
 ): Promise<{ readonly result: CommandResult; readonly after: readonly string[] }> {
   const pull = await fetchWritablePullRequest(ports, event, [recommendCommand("generation bump")]);
   if ("exitCode" in pull) return { result: pull, after: [] };
+
   const { headSha, headBranch: branch } = pull;
   const main = await ports.repository.main();
   const message = `chore: increment the generation\n\nAsked for by ${event.author}.\n`;
@@ -28,7 +29,8 @@ export async function bumpPullRequest(
   const { reconciled } = await readRollouts(ports);
   if (main !== null && (await needsNoNumbers(ports, { head: headSha, main: main.commit, reconciled })))
     return { result: textCommandResult(EXIT.ok, { ok: true, changed: [] }, NOT_NEEDED), after: [] };
-  const bases = [main, reconciled].flatMap((one) => one?.commit ?? []);
+
+  const bases = [main, reconciled].flatMap((base) => base?.commit ?? []);
   const options = { generation: null, above: null, bases };
   const result = await runGenerationBump({ editor, repository: ports.repository }, options);
   return { result, after: result.exitCode === EXIT.ok ? await recheckBranch(ports, event, branch) : [] };
@@ -47,7 +49,8 @@ async function needsNoNumbers(
 ): Promise<boolean> {
   const merge = await history.merged(main, head);
   if (merge === null || (await repository.at(merge))?.counters === undefined) return false;
-  const [last, now] = [reconciled && (await repository.at(reconciled.commit)), await repository.at(main)];
+  const last = reconciled && (await repository.at(reconciled.commit));
+  const now = await repository.at(main);
   return (
     !last || !now || checkGenerationIncremented(last, now).length + checkRoleVersions(last, now, "merged").length === 0
   );

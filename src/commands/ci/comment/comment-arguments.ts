@@ -27,6 +27,7 @@ export function readCommentArguments(
   const operands: string[] = [];
   const flags: string[] = [];
   const values = new Map<string, string>();
+
   let beforeExcept: number | null = null;
   for (let index = 0; index < words.length; index++) {
     const { text, quoted } = words[index] as Token;
@@ -35,18 +36,22 @@ export function readCommentArguments(
       operands.push(text);
       continue;
     }
+
     const [, flag = "", inline] = option;
     const takesValue = VALUE_OPTIONS.includes(flag);
     if (!allowed.includes(flag) || flags.includes(flag) || (!takesValue && inline !== undefined))
       return { problem: `${quoteInMessage(text)} cannot be used here` };
+
     flags.push(flag);
     if (["except", "without"].includes(flag)) beforeExcept = operands.length;
     if (!takesValue) continue;
+
     const value = inline ?? optionValue(words[++index]);
     const problem = valueProblem(flag, value, words.slice(index));
     if (problem !== null) return { problem };
     values.set(flag, value);
   }
+
   const [reason = null, until = null] = [values.get("reason"), values.get("until")];
   return {
     operands,
@@ -117,6 +122,7 @@ export function tokenize(line: string): readonly Token[] | null {
       quoted = false;
     } else text = (text ?? "") + character;
   }
+
   if (text !== null) words.push({ text, quoted });
   return words;
 }

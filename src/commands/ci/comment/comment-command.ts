@@ -34,6 +34,7 @@ const MAX_OPERANDS = 201;
 export function parseCommentCommand(body: string): CommentCommand | null {
   const [first = "", ...rest] = ownLines(body);
   if (!COMMAND_START.test(first)) return null;
+
   const line = first.slice("/rollcall".length);
   if (line.length > MAX_CHARACTERS)
     return unclear(`the command has ${line.length} characters; at most ${MAX_CHARACTERS} are allowed`);
@@ -41,6 +42,7 @@ export function parseCommentCommand(body: string): CommentCommand | null {
     return unclear("the comment has several commands; none was run", "write one command per comment");
   if (rest.some(looksLikeArguments))
     return unclear("a later line looks like more arguments", "write the whole command on the first line");
+
   const words = tokenize(line);
   return words === null ? unclear("a quote is not closed", 'write --reason "…"') : parseTokens(words);
 }
@@ -71,18 +73,22 @@ function looksLikeArguments(line: string): boolean {
 
 function parseTokens([first, ...rest]: readonly Token[]): CommentCommand {
   if (first === undefined) return { kind: "help" };
+
   const verb = first.text.toLowerCase();
   if (verb === "restore") return unclear("a comment cannot restore data", "run the command in a terminal");
+
   const syntax = SYNTAX.get(verb);
   if (syntax === undefined) {
     const near = findClosestName(verb, [...SYNTAX.keys()]);
     const hint = near === undefined ? HELP_HINT : `did you mean ${near}? ${HELP_HINT}`;
     return unclear(`there is no command ${quoteInMessage(verb)}`, hint);
   }
+
   const hint = usageHint(verb);
   const given = readCommentArguments(rest, syntax.flags ?? []);
   if ("problem" in given) return unclear(given.problem, hint);
   if (given.operands.length > MAX_OPERANDS) return unclear(`at most ${MAX_OPERANDS} names are allowed`, hint);
+
   const wrong = given.operands.find((operand) => !(syntax.operand ?? NAME).test(operand));
   if (wrong !== undefined) return unclear(`${quoteInMessage(wrong)} is not a valid name`, hint);
   return syntax.read(given) ?? unclear(`wrong arguments for ${verb}`, hint);

@@ -42,15 +42,20 @@ export async function readCommentEvent(ports: CommentPorts): Promise<CommentEven
   const { event } = ports;
   if (event.name !== "issue_comment")
     return nothingToDoResult(event.name === "unknown" ? event.why : `the event is ${event.name}`);
+
   const { action, issue, comment, sender } = event.payload;
   if (action !== "created") return nothingToDoResult(`the comment was ${action}; only a new comment is a command`);
+
   const { user } = comment;
   if (user === null || isBot(user) || (sender !== undefined && isBot(sender)))
     return nothingToDoResult("a bot wrote it");
+
   const command = parseCommentCommand(comment.body ?? "");
   if (command === null) return nothingToDoResult("it is not a command");
+
   const { forge } = ports;
   if (forge === null) return failedCommentResult("no-forge", ports.forgeProblem, "set it, and run the job again");
+
   const author = user.login;
   const details = {
     forge,
@@ -61,18 +66,22 @@ export async function readCommentEvent(ports: CommentPorts): Promise<CommentEven
     author,
     writtenAt: comment.created_at ?? null,
   };
+
   const before = await forge.findComment(issue.number, replyMarker(comment.id));
   if (before.kind === "failed")
     return failedCommentResult(before.code, before.message, `${before.hint}; then run this job again`);
   if (before.value !== null) return nothingToDoResult(`it was answered: ${before.value.url}`);
+
   const permission = await forge.permission(author);
   if (permission.kind === "failed") {
     const hint = `nothing was done: GitHub did not report the permission of ${author}; run this job again`;
     return failedCommentResult(permission.code, permission.message, hint);
   }
   if (mayWrite(permission.value)) return { ...details, onPullRequest: issue.pull_request !== undefined };
+
   const headline = `Commands need write permission on this repository; ${markdownText(author)} has ${permission.value === "none" ? "none" : permission.value}.`;
   await forge.react(comment.id, "-1");
+
   const answer = { to: comment.id, headline, output: null, after: [] };
   return postCommentReply(
     { forge, number: issue.number },

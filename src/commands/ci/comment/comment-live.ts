@@ -36,12 +36,14 @@ export async function runCiLiveComment(ports: CiLivePorts): Promise<CommandResul
   if ("exitCode" in event) return event;
   if (event.command.kind !== "plan" || !event.command.live || !event.onPullRequest)
     return nothingToDoResult("it does not ask for a live plan");
+
   const outcome = await livePlan(ports, event);
   await event.forge.react(event.comment, "exitCode" in outcome ? "-1" : "+1");
   if ("exitCode" in outcome) {
     const output = outcome.text(COMMENT_PAINT);
     return postCommentReply(event, { to: event.comment, headline: "No live plan:", output, after: [] }, outcome);
   }
+
   await ports.run.document("plan-live.json", outcome.document);
   const answer = liveAnswer(event.comment, outcome, ports.run.url);
   const result = textCommandResult(EXIT.ok, { answered: true, live: true }, `posted the live plan of #${event.number}`);
@@ -60,11 +62,14 @@ async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePl
       { ...recommendCommand("plan", "--live"), after: ", on main" },
     ]);
     if ("exitCode" in change) return change;
+
     const { merge, base, head } = change;
     const unseen = await refuseUnseenCommit(event, head);
     if (unseen !== null) return unseen;
+
     const main = await loadMergedState(ports.repository);
     if ("exitCode" in main) return { ...main, exitCode: EXIT.failed };
+
     const { fleet } = main.state;
     const guarded = createReadOnlyRun(ports.open(fleet.rollout.parallel), main.state);
     const answer = await planDocumentOf(
@@ -96,6 +101,7 @@ function liveAnswer(to: number, { document, unread, head }: LivePlan, run: strin
     .map((node) => `- ${markdownCode(node)}: ${markdownText(unread.get(node) ?? NOT_ASKED)}`);
   const more = others.length > MAX_UNREAD ? [`- and ${others.length - MAX_UNREAD} more`] : [];
   const list = others.length === 0 ? [] : [["Not read:", "", ...lines, ...more].join("\n")];
+
   const nodes = `${asked.length} of ${plural(document.nodes.length, "node")}`;
   const headline = `**Live plan** of ${markdownCode(head.slice(0, 7))}: ${nodes} read just now, nothing changed. File content on nodes is not shown here.`;
   const start = renderCommentAnswer({ to, headline, output: null, after: list });

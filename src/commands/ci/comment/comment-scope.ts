@@ -37,11 +37,13 @@ export async function readCommentScope(
     const units = await merges.unitsOf(merge);
     return { units, merge, replaced: await merges.replacements(units, merge.after) };
   }
+
   // The issue is looked up among rollcall's own, because anyone can write a marker into an issue of theirs.
   const issues = valueOrThrow(await forge.findIssues({ label: ALL_ISSUES.label.name, mark: null, state: "all" }));
-  const issue = issues.find((one) => one.number === number);
+  const issue = issues.find((candidate) => candidate.number === number);
   const [unit, digest = ""] = readRolloutMark(issue?.body.split(/\r?\n/, 1)[0] ?? "")?.split("@") ?? [];
   if (issue === undefined || unit === undefined) return null;
+
   const isCurrent = issue.state === "open" && wanted?.get(unit)?.startsWith(digest) !== false;
   const replaced = new Map(isCurrent ? [] : [[unit, (await merges.replacements([unit])).get(unit) ?? null]]);
   return { units: [unit], merge: null, replaced };
@@ -59,7 +61,7 @@ export async function refuseUnseenChange(
     const pull = await merges.pullRequestOf(id);
     if (pull === null || !(Date.parse(pull.mergedAt ?? "") > Date.parse(writtenAt ?? ""))) break;
     const changed = await merges.unitsOf({ before: firstParent, after: id });
-    const unit = units.find((one) => changed.includes(one));
+    const unit = units.find((candidate) => changed.includes(candidate));
     if (unit === undefined) continue;
     const message = `#${pull.number} changed ${unit} after you commented`;
     return { code: "not-seen", message, hint: "read its plan, then comment again" };

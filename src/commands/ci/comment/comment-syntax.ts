@@ -49,6 +49,7 @@ export const COMMENT_SYNTAX = {
           ),
         ),
       ];
+
       return allowed.length > 0 === (reason !== null)
         ? ({ kind: "register", parcels, allowed, reason } as const)
         : null;
@@ -111,8 +112,10 @@ export const COMMENT_SYNTAX = {
     does: "return to the previous release now, or to `v3`, `pr:5` or a commit; roles need a reason, and `rollback` in `github.allow_comments`",
     flags: ["reason", "to", "stage", "without", "allow-irreversible", "dry-run"],
     read: ({ operands, beforeExcept, flags, reason, stage, to }: CommentArguments) => {
-      const [units, without] = [[...new Set(operands.slice(0, beforeExcept))], operands.slice(beforeExcept)];
+      const units = [...new Set(operands.slice(0, beforeExcept))];
+      const without = operands.slice(beforeExcept);
       if (without.some(isUnitOperand) || (flags.includes("without") && without.length === 0)) return null;
+
       const allowsIrreversible = flags.includes("allow-irreversible");
       return {
         kind: "rollback",
@@ -247,8 +250,10 @@ function signal(say: OperatorCommand["say"], rest: string, does: string): Comman
       const nodes = operands.filter((operand) => takesNodes && !isUnitOperand(operand));
       const units = [...new Set(operands.filter((operand) => !nodes.includes(operand)))];
       if (say === "skip" && nodes.length === 0) return null;
+
       const [extent, other] = flags.filter((flag) => flag === "all" || flag === "partial");
       if (other !== undefined) return null;
+
       const acceptAlreadyTrue = flags.includes("accept-already-true");
       return {
         kind: "signal",

@@ -87,6 +87,7 @@ async function runCommand(
   const { command } = event;
   if (command.kind === "unclear")
     return refusedOutcome({ code: "unclear", message: command.message, hint: command.hint });
+
   try {
     const outcome = await (HANDLERS[command.kind] as Handler<ValidCommand>)(ports, event, command, request);
     return outcome.result.exitCode === EXIT.ok

@@ -43,6 +43,7 @@ export async function dispatchFromComment(
     ];
     return printedOutcome("Nothing was done.", failedCommentResult("not-started", started.problem, hint));
   }
+
   // A run that takes the place of the merge run puts its result into the reply.
   const isRoutine = inputs.instead === undefined;
   const result = textCommandResult(EXIT.ok, { answered: true, command: words }, `${words} was handed on`);

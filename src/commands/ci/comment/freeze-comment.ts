@@ -22,11 +22,14 @@ export async function recordFreeze(
       ? await runFreeze(ports, { ...command, ...origin })
       : await runUnfreeze(ports, { ...command, ...origin });
   if (result.exitCode !== EXIT.ok) return printedOutcome("Nothing was done.", result);
+
   const title = markdownCode(command.kind);
   if (!(result.document as { readonly recorded: boolean }).recorded)
     return printedOutcome(`${title}: there was nothing to record.`, result);
+
   const { state } = await readRollouts(ports);
   await refreshMergeStatuses(ports, "unsettled");
+
   // A run applies what may now change. It also has the webhook's secret, which this job lacks.
   const startsRun = command.kind === "unfreeze" || command.except.length > 0 || Boolean(state?.fleet.notify);
   const after = startsRun ? [await dispatchWorkflow(ports, event.forge, RECONCILE_WORKFLOW)] : [];

@@ -22,6 +22,7 @@ export async function answerHistory(
   const { main, ports } = await pinMain(given);
   const fleet = await readBoard(ports);
   if ("exitCode" in fleet) return printedOutcome("`history`:", fleet);
+
   const roles: readonly string[] = [...fleet.state.roles.keys()].map(unitOfOwner);
   const scope =
     named.length > 0 ? null : await readCommentScope(ports, event, main, (await readRollouts(ports)).wanted);
@@ -31,12 +32,14 @@ export async function answerHistory(
     const hint = didYouMeanHint(parseUnit(unknown) ? unknown : unitOfOwner(unknown), roles, "write role:NAME");
     return refusedOutcome({ code: "unknown-unit", message: `${unknown} is not a role of this fleet`, hint });
   }
+
   if (units.length === 0 || units.length > MAX_ROLES)
     return refusedOutcome({
       code: "unclear",
       message: `history shows 1 to ${MAX_ROLES} roles`,
       hint: "name them as role:NAME",
     });
+
   const results: CommandResult[] = [];
   for (const unit of units) {
     const rows = await readReleaseRows({ ...ports, forge: event.forge }, fleet, unit);

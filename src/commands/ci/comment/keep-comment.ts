@@ -21,6 +21,7 @@ export async function prepareKeep(
   const onMain = { ...ports, repository: repositoryAtCommit(ports.repository, main.commit) };
   const kept = await findKeptEdit(onMain, { node, item, admit: shownByAudit(ports) });
   if ("exitCode" in kept) return printedOutcome("No change was prepared:", kept);
+
   const notes = [
     `This change comes from ${markdownCode(kept.node)}: the ${kept.properties.join(", ")} of ${markdownCode(kept.item)}. Review it as untrusted input.`,
     kept.others.length === 0
@@ -38,10 +39,13 @@ export async function prepareKeep(
 function shownByAudit({ forge, forgeProblem }: KeepCommentPorts): NonNullable<KeepTarget["admit"]> {
   return async (item, change) => {
     if (forge === null) return { code: "no-forge", message: forgeProblem, hint: "set it, and comment again" };
+
     const issues = await forge.findIssues({ label: AUDIT_ISSUE.label.name, mark: AUDIT_ISSUE_MARKER, state: "open" });
     if (issues.kind === "failed") return issues;
+
     const line = keepOfferLine(item.host, item, change);
     if (issues.value.some(({ body }) => body.split(/\r?\n/).includes(line))) return null;
+
     return {
       code: "keep-not-audited",
       message: `the current change on ${item.host} is not one that the audit issue offers to keep`,

@@ -63,10 +63,12 @@ export function repairedExceptWaiting(result: CommandResult): CommentOutcome | n
   const isFailed = outcomes.some(
     ({ node, outcome }) => !OUTCOMES[outcome].good && (outcome !== "not-converged" || waitsOn(node).length === 0),
   );
+
   const differs = reports
     .flatMap(({ stage, items }) => (stage === "after" ? items : []))
     .some((item) => item.severity !== "warn" && !waitsOn(item.host).includes(unitOfItem(item)));
   if (held.length === 0 || stopped !== null || isFailed || differs) return null;
+
   const units = [...new Set(held.map(({ unit }) => markdownCode(unit)))];
   return {
     headline: `Done, except for ${units.join(", ")}, which still ${units.length === 1 ? "waits" : "wait"}:`,

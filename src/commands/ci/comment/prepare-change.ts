@@ -43,6 +43,7 @@ export async function prepareChange(
   const editor = ports.branch({ name: branch, head: main.commit }, null, () => [], `${title}\n\n${body}\n`);
   const edited = await edit({ exclusively: (work) => editor.exclusively(work).catch(explainFailedPush) });
   if (edited.exitCode !== EXIT.ok) return printedOutcome("No change was prepared:", edited);
+
   const { changed = [] } = edited.document as { readonly changed?: readonly string[] };
   if (changed.length === 0) {
     const result = textCommandResult(EXIT.ok, { ok: true, changed, branch: null }, "main needs no change");
@@ -53,10 +54,12 @@ export async function prepareChange(
       result,
     };
   }
+
   const base = main.branch.replace(/^origin\//, "");
   const url = ports.run.pages === null ? null : pullRequestUrl(ports.run.pages, `${base}...${branch}`, title, body);
   const usesKey = (await ports.repository.origin?.())?.usesSsh === true;
   const open = url === null ? "Open a pull request from it" : `**[Open the pull request](${url})**`;
+
   return {
     headline: followsRollback
       ? `The branch ${markdownCode(branch)} has the revert. ${open}.`

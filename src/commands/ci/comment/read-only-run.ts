@@ -49,11 +49,13 @@ export function createReadOnlyRun(run: RunContext, main: DesiredState): ReadOnly
     isSameHost: (one, other) => run.transport.isSameHost(one, other),
     close: () => run.transport.close(),
   };
+
   const withholds = (node: string, resource: DeclaredResource): boolean => {
     if (secretRefsOf(resource).length > 0) return true;
     const { checks, texts } = resourceType(resource.spec.type).queries(resource.spec, NO_SECRETS);
     return checks.length > 0 || texts.some((path) => !known.get(node)?.queries.texts.includes(path));
   };
+
   return {
     run: { ...run, transport, withholds, secrets: withoutValues(run.secrets), parallel: main.fleet.rollout.parallel },
     unread,

@@ -15,11 +15,13 @@ export async function repostPlan(
 ): Promise<CommentOutcome> {
   const change = await trialMergeOf(event, ports.commits, [{ ...recommendCommand("plan"), after: ", on main" }]);
   if ("exitCode" in change) return printedOutcome(NO_PLAN, change);
+
   const result = await planAndReport(ports, change, { fromRun: true, scheduleMs });
   const { comment } = result.document as { readonly comment?: PostCommentResult };
   if (comment === undefined) return printedOutcome(NO_PLAN, result);
   if (comment.kind === "failed")
     return printedOutcome(NO_PLAN, failedCommentResult("not-posted", comment.problem, "comment again"));
+
   const headline =
     comment.kind === "posted"
       ? `[The plan](${comment.url}) was posted again.`

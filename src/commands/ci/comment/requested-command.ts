@@ -54,6 +54,7 @@ export async function runRequestedCommand(
     const hint = "write apply, check or audit with a unit or nodes, or keep with a node and an item: apply web-01";
     return refused({ code: "usage", message: `this workflow cannot run ${JSON.stringify(instead)}`, hint }, EXIT.usage);
   }
+
   const [number, comment] = answerTo?.split(" ").map(Number) ?? [];
   const origin = number === undefined || comment === undefined ? null : { number, comment };
   const author = requestAuthorOf({ answerTo, actor });
@@ -61,6 +62,7 @@ export async function runRequestedCommand(
   // If observed state cannot be read, the command itself says so.
   const before = movesVersions ? await readRollouts(ports).catch(() => null) : null;
   let prepared: CommentOutcome | undefined;
+
   let notes: readonly string[] = [];
   const running =
     command.kind !== "run"
@@ -79,12 +81,14 @@ export async function runRequestedCommand(
             }
             return ran;
           }
+
           const [node = "", item = ""] = command.about;
           prepared = await prepareKeep({ ...ports, open }, { node, item }, { author, origin });
           return prepared.result;
         });
   const ran = await running.catch(resultFromError);
   if (command.kind === "rollback") notes = await followUpRollback(ports, command, { origin, author });
+
   // A failure is shown from `ran`, in which secrets are masked.
   const { headline, output, after, result } =
     prepared !== undefined && ran.exitCode === EXIT.ok
@@ -92,6 +96,7 @@ export async function runRequestedCommand(
       : outcomeOf(instead, command, ran);
   const answer = renderCommentAnswer({ to: origin?.comment ?? 0, headline, output, after: [...after, ...notes] });
   await ports.run.summary(answer);
+
   if (origin !== null) await postResult(ports, origin.number, origin.comment, answer);
   if (before?.state?.fleet.github?.deployments) await reportStageDeployments(ports, before.observedState.states);
   await ports.replan?.(command.kind === "rollback" && !command.dryRun ? command.units : []);
@@ -118,6 +123,7 @@ async function runOnNodes(
   const wanted = selectionOf(about);
   if (verb === "audit") return runAudit({ ...ports, open }, wanted);
   if (verb === "check") return runCheck({ ...ports, open }, { ...wanted, diff: false });
+
   const unfinished = unsettledUnits((await readRollouts(ports)).plans ?? []);
   const options = { dryRun: false, allowUnmerged: false, reason: null, diff: false };
   const result = await runApply(
@@ -126,6 +132,7 @@ async function runOnNodes(
     { ...wanted, ...options },
     { store: ports.store, signatures: ports.signatures, actor },
   );
+
   if (unfinished.length > 0) await refreshMergeStatuses(ports, unfinished);
   return result;
 }

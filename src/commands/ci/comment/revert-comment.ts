@@ -34,6 +34,7 @@ export async function prepareRevert(
   const scope = named === null || event.onPullRequest ? await readCommentScope(ports, event, main, null) : null;
   const onMain = { ...ports, repository: repositoryAtCommit(ports.repository, main.commit) };
   const withdrawal = { reason: reason ?? `reverted in #${event.number}`, ...authorshipOf(event, ports.clock) };
+
   const change = (name: string, title: string, units: readonly string[], notes: readonly string[]) => ({
     name: `revert-${name}`,
     title,
@@ -46,6 +47,7 @@ export async function prepareRevert(
     author: event.author,
     origin: event,
   });
+
   const push = async (requested: RequestedChange, planned: PlannedRevert | CommandResult): Promise<CommentOutcome> => {
     const merges = new MergeHistory({ ...ports, forge: event.forge }, main);
     const details = "exitCode" in planned ? [] : await describePlannedRevert(merges, ports.repository, planned);
@@ -57,6 +59,7 @@ export async function prepareRevert(
       writeRevert({ ...onMain, editor }, planned, null),
     );
   };
+
   const held = named === null && scope?.merge ? await findRoleHeldBy(ports, event.number) : undefined;
   if (held !== undefined) return push(change(String(event.number), "", [], []), await planRevert(onMain, held));
   if (named === null && scope?.merge) {
@@ -66,17 +69,20 @@ export async function prepareRevert(
       await planMergeRevert(onMain, scope.merge, withdrawal),
     );
   }
+
   const what = named ?? (scope?.replaced.size === 0 ? scope.units[0] : undefined);
   if (what === undefined) {
     const message =
       "without an argument, revert works on the issue of a current rollout, and on a merged pull request that changed the fleet";
     return refusedOutcome({ code: "unclear", message, hint: "write /rollcall revert UNIT, or name a commit" });
   }
+
   const unit = parseUnit(what);
   if (unit?.kind === "parcel")
     return prepareChange(ports, main, change(what, `Withdraw ${what}`, [what], []), (editor) =>
       runParcelWithdraw(editor, { id: unit.name, generation: null, ...withdrawal }),
     );
+
   // A name such as HEAD would mean another commit by the time someone reads the pull request.
   const name = unit === undefined ? ((await ports.history.commit(what))?.id.slice(0, 12) ?? what) : what;
   const merge = scope?.units.includes(what) ? scope.merge : null;

@@ -24,6 +24,7 @@ export async function describePlannedRevert(
   for (const key of overwritten.slice(0, LIMITS.lines))
     versions.push(await describeOverwritten(merges, repository, key));
   if (overwritten.length > LIMITS.lines) versions.push(phrase`The diff shows more such places.`);
+
   const undone = rollbacks.map(
     ({ unit, span }) => phrase`Reverts what ${nameRoleChanges(span.changes)} changed in ${unitNames([unit])}.`,
   );
@@ -56,6 +57,7 @@ async function describeReturn(merges: MergeHistory, unit: string, commit: string
     if ((await merges.unitsOf(merge)).includes(unit) && (await merges.retargetedNodes(unit, merge)) === null)
       undone.push(await merges.changeOf(id));
   }
+
   const [origin] = await merges.originsOf(unit, [], commit);
   const pull = origin === undefined ? null : await merges.pullRequestOf(origin);
   const place = phrase`commit ${code(commit.slice(0, 12))}`;

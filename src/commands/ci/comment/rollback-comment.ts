@@ -39,17 +39,21 @@ export async function requestRollback(
   const roles = listed.filter((unit) => parseUnit(unit)?.kind === "role");
   if (roles.length === 0 || listed.some((unit) => reversible?.has(unit)))
     return signalUpgrades(ports, event, command, roles);
+
   const refusal = await refuseUnlistedOrLate(ports, command, event.writtenAt ?? ports.clock.now().toISOString());
   const merged = refusal ?? (await loadMergedState(ports.repository));
   if ("exitCode" in merged) {
     const revert = markdownCode(["/rollcall revert", ...command.units.slice(0, 1)].join(" "));
     return { ...printedOutcome("Nothing was done.", merged), after: [`${revert} prepares a pull request instead.`] };
   }
+
   const order = orderOf(command, scope, merged, event);
   if ("code" in order) return refusedOutcome(order);
+
   // A dry run is refused here like the request itself, which saves a job.
   const units = await recordRollback(ports, merged, command.dryRun ? unwrittenStore(await store.read()) : store, order);
   if ("code" in units) return refusedOutcome(units);
+
   // The request has been checked, so its values are single words.
   const words = (command.dryRun ? rollbackWords(commandOf(order)) : ["rollback", ...units]).join(" ");
   const inputs = { instead: words, answer_to: `${event.number} ${event.comment} ${event.author}` };
@@ -62,6 +66,7 @@ export async function requestRollback(
     "The result will appear here.",
   );
   if (outcome.result.exitCode === EXIT.ok || command.dryRun) return outcome;
+
   return {
     ...outcome,
     headline: "The rollback is recorded, but no run could be started. The next run carries it out.",
@@ -76,6 +81,7 @@ function orderOf(
 ): RollbackOrder | Refusal {
   if (command.units.length === 0 && scope?.merge === null && scope.replaced.size > 0)
     return { code: "not-current", message: "this issue is about an earlier release", hint: "name the role" };
+
   const roles = scope?.units.filter((unit) => parseUnit(unit)?.kind === "role") ?? [];
   const units = command.units.length > 0 ? command.units : roles;
   const merge = units.every((unit) => roles.includes(unit)) ? scope?.merge : null;
@@ -103,9 +109,11 @@ async function signalUpgrades(
       message: "only the rollback of a role takes these options",
       hint: "name the role",
     });
+
   const signal = { kind: "signal", say: "rollback", units, nodes: [], reason, acceptAlreadyTrue: false } as const;
   const outcome = await recordSignals(ports, event, signal);
   if (roles.length === 0) return outcome;
+
   const note = `Roles go back with a comment of their own: ${markdownCode(`/rollcall rollback ${roles.join(" ")} --reason "…"`)}`;
   return { ...outcome, after: [...outcome.after, note], isRoutine: false };
 }
@@ -159,15 +167,18 @@ export async function followUpRollback(
 ): Promise<readonly string[]> {
   const { forge } = ports;
   if (dryRun) return [];
+
   await refreshMergeStatuses(ports, units);
   const { plans } = await readRollouts(ports);
   const rollback = plans?.find(({ unit, rollback }) => units.includes(unit.id) && rollback?.isHolding)?.rollback;
   if (forge === null || origin === null || rollback === undefined) return [];
+
   const revert = await prepareRevert(
     ports,
     { ...origin, forge, author, onPullRequest: false },
     { kind: "revert", what: rollback.unit, reason: rollback.request.reason, followsRollback: true },
   ).catch((error: unknown) => printedOutcome("", resultFromError(error)));
+
   // If no branch was needed, there is no output, and the headline does not name the revert.
   const lead = revert.output === null ? "**The revert:** " : "";
   if (revert.result.exitCode === EXIT.ok) return [`${lead}${revert.headline}`, ...revert.after];

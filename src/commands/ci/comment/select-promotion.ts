@@ -34,19 +34,23 @@ export async function selectPromotion(
   const given = named.length > 0 ? named : (scope?.units ?? []);
   const current = given.filter((unit) => scope?.replaced.has(unit) !== true);
   if (main === null || state === null || plans === null) return { units: current, carried: [] };
+
   const scopes = new PromotionScopes(
     new MergeHistory({ ...ports, forge }, main),
     { ...main, state, observedState },
     plans,
   );
+
   const idOf = (unit: string): string => unit.replace(/@.*/, "");
   // The signal refuses a misspelled name, which advice must not repeat.
   const unknown = named.filter((name) => !plans.some(({ unit }) => unit.id === idOf(name)));
   if (unknown.length > 0) return { units: unknown, carried: [] };
+
   const foreign = named.length === 0 && scope?.merge ? await scopes.foreignReleases(given, scope.merge) : [];
-  const isOwn = (unit: string): boolean => !foreign.some((one) => one.unit === unit);
+  const isOwn = (unit: string): boolean => !foreign.some((change) => change.unit === unit);
   const promotion = await scopes.of(given.filter(isOwn).map(idOf), scope?.merge ? { ...scope.merge, number } : null);
   const { carried, choices } = promotion;
+
   if (foreign.length > 0 && promotion.asked.units.length === 0) {
     const message = "new nodes get what their stage runs, and need no promotion";
     const refusal = refusedOutcome({ code: "shared-units", message, hint: "promote the pull request that waits" });
@@ -57,17 +61,20 @@ export async function selectPromotion(
       after: foreign.map(describeForeignRelease),
     };
   }
+
   if (choices === null) return { units: current.filter(isOwn), carried };
   if (extent !== undefined && choices[extent].units.length > 0) {
-    const chosen = choices[extent].units.filter((unit) => !named.some((one) => idOf(one) === unit));
+    const chosen = choices[extent].units.filter((unit) => !named.some((name) => idOf(name) === unit));
     return { units: [...named, ...chosen], carried: [] };
   }
+
   const commands = promotionCommands(promotion, reason !== null, named);
   const refusal = refusedOutcome({
     code: "shared-units",
     message: "these units also contain changes of other pull requests",
     hint: "choose --all to release those whole, or --partial to leave their other units waiting",
   });
+
   return {
     ...refusal,
     headline: `${carriedParagraph(carried)}\n\nNothing was promoted.`,

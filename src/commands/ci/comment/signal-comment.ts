@@ -127,9 +127,11 @@ async function refuseStartBeforeMerge(
   const isNamed = (id: string): boolean => named.length === 0 || named.some((unit) => unit.replace(/@.*/, "") === id);
   const rollback = plans?.find(({ unit, heldBy }) => heldBy && isNamed(unit.id))?.heldBy;
   if (rollback === undefined || !onPullRequest) return null;
+
   const pull = await forge.pullRequest(number);
   if (pull.kind === "failed") return pull;
   if (pull.value.state === "merged") return null;
+
   return {
     code: "not-merged",
     message: `start would deploy main, which includes ${nameChanges(rollback.span.changes)} but not this pull request`,
@@ -173,10 +175,12 @@ async function selectUnits(
   const { say, units: named } = command;
   const early = say === "start" ? await refuseStartBeforeMerge(event, named, view.plans) : null;
   if (early !== null) return refusedOutcome(early);
+
   const scope =
     named.length === 0 || say === "promote" ? await readCommentScope(ports, event, main, view.wanted) : null;
   const listed = named.length > 0 ? named : (scope?.units ?? []);
   if (listed.length === 0) return refusedOutcome(noUnits(say, scope));
+
   const current = STOPS.has(say) ? listed : listed.filter((unit) => scope?.replaced.has(unit) !== true);
   if (current.length === 0 || (named.length > 0 && current.length < listed.length))
     return replacedOutcome(say, listed, scope);
@@ -218,6 +222,7 @@ function replacedOutcome(say: string, units: readonly string[], scope: CommentSc
   const alone = rest.length === 0 ? "" : `; for the rest alone, write /rollcall ${say} ${rest.join(" ")}`;
   const message = `this is no longer the current rollout of ${outdated.join(", ")}`;
   const after = describeReplacements(outdated, scope);
+
   return {
     ...refusedOutcome({
       code: "not-current",

@@ -24,6 +24,7 @@ export async function answerStatus(
   const plans = view.plans ?? [];
   const scope = named.length > 0 ? null : await readCommentScope(ports, event, main, view.wanted);
   const units = named.length > 0 ? named : (scope?.units ?? unsettledUnits(plans));
+
   const frozen = freezeAlert(activeFreeze(view.observedState, ports.clock.now()));
   if (units.length === 0) {
     const text = view.plans === null ? "the main branch is not valid" : "no rollout is unfinished here";
@@ -32,14 +33,17 @@ export async function answerStatus(
       after: frozen,
     };
   }
+
   const results: CommandResult[] = [];
   for (const unit of units) results.push(await runRolloutStatus(ports, unit));
   await refreshMergeStatuses(ports, units);
+
   const after = plans.flatMap((plan) => {
     const { steps } = unitAdvice(plan);
     const isShown = units.includes(plan.unit.id) && steps.length > 0;
     return isShown ? `**next** for ${markdownCode(plan.unit.id)}: ${markdownAdvice(steps)}` : [];
   });
+
   return {
     ...printedOutcome(`\`status\` of ${units.map(markdownCode).join(", ")}:`, joinResults(results)),
     after: [...frozen, ...after],

@@ -22,10 +22,12 @@ export async function runCiAfterCancel(
   const { main, state, observedState, plans, rollouts } = await readRollouts(ports);
   const reporter = new GitHubReporter(ports.forge, ports.forgeProblem);
   const page = ports.run.url;
+
   const told = new Map<number, CanceledUnit[]>();
   if (main !== null && state !== null && plans !== null) {
     const fleet = { ...main, state, observedState };
     const due = plans.filter(({ next }) => next.kind === "start");
+
     // Observed state is stored without secrets, so there is nothing to mask.
     const statuses = new MergeStatuses({ ...ports, reporter, page, redact: (text) => text });
     await statuses.followUnits(
@@ -34,6 +36,7 @@ export async function runCiAfterCancel(
       true,
     );
     await statuses.update(fleet, plans, "command");
+
     const issues = new IssueSync(reporter, ports.clock, ALL_ISSUES);
     for (const plan of due) {
       const number = statuses.pullRequestOf(plan.unit.id) ?? (await issueOf(plan, issues, page));
@@ -43,10 +46,12 @@ export async function runCiAfterCancel(
         addToGroup(told, number, { ...mergeSummaryRow(plan), changing: [...plan.open.keys()], next, canPause });
     }
   }
+
   for (const [number, units] of told)
     await reporter.report(`the comment on #${number}`, (forge) =>
       forge.createComment(number, renderCancelComment(units, scheduleMs, page)),
     );
+
   const numbers = [...told.keys()];
   const summary = numbers.length === 0 ? "no rollout is unfinished" : `commented on #${numbers.join(", #")}`;
   return {

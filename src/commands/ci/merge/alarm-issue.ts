@@ -42,11 +42,13 @@ export async function reportAlarm(
   const known = readUnhealthyUnits(open?.body ?? "");
   const files = await repository.at(fleet.commit);
   if (files === undefined || findings.every(({ unit }) => known.includes(unit))) return;
+
   const commits = createAncestorReader(repository, { commit: fleet.commit, files }, null, clock.now());
   const main = readMainCommits(ports, fleet, fleet.observedState);
   const suspects = await findSuspects({ ...fleet, commits, main }, findings);
   const alarm = renderAlarm(findings, { suspects, run: page, at: clock.now() }, open?.body);
   const body = AUDIT_ISSUE_MARKER + redact(alarm.body.slice(AUDIT_ISSUE_MARKER.length));
+
   const what = "the audit's issue";
   await issues.keep({ mark: AUDIT_ISSUE_MARKER, title: redact(alarm.title), body, state: "open", what }, true);
   // An edit notifies nobody.

@@ -31,6 +31,7 @@ export async function findUnreviewedCombinations(
     for (const [key, digest] of resultsOf(shown, changing))
       if (unseen.get(key) === digest && covers(key.slice(0, key.lastIndexOf(" ")))) unseen.delete(key);
   }
+
   return fresh.units.flatMap(({ unit, waves }): Escalation[] => {
     const nodes = waves.flatMap((wave) => wave.nodes).filter((node) => unseen.has(`${unit} ${node}`));
     const text = `several pull requests changed ${unit}, and no plan showed the combined result`;

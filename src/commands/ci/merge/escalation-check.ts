@@ -43,21 +43,25 @@ export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): 
   const { recorded, lineage, commit, branch, observedState } = merge;
   const held = recorded?.unreviewed;
   if (recorded !== null && lineage.same && held === undefined) return { ...NONE, kind: "nothing-new" };
+
   const base = held !== undefined && (await ports.repository.lineage(commit, held.since)).descends ? held.since : null;
   const commits = { merge: commit, base, observed: observedState.commit };
   const fresh = await recomputePlan(ports, commits);
   if ("gone" in fresh) throw new Error(fresh.gone);
+
   if (recorded === null) {
     const notes = ["this is the first run: there is no reviewed plan to compare with"];
     const escalations = seriousEscalations({ ...unreviewedBaseline(fresh), trust: fresh.trust }, fresh);
     return { ...NONE, kind: "first-run", escalations, notes, fresh, commits };
   }
+
   const since = base ?? recorded.commit;
   const isHeld = (unit: string): boolean => held?.units.includes(unit) === true;
   const admitted = [
     { commit: recorded.commit, covers: (unit: string): boolean => !isHeld(unit) },
     ...(base === null ? [] : [{ commit: base, covers: isHeld }]),
   ];
+
   const reviews = await reviewsOf(ports, since, commit, branch.replace(/^origin\//, ""));
   const compared = await compareWithReviews(ports, merge, fresh, reviews, admitted);
   const found = [...(await findUnreadBuilds(ports, merge, fresh, since)), ...compared.escalations];
@@ -65,6 +69,7 @@ export async function checkEscalation(ports: ReviewPorts, merge: CheckedMerge): 
     compared.kind === "reviewed" || held === undefined
       ? found
       : [...found, ...(await stillUnreviewed(ports, merge, held, found))];
+
   const excess = { since, commits: reviews.commits, escalations };
   const hold = escalations.length === 0 ? null : await findUnreviewedHold(ports, merge, excess);
   return {
@@ -130,7 +135,7 @@ async function stillUnreviewed(
   const history = new MergeHistory({ ...ports, forge: WITHOUT_GITHUB }, main);
   const changed = await history.unitsOf({ before: main.recorded?.commit ?? null, after: main.commit });
   return causes
-    .filter((unit) => !changed.includes(unit) && !found.some((one) => one.unit === unit))
+    .filter((unit) => !changed.includes(unit) && !found.some((escalation) => escalation.unit === unit))
     .map((unit) => ({ code: "unit", unit, nodes: [], subject: "", text: `${unit} still waits for a review` }));
 }
 

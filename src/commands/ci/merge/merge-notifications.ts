@@ -64,27 +64,32 @@ export class MergeNotifications {
         return id === undefined ? [] : [[id, mark] as const];
       }),
     );
+
     const isTouched = ({ rollout }: UnitPlan): boolean =>
       fleet.observedState.rollouts
         .get(rollout?.id ?? "")
         ?.some(({ run_id, event }) => run_id === runId && event !== "signal") === true;
     const alarms = await this.#reportAlarms(plans.filter(isTouched), plans, fleet, last);
     const needsOwnIssue = (plan: UnitPlan): boolean => isTouched(plan) && !alarms.includes(plan);
+
     const isUnsettled = (plan: UnitPlan): boolean => !isSettledStatus(unitStatus(plan));
     const withoutIssue = plans.filter((plan) => !isRound(plan) && !open.has(rolloutId(plan.unit.id, plan.unit.digest)));
     await statuses.followUnits(
       fleet,
       withoutIssue.filter((plan) => isTouched(plan) || isUnsettled(plan)),
     );
+
     await statuses.update(fleet, plans, last ? "result" : "progress");
     for (const plan of plans) {
       const id = rolloutId(plan.unit.id, plan.unit.digest);
-      const [mark, number] = [open.get(id), isRound(plan) ? undefined : statuses.pullRequestOf(plan.unit.id)];
+      const mark = open.get(id);
+      const number = isRound(plan) ? undefined : statuses.pullRequestOf(plan.unit.id);
       open.delete(id);
       if (number !== undefined) {
         if (mark !== undefined) await this.#close(mark, `The rollout continues on pull request ${number}.`);
         continue;
       }
+
       // Most rounds pass without anybody's help, and an issue for each of them would be noise.
       const isNews = isRound(plan) ? last && unitAdvice(plan).needsPerson !== null : needsOwnIssue(plan);
       const view = isNews || mark !== undefined ? rolloutView(plan, this.#ports.page) : null;
@@ -119,6 +124,7 @@ export class MergeNotifications {
         needsPerson === null ? [] : [situationKey(needsPerson)],
         clock.now(),
       );
+
       const status = { rows: [{ ...view, stages: [] }], replaced: [], refusal: null, run: page };
       const text = redact(renderActionComment(status, { isReminder: notice === "reminder", issueTitle: view.title }));
       const isTold =
@@ -127,6 +133,7 @@ export class MergeNotifications {
         (await reporter.report(`the comment on #${issue.number}`, (forge) => forge.createComment(issue.number, text)));
       if (isTold) notified = after;
     }
+
     const state = isSettledStatus(view) ? "closed" : "open";
     await this.#keep(rolloutIssue(view, notified), state, `the tracking issue of ${view.id}`, last);
   }
@@ -152,6 +159,7 @@ export class MergeNotifications {
     const found = incidentsOf(result);
     for (const incident of found)
       await this.#keep(incidentIssue(incident, this.#ports.page), "open", `the incident of ${incident.node}`, true);
+
     const marks = new Set(found.map(incidentMark));
     const good = new Set(result.outcomes.filter(({ outcome }) => OUTCOMES[outcome].good).map(({ node }) => node));
     for (const mark of (await this.#ports.issues.open()) ?? []) {
@@ -265,11 +273,12 @@ function incidentsOf({ outcomes, unrecorded, units }: ReconcileResult): readonly
     const todo = TODO[outcome]?.(unit, units.find((status) => status.unit === unit)?.advice ?? []);
     return todo === undefined ? [] : [{ node, code: outcome, message, todo }];
   });
+
   const lost = unrecorded.map((node) => ({
     node,
     code: "unrecorded",
     message: "it was changed, but the observed state could not be written",
     todo: "fix the error that prevents writing the observed state; the next run checks the node again",
   }));
-  return [...new Map([...seen, ...lost].map((one) => [incidentMark(one), one])).values()];
+  return [...new Map([...seen, ...lost].map((incident) => [incidentMark(incident), incident])).values()];
 }

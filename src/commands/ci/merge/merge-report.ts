@@ -133,13 +133,16 @@ export class MergeReport implements MergeHooks {
     this.#merge = merge;
     // The run updates its own copy in place.
     if (merge.state.fleet.github?.deployments) this.#statesBefore ??= new Map(merge.observedState.states);
+
     const check = await checkEscalation(this.#ports.reviews, merge);
     this.#check = check;
+
     const { accept } = this.#ports;
     const { escalations } = check;
     const objection = escalations.length === 0 ? null : accept && (await this.#objectionTo(accept, merge, check));
     const isRefused = escalations.length > 0 && (accept === null || objection !== null);
     if (isRefused && check.hold === null) return refusalOf(check, objection);
+
     this.#holdRefusal = isRefused ? refusalOf(check, objection) : null;
     this.#accept = escalations.length === 0 || isRefused ? null : (accept?.reason ?? null);
     if (merge.state.fleet.github?.statuses && merge.recorded?.commit !== merge.commit)
@@ -148,6 +151,7 @@ export class MergeReport implements MergeHooks {
         "pending",
         "rollcall is applying this commit",
       );
+
     const reason = this.#accept ?? "";
     return {
       ...(isRefused && check.hold !== null && { unreviewed: check.hold }),
@@ -165,6 +169,7 @@ export class MergeReport implements MergeHooks {
     const { run, reviews } = this.#ports;
     const commit = plan?.commit ?? run.commit ?? merge.commit;
     if (commit !== merge.commit) return `the reason given was for ${commit.slice(0, 12)}, and main has moved`;
+
     if (
       plan !== null &&
       check.fresh !== null &&
@@ -176,11 +181,14 @@ export class MergeReport implements MergeHooks {
 
   /** Returns the refused plan, unless it is too large to be shown in full. */
   async #offer(): Promise<OfferedPlan | undefined> {
-    const [merge, check] = [this.#merge, this.#check];
+    const merge = this.#merge;
+    const check = this.#check;
     if (merge === null || !check?.fresh || check.commits === null) return undefined;
+
     const fresh = refusedPart(check.fresh, check);
     if (withReviewLimit(fresh) !== fresh) return undefined;
     const fingerprint = fingerprintPlan(fresh, check.escalations);
+
     // Without the live branch, every node would appear never to have answered, and manual changes would be missing.
     const whole = await recomputePlan(this.#ports.reviews, check.commits, this.#live);
     const shown = "gone" in whole ? fresh : refusedPart(whole, check);
@@ -228,8 +236,10 @@ export class MergeReport implements MergeHooks {
 
   async #reportResult(): Promise<void> {
     const { notifications } = this.#ports;
-    const [merge, result] = [this.#merge, this.#result];
+    const merge = this.#merge;
+    const result = this.#result;
     if (merge === null || result === null) return;
+
     const accepted = (this.#check?.escalations.length ?? 0) > 0 ? this.#accept : null;
     // A run that is no longer refused can still fail, or stop at a stage.
     const words = accepted === null ? "The run is no longer refused." : `The run was accepted: "${accepted}".`;
@@ -284,8 +294,10 @@ export class MergeReport implements MergeHooks {
 
   #view({ standing, todo }: Pick<MergeView, "standing" | "todo">): MergeView {
     const { reporter } = this.#ports;
-    const [merge, check] = [this.#merge, this.#check];
+    const merge = this.#merge;
+    const check = this.#check;
     const { escalations = [], moved = [], notes = [], pullRequests = [] } = check ?? {};
+
     return {
       generation: merge?.state.fleet.generation ?? null,
       commit: merge?.commit ?? null,
@@ -319,6 +331,7 @@ function refusalOf(check: EscalationCheck, objection: string | null): Refusal {
   const [first] = escalations;
   const remark = objection ?? check.remedy;
   const more = escalations.length > 1 ? `, and ${escalations.length - 1} more` : "";
+
   const numbers = concernedPullRequests(check).map(({ number }) => `#${number}`);
   const origin = numbers.length === 0 ? "" : ` (merged: ${abbreviateList(numbers)})`;
   return {

@@ -18,12 +18,14 @@ export function mergeSummaryRow(plan: UnitPlan): MergeRow {
   const causes = new Set(
     plan.cells.flatMap((cell) => (cell.state === "pending" && cell.reason === "secret-changed" ? cell.detail : [])),
   );
+
   const stopped = [...groupBy([...(plan.rollout?.stopped ?? [])], ([, text]) => text)].map(
     ([text, own]) => `on ${abbreviateList(own.map(([node]) => node))}, ${text}`,
   );
   const detail = [status, ...[...causes].filter((cause) => !status.includes(cause)), ...stopped]
     .filter(Boolean)
     .join("; ");
+
   return {
     unit,
     standing,
@@ -57,6 +59,7 @@ export function rolloutView(plan: UnitPlan, run: string | null): RolloutIssueVie
   const { unit, rollout } = plan;
   const round = unit.recurrence?.round ?? null;
   if (rollout === null && round === null) return null;
+
   const row = mergeSummaryRow(plan);
   return {
     ...row,

@@ -46,12 +46,14 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
   let runId = "";
   const redact = (text: string): string => secrets.redactAnswer(text);
   const issues = new IssueSync(reporter, clock, ALL_ISSUES);
+
   const statuses = new MergeStatuses({ ...ports, reporter, page: run.url, redact });
   const notificationPorts = { ...ports, reporter, issues, statuses, page: run.url, redact, runId: () => runId };
   const notifications = new MergeNotifications(notificationPorts);
   const accept = parseAcceptance(options.acceptEscalation, options.acceptedBy ?? options.actor);
   // An accepted plan covers nothing but that plan.
   const override = accept?.plan === null ? accept.reason : null;
+
   const report = new MergeReport({ run, reporter, notifications, statuses, reviews: ports, clock, redact, accept });
   const jobs = new WaveJobs(ports, options);
   const ended = await reportingErrors(report, () =>
@@ -72,27 +74,33 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
       { ...options, ...jobs.options, stateLost: override !== null, reason: options.reason ?? override },
     ),
   );
+
   const claimed = onlyClaimed(report).length > 0 ? { ...ended, exitCode: EXIT.failed } : ended;
   const applied = withHold(claimed, report.holdRefusal);
   const result = options.outputsMissing && report.result !== null ? refused(OUTPUTS_MISSING, EXIT.refused) : applied;
   await saveArtifacts(run, report, result, redact);
+
   const refusal = refusalIn(result);
   const next = await jobs.next(report.result);
   const last = next === null ? summarizeOutcome(report, result, refusal, run) : { standing: next, todo: [] };
   const outcome = result.exitCode === EXIT.ok ? "success" : "failure";
   await report.finish(last, refusal, next === null ? outcome : "pending");
+
   const isStopped = refusal !== null && refusal.code !== "locked" && report.result === null;
   if (isStopped) await refreshMergeStatuses(ports, "blocked");
   if (options.cancelled) await runCiAfterCancel(ports, null);
   await followUp(ports, report);
+
   const problems = reporter.problems();
   for (const { what, code, message } of problems)
     run.annotate({ level: "warning", text: redact(`${what}: ${code}: ${message}`) });
+
   const isGreen = next !== null || result.exitCode === EXIT.ok || result.exitCode === EXIT.notObserved;
   if (next === null && result.exitCode !== EXIT.ok) {
     const level = isGreen ? "warning" : "error";
     run.annotate({ level, title: "rollcall reconcile", text: redact(last.standing) });
   }
+
   const unreported = redactSecretsDeep(problems, redact);
   return {
     exitCode: isGreen ? EXIT.ok : result.exitCode,
@@ -175,6 +183,7 @@ function summarizeOutcome(
   { url }: WorkflowRun,
 ) {
   if (refusal !== null) return { standing: `refused, ${refusal.code}: ${refusal.message}`, todo: [refusal.hint] };
+
   const { units = [], silent = [], stopped = null } = report.result ?? {};
   const todo = report.steps.map((step) => [step]);
   if (stopped !== null) {
@@ -184,8 +193,10 @@ function summarizeOutcome(
       todo: [stopped.reason === "unrecorded" ? stopped.hint : again],
     };
   }
+
   const others = units.filter(({ standing }) => standing !== "applied" && standing !== "no-targets");
   const isAway = ({ standing }: (typeof units)[number]): boolean => standing === "silent" || standing === "down";
+
   const parts = [
     ...groupBy(others, ({ standing }) =>
       standing === "staged" ? "waiting for the next stage" : STATUS_LABELS[standing],
@@ -198,11 +209,13 @@ function summarizeOutcome(
         : [];
     return { standing: others.length === 0 ? "all units applied" : [...parts, ...rest].join("; "), todo };
   }
+
   if (exitCode === EXIT.notObserved) {
     const progress = others.map(({ unit, applied, targets }) => `${unit} is applied on ${applied} of ${targets} nodes`);
     const done = others.every(isAway) && others.length > 0 ? [abbreviateList(progress)] : parts;
     return { standing: [...done, `no answer from ${silent.join(", ") || "nodes marked down"}`].join("; "), todo };
   }
+
   const open = units.filter((unit) => !isSettledStatus(unit)).map(({ unit }) => unit);
   const nowhere = units.filter(({ applied, targets }) => applied === 0 && targets > 0).map(({ unit }) => unit);
   if (open.length === 0 && nowhere.length > 0) return { standing: `applied on no node: ${nowhere.join(", ")}`, todo };

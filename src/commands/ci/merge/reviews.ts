@@ -46,6 +46,7 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
     commits.length > MAX_COMMITS
       ? null
       : commits.map((commit) => ({ commit, pullRequest: numbers.get(commit) ?? null }));
+
   const unreachable = (why: string): Reviews => ({
     plans: [],
     pullRequests: [],
@@ -55,6 +56,7 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
   });
   if (ports.forge === null) return unreachable(ports.forgeProblem);
   const merged = new Map<number, PullRequest>();
+
   /** The oldest commit on main of each pull request, by its number. */
   const begun = new Map<number, string>();
   const unknown: Reviews["unknown"][number][] = [];
@@ -63,14 +65,16 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
     if (answer.kind === "failed") return unreachable(answer.message);
     const own = answer.value.filter(({ state, baseBranch }) => state === "merged" && baseBranch === branch);
     if (own.length === 0) unknown.push({ commit, why: "it was pushed without a pull request" });
-    for (const one of own) {
-      merged.set(one.number, one);
-      begun.set(one.number, commit);
-      numbers.set(commit, one.number);
+    for (const pull of own) {
+      merged.set(pull.number, pull);
+      begun.set(pull.number, commit);
+      numbers.set(commit, pull.number);
     }
   }
+
   const older = commits[MAX_COMMITS];
   if (older !== undefined) unknown.push({ commit: older, why: `more than ${MAX_COMMITS} merges came at once` });
+
   const plans: PlanDocument[] = [];
   for (const pullRequest of merged.values()) {
     const kept = await storedPlans(ports.forge, pullRequest.headSha);
@@ -82,6 +86,7 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
     if ("plan" in seen) plans.push(seen.plan);
     else unknown.push({ commit: pullRequest.headSha, why: seen.why });
   }
+
   const pullRequests: Reviews["pullRequests"][number][] = [];
   for (const { number, url, headSha, author } of merged.values()) {
     const approvals = await ports.forge.approvals(number);
@@ -136,11 +141,14 @@ export async function incrementedInPullRequests(
 ): Promise<boolean> {
   const changes = await history.changes(since, head, MAX_COMMITS + 1);
   if (forge === null || changes.length > MAX_COMMITS) return false;
+
   for (const commit of changes) {
     const answer = await forge.pullRequestsOf(commit);
     if (answer.kind === "failed")
       throw new ExpectedError(`the merged pull requests cannot be read: ${answer.message}`, answer);
-    const pull = answer.value.find((one) => one.state === "merged" && `origin/${one.baseBranch}` === branch);
+    const pull = answer.value.find(
+      (candidate) => candidate.state === "merged" && `origin/${candidate.baseBranch}` === branch,
+    );
     if (pull === undefined || !(await commits.fetch(pull.headSha))) return false;
     if (!(await isGenerationIncremented(repository, since, pull.headSha, state.fleet.generation))) return false;
   }

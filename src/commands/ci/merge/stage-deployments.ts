@@ -39,11 +39,13 @@ export async function reportStageDeployments(ports: DeploymentPorts, before: Nod
   try {
     const view = await readRollouts(ports);
     if (forge === null || view.main === null) return;
+
     const merges = new MergeHistory({ ...ports, forge }, view.main);
     for (const { change, arrivals } of await groupByChange(merges, findArrivals(view, view.main.commit, before))) {
       const [{ environment, isRollback }] = arrivals;
       const name = change.pullRequest === null ? `commit ${change.commit.slice(0, 12)}` : `#${change.pullRequest}`;
       const units = abbreviateList(arrivals.map(({ unit }) => unit));
+
       const description = isRollback ? `Rolled back to ${name}` : name;
       const deployment = {
         environment,
@@ -58,6 +60,7 @@ export async function reportStageDeployments(ports: DeploymentPorts, before: Nod
     if (!(error instanceof ExpectedError)) throw error;
     run.annotate({ level: "warning", text: `the deployments of the stages: ${error.code}: ${error.message}` });
   }
+
   for (const { what, code, message } of forge === null ? [] : reporter.problems())
     run.annotate({ level: "warning", text: `${what}: ${code}: ${message}` });
 }
@@ -68,10 +71,12 @@ function findArrivals(
   before: NodeStates,
 ): readonly Arrival[] {
   if (state === null || plans === null) return [];
+
   const { stages } = state.fleet;
   const environments = new Map(
     state.nodes.map((node) => [node.name, stages[stageOf(node, stages, state.roles)]?.name ?? FLEET_ENVIRONMENT]),
   );
+
   // Each round of a recurring parcel would otherwise take the place of the newest release.
   return plans
     .filter(({ unit }) => unit.recurrence === undefined)
@@ -101,23 +106,27 @@ function arrivalIn(
   const { unit, cells, rollback } = plan;
   const markerIn = (states: NodeStates, node: string): Marker | undefined =>
     states.get(node)?.markers.find((marker) => marker.unit === unit.id);
+
   const isRollback = rollback?.isHolding === true;
   const moved = cells.flatMap(({ node }) => {
-    const [old, now] = [markerIn(before, node), markerIn(after, node)];
+    const old = markerIn(before, node);
+    const now = markerIn(after, node);
     if (now === undefined || now.result === "released" || now.run_id === old?.run_id) return [];
     // A node that joins a waiting stage gets what the stage already runs.
     const isOwn = isRollback
       ? rollback.pins.has(node)
-      : !plan.deployed.some((one) => one.node === node && one.proof.digest === now.digest);
+      : !plan.deployed.some((version) => version.node === node && version.proof.digest === now.digest);
     return isOwn && now.digest !== old?.proved?.digest ? { node, marker: now } : [];
   });
   if (moved.length === 0) return null;
+
   const inStage = new Set(cells.map(({ node }) => node));
   const pinned = plan.deployed.filter(({ node }) => inStage.has(node) && rollback?.pins.has(node));
   const isUnderWay = isRollback
     ? pinned.some(isReturning)
     : cells.some((cell) => cell.state === "pending" && UNDER_WAY.includes(cell.reason));
   const hasFailed = moved.some(({ marker }) => marker.result === "differs");
+
   return {
     unit: unit.id,
     nodes: moved.map(({ node }) => node),
@@ -139,18 +148,21 @@ async function groupByChange(merges: MergeHistory, arrivals: readonly Arrival[])
     const [origin = arrival.commit] = await merges.originsOf(arrival.unit, arrival.nodes, arrival.commit);
     traced.push({ arrival, change: await merges.changeOf(origin) });
   }
+
   const newestFirst: string[] = [];
   const wanted = await Promise.all(traced.map(({ change }) => merges.fleetCommitAt(change.commit)));
   for await (const { id } of merges.commits()) {
     if (wanted.every((commit) => commit === undefined || newestFirst.includes(commit.id))) break;
     newestFirst.push(id);
   }
+
   const rankOf = ({ arrival, change }: (typeof traced)[number]): number =>
     arrival.isRollback ? -1 : newestFirst.indexOf(change.commit);
   const groups = groupBy(
     traced.toSorted((a, b) => rankOf(a) - rankOf(b)),
     ({ arrival, change }) => `${arrival.environment} ${arrival.isRollback} ${change.pullRequest ?? change.commit}`,
   );
+
   return [...groups.values()]
     .flatMap(([first, ...rest]): ChangeInStage | [] =>
       first === undefined

@@ -27,19 +27,28 @@ export async function findUnreviewedHold(
   { since, commits, escalations }: Excess,
 ): Promise<UnreviewedHold | null> {
   if (commits === null || !main.lineage.descends || escalations.some(({ code }) => code === "trust")) return null;
+
   const history = new MergeHistory({ ...ports, forge: WITHOUT_GITHUB }, main);
   const changes = [];
   for (const own of groupBy(commits, ({ commit, pullRequest }) => pullRequest ?? commit).values()) {
-    const [newest, oldest] = [own[0], own.at(-1)];
+    const newest = own[0];
+    const oldest = own.at(-1);
     if (newest === undefined || oldest === undefined) continue;
     const merge = { before: (await history.fleetCommitAt(oldest.commit))?.firstParent ?? null, after: newest.commit };
     changes.push({ merge, pullRequest: newest.pullRequest, units: await history.unitsOf(merge) });
   }
+
   const causes = [...new Set(escalations.map(({ unit }) => unit))].sort();
   const held = findHeldUnits(causes, changes, unitsOf(main.state, main.observedState));
   const concerned = changes.filter(({ units }) => units.some((unit) => held.has(unit)));
   for (const { merge } of concerned) if (await changesSettings(ports.repository, merge)) return null;
-  return { since, causes, units: [...held].sort(), pull_requests: concerned.flatMap((one) => one.pullRequest ?? []) };
+
+  return {
+    since,
+    causes,
+    units: [...held].sort(),
+    pull_requests: concerned.flatMap((review) => review.pullRequest ?? []),
+  };
 }
 
 /** Returns whether a merge changed anything in fleet.yaml besides the generation. A file that cannot be read counts. */
@@ -47,6 +56,7 @@ async function changesSettings(repository: Pick<Repository, "at">, { before, aft
   const settingsAt = async (commit: string | null): Promise<string | null> => {
     const content = commit === null ? undefined : (await repository.at(commit))?.read(FLEET_FILE);
     if (content === undefined) return null;
+
     try {
       return stableJson({
         ...parse(new TextDecoder().decode(content.bytes()), { schema: "failsafe" }),

@@ -17,6 +17,7 @@ export async function findEarlierMerges(
 ): Promise<EarlierChanges> {
   const found = new Map<string, readonly EarlierChange[]>();
   if (forge === null || base === null || into === null) return found;
+
   const merges = new MergeHistory({ repository, history, forge }, { branch: into, commit: base });
   try {
     // A repair of drift belongs to no merge.
@@ -48,14 +49,16 @@ async function findCarriedChanges(
 ): Promise<readonly EarlierChange[] | null> {
   const state = carries === undefined ? null : await merges.stateAt(merge.after);
   if (carries === undefined || state === null) return null;
+
   const release = { unit, nodes: carries.nodes, state, head: merge.before, rolledBack };
   const { included, undone } = await findUnreleasedChanges(merges, release);
-  if (await merges.onlyAddsNodes(unit, merge)) return included.map((one) => ({ ...one, keepsWaiting: true }));
+  if (await merges.onlyAddsNodes(unit, merge)) return included.map((change) => ({ ...change, keepsWaiting: true }));
+
   const isRevert = !(await includesChange(merges, release, {
     before: await merges.stateAt(merge.before),
     after: state,
   }));
-  const changes = isRevert ? undone.map((one): EarlierChange => ({ ...one, isUndone: true })) : [];
+  const changes = isRevert ? undone.map((change): EarlierChange => ({ ...change, isUndone: true })) : [];
   for (const change of included) changes.push({ ...change, rest: await restOf(merges, change, carries.stage, units) });
   return changes;
 }

@@ -21,13 +21,16 @@ export async function compareWithPreviousPlan(
   const merge = (canMerge && (await ports.history.merged(before.base, before.head))) || before.merge;
   const old = await recomputePlan(ports, { ...before, merge });
   if ("gone" in old) return { kind: "gone", head: before.head, why: old.gone };
+
   const fresh = await recomputePlan(ports, now);
   if ("gone" in fresh) return { kind: "gone", head: before.head, why: fresh.gone };
+
   const known = new Set(old.decisions.map(decisionKey));
   const news = new Set(fresh.decisions.map(decisionKey).filter((key) => !known.has(key)));
   const changes = diffPlans(old, fresh);
   const trust = diffTrust(old, fresh);
   if (changes.length + trust.length + news.size === 0) return { kind: "same", head: before.head };
+
   return {
     kind: "moved",
     head: { from: before.head, to: now.head },

@@ -61,9 +61,11 @@ async function branchRun(
   ports: SubjectPorts,
 ): Promise<PlanSubjectResult> {
   if (ports.forge === null) return noForge(ports);
+
   const branch = ref.replace(/^refs\/heads\//, "");
   const found = await ports.forge.pullRequestsFrom(repository.full_name, branch);
   if (found.kind === "failed") return { kind: "refused", refusal: found };
+
   const head = (await ports.history.commit("HEAD"))?.id;
   const pull = found.value.find(({ headSha }) => headSha === head);
   const subject: PlanSubjectResult =
@@ -71,6 +73,7 @@ async function branchRun(
       ? { kind: "nothing", why: `no open pull request has the newest commit of ${branch}` }
       : await trialMergeSubject(pull, ports.commits);
   if (subject.kind !== "nothing") return subject;
+
   const hint = "resolve its conflicts if it has any, then run it again";
   return { kind: "refused", refusal: { code: "no-change", message: subject.why, hint } };
 }
@@ -83,16 +86,20 @@ const STACK = "It is part of a stack. Its merge also merges the pull requests be
 async function ownRun(payload: WorkflowPayload<"pull_request">, ports: SubjectPorts): Promise<PlanSubjectResult> {
   const { number, pull_request: pull } = payload;
   if (pull.state === "closed") return { kind: "nothing", why: `pull request ${number} is closed` };
+
   const merge = await ports.history.commit("HEAD");
   if (merge === undefined) return { kind: "refused", refusal: NO_COMMIT };
+
   const into = pull.stack?.base.ref ?? pull.base.ref;
   const isStacked = into !== pull.base.ref;
+
   // If the head commit is checked out instead of the trial merge, the base comes from the event payload.
   const checkedOut = { merge: merge.id, base: merge.id === pull.head.sha ? pull.base.sha : merge.firstParent };
   // GitHub's own trial merge may be one with the branch below.
   const trial = isStacked ? await ports.commits.pullRequest({ headSha: pull.head.sha, baseBranch: into }) : checkedOut;
   if ("problem" in trial)
     return { kind: "refused", refusal: { code: "no-change", message: trial.problem, hint: "rebase the stack" } };
+
   const fork = pull.head.repo?.full_name !== pull.base.repo?.full_name;
   const readOnly = fork || ports.run.actor === READ_ONLY_BOT;
   return {
@@ -139,11 +146,14 @@ async function afterRun(
 ): Promise<PlanSubjectResult> {
   const { forge } = ports;
   if (forge === null) return noForge(ports);
+
   const { head_sha: head, head_branch: branch, head_repository: from } = run;
   if (branch === null || from === null) return { kind: "nothing", why: "the branch that it came from is gone" };
+
   // The run's own list of pull requests is not used, because it is empty for forks.
   const found = await forge.pullRequestsFrom(from.full_name, branch);
   if (found.kind === "failed") return { kind: "refused", refusal: found };
+
   const pull = found.value.filter(({ headSha }) => headSha === head).toSorted((a, b) => a.number - b.number)[0];
   if (pull === undefined) {
     return { kind: "nothing", why: `no open pull request has ${head.slice(0, 7)} as its newest commit` };

@@ -82,6 +82,7 @@ export async function planAndReport(
   const planned = await plannedAs(ports, subject, request);
   if ("refusal" in planned)
     return withErrorAnnotation(run, refused(planned.refusal, planned.exitCode), planned.refusal.message);
+
   const { document, notes } = await comparedWithOthers(ports, subject, planned.document);
   const earlier = await findEarlierMerges(
     isNearLimit(ports.forge) ? { ...ports, forge: null } : ports,
@@ -91,10 +92,12 @@ export async function planAndReport(
   const frame = { ...frameOf(ports, subject, document), notes: [...subject.notes, ...notes], earlier };
   const posting = await reportToPullRequest(ports, subject, document, { ...frame, rehearsal: request.rehearsal });
   if (posting.kind === "failed") run.annotate({ level: "warning", text: `the plan comment: ${posting.problem}` });
+
   const problems = [
     ...notes,
     ...(posting.kind === "failed" ? [`The comment could not be written: ${posting.problem}`] : []),
   ];
+
   await run.document("plan.json", document);
   await run.document("plan.md", planSummary(document, frame, []));
   await run.summary(planSummary(document, frame, problems));
@@ -102,9 +105,11 @@ export async function planAndReport(
   await run.output("decisions", String(document.decisions.length));
   run.group("The plan", renderPlan(document, PLAIN));
   for (const annotation of request.fromRun ? [] : planAnnotations(document)) run.annotate(annotation);
+
   // A merge whose plan was not stored counts as unreviewed, and would be held.
   const problem = await reportUnattended(ports, subject, document, posting.kind !== "failed");
   if (problem === null) return resultOf(document, posting, request);
+
   const message = `the commit status could not be set: ${problem}`;
   const hint = [
     {
@@ -123,6 +128,7 @@ async function plannedAs(ports: ReportingPorts, subject: PlanSubject, { schedule
   const files = base === null ? undefined : await repository.at(base);
   const named = files === undefined ? undefined : loadDesired(files).state?.fleet.observedBranch;
   const store = (branch: string) => ports.store(named ?? branch);
+
   const all = {
     repository: repositoryAtCommit(repository, merge),
     history,
@@ -134,13 +140,15 @@ async function plannedAs(ports: ReportingPorts, subject: PlanSubject, { schedule
   };
   const planned = await planDocumentOf(all, { base, scheduleMs });
   if ("refusal" in planned) return planned;
+
   const hint = await generationHint(subject, repository);
   // A pull request enters a merge queue only after its own check saw the increment, which a squash may since have dropped.
   const sharesGeneration =
     subject.number === null && planned.document.head.generation === planned.document.base?.generation;
   const blocks = planned.document.blocks
     .filter(({ code }) => !(sharesGeneration && code === STALE_GENERATION))
-    .map((one) => (hint !== null && BUMP_FIXABLE_CODES.includes(one.code) ? { ...one, hint } : one));
+    .map((block) => (hint !== null && BUMP_FIXABLE_CODES.includes(block.code) ? { ...block, hint } : block));
+
   const { units, trust } = planned.document;
   const isUnreviewed =
     base !== null && units.length + trust.length > 0 && (await canTamperWithPlan(history, base, subject.head));
@@ -170,6 +178,7 @@ async function comparedWithOthers(
 ) {
   const { into, base } = subject;
   if (forge === null || into === null || base === null || document.units.length === 0) return { document, notes: [] };
+
   const others = await forge.openPullRequests(into, MAX_OTHERS);
   if (others.kind === "failed") {
     run.annotate({
@@ -178,8 +187,10 @@ async function comparedWithOthers(
     });
     return { document, notes: ["Other open pull requests could not be read; conflicts with them are not shown."] };
   }
+
   const rest: OpenPullRequest[] = [];
   const ownStack = others.value.find(({ number }) => number === subject.number)?.stack?.id ?? null;
+
   // The files come from git, because all jobs of a repository share one hourly limit of API requests.
   for (const other of others.value.filter(
     ({ number, stack }) => number !== subject.number && (ownStack === null || stack?.id !== ownStack),
@@ -217,26 +228,32 @@ async function reportToPullRequest(
     const problem = `GitHub's last ${RESERVED_REQUESTS} requests of this hour are kept for merges and commands; run this job again in an hour`;
     return { kind: "failed", problem };
   }
+
   const pull = await forge.pullRequest(number);
   if (pull.kind === "failed") return failedPosting(pull);
   if (pull.value.state !== "open") return { kind: "left", why: `the pull request is ${pull.value.state}` };
   if (pull.value.headSha !== head)
     return { kind: "left", why: "the pull request has newer commits, which have their own run" };
+
   const known = await forge.findComment(number, PLAN_COMMENT_MARKER);
   if (known.kind === "failed") return failedPosting(known);
+
   const { mark } = frame;
   const before = known.value === null ? undefined : readPlanMark(known.value.body);
   if (mark !== null && before?.digest === mark.digest && before.head === mark.head && frame.rehearsal === undefined) {
     await keepPlan(ports, forge, mark);
     return { kind: "left", why: "it is up to date" };
   }
+
   const replaces = known.value === null ? null : await commitToCompareWith(forge, before, frame);
   const previous = await previousPlanOf(ports, replaces, document, frame);
+
   // A rehearsal holds for its commit, however often that is planned again.
   const shown = known.value !== null && before?.head === head ? readRehearsalMark(known.value.body) : null;
   const rehearsal = frame.rehearsal ?? shown ?? undefined;
   const body = planComment(document, { ...frame, previous, rehearsal }, FORGE_BODY_LIMIT);
   await run.document("comment.md", body);
+
   const posting = await postPlan(forge, number, body, known.value);
   if (mark !== null && posting.kind !== "failed") await keepPlan(ports, forge, mark, replaces);
   return posting;
@@ -292,10 +309,12 @@ function resultOf(document: PlanDocument, posting: PostCommentResult, { fromRun 
       : posting.kind === "left"
         ? `not written, ${posting.why}`
         : `failed, ${posting.problem}`;
+
   const ending =
     first === undefined
       ? "the plan is ready"
       : `blocked by ${first.code}${blocks.length > 1 ? ` and ${blocks.length - 1} more` : ""}: ${first.message} → ${first.hint}`;
+
   return {
     exitCode: first === undefined || fromRun ? EXIT.ok : EXIT.refused,
     document: {

@@ -32,9 +32,11 @@ export async function recomputePlan(
     if (commit === null || (await ports.history.commit(commit)) !== undefined) continue;
     if (!(await ports.commits.fetch(commit))) return { gone: `commit ${commit.slice(0, 7)} no longer exists` };
   }
+
   const record = observed === null ? NO_FILES : await ports.commits.observed(observed);
   if (record === undefined)
     return { gone: `the observed state ${observed?.slice(0, 7)} no longer exists, or is not signed` };
+
   const { repository, history, simulator, clock } = ports;
   const store = () => ({ read: async () => ({ observed: record, live }) });
   const answer = await planDocumentOf(

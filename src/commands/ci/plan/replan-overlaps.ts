@@ -42,14 +42,17 @@ export async function runCiReplan(ports: PullRequestPorts, scheduleMs: number | 
       EXIT.usage,
     );
   }
+
   if (forge === null)
     return refused(
       { code: "no-forge", message: ports.forgeProblem, hint: "check the step's environment" },
       EXIT.failed,
     );
+
   const units = event.name === "push" ? await unitsOfPush(ports, main, event.payload.before) : [];
   const answer = await replan({ ...ports, forge }, main, { units, scheduleMs }, () => true);
   if (answer.kind === "failed") return refused(answer, EXIT.failed);
+
   const planned = answer.value;
   const numbers = abbreviateList(
     planned.map((number) => `#${number}`),
@@ -76,6 +79,7 @@ export async function replanInRun(ports: PullRequestPorts, request: Replan): Pro
   } catch (error) {
     problem = error instanceof Error ? error.message : String(error);
   }
+
   run.annotate({ level: "warning", text: `open pull requests could not be planned again: ${problem}` });
   return [];
 }
@@ -89,8 +93,10 @@ async function replan(
   const { forge, run, commits } = ports;
   const hasStaleStatus = await staleStatusTest(ports, main);
   if (units.length === 0 && hasStaleStatus === null) return { kind: "ok", value: [] };
+
   const open = await forge.openPullRequests(main.branch.replace(/^origin\//, ""), MAX_OPEN);
   if (open.kind === "failed") return open;
+
   const merges = new MergeHistory({ ...ports, forge: WITHOUT_GITHUB }, main);
   const planned: number[] = [];
   for (const pull of open.value.filter(isEligible)) {
@@ -98,12 +104,15 @@ async function replan(
       run.annotate({ level: "warning", text: "few requests to GitHub are left, so not every overlap was planned" });
       break;
     }
+
     const isStale = (await hasStaleStatus?.(pull)) === true;
     const trial = isStale || units.length > 0 ? await trialMergeSubject(pull, commits) : null;
     if (trial?.kind !== "subject") continue;
+
     const { subject } = trial;
     const own = isStale ? [] : await merges.unitsOf({ before: subject.base, after: subject.merge });
     if (!isStale && !own.some((unit) => units.includes(unit))) continue;
+
     await planAndReport({ ...ports, run: runFor(run, pull.number) }, subject, { fromRun: true, scheduleMs });
     planned.push(pull.number);
   }
@@ -133,6 +142,7 @@ async function staleStatusTest(
   const fleet = files && readFleet(files).value?.value;
   const authors = fleet?.github?.unattended ?? [];
   if (fleet === undefined || authors.length === 0) return null;
+
   const { observed } = await store(fleet.observedBranch).read();
   return async (pull) => {
     if (!authors.some((author) => isSameLogin(author, pull.author))) return false;

@@ -16,6 +16,7 @@ export function withReviewLimit(document: PlanDocument): PlanDocument {
     ...(commands === 0 ? [] : [plural(commands, "command")]),
   ];
   if (what.length === 0) return document;
+
   const finding = {
     code: "too-much-to-review",
     message: `there is no room in the plan comment for ${what.join(" and ")}`,

@@ -33,12 +33,15 @@ export async function writeShardInputs(
     await run.document(`${full}.json`, text);
     return full;
   };
+
   for (const [index, shard] of shards.entries()) {
     const handed: ShardInput = { run_id, epoch, until: until.toISOString(), number: index + 1, shard };
     names.push(await keep(`shard-${index + 1}`, packAsJson(handed)));
   }
+
   const nodes: ShardAssignment = { run_id, epoch, unit, digest, shards: shards.map((shard) => shard.nodes) };
   await run.output("wave", await keep("wave", JSON.stringify(nodes)));
+
   // The runner drops a job output that contains any line of a secret, and a JSON secret has lines such as `]`. The workflow therefore
   // adds the brackets and the outer quotes itself.
   await run.output("shard_names", names.join('","'));

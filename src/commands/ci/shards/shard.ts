@@ -31,6 +31,7 @@ export async function runShard(
   const { shard, number, run_id: runId, epoch, until } = unpackFromJson(text) as ShardInput;
   const { state, plan, parallel } = shard;
   const opened = ports.open(parallel);
+
   const stands = () => ports.isLockHeld(state.fleet.observedBranch, { runId, epoch });
   const lock = new BorrowedLock({ runId, epoch, clock: opened.clock, stands });
   const { lost } = await lock.keep();
@@ -39,9 +40,11 @@ export async function runShard(
     const hint = "start the whole workflow again: it reads the nodes and continues";
     return refused({ code: "not-handed-over", message, hint }, EXIT.refused);
   }
+
   const run = { ...opened, runId, lock };
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
+
   const missing = plan.unit.secrets.filter((reference) => missingSecrets(state, secrets).has(reference));
   if (missing.length > 0) {
     const message = `${plan.unit.id} needs ${missing.join(", ")}, which this job does not have`;
@@ -54,11 +57,13 @@ export async function runShard(
     ];
     return refused({ code: "secret-missing", message, hint }, EXIT.refused);
   }
+
   const deadline = new Date(Date.parse(until) - state.fleet.defaults.visitTimeoutMs - MARGIN_MS);
   const freeze = await findFreeze(shard, ports, run.clock.now());
   const interrupted = (): boolean => freeze !== null || ports.interrupted();
   const { submission, visits } = await applyShard(shard, { run, secrets, deadline, interrupted });
   await ports.run.document(shardResultFileName(number), JSON.stringify(submission));
+
   const outcomes = visits.map(({ unit, outcome }) => ({ unit, ...outcome }));
   return {
     exitCode: EXIT.ok,

@@ -40,10 +40,12 @@ export class WaveJobs {
   ) {
     this.#ports = ports;
     this.#cancelled = cancelled;
+
     const hand: NonNullable<ReconcileOptions["shards"]>["hand"] = async (handed, lock, until) => {
       await writeShardInputs(ports.run, handed, lock, until);
       this.#handed = handed;
     };
+
     const ended = (collected: CollectedShardResults): void => {
       this.#collected = collected;
       if (outputsMissing) return;

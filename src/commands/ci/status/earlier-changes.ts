@@ -42,27 +42,32 @@ export async function findUnreleasedChanges(merges: MergeHistory, release: Relea
   const { unit, head } = release;
   const cohorts = await cohortsOf(merges, release);
   const included: EarlierChange[] = [];
+
   const undone: EarlierChange[] = [];
   for await (const { id, firstParent } of merges.commits({ head })) {
     const lacking = await cohortsThatLack(merges, cohorts, id);
     if (lacking.length === 0) break;
     if (!(await merges.changesUnit(unit, { id, firstParent }))) continue;
+
     const change = {
       before: firstParent === null ? null : await merges.stateAt(firstParent),
       after: await merges.stateAt(id),
     };
+
     const affects = (cohort: Cohort): boolean => carries(unit, { ...cohort, release: change }, change);
     // A node that only missed a change which the rest of its stage has, for example because it was down, holds nothing back.
     if (!cohorts.some((cohort) => cohort.isReached && affects(cohort))) {
       if (await reachesAny(merges, unit, lacking, change)) included.push(await merges.changeOf(id));
       else if (lacking.some(affects)) undone.push(await merges.changeOf(id));
     }
+
     // A node that has no version lacks everything since the unit was assigned to it.
     for (const cohort of lacking.filter(({ end }) => end === null))
       cohort.nodes = cohort.nodes.filter((node) => change.before && assignmentIn(change.before, unit, node));
   }
+
   const isWaiting = ({ commit, pullRequest }: EarlierChange): boolean =>
-    !release.rolledBack.some((one) => one.commit === commit || (pullRequest ?? 0) === one.pull_request);
+    !release.rolledBack.some((change) => change.commit === commit || (pullRequest ?? 0) === change.pull_request);
   return { included: included.filter(isWaiting), undone: undone.filter(isWaiting) };
 }
 
@@ -98,11 +103,13 @@ async function goesBackPast(merges: MergeHistory, unit: string, cohort: Cohort, 
     nodes,
     release: { before: deployed, after },
   } = cohort;
+
   const isOverwritten = carries(unit, { ...cohort, release: { before: after, after: change.after } }, change);
   const [origin] = end !== null && isOverwritten ? await merges.originsOf(unit, [], end) : [];
   const commit = origin === undefined ? null : (await merges.mergeOfChange(await merges.changeOf(origin))).before;
   const before = commit === null ? null : await merges.stateAt(commit);
   if (before === null || deployed === null || after === null) return false;
+
   const own = new Set(nodes);
   return after.nodes.every((node) => {
     const [earlier, release, later] = [before, deployed, after].map((state) => renderingOf(state, unit, node));
@@ -112,7 +119,7 @@ async function goesBackPast(merges: MergeHistory, unit: string, cohort: Cohort, 
 
 async function cohortsOf(merges: MergeHistory, { nodes, state }: Release): Promise<readonly Cohort[]> {
   const cohorts: Cohort[] = [];
-  for (const [applied, own] of groupBy(nodes, (one) => one.applied))
+  for (const [applied, own] of groupBy(nodes, (node) => node.applied))
     cohorts.push({
       nodes: own.map(({ node }) => node),
       release: { before: applied === null ? null : await merges.stateAt(applied), after: state },

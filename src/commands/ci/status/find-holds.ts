@@ -45,6 +45,7 @@ export async function describeHolds(
 ): Promise<readonly string[]> {
   const { main, plans, observedState } = await readRollouts(ports);
   if (main === null || plans === null) return [];
+
   const ids = units.map((unit) => unit.replace(/@.*/, ""));
   const isAsked = (node: string): boolean => nodes.length === 0 || nodes.includes(node);
   const own = plans.filter(
@@ -52,11 +53,12 @@ export async function describeHolds(
   );
   const merges = new MergeHistory({ ...ports, forge: ports.forge ?? WITHOUT_GITHUB }, main);
   const held = await findHeldChanges(merges, own, plans);
+
   return [
     ...frozenParagraphs(
       activeFreeze(observedState, ports.clock.now()),
       own.map(({ unit }) => unit.id),
     ),
-    ...heldParagraphs(held.filter((one) => !ids.includes(one.awaited) && one.nodes.some(isAsked))),
+    ...heldParagraphs(held.filter((change) => !ids.includes(change.awaited) && change.nodes.some(isAsked))),
   ];
 }

@@ -89,12 +89,17 @@ export class MergeStatuses {
       for (const number of numbers) await this.#admit(history, fleet, number);
       const head = fleet.recorded?.commit;
       if (head === undefined) return;
+
       const earlier = head === fleet.commit ? fleet.state : await history.stateAt(head);
       const plans = earlier === null ? [] : currentPlan(earlier, fleet.observedState, this.#ports.clock.now()).units;
-      for (const plan of plans.filter((one) => !isSettledStatus(unitStatus(one)) && one.unit.recurrence === undefined))
+      for (const plan of plans.filter(
+        (candidate) => !isSettledStatus(unitStatus(candidate)) && candidate.unit.recurrence === undefined,
+      ))
         await this.#followCommits(history, await history.originsOf(plan.unit.id, pendingNodes(plan), head));
+
       for (const plan of plans) await this.#followRolledBack(history, plan);
       if (head === fleet.commit) return;
+
       let count = 0;
       for await (const { id } of history.commits()) {
         if (count++ === RECENT_COMMITS) break;
@@ -107,6 +112,7 @@ export class MergeStatuses {
   async followUnits(fleet: FleetOnMain, plans: readonly UnitPlan[], isNew = false): Promise<void> {
     const wanted = plans.filter(({ unit }) => !this.#searched.has(unit.id));
     if (wanted.length === 0) return;
+
     await this.#search(fleet, async (history) => {
       for (const plan of wanted) {
         const origins = await history.originsOf(plan.unit.id, pendingNodes(plan));
@@ -128,8 +134,10 @@ export class MergeStatuses {
     for (const merge of this.#followed.values()) {
       const now = this.#ports.clock.now().getTime();
       if (merge === null || (moment === "progress" && now - merge.editedAt < EDIT_EVERY)) continue;
+
       merge.editedAt = now;
       const shared = plans.flatMap((plan) => this.#revisionUnder(merge, plan) ?? []);
+
       // A release that was rolled back shows that until its hold ends, whatever has been merged since.
       const isRolledBack = ({ rollback }: UnitPlan): boolean =>
         rollback?.isHolding === true && undoesMerge(rollback, merge);
@@ -138,14 +146,16 @@ export class MergeStatuses {
           isRolledBack(plan) ||
           (merge.units.includes(plan.unit.id) && !shared.some(({ unit }) => unit === plan.unit.id)),
       );
+
       const rows = own.map((plan) => ({
         ...statusRow(plan, fleet.state),
         heldBy: plan.heldBy && !undoesMerge(plan.heldBy, merge) ? nameChanges(plan.heldBy.span.changes) : undefined,
       }));
       const promotion = await this.#promotionOf(fleet, scopes, merge, own);
       const mayApprove = promotion === undefined || promotionCommands(promotion, false).length > 0;
+
       const awaited = this.#history === null ? [] : await findHeldChanges(this.#history, own, plans);
-      const held = awaited.filter((one) => !merge.units.includes(one.awaited));
+      const held = awaited.filter((change) => !merge.units.includes(change.awaited));
       const needs = own.flatMap((plan, index) => {
         const needsPerson = unitAdvice(plan).needsPerson ?? describeLastingHold(plan, held, plans);
         // A round has an issue of its own.
@@ -153,6 +163,7 @@ export class MergeStatuses {
         if (rows[index]?.standing === "staged" && !mayApprove) return [];
         return [{ key: situationKey(`${plan.unit.id} ${needsPerson}`), rows: rows.slice(index, index + 1) }];
       });
+
       const view = {
         rows,
         replaced: merge.replaced.filter(({ unit }) => !own.some((plan) => plan.unit.id === unit)),
@@ -167,6 +178,7 @@ export class MergeStatuses {
         refusal: null,
         run: this.#ports.page,
       };
+
       await this.#write(
         merge,
         view,
@@ -189,7 +201,9 @@ export class MergeStatuses {
     const unit = plan.unit.id;
     const nodes = merge.retargeted.get(unit);
     if (nodes === undefined || pendingNodes(plan).every((node) => nodes.includes(node))) return null;
-    const owner = [...this.#followed.values()].find((one) => one?.units.includes(unit) && !one.retargeted.has(unit));
+    const owner = [...this.#followed.values()].find(
+      (merge) => merge?.units.includes(unit) && !merge.retargeted.has(unit),
+    );
     return owner && merge.units.includes(unit) ? { unit, pullRequest: owner.number } : null;
   }
 
@@ -255,6 +269,7 @@ export class MergeStatuses {
         needs.map(({ key }) => key),
         this.#ports.clock.now(),
       );
+
       const rows = needs.flatMap((need) => need.rows);
       const text = redact(renderActionComment({ ...view, rows }, { isReminder: notice === "reminder" }));
       if (
@@ -263,15 +278,18 @@ export class MergeStatuses {
       )
         notified = after;
     }
+
     const body = withMergeStatus(comment?.body ?? null, redact(renderMergeStatus(view)), {
       isFinal,
       notified,
     });
     if (comment !== null && withoutRunLink(body) === withoutRunLink(comment.body)) return;
+
     const written = await reporter.report(`the status on #${number}`, (forge) =>
       comment === null ? forge.createComment(number, body) : forge.updateComment(comment.id, body),
     );
     merge.comment = written ?? comment;
+
     // A merge that its own run applies without stages and without help needs no second notification.
     const wasAwaited = view.rows.some(({ stages }) => stages.length > 1) || before.mark?.notified.keys.length;
     if (written !== null && isFinal && before.mark?.isFinal !== true && wasAwaited && view.rows.length > 0)
@@ -283,13 +301,14 @@ export class MergeStatuses {
   async #admit(history: MergeHistory, fleet: FleetOnMain, number: number): Promise<void> {
     const merge = await this.#follow(history, number, true);
     if (merge === null) return;
+
     if (merge.leftovers.length === 0) merge.leftovers = describeLeftovers(fleet, merge);
     const reverted = await findRevertedPullRequests(history, this.#ports.repository, merge);
-    for (const one of reverted)
+    for (const merge of reverted)
       await this.#markReverted(
-        one,
+        merge,
         number,
-        reverted.filter((other) => other !== one),
+        reverted.filter((other) => other !== merge),
         history,
       );
   }
@@ -320,8 +339,10 @@ export class MergeStatuses {
     await this.#ports.reporter.report(`the status on #${number}`, async (forge) => {
       const found = await forge.findComment(number, PLAN_COMMENT_MARKER);
       if (found.kind === "failed" || found.value === null) return found;
+
       const { id, body } = found.value;
       const mark = { isFinal: true, notified: NOT_NOTIFIED };
+
       const status = renderRevertedStatus(revert);
       if (others.length > 0 && !body.includes(status)) {
         const text = renderRevertedComment(revert, others, await history.mergeOf(number));
@@ -343,19 +364,23 @@ export class MergeStatuses {
   async #follow(history: MergeHistory, number: number, isNew: boolean): Promise<FollowedMerge | null> {
     const known = this.#followed.get(number);
     if (known !== undefined) return known;
+
     const answer = await this.#ports.forge?.findComment(number, PLAN_COMMENT_MARKER);
     if (answer?.kind === "failed") throw new ExpectedError(answer.message, answer);
+
     const comment = answer?.value ?? null;
     const { mark, status } = readPlanCommentParts(comment?.body ?? "");
     const isOpen = mark === null ? isNew : !mark.isFinal || this.#reopened.has(number);
     const merge = isOpen ? await history.mergeOf(number) : null;
     const changed = merge === null ? [] : await history.unitsOf(merge);
     const later = await history.replacements(changed, merge?.after);
+
     const retargeted = new Map<string, readonly string[]>();
     for (const unit of changed) {
       const nodes = merge && (await history.retargetedNodes(unit, merge));
       if (nodes !== null) retargeted.set(unit, nodes);
     }
+
     const followed = merge && {
       ...merge,
       number,
@@ -404,7 +429,7 @@ function describeLastingHold(
 ): string | null {
   if (next.kind !== "waiting" || next.stage !== undefined) return null;
   const stuck = plans
-    .filter((plan) => held.some((one) => one.unit === unit.id && one.awaited === plan.unit.id))
+    .filter((plan) => held.some((change) => change.unit === unit.id && change.awaited === plan.unit.id))
     .filter((plan) => plan.held !== null || unitAdvice(plan).needsPerson !== null);
   return stuck.length === 0 ? null : `held ${stuck.map((plan) => plan.unit.id).join(" ")}`;
 }
@@ -418,6 +443,7 @@ function statusRow(plan: UnitPlan, { fleet, nodes, roles }: DesiredState): Merge
   const indexes = new Map(
     fleet.stages.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, fleet.stages, roles)]),
   );
+
   const names = fleet.stages.length === 0 ? ["nodes"] : fleet.stages.map(({ name }) => name);
   const stages = names.map((name, index) => {
     const cells = plan.cells.filter(({ node, state }) => state !== "not-for-me" && (indexes.get(node) ?? 0) === index);

@@ -43,25 +43,29 @@ export class PromotionScopes {
       if (id === own?.after) break;
       laterCommits.add(id);
     }
+
     const replaced = await this.#merges.replacements(ownUnits, own?.after);
     const isOwn = ({ pullRequest }: EarlierChange): boolean => pullRequest === own?.number;
     const waiting: WaitingUnit[] = [];
     for (const unit of units) {
-      const one = await this.#waitingAt(unit, firstClosedStage(this.#plans.get(unit)?.stages ?? [])?.name);
+      const waitingUnit = await this.#waitingAt(unit, firstClosedStage(this.#plans.get(unit)?.stages ?? [])?.name);
       // If nothing of this merge is left in a unit that a later one has taken over, the unit is only that one's.
-      if (one !== null && (!replaced.has(unit) || one.included.some(isOwn))) waiting.push(one);
+      if (waitingUnit !== null && (!replaced.has(unit) || waitingUnit.included.some(isOwn))) waiting.push(waitingUnit);
     }
+
     const released = waiting.map(({ unit }) => unit);
     const carried: CarriedChange[] = [];
-    for (const one of waiting) {
-      const changes = await this.#otherChanges(one, released, isOwn, ownUnits.includes(one.unit));
-      if (changes.length > 0) carried.push({ unit: one.unit, stage: one.stage, changes });
+    for (const unit of waiting) {
+      const changes = await this.#otherChanges(unit, released, isOwn, ownUnits.includes(unit.unit));
+      if (changes.length > 0) carried.push({ unit: unit.unit, stage: unit.stage, changes });
     }
+
     const splits = carried.some(({ changes }) => changes.some(({ rest }) => rest !== undefined));
     const part = waiting.filter(
       ({ unit, included }) => !ownUnits.includes(unit) || !included.some(({ commit }) => laterCommits.has(commit)),
     );
     const needsChoice = splits || part.length < waiting.length;
+
     return {
       carried,
       asked: this.#choiceOf(waiting),
@@ -79,8 +83,9 @@ export class PromotionScopes {
     const found: CarriedChange[] = [];
     for (const unit of units) {
       if (!(await this.#merges.onlyAddsNodes(unit, own))) continue;
-      const one = await this.#waitingAt(unit, firstClosedStage(this.#plans.get(unit)?.stages ?? [])?.name);
-      if (one !== null && one.included.length > 0) found.push({ unit, stage: one.stage, changes: one.included });
+      const waitingUnit = await this.#waitingAt(unit, firstClosedStage(this.#plans.get(unit)?.stages ?? [])?.name);
+      if (waitingUnit !== null && waitingUnit.included.length > 0)
+        found.push({ unit, stage: waitingUnit.stage, changes: waitingUnit.included });
     }
     return found;
   }
@@ -93,16 +98,17 @@ export class PromotionScopes {
     isOwnUnit: boolean,
   ): Promise<readonly EarlierChange[]> {
     const changes: EarlierChange[] = [];
-    for (const change of included.filter((one) => !isOwn(one))) {
+    for (const change of included.filter((candidate) => !isOwn(candidate))) {
       const rest = (await this.#unitsWith(change, stage)).filter((unit) => !released.includes(unit));
       const isMeant = !isOwnUnit && isSameChange(change, included[0] ?? change);
       // A direct push has an issue for each unit, and the command line takes one unit, so they are promoted one by one.
       if (rest.length > 0 && (!isMeant || change.pullRequest !== null)) changes.push({ ...change, rest });
       else if (!isMeant) changes.push(change);
     }
+
     const isRevert = changes.length > 0 && undone.some(isOwn) && !included.some(isOwn);
-    const reverted = isRevert ? undone.filter((one) => !isOwn(one)) : [];
-    return [...changes, ...reverted.map((one): EarlierChange => ({ ...one, isUndone: true }))];
+    const reverted = isRevert ? undone.filter((change) => !isOwn(change)) : [];
+    return [...changes, ...reverted.map((change): EarlierChange => ({ ...change, isUndone: true }))];
   }
 
   #choiceOf(waiting: readonly WaitingUnit[]): PromotionChoice {
@@ -115,13 +121,13 @@ export class PromotionScopes {
 
   /** Adds every unit that shares a waiting change with one of these, directly or through others. */
   async #withWholeChanges(first: readonly WaitingUnit[]): Promise<readonly WaitingUnit[]> {
-    const all = new Map(first.map((one) => [one.unit, one]));
+    const all = new Map(first.map((unit) => [unit.unit, unit]));
     // The loop also reaches the units that it adds.
     for (const { included, stage } of all.values())
       for (const change of included)
         for (const unit of await this.#unitsWith(change, stage)) {
-          const one = all.has(unit) ? null : await this.#waitingAt(unit, stage);
-          if (one !== null) all.set(unit, one);
+          const waitingUnit = all.has(unit) ? null : await this.#waitingAt(unit, stage);
+          if (waitingUnit !== null) all.set(unit, waitingUnit);
         }
     return [...all.values()];
   }
@@ -131,7 +137,7 @@ export class PromotionScopes {
     const merge = await this.#merges.mergeOfChange(change);
     const units: string[] = [];
     for (const unit of await this.#merges.unitsOf(merge))
-      if ((await this.#waitingAt(unit, stage))?.included.some((one) => isSameChange(one, change))) units.push(unit);
+      if ((await this.#waitingAt(unit, stage))?.included.some((other) => isSameChange(other, change))) units.push(unit);
     return units;
   }
 
@@ -139,10 +145,11 @@ export class PromotionScopes {
   #waitingAt(unit: string, name: string | undefined): Promise<WaitingUnit | null> {
     return cached(this.#waiting, `${unit} ${name}`, async () => {
       const plan = this.#plans.get(unit);
-      const stage = firstClosedStage(plan?.stages.filter((one) => one.name === name) ?? []);
+      const stage = firstClosedStage(plan?.stages.filter((candidate) => candidate.name === name) ?? []);
       if (plan === undefined || stage === undefined) return null;
       // A round belongs to no merge.
       if (plan.unit.recurrence !== undefined) return { unit, stage: stage.name, included: [], undone: [] };
+
       const { state, observedState, commit: head } = this.#fleet;
       const nodes = stage.nodes.map((node) => ({
         node,

@@ -22,20 +22,24 @@ export async function refreshMergeStatuses(
   try {
     const newest = await readRollouts(ports);
     if (newest.main === null || newest.reconciled === null || ports.forge === null) return { blockedBy };
+
     // Merges that no run has admitted are left out, because only a run can lift the refusal that their status may show.
     const main = { branch: newest.main.branch, commit: newest.reconciled.commit };
     const isAhead = main.commit !== newest.main.commit;
     blockedBy = isAhead ? await findRefusalIssue(reporter) : null;
     if (units === "blocked" && blockedBy === null) return { blockedBy };
+
     const { state, observedState, plans } = isAhead
       ? await readRollouts({ ...ports, repository: { ...ports.repository, main: async () => main } })
       : newest;
     if (state === null || plans === null) return { blockedBy };
+
     const shown = plans.filter((plan) =>
       typeof units === "string"
         ? !isSettledStatus(unitStatus(plan))
         : units.some((unit) => unit.replace(/@.*/, "") === plan.unit.id),
     );
+
     // Observed state is stored without secrets, so there is nothing to mask.
     const statuses = new MergeStatuses({ ...ports, reporter, page: ports.run.url, redact: (text) => text });
     const fleet = { ...main, state, observedState, blockedBy };
@@ -48,6 +52,7 @@ export async function refreshMergeStatuses(
       text: `the status of merged pull requests: ${error.code}: ${error.message}`,
     });
   }
+
   for (const { what, code, message } of reporter.problems())
     ports.run.annotate({ level: "warning", text: `${what}: ${code}: ${message}` });
   return { blockedBy };

@@ -53,17 +53,19 @@ function groupNodesWithStacks(draft: FleetDraft): Iterable<{ resources: readonly
   );
   const withStacks = new Set([...byRole].flatMap(([name, resources]) => (resources.some(isStack) ? name : [])));
   if (withStacks.size === 0) return [];
-  const selective = new Map([...byRole].map(([name, all]) => [name, all.filter((one) => one.declared.only)]));
+
+  const selective = new Map([...byRole].map(([name, all]) => [name, all.filter((entry) => entry.declared.only)]));
   const identities = new ObjectIdRegistry();
   const groups = new Map<string, { resources: readonly PlacedResource[]; nodes: string[] }>();
   for (const { stem, value } of draft.nodes) {
     const names = roleNamesOf(value, draft.names.roles).toSorted();
     if (!names.some((name) => withStacks.has(name))) continue;
+
     const excluded = names
       .flatMap((name) => selective.get(name) ?? [])
       .filter(({ declared }) => !resourceAppliesToNode(declared, { ...value, name: stem }, draft.names.roles));
     const group = cached(groups, identities.keyOf([...names, ...excluded]), () => ({
-      resources: names.flatMap((name) => byRole.get(name) ?? []).filter((one) => !excluded.includes(one)),
+      resources: names.flatMap((name) => byRole.get(name) ?? []).filter((entry) => !excluded.includes(entry)),
       nodes: [],
     }));
     group.nodes.push(stem);

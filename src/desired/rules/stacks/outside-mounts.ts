@@ -25,7 +25,7 @@ export function findMissingMounts({ resources, services, files }: NodeDeclaratio
       );
     });
   const isWritten = (source: string): boolean =>
-    services.some(({ model }) => model.mounts.some((one) => isData(one) && isWithin(source, one.source)));
+    services.some(({ model }) => model.mounts.some((mount) => isData(mount) && isWithin(source, mount.source)));
 
   return services.flatMap((service) =>
     service.claims.outsideMounts

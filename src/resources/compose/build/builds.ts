@@ -54,12 +54,14 @@ export function readBuilds(
     const message = `${name} cannot be built, because ${why}`;
     problems.push(loader.place(["services", name, "build"], { code: "compose-unsupported", message, hint }));
   };
-  for (const [name, definition] of services.filter(([one]) => spec.build?.includes(one))) {
+
+  for (const [name, definition] of services.filter(([key]) => spec.build?.includes(key))) {
     const image = composeImageName(spec.name, name, definition);
     const read = refuseDefinition(name, definition, project, loader) ?? readBuild(name, definition, project, spec);
     const outcome = "why" in read ? read : (refuseSecondBuild(image, read, builds.get(image)) ?? read);
     if ("why" in outcome) refuse(name, outcome);
     else if (!builds.has(image)) builds.set(image, outcome);
+
     if ("dockerfile" in outcome && UNREADABLE_DOCKERFILE.test(outcome.dockerfile)) {
       const message = `the Dockerfile of ${name} is empty, is not UTF-8 text, or ends its lines with CR alone`;
       const hint = "Give it instructions, and save it as UTF-8 with LF line ends.";
@@ -68,6 +70,7 @@ export function readBuilds(
       );
     }
   }
+
   for (const build of builds.values()) {
     const refusal = refuseChainedBuild(build, builds);
     if (refusal !== null) refuse(build.service, refusal);
@@ -83,6 +86,7 @@ function refuseDefinition(name: string, service: ComposeMap, project: Project, l
       why: "its build is inherited, merged, or in a file of a subdirectory",
       hint: "Write the whole build in one Compose file directly in source.",
     };
+
   const other = Object.keys(composeMap(build)).find((key) => !ALLOWED_KEYS.includes(key) && !key.startsWith("x-"));
   if (other !== undefined)
     return { why: `its build has ${other}`, hint: `Use only ${ALLOWED_KEYS.join(", ")}, or build it in CI.` };
@@ -121,36 +125,42 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
       : "Move it there, and write a relative path. To share a Dockerfile with other stacks, put a link to it in source.";
     return { why: `its context ${written} is not in source`, hint };
   }
+
   const dockerfilePath = resolvePath(asText(keys.dockerfile) || "Dockerfile", context);
   const inline = keys.dockerfile_inline === undefined ? undefined : textContent(asText(keys.dockerfile_inline));
   const dockerfile = inline ?? files.get(dockerfilePath)?.content;
   if (dockerfile === undefined)
     return { why: `source has no ${dockerfilePath.replace(`${directory}/`, "")}`, hint: "Add it, or fix its name." };
+
   const filesAt = (some: readonly string[]): StackBuild["files"] =>
     some.flatMap((path) => {
       const content = files.get(path)?.content;
       return content === undefined ? [] : { name: path.slice(context.length + 1), content };
     });
+
   const ignoreList = readIgnoreList(context, dockerfilePath, project);
   const { paths, emptyDirectories } = selectContext(context, project, parseDockerIgnore(ignoreList));
   const shipped = filesAt(paths);
-  if (paths.length > MAX_FILES || shipped.reduce((sum, one) => sum + one.content.size, 0) > MAX_MEBIBYTES * 2 ** 20)
+  if (paths.length > MAX_FILES || shipped.reduce((sum, file) => sum + file.content.size, 0) > MAX_MEBIBYTES * 2 ** 20)
     return {
       why: `its context has more than ${MAX_FILES} files or ${MAX_MEBIBYTES} MiB`,
       hint: "List what it does not need in .dockerignore, or build it in CI.",
     };
+
   const settings = {
     args: valuesOf(assignments(keys.args ?? null), variables),
     labels: valuesOf(assignments(keys.labels ?? null), new Map()),
     target: asText(keys.target) || undefined,
   };
-  const templates = (spec.templates ?? []).map((name) => `${directory}/${name}`).filter((one) => paths.includes(one));
+
+  const templates = (spec.templates ?? []).map((name) => `${directory}/${name}`).filter((path) => paths.includes(path));
   const texts = [dockerfile, ...templates.flatMap((path) => files.get(path)?.content ?? [])].map(contentText);
   if ([stableJson(settings), ...texts].some(hasSecretTraces))
     return {
       why: "a secret would stay in its image",
       hint: "Give it to the container instead, and list a template with secrets in .dockerignore.",
     };
+
   const platform = asText(definition.platform) || undefined;
   const imageOf = (some: StackBuild["files"], empty: readonly string[]): string => {
     const sums = some.map(({ name, content }) => [name, content.sha256, content.isExecutable === true]);
@@ -160,6 +170,7 @@ function readBuild(service: string, definition: ComposeMap, project: Project, sp
     return builtImageName(composeImageName(spec.name, service, definition), hash);
   };
   const image = imageOf(shipped, emptyDirectories);
+
   const former = imageOf(filesAt(selectContext(context, project, parseFormerDockerIgnore(ignoreList)).paths), []);
   return {
     service,
@@ -187,7 +198,9 @@ function selectContext(
   { files }: Project,
   isIgnored: (name: string) => boolean,
 ): { readonly paths: readonly string[]; readonly emptyDirectories: readonly string[] } {
-  const names = [...files.keys()].flatMap((path) => (isWithin(path, context) ? path.slice(context.length + 1) : []));
+  const names = [...files.keys()]
+    .filter((path) => isWithin(path, context))
+    .map((path) => path.slice(context.length + 1));
   const sent = selectEntries(names, isIgnored);
   return { paths: sent.files.map((name) => `${context}/${name}`), emptyDirectories: sent.emptyDirectories };
 }

@@ -32,17 +32,19 @@ export function findCarried(
   const { storage, services } = modelOf(spec);
   return storage.flatMap(({ dump, source, nodeKey }) => {
     const service = services.find(({ name }) => name === dump?.service);
-    const target = service?.mounts.find((one) => one.source === nodeKey)?.target;
-    const container = containers.find((one) => one.service === service?.name);
-    const getsImage = planned.some((one) => one.service === service?.name && one.from !== undefined);
+    const target = service?.mounts.find((mount) => mount.source === nodeKey)?.target;
+    const container = containers.find((candidate) => candidate.service === service?.name);
+    const getsImage = planned.some((container) => container.service === service?.name && container.from !== undefined);
     if (returning || !getsImage || !service || !container || source === null || target === undefined) return [];
+
     const had = dataMounts(container);
-    if (had.some((one) => one.source === nodeKey)) return [];
-    const left = had.filter((one) => !service.mounts.some((mount) => mount.source === one.source));
+    if (had.some((mount) => mount.source === nodeKey)) return [];
+
+    const left = had.filter((other) => !service.mounts.some((mount) => mount.source === other.source));
     const former =
-      left.find((one) => one.target === target) ??
-      left.find((one) => isWithin(one.target, target) || isWithin(target, one.target)) ??
-      left.find((one) => !isAnonymousVolume(one.source));
+      left.find((mount) => mount.target === target) ??
+      left.find((mount) => isWithin(mount.target, target) || isWithin(target, mount.target)) ??
+      left.find((mount) => !isAnonymousVolume(mount.source));
     return former ? { from: former.source, mount: `${service.name}:${former.target}`, key: nodeKey, source } : [];
   });
 }
@@ -61,20 +63,26 @@ export function whyNotClosed(
   if (dataStatusOf(stackServiceName(spec.name), facts).damaged !== undefined)
     return `a drill has found content missing or corrupt, so the data might not come back; run restic's check and repair, and drill again; see: rollcall manual reference/data`;
   if (closing?.obstacle) return `the stack cannot start closed, because ${closing.obstacle}`;
+
   const unchecked = services.filter(
     ({ name, isJob, hasHealthCheck }) =>
       !isJob && !hasHealthCheck && planned.some(({ service, to }) => service === name && to !== undefined),
   );
   if (unchecked.length > 0)
     return `no health check would judge the new image of ${abbreviateList(unchecked.map(({ name }) => name))}; add one`;
-  const changing = siblings.filter((one) => changingIds.has(one.spec.id));
-  const other = changing.find((one) => one.spec.type === "compose" && mayStartClosed(one.spec as ComposeSpec, facts));
+
+  const changing = siblings.filter((resource) => changingIds.has(resource.spec.id));
+  const other = changing.find(
+    (resource) => resource.spec.type === "compose" && mayStartClosed(resource.spec as ComposeSpec, facts),
+  );
   if (other !== undefined)
     return `${other.spec.id} gets a release in the same change, and only one stack of a role can go back with its data; merge one after the other`;
+
   const saved = storageOf(modelOf(spec), "covered", "possible").flatMap(({ source }) => source ?? []);
   const edited = editedPathsIn(saved, changing);
   if (edited.length > 0)
     return `the role would change ${abbreviateList(edited)} before the data is saved; merge that on its own, or leave it out of the role until this release is done`;
+
   const filled = findCarried(resource, planned, stackOnNode(spec.name, facts)).find(({ source }) =>
     ["filled", "other"].includes(facts.stacks?.storage?.get(source)?.state ?? ""),
   );
@@ -101,6 +109,7 @@ export function describeOutdatedStorage({ spec }: Stack, facts: NodeFacts): stri
       !mounted.includes(nodeKey) &&
       facts.stacks?.storage?.get(source ?? "")?.state === "filled",
   );
+
   return found
     ? `${found.nodeKey} lacks what was written since its data was loaded into other storage; to discard that, use rollback --with-data, and to keep it, declare a dump and a new volume`
     : null;
@@ -119,11 +128,12 @@ export function withClosing(spec: ComposeSpec, planned: readonly PlannedContaine
 /** Tells a reviewer that the stack stops, what is saved, and what does not go back. */
 export function describeClosing(spec: ComposeSpec, carried: readonly CarriedStorage[]): string {
   const keysOf = (...uses: Parameters<typeof storageOf>[1][]): string[] =>
-    storageOf(modelOf(spec), ...uses).flatMap(({ key, source }) =>
-      carried.some((one) => one.source === source) ? [] : key,
-    );
+    storageOf(modelOf(spec), ...uses)
+      .filter(({ source }) => !carried.some((storage) => storage.source === source))
+      .map(({ key }) => key);
   const saved = keysOf("covered", "possible");
   const outside = [...keysOf("disposable", "external", "uncovered"), "what it does outside"];
+
   return [
     "the stack stops, and starts closed: without ports, and cut off from other stacks",
     ...carried.map(({ from, source }) => `${from} is dumped and loaded into ${source}, and stays as it is`),

@@ -19,6 +19,7 @@ export function readClosing(services: readonly ServiceModel[], project: Project)
     const standIn = { name: `${project.name}_${key}-closed`, internal, labels: { "rollcall.closed": "true" } };
     return `  ${asYaml(key)}: !override ${asYaml(standIn)}`;
   });
+
   const lines = [
     "services:",
     ...definitions.flatMap(([name, definition]) => [`  ${asYaml(name)}:`, ...closeService(definition)]),
@@ -59,6 +60,7 @@ export function rollbackDataProblems(
   { obstacle }: StackClosing,
 ): readonly ResourceProblem[] {
   if (!spec.rollback_data) return [];
+
   const refuse = (why: string, way: string): ResourceProblem =>
     resourceError(
       "rollback-data",
@@ -66,27 +68,31 @@ export function rollbackDataProblems(
       `the data cannot go back, because ${why}`,
       `${way}, or remove the key.`,
     );
+
   const hasData = storage.some(({ use }) => use === "covered" || use === "possible");
   const usesData = ({ name, dependsOn }: ServiceModel): boolean =>
-    services.some((one) => [name, ...dependsOn].includes(one.name) && (one.isJob || one.storage.length > 0));
+    services.some(
+      (service) => [name, ...dependsOn].includes(service.name) && (service.isJob || service.storage.length > 0),
+    );
+
   const unchecked = services.filter(({ isJob, hasHealthCheck }) => !isJob && !hasHealthCheck);
   return [
     ...(obstacle === null ? [] : [refuse(obstacle, "Reach it by a published port or a proxy in another stack")]),
     ...(spec.start_first?.length ? [refuse("start_first would keep taking writes", "Remove start_first")] : []),
     ...(hasData ? [] : [refuse("no backup covers any storage of the stack", "Name it under data")]),
-    ...services.flatMap((one) => {
-      const key = findUnsavedData(one, storage)?.key;
+    ...services.flatMap((service) => {
+      const key = findUnsavedData(service, storage)?.key;
       return key
         ? refuse(
-            `${one.name} writes to ${key}, which no backup covers`,
+            `${service.name} writes to ${key}, which no backup covers`,
             "Include it under data. If it need not go back, mount it read-only or mark it external",
           )
         : [];
     }),
-    ...unchecked.map((one) => ({
-      ...refuse(`no health check would judge a new image of ${one.name}`, "Give its healthcheck a test"),
+    ...unchecked.map((service) => ({
+      ...refuse(`no health check would judge a new image of ${service.name}`, "Give its healthcheck a test"),
       // Only a release of such a service is refused, because some images have no program for a test.
-      ...(usesData(one) ? {} : { severity: "warning" as const }),
+      ...(usesData(service) ? {} : { severity: "warning" as const }),
     })),
   ];
 }
@@ -100,7 +106,8 @@ function findUnsavedData(
   const hasCovered = own.some(({ use }) => use === "covered");
   const isMain = ({ places }: StackStorage): boolean =>
     !hasCovered || places.some((place) => DATABASE_DIRECTORY.test(place.replace(`${name}:`, "")));
-  return own.find(
-    (one) => one.use === "uncovered" || (one.use === "external" && (holdsData || isDatabase) && isMain(one)),
-  );
+
+  const isExternalDatabase = (entry: StackStorage): boolean =>
+    entry.use === "external" && (holdsData || isDatabase) && isMain(entry);
+  return own.find((entry) => entry.use === "uncovered" || isExternalDatabase(entry));
 }

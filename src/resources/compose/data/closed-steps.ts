@@ -16,10 +16,16 @@ export function closedRelease(
   const model = modelOf(resource.spec);
   const startsFirst = ({ name }: ServiceChange): boolean =>
     model.services.some(
-      (one) => one.name === name && one.isDatabase && one.hasHealthCheck && !one.isJob && one.dependsOn.length === 0,
+      (service) =>
+        service.name === name &&
+        service.isDatabase &&
+        service.hasHealthCheck &&
+        !service.isJob &&
+        service.dependsOn.length === 0,
     );
-  const rest = change.groups.map((group) => group.filter((one) => !startsFirst(one)));
+  const rest = change.groups.map((group) => group.filter((change) => !startsFirst(change)));
   const groups = [change.groups.flat().filter(startsFirst), ...rest].filter((group) => group.length > 0);
+
   const owned = new Set(stack.containers.flatMap(({ ports }) => ports.map(({ published }) => published)));
   return {
     change: { ...change, groups, irreversible: null },

@@ -33,19 +33,24 @@ const SUGGESTION = "with rollback_data: true, a failed release would go back tog
 /** Warns that a failure would return a service to its older image, although the new one may have converted its data. */
 export function describeDowngradeRisk(spec: ComposeSpec, planned: readonly PlannedContainer[]): string | undefined {
   const { services } = modelOf(spec);
-  const getsImage = (name: string): boolean => planned.some((one) => one.service === name && one.from && one.to);
+  const getsImage = (name: string): boolean =>
+    planned.some((container) => container.service === name && container.from && container.to);
   const unknown = services.filter(
-    (one) => !one.holdsData && !one.isJob && getsImage(one.name) && describeUnknownData(spec, one).length > 0,
+    (service) =>
+      !service.holdsData && !service.isJob && getsImage(service.name) && describeUnknownData(spec, service).length > 0,
   );
+
   const converts = services.some(({ name, holdsData, isJob }) =>
     isJob
-      ? !spec.rollback_after_jobs && planned.some((one) => one.service === name && one.from)
+      ? !spec.rollback_after_jobs && planned.some((container) => container.service === name && container.from)
       : holdsData && getsImage(name),
   );
+
   const dumped = modelOf(spec).storage.find(({ dump }) => dump && getsImage(dump.service));
   if (unknown.length === 0 && dumped)
     return `${dumped.key} stays in use, and a new major version may need a new volume in its place; ${SUGGESTION}`;
   if (unknown.length === 0) return converts && modelOf(spec).storage.length > 0 ? SUGGESTION : undefined;
+
   const known = services.filter(({ holdsData }) => holdsData);
   const names = (those: readonly ServiceModel[]): string => those.map(({ name }) => name).join(", ");
   return `a rollback would downgrade ${names(unknown)}, which may have migrated its data by then: set holds_data: [${names([...known, ...unknown])}] to prevent that, or holds_data: [${names(known)}] if it is safe; ${SUGGESTION}`;
@@ -61,6 +66,7 @@ export function describeIgnoredPassword(
   { record }: StackOnNode,
 ): string | undefined {
   if (planned.some(({ action }) => action === "run")) return undefined;
+
   const isRotated = ({ name, releaseDigest }: ServiceModel): boolean => {
     const reason = planned.find(({ service }) => service === name)?.reason;
     return (
@@ -69,8 +75,10 @@ export function describeIgnoredPassword(
     );
   };
   const database = modelOf(spec).services.find(
-    (one) => one.isDatabase && one.storage.length > 0 && SETS_PASSWORD_ONCE.test(one.image) && isRotated(one),
+    (service) =>
+      service.isDatabase && service.storage.length > 0 && SETS_PASSWORD_ONCE.test(service.image) && isRotated(service),
   );
+
   return (
     database &&
     `${database.name} keeps its old password, because its image reads one only into an empty volume: change it in the database too, or add a job that does (rollcall manual guides/compose)`
@@ -103,6 +111,7 @@ export function hostNameProblems(
       network_mode === "host" ||
       asText(composeMap(environment).RABBITMQ_NODENAME).includes("@");
     if (isFixed || !storage.some(({ target }) => /^\/var\/lib\/rabbitmq(\/|$)/.test(target))) return [];
+
     return {
       code: "hostname-changes",
       severity: startsClosed ? "error" : "warning",

@@ -8,7 +8,7 @@ export function describeHiddenFiles(spec: ComposeSpec, { record }: StackOnNode):
   return (record?.hidden ?? []).flatMap(({ service, imageId, target, file }) => {
     const mounts = modelOf(spec).services.find(({ name }) => name === service)?.mounts ?? [];
     const isMounted = mounts.some(
-      (one) => one.target === target && (one.kind === "volume" || one.kind === "anonymous"),
+      (mount) => mount.target === target && (mount.kind === "volume" || mount.kind === "anonymous"),
     );
     if (!isMounted || record?.services.get(service)?.imageId !== imageId) return [];
     return `the volume at ${target} hides newer files of the image of ${service}, such as ${file}; ${ADVICE}`;

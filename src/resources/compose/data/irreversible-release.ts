@@ -12,24 +12,30 @@ export interface ChangedService {
 
 /** Returns why a change of these services has no rollback, or null if it has one. */
 export function whyChangeIsIrreversible(spec: ComposeSpec, changed: readonly ChangedService[]): string | null {
-  const databases = changed.flatMap(({ service, replacesImage }) =>
-    service.holdsData && replacesImage ? service.name : [],
-  );
+  const databases = changed
+    .filter(({ service, replacesImage }) => service.holdsData && replacesImage)
+    .map(({ service }) => service.name);
   if (databases.length > 0) return `gives ${abbreviateList(databases)} a new image, which may convert its data`;
-  const jobs = spec.rollback_after_jobs ? [] : changed.flatMap(({ service }) => (service.isJob ? service.name : []));
+  const jobs = spec.rollback_after_jobs
+    ? []
+    : changed.filter(({ service }) => service.isJob).map(({ service }) => service.name);
   return jobs.length === 0 ? null : `runs the ${jobs.length === 1 ? "job" : "jobs"} ${abbreviateList(jobs)}`;
 }
 
 /** Judges the change from one declaration of a stack to a later one, without knowing the node. */
 export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec | undefined): string | null {
-  const before = new Map(earlier === undefined ? [] : modelOf(earlier).services.map((one) => [one.name, one]));
+  const before = new Map(
+    earlier === undefined ? [] : modelOf(earlier).services.map((service) => [service.name, service]),
+  );
+
   const { services } = modelOf(spec);
   const edited = services.filter(({ name, digest, base }) => {
     const old = before.get(name);
     const isReloaded = base !== null && old?.base?.digest === base.digest;
     return old?.digest !== digest && !isReloaded;
   });
-  const pulledAgain = new Set(edited.flatMap(({ image, pullPolicy }) => (pullPolicy === "always" ? image : [])));
+
+  const pulledAgain = new Set(edited.filter(({ pullPolicy }) => pullPolicy === "always").map(({ image }) => image));
   const isPulledAgain = ({ image, pullPolicy }: ServiceModel): boolean =>
     pullPolicy === "always" && pulledAgain.has(image);
   const changed = services.flatMap((service) => {
@@ -37,6 +43,7 @@ export function whyReleaseIsIrreversible(spec: ComposeSpec, earlier: ComposeSpec
     const image = before.get(service.name)?.image;
     return { service, replacesImage: image !== undefined && (image !== service.image || isPulledAgain(service)) };
   });
+
   const [doubt = null] = changed.flatMap(({ service, replacesImage }) =>
     replacesImage
       ? describeUnknownData(spec, service).map((text) => `gives ${service.name} a new image, and it ${text}`)

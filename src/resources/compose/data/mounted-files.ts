@@ -30,21 +30,25 @@ export function missingMountProblems(
 ): readonly ResourceProblem[] {
   const { services } = modelOf(spec);
   // Besides `path`, keys such as `creates` and `webroot` name what a resource provides.
-  const declared = siblings.flatMap((one) =>
-    one.isImplied ? [] : Object.values(one.spec).filter((value) => typeof value === "string" && value.startsWith("/")),
+  const declared = siblings.flatMap((resource) =>
+    resource.isImplied
+      ? []
+      : Object.values(resource.spec).filter((value) => typeof value === "string" && value.startsWith("/")),
   );
-  const written = services.flatMap(({ mounts }) => mounts.filter((one) => one.isWritable && !isUnshippedFile(one)));
+
+  const written = services.flatMap(({ mounts }) =>
+    mounts.filter((mount) => mount.isWritable && !isUnshippedFile(mount)),
+  );
+  const isInStack = (path: string): boolean => isWithin(path, spec.directory);
+  const declaredParents = declared.filter((path) => path !== spec.directory && isInStack(path));
+  const writtenPaths = written.map(({ source }) => source).filter(isInStack);
   const isFilled = ({ source }: Mount): boolean =>
-    declared.some(
-      (path) =>
-        isWithin(path, source) || (path !== spec.directory && isWithin(path, spec.directory) && isWithin(source, path)),
-    ) ||
-    written.some(
-      (one) => isWithin(one.source, spec.directory) && (isWithin(one.source, source) || isWithin(source, one.source)),
-    );
+    [...declared, ...writtenPaths].some((path) => isWithin(path, source)) ||
+    [...declaredParents, ...writtenPaths].some((path) => isWithin(source, path));
+
   return services.flatMap(({ name, mounts }) =>
     mounts
-      .filter((one) => one.kind === "path" && isWithin(one.source, spec.directory) && !isFilled(one))
+      .filter((mount) => mount.kind === "path" && isWithin(mount.source, spec.directory) && !isFilled(mount))
       .map(
         ({ source }): ResourceProblem => ({
           code: "mount-missing",

@@ -18,6 +18,7 @@ export function describeMovedData(
 ): string | null {
   const record = records.get(spec.name);
   if (record?.directory === spec.directory) return null;
+
   const { services } = modelOf(spec);
   for (const container of containers.filter(({ stack }) => stack === spec.name)) {
     const lost = dataMounts(container).find((mount) => !isStillMounted(mount, container.service, services));
@@ -25,11 +26,13 @@ export function describeMovedData(
       return `${describeMount(container, lost)}, which the stack would no longer mount there; mount the same source, or move the data and remove that container`;
   }
   if (record !== undefined) return null;
+
   const isFormer = ({ stack, directory, service }: ContainerFact): boolean =>
     stack !== spec.name &&
     !isKept(stack) &&
     (directory === spec.directory || records.get(stack)?.role === role) &&
     services.some(({ name }) => name === service);
+
   for (const container of containers.filter(isFormer)) {
     const [held] = dataMounts(container).filter((mount) => !isShipped(mount, services));
     if (held !== undefined)
@@ -59,13 +62,13 @@ function describeMount({ service }: ContainerFact, { source, target }: MountFact
 }
 
 function isShipped({ target }: MountFact, services: readonly ServiceModel[]): boolean {
-  return services.some(({ mounts }) => mounts.some((one) => one.kind === "shipped" && one.target === target));
+  return services.some(({ mounts }) => mounts.some((mount) => mount.kind === "shipped" && mount.target === target));
 }
 
 /** Compose hands an anonymous volume on to the service's next container, unless something else is mounted there. */
 function isStillMounted(mount: MountFact, service: string, services: readonly ServiceModel[]): boolean {
   const own = services.find(({ name }) => name === service);
-  const mounts = (own === undefined ? services : [own]).flatMap((one) => one.mounts);
+  const mounts = (own === undefined ? services : [own]).flatMap((service) => service.mounts);
   const there = mounts.filter(({ target }) => target === mount.target.replace(/(.)\/$/, "$1"));
   if (there.some(({ kind, source }) => kind === "shipped" || canonicalPath(source) === canonicalPath(mount.source)))
     return true;

@@ -44,26 +44,34 @@ export function neededStorage(
   const storage = facts.stacks?.storage;
   const { request, accepted } = data === undefined ? {} : dataStatusOf(stackServiceName(spec.name), facts);
   if (storage === undefined || request !== undefined || accepted !== undefined) return [];
+
   const stack = stackOnNode(spec.name, facts);
   const services = modelOf(spec).services.filter(
-    (one) => guardedStorage(resource, one) !== null && planned.some(({ service }) => service === one.name),
+    (serviceModel) =>
+      guardedStorage(resource, serviceModel) !== null && planned.some(({ service }) => service === serviceModel.name),
   );
+
   const isNoData = ({ source }: MountFact): boolean =>
-    modelOf(spec).storage.some((one) => one.source === source && one.use !== "covered");
+    modelOf(spec).storage.some((storage) => storage.source === source && storage.use !== "covered");
   const carried = findCarried(resource, planned, stack);
   return services.flatMap((service) => {
-    const all = formerStorage(service, spec, stack, storage).filter((one) => service.holdsData || !isNoData(one));
+    const all = formerStorage(service, spec, stack, storage).filter(
+      (storage) => service.holdsData || !isNoData(storage),
+    );
     return all.flatMap((former) => {
       const found = storage.get(former.source);
       const isCarried = carried.some(({ from }) => from === former.source);
       const source = isCarried ? former.source : presentSource(former, all, service, stack);
       const hasMoved = source !== former.source;
       if (hasMoved && found?.state === "empty" && found.identity === former.identity) return [];
+
       // An override for a lost disk lapses once new storage is recorded. One for an edit suits all nodes.
       const event = hasMoved ? [source] : [former.identity, facts.identity.machineId];
       const override = `${service.name}@${sha256Hex(JSON.stringify([former.source, ...event])).slice(0, 8)}`;
       if (spec.start_empty?.includes(override)) return [];
-      const isNewDumpStorage = hasMoved && modelOf(spec).storage.some((one) => one.dump && one.source === source);
+
+      const isNewDumpStorage =
+        hasMoved && modelOf(spec).storage.some((storage) => storage.dump && storage.source === source);
       return {
         isNewDumpStorage,
         service: service.name,
@@ -89,6 +97,7 @@ export function describeLostStorage(lost: readonly NeededStorage[], { stacks }: 
     const state = stacks?.storage?.get(source)?.state;
     return `${had}${source === former.source ? "" : `, and would get ${source}`}, which is ${state}`;
   });
+
   const overrides = lost.map(({ override }) => override).join(", ");
   const way = lost.some(({ isNewDumpStorage }) => isNewDumpStorage)
     ? "to load a dump, first run the earlier image on the earlier storage, and then change only those two, in one merge"
@@ -106,14 +115,16 @@ function formerStorage(
   const model = modelOf(spec);
   const isNew = stack.record?.services.has(service.name) !== true;
   const hasDump = model.storage.some(({ dump }) => dump?.service === service.name);
-  const isInherited = (one: MountFact): boolean =>
-    service.storage.some((own) => own.source === one.source || (hasDump && isDropped(one) && overlap(own, one)));
+  const isInherited = (mount: MountFact): boolean =>
+    service.storage.some((own) => own.source === mount.source || (hasDump && isDropped(mount) && overlap(own, mount)));
   const isDropped = ({ source }: MountFact): boolean =>
-    !isAnonymousVolume(source) && !model.storage.some((one) => one.source === source);
-  const recorded = (stack.record?.storage ?? []).filter((one) =>
-    isNew ? isInherited(one) : one.service === service.name,
+    !isAnonymousVolume(source) && !model.storage.some((storage) => storage.source === source);
+
+  const recorded = (stack.record?.storage ?? []).filter((storage) =>
+    isNew ? isInherited(storage) : storage.service === service.name,
   );
   if (recorded.length === 0) return inferStorage(service, stack, storage);
+
   return recorded.flatMap(({ source, target, identity }) =>
     identity === null || isSystemPath(target) ? [] : { source, target, identity },
   );
@@ -126,8 +137,9 @@ function inferStorage(
   storage: Storage,
 ): readonly FormerStorage[] {
   const deployed = record?.services.get(service.name);
-  const container = containers.find((one) => one.service === service.name);
+  const container = containers.find((candidate) => candidate.service === service.name);
   if (deployed === undefined || container?.status === "created") return [];
+
   const isFromFirstVersion = deployed.digest === null;
   const declared = isFromFirstVersion || deployed.digest === service.digest ? service.storage : [];
   const isPath = ({ source }: MountFact): boolean => source.startsWith("/");
@@ -135,11 +147,13 @@ function inferStorage(
   const isData = (mount: MountFact): boolean =>
     isPath(mount) ? service.storage.some(({ target }) => target === mount.target) : !isSystemPath(mount.target);
   const mounts: readonly MountFact[] = container === undefined ? declared : dataMounts(container).filter(isData);
+
   // Without an identity, an empty directory is taken for a missing disk only if the service has no data anywhere.
   const looksUnmounted =
     isFromFirstVersion &&
     (container === undefined || isStopped(container)) &&
     !mounts.some(({ source }) => storage.get(source)?.state === "filled");
+
   return mounts.map((mount) => ({
     source: mount.source,
     target: mount.target,
@@ -153,16 +167,18 @@ function presentSource(
   { name, mounts, storage }: ServiceModel,
   { containers }: StackOnNode,
 ): string | null {
-  if (mounts.some((one) => one.source === source)) return source;
-  const replacement = storage.find((one) => one.target === target);
+  if (mounts.some((mount) => mount.source === source)) return source;
+
+  const replacement = storage.find((mount) => mount.target === target);
   if (replacement !== undefined) return replacement.source;
   if (isAnonymousVolume(source)) {
     // Compose hands an anonymous volume on to the next container, but only from one that still exists.
-    const held = containers.flatMap((one) => (one.service === name ? one.writableMounts : []));
-    return held.find((one) => one.target === target)?.source ?? null;
+    const held = containers.flatMap((container) => (container.service === name ? container.writableMounts : []));
+    return held.find((mount) => mount.target === target)?.source ?? null;
   }
-  const added = storage.filter((one) => one.target !== "" && !all.some((former) => former.source === one.source));
-  return added.find((one) => overlap(one, { source, target }))?.source ?? null;
+
+  const added = storage.filter((mount) => mount.target !== "" && !all.some((former) => former.source === mount.source));
+  return added.find((mount) => overlap(mount, { source, target }))?.source ?? null;
 }
 
 function overlap(one: MountFact, other: MountFact): boolean {

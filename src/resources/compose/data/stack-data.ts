@@ -20,21 +20,23 @@ export const STACK_DATA: DataCapability<Stack> = {
   nameOf: ({ spec }) => stackServiceName(spec.name),
   setOf: ({ spec, beside }) => {
     if (spec.state === "absent") return null;
+
     const { storage, services } = modelOf(spec);
     const saved = storage.filter(({ use }) => use === "covered" || use === "possible");
     // A database without a volume of its own is usually a cache.
     const isMeantToLast = (service: string): boolean =>
       spec.holds_data?.includes(service) === true ||
       saved.some(({ use, places }) => use === "covered" && places.some((place) => place.startsWith(`${service}:`)));
+
     return {
       name: stackServiceName(spec.name),
       storage,
       writers: [
         ...new Set(saved.flatMap(({ places, dump }) => (dump ? [] : places.map((place) => place.replace(/:.*/s, ""))))),
       ],
-      holders: services.flatMap(({ name, holdsData, isJob }) =>
-        holdsData && !isJob && isMeantToLast(name) ? name : [],
-      ),
+      holders: services
+        .filter(({ name, holdsData, isJob }) => holdsData && !isJob && isMeantToLast(name))
+        .map(({ name }) => name),
       images: new Map(services.map(({ name, image }) => [name, image])),
       returnsWithRelease: spec.rollback_data === true,
       declaration: declarationOf(spec, beside?.files ?? []),
@@ -95,6 +97,7 @@ function declarationOf(spec: ComposeSpec, excluded: readonly string[]): string {
   const started = services
     .filter(({ name, isJob }) => needed.has(name) && !isJob)
     .toSorted((a, b) => depth(a) - depth(b));
+
   return [
     ...storage.flatMap(({ nodeKey, stated }) =>
       stated ? `${stated === "include" ? "include" : "skip"} ${nodeKey}\n` : [],
@@ -129,7 +132,7 @@ function encodeWord(text: string): string {
 export function dataCommandsOf({ data = {}, data_check = {} }: ComposeSpec): readonly ReviewableScript[] {
   const textOf = (command: ContainerCommand): string =>
     typeof command === "string" ? command : JSON.stringify(command);
-  const dumps = Object.values(data).filter((one) => typeof one === "object");
+  const dumps = Object.values(data).filter((setting) => typeof setting === "object");
   return [
     ...Object.entries(data_check).map(
       ([service, command]) =>
@@ -151,7 +154,7 @@ export function guardedStorage({ spec, data }: Stack, service: ServiceModel): re
 }
 
 function isCovered(spec: ComposeSpec, source: string): boolean {
-  return modelOf(spec).storage.some((one) => one.source === source && one.use === "covered");
+  return modelOf(spec).storage.some((storage) => storage.source === source && storage.use === "covered");
 }
 
 /** Returns other data that holds half a restore, for which these containers were stopped because they write to it. */

@@ -32,20 +32,20 @@ export function readStackStorage(
     ]),
   );
   const found = new Map<string, StackStorage>();
-  const add = (place: string, one: Unstated): void => {
-    const written = stated.get(one.nodeKey)?.use;
+  const add = (place: string, attribute: Unstated): void => {
+    const written = stated.get(attribute.nodeKey)?.use;
     const use = typeof written === "object" ? "include" : written;
-    const places = [...new Set([...(found.get(one.nodeKey)?.places ?? []), place])];
-    found.set(one.nodeKey, {
-      ...one,
-      use: use === "include" ? "covered" : (use ?? one.use),
+    const places = [...new Set([...(found.get(attribute.nodeKey)?.places ?? []), place])];
+    found.set(attribute.nodeKey, {
+      ...attribute,
+      use: use === "include" ? "covered" : (use ?? attribute.use),
       stated: use,
       ...(typeof written === "object" && { dump: written }),
       places,
     });
   };
   for (const service of services)
-    for (const mount of service.mounts.filter((one) => mayHoldData(one, stated.has(one.source)))) {
+    for (const mount of service.mounts.filter((candidate) => mayHoldData(candidate, stated.has(candidate.source)))) {
       const key = volumes.get(mount.source);
       const definition = composeMap(composeMap(project.value.volumes)[key ?? ""]);
       add(
@@ -74,7 +74,7 @@ export function readStackStorage(
     problems: [
       ...unknown.map(([nodeKey, { key }]) => unknownKey(key, mounted, findParent(nodeKey, mounted))),
       ...storage.flatMap(shareProblems),
-      ...storage.flatMap((one) => dumpProblems(one, storage, services, project)),
+      ...storage.flatMap((stackStorage) => dumpProblems(stackStorage, storage, services, project)),
     ],
   };
 }
@@ -130,6 +130,7 @@ function nodeKeyOf(key: string, { directory }: ComposeSpec, project: Project): s
     const [volume = "", ...below] = key.split("/").filter((part) => part !== "" && part !== ".");
     return [engineName(project, "volumes", volume), ...below].join("/");
   }
+
   const parts: string[] = [];
   for (const part of `${key.startsWith("/") ? "" : directory}/${key}`.split("/"))
     if (part === "..") parts.pop();
@@ -144,7 +145,7 @@ function unknownKey(key: string, storage: readonly StackStorage[], parent: Stack
     return resourceError("invalid-value", "data", `${key} is only a part of ${parent.key}`, rule);
   }
 
-  const known = storage.length === 0 ? "" : `It has ${storage.map((one) => one.key).join(", ")}. `;
+  const known = storage.length === 0 ? "" : `It has ${storage.map((storage) => storage.key).join(", ")}. `;
   const hint = `${known}Write SERVICE:/TARGET for an image's volume.`;
   return resourceError("invalid-value", "data", `no service of the stack writes to ${key}`, hint);
 }
@@ -156,15 +157,18 @@ function dumpProblems(
   project: Project,
 ): readonly ResourceProblem[] {
   if (dump === undefined) return [];
+
   const refuse = (why: string, hint: string): readonly ResourceProblem[] => [
     resourceError("invalid-value", "data", `${key} cannot be dumped, because ${why}`, hint),
   ];
+
   const service = services.find(({ name, isJob }) => name === dump.service && !isJob);
   if (service === undefined || !places.some((place) => place.startsWith(`${dump.service}:`)))
     return refuse(`no running service ${dump.service} writes to it`, "Name the service that mounts it.");
   if (service.replicas > 1) return refuse(`${service.name} has several containers`, "Run one.");
-  if (all.some((one) => one.key !== key && one.dump?.service === service.name))
+  if (all.some((storage) => storage.key !== key && storage.dump?.service === service.name))
     return refuse(`${service.name} has another dump`, "Keep all its data in one volume.");
+
   // Compose writes these into the container, and the copy gets only its mounts.
   const used = objectsUsedBy(composeMap(composeMap(project.value.services)[service.name]), project);
   const [written] =
@@ -174,6 +178,7 @@ function dumpProblems(
       `the copy of ${service.name} that loads it would lack ${written.replace(" ", ".")}`,
       "Give that a file, or use a variable.",
     );
+
   return service.hasHealthCheck
     ? []
     : refuse(`nothing says when ${service.name} is ready for a load`, "Give its healthcheck a test.");

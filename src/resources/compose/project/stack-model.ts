@@ -172,6 +172,6 @@ export const EMPTY_STACK: StackModel = {
 export function dependenciesOf(roots: readonly string[], services: readonly ServiceModel[]): ReadonlySet<string> {
   const names = new Set(roots);
   for (const name of names)
-    for (const other of services.find((one) => one.name === name)?.dependsOn ?? []) names.add(other);
+    for (const other of services.find((service) => service.name === name)?.dependsOn ?? []) names.add(other);
   return names;
 }

@@ -36,7 +36,7 @@ export const closeStack = defineOperation<ClosedRelease>("close-stack", {
       open(stack),
       "rc_sw_lock",
       "rc_st_need_overrides",
-      ...newPorts.map((one) => `rc_st_need_free_port ${quoteWords(one.protocol, one.published, one.address)}`),
+      ...newPorts.map((port) => `rc_st_need_free_port ${quoteWords(port.protocol, port.published, port.address)}`),
       ...checkNeeds(services),
       ...services.flatMap(noteHiddenFiles),
       `rc_st_store .closed ${quote(override)}`,
@@ -102,6 +102,9 @@ export const tryStack = defineOperation<ClosedRelease>("try-stack", {
 });
 
 function startClosed(services: readonly ServiceChange[]): readonly string[] {
-  const jobs = services.flatMap(({ name, isJob }) => (isJob ? name : [])).join(" ");
+  const jobs = services
+    .filter(({ isJob }) => isJob)
+    .map(({ name }) => name)
+    .join(" ");
   return [`rc_st_start ${namesOf(services)}`, `rc_st_settle ${graceOf(services)} ${quote(jobs)} ${namesOf(services)}`];
 }

@@ -52,8 +52,19 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
     const dataName = `compose:${stack.name}`;
     const leaving = quoteWords(...removals.flatMap(({ containers }) => containers));
     const changed = new Set(groups.flat().map(({ name }) => name));
-    const switches = new Set([...leftovers, ...groups.flat().flatMap(({ name, switched }) => (switched ? name : []))]);
-    const serving = new Set(groups.flat().flatMap((one) => (keepsRunning(one) ? one.name : [])));
+    const switches = new Set([
+      ...leftovers,
+      ...groups
+        .flat()
+        .filter(({ switched }) => switched)
+        .map(({ name }) => name),
+    ]);
+    const serving = new Set(
+      groups
+        .flat()
+        .filter((change) => keepsRunning(change))
+        .map((change) => change.name),
+    );
     const created = groups.flat().filter(isCreated);
     const change = (group: readonly ServiceChange[]): string =>
       inTurn(changeGroup(group, { sources, leftovers, adopts }, data === "restored"));
@@ -62,20 +73,23 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
       open(stack),
       ...(switches.size > 0 ? ["rc_sw_lock"] : []),
       ...checkNeeds(groups.flat()),
-      ...created.flatMap(({ name, firstDigest, releaseDigest, image, isReturning, keepsImage }) =>
-        isReturning && !keepsImage && buildHashOf(image) === null
-          ? `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest, image)}`
-          : [],
-      ),
+      ...created
+        .filter(({ image, isReturning, keepsImage }) => isReturning && !keepsImage && buildHashOf(image) === null)
+        .map(
+          ({ name, firstDigest, releaseDigest, image }) =>
+            `rc_st_return_image ${quoteWords(name, firstDigest, releaseDigest, image)}`,
+        ),
       `rc_st_begin ${quote(stackRecordHeader({ ...stack, role }))} ${yesOrNo(adopts)}`,
       ...created.flatMap(noteHiddenFiles),
       "rc_st_ask_hashes",
       ...steps.slice(0, groupsBeforeRemovals),
       ...(leaving === "" ? [] : [`rc_timed docker stop ${leaving} >/dev/null`]),
       ...steps.slice(groupsBeforeRemovals),
-      ...[...switches].flatMap((name) => (serving.has(name) ? [] : `rc_sw_abandon ${quote(name)}`)),
+      ...[...switches].filter((name) => !serving.has(name)).map((name) => `rc_sw_abandon ${quote(name)}`),
       ...(leaving === "" ? [] : [`rc_st_remove_containers ${leaving}`]),
-      ...removals.flatMap(({ service }) => (changed.has(service) ? [] : `rc_st_set_line ${quote(service)}`)),
+      ...removals
+        .filter(({ service }) => !changed.has(service))
+        .map(({ service }) => `rc_st_set_line ${quote(service)}`),
       "rc_st_commit",
       ...(data === "restored" ? [`rc_my_backup finish-restore ${quote(dataName)}`] : []),
       ...(data === undefined
@@ -99,7 +113,8 @@ export const changeStack = defineOperation<StackChange>("change-stack", {
 function onlyReloads({ stack, groups, removals }: StackChange, facts: NodeFacts): readonly Reload[] | null {
   const services = groups.flat();
   if (removals.length > 0 || services.some(({ action }) => action !== "reload")) return null;
-  const containers = facts.stacks?.containers.filter((one) => one.stack === stack.name) ?? [];
+
+  const containers = facts.stacks?.containers.filter((container) => container.stack === stack.name) ?? [];
   return services.map(({ name, reload }) => {
     const own = containers.filter(({ service }) => service === name);
     const command = reload?.run.join(" ") ?? "";
@@ -153,7 +168,7 @@ function noteStorage({ name, storage }: ServiceChange): readonly string[] {
 
 /** A failure is reported, and so rolled back, only when the new databases have had time to initialize. */
 export function sparing(services: readonly ServiceChange[], commands: string): string {
-  const names = services.flatMap(({ name, initializes }) => (initializes ? name : []));
+  const names = services.filter(({ initializes }) => initializes).map(({ name }) => name);
   return names.length === 0
     ? commands
     : `{ ${commands} || { rc_st_await_first_start ${quoteWords(...names)}; false; }; }`;
@@ -169,11 +184,15 @@ function changeValidated(
 ): string {
   const validated = services.filter(({ action, validate }) => validate && (action === "create" || action === "adopt"));
   if (validated.length === 0) return change(services);
+
   const check = inTurn(validated.flatMap(checkRecreation));
   const waiting = validated.flatMap(({ name, joins }) => [name, ...joins]);
-  const last = services.filter((one) => waiting.some((name) => [one.name, ...one.dependencies].includes(name)));
-  const first = services.filter((one) => !last.includes(one));
+  const last = services.filter((change) =>
+    waiting.some((name) => [change.name, ...change.dependencies].includes(name)),
+  );
+  const first = services.filter((change) => !last.includes(change));
   if (first.length === 0) return inTurn([check, change(services)]);
+
   const inOrder = inTurn(["rc_st_forget_failure", change(first), check, change(last)]);
   return `if ${check}; then ${change(services)}; else ${inOrder}; fi`;
 }
@@ -205,9 +224,12 @@ function changeGroup(
   const jobs = services.filter(({ isJob }) => isJob);
   const started = services.filter(({ isJob, isRun, action }) => (isJob ? isRun : action !== "reload"));
   const reloaded = having("reload");
+
   return [
-    ...services.flatMap((one) => (created.includes(one) || one.switched ? pinImage(one) : [])),
-    ...services.flatMap((one) => (adopts && one.action === "adopt" ? prepareAdoption(one) : startSwitch(one))),
+    ...services.flatMap((change) => (created.includes(change) || change.switched ? pinImage(change) : [])),
+    ...services.flatMap((change) =>
+      adopts && change.action === "adopt" ? prepareAdoption(change) : startSwitch(change),
+    ),
     ...claimNames(created),
     ...(isRestored ? createIfOutdated(created) : createAll(created, adopts)),
     ...note(created.filter(({ isJob }) => !isJob)),
@@ -225,7 +247,7 @@ function changeGroup(
     ...note([...jobs, ...reloaded]),
     ...call(
       "rc_sw_uncover",
-      services.filter((one) => keepsRunning(one) && (one.switched || leftovers.includes(one.name))),
+      services.filter((change) => keepsRunning(change) && (change.switched || leftovers.includes(change.name))),
     ),
   ];
 }
@@ -235,14 +257,16 @@ export function noteCreated(services: readonly ServiceChange[], sources: readonl
   return [
     `rc_st_note_hashes ${quoteWords(services.map(({ name }) => name).join(" "), ...sources)}`,
     ...services.map(
-      (one) => `rc_st_note ${quoteWords(one.name, one.firstDigest, one.secrets, one.image, recordedDigests(one))}`,
+      (change) =>
+        `rc_st_note ${quoteWords(change.name, change.firstDigest, change.secrets, change.image, recordedDigests(change))}`,
     ),
   ];
 }
 
 /** Gives every service containers that have never run, and keeps those of removed services from starting at a boot. */
 export function replaceAll({ groups, removals }: StackChange): readonly string[] {
-  const [services, leaving] = [groups.flat(), removals.flatMap(({ containers }) => containers)];
+  const services = groups.flat();
+  const leaving = removals.flatMap(({ containers }) => containers);
   return [
     ...services.flatMap(pinImage),
     ...claimNames(services),
@@ -323,6 +347,8 @@ function replaceDependencies(services: readonly ServiceChange[]): readonly strin
 /** A tag names one image at a time, so services that run different images under one tag are handled in turn. */
 function roundsOf(services: readonly ServiceChange[]): readonly (readonly ServiceChange[])[] {
   const roundOf = ({ image, foundImageId }: ServiceChange): number =>
-    [...new Set(services.flatMap((one) => (one.image === image ? [one.foundImageId] : [])))].indexOf(foundImageId);
+    [...new Set(services.filter((change) => change.image === image).map((change) => change.foundImageId))].indexOf(
+      foundImageId,
+    );
   return [...groupBy(services, roundOf).values()];
 }

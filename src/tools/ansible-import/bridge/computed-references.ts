@@ -59,14 +59,17 @@ class PossibleNames {
 
   #evaluate(code: string, depth: number): readonly TemplateValue[] {
     if (depth > MAX_DEPTH) return [];
+
     const [, first = code, fallback] = /^(.*?)\s*\|\s*(?:default|d)\(\s*(.*?)\s*(?:,\s*true\s*)?\)$/i.exec(code) ?? [];
     const others = fallback === undefined ? [] : this.#evaluate(fallback, depth + 1);
     if (/^(["'])[^"']*\1$/.test(first)) return [first.slice(1, -1), ...others];
     if (!/^\w+(\.\w+|\[["']\w+["']\])*$/.test(first)) return others;
+
     const [name = "", ...keys] = first.match(/\w+/g) ?? [];
     const { task } = this.#step;
     const loop = name === loopVariableOf(task) ? (task.written.loop ?? task.written.with_items) : undefined;
     let values = loop === undefined ? this.#resolved(this.#variable(name), depth) : this.#items([loop], depth);
+
     for (const key of keys) {
       const members = values.flatMap((value) =>
         isMap(value) && Object.hasOwn(value, key) ? [value[key] ?? null] : [],

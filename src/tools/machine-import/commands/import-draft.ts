@@ -56,12 +56,15 @@ export async function loadDraft(
 ): Promise<LoadedDraft | Pick<LoadedDraft, "diagnostics">> {
   const { state, diagnostics } = loadDesired(draftFiles(draft));
   if (state === null || diagnostics.some(({ severity }) => severity === "error")) return { diagnostics };
+
   const node = state.nodes.find(({ name }) => name === draft.node);
   if (node === undefined) throw new Error(`the node ${draft.node} was written and is not there`);
+
   const own = new Set([...draft.secrets.keys()].map(secretFile));
   const secretFiles = new Map([...state.secretFiles].filter(([path]) => !own.has(path)));
   const stored = await secretValues({ ...state, secretFiles }, run.secrets);
   if ("kind" in stored) throw new RefusedError(stored);
+
   const secrets: SecretValues = {
     ...stored,
     valueOf: (reference) => draft.secrets.get(managedSecret(reference)?.name ?? "") ?? stored.valueOf(reference),

@@ -19,18 +19,22 @@ export async function addEngineRole(
   const exists = (role: string): boolean => draftFiles(start).read(roleManifestPath(role)) !== undefined;
   const unchanged = { draft: start, ids: [] };
   if (resources.length === 0) return unchanged;
+
   if (exists(ENGINE_ROLE)) {
     const draft = withRole(start, ENGINE_ROLE);
     const matching = await matchingIds(draft, ENGINE_ROLE, run);
     if ("exitCode" in matching) return matching;
     if (matching.isWhole && resources.every(({ id }) => matching.ids.includes(id))) return { draft, ids: matching.ids };
   }
+
   const role = [ENGINE_ROLE, toValidName(`${ENGINE_ROLE}-${start.node}`)].find((name) => !exists(name));
   if (role === undefined) return unchanged;
+
   const draftWith = (own: readonly ProposedResource[]): ImportDraft =>
     withRole(withWrites(start, roleWrites(role, "Docker's packages and settings.", own)), role);
   const matching = await matchingIds(draftWith(resources), role, run);
   if ("exitCode" in matching) return matching;
+
   const kept = resources.filter(({ id }) => matching.ids.includes(id));
   return kept.length === 0 ? unchanged : { draft: draftWith(kept), ids: matching.ids };
 }

@@ -41,8 +41,8 @@ export function findLeftovers(
     workloads,
     leftOut: undeclared,
     declaredPaths,
-    filledPaths: resources.flatMap((one) =>
-      resourceType(one.spec.type).provides === "directory" ? [] : (declaredPath(one) ?? []),
+    filledPaths: resources.flatMap((resource) =>
+      resourceType(resource.spec.type).provides === "directory" ? [] : (declaredPath(resource) ?? []),
     ),
     observedRoles: roles.flatMap((role) => (role.mode === "observe" && role.resources.length > 0 ? role.name : [])),
     stacks,

@@ -88,21 +88,24 @@ export async function runImportNode(ports: ImportPorts, wanted: ImportedMachine)
   if (known !== undefined && (wanted.name ?? known.name) !== known.name) return refuseSecondNode(wanted.address, known);
   if (known !== undefined && !wanted.stacks && wanted.role !== null && !known.roles.includes(wanted.role))
     return refuseSecondNode(wanted.address, known, [recommendCommand("node set", known.name, `roles+=${wanted.role}`)]);
+
   // A placeholder name is used until the machine has reported its host name.
   const node = known?.name ?? wanted.name ?? UNNAMED;
   const writes = known === undefined ? [nodeWrite(wanted, node, null, null)] : [];
   const draft: ImportDraft = { files, node, writes, secrets: new Map() };
   const state = loadState(draftFiles(draft));
   if ("exitCode" in state) return state;
+
   const scans = ports.scanner === null ? [] : await scanMissingKeys(ports.scanner, draftFiles(draft), [node]);
   const [scan] = scans;
   if (scan !== undefined && "error" in scan)
     return unread("scan-failed", `${wanted.address} was not scanned: ${scan.error}`);
+
   const trusting = withWrites(draft, withScannedKeys(files, [], scans));
   return ports.connect(knownHostsText(draftFiles(trusting)), async (open) => {
     const imported = await importMachine(trusting, wanted, known !== undefined, open(1), ports);
     if ("exitCode" in imported) return imported;
-    const named = scans.map((one) => ({ ...one, node: imported.draft.node }));
+    const named = scans.map((scan) => ({ ...scan, node: imported.draft.node }));
     return writeImport(imported, named, wanted, ports);
   });
 }
@@ -213,6 +216,7 @@ async function addMachine(
   // A server is often named after its application, whose role then gets that name.
   const role = wanted.role ?? (projects.includes(name) ? `${name}-machine` : name);
   const isShared = wanted.role !== null && files.read(roleManifestPath(role)) !== undefined;
+
   const taken = [nodeFile(name), ...(isShared ? [] : [roleManifestPath(role)])].find(
     (path) => files.read(path) !== undefined,
   );
@@ -220,10 +224,12 @@ async function addMachine(
     const message = `${taken} exists already`;
     return refused({ code: "node-exists", message, hint: "choose another name with --name" }, EXIT.failed);
   }
+
   const engine = engineResourcesOf(whole.resources);
   const proposal: ProposedRole = isShared
     ? { resources: [], missed: [] }
     : { ...whole, resources: whole.resources.filter((resource) => !engine.includes(resource)) };
+
   const named = { ...start, node: name, writes: start.writes.filter(({ path }) => path !== nodeFile(start.node)) };
   const draftWith = (resources: ProposedRole["resources"]): ImportDraft =>
     withWrites(named, [
@@ -232,17 +238,21 @@ async function addMachine(
     ]);
   const loaded = await loadValidDraft(draftWith(proposal.resources), run);
   if ("exitCode" in loaded) return loaded;
+
   const entries = await checkDraft(loaded, [role], run);
   if ("exitCode" in entries) return entries;
+
   const differing = entries.map(
     ({ resource, finding }) =>
       ({ what: resource.spec.id, reason: "differs", detail: finding.reasons.join(", ") }) as const,
   );
   const resources = proposal.resources.filter(({ id }) => !differing.some(({ what }) => what === id));
+
   const declared = declaredIds(loaded, role);
   const hasEngine = engine.some(({ id }) => declared.has(id));
   const added = await addEngineRole(draftWith(resources), hasEngine ? [] : engine, run);
   if ("exitCode" in added) return added;
+
   return {
     draft: added.draft,
     role: { name: role, isShared, resources, engineIds: added.ids, missed: [...proposal.missed, ...differing] },
@@ -287,6 +297,7 @@ function writeImport(
   };
   return runEdit(editor, { generation: expected }, edit, ({ ok, generation, writes, diagnostics }) => {
     if (!ok) return validationResult(generation, diagnostics);
+
     const changed = writes.map(({ path }) => path);
     return {
       exitCode: EXIT.ok,

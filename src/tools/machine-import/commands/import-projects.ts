@@ -78,18 +78,22 @@ export async function importProjects(
 ): Promise<{ readonly draft: ImportDraft; readonly reports: readonly ReportedWorkload[] } | CommandResult> {
   const { run, networks } = given;
   const outcomes: ProjectOutcome[] = [];
-  let [draft, loaded] = [start, before];
+  let draft = start;
+  let loaded = before;
+
   const all = projects.flatMap(({ project }) => (isObstacle(project) ? [] : project));
   for (const reading of withNetworkCreatorsFirst(projects, networks)) {
     const outcome = await importProject(reading, draft, { ...given, node, all, before });
     ({ draft, loaded } = outcome.added ?? { draft, loaded });
     outcomes.push(outcome);
   }
+
   const enforced = outcomes.flatMap(
     ({ report, written }) => (report.status === "imported" && written?.stack.role) || [],
   );
   const entries = enforced.length === 0 ? [] : await checkDraft(loaded, enforced, run);
   if ("exitCode" in entries) return entries;
+
   const reports = outcomes.map(({ report, written }) => {
     const error = entries.find(({ role, finding }) => role.name === report.role && finding.severity === "error");
     if (error === undefined || written === undefined) return report;
@@ -108,7 +112,8 @@ function withNetworkCreatorsFirst(
   readings: readonly ProjectReading[],
   networks: readonly FoundNetwork[],
 ): readonly ProjectReading[] {
-  const [seen, ordered] = [new Set<ProjectReading>(), [] as ProjectReading[]];
+  const seen = new Set<ProjectReading>();
+  const ordered = [] as ProjectReading[];
   const visit = (reading: ProjectReading): void => {
     if (seen.has(reading)) return;
     seen.add(reading);
@@ -212,6 +217,7 @@ function matchLoadedRole(
       detail: `it cannot be compared with role:${role} without that role's secrets`,
       next: "Set ROLLCALL_AGE_KEY_FILE. Then import again.",
     };
+
   const differences = compareProject(project, node, stack, resources, loaded.secrets).filter(
     (name) => !equalFiles.includes(name),
   );
@@ -288,7 +294,9 @@ async function addStack(
   const unchecked = { ...NO_NEEDS, mode: "enforce", databases: [], otherStorage: [] } as const;
   const draft = withRole(withWrites(await withSecrets(start, stack, cipher), stackRoleWrites(stack, unchecked)), role);
   const loaded = await loadDraft(draft, run);
-  const own = loaded.diagnostics.filter((one) => !before.diagnostics.some((old) => isSameDiagnostic(old, one)));
+  const own = loaded.diagnostics.filter(
+    (diagnostic) => !before.diagnostics.some((old) => isSameDiagnostic(old, diagnostic)),
+  );
   const error = own.find(({ severity }) => severity === "error") ?? own.find(({ isErrorIfNew }) => isErrorIfNew);
   if (error !== undefined || !("work" in loaded)) return left(name, invalidStackObstacle(stack, error));
   const equalFiles = await findEqualFiles(role, project, stack.tracked, loaded, run);

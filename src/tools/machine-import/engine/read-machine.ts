@@ -33,8 +33,10 @@ export async function surveyMachine(
 ): Promise<MachineSurveyResult | NodeFailure> {
   const first = await transport.observe(target, { ...NO_QUERIES, survey: true, probes: [WORKLOADS, REBUILD_NEEDS] });
   if (first.kind === "failure") return first;
+
   const { survey } = first.facts;
   if (survey === undefined) throw new Error("the transport left a question out");
+
   const texts = new Map<string, Uint8Array | null>();
   let unread: readonly string[] = [...survey.unitFiles, ...ACCOUNT_FILES];
   for (let depth = 0; depth < MAX_SCRIPT_DEPTH && unread.length > 0; depth++) {
@@ -43,6 +45,7 @@ export async function surveyMachine(
     for (const path of unread) texts.set(path, named.facts.texts.get(path) ?? null);
     unread = findMentionedPaths({ texts }).filter((path) => !texts.has(path));
   }
+
   const all = await transport.observe(target, mergeQueries([machineQueries(survey, { texts }), MACHINE_FACTS]));
   return all.kind === "failure"
     ? all

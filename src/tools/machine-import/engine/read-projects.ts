@@ -37,7 +37,8 @@ export async function readProjects(
   transport: Transport,
 ): Promise<ProjectReadings | NodeFailure> {
   const node = new NodeFiles();
-  const readAll = () => running.map((one) => ({ running: one, project: readProject(one, node, unpublishedImages) }));
+  const readAll = () =>
+    running.map((project) => ({ running: project, project: readProject(project, node, unpublishedImages) }));
   let results = readAll();
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const queries = node.takeQueries();
@@ -47,12 +48,13 @@ export async function readProjects(
     node.add(queries, answer.facts);
     results = readAll();
   }
+
   const probes = results.flatMap(({ project }) =>
     isObstacle(project) ? [] : [previewOf(project), variablesOf(project)].flatMap((query) => query ?? []),
   );
   const answer = probes.length === 0 ? null : await transport.observe(target, { ...NO_QUERIES, probes });
   if (answer?.kind === "failure") return answer;
-  return { kind: "read", node, projects: results.map((one) => withComposeAnswers(one, answer?.facts ?? {})) };
+  return { kind: "read", node, projects: results.map((result) => withComposeAnswers(result, answer?.facts ?? {})) };
 }
 
 function withComposeAnswers(
@@ -60,7 +62,8 @@ function withComposeAnswers(
   facts: Pick<NodeFacts, "probes">,
 ): ProjectReading {
   if (isObstacle(project)) return { running, project, misread: null, preview: null };
-  const [preview, variables] = [previewOf(project), variablesOf(project)];
+  const preview = previewOf(project);
+  const variables = variablesOf(project);
   const computed = variables === null ? new Map<string, string>() : parseVariables(variables, facts);
   if (computed === null) return { running, project, misread: null, preview: null };
   const misread = findMisreadVariables(project, computed);

@@ -39,11 +39,13 @@ export function readBuildContexts(surroundings: Surroundings, node: NodeFiles): 
   const { project, services, unpublishedImages } = surroundings;
   return services.flatMap(([service, { build, image }]) => {
     if (build === undefined || (image !== undefined && !isUnpublished(asText(image), unpublishedImages))) return [];
+
     const keys: ComposeMap = isComposeMap(build) ? build : { context: build };
     const written = asText(keys.context) || ".";
     const path = written.includes(":") ? written : resolvePath(written, project.directory);
     const dockerfile = resolvePath(asText(keys.dockerfile) || "Dockerfile", path);
     const read = readContext(path, keys.dockerfile_inline === undefined ? dockerfile : null, surroundings, node);
+
     return {
       service,
       path,
@@ -63,22 +65,26 @@ function readContext(
   const top = node.stat(context, directory);
   const entries = typeof top === "string" ? top : node.list(context);
   if (typeof entries === "string") return { reason: entries, path: context };
+
   const lists = [...(dockerfile === null ? [] : [`${dockerfile}.dockerignore`]), `${context}/.dockerignore`];
   const list = lists.find((path) => entries.includes(path));
   const patterns = list === undefined ? { text: "" } : node.read(list, directory);
   if (typeof patterns === "string") return { reason: patterns, path: list ?? context };
+
   const isIgnored = parseDockerIgnore(patterns.text);
   const sent = entries.filter((path) => !isIgnored(path.slice(context.length + 1)));
   const ofGit = sent.filter(
     (path) => GIT_PATH.test(path.slice(context.length)) && !isPlaceholder(path, entries, directory, node),
   );
   const used = sent.filter((path) => !ofGit.includes(path));
+
   const mounts = services.flatMap(([, service]) => mountsOf(service, project));
   const data = mounts.filter(
     ({ kind, source, isWritable }) => kind === "path" && isWritable && isWithin(source, directory),
   );
   const mount = data.find(({ source }) => used.some((path) => isWithin(path, source)));
   if (mount !== undefined) return { reason: "writable", path: mount.source };
+
   const files = readCopies(
     context,
     [...new Set([...used, dockerfile ?? [], list ?? []].flat())],
@@ -87,6 +93,7 @@ function readContext(
     node,
   );
   if ("reason" in files) return files;
+
   const shipped = [...files.keys(), ...sources];
   const omitted = sent.filter((path) => !shipped.some((file) => isWithin(file, path)));
   return {

@@ -23,9 +23,11 @@ export function compareProject(
 ): readonly string[] {
   const { directory } = project.running;
   if (stack.directory !== directory) return [`path (${directory}, not ${stack.directory})`];
+
   const { files } = stackInputs(resources, "");
   const variables = variablesOf(resources, directory, secrets);
   const { value } = loadProject(stack, modelOf(stack).files, files, variables).project;
+
   const declared = new Map(
     [...files].flatMap(([path, { content }]) =>
       nameWithin(path, directory) === path || path === `${directory}/.env`
@@ -33,11 +35,13 @@ export function compareProject(
         : [[path, new TextDecoder("utf-8", { ignoreBOM: true }).decode(content.bytes())] as const],
     ),
   );
+
   const found = new Map([
     ...[...project.mounts.copied.values()].flatMap((texts) => [...texts].filter(([path]) => declared.has(path))),
     ...contextFilesOf(project),
     ...[...project.sources].map(([path, { text }]) => [path, text] as const),
   ]);
+
   const describeFiles = (texts: ReadonlyMap<string, string>): Description =>
     [...texts].flatMap(([path, text]) => describeFile(path, text, project));
   return differingNames(
@@ -82,7 +86,8 @@ function describeProject(
 }
 
 function describeFile(path: string, text: string, { running, sources, variables }: ReadProject): Description {
-  const [name, kind] = [nameWithin(path, running.directory), sources.get(path)?.kind];
+  const name = nameWithin(path, running.directory);
+  const kind = sources.get(path)?.kind;
   if (kind === "compose") return [[name, ""]];
   const parsed = kind === "variables" ? parseDotenv(text) : null;
   if (parsed === null || typeof parsed === "number") return [[name, text]];
@@ -91,7 +96,8 @@ function describeFile(path: string, text: string, { running, sources, variables 
 }
 
 function differingNames(...sides: readonly [Description, Description]): readonly string[] {
-  const [one, other] = [new Map(sides[0]), new Map(sides[1])];
+  const one = new Map(sides[0]);
+  const other = new Map(sides[1]);
   return [...new Set([...one.keys(), ...other.keys()])].filter((name) => one.get(name) !== other.get(name));
 }
 

@@ -32,7 +32,7 @@ export function findSecrets(project: ReadProject): ProjectSecrets | ProjectObsta
   const { variables, sources } = project;
   const services = Object.keys(composeMap(project.value.services));
   const settings = [...sources.values()].flatMap(({ text, passages }) =>
-    passages.flatMap((one) => (one.kind === "setting" ? { key: one.name, text, passage: one } : [])),
+    passages.flatMap((passage) => (passage.kind === "setting" ? { key: passage.name, text, passage: passage } : [])),
   );
   const needed = new Map(
     settings.flatMap(({ key, text, passage }) => findAllReferences(text, passage).map(({ name }) => [name, key])),
@@ -120,6 +120,7 @@ class SecretFinder {
         passage.kind === "variable" ? this.#inVariable(passage, [passage.name]) : this.#inText(passage, copies);
       return [...own, ...copies];
     });
+
     const merged: SecretSpan[] = [];
     for (const span of all.sort((a, b) => a.start - b.start || b.end - a.end)) {
       const last = merged.at(-1);
@@ -154,6 +155,7 @@ class SecretFinder {
   /** `names` are the variable's own, and those whose default the passage is. */
   #inVariable(passage: Passage, names: readonly string[]): readonly SecretSpan[] {
     if (names.length > MAX_NESTING) return [passage];
+
     const references = this.#referencesIn(passage);
     // A reference stands for a value that is judged where it is set.
     const outline = spansAround(passage, references)
@@ -163,6 +165,7 @@ class SecretFinder {
     const rest = (password === "" ? outline : outline.replace(`:${password}@`, "@")).replace(/1{2,}/g, (ones) =>
       references.length === 0 ? ones : "1",
     );
+
     const start = passage.start + before.length;
     const secret = this.#isHarmless(names, rest, references.length > 0)
       ? { ...passage, start, end: start + password.length }
@@ -189,6 +192,7 @@ class SecretFinder {
       const start = passage.start + index;
       return { ...passage, start, end: start + line.trimEnd().length };
     });
+
     const suspected = lines.filter((line) => {
       const inLine = copies.filter(({ start, end }) => start >= line.start && end <= line.end);
       const rest = spansAround(line, inLine).map((span) => this.#textOf(span));

@@ -51,7 +51,7 @@ export function isHarmlessValue(name: string, value: string, services: readonly 
 /** A name such as `SECRET_PATH` may describe a secret or be one, so only a file, a type and a quantity are let through. */
 export function isSensitiveName(name: string): boolean {
   if (/_(file|type|length|ttl|timeout|lifetime|days|port)$/i.test(name)) return false;
-  return [name, `${name}_value`].some((one) => isSecretName(one) || mayNameSecret(one));
+  return [name, `${name}_value`].some((spelling) => isSecretName(spelling) || mayNameSecret(spelling));
 }
 
 const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/i;

@@ -40,6 +40,7 @@ export function readMounts(
   const { directory, value } = project;
   const mounts = services.flatMap((service) => mountsOf(service, project)).filter(({ kind }) => kind === "path");
   const written = mounts.flatMap(({ source, isWritable }) => (isWritable && isWithin(source, directory) ? source : []));
+
   const secrets = Object.values(composeMap(value.secrets)).map((secret) => asText(composeMap(secret).file));
   const read = (path: string): Copies | Uncopied => {
     if (!isWithin(path, directory)) return { reason: "outside", path };
@@ -47,7 +48,9 @@ export function readMounts(
     if (written.some(overlaps) || path === directory) return { reason: "writable", path };
     return secrets.some(overlaps) ? { reason: "secret", path } : readMount(path, directory, sources, node);
   };
-  const [copied, left] = [new Map<string, Copies>(), new Map<string, Uncopied>()];
+
+  const copied = new Map<string, Copies>();
+  const left = new Map<string, Uncopied>();
   for (const path of new Set(mounts.map(({ source }) => source))) {
     if (sources.has(path) || (isSystemPath(path) && !isWithin(path, directory))) continue;
     const result = read(path);
@@ -78,6 +81,7 @@ export function readCopies(
   const above = wanted.flatMap(ancestorsOf).filter((path) => isWithin(path, directory) && path !== directory);
   const stats = [...new Set([...above, ...wanted])].map((path) => [path, node.stat(path, directory)] as const);
   const paths: string[] = [];
+
   let size = 0;
   for (const [path, found] of stats) {
     if (typeof found === "string") return { reason: found, path };
@@ -87,13 +91,14 @@ export function readCopies(
     if (!isDirectory) paths.push(path);
     size += isDirectory ? 0 : found.size;
   }
+
   if (paths.length === 0) return { reason: "missing", path: top };
   return size > MAX_DIRECTORY_BYTES ? { reason: "too-large", path: top } : readTexts(paths, directory, node);
 }
 
 function readTexts(paths: readonly string[], directory: string, node: NodeFiles): Copies | Uncopied {
   const texts = new Map<string, string>();
-  for (const [path, read] of paths.map((one) => [one, node.read(one, directory)] as const)) {
+  for (const [path, read] of paths.map((path) => [path, node.read(path, directory)] as const)) {
     if (typeof read === "string") return { reason: read, path };
     const place = /\.env(\.|$)/.test(path.slice(directory.length)) ? "by its name" : findSecretInFile(path, read.text);
     if (place !== null) return { reason: "secret", path, place };

@@ -40,13 +40,16 @@ export class NodeFiles {
   /** Returns what is at a path of the project in `directory`. */
   stat(path: string, directory: string): FoundPath | ReadObstacle {
     if (!isWithin(path, directory)) return "outside";
+
     const names = path.slice(directory.length).split("/").slice(1);
     if (!names.every((name) => PLAIN_NAME.test(name))) return "odd-name";
-    const chain = [...ancestorsOf(path), path].filter((one) => isWithin(one, directory));
-    const unknown = chain.filter((one) => !this.#paths.has(one));
-    for (const one of unknown) if (this.#paths.size + this.#wanted.paths.size < MAX_PATHS) this.#wanted.paths.add(one);
+
+    const chain = [...ancestorsOf(path), path].filter((ancestor) => isWithin(ancestor, directory));
+    const unknown = chain.filter((ancestor) => !this.#paths.has(ancestor));
+    for (const ancestor of unknown)
+      if (this.#paths.size + this.#wanted.paths.size < MAX_PATHS) this.#wanted.paths.add(ancestor);
     if (unknown.length > 0) return "limit";
-    if (chain.some((one) => this.#paths.get(one)?.type === "link")) return "link";
+    if (chain.some((ancestor) => this.#paths.get(ancestor)?.type === "link")) return "link";
     return this.#paths.get(path) ?? "missing";
   }
 
@@ -55,12 +58,14 @@ export class NodeFiles {
     if (typeof found === "string") return found;
     if (found.type !== "file") return "not-text";
     if (found.size > MAX_TEXT_BYTES) return "too-large";
+
     const bytes = this.#texts.get(path);
     if (bytes === undefined && !this.#wanted.texts.has(path) && found.size <= this.#bytesLeft) {
       this.#bytesLeft -= found.size;
       this.#wanted.texts.add(path);
     }
     if (bytes === undefined || bytes === null) return "limit";
+
     const text = decodeUtf8(bytes);
     return text === undefined || text.includes("\0") ? "not-text" : { text };
   }
@@ -80,6 +85,7 @@ export class NodeFiles {
   takeQueries(): NodeQueries | null {
     const { paths, texts, entries } = this.#wanted;
     if (paths.size + texts.size + entries.size === 0) return null;
+
     const queries = {
       ...NO_QUERIES,
       paths: [...paths].map((path) => ({ path, hash: false, entries: false })),

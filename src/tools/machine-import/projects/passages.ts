@@ -98,6 +98,7 @@ function passwordPassages(text: string, command: readonly Scalar[]): readonly Pa
     return { text: text.slice(start, end), start };
   });
   const isList = words.length > 1;
+
   return findPasswords(isList ? words : words.flatMap(splitWords), COMMAND).map(({ name, start, text: password }) => ({
     kind: "variable",
     name,
@@ -134,8 +135,10 @@ function scalarPassage(text: string, scalar: Scalar, { kind, name }: Place, isIt
   const { start, end } = contentOf(text, scalar);
   const whole = { kind, name, start, end, isInterpolated: true };
   if (!isItem || kind === "setting" || name.startsWith("--")) return whole;
+
   const [assignment, assigned = ""] = /^([^\s=]+)=/.exec(text.slice(start, end)) ?? [];
   if (assignment === undefined) return { ...whole, kind: "text" };
+
   const isVariable = kind === "variable" || VARIABLE_NAME.test(assigned) || isSecretKey(assigned);
   const isAssignmentOnly = kind === "variable" || !/\s/.test(text.slice(start, end));
   return isVariable && isAssignmentOnly

@@ -75,7 +75,7 @@ export function buildNotes({ builds }: ReadProject): string[] {
   return builds.flatMap((build) => {
     const { service, path, files, omitted } = build;
     if ("reason" in files) return `Not built, so a new machine needs its image: ${describeUnbuilt(build, files)}.`;
-    const names = omitted.map((one) => nameWithin(one, path)).join(", ");
+    const names = omitted.map((file) => nameWithin(file, path)).join(", ");
     return omitted.length === 0
       ? []
       : `The next build of ${service} lacks what git cannot hold: ${names}. Let the Dockerfile create what it needs.`;
@@ -97,10 +97,12 @@ export function stackNotes(stack: ProposedStack, findings: StackFindings, guessa
   const writable = [...stack.left]
     .filter(([, { reason }]) => reason === "writable")
     .map(([path]) => nameWithin(path, stack.directory));
+
   const tracked = [...(stack.tracked?.files.keys() ?? [])];
   const staying = [...stack.left].filter(
     ([path]) => !tracked.some((name) => isWithin(`${stack.directory}/${name}`, path)),
   );
+
   return [
     ...note(
       stack.tracked?.omitsDotenv ? [".env"] : [],
@@ -134,26 +136,32 @@ export function findDifferingContainers(
 ): ProjectObstacle | null {
   const serviceOf = (container: string): string =>
     containers.find(({ name }) => name === container)?.origin?.service ?? container;
-  const [changed, stopped, unknown] = [new Set((preview ?? []).map(serviceOf)), new Set<string>(), new Set<string>()];
+  const changed = new Set((preview ?? []).map(serviceOf));
+  const stopped = new Set<string>();
+
+  const unknown = new Set<string>();
   for (const container of containers) {
     const name = container.origin?.service ?? "";
-    const service = services.find((one) => one.name === name);
+    const service = services.find((candidate) => candidate.name === name);
     if (service === undefined && isRunning(container)) unknown.add(name);
     const hasEnded = service?.isJob === true && container.exitCode === 0;
     if (service !== undefined && container.status !== "running" && !hasEnded) stopped.add(name);
   }
+
   const findings = [
     ["Compose would create or replace", changed],
     ["not running", stopped],
     ["running, but not in the files", unknown],
   ] as const;
   const details = findings.flatMap(([what, names]) => (names.size === 0 ? [] : `${what}: ${listNames([...names])}`));
+
   const enforce = "Then write mode: enforce in the role.";
   if (details.length > 0) {
     const next = `Make the role say what should run, or run docker compose up -d in ${directory}. ${enforce}`;
     return { reason: "differs", detail: details.join("; "), next };
   }
   if (preview !== null) return null;
+
   const next = `See why docker compose up --dry-run fails in ${directory}; it needs Compose 2.18. ${enforce}`;
   return { reason: "not-compared", detail: "Compose could not compare the containers with their files", next };
 }

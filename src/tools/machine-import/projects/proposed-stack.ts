@@ -64,36 +64,46 @@ export function proposeStack(
   const env = [...project.variables].map(
     ([key, value]) => [key, found.variables.has(key) ? { secret: secretFor(key, value) } : value] as const,
   );
+
   const templateSecrets = new Map<string, string>();
   const variableFor = (variable: string, value: string): string => {
     const secret = secretFor(variable, value);
     templateSecrets.set(secret, secret);
     return secret;
   };
+
   const sources = [...project.sources].map(([path, file]) => ({
     name: nameWithin(path, directory),
     ...toStackSource(file, found.spans.get(path) ?? [], project, variableFor),
   }));
+
   const { copied, left } = withoutKnownSecrets(project.mounts, found.values);
   const mounted = [...[...copied.values()].flatMap((texts) => [...texts]), ...contextFilesOf(project)];
   const source = new Map([
-    ...sources.map((one) => [one.name, one.text] as const),
+    ...sources.map((source) => [source.name, source.text] as const),
     ...mounted.map(([path, text]) => [nameWithin(path, directory), text] as const),
   ]);
+
   const names = project.running.files.map((path) => nameWithin(path, directory));
   const usual = [MAIN_FILES, OVERRIDE_FILES].flatMap((files) => files.filter((file) => source.has(file)));
   const files = names.join() === usual.join() && MAIN_FILES.includes(names[0] ?? "") ? null : names;
   const attributes = [...attributesOf(project, [...source.keys()], node)];
+
   // A file with variables or secrets has a stricter default.
-  const guarded = [".env", ...sources.flatMap((one) => (one.isTemplate || !names.includes(one.name) ? one.name : []))];
+  const guarded = [
+    ".env",
+    ...sources.flatMap((source) => (source.isTemplate || !names.includes(source.name) ? source.name : [])),
+  ];
   const hasOwnMode = ([path, { type, mode }]: readonly [string, FoundPath]): boolean =>
     guarded.includes(path) || mode !== (type === "directory" ? "0755" : "0644");
   const owners = attributes.map(([path, { owner, group }]) => [path, `${owner}:${group}`] as const);
+
   const isImplied = {
     COMPOSE_PROJECT_NAME: directory.endsWith(`/${name}`),
     COMPOSE_FILE: files === null,
     COMPOSE_PROFILES: project.profiles.length === 0,
   };
+
   return {
     role,
     name,
@@ -105,7 +115,7 @@ export function proposeStack(
     build: project.builds.flatMap(({ service, files }) => ("reason" in files ? [] : service)),
     env: new Map(env),
     source,
-    templates: sources.flatMap((one) => (one.isTemplate ? one.name : [])),
+    templates: sources.flatMap((source) => (source.isTemplate ? source.name : [])),
     templateSecrets,
     modes: new Map(attributes.filter(hasOwnMode).map(([path, { mode }]) => [path, mode])),
     owners: new Map(owners.filter(([, owner]) => owner !== "root:root")),

@@ -42,13 +42,16 @@ export function readProject(
   const { name, directory } = running;
   const obstacle = findLabelObstacle(running, node);
   if (obstacle !== null) return obstacle;
+
   const files = new SourceFiles(node, directory);
   const variables = readVariables(directory, node);
   if (isObstacle(variables)) return variables;
+
   const lookUp = (key: string): string | undefined =>
     key === "COMPOSE_PROJECT_NAME" ? name : (ambientVariable(key, directory) ?? variables.get(key));
   const value = new ProjectLoader(files, lookUp).load(running.files);
   const profiles = findProfiles(running, value, variables);
+
   const named = Object.entries(composeMap(value.services)).map(([key, service]) => [key, composeMap(service)] as const);
   const services = named.map(([, service]) => service);
   const active = services.filter((service) => isActive(service, profiles));
@@ -56,9 +59,10 @@ export function readProject(
     for (const { path, isRequired } of variableFilesOf(service)) {
       const isRaw = composeList(service.env_file)
         .map(composeMap)
-        .some((one) => one.path === path && one.format === "raw");
+        .some((entry) => entry.path === path && entry.format === "raw");
       files.readVariableFile(path, isRequired && active.includes(service), isRaw ? "raw" : "variables");
     }
+
   const project: Project = { name, directory, value, files: new Map(), variables };
   const sources = new Set([...files.sources.keys(), `${directory}/.env`]);
   const mounts = readMounts(project, active, sources, node);
@@ -91,13 +95,16 @@ function readVariables(directory: string, node: NodeFiles): ReadonlyMap<string, 
   const read = node.read(path, directory);
   if (read === "missing") return new Map();
   if (typeof read === "string") return unreadFileObstacle(path, read);
+
   const text = withoutByteOrderMark(read.text);
   const parsed = parseDotenv(text);
   if (typeof parsed === "number") return syntaxObstacle(path, parsed);
+
   const personal = parsed.entries.find(
     ({ quote, start, end }) => quote !== "'" && USES_HOME.test(text.slice(start, end)),
   );
   if (personal === undefined) return evaluateDotenv(text, parsed, (name) => ambientVariable(name, directory));
+
   return {
     reason: "invalid",
     detail: `${personal.name} in ${path} uses HOME, which depends on who reads that file`,
@@ -172,12 +179,13 @@ function findProfiles(
   value: ComposeMap,
   variables: ReadonlyMap<string, string>,
 ): readonly string[] {
-  const services = Object.entries(composeMap(value.services)).map(([name, one]) => ({
-    definition: composeMap(one),
+  const services = Object.entries(composeMap(value.services)).map(([name, definition]) => ({
+    definition: composeMap(definition),
     own: containers.filter(({ origin }) => origin?.service === name),
   }));
   const startsNothing = (profile: string): boolean =>
     services.every(({ definition, own }) => own.length > 0 || !profilesOf(definition).includes(profile));
+
   const profiles = (variables.get("COMPOSE_PROFILES") ?? "").split(",").filter((profile) => profile !== "");
   for (const { definition, own } of services) {
     if (!own.some(isRunning) || isActive(definition, profiles)) continue;

@@ -29,9 +29,9 @@ export function findReferences(text: string, { start, end }: Span): readonly Var
 
 /** Returns the references with all that are nested in them. */
 export function findAllReferences(text: string, span: Span, depth = 0): readonly VariableReference[] {
-  return findReferences(text, span).flatMap((one) => [
-    one,
-    ...(one.operator === "" || depth >= MAX_NESTING ? [] : findAllReferences(text, one.operand, depth + 1)),
+  return findReferences(text, span).flatMap((reference) => [
+    reference,
+    ...(reference.operator === "" || depth >= MAX_NESTING ? [] : findAllReferences(text, reference.operand, depth + 1)),
   ]);
 }
 

@@ -41,10 +41,12 @@ export function findStackNeeds(
     ({ mode, resources = [] }) =>
       mode === "enforce" && joined.some(({ project }) => project !== stack.name && findStack(resources, project ?? "")),
   );
+
   const engines = roles.filter(({ mode, resources = [] }) => {
     const own = resources.filter(({ spec }) => isEngineResource(spec.id));
     return own.length > 0 && (mode === "enforce" || own.length === resources.length);
   });
+
   const handMade = joined.filter(({ project, driver }) => project === null && driver === "bridge");
   return {
     requires: [...new Set([...engines, ...creators].map(({ name }) => name))],
@@ -57,12 +59,13 @@ function settingsOf(
   { subnets, isInternal, hasIpv6 }: FoundNetwork,
   projects: readonly ReadProject[],
 ): Readonly<Record<string, string | true>> {
-  const subnet = subnets.find((one) => !one.includes(":"));
+  const subnet = subnets.find((candidate) => !candidate.includes(":"));
   const prefix = subnet?.replace(/(\.0)*\/\d+$/, ".") ?? "";
   const texts = projects.flatMap(({ sources, variables }) => [
     ...Array.from(sources.values(), ({ text }) => text),
     ...variables.values(),
   ]);
+
   return {
     ...(subnet !== undefined && texts.some((text) => text.includes(prefix)) && { subnet }),
     ...(isInternal && { internal: true }),

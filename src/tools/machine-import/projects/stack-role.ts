@@ -27,7 +27,9 @@ export function toStackFindings(
     ...needs,
     mode,
     databases: services.flatMap(({ name, holdsData }) => (holdsData ? name : [])),
-    otherStorage: services.flatMap((one) => (!one.holdsData && !one.isJob && canWrite(one) ? one.name : [])),
+    otherStorage: services.flatMap((service) =>
+      !service.holdsData && !service.isJob && canWrite(service) ? service.name : [],
+    ),
   };
 }
 
@@ -40,12 +42,14 @@ export function stackRoleWrites(stack: ProposedStack, findings: StackFindings): 
     isExecutable: (Number.parseInt(stack.modes.get(path) ?? "0", 8) & 0o100) !== 0,
     staysInRole: true,
   }));
+
   const referenced = [...(stack.tracked?.files ?? [])].map(([path, content]) => ({
     path: `${roleFilesDirectory(role)}${name}/${path}`,
     text: content.bytes(),
     isExecutable: content.isExecutable,
     isInPlace: true,
   }));
+
   const lines = [
     `role: ${formatYamlString(role)}`,
     "version: 1",
@@ -97,6 +101,7 @@ function dataLines({ databases, otherStorage }: StackFindings): readonly string[
   ];
   if (otherStorage.length === 0)
     return [...listLines("holds_data", databases), ...(databases.length > 0 ? suggestion : [])];
+
   return [
     `${INDENT}# Keep the databases, and the services whose new versions migrate their data. These are never downgraded.`,
     `${INDENT}# holds_data: [${[...databases, ...otherStorage].map(literal).join(", ")}]`,

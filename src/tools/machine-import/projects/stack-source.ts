@@ -32,6 +32,7 @@ export function toStackSource(
   const explicit = explicitReferences(file, project).filter(({ start, end }) =>
     secrets.every((secret) => end <= secret.start || start >= secret.end),
   );
+
   const edits: readonly Edit[] = [
     ...secrets.map(({ name, start, end }) => ({
       start,

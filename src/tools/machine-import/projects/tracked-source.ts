@@ -149,6 +149,7 @@ export function withoutTrackedSecrets(
 export function withTrackedSource(stack: ProposedStack, tracked: TrackedSource): ProposedStack {
   const names = [...tracked.files.keys()];
   const isTracked = (path: string): boolean => names.some((name) => isWithin(name, path));
+
   const hasBit = (path: string, bit: number): boolean =>
     (Number.parseInt(stack.modes.get(path) ?? "0644", 8) & bit) !== 0;
   const isPublic = (path: string): boolean => hasBit(path, 0o004);
@@ -156,6 +157,7 @@ export function withTrackedSource(stack: ProposedStack, tracked: TrackedSource):
     hasBit(path, 0o100) && tracked.files.has(path) && !tracked.files.get(path)?.isExecutable;
   const isStated = ([path]: readonly [string, string]): boolean =>
     path === ".env" || !isTracked(path) || !isPublic(path) || lacksBitInGit(path);
+
   return {
     ...stack,
     tracked,

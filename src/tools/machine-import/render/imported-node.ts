@@ -109,10 +109,12 @@ function stepsFor({ name, role, isForeign, workloads, changed, hasSources }: Imp
     `git add ${hasSources ? "roster host-roles" : "-A"} && git commit -m "Import ${name}"   # read the files first`,
     "rollcall reconcile   # takes over the imported projects, and restarts nothing",
   ];
+
   const forRole = (own: string): readonly string[] => [
     `rollcall node import ADDRESS --role ${own}   # another machine of this kind: what differs from this one`,
     `rollcall plan   # mode: enforce in ${roleManifestPath(own)} when it says what you mean`,
   ];
+
   return [
     ...(isForeign ? [adopt] : []),
     ...(changed.length === 0 ? [] : [`rollcall check ${name} --diff`]),

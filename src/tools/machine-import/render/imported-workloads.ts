@@ -48,7 +48,9 @@ function projectLines(project: ReportedWorkload): readonly string[] {
 }
 
 function tableLines(workloads: readonly ReportedWorkload[]): readonly string[] {
-  const rows = workloads.slice(0, MAX_ROWS).map((one) => [one.name, statusOf(one), one.detail].map(escapeUnprintable));
+  const rows = workloads
+    .slice(0, MAX_ROWS)
+    .map((workload) => [workload.name, statusOf(workload), workload.detail].map(escapeUnprintable));
   const steps = new Set(workloads.flatMap(({ next }) => next || []));
   return [
     ...fittedColumns(rows, "  ").flat(),

@@ -49,17 +49,19 @@ function searchLine(
     HEXADECIMAL.test(value.text) ? hasChecksums : EXPLANATION.test(label);
   const setsPasswords = words.some(({ text }) => text.endsWith("chpasswd"));
   const unnamed = (word: Word): Password => ({ ...word, name: "password" });
+
   const commands = splitCommands(words);
   const labelled = commands.flatMap(labelWords);
   const found = [
-    ...labelled.flatMap((one) => (isNamedPassword(one, reading) ? { ...one.value, name: one.label } : [])),
-    ...labelled.flatMap((one) => passwordOfLogin(one, setsPasswords)).map(unnamed),
+    ...labelled.flatMap((word) => (isNamedPassword(word, reading) ? { ...word.value, name: word.label } : [])),
+    ...labelled.flatMap((word) => passwordOfLogin(word, setsPasswords)).map(unnamed),
     ...commands.flatMap(findUnnamedPasswords).map(unnamed),
-    ...labelled.flatMap((one) => (looksGenerated(one.value.text) && !isExplained(one) ? unnamed(one.value) : [])),
+    ...labelled.flatMap((word) => (looksGenerated(word.value.text) && !isExplained(word) ? unnamed(word.value) : [])),
   ].filter((word) => /[\p{L}\d]/u.test(word.text) && !reading.isReference(word));
+
   const lines = depth < MAX_NESTING ? words.filter(({ text }) => /\s/.test(text)) : [];
   const nested = lines.flatMap((line) => searchLine(splitQuotedLine(line), reading, depth + 1, hasChecksums));
-  return [...new Map([...nested, ...found].toReversed().map((one) => [one.start, one])).values()];
+  return [...new Map([...nested, ...found].toReversed().map((password) => [password.start, password])).values()];
 }
 
 function splitCommands(words: readonly Word[]): readonly (readonly Word[])[] {
@@ -87,14 +89,17 @@ function labelWords(command: readonly Word[]): readonly LabelledWord[] {
   const words = command.filter((_, index) => !connects[index]);
   const followsConnector = new Set(command.filter((_, index) => connects[index - 1]));
   const listsPackages = words.some(({ text }) => text === "install");
+
   return words.flatMap((value, index) => {
     const previous = words[index - 1]?.text ?? "";
     const [whole, name = "", sign] = LABEL_AT_END.exec(previous.slice(-100)) ?? [];
     const hasSign = sign?.startsWith(":") === true || followsConnector.has(value) || /^=\w/.test(value.text);
     const isLast = index < 8 && (index === words.length - 1 || COMMENT.test(words[index + 1]?.text ?? ""));
+
     // A path or a variable that ends in a name labels nothing, and neither does a package or a file such as `token.py`.
     const isName = (whole === previous || previous.endsWith(`:${whole}`)) && !isFileName(name);
     const isNeighbor = isName && (!listsPackages || name.startsWith("-"));
+
     // Within a command, the value after `NAME=` is empty.
     const isSetting = isLast || (index === 1 && sign === "=");
     const isLabel = hasSign || (sign === "=" ? isSetting : isNeighbor);
@@ -143,11 +148,13 @@ function isNamedPassword({ label, value, isAssigned, hasSign }: LabelledWord, { 
   if (ADDRESS.test(text)) return isSecretAddress(label, text);
   if (!hasSign && isQuoted !== true && NEXT_SETTING.test(text)) return false;
   if (NOT_A_VALUE.test(text) || isOrdinarySetting(label, text) || /^(Basic|Bearer|Token) /.test(text)) return false;
+
   const isStriking = /\d/.test(text) && /[a-z]/i.test(text) && !/[/=]/.test(text);
   // This is also a program, a package and a line of nsswitch.conf.
   if (label === "passwd" && (!isAssigned || /^(files|compat)$/.test(text))) return false;
   if (!namesPassword(label) && !(hasSign && JOINED_NAME.test(label)))
     return (label === "key" || mayNameSecret(label)) && !EXPLANATION.test(label) && isAssigned && hasLongRun(text);
+
   const isBareValue = kind === "prose" ? hasSign : kind === "settings" && isAssigned;
   return isStriking || (isQuoted === true ? isAssigned || !/\s/.test(text) : isBareValue);
 }
@@ -203,10 +210,13 @@ function passwordOfLogin({ label, value }: LabelledWord, setsPasswords: boolean)
     if (before !== undefined && text !== undefined) return [{ text, start: value.start + before.length }];
   }
   if (!LOGIN_OPTION.test(label) && !setsPasswords) return [];
+
   const [token] = /^[^\s:$]{10,}(?=:$)/.exec(value.text) ?? [];
   if (token !== undefined) return [{ ...value, text: token }];
+
   const [before, user = ""] = LOGIN.exec(value.text) ?? [];
   if (before === undefined) return [];
+
   const password = restOfWord(value, before.length);
   return /^\d+$/.test(user) || (password.text === user && label.startsWith("-")) ? [] : [password];
 }

@@ -32,6 +32,7 @@ const REDIRECTION = /^\d?[<>]/;
 export function findUnnamedPasswords(command: readonly Word[]): readonly Word[] {
   const line = command.map(({ text }) => text.replaceAll(" ", "_")).join(" ");
   if (!ANY_PROGRAM.test(line)) return [];
+
   return PROGRAMS.flatMap(({ command: pattern, option, isAttached }) => {
     const match = pattern.exec(line);
     if (match === null) return [];

@@ -33,12 +33,14 @@ export function findSecretInFile(path: string, text: string): string | null {
   const name = baseName(path);
   const lines = text.replace(PUBLIC_BLOCK, (block) => block.replace(/./g, "")).split(/(?<!\\\r?)\n/);
   const kind = PROGRAM.test(name) ? "program" : DOCUMENT.test(name) ? "prose" : "settings";
+
   let number = 1;
   for (const line of lines) {
     const at = findSecretInLine(line, kind);
     if (at !== null) return `line ${number + countLineEnds(line.slice(0, at))}`;
     number += countLineEnds(line) + 1;
   }
+
   const separated = SEPARATED_SETTINGS.flatMap((shape) => [...text.matchAll(shape)]).find(
     ([, label = "", value]) => isSecretName(label) && findSecretInLine(`${label}: ${value}`, kind) !== null,
   );
