@@ -26,7 +26,8 @@ export function adviseRevertOfFailure(unit: string, fleet: RecordedFleet): NextS
   if (hasOnlyFailedBefore(unit, fleet)) return { do: "follow", text: "merge a corrected release" };
 
   const reverted = fleet.state.codeHistories?.get(unit)?.reverted;
-  if (reverted === null && repeatsEarlierVersion(unit, fleet)) return CORRECT_RELEASE;
+  // Without a verified release to return to, a role with data would get a version that the judge has not seen.
+  if (reverted === null && wasVerified(unit, fleet)) return CORRECT_RELEASE;
   if (!reverted) return hasUnverifiedWriter(unit, fleet) ? CORRECT_RELEASE : { do: "revert", unit };
 
   const { generation, byNode } = reverted;
@@ -154,12 +155,9 @@ function hasOnlyFailedBefore(unit: string, { state, observedState }: RecordedFle
   return !earlier.some(({ node, result }) => result === "verified" && names.has(node));
 }
 
-/** `revert` refuses to undo a revert, unless there is a verified release to return to. */
-function repeatsEarlierVersion(unit: string, { state, observedState }: RecordedFleet): boolean {
-  const declared = state.roles.get(ownerOf(unit))?.digest;
-  return attemptsOf(observedState.rollouts, unit)
-    .filter(({ result, unitDigest }) => result === "verified" && unitDigest !== declared)
-    .some(({ node, digest }) => assignmentIn(state, unit, node)?.digest === digest);
+function wasVerified(unit: string, { observedState }: RecordedFleet): boolean {
+  const markers = [...observedState.states.values()].flatMap((node) => node.markers);
+  return markers.some((marker) => marker.unit === unit && marker.proved !== null);
 }
 
 /** If the release that a revert restores is unknown, as in a shallow clone or after a rename, it counts as below such a writer. */

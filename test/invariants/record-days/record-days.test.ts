@@ -46,3 +46,6 @@ it.each(Array.from({ length: isDeep ? 500 : 15 }, (_, index) => index + 1))("the
 
 it("a restore offers no choice of images while its role is held", () =>
   play(["stages", "image", "unmerged release", "night", "restore"]));
+
+it("no revert is advised for a role with data that its last stage has never verified", () =>
+  play(["stages", "job", "renamed role", "unmerged release", "unhealthy release"]));
